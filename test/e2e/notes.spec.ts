@@ -8,9 +8,17 @@ const row = (page: Page, key: string) => page.getByTestId(`note-${key}`);
 const rows = (page: Page) => page.locator('[data-testid^="note-"][role="row"]');
 const title = (page: Page) => page.getByTestId('note-title');
 
+const choice = (page: Page, name: string) => page.getByRole('radio', { name });
+
 async function openTable(page: Page): Promise<void> {
   await goTo(page, 'notes');
-  await page.getByRole('radio', { name: 'Full comparison' }).click();
+  await choice(page, 'All 98 rows').click();
+}
+
+/** Opens a row, unless the view has kept it open from an earlier visit. */
+async function openRow(page: Page, key: string): Promise<void> {
+  await row(page, key).getByRole('button').press('ArrowRight');
+  await expect(row(page, key).getByRole('button')).toHaveAttribute('aria-expanded', 'true');
 }
 
 async function command(page: Page, words: string): Promise<void> {
@@ -21,10 +29,11 @@ async function command(page: Page, words: string): Promise<void> {
 }
 
 test(
-  'the Notes view opens on the questionnaire, whose recommendation can be copied',
+  'the questionnaire recommends a store, links to its evidence, and can be copied',
   inFull,
   async ({ page }) => {
     await goTo(page, 'notes');
+    await choice(page, 'Which one fits me?').click();
     const tested = page.getByTestId('notes-tested');
     await expect(tested.getByRole('rowheader')).toHaveCount(8);
     await expect(tested.getByRole('columnheader').last()).toHaveText(
@@ -47,17 +56,19 @@ test(
 
     // A reason links to its row, which shows the recorded test. The choices are kept.
     await page.getByTestId('fit-why').first().click();
-    await expect(title(page)).toHaveText('Can a change be missed?');
+    await expect(title(page)).toHaveText('Delivers every change');
     await expect(row(page, 'watch-missed')).toBeInViewport();
     await expect(page.getByTestId('tested-zookeeper')).toContainText('2 of 5');
     await screenshots(page, 'notes-tested');
-    await page.getByRole('radio', { name: 'Which one fits me?' }).click();
+    await choice(page, 'Which one fits me?').click();
     await command(page, '>中文');
     await expect(page.getByTestId('fit-pick')).toHaveText('etcd');
     await screenshots(page, 'notes-fit-zh');
 
-    // A search shows its results in the full comparison.
-    await page.getByTestId('notes-search').fill('jute');
+    // The search shortcut leads to the comparison.
+    await page.keyboard.press('/');
+    await expect(page.getByTestId('notes-search')).toBeFocused();
+    await page.keyboard.type('jute');
     await expect(row(page, 'limits-value')).toBeVisible();
   },
 );
@@ -66,12 +77,20 @@ test(
   'the comparison table supports filters, keyboard navigation, source links and both languages',
   inFull,
   async ({ page }) => {
-    await openTable(page);
-    await expect(rows(page).first()).toBeVisible();
-    const total = await rows(page).count();
-    expect(total).toBeGreaterThan(60);
+    await goTo(page, 'notes');
+    await expect(choice(page, 'Key differences')).toBeChecked();
+    await expect(row(page, 'discovery-mesh').getByRole('cell').last()).toHaveAccessibleName(
+      'Yes With Envoy sidecars',
+    );
+    expect(await rows(page).count()).toBeLessThanOrEqual(20);
     expect(await stumbles(page)).toEqual([]);
     await screenshots(page, 'notes');
+
+    const total = 98;
+    await choice(page, 'All 98 rows').click();
+    await expect(rows(page)).toHaveCount(total);
+    await rows(page).last().scrollIntoViewIfNeeded();
+    await expect(page.getByRole('columnheader', { name: /^Consul/ })).toBeInViewport();
 
     // Filter by text, topic and system. The number of remaining rows is shown.
     await page.keyboard.press('/');
@@ -84,7 +103,9 @@ test(
     await page.getByTestId('notes-topic').selectOption('watch');
     await expect(row(page, 'watch-missed')).toBeVisible();
     await expect(row(page, 'limits-value')).toBeHidden();
-    await page.getByTestId('notes-system').getByRole('radio', { name: 'Consul' }).click();
+    await row(page, 'watch-missed').click();
+    await page.getByTestId('notes-more').click();
+    await page.getByRole('menuitem', { name: 'Show only Consul' }).click();
     await expect(page.getByRole('columnheader', { name: 'ZooKeeper' })).toBeHidden();
     await expect(page.getByTestId('claim-etcd')).toBeHidden();
     await expect(page.getByTestId('claim-consul')).toBeVisible();
@@ -100,9 +121,12 @@ test(
     await page.keyboard.press('Home');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowDown');
-    await expect(title(page)).toHaveText('Can a change be missed?');
+    await expect(title(page)).toBeFocused();
+    await page.keyboard.press('ArrowLeft');
+    await expect(page.getByTestId('note-detail')).toBeHidden();
     await page.keyboard.press('Enter');
-    await expect(page.getByTestId('note-detail')).toBeFocused();
+    await expect(title(page)).toHaveText('Delivers every change');
+    expect(await stumbles(page)).toEqual([]);
     await page.keyboard.press('Tab');
     await expect(page.getByTestId('claim-etcd').getByRole('link').first()).toBeFocused();
     await page.keyboard.press('Escape');
@@ -122,7 +146,7 @@ test(
     // Switch the language while a row is open.
     await command(page, '>中文');
     await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
-    await expect(title(page)).toHaveText('会错过变更吗？');
+    await expect(title(page)).toHaveText('传递每一次变更');
     await expect(page.getByTestId('claim-etcd')).toContainText('不丢事件');
     await page.getByTestId('notes-topic').selectOption('');
     await expect(row(page, 'watch-missed')).toBeInViewport();
@@ -150,16 +174,13 @@ test(
     await page.getByTestId('own-note').fill('1 MiB is enough');
     await row(page, 'watch-missed').click();
     await expect(page.getByTestId('own-note')).toHaveValue('We rely on this.\n审计用');
-    await page.getByTestId('notes-show').selectOption('own');
+    await choice(page, 'My notes').click();
     await expect(rows(page)).toHaveCount(2);
     await screenshots(page, 'notes-own');
     await page.reload();
-    await openTable(page);
     await row(page, 'limits-value').click();
     await expect(page.getByTestId('own-note')).toHaveValue('1 MiB is enough');
-    // The filter has survived the reload, and would hide a row without a note.
-    await expect(page.getByTestId('notes-show')).toHaveValue('own');
-    await page.getByTestId('notes-clear').click();
+    await expect(choice(page, 'My notes')).toBeChecked();
     await page.getByTestId('own-note').fill('');
     await expect(page.getByTestId('own-state')).toHaveText('');
 
@@ -176,7 +197,28 @@ test(
   },
 );
 
-/** Runs the experiment beside a claim. test/app/notes-experiments.test.ts tests the results of each experiment. */
+test(
+  'a link opens a row that is not a key difference, and a clicked row stays in place',
+  inFull,
+  async ({ page }) => {
+    await goTo(page, 'notes');
+    await page.goto(`${page.url().split('?')[0]}?page=table&open=history%2Fspace`);
+    await expect(title(page)).toHaveText('Freeing disk space');
+    await expect(title(page)).toBeInViewport();
+    await expect(page.getByTestId('experiment-run')).toBeInViewport();
+
+    const next = row(page, 'history-late');
+    await next.evaluate((element) => element.scrollIntoView({ block: 'center' }));
+    const before = await next.boundingBox();
+    await next.click();
+    await expect(title(page)).toHaveText('Reading removed history');
+    expect((await next.boundingBox())?.y).toBeCloseTo(before?.y ?? Number.NaN, -1);
+    await page.goBack();
+    await expect(title(page)).toHaveText('Freeing disk space');
+  },
+);
+
+/** Runs the experiment of a row. test/app/notes-experiments.test.ts tests the results of each experiment. */
 async function tryOut(page: Page, key: string): Promise<void> {
   await openTable(page);
   await row(page, key).click();
@@ -213,6 +255,7 @@ test(
   async ({ page }) => {
     await tryOut(page, 'watch-missed');
     // The result survives opening another row, and its text follows the UI language.
+    await row(page, 'watch-scope').click();
     await row(page, 'watch-missed').click();
     await expect(page.getByTestId('experiment-verdict')).toContainText('Confirmed: 2 of 2');
     await command(page, '>中文');
@@ -249,7 +292,7 @@ test(
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-empty')).toBeVisible();
     await openTable(page);
-    await row(page, 'leases-expires').click();
+    await openRow(page, 'leases-expires');
     await expect(page.getByTestId('experiment-run')).toBeVisible();
   },
 );

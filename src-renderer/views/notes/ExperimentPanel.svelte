@@ -40,10 +40,10 @@ export function start(): void {
   runner.start(experiment);
   wasStarted = true;
 }
-// Scrolls again as steps arrive, because the panel cannot reach the top until there is content below it.
+// Scrolls again as the steps and the result arrive, because they make the panel taller.
 $effect(() => {
   void [run?.state, hasSteps];
-  if (wasStarted) section?.scrollIntoView({ block: 'start' });
+  if (wasStarted) section?.scrollIntoView({ block: 'nearest' });
 });
 
 /** The result of the cleanup: what was deleted, or what remains. */
@@ -66,108 +66,108 @@ const cleaned = $derived.by(() => {
 });
 </script>
 
-<section bind:this={section} class="experiment" aria-label={w('ui.title')} data-testid="experiment">
-  <h3>{w('ui.title')}</h3>
-  <p class="about">{experiment.about[language]}{isAlone ? ` ${w('ui.aloneNote')}` : ''}</p>
-  {#if cluster === null && !isAlone}
-    <p class="dim" data-testid="experiment-none">{w('ui.needsLocal')}</p>
-  {:else}
-    <div class="acts">
-      {#if isRunning}
-        <Button icon="close" testid="experiment-stop" onclick={() => run?.stop()}>{w('ui.stop')}</Button>
+<section bind:this={section} aria-label={w('ui.title')} data-testid="experiment">
+  <div class="line">
+    <h3 class="name">{w('ui.title')}</h3>
+    <div class="across">
+      <p>{experiment.about[language]}{isAlone ? ` ${w('ui.aloneNote')}` : ''}</p>
+      {#if cluster === null && !isAlone}
+        <p class="acts faint" data-testid="experiment-none">{w('ui.needsLocal')}</p>
       {:else}
-        <Button
-          variant="primary"
-          icon="play"
-          testid="experiment-run"
-          onclick={start}>
-          {w(runLabel, { cluster: cluster === null ? '' : clusterLabel(cluster, app.i18n) })}
-        </Button>
-      {/if}
-      {#if cluster !== null && runner.usable.length > 1 && !isAlone}
-        <Select
-          value={cluster.id}
-          label={w('ui.cluster')}
-          hideLabel
-          width="140px"
-          disabled={isRunning}
-          testid="experiment-cluster"
-          options={runner.usable.map(({ id, name }) => ({ value: id, label: name }))}
-          onchange={(id) => {
-            runner.chosenId = id;
-          }}
-        />
+        <div class="acts">
+          {#if isRunning}
+            <Button icon="close" testid="experiment-stop" onclick={() => run?.stop()}>{w('ui.stop')}</Button>
+          {:else}
+            <Button
+              variant="primary"
+              icon="play"
+              testid="experiment-run"
+              onclick={start}>
+              {w(runLabel, { cluster: cluster === null ? '' : clusterLabel(cluster, app.i18n) })}
+            </Button>
+          {/if}
+          {#if cluster !== null && runner.usable.length > 1 && !isAlone}
+            <Select
+              value={cluster.id}
+              label={w('ui.cluster')}
+              hideLabel
+              width="140px"
+              disabled={isRunning}
+              testid="experiment-cluster"
+              options={runner.usable.map(({ id, name }) => ({ value: id, label: name }))}
+              onchange={(id) => {
+                runner.chosenId = id;
+              }}
+            />
+          {/if}
+        </div>
       {/if}
     </div>
-  {/if}
+  </div>
   {#if run !== null}
-    {#if run.checks.length > 0}
-      <ul class="checks" aria-label={w('ui.checks')}>
-        {#each run.checks as check (check.text.en)}
-          <li data-testid="experiment-check" data-held={check.held}>
-            <span class={check.held ? 't-ok' : 't-danger'}>
-              <Icon name={check.held ? 'check' : 'close'} size={14} />
-              <span class="sr-only">{check.held ? w('ui.yes') : w('ui.no')}:</span>
-            </span>
-            <span>{fill(check.text[language], check.params)}</span>
-          </li>
-        {/each}
-      </ul>
-    {/if}
-    <div role="status" class="end">
-      {#if run.verdict}
-        <p
-          class={['verdict', run.verdict.held ? 't-ok' : 't-danger']}
-          data-testid="experiment-verdict"
-          data-held={run.verdict.held}
-        >
-          {w(run.verdict.held ? 'ui.held' : 'ui.notHeld', { n: held, total: run.checks.length, seconds })}
-        </p>
-        {#if run.server !== null}
-          <p class="sm dim" data-testid="experiment-server">
-            {run.server.etcd === null
-              ? w('ui.onOwn', { version: app.info?.version ?? '' })
-              : w('ui.onEtcd', { version: run.server.etcd })}
+    <div class="run">
+      {#if run.checks.length > 0}
+        <ul class="checks" aria-label={w('ui.checks')}>
+          {#each run.checks as check (check.text.en)}
+            <li data-testid="experiment-check" data-held={check.held}>
+              <span class={check.held ? 't-ok' : 't-danger'}>
+                <Icon name={check.held ? 'check' : 'close'} size={14} />
+                <span class="sr-only">{check.held ? w('ui.yes') : w('ui.no')}:</span>
+              </span>
+              <span>{fill(check.text[language], check.params)}</span>
+            </li>
+          {/each}
+        </ul>
+      {/if}
+      <div role="status">
+        {#if run.verdict}
+          <p
+            class={['verdict', run.verdict.held ? 't-ok' : 't-danger']}
+            data-testid="experiment-verdict"
+            data-held={run.verdict.held}
+          >
+            {w(run.verdict.held ? 'ui.held' : 'ui.notHeld', { n: held, total: run.checks.length, seconds })}
+          </p>
+          {#if run.server !== null}
+            <p class="sm dim" data-testid="experiment-server">
+              {run.server.etcd === null
+                ? w('ui.onOwn', { version: app.info?.version ?? '' })
+                : w('ui.onEtcd', { version: run.server.etcd })}
+            </p>
+          {/if}
+        {:else if run.error !== null}
+          <p class="t-danger" data-testid="experiment-error" {@attach run.shown}>{w('ui.failed', { error: run.error })}</p>
+        {:else if run.wasStopped}
+          <p class="dim" data-testid="experiment-stopped">{w('ui.stopped')}</p>
+        {/if}
+        {#if cleaned !== null}
+          <p class={['sm', cleaned.isGone ? 'faint' : 't-warn']} data-testid="experiment-cleaned">
+            {cleaned.text}
           </p>
         {/if}
-      {:else if run.error !== null}
-        <p class="t-danger" data-testid="experiment-error" {@attach run.shown}>{w('ui.failed', { error: run.error })}</p>
-      {:else if run.wasStopped}
-        <p class="dim" data-testid="experiment-stopped">{w('ui.stopped')}</p>
-      {/if}
-      {#if cleaned !== null}
-        <p class={['sm', cleaned.isGone ? 'faint' : 't-warn']} data-testid="experiment-cleaned">
-          {cleaned.text}
+      </div>
+      {#if run.begin}
+        <p class="faint sm begun">
+          {w('ui.begun', { cluster: run.begin.cluster, prefix: run.begin.prefix })}
         </p>
       {/if}
+      <ExperimentSteps steps={run.steps} />
     </div>
-    {#if run.begin}
-      <p class="faint sm begun">
-        {w('ui.begun', { cluster: run.begin.cluster, prefix: run.begin.prefix })}
-      </p>
-    {/if}
-    <ExperimentSteps steps={run.steps} />
   {/if}
 </section>
 
 <style>
-  .experiment {
-    margin-top: var(--s-4);
-    padding: var(--s-3) var(--gutter) 0;
-    border-top: 1px solid var(--line-1);
-  }
-  h3 {
-    font-weight: var(--weight-strong);
-  }
-  .about {
-    margin: 2px 0 var(--s-3);
-    color: var(--fg-2);
-    font-size: var(--text-sm);
-    line-height: 18px;
-  }
   .acts {
     display: flex;
     gap: var(--s-2);
+    margin-top: var(--s-2);
+  }
+  .run {
+    margin-top: var(--s-3);
+    padding: var(--s-3) var(--gutter);
+    border-block: 1px solid var(--line-1);
+    background: var(--bg-0);
+    color: var(--fg-1);
   }
   .begun {
     margin-top: var(--s-3);
@@ -175,18 +175,14 @@ const cleaned = $derived.by(() => {
     border-top: 1px solid var(--line-1);
     overflow-wrap: anywhere;
   }
-  .checks {
-    margin-top: var(--s-3);
-    font-size: var(--text-sm);
-    line-height: 18px;
-  }
   .checks li {
     display: grid;
     grid-template-columns: 20px minmax(0, 1fr);
+    align-items: center;
     overflow-wrap: anywhere;
   }
-  .end {
-    margin-top: var(--s-2);
+  .checks {
+    margin-bottom: var(--s-2);
   }
   .verdict {
     font-weight: var(--weight-medium);

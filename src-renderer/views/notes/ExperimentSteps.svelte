@@ -22,7 +22,7 @@ function time(atMs: number): string {
 <ol class="steps" aria-label={w('ui.steps')}>
   {#each steps as step, index (index)}
     <li data-testid="experiment-step" data-kind={step.kind}>
-      <span class="time">{time(step.atMs)}</span>
+      <span class="num faint">{time(step.atMs)}</span>
       {#if step.kind === 'say'}
         <p class="say">{fill(step.text[language], step.params)}</p>
       {:else if step.kind === 'event'}
@@ -57,12 +57,9 @@ function time(atMs: number): string {
   li {
     display: grid;
     grid-template-columns: 44px minmax(0, 1fr);
+    align-items: baseline;
     column-gap: var(--s-2);
     padding: 2px 0;
-  }
-  .time {
-    color: var(--fg-3);
-    text-align: right;
   }
   .say {
     padding: 2px 0;

@@ -1,5 +1,5 @@
 <script lang="ts">
-// The page that the view opens on: one line per store, the questionnaire, and the results of the recorded tests.
+// The page “Which one fits me?”: one line per store, the questionnaire, and the results of the recorded tests.
 
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
@@ -15,7 +15,7 @@ import { SYSTEM_NAMES, SYSTEMS, type TopicRow } from './notes-model.svelte.ts';
 interface Props {
   answers: Answers;
   rows: readonly TopicRow[];
-  /** Opens a row (`topic/row`) of the full comparison. */
+  /** Opens a row (`topic/row`) of the comparison. */
   onrow: (key: string) => void;
 }
 

@@ -1,30 +1,33 @@
+<!-- The table of verdicts. It is not a `Table`, because a row expands into further rows. -->
 <script lang="ts">
-import { tick, untrack } from 'svelte';
+import { flushSync, type Snippet, tick, untrack } from 'svelte';
+import Badge from '#components/Badge.svelte';
 import Icon from '#components/Icon.svelte';
-import { type Columns, grow } from '#components/table/column.ts';
-import Table from '#components/table/Table.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { ScrollPosition } from '#lib/workspace/scroll-position.ts';
 import { notesMessages } from './messages.ts';
-import { type NotesModel, SYSTEM_NAMES, type TopicRow } from './notes-model.svelte.ts';
+import {
+  type NotesModel,
+  type RowGroup,
+  SYSTEM_NAMES,
+  type TopicRow,
+} from './notes-model.svelte.ts';
 import type { OwnNotesModel } from './own-notes.svelte.ts';
+import Verdict from './Verdict.svelte';
 
 interface Props {
   scroll: ScrollPosition;
   model: NotesModel;
   own: OwnNotesModel;
-  shown: readonly TopicRow[];
-  open: TopicRow;
-  /** Called when the user presses Enter on a row, to focus its details. */
-  onenter: () => void;
+  groups: readonly RowGroup[];
+  /** The rows below the open row. */
+  details: Snippet<[TopicRow]>;
 }
 
-const { model, own, shown, open, onenter, scroll }: Props = $props();
+const { model, own, groups, details, scroll }: Props = $props();
 const app = useApp();
 const w = useMessages(notesMessages);
 const language = $derived(app.i18n.language);
-
-let pane: HTMLDivElement | undefined = $state();
 
 const PAGE_ROWS = 10;
 const STEPS: Record<string, number> = {
@@ -36,116 +39,235 @@ const STEPS: Record<string, number> = {
   End: Number.POSITIVE_INFINITY,
 };
 
-function onkeydown(event: KeyboardEvent): void {
-  if (event.key === 'Enter' || event.key === 'ArrowRight') {
-    event.preventDefault();
-    onenter();
-    return;
-  }
-  const step = STEPS[event.key];
-  if (step === undefined) return;
-  event.preventDefault();
-  const bounded = Math.max(-shown.length, Math.min(shown.length, step));
-  model.step(shown, bounded);
-  void focusOpen();
-}
+let pane: HTMLDivElement | undefined = $state();
+let headPx = $state(0);
 
-const shownKeys = $derived(shown.map(({ key }) => key).join(' '));
-/** A kept scroll position takes precedence when the view is entered. */
-let revealedKeys = untrack(() => (scroll.topPx > 0 ? shownKeys : null));
-// Keeps the open row visible when the set of rows changes. Scrolling on every rebuild of the list would move rows under
-// the pointer while the user types a note.
+const keys = $derived(groups.flatMap(({ rows }) => rows.map(({ key }) => key)));
+/** The only row that Tab reaches. */
+const tabKey = $derived(keys.find((key) => key === model.currentKey) ?? keys[0]);
+const keyList = $derived(keys.join(' '));
+
+/** Returns the element that holds a row and, if it is open, its details. */
+const entryOf = (key: string | null | undefined): HTMLElement | undefined =>
+  pane?.querySelectorAll<HTMLElement>('.entry')[keys.indexOf(key ?? '')];
+
+// When the rows or the open row change, shows the open row, or else the start of a new list. A kept scroll position
+// takes precedence when the view is entered.
+let revealed = untrack(() => (scroll.topPx > 0 ? { keyList, openKey: model.openKey } : null));
 $effect(() => {
-  if (shownKeys === revealedKeys) return;
-  revealedKeys = shownKeys;
-  void tick().then(() => openRow()?.scrollIntoView({ block: 'nearest' }));
+  const before = revealed;
+  const { openKey } = model;
+  revealed = { keyList, openKey };
+  const isNewList = before?.keyList !== keyList;
+  if (!isNewList && before?.openKey === openKey) return;
+  void tick().then(() => {
+    if (isNewList) pane?.scrollTo({ top: 0 });
+    // The second call keeps the row itself visible if its details are taller than the pane.
+    entryOf(openKey)?.scrollIntoView({ block: 'nearest' });
+    entryOf(openKey)?.firstElementChild?.scrollIntoView({ block: 'nearest' });
+  });
 });
 
-/** Adjacent systems with identical text share a cell. */
-function spanOf({ row }: TopicRow, index: number): number {
-  const texts = model.systems.map((system) => row[system][language]);
-  if (texts[index - 1] === texts[index]) return 0;
-  let span = 1;
-  while (texts[index + span] === texts[index]) span += 1;
-  return span;
+/** Focuses a row, by default the current one. */
+export function focusRow(key = tabKey): void {
+  const line = entryOf(key)?.firstElementChild;
+  line?.querySelector('button')?.focus({ preventScroll: true });
+  line?.scrollIntoView({ block: 'nearest' });
 }
 
-function openRow(): HTMLElement | undefined {
-  const button = pane?.querySelector<HTMLElement>('button[aria-current="true"]');
-  return button?.closest<HTMLElement>('[role="row"]') ?? undefined;
+/** Opens or closes a row, and keeps it in place although another row may close above it. */
+function toggle(key: string): void {
+  const topOf = () => entryOf(key)?.getBoundingClientRect().top ?? 0;
+  const topPx = topOf();
+  flushSync(() => model.open(key === model.openKey ? null : key));
+  pane?.scrollBy({ top: topOf() - topPx });
+  focusRow(key);
 }
 
-export async function focusOpen(): Promise<void> {
-  await tick();
-  openRow()?.querySelector('button')?.focus({ preventScroll: true });
-  openRow()?.scrollIntoView({ block: 'nearest' });
+function onRowKey(event: KeyboardEvent, key: string): void {
+  const step = STEPS[event.key];
+  const toggles = key === model.openKey ? ['ArrowLeft', 'Escape'] : ['ArrowRight'];
+  if (step !== undefined) {
+    focusRow(keys[Math.max(0, Math.min(keys.length - 1, keys.indexOf(key) + step))]);
+  } else if (toggles.includes(event.key) && !event.altKey) toggle(key);
+  else return;
+  event.preventDefault();
 }
-
-const columns: Columns<TopicRow> = $derived([
-  { label: w('colQuestion'), kind: 'name', width: grow(124), cell: question },
-  ...model.systems.map((system, index) => ({
-    label: SYSTEM_NAMES[system],
-    kind: 'prose' as const,
-    width: grow(0, 5 / model.systems.length),
-    // A narrow table lists only the questions. The detail pane shows the claims.
-    hideBelow: 600,
-    class: system === 'etcd' ? '' : 'dim',
-    value: ({ row }: TopicRow) => row[system][language],
-    span: (entry: TopicRow) => spanOf(entry, index),
-  })),
-  { label: w('colMarks'), kind: 'actions', width: '36px', class: 'faint', cell: marks },
-]);
 </script>
 
-{#snippet heading({ topic }: TopicRow)}
-  <h2 class="strong dim">{topic.title[language]}</h2>
-  <p class="sm faint">{topic.summary[language]}</p>
-{/snippet}
-
-{#snippet question({ key, row }: TopicRow)}
-  {@const isOpen = key === open.key}
-  <button type="button" aria-current={isOpen} tabindex={isOpen ? 0 : -1} {onkeydown}>{row.label[language]}</button>
-{/snippet}
-
-{#snippet marks({ key }: TopicRow)}
-  {#if own.textOf(key).trim() !== ''}
-    <span title={own.textOf(key)} data-testid="has-own">
-      <Icon name="edit" size={14} /><span class="sr-only">{w('hasOwn')}</span>
-    </span>
-  {/if}
-{/snippet}
-
-<div bind:this={pane} {@attach scroll.attach} class="pane" data-testid="notes-matrix">
-  <Table
-    label={w('matrix')}
-    {columns}
-    rows={shown}
-    key={({ key }) => key}
-    groups={{ key: ({ topic }) => topic.id, heading }}
-    rowAttributes={({ key, topic, row }) => ({
-      class: { on: key === open.key },
-      'data-testid': `note-${topic.id}-${row.id}`,
-      onclick: () => (model.openKey = key),
-    })}
-    head="sticky"
-  />
+<div
+  bind:this={pane}
+  {@attach scroll.attach}
+  class="pane"
+  style:scroll-padding-top="{headPx}px"
+  style:--systems={model.systems.length}
+  data-testid="notes-matrix"
+>
+  <div role="table" aria-label={w('matrix')}>
+    <div class="line heads" role="row" bind:offsetHeight={headPx}>
+      <div class="faint" role="columnheader">{w('openHint')}</div>
+      {#each model.systems as system (system)}
+        <div class="store" role="columnheader">
+          <b>{SYSTEM_NAMES[system]}</b>
+          <span class="faint">{w(`purpose.${system}`)}</span>
+        </div>
+      {/each}
+    </div>
+    {#each groups as { id, title, summary, rows } (id)}
+      <div class="line group" role="row">
+        <div role="rowheader"><h2 class="strong">{title}</h2></div>
+        {#if summary !== null}
+          <div class="across faint" role="cell" aria-colspan={model.systems.length}>{summary}</div>
+        {/if}
+      </div>
+      {#each rows as entry (entry.key)}
+        {@const { key, topic, row } = entry}
+        {@const isOpen = key === model.openKey}
+        <div class={['entry', { isOpen }]} role="rowgroup">
+          <div class="line verdicts" role="row" data-testid="note-{topic.id}-{row.id}">
+            <div class="label" role="rowheader">
+              <button
+                type="button"
+                aria-expanded={isOpen}
+                tabindex={key === tabKey ? 0 : -1}
+                data-testid={isOpen ? 'note-title' : undefined}
+                onclick={() => toggle(key)}
+                onfocus={() => (model.currentKey = key)}
+                onkeydown={(event) => onRowKey(event, key)}
+              ><span class="twist"><Icon name={isOpen ? 'down' : 'right'} size={12} /></span>{row.label[language]}</button>
+              {#if row.test !== undefined}<Badge>{w('testedTag')}</Badge>{/if}
+              {#if own.textOf(key).trim() !== ''}
+                <span class="own" title={own.textOf(key)} data-testid="has-own">
+                  <Icon name="edit" size={14} label={w('hasOwn')} />
+                </span>
+              {/if}
+            </div>
+            {#each model.systems as system (system)}<Verdict verdict={row[system].verdict} />{/each}
+          </div>
+          {#if isOpen}{@render details(entry)}{/if}
+        </div>
+      {/each}
+    {/each}
+  </div>
 </div>
 
 <style>
   .pane {
+    /* The space before a verdict for its mark. The texts above and below are indented to match. */
+    --mark: 22px;
+    position: relative;
+    flex: 1;
     min-height: 0;
     overflow: auto;
-    scroll-padding-top: 34px;
+    font-size: var(--text-sm);
+    line-height: 1.5;
   }
-  p {
-    max-width: 720px;
+  /* The rows of the details share these columns. The right padding limits the line length in a wide window. */
+  .pane :global(.line) {
+    display: grid;
+    grid-template-columns: min(16rem, 27%) repeat(var(--systems), minmax(0, 1fr));
+    column-gap: var(--s-2);
+    padding-inline: var(--gutter) max(var(--gutter), 100% - 1400px);
+    overflow-wrap: anywhere;
+  }
+  .pane :global(.across) {
+    grid-column: 2 / -1;
+    padding-left: var(--mark);
+  }
+  .heads {
+    position: sticky;
+    top: 0;
+    z-index: 2;
+    align-items: end;
+    padding-block: var(--s-2);
+    border-bottom: 1px solid var(--line-1);
+    background: var(--bg-0);
+  }
+  .store {
+    align-self: start;
+    padding-left: var(--mark);
+  }
+  .store b {
+    display: block;
+    font-size: var(--text-lg);
+    line-height: var(--lh-lg);
+    font-weight: var(--weight-strong);
+  }
+  .group {
+    padding-block: var(--s-1);
+    border-bottom: 1px solid var(--line-1);
+    background: var(--bg-1);
+  }
+  .entry {
+    border-bottom: 1px solid var(--line-1);
+  }
+  .verdicts {
+    position: relative;
+    padding-block: calc((var(--h-row) - 1.5em) / 2);
+  }
+  .entry:not(.isOpen):hover {
+    background: var(--row-hover);
+  }
+  .isOpen {
+    background: var(--accent-soft);
+  }
+  .isOpen .verdicts {
+    font-weight: var(--weight-medium);
+  }
+  .label {
+    display: flex;
+    align-items: start;
+    gap: var(--s-2);
   }
   button {
-    padding: 0;
+    display: flex;
+    gap: var(--s-1);
+    /* The margin and padding enlarge the target to 24 px without moving the text. */
+    margin: -3px 0 -3px -3px;
+    padding: 3px 0;
     border: 0;
     background: none;
-    font-weight: var(--weight-medium);
+    color: var(--fg-2);
     text-align: left;
-    cursor: default;
+  }
+  /* The whole row is the button's target, and shows its focus. */
+  button::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+    z-index: 1;
+  }
+  button:focus-visible {
+    outline: none;
+  }
+  button:focus-visible::after {
+    outline: var(--focus-width) solid var(--accent);
+    outline-offset: calc(-1 * var(--focus-width));
+  }
+  .isOpen button {
+    color: var(--fg-1);
+  }
+  .twist,
+  .own {
+    padding-top: 3px;
+    color: var(--fg-3);
+  }
+  /* Above the button, so that the note shows as a tooltip. */
+  .own {
+    z-index: 1;
+  }
+  /* In a narrow pane, each label gets a line of its own above the three stores. */
+  @container pane (max-width: 700px) {
+    .pane :global(.line) {
+      grid-template-columns: repeat(var(--systems), minmax(0, 1fr));
+    }
+    .pane :global(:is(.line > :first-child, .across)) {
+      grid-column: 1 / -1;
+      padding-left: 0;
+    }
+    .heads .faint {
+      position: absolute;
+      clip-path: inset(50%);
+    }
   }
 </style>

@@ -6,7 +6,6 @@ import type { OwnNotesModel } from './own-notes.svelte.ts';
 
 const { own, noteKey }: { own: OwnNotesModel; noteKey: string } = $props();
 const w = useMessages(notesMessages);
-const id = $props.id();
 
 let area: HTMLTextAreaElement | undefined = $state();
 
@@ -30,16 +29,10 @@ export function focus(): void {
 </script>
 
 <div class="own">
-  <div class="head">
-    <label for={id}>{w('ownTitle')}</label>
-    <span class={['state', isBad && 't-danger']} role="status" data-testid="own-state" data-state={saving}>
-      {statusText}
-    </span>
-  </div>
   <textarea
-    {id}
     bind:this={area}
-    rows="3"
+    rows="1"
+    aria-label={w('ownTitle')}
     spellcheck="true"
     placeholder={w('ownPlaceholder')}
     aria-invalid={isBad ? 'true' : undefined}
@@ -48,41 +41,26 @@ export function focus(): void {
     bind:value={() => text, (value) => own.write(noteKey, value)}
     onblur={() => void own.save(noteKey)}
   ></textarea>
+  <span class={isBad ? 't-danger' : 'faint'} role="status" data-testid="own-state" data-state={saving}>
+    {statusText}
+  </span>
 </div>
 
 <style>
   .own {
-    margin-top: var(--s-4);
-    padding: var(--s-3) var(--gutter) 0;
-    border-top: 1px solid var(--line-1);
-  }
-  .head {
     display: flex;
     align-items: baseline;
-    gap: var(--s-2);
-    margin-bottom: var(--s-1);
-  }
-  label {
-    font-weight: var(--weight-strong);
-    white-space: nowrap;
-  }
-  .state {
-    font-size: var(--text-sm);
-    color: var(--fg-3);
-  }
-  .state.t-danger {
-    color: var(--danger);
+    gap: var(--s-3);
   }
   textarea {
-    display: block;
-    width: 100%;
-    min-height: 64px;
-    padding: 6px var(--s-2);
+    flex: none;
+    width: 66%;
+    padding: var(--s-1) var(--s-2);
     border: 1px solid var(--line-3);
     border-radius: var(--r-2);
     background: var(--bg-0);
+    color: var(--fg-1);
     resize: vertical;
-    line-height: 18px;
     field-sizing: content;
     max-height: 320px;
   }

@@ -1,3 +1,4 @@
+<!-- The table rows below an open row: its text and sources, the recorded test, the user's note and the experiment. -->
 <script lang="ts">
 import { useApp, useMessages } from '#lib/context.ts';
 import ExperimentPanel from './ExperimentPanel.svelte';
@@ -13,37 +14,25 @@ interface Props {
   own: OwnNotesModel;
   runner: ExperimentRunner;
   entry: TopicRow;
-  /** Called on Escape, to return focus to the row. */
+  /** Called on Escape, to return the focus to the row. */
   onleave: () => void;
 }
 
 const { model, own, runner, entry, onleave }: Props = $props();
 const app = useApp();
 const w = useMessages(notesMessages);
-const language = $derived(app.i18n.language);
-const experiment = $derived(entry.row.etcd.tryIt);
-const test = $derived(entry.row.test);
-const noTry = $derived(entry.row.etcd.noTry);
 const experimentText = useMessages(experimentMessages);
+const language = $derived(app.i18n.language);
+const { test, etcd } = $derived(entry.row);
+const span = $derived(model.systems.length);
 
-let pane: HTMLElement | undefined = $state();
 let field: OwnNoteField | undefined = $state();
 let panel: ExperimentPanel | undefined = $state();
-
-// Scrolls to the top when another row opens.
-$effect(() => {
-  void entry.key;
-  pane?.scrollTo({ top: 0 });
-});
 
 function onkeydown(event: KeyboardEvent): void {
   if (event.key !== 'Escape' || event.defaultPrevented) return;
   event.preventDefault();
   onleave();
-}
-
-export function focus(): void {
-  pane?.focus();
 }
 
 export function note(): void {
@@ -55,41 +44,22 @@ export function run(): void {
 }
 </script>
 
-<!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (a scrolling page has to take the focus; Esc from any control inside leaves it) -->
-<section
-  bind:this={pane}
-  class="detail"
-  tabindex="0"
-  aria-label={w('detail', { row: entry.row.label[language] })}
-  data-testid="note-detail"
-  {onkeydown}
->
-  <header>
-    <p>{entry.topic.title[language]}</p>
-    <h2 data-testid="note-title">{entry.row.label[language]}</h2>
-  </header>
-  <div class="claims">
+<div class="detail" role="presentation" data-testid="note-detail" {onkeydown}>
+  <div class="line" role="row">
+    <div class="name" role="rowheader">{w('documented')}</div>
     {#each model.systems as system (system)}
       {@const claim = entry.row[system]}
-      <div class="claim" data-testid="claim-{system}">
-        <h3>{SYSTEM_NAMES[system]}</h3>
+      <div class="cell" role="cell" data-testid="claim-{system}">
         <p>{claim[language]}</p>
-        {#if test !== undefined}
-          {@const { version, date } = test[system]}
-          <p class="tested" data-testid="tested-{system}">
-            <span>{w('testedOn', { version, date })}</span>
-            {test[system][language]}
-          </p>
-        {/if}
         <ul aria-label="{w('sources')}: {SYSTEM_NAMES[system]}">
           {#each claim.sources as source (`${source.url}#${source.section}`)}
-            <li>
+            <li class="faint">
               <a
                 href={source.url}
                 target="_blank"
                 rel="noreferrer noopener"
                 title={source.url}>{source.title}<span class="sr-only"> ({w('opensOutside')})</span></a>
-              <span class="section">{source.section}</span>
+              <span>· {source.section}</span>
             </li>
           {/each}
         </ul>
@@ -97,109 +67,65 @@ export function run(): void {
     {/each}
   </div>
   {#if test !== undefined}
-    <div class="claim" data-testid="test-method">
-      <h3>{w('testMethod')}</h3>
-      <p class="method">{test.method[language]}</p>
+    <div class="line" role="row">
+      <div class="name" role="rowheader">{w('testResult')}</div>
+      {#each model.systems as system (system)}
+        {@const { version, date } = test[system]}
+        <div class="cell" role="cell" data-testid="tested-{system}">
+          <p>{test[system][language]}</p>
+          <p class="faint">{w('testedOn', { version, date })}</p>
+        </div>
+      {/each}
+    </div>
+    <div class="line" role="row" data-testid="test-method">
+      <div class="name" role="rowheader">{w('testMethod')}</div>
+      <div class="across" role="cell" aria-colspan={span}>{test.method[language]}</div>
     </div>
   {/if}
-  {#key entry.key}
-    <OwnNoteField bind:this={field} {own} noteKey={entry.key} />
-    {#if experiment !== undefined && model.systems.includes('etcd')}
-      <ExperimentPanel bind:this={panel} {runner} {experiment} />
-    {:else if noTry !== undefined && model.systems.includes('etcd')}
-      <p class="no-try" data-testid="no-experiment">
-        {experimentText('ui.noTry', { why: noTry[language] })}
-      </p>
+  <div class="line" role="row">
+    <div class="name beside-control" role="rowheader">{w('ownTitle')}</div>
+    <div class="across" role="cell" aria-colspan={span}>
+      <OwnNoteField bind:this={field} {own} noteKey={entry.key} />
+    </div>
+  </div>
+  {#if model.systems.includes('etcd')}
+    {#if etcd.tryIt !== undefined}
+      <div role="row">
+        <div role="cell" aria-colspan={span + 1}>
+          <ExperimentPanel bind:this={panel} {runner} experiment={etcd.tryIt} />
+        </div>
+      </div>
+    {:else if etcd.noTry !== undefined}
+      <div class="line" role="row">
+        <div class="name" role="rowheader">{experimentText('ui.title')}</div>
+        <div class="across faint" role="cell" aria-colspan={span} data-testid="no-experiment">
+          {experimentText('ui.noTry', { why: etcd.noTry[language] })}
+        </div>
+      </div>
     {/if}
-  {/key}
-</section>
+  {/if}
+</div>
 
 <style>
   .detail {
-    position: relative;
-    min-width: 0;
-    min-height: 0;
-    padding-bottom: var(--s-6);
-    border-left: 1px solid var(--line-1);
-    overflow: auto;
-  }
-  @container pane (700px < width <= 900px) {
-    .detail {
-      border-top: 1px solid var(--line-2);
-      border-left: 0;
-    }
-    .claims {
-      display: flex;
-    }
-    .claim {
-      flex: 1;
-      min-width: 0;
-    }
-  }
-  .detail:focus-visible {
-    outline-offset: -2px;
-  }
-  header,
-  .claim {
-    padding: 0 var(--gutter);
-  }
-  header {
-    padding-top: var(--s-4);
-  }
-  header p {
-    color: var(--fg-3);
-    font-size: var(--text-sm);
-    line-height: var(--lh-sm);
-  }
-  h2 {
-    font-size: var(--text-lg);
-    line-height: var(--lh-lg);
-    font-weight: var(--weight-strong);
-  }
-  .claim {
-    margin-top: var(--s-3);
-  }
-  h3 {
-    font-size: var(--text-sm);
-    font-weight: var(--weight-strong);
-  }
-  ul {
-    margin-top: 2px;
-    font-size: var(--text-sm);
-    line-height: 17px;
-  }
-  li + li {
-    margin-top: 2px;
-  }
-  .tested,
-  .method {
-    font-size: var(--text-sm);
-    line-height: 17px;
-  }
-  .tested {
-    margin: var(--s-1) 0;
-    padding-left: var(--s-2);
-    border-left: 2px solid var(--line-2);
-  }
-  .tested span {
-    display: block;
-    color: var(--fg-3);
-  }
-  .method {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s-3);
+    padding-block: var(--s-1) var(--s-4);
     color: var(--fg-2);
   }
-  .no-try {
-    margin: var(--s-4) var(--gutter) 0;
-    padding-top: var(--s-3);
-    border-top: 1px solid var(--line-1);
-    color: var(--fg-3);
-    font-size: var(--text-sm);
-    line-height: 18px;
-  }
-  .section {
+  /* Aligned with the label of the row, after its arrow. */
+  .detail :global(.name) {
+    padding-left: 13px;
     color: var(--fg-3);
   }
-  .section::before {
-    content: '· ';
+  .beside-control {
+    padding-top: 5px;
+  }
+  .cell {
+    padding-left: var(--mark);
+  }
+  li {
+    margin-top: var(--s-1);
   }
 </style>

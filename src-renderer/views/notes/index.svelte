@@ -1,10 +1,12 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import SearchField from '#components/controls/SearchField.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
@@ -23,7 +25,7 @@ import { fitMessages } from './fit-messages.ts';
 import Matrix from './Matrix.svelte';
 import { notesMessages } from './messages.ts';
 import { NotesModel, SYSTEM_NAMES, SYSTEMS } from './notes-model.svelte.ts';
-import { noteKey, OwnNotesModel } from './own-notes.svelte.ts';
+import { OwnNotesModel } from './own-notes.svelte.ts';
 import RowDetail from './RowDetail.svelte';
 
 const { cluster, client }: Omit<ViewProps, 'cluster'> & { cluster: ClusterSummary | null } =
@@ -34,17 +36,31 @@ const fitText = useMessages(fitMessages);
 const own = useKept('own notes', () => new OwnNotesModel(client));
 const model = untrack(() => new NotesModel(client, own));
 const runner = untrack(() => new ExperimentRunner(client, cluster?.id ?? null));
+const fit = useKeptState<{ answers: Answers }>('fit', { answers: {} });
+const scroll = useScroll('matrix');
 
 let search: HTMLInputElement | undefined = $state();
 let matrix: Matrix | undefined = $state();
 let detail: RowDetail | undefined = $state();
-let page = $state<'fit' | 'table'>('fit');
-const fit = useKeptState<{ answers: Answers }>('fit', { answers: {} });
-const scroll = useScroll('matrix');
+let menuButton: HTMLButtonElement | undefined = $state();
+let isMenuOpen = $state(false);
 
 const language = $derived(app.i18n.language);
-const shown = $derived(model.shown(language));
-const open = $derived(model.open(shown));
+const groups = $derived(model.groups(language));
+const shown = $derived(model.page === 'table' ? groups.flatMap(({ rows }) => rows) : []);
+const current = $derived(shown.find(({ key }) => key === model.currentKey));
+const systemItems: MenuItem[] = $derived(
+  (['all', ...SYSTEMS] as const)
+    .filter((system) => system !== model.system)
+    .map((system) => ({
+      id: `notes-system-${system}`,
+      label: system === 'all' ? w('allSystems') : w('onlySystem', { name: SYSTEM_NAMES[system] }),
+      run: () => {
+        model.page = 'table';
+        model.system = system;
+      },
+    })),
+);
 
 onMount(() => {
   void model.load();
@@ -57,118 +73,147 @@ onMount(() => {
 
 keepFields('runner', runner, ['chosenId']);
 usePlace({
-  read: () => {
-    if (page === 'fit') return {};
-    return {
-      page,
-      search: model.query,
-      topic: model.topicId,
-      system: model.system === 'all' ? null : model.system,
-      show: model.show === 'all' ? null : model.show,
-      open: model.openKey,
-    };
-  },
+  read: () => model.place(),
   go: (params) => {
-    const { search = '', topic = '', system, show, row, open = null } = params;
-    page = params.page === 'table' || topic !== '' ? 'table' : 'fit';
-    model.query = search;
-    model.topicId = topic;
-    model.system = SYSTEMS.find((one) => one === system) ?? 'all';
-    model.show = show === 'own' ? show : 'all';
-    // A link names a row within its topic.
-    model.openKey = row === undefined ? open : noteKey(topic, row);
-    if (row !== undefined) scroll.topPx = 0;
+    model.go(params);
+    if (params.row !== undefined) scroll.topPx = 0;
   },
   steps: ['page', 'open'],
 });
-// Search results are rows of the full comparison.
-$effect(() => {
-  if (model.query.trim() !== '') page = 'table';
-});
 $effect(() =>
   registerAll(app.shortcuts, [
-    { keys: '/', label: () => w('search'), group: () => w('title'), run: () => search?.focus() },
+    { keys: '/', label: () => w('search'), group: () => w('title'), run: () => void focusSearch() },
     {
       keys: 'n',
       label: () => w('ownShortcut'),
       group: () => w('title'),
-      when: () => page === 'table',
-      run: () => detail?.note(),
+      when: () => current !== undefined,
+      run: () => void openCurrent().then(() => detail?.note()),
     },
     {
       keys: 't',
       label: () => w('tryShortcut'),
       group: () => w('title'),
-      when: () =>
-        page === 'table' && open?.row.etcd.tryIt !== undefined && model.systems.includes('etcd'),
-      run: () => detail?.run(),
+      when: () => current?.row.etcd.tryIt !== undefined && model.systems.includes('etcd'),
+      run: () => void openCurrent().then(() => detail?.run()),
     },
   ]),
 );
-// Offers the topics in the command palette while this view is open.
 $effect(() =>
-  app.offer(() =>
-    model.topics.map((topic) => ({
+  app.offer(() => [
+    ...model.topics.map((topic) => ({
       id: `note-${topic.id}`,
-      label: () => `${w('title')}: ${topic.title[language]}`,
+      label: () => `${w('comparison')}: ${topic.title[language]}`,
       icon: 'book',
-      run: () => {
-        page = 'table';
-        model.clearFilters();
-        model.topicId = topic.id;
-      },
+      run: () => model.go({ page: 'table', topic: topic.id }),
     })),
-  ),
+    ...systemItems.map(({ id, label, run }) => ({ id, label: () => label, icon: 'filter', run })),
+  ]),
 );
 
-function showRow(key: string): void {
-  model.clearFilters();
-  model.openKey = key;
-  scroll.topPx = 0;
-  page = 'table';
-  void backToRow();
+async function focusSearch(): Promise<void> {
+  model.page = 'table';
+  await tick();
+  search?.focus();
 }
 
-async function backToRow(): Promise<void> {
+function onSearchKey(event: KeyboardEvent): void {
+  if (event.key === 'Escape') model.query = '';
+  if (event.key !== 'ArrowDown') return;
+  event.preventDefault();
+  matrix?.focusRow();
+}
+
+async function openCurrent(): Promise<void> {
+  model.open(model.currentKey);
   await tick();
-  matrix?.focusOpen();
+}
+
+async function showRow(key: string): Promise<void> {
+  model.go({ open: key });
+  scroll.topPx = 0;
+  await tick();
+  matrix?.focusRow();
 }
 </script>
+
+{#snippet toolbar()}
+  <div class="bar">
+    <SearchField
+      bind:value={model.query}
+      bind:element={search}
+      label={w('search')}
+      placeholder={w('search')}
+      kbd="/"
+      width="min(20rem, max(12rem, 26cqw))"
+      testid="notes-search"
+      onkeydown={onSearchKey}
+    />
+    <Segments
+      bind:value={() => model.scope, (scope) => model.setScope(scope)}
+      label={w('show')}
+      testid="notes-show"
+      options={[
+        { value: 'key' as const, label: w('showKey') },
+        { value: 'all' as const, label: w('showAllRows', { n: model.rows.length }) },
+        { value: 'own' as const, label: w('showOwn') },
+      ]}
+    />
+    {#if model.scope === 'all' || model.topicId !== ''}
+      <Select
+        bind:value={model.topicId}
+        label={w('topic')}
+        hideLabel
+        width="min(14rem, 20cqw)"
+        testid="notes-topic"
+        options={[
+          { value: '', label: w('allTopics') },
+          ...model.topics.map(({ id, title }) => ({ value: id, label: title[language] })),
+        ]}
+      />
+    {/if}
+    {#if model.isFiltered}
+      <Button variant="quiet" testid="notes-clear" onclick={() => model.clearFilters()}>
+        {w('clearFilters')}
+      </Button>
+    {/if}
+  </div>
+{/snippet}
 
 <div class="view" data-testid="view-notes">
   <header class="view-head">
     <h1>{w('title')}</h1>
     <p class="say ell" role="status" data-testid="notes-say">
-      {page === 'table' && model.isFiltered && model.loaded
-        ? w('found', { n: shown.length, total: model.total })
-        : w('summary')}
+      {#if model.page === 'table' && model.isFiltered && model.loaded}
+        {w('found', { n: shown.length, total: model.rows.length })}
+      {/if}
     </p>
     <div class="acts">
       <Segments
-        bind:value={page}
+        bind:value={model.page}
         label={w('page')}
         testid="notes-page"
         options={[
-          { value: 'fit' as const, label: fitText('ui.title') },
           { value: 'table' as const, label: w('comparison') },
+          { value: 'fit' as const, label: fitText('ui.title') },
         ]}
       />
-      <TextField
-        bind:value={model.query}
-        bind:element={search}
-        label={w('search')}
-        hideLabel
-        icon="search"
-        placeholder={w('searchPlaceholder')}
-        kbd="/"
-        width="min(200px, 19cqw)"
-        testid="notes-search"
-        onkeydown={(event) => {
-          if (event.key === 'Escape') model.query = '';
-          if (event.key !== 'ArrowDown') return;
-          event.preventDefault();
-          matrix?.focusOpen();
-        }}
+      <IconButton
+        bind:element={menuButton}
+        icon="more"
+        label={w('more')}
+        haspopup="menu"
+        expanded={isMenuOpen}
+        testid="notes-more"
+        onclick={() => (isMenuOpen = !isMenuOpen)}
+      />
+      <Menu
+        open={isMenuOpen}
+        anchor={menuButton}
+        align="end"
+        label={w('more')}
+        items={systemItems}
+        onclose={() => (isMenuOpen = false)}
       />
     </div>
   </header>
@@ -180,101 +225,40 @@ async function backToRow(): Promise<void> {
     <Skeleton label={w('loading')} columns={['16%', '24%', '24%', '24%']} />
   {:else if model.topics.length === 0}
     <EmptyState title={w('emptyTitle')} />
-  {:else if page === 'fit'}
-    <FitPage bind:answers={fit.answers} rows={model.rows} onrow={showRow} />
+  {:else if model.page === 'fit'}
+    <FitPage bind:answers={fit.answers} rows={model.rows} onrow={(key) => void showRow(key)} />
   {:else}
-    <div class="bar">
-      <Select
-        bind:value={model.topicId}
-        label={w('topic')}
-        hideLabel
-        width="190px"
-        testid="notes-topic"
-        options={[
-          { value: '', label: w('allTopics') },
-          ...model.topics.map(({ id, title }) => ({ value: id, label: title[language] })),
-        ]}
-      />
-      <Segments
-        bind:value={model.system}
-        label={w('systems')}
-        testid="notes-system"
-        options={[
-          { value: 'all' as const, label: w('allSystems') },
-          ...SYSTEMS.map((system) => ({ value: system, label: SYSTEM_NAMES[system] })),
-        ]}
-      />
-      <Select
-        bind:value={model.show}
-        label={w('show')}
-        hideLabel
-        width="160px"
-        testid="notes-show"
-        options={[
-          { value: 'all' as const, label: w('showAllRows') },
-          { value: 'own' as const, label: w('showOwn') },
-        ]}
-      />
-      {#if model.isFiltered}
-        <Button variant="quiet" testid="notes-clear" onclick={() => model.clearFilters()}>
-          {w('clearFilters')}
-        </Button>
-      {/if}
-    </div>
-    {#if open === null}
+    {@render toolbar()}
+    {#if shown.length > 0}
+      <Matrix bind:this={matrix} {model} {own} {groups} {scroll}>
+        {#snippet details(entry)}
+          <RowDetail bind:this={detail} {model} {own} {runner} {entry} onleave={() => matrix?.focusRow(entry.key)} />
+        {/snippet}
+      </Matrix>
+    {:else if model.scope === 'own' && own.loading.error !== null}
+      <EmptyState title={w('ownLoadFailed', { error: own.loading.errorText })} testid="notes-own-failed">
+        <Button onclick={() => void own.load()}>{w('retry')}</Button>
+      </EmptyState>
+    {:else if model.scope === 'own' && own.loading.isRunning}
+      <Skeleton label={w('loading')} columns={['16%', '24%', '24%', '24%']} />
+    {:else if model.isSearching || model.topicId !== ''}
       <EmptyState title={w('noMatchTitle')} testid="notes-none">
         <Button onclick={() => model.clearFilters()}>{w('clearFilters')}</Button>
       </EmptyState>
     {:else}
-      <div class="split">
-        <Matrix
-          bind:this={matrix}
-          {model}
-          {own}
-          {shown}
-          {scroll}
-          {open}
-          onenter={() => detail?.focus()}
-        />
-        <RowDetail
-          bind:this={detail}
-          {model}
-          {own}
-          {runner}
-          entry={open}
-          onleave={() => void backToRow()}
-        />
-      </div>
+      <EmptyState title={w('noOwnTitle')} text={w('noOwnText')} testid="notes-no-own">
+        <Button onclick={() => model.setScope('key')}>{w('backToKey')}</Button>
+      </EmptyState>
     {/if}
   {/if}
 </div>
 
 <style>
-  .split {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) 420px;
-    flex: 1;
-    min-height: 0;
-  }
-  @container pane (max-width: 1132px) {
-    .split {
-      grid-template-columns: minmax(0, 1fr) 332px;
-    }
-  }
-  /* Moves the detail pane below the table, so that each store keeps its column. */
-  @container pane (max-width: 900px) {
-    .split {
-      grid-template: minmax(0, 3fr) minmax(0, 2fr) / minmax(0, 1fr);
-    }
-  }
   @container pane (max-width: 700px) {
     /* The controls get a line of their own. */
     .view-head {
       flex-wrap: wrap;
       padding-block: var(--s-2);
-    }
-    .split {
-      grid-template: minmax(0, 1fr) / minmax(0, 2fr) minmax(0, 3fr);
     }
   }
 </style>

@@ -2,10 +2,15 @@ import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { NoteRow, NoteSystem, NoteTopic } from '#contract/notes/notes.ts';
 import type { Language } from '#lib/format.ts';
+import { fill } from '#lib/i18n/catalogue.ts';
+import type { ViewParams } from '#lib/view.ts';
+import { KEY_DIFFERENCES, KEY_HEADINGS, KEY_ROWS } from './key-differences.ts';
+import { notesMessages } from './messages.ts';
 import { noteKey, type OwnNotesModel } from './own-notes.svelte.ts';
 
 export type SystemFilter = 'all' | NoteSystem;
-export type ShowFilter = 'all' | 'own';
+/** The key differences, all rows, or the rows with a note of the user's. */
+export type Scope = 'key' | 'all' | 'own';
 export const SYSTEMS: readonly NoteSystem[] = ['etcd', 'zookeeper', 'consul'];
 /** Product names, which are not translated. */
 export const SYSTEM_NAMES = { etcd: 'etcd', zookeeper: 'ZooKeeper', consul: 'Consul' } as const;
@@ -18,20 +23,38 @@ export interface TopicRow {
   key: string;
 }
 
+/** The visible rows under one heading. There is at least one. */
+export interface RowGroup {
+  id: string;
+  title: string;
+  summary: string | null;
+  rows: TopicRow[];
+}
+
 const NO_KEYWORDS = { en: '', zh: '' };
 
-/** The topics, the filters and the open row. */
+/** The topics, the page, the filters and the open row. */
 export class NotesModel {
   topics = $state.raw<readonly NoteTopic[]>([]);
   loaded = $state(false);
   readonly loading = new Call();
+  page = $state<'table' | 'fit'>('table');
   query = $state('');
   /** An empty string selects all topics. */
   topicId = $state('');
   system = $state<SystemFilter>('all');
-  show = $state<ShowFilter>('all');
   openKey = $state<string | null>(null);
+  /** The row that was last focused or opened. The shortcuts act on it. */
+  currentKey = $state<string | null>(null);
+  #chosenScope = $state<Scope>('key');
 
+  readonly isSearching = $derived(this.query.trim() !== '');
+  /** A search or a topic widens the key differences to all rows, until it is cleared. */
+  readonly scope: Scope = $derived(
+    this.#chosenScope === 'key' && (this.isSearching || this.topicId !== '')
+      ? 'all'
+      : this.#chosenScope,
+  );
   readonly systems: readonly NoteSystem[] = $derived.by(() =>
     this.system === 'all' ? SYSTEMS : [this.system],
   );
@@ -41,10 +64,7 @@ export class NotesModel {
       topic.rows.map((row) => ({ topic, row, key: noteKey(topic.id, row.id) })),
     ),
   );
-  readonly total = $derived(this.rows.length);
-  readonly isFiltered = $derived(
-    this.query.trim() !== '' || this.topicId !== '' || this.system !== 'all' || this.show !== 'all',
-  );
+  readonly isFiltered = $derived(this.isSearching || this.topicId !== '' || this.system !== 'all');
   readonly #client: Pick<ContractClient, 'call'>;
   readonly #own: OwnNotesModel;
 
@@ -60,41 +80,90 @@ export class NotesModel {
     this.loaded = true;
   }
 
+  /** Returns the route's parameters. The key differences have no `page`, and `page=table` means all rows. */
+  place(): Record<string, string | null> {
+    if (this.page === 'fit') return { page: 'fit' };
+    return {
+      page: this.#chosenScope === 'key' ? null : 'table',
+      search: this.query,
+      topic: this.topicId,
+      system: this.system === 'all' ? null : this.system,
+      show: this.#chosenScope === 'own' ? 'own' : null,
+      open: this.openKey,
+    };
+  }
+
+  /** Shows the place that a route names. */
+  go({ page, search = '', topic = '', system, show, row, open }: ViewParams): void {
+    this.page = page === 'fit' ? 'fit' : 'table';
+    this.query = search;
+    this.topicId = topic;
+    this.system = SYSTEMS.find((one) => one === system) ?? 'all';
+    if (show === 'own') this.#chosenScope = 'own';
+    else this.#chosenScope = page === 'table' ? 'all' : 'key';
+    // A link names a row within its topic.
+    this.open(row === undefined ? (open ?? null) : noteKey(topic, row));
+  }
+
+  /** Shows another set of rows, and closes the open one. */
+  setScope(scope: Scope): void {
+    this.#chosenScope = scope;
+    this.openKey = null;
+    if (scope === 'all') return;
+    this.query = '';
+    this.topicId = '';
+  }
+
+  /** Expands a row, or none. A row that is not a key difference switches to all rows, so that it stays visible. */
+  open(key: string | null): void {
+    this.openKey = key;
+    if (key === null) return;
+    this.currentKey = key;
+    if (this.#chosenScope === 'key' && !KEY_ROWS.includes(key)) this.#chosenScope = 'all';
+  }
+
   clearFilters(): void {
     this.query = '';
     this.topicId = '';
     this.system = 'all';
-    this.show = 'all';
   }
 
-  /** Returns the rows that pass the filters. Every search term must occur in the current language or in English. */
-  shown(language: Language): TopicRow[] {
-    const words = this.query
-      .toLowerCase()
-      .split(/\s+/u)
-      .filter((word) => word !== '');
-    const isInTopic = ({ topic }: TopicRow) => this.topicId === '' || topic.id === this.topicId;
-    return this.rows.filter((entry) => isInTopic(entry) && this.#fits(entry, words, language));
+  /** Returns the visible rows by heading. Every search term must occur in the current language or in English. */
+  groups(language: Language): RowGroup[] {
+    const groups = this.scope === 'key' ? this.#keyGroups(language) : this.#topicGroups(language);
+    return groups.filter(({ rows }) => rows.length > 0);
   }
 
-  /** Returns the open row, or the first visible row if the filters hide it. */
-  open(shown: readonly TopicRow[]): TopicRow | null {
-    return shown.find(({ key }) => key === this.openKey) ?? shown[0] ?? null;
+  #keyGroups(language: Language): RowGroup[] {
+    return KEY_HEADINGS.map((id) => ({
+      id: `key-${id}`,
+      title: fill(notesMessages[language][`heading.${id}`]),
+      summary: null,
+      rows: KEY_DIFFERENCES[id].flatMap((key) => this.rows.filter((entry) => entry.key === key)),
+    }));
   }
 
-  /** Moves the selection by this many rows, stopping at either end. */
-  step(shown: readonly TopicRow[], by: number): TopicRow | null {
-    const at = shown.findIndex(({ key }) => key === this.open(shown)?.key);
-    const next = shown[Math.max(0, Math.min(shown.length - 1, at + by))] ?? null;
-    if (next !== null) this.openKey = next.key;
-    return next;
+  #topicGroups(language: Language): RowGroup[] {
+    const words = this.query.toLowerCase().match(/\S+/gu) ?? [];
+    const hasSummaries = this.scope === 'all' && !this.isSearching;
+    return this.topics
+      .filter(({ id }) => this.topicId === '' || id === this.topicId)
+      .map((topic) => ({
+        id: topic.id,
+        title: topic.title[language],
+        summary: hasSummaries ? topic.summary[language] : null,
+        rows: this.rows.filter(
+          (entry) => entry.topic === topic && this.#fits(entry, words, language),
+        ),
+      }));
   }
 
   #fits({ topic, row, key }: TopicRow, words: readonly string[], language: Language): boolean {
     const own = this.#own.textOf(key);
-    if (this.show === 'own' && own.trim() === '') return false;
+    // The open row stays, so that its field does not vanish when the user clears it to type another note.
+    if (this.scope === 'own' && own.trim() === '' && key !== this.openKey) return false;
     if (words.length === 0) return true;
-    const claims = this.systems.map((system) => row[system]);
+    const claims = this.systems.flatMap((system) => [row[system], row[system].verdict]);
     // Technical terms can be searched in English in either language.
     const cells = [topic.title, row.label, row.words ?? NO_KEYWORDS, ...claims];
     const texts = cells.map((cell) => `${cell[language]} ${cell.en}`);

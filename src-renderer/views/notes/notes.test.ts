@@ -2,9 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import type { NoteTopic } from '#contract/notes/notes.ts';
+import type { NoteMark, NoteTopic } from '#contract/notes/notes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { NotesModel } from './notes-model.svelte.ts';
+import { KEY_ROWS } from './key-differences.ts';
+import { NotesModel, SYSTEMS } from './notes-model.svelte.ts';
 import { OwnNotesModel } from './own-notes.svelte.ts';
 
 const text = (en: string, zh: string) => ({ en, zh });
@@ -35,7 +36,7 @@ const ownTopics: NoteTopic[] = [
   },
 ];
 
-/** Loads the shipped topics for the search tests. */
+/** Loads the shipped topics for the tests of the search and the key differences. */
 function shippedTopics(): NoteTopic[] {
   const folder = join(import.meta.dirname, '../../../resources/notes');
   const names = readdirSync(folder).filter((name) => /^\d/.test(name));
@@ -49,20 +50,22 @@ async function loaded(topics: NoteTopic[] = ownTopics) {
   const done = model.load();
   fake.lastCall('notes.list').resolve(topics);
   await done;
-  const keys = (language: 'en' | 'zh' = 'en') => model.shown(language).map(({ key }) => key);
+  const keys = (language: 'en' | 'zh' = 'en') =>
+    model.groups(language).flatMap(({ rows }) => rows.map(({ key }) => key));
   return { model, own, keys };
 }
 
 describe('NotesModel', () => {
-  it('shows every row of every topic, and opens the first by default', async () => {
+  it('shows every row under its topic, with the summaries unless the user searches', async () => {
     const { model, keys } = await loaded();
+    model.setScope('all');
     expect(keys()).toEqual(['consensus/who', 'consensus/how', 'limits/size']);
-    expect([model.total, model.isFiltered]).toEqual([3, false]);
-    expect(model.open(model.shown('en'))?.key).toBe('consensus/who');
-    model.openKey = 'limits/size';
-    expect(model.open(model.shown('en'))?.row.id).toBe('size');
-    model.openKey = 'no/such';
-    expect(model.open(model.shown('en'))?.key).toBe('consensus/who');
+    expect(model.groups('zh')).toMatchObject([
+      { title: '共识', summary: '-' },
+      { title: '限制', summary: '-' },
+    ]);
+    model.query = 'jute';
+    expect(model.groups('en')).toMatchObject([{ title: 'Limits', summary: null }]);
   });
 
   it('matches all words of a query, in the current language or in English', async () => {
@@ -76,7 +79,6 @@ describe('NotesModel', () => {
     expect(keys()).toEqual(['consensus/how']);
     model.query = 'zab jute';
     expect(keys()).toEqual([]);
-    expect(model.open(model.shown('en'))).toBeNull();
   });
 
   it.each([
@@ -93,6 +95,8 @@ describe('NotesModel', () => {
     ['kubernetes', 'choosing/kubernetes', 'kubernetes'],
     ['backup', 'operations/backup', '备份'],
     ['service mesh', 'discovery/mesh', '服务网格'],
+    // Only the verdict has these words.
+    ['barely documented', 'operations/upgrade', '文档很少'],
   ])('finds “%s” in the row %s, in both languages', async (en, key, zh) => {
     const { model, keys } = await loaded(shippedTopics());
     model.query = en;
@@ -115,25 +119,26 @@ describe('NotesModel', () => {
     model.topicId = 'limits';
     expect(keys()).toEqual(['limits/size']);
     model.clearFilters();
-    model.show = 'own';
+    model.setScope('own');
     expect(keys()).toEqual([]);
     own.write('limits/size', 'our values are small');
     expect(keys()).toEqual(['limits/size']);
-    model.show = 'all';
+    model.setScope('all');
     model.query = 'values';
     expect(keys()).toEqual(['limits/size']);
     model.clearFilters();
     expect([keys().length, model.isFiltered]).toEqual([3, false]);
   });
 
-  it('steps through the rows and stops at either end', async () => {
-    const { model } = await loaded();
-    const shown = model.shown('en');
-    expect(model.step(shown, 1)?.key).toBe('consensus/how');
-    expect(model.step(shown, 99)?.key).toBe('limits/size');
-    expect(model.step(shown, 1)?.key).toBe('limits/size');
-    expect(model.step(shown, -99)?.key).toBe('consensus/who');
-    expect(model.step([], 1)).toBeNull();
+  it('keeps the open row among the personal notes while its note is empty', async () => {
+    const { model, own, keys } = await loaded();
+    own.write('limits/size', 'our values are small');
+    model.setScope('own');
+    model.open('limits/size');
+    own.write('limits/size', '');
+    expect(keys()).toEqual(['limits/size']);
+    model.open(null);
+    expect(keys()).toEqual([]);
   });
 
   it('reports the error if the notes cannot be loaded', async () => {
@@ -143,5 +148,72 @@ describe('NotesModel', () => {
     fake.lastCall('notes.list').reject(new ContractCallError('Unavailable', 'lost'));
     await done;
     expect([model.loading.errorText, model.loaded]).toEqual(['lost.', false]);
+  });
+});
+
+describe('the key differences', () => {
+  it('are at most 20 rows, which the view opens on', async () => {
+    const { model, keys } = await loaded(shippedTopics());
+    model.go({});
+    expect([model.page, model.scope, model.openKey]).toEqual(['table', 'key', null]);
+    expect(keys()).toEqual([...new Set(KEY_ROWS)]);
+    expect(keys().length).toBeLessThanOrEqual(20);
+  });
+
+  it.each(SYSTEMS)('include at least three rows in which only %s is the best', async (system) => {
+    const { model } = await loaded(shippedTopics());
+    const ranks: Record<NoteMark, number> = { yes: 2, partly: 1, no: 0, none: 0 };
+    const won = model.rows.filter(({ key, row }) => {
+      const rivals = SYSTEMS.filter((other) => other !== system);
+      const best = Math.max(...rivals.map((rival) => ranks[row[rival].verdict.mark]));
+      return KEY_ROWS.includes(key) && ranks[row[system].verdict.mark] > best;
+    });
+    expect(won.length).toBeGreaterThanOrEqual(3);
+  });
+
+  it('give way to all rows during a search, and return after it', async () => {
+    const { model, keys } = await loaded(shippedTopics());
+    model.query = 'zetcd';
+    expect([model.scope, keys()]).toEqual(['all', ['migration/proxy']]);
+    model.query = '';
+    expect([model.scope, keys()]).toEqual(['key', KEY_ROWS]);
+  });
+
+  it('do not return if the user has opened another row from the search', async () => {
+    const { model, keys } = await loaded(shippedTopics());
+    model.query = 'zetcd';
+    model.open('migration/proxy');
+    model.query = '';
+    expect(keys()).toContain('migration/proxy');
+  });
+});
+
+describe('the routes of the comparison', () => {
+  it.each([
+    [{ page: 'table' }, 98, null],
+    [{ page: 'table', open: 'history/space' }, 98, 'history/space'],
+    [{ page: 'table', search: 'zetcd', system: 'zookeeper' }, 1, null],
+    [{ page: 'table', show: 'own' }, 0, null],
+    [{ topic: 'history' }, 4, null],
+    [{ topic: 'history', row: 'space' }, 4, 'history/space'],
+    [{ open: 'history/space' }, 98, 'history/space'],
+    [{ open: 'watch/missed' }, KEY_ROWS.length, 'watch/missed'],
+  ])('%j shows %i rows and opens %s, also after a reload', async (params, count, openKey) => {
+    const { model, keys } = await loaded(shippedTopics());
+    model.go(params);
+    expect([keys().length, model.openKey]).toEqual([count, openKey]);
+
+    const place = Object.entries(model.place()).flatMap(([name, value]) =>
+      value ? [[name, value]] : [],
+    );
+    const again = await loaded(shippedTopics());
+    again.model.go(Object.fromEntries(place));
+    expect([again.keys(), again.model.openKey]).toEqual([keys(), openKey]);
+  });
+
+  it('names the questionnaire', async () => {
+    const { model } = await loaded();
+    model.go({ page: 'fit' });
+    expect([model.page, model.place()]).toEqual(['fit', { page: 'fit' }]);
   });
 });

@@ -227,9 +227,7 @@ test('logs and notes', async () => {
   await goTo('logs');
   await take('logs', 560);
   await goTo('notes');
-  for (const answer of ['needs.no', 'job.state', 'changes.no', 'takeover.yes']) {
-    await page.getByTestId(`fit-${answer}`).click();
-  }
+  await page.getByTestId('note-watch-missed').click();
   await take('notes', 900);
 });
 

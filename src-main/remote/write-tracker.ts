@@ -18,7 +18,7 @@ import { toRemoteError } from './errors.ts';
 const READS =
   /^(Range|Status|Hash|HashKV|Check|Authenticate|AuthStatus|LeaseTimeToLive|LeaseLeases|(Member|User|Role)(List|Get))$/;
 
-const current = new AsyncLocalStorage<WriteTracker>();
+const current = new AsyncLocalStorage<WriteTracker | undefined>();
 /** The storage slows every promise down in Node.js 20, so it is enabled only while a tracker is in use. */
 const active = new Set<WriteTracker>();
 
@@ -77,6 +77,11 @@ export function trackWrite<Request, Response>(
   if (tracker === undefined) return send();
   const name = methodName(method);
   return isRead(name, request) ? send() : tracker.record(name, request, send);
+}
+
+/** Runs auxiliary writes that must not count towards the outcome of the tracked work. */
+export function untracked<T>(work: () => T): T {
+  return current.getStore() === undefined ? work() : current.run(undefined, work);
 }
 
 function isRead(name: string, request: unknown): boolean {

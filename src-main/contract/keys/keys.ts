@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
+import { MAX_TTL_SECONDS } from '../leases/lease-time.ts';
 import type { KeyDetail, KeyHistoryPage, KeyPage } from './rows.ts';
 import { MAX_PUT_BYTES } from './size.ts';
 
@@ -65,6 +66,8 @@ export const KEY_CALLS = {
       value: bytes(MAX_PUT_BYTES),
       /** null detaches the lease. If absent, the key keeps its lease. */
       lease: leaseId.nullable().optional(),
+      /** Instead of `lease`: grants a lease of this many seconds for the key, and revokes it if the put is rejected. */
+      ttl: z.number().int().min(1).max(MAX_TTL_SECONDS).optional(),
       /** Compare-and-swap on this revision; 0 requires that the key does not exist. If absent, the put overwrites. */
       expectModRevision: revision.optional(),
       /**

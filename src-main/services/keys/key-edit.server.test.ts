@@ -5,6 +5,7 @@ import { type KeyOperation, MAX_EDITS_KEPT } from '#contract/keys/operations.ts'
 import { KVService } from '#proto/etcd/rpc.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { WriteTracker } from '#remote/write-tracker.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { newFolder } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
@@ -54,6 +55,26 @@ describe('undoing a change to one key', () => {
   beforeEach(() => {
     folder = newFolder();
     bulk = new BulkOperations(etcd, folder);
+  });
+
+  it('grants a lease for a TTL, and leaves none behind if the put is rejected', async () => {
+    const leases = async () => (await etcd.leases()).leases;
+    const create = (key: string, value: Buffer) => {
+      const input = { key: Buffer.from(key), value, ttl: 600, expectModRevision: 0 };
+      return editKey({ etcd, bulk }, { clusterId: 'c', ...input, undoable: true });
+    };
+    await create('timed', Buffer.from('v'));
+    const lease = (await read('timed'))?.lease ?? 0n;
+    expect((await etcd.leaseTimeToLive(lease, false)).grantedTTL).toBe(600);
+
+    const before = await leases();
+    const tracker = new WriteTracker();
+    const rejected = (key: string, value: Buffer) => tracker.run(() => create(key, value));
+    await expect(rejected('timed', Buffer.from('w'))).rejects.toMatchObject({ code: 'Conflict' });
+    await expect(rejected('large', Buffer.alloc(1_700_000))).rejects.toThrow(/large/);
+    tracker.dispose();
+    expect(await leases()).toHaveLength(before.length);
+    expect(tracker.outcome).toBe('notApplied');
   });
 
   it('restores the value and the lease after a compaction and a restart', async () => {

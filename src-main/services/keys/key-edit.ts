@@ -2,8 +2,10 @@
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { failure } from '../shared/errors.ts';
-import { hexToLease } from '../shared/ids.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { untracked } from '#remote/write-tracker.ts';
+import { failure, toContractError } from '../shared/errors.ts';
+import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { deleteKeys, putKey } from './keys.ts';
 
 /** A change to one key that has been applied. */
@@ -29,12 +31,36 @@ export function editKey(
   cluster: EditCluster,
   input: CallParsed<'keys.put'>,
 ): Promise<CallOutput<'keys.put'>> {
+  if (input.ttl !== undefined) return editWithNewLease(cluster, input, input.ttl);
   const write = () => putKey(cluster.etcd, input, {});
   if (input.undoable !== true) return write();
   return recorded(cluster, input.key, input.expectModRevision, write, (before) => ({
     value: Buffer.from(input.value),
     lease: input.lease === undefined ? (before?.lease ?? 0n) : hexToLease(input.lease ?? '0'),
   }));
+}
+
+/** The outcome of a failure is that of the put alone, because a lease without keys changes no data. */
+async function editWithNewLease(
+  cluster: EditCluster,
+  input: CallParsed<'keys.put'>,
+  ttl: number,
+): Promise<CallOutput<'keys.put'>> {
+  if (input.lease !== undefined) throw failure('InvalidArgument', 'ttl cannot be used with lease');
+  const { etcd } = cluster;
+  const granted = await untracked(() => etcd.leaseGrant({ TTL: ttl, ID: 0n }));
+  if (granted.error !== '') throw failure('FailedPrecondition', granted.error);
+  try {
+    return await editKey(cluster, { ...input, ttl: undefined, lease: leaseToHex(granted.ID) });
+  } catch (error) {
+    const isRejected =
+      error instanceof RemoteError
+        ? error.outcome !== 'unknown'
+        : toContractError(error).code === 'Conflict';
+    // After any other error the key may have been written, and revoking the lease would delete it.
+    if (isRejected) await untracked(() => etcd.leaseRevoke(granted.ID)).catch(() => {});
+    throw error;
+  }
 }
 
 export function removeKeys(

@@ -23,6 +23,7 @@ import { CreateForm } from '#views/keys/create-form.svelte.ts';
 import DeleteDialog from '#views/keys/DeleteDialog.svelte';
 import { DeletePlan } from '#views/keys/delete-plan.svelte.ts';
 import { Editor } from '#views/keys/detail/drafts/editor.svelte.ts';
+import { Preferences } from '#views/keys/detail/preferences.svelte.ts';
 import EncryptionDialog from '#views/keys/detail/schemas/EncryptionDialog.svelte';
 import SchemasDialog from '#views/keys/detail/schemas/SchemasDialog.svelte';
 import type { KeysModel } from '#views/keys/keys-model.svelte.ts';
@@ -162,9 +163,9 @@ function usersProps(fake: FakeClient) {
 
 function createDialog(fake: FakeClient, lease = ''): Rendered {
   const form = new CreateForm(fake.client, clusterId, '/a', lease);
-  const editor = new Editor(fake.client, clusterId, ignore);
+  const editor = new Editor(fake.client, clusterId);
   const handlers = { oncollected: ignore, oncreated: ignore, onopen: ignore };
-  return renderInApp(CreateDialog, { ...common, ...handlers, form, editor });
+  return renderInApp(CreateDialog, { ...common, ...handlers, form, editor, place });
 }
 
 const KEY_DIALOGS: readonly WriteDialogCase[] = [
@@ -210,12 +211,13 @@ const KEY_DIALOGS: readonly WriteDialogCase[] = [
     request: 'keys.changeAll',
     report: 'Saving the changes in dev',
     submit(fake) {
-      const editor = new Editor(fake.client, clusterId, ignore);
+      const editor = new Editor(fake.client, clusterId);
       editor.deleteLater([DETAIL]);
       const review = new ChangeReview(fake.client, clusterId, editor);
+      const preferences = new Preferences(null);
       const model = { operations: { client: fake.client } } as KeysModel;
       return submitted(
-        renderInApp(ReviewDialog, { model, review, cluster, refusal: null }),
+        renderInApp(ReviewDialog, { model, review, cluster, preferences, refusal: null }),
         'changes-save',
       );
     },

@@ -8,6 +8,8 @@ interface Props {
   options: readonly { value: T; label: string; disabled?: boolean }[];
   width?: string | undefined;
   size?: 'md' | 'sm' | undefined;
+  /** Draws no box, and is only as wide as the chosen option. */
+  isQuiet?: boolean | undefined;
   disabled?: boolean | undefined;
   testid?: string | undefined;
   onchange?: ((value: T) => void) | undefined;
@@ -20,6 +22,7 @@ let {
   options,
   width,
   size = 'md',
+  isQuiet = false,
   disabled = false,
   testid,
   onchange,
@@ -36,7 +39,7 @@ function changed({ currentTarget }: { currentTarget: HTMLSelectElement }): void 
 
 <div class="field" style:width>
   <label for={id} class={hideLabel ? 'sr-only' : 'field-label'}>{label}</label>
-  <div class={['box', size]}>
+  <div class={['box', size]} class:quiet={isQuiet}>
     <select
       {id}
       {disabled}
@@ -75,6 +78,16 @@ function changed({ currentTarget }: { currentTarget: HTMLSelectElement }): void 
     background: var(--bg-0);
     cursor: default;
     text-overflow: ellipsis;
+  }
+  .quiet select {
+    width: auto;
+    field-sizing: content;
+    border-color: transparent;
+    background: none;
+    color: var(--fg-2);
+  }
+  .quiet select:hover {
+    background: var(--bg-2);
   }
   select:disabled {
     border-color: var(--line-2);

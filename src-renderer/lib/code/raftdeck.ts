@@ -4,7 +4,7 @@
  */
 import type { ClusterKind } from '#contract/clusters/summary.ts';
 import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
-import { equalBytes } from '../bytes.ts';
+import { equalBytes, utf8Decode } from '../bytes.ts';
 import { inShell, type ShellText } from './command.ts';
 import { operands } from './etcdctl.ts';
 import { rangesOf } from './reads.ts';
@@ -40,6 +40,16 @@ export function changeCommand(
   const lease = action.kind === 'lease' ? [action.lease ?? 'none'] : [];
   const options = [...scopeWords(scope), ...renameWords(scope, action)];
   return keysCommand(place, action.kind, options, [...lease, ...keysOf(scope)]);
+}
+
+/** Returns the command that creates a key on a new lease, and never overwrites one. */
+export function createCommand(
+  place: CommandPlace,
+  key: Uint8Array,
+  value: Uint8Array,
+  ttlSeconds: number,
+): ShellText {
+  return keysCommand(place, 'put', ['--ttl', `${ttlSeconds}`, '--if-rev', '0'], [key, value]);
 }
 
 export function undoCommand(place: CommandPlace, id: string): ShellText {
@@ -85,7 +95,7 @@ function keysCommand(
   );
   const toArgument = (word: KeysWord) => {
     if (typeof word === 'string') return word;
-    return needsEscapes ? asciiEscapes(word) : String.fromCharCode(...word);
+    return needsEscapes ? asciiEscapes(word) : (utf8Decode(word) ?? '');
   };
   const name = cluster.kind === 'local' ? cluster.id : cluster.name;
   const saved = ['--cluster', name, ...(dataDir === null ? [] : ['--data-dir', dataDir])];

@@ -1,5 +1,6 @@
 <script lang="ts">
 import CallError from '#components/CallError.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import TextField from '#components/controls/TextField.svelte';
@@ -7,12 +8,15 @@ import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { hasTypedBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
-import { useMessages } from '#lib/context.ts';
+import { type CommandPlace, createCommand } from '#lib/code/raftdeck.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatTtl } from '#lib/format.ts';
 import type { CreateForm } from './create-form.svelte.ts';
-import CopyAs from './detail/CopyAs.svelte';
+import { commandChoice } from './detail/command-choice.ts';
 import { type Editor, MAX_DRAFTS } from './detail/drafts/editor.svelte.ts';
 import LeaseField from './LeaseField.svelte';
 import { keysMessages } from './messages.ts';
@@ -21,6 +25,7 @@ import ValueInput from './ValueInput.svelte';
 interface Props {
   form: CreateForm;
   reach: ClientSettings;
+  place: CommandPlace;
   editor: Editor;
   oncollected: (key: Uint8Array) => void;
   oncreated: (key: Uint8Array) => void;
@@ -29,7 +34,8 @@ interface Props {
   onclose: () => void;
 }
 
-const { form, reach, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
+const { form, reach, place, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
+const app = useApp();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
@@ -54,6 +60,22 @@ const valueError = $derived.by(() => {
   return w('tooLarge', { size: problem.bytes, max: problem.maxBytes });
 });
 const leaseError = $derived(form.problem('lease') === null ? null : w('leaseNotHex'));
+const ttlError = $derived(form.problem('ttl') && w('ttlInvalid', { max: MAX_TTL_SECONDS }));
+const hasTtl = $derived(form.ttlSeconds !== undefined);
+const ttlHint = $derived(
+  form.ttlSeconds === undefined
+    ? undefined
+    : w('ttlHint', { time: formatTtl(form.ttlSeconds, app.i18n.language) }),
+);
+/** etcdctl needs two commands for a TTL, and would leave the lease behind if the key exists. */
+const choice = $derived.by(() => {
+  const { keyBytes, valueBytes, leaseHex: lease, ttlSeconds } = form;
+  const label = w('createSubmit');
+  if (ttlSeconds !== undefined) {
+    return { label, command: createCommand(place, keyBytes, valueBytes, ttlSeconds) };
+  }
+  return commandChoice(label, putIf(keyBytes, valueBytes, 0, lease === '' ? {} : { lease }), reach);
+});
 
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
@@ -112,15 +134,29 @@ function onkeydown(event: KeyboardEvent): void {
         <p class="xs t-danger" role="alert" data-testid="create-value-error">{valueError}</p>
       {/if}
     </div>
-    <LeaseField
-      bind:value={form.lease}
-      label={w('createLease')}
-      none={w('leaseNone')}
-      error={leaseError}
-      read={() => form.readLeases()}
-      testid="create-lease"
-      {onkeydown}
-    />
+    <div class="expiry">
+      <TextField
+        bind:value={form.ttl}
+        label={w('createTtl')}
+        placeholder={w(form.lease === '' ? 'ttlNone' : 'ttlOfLease')}
+        disabled={form.lease !== ''}
+        error={ttlError}
+        hint={ttlHint}
+        testid="create-ttl"
+        {onkeydown}
+      />
+      <fieldset disabled={hasTtl}>
+        <LeaseField
+          bind:value={form.lease}
+          label={w('createLease')}
+          none={w('leaseNone')}
+          error={leaseError}
+          read={() => form.readLeases()}
+          testid="create-lease"
+          {onkeydown}
+        />
+      </fieldset>
+    </div>
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>
   {#if laterError !== null}<Notice tone="danger" testid="create-later-error">{laterError}</Notice>{/if}
@@ -145,14 +181,12 @@ function onkeydown(event: KeyboardEvent): void {
     </div>
   {/if}
   {#snippet footer()}
-    {#if form.problems.length === 0}
-      {@const lease = form.leaseHex === '' ? {} : { lease: form.leaseHex }}
-      {@const action = () => putIf(form.keyBytes, form.valueBytes, 0, lease)}
-      <CopyAs {reach} testid="create-copy-as" actions={[{ verb: 'Save', action }]} />
-    {/if}
+    {#if form.problems.length === 0}<CommandButton choices={[choice]} testid="create-code" />{/if}
     <span class="grow"></span>
     <CancelButton running={form.call.isRunning} {onclose} />
-    <Button title={w('laterHint')} testid="create-later" onclick={() => void collect()}>{w('createLater')}</Button>
+    <Button disabled={hasTtl} title={w(hasTtl ? 'ttlNotLater' : 'laterHint')} testid="create-later" onclick={() => void collect()}>
+      {w('createLater')}
+    </Button>
     <Button
       variant="primary"
       busy={form.call.isRunning}
@@ -167,6 +201,11 @@ function onkeydown(event: KeyboardEvent): void {
   form {
     display: flex;
     flex-direction: column;
+    gap: var(--s-3);
+  }
+  .expiry {
+    display: grid;
+    grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
     gap: var(--s-3);
   }
 </style>

@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { Snippet } from 'svelte';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -25,9 +26,11 @@ interface Props {
   /** Collects the deletion instead. */
   onlater: () => void;
   onclose: () => void;
+  /** A warning below the consequences. */
+  children?: Snippet;
 }
 
-const { plan, reach, ondone, onreload, onlater, onclose }: Props = $props();
+const { plan, reach, ondone, onreload, onlater, onclose, children }: Props = $props();
 const w = useMessages(keysMessages);
 
 const row = $derived(plan.row);
@@ -59,6 +62,7 @@ async function run(): Promise<void> {
     <dt>{w('deleteRowUndo')}</dt>
     <dd>{w('deleteUndo')}</dd>
   </dl>
+  {@render children?.()}
   <CallError
     call={plan.call}
     testid="delete-error"

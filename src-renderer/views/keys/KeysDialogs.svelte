@@ -7,10 +7,12 @@ import type { ViewProps } from '#lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
 import CreateDialog from './CreateDialog.svelte';
 import ReviewDialog from './changes/ReviewDialog.svelte';
+import UnsavedWarning from './changes/UnsavedWarning.svelte';
 import type { CreateForm } from './create-form.svelte.ts';
 import DeleteDialog from './DeleteDialog.svelte';
 import type { DeletePlan } from './delete-plan.svelte.ts';
 import { MAX_DRAFTS } from './detail/drafts/editor.svelte.ts';
+import type { Preferences } from './detail/preferences.svelte.ts';
 import type { KeysDialog, KeysModel } from './keys-model.svelte.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';
@@ -23,6 +25,7 @@ interface Props {
   model: KeysModel;
   dialog: KeysDialog;
   cluster: ViewProps['cluster'];
+  preferences: Preferences;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** Moves the focus when the element that had it before the dialog no longer exists. */
@@ -30,7 +33,7 @@ interface Props {
 }
 
 const props: Props = $props();
-const { cluster, refusal } = $derived(props);
+const { cluster, preferences, refusal } = $derived(props);
 // A write can outlive this component, so these props are read only once.
 const { model, dialog, cluster: ownCluster, onfocus } = untrack(() => ({ ...props }));
 const { browser } = model;
@@ -120,6 +123,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
   <CreateDialog
     form={dialog.form}
     reach={cluster}
+    {place}
     editor={browser.editor}
     oncollected={collected}
     oncreated={(key) => void created(dialog.form, key)}
@@ -127,7 +131,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     {onclose}
   />
 {:else if dialog.kind === 'review'}
-  <ReviewDialog {model} review={dialog.review} {cluster} {refusal} />
+  <ReviewDialog {model} review={dialog.review} {cluster} {preferences} {refusal} />
 {:else if dialog.kind === 'delete'}
   <DeleteDialog
     plan={dialog.plan}
@@ -136,7 +140,9 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     onlater={() => deleteLater(dialog.plan)}
     onreload={refresh}
     {onclose}
-  />
+  >
+    <UnsavedWarning {model} scope={{ kind: 'keys', keys: [dialog.plan.row.key] }} kind="delete" />
+  </DeleteDialog>
 {:else if dialog.kind === 'restore'}
   <RestoreDialog
     plan={dialog.plan}

@@ -3,9 +3,11 @@ import type { ContractClient } from '#api/client.ts';
 import { clientError } from '#api/errors.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
+import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { equalBytes, typedBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_KEY_BYTES } from '#lib/limits.ts';
+import { parseInteger } from '#lib/text/whole-number.ts';
 import { rendererMessage } from '#messages/renderer.ts';
 import { Draft } from './detail/drafts/draft.svelte.ts';
 import type { Editor } from './detail/drafts/editor.svelte.ts';
@@ -14,7 +16,8 @@ export type CreateProblem =
   | { field: 'key'; kind: 'empty' }
   | { field: 'key'; kind: 'tooLarge'; bytes: number; maxBytes: number }
   | { field: 'value'; kind: 'tooLarge'; bytes: number; maxBytes: number }
-  | { field: 'lease'; kind: 'notHex' };
+  | { field: 'lease'; kind: 'notHex' }
+  | { field: 'ttl'; kind: 'range' };
 
 export type CreateOutcome = 'created' | 'exists' | 'failed' | 'refused';
 
@@ -23,6 +26,8 @@ export class CreateForm {
   key = $state('');
   value = $state('');
   lease = $state('');
+  /** The TTL of a new lease for the key, as typed. An existing `lease` takes precedence. */
+  ttl = $state('');
   readonly call = new Call();
   /** Whether the user has tried to submit. The empty-key error is hidden until then. */
   tried = $state(false);
@@ -47,12 +52,17 @@ export class CreateForm {
   /** Whether the form has input that has not been saved. */
   get isUnfinished(): boolean {
     if (this.#isDone) return false;
-    return this.key !== this.#firstKey || this.value !== '' || this.lease !== this.#firstLease;
+    if (this.value !== '' || this.ttl !== '') return true;
+    return this.key !== this.#firstKey || this.lease !== this.#firstLease;
   }
 
   readonly keyBytes = $derived(typedBytes(this.key));
   readonly valueBytes = $derived(utf8Encode(this.value));
   readonly leaseHex = $derived(parseLeaseId(this.lease) ?? '');
+  /** Undefined unless the key gets a new lease, and NaN if the text is not a number. */
+  readonly ttlSeconds = $derived(
+    this.ttl.trim() === '' || this.lease.trim() !== '' ? undefined : parseInteger(this.ttl),
+  );
   readonly problems = $derived.by(() => this.#problems());
 
   /** The key that the form names, if submitting found that it already exists. */
@@ -93,10 +103,11 @@ export class CreateForm {
     return result.ok;
   }
 
-  /** Adds the key to the unsaved changes instead of writing it. */
+  /** Adds the key to the unsaved changes instead of writing it. A draft cannot have a TTL. */
   async collect(editor: Editor): Promise<'collected' | 'hasDraft' | 'full' | 'refused'> {
     this.tried = true;
     if (this.problems.length > 0 || this.call.isRunning) return 'refused';
+    if (this.ttlSeconds !== undefined) return 'refused';
     const draft = Draft.ofNewKey(this.keyBytes, this.valueBytes, this.leaseHex || undefined);
     const { key } = draft;
     // If the key cannot be read now, the save still refuses to overwrite it.
@@ -125,6 +136,7 @@ export class CreateForm {
         expectModRevision: 0,
         undoable: true,
         lease: this.leaseHex === '' ? undefined : this.leaseHex,
+        ttl: this.ttlSeconds,
       }),
     );
     if (result.ok) {
@@ -153,6 +165,8 @@ export class CreateForm {
     if (this.lease.trim() !== '' && this.leaseHex === '') {
       list.push({ field: 'lease', kind: 'notHex' });
     }
+    const ttl = this.ttlSeconds ?? 1;
+    if (!(ttl >= 1 && ttl <= MAX_TTL_SECONDS)) list.push({ field: 'ttl', kind: 'range' });
     return list;
   }
 }

@@ -14,6 +14,7 @@ import { isFocusLost } from '#lib/lost-focus.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import ChangesBar from './changes/ChangesBar.svelte';
 import KeyPane from './detail/KeyPane.svelte';
+import { Preferences } from './detail/preferences.svelte.ts';
 import KeysDialogs from './KeysDialogs.svelte';
 import KeysHead from './KeysHead.svelte';
 import { keepKeys } from './kept-keys.svelte.ts';
@@ -50,6 +51,7 @@ $effect.pre(() => {
 });
 const { browser, mode } = model;
 const { pages, opened } = browser;
+const preferences = new Preferences(app.workspace.shared);
 const { place, outage } = $derived(model);
 let list: ListPane | undefined = $state();
 let pane: KeyPane | undefined = $state();
@@ -118,8 +120,10 @@ const actions: KeysActions = {
       if (isFocusLost()) list?.focus();
     });
   },
-  edit: () => pane?.edit(),
-  save: () => void pane?.save(),
+  edit: () => {
+    browser.flushOpen();
+    pane?.edit();
+  },
   bulk: (kind) => withScope((scope) => model.change(kind, scope)),
   exportKeys: () => withScope((scope) => model.export(scope)),
   importKeys: () => model.import(),
@@ -226,6 +230,8 @@ function leave(): void {
           {browser}
           {client}
           {cluster}
+          {preferences}
+          viewerMemory={model.tabs.active?.viewerMemory}
           isWritable={model.isWritable && !isKeyDenied}
           refusal={isKeyDenied ? textOf('denied') : refusal}
           restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
@@ -237,11 +243,11 @@ function leave(): void {
       {/if}
     </TabbedPane>
   </ListPane>
-  <ChangesBar {model} onback={focusList} />
+  <ChangesBar {model} {client} {cluster} {preferences} finishMerge={() => pane?.finishMerge() ?? true} onback={focusList} />
 </div>
 
 {#if model.dialog !== null}
   {#key model.dialog}
-    <KeysDialogs {model} dialog={model.dialog} {cluster} {refusal} onfocus={focusList} />
+    <KeysDialogs {model} dialog={model.dialog} {cluster} {preferences} {refusal} onfocus={focusList} />
   {/key}
 {/if}

@@ -57,7 +57,7 @@ export function keepKeys(
 
 /** The model that the view showed last, and its user. */
 class LastShown implements RetainedState {
-  model: KeysModel | null = null;
+  model = $state.raw<KeysModel | null>(null);
   user: string | undefined;
 
   get unsavedKeys(): string[] {

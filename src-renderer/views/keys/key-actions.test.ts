@@ -84,6 +84,23 @@ describe('a new key', () => {
     expect([form.existing, form.call.error?.message]).toEqual([null, 'no leader']);
   });
 
+  test.each([
+    ['', 'created', undefined],
+    ['3,600', 'created', 3600],
+    ['0', 'refused', null],
+    ['1.5', 'refused', null],
+    ['9000000001', 'refused', null],
+  ])('with the TTL "%s" is %s', async (ttl, outcome, sent) => {
+    const fake = new FakeClient();
+    fake.answer('keys.put', () => ({ revision: 10 }));
+    const form = new CreateForm(fake.client, 'c1', '/a');
+    form.ttl = ttl;
+    expect(await form.submit()).toBe(outcome);
+    expect(fake.calls.map(({ input }) => input)).toMatchObject(
+      sent === null ? [] : [{ ttl: sent }],
+    );
+  });
+
   test('that already exists can be attached to the lease with its current value', async () => {
     const fake = new FakeClient();
     const answers = [

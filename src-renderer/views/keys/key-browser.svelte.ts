@@ -76,7 +76,7 @@ export class KeyBrowser {
     this.live = new LiveRows(client, clusterId);
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);
-    this.editor = new Editor(client, clusterId, (key) => this.#wrote(key));
+    this.editor = new Editor(client, clusterId);
   }
 
   /** Shows the keys for a text immediately. With `isRequested`, even a large cluster is scanned. */
@@ -141,6 +141,13 @@ export class KeyBrowser {
     clearTimeout(this.#openTimer);
     this.#open = open;
     this.#openTimer = setTimeout(open, OPEN_DELAY_MS);
+  }
+
+  /** Opens the key that is waiting for the debounce delay, if there is one. */
+  flushOpen(): void {
+    if (this.#openTimer === undefined) return;
+    clearTimeout(this.#openTimer);
+    this.#open();
   }
 
   /** Moves to the last row when the count arrives, unless the cursor has moved by then. */
@@ -237,15 +244,6 @@ export class KeyBrowser {
     const { scan } = this.results;
     scan.forget(() => true);
     await this.refresh(true);
-  }
-
-  /** Refreshes after a write made from this view. */
-  #wrote(key: Uint8Array): void {
-    if (this.opened.key !== null && !equalBytes(this.opened.key, key)) {
-      void this.results.refresh(false);
-    } else {
-      void this.refresh();
-    }
   }
 
   /** Refreshes after a deletion made from this view. If the open key was deleted, opens the row that replaces it. */
@@ -369,10 +367,7 @@ export class KeyBrowser {
     clearTimeout(this.#searchTimer);
     this.isTyping = false;
     // Open a row that was clicked during the debounce delay, even though the rows are about to be replaced.
-    if (this.#openTimer !== undefined) {
-      clearTimeout(this.#openTimer);
-      this.#open();
-    }
+    this.flushOpen();
     this.#wantsOpen = false;
     this.cursor = -1;
     this.scroll.flat.topPx = 0;

@@ -185,21 +185,15 @@ test('unmarking a key in a marked folder leaves the folder partially marked', as
   expect(browser.markedCount).toBe(0);
 });
 
-test('saving reloads the list and the key, and keeps the cursor', async () => {
+test('a refresh reloads the list and the key, and keeps the cursor', async () => {
   const bench = new Bench();
   await bench.browser.start('');
   bench.browser.moveTo(3, true);
   await bench.settled();
-  const detail = bench.browser.opened.detail;
-  const draft = detail && bench.browser.editor.begin(detail);
-  if (!draft) throw new Error('no draft');
-  draft.text = 'w';
   const listed = bench.searches.length;
-  expect(await bench.browser.editor.save(draft)).toBe('saved');
-  await bench.settled();
+  await bench.browser.refresh();
   expect(bench.searches.length).toBeGreaterThan(listed);
-  expect(bench.reads).toEqual(['k3', 'k3']);
-  expect([bench.browser.cursor, bench.browser.editor.lastSave?.revision]).toEqual([3, 11]);
+  expect([bench.reads, bench.browser.cursor]).toEqual([['k3', 'k3'], 3]);
 });
 
 test('a row that is not loaded yet is opened when it arrives', async () => {

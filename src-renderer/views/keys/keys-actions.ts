@@ -20,7 +20,6 @@ export interface KeysActions {
   txn(): void;
   kind(): void;
   edit(): void;
-  save(): void;
   bulk(kind: BulkKind): void;
   exportKeys(): void;
   importKeys(): void;
@@ -93,7 +92,6 @@ export function useKeysActions(actions: KeysActions): {
     { keys: 'x', id: 'txn', icon: 'terminal', label: () => txnMessages('open'), run: txn },
     { keys: 't', id: 'kind', icon: 'tree', label: () => listMessages('toggleKind'), run: kind },
     { keys: 'e', label: () => w('edit'), run: actions.edit },
-    { keys: 'mod+s', label: () => w('save'), run: actions.save },
   ];
   const group = () => w('title');
   return {

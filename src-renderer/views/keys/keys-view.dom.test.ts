@@ -4,6 +4,7 @@ import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
+import { isTextField } from '#lib/keyboard.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
 import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
@@ -38,38 +39,115 @@ async function opened(name: string, change: Partial<ClusterSummary> = {}) {
   const press = (keys: string) => flushSync(() => app.shortcuts.run(keys));
   const editor = async () => editorViewIn(await find('.code[data-ready=true]'));
   await editor();
-  return { fake, stored, app, model, find, click, press, editor };
+  /** Starts a draft without E, which would focus the editor: happy-dom's selection events break a focused CodeMirror. */
+  const begin = (text?: string) =>
+    flushSync(() => {
+      const { detail } = model.browser.opened;
+      const draft = detail && model.browser.editor.begin(detail);
+      if (!draft) throw new Error('The key is not open.');
+      model.tabs.keep(draft.key);
+      if (text !== undefined) draft.type(text);
+      return draft;
+    });
+  const show = async (key: string) => {
+    flushSync(() => model.tabs.keep(utf8Encode(key)));
+    await until(() => model.browser.opened.detail);
+    return editor();
+  };
+  return { fake, stored, app, model, view, begin, show, find, click, press, editor };
 }
 
-test('Ctrl S does not save the draft that the transaction editor hides', async () => {
-  const { fake, model, press } = await opened('/port');
+test('Ctrl S reviews first, unless that is turned off and the only change is visible', async () => {
+  const { fake, app, model, begin, press, click } = await opened('/port');
+  const saves = () => fake.calls.filter(({ name }) => name === 'keys.putAll');
+  const closeReview = () => flushSync(() => (model.dialog = null));
+  begin('9090');
+  press('mod+s');
+  await click('review-first');
+  closeReview();
+  press('x');
+  press('mod+s');
+  expect(model.dialog?.kind).toBe('review');
+  closeReview();
+  press('x');
+  press('mod+shift+s');
+  expect([model.dialog?.kind, saves()]).toEqual(['review', []]);
+  closeReview();
+  press('mod+s');
+  const save = await until(() => saves()[0]);
+  expect(save.input).toMatchObject({ changes: [{ value: utf8Encode('9090') }] });
+  expect(model.dialog).toBeNull();
+  save.reject(new ContractCallError('NoSpace', 'no', null, { outcome: 'notApplied' }));
+  const toast = await until(() => app.toasts.current);
+  expect(toast.text).toContain('Saving the key (/port) in dev failed.');
+});
+
+test('a conflict in a background tab shows in the tab, the bar and the review when it happens', async () => {
+  const { fake, stored, begin, show, find, press } = await opened('/level');
+  begin('debug');
+  await show('/other');
+  Object.assign(stored, { value: 'warn', modRevision: 8 });
+  const stream = await until(() =>
+    fake.streams.findLast(({ name, closed }) => name === 'keys.follow' && !closed),
+  );
+  stream.push({
+    contents: [{ rows: [{ modRevision: 8 }], count: 1, revision: 8 }],
+    isBehind: false,
+  });
+  await find('[data-testid=tab-conflict]');
+  expect((await find('[data-testid=changes-bar]')).textContent).toContain('1 conflict');
+  press('mod+s');
+  expect((await find('[data-testid=change-diff]')).textContent).toMatch(/warn.*debug/s);
+  expect((await find('[data-testid=changes-save]')).getAttribute('aria-disabled')).toBe('true');
+
+  stream.end(new ContractCallError('Unavailable', 'no'));
+  await find('[data-testid=changes-unchecked]');
+});
+
+test('the review names a change of only the line endings', async () => {
+  const { stored, begin, show, find, press } = await opened('/port');
+  stored.value = 'a=1\r\nb=2\n';
+  await show('/mixed');
+  flushSync(() => begin().editAsText('lf'));
+  press('mod+s');
+  expect((await find('[data-testid=change-endings]')).textContent).toContain('every line ending');
+});
+
+test('each tab keeps its undo history and selection', async () => {
+  const { begin, show, editor } = await opened('/a');
+  const draft = begin();
+  (await editor()).dispatch({ changes: { from: 0, insert: '1' }, selection: { anchor: 3 } });
+  await show('/b');
+  const view = await show('/a');
+  expect([draft.text, view.state.selection.main.anchor]).toEqual(['18080', 3]);
+  pressCtrl(view, 'z');
+  expect(draft.text).toBe('8080');
+});
+
+test('text that is typed after E, while the key is loading, reaches its editor', async () => {
+  const { model, press } = await opened('/a');
+  model.tabs.keep(utf8Encode('/b'));
   press('e');
-  model.browser.editor.drafts[0]?.type('9090');
-  const saveReviewed = () => ['mod+s', 'mod+s'].forEach(press);
-  const puts = () => fake.calls.filter(({ name }) => name === 'keys.put');
-  press('x');
-  saveReviewed();
-  expect(puts()).toEqual([]);
-  press('x');
-  saveReviewed();
-  expect(puts()).toMatchObject([{ input: { value: utf8Encode('9090') } }]);
+  const field = document.activeElement as HTMLTextAreaElement;
+  expect(isTextField(field)).toBe(true);
+  field.value = 'none';
+  field.blur();
+  const draft = await until(() => model.browser.editor.changed[0]);
+  expect([displayBytes(draft.key), draft.text]).toEqual(['/b', 'none']);
+  expect(field.isConnected).toBe(false);
 });
 
 test('undo does not bring back text that was typed in another notation', async () => {
-  const { model, editor } = await opened('/port');
-  const { browser } = model;
-  // E would focus the editor, and happy-dom's synchronous selection events break a focused CodeMirror.
-  const draft = flushSync(
-    () => browser.opened.detail && browser.editor.begin(browser.opened.detail),
-  );
+  const { begin, editor } = await opened('/port');
+  const draft = begin();
   const view = await editor();
-  flushSync(() => draft?.setMode('hex'));
+  flushSync(() => draft.setMode('hex'));
   pressCtrl(view, 'z');
-  expect(draft?.bytes).toEqual({ ok: true, bytes: utf8Encode('8080') });
+  expect(draft.bytes).toEqual({ ok: true, bytes: utf8Encode('8080') });
   view.dispatch({ changes: { from: 0, insert: '31 ' } });
-  expect(draft?.isChanged).toBe(true);
+  expect(draft.isChanged).toBe(true);
   pressCtrl(view, 'z');
-  expect(draft?.isChanged).toBe(false);
+  expect(draft.isChanged).toBe(false);
 });
 
 test('the viewer cannot undo a live update', async () => {
@@ -143,29 +221,6 @@ test('a deletion that fails after its dialog was closed is reported with its key
   call.reject(new ContractCallError('Unavailable', 'no'));
   expect(await toast()).toMatchObject({ kind: 'failed', text: expect.stringContaining('(/a)') });
 });
-
-test.each(['Conflict', 'NoSpace'] as const)(
-  'a save that fails with %s is reported only if its draft is no longer visible',
-  async (code) => {
-    const { fake, app, model, press } = await opened('/port');
-    const { editor } = model.browser;
-    press('e');
-    const draft = await until(() => editor.drafts[0]);
-    draft.type('9090');
-    const fail = async () => {
-      fake.lastCall('keys.put').reject(new ContractCallError(code, 'no'));
-      await settled();
-    };
-    void editor.save(draft);
-    await fail();
-    expect(app.toasts.current).toBeNull();
-    void editor.save(draft);
-    flushSync(() => model.tabs.keep(utf8Encode('/other')));
-    await settled();
-    await fail();
-    expect(app.toasts.current?.text).toContain('Saving the key (/port) in dev failed.');
-  },
-);
 
 /** Mounts the view without waiting for its first responses. */
 function mounted(fake: FakeClient, params: Record<string, string>) {

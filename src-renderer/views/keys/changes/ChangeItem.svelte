@@ -3,7 +3,7 @@ import { errorText } from '#api/client.ts';
 import Badge from '#components/Badge.svelte';
 import Button from '#components/controls/Button.svelte';
 import DiffView from '#components/DiffView.svelte';
-import ExactText from '#components/ExactText.svelte';
+import KeyName from '#components/KeyName.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import { valueMessages } from '#components/values/messages.ts';
 import PreviewText from '#components/values/PreviewText.svelte';
@@ -21,19 +21,39 @@ import { kindLabel } from '../detail/kind-label.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
 import { TextIssue } from '../detail/text-issue.svelte.ts';
 import { keysMessages } from '../messages.ts';
+import { canSave } from './change-review.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
 
 interface Props {
   draft: Draft;
   /** The value that a deletion removes. It is null for a missing key, and undefined until it has been read. */
   deleted: KeyPreview | null | undefined;
+  /** Whether there are no other changes. */
+  isOnly: boolean;
+  isRevealed: boolean;
+  /** Whether saving is not possible now. */
+  isDisabled: boolean;
+  onreveal: (isRevealed: boolean) => void;
+  /** Saves this change without the others. */
+  onsave: () => void;
   onopen: () => void;
   ondiscard: () => void;
   /** Resolves the draft's conflict in its favour. */
   onrebase: () => void;
 }
 
-const { draft, deleted, onopen, ondiscard, onrebase }: Props = $props();
+const {
+  draft,
+  deleted,
+  isOnly,
+  isRevealed,
+  isDisabled,
+  onreveal,
+  onsave,
+  onopen,
+  ondiscard,
+  onrebase,
+}: Props = $props();
 const w = useMessages(keyChangesMessages);
 const viewMessages = useMessages(keysMessages);
 const detailMessages = useMessages(keyDetailMessages);
@@ -45,23 +65,22 @@ const access = useAccess();
 const MAX_INLINE_ROWS = 16;
 const TONES = { edit: 'plain', create: 'ok', delete: 'danger' } as const;
 
-let isRevealed = $state(false);
-const { save, bytes } = $derived(draft);
+const { save, bytes, latest, conflict } = $derived(draft);
 const kind = $derived(draft.change ?? 'edit');
 const name = $derived(displayBytes(draft.key));
 const isSaving = $derived(save.kind === 'saving');
 const canReveal = $derived(draft.hasSecrets && kind !== 'delete');
-const canMerge = $derived(save.kind === 'conflict' && save.theirs !== null && kind !== 'delete');
+const canMerge = $derived(conflict?.theirs != null && kind !== 'delete');
 const checked = new TextIssue(() => ({ language: draft.checkedAs, text: draft.text }));
 
 /** The value that the save replaces. A collected deletion holds only a revision. */
 const replaced = $derived.by(() => {
-  if (save.kind === 'conflict') return save.theirs?.value ?? null;
+  if (latest !== null && !isSaving) return latest.theirs?.value ?? null;
   return kind === 'edit' ? draft.baseValue : null;
 });
 /** A deletion shows no diff, even in a conflict, because the user may never have opened the value. */
 const removed = $derived.by(() => {
-  if (replaced === null) return deleted;
+  if (replaced === null) return latest === null ? deleted : null;
   return { valueBytes: replaced.length, preview: plainPreview(draft.key, replaced) };
 });
 const rows = $derived.by(() => {
@@ -74,15 +93,20 @@ const rows = $derived.by(() => {
 });
 </script>
 
-<li data-testid="change-item" data-state={save.kind}>
+<li data-testid="change-item" data-state={conflict === null ? save.kind : 'conflict'}>
   <div class="line">
     <Badge tone={TONES[kind]}>{w(`kind_${kind}`)}</Badge>
-    <h3 class="mono grow"><ExactText shown={name} /></h3>
+    <h3 class="mono grow"><KeyName shown={name} wrap /></h3>
     {#if draft.mayBeSaved}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
-    {#if canReveal}<RevealButton {isRevealed} onchange={(on) => (isRevealed = on)} />{/if}
-    <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>
-      {w(canMerge ? 'merge' : 'open')}
-    </Button>
+    {#if canReveal}<RevealButton {isRevealed} onchange={onreveal} />{/if}
+    {#if !canMerge}
+      <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>{w('open')}</Button>
+    {/if}
+    {#if !isOnly && conflict === null}
+      <Button size="sm" variant="quiet" disabled={isDisabled || !canSave(draft)} testid="change-save" onclick={onsave}>
+        {w(kind === 'delete' ? 'deleteOnly' : 'saveOnly')}
+      </Button>
+    {/if}
     <Button size="sm" variant="quiet" disabled={isSaving} testid="change-discard" onclick={ondiscard}>
       {viewMessages('discard')}
     </Button>
@@ -91,25 +115,31 @@ const rows = $derived.by(() => {
   {#if !access.canWrite(draft.key)}
     <p class="t-danger">{writeText('notAllowed', { user: access.user?.name ?? '' })}</p>
   {/if}
-  {#if save.kind === 'conflict'}
+  {#if conflict !== null}
     <div class="line">
       <p class="t-warn grow">
-        {save.theirs === null ? w('removed') : w('modified', { revision: save.theirs.modRevision })}
-        {#if save.theirs === null && kind === 'edit'}{w('recreates')}{/if}
+        {conflict.theirs === null ? w('removed') : w('modified', { revision: conflict.theirs.modRevision })}
+        {#if conflict.theirs === null && kind === 'edit'}{w('recreates')}{/if}
       </p>
+      {#if canMerge}<Button size="sm" testid="change-open" onclick={onopen}>{w('merge')}</Button>{/if}
       <Button size="sm" testid="change-rebase" onclick={onrebase}>{w('useMine')}</Button>
     </div>
   {:else if save.kind === 'invalid'}
-    <p class="t-danger" role="alert">{errorText(save.error)}</p>
+    <p class="t-danger" role="alert" data-testid="change-invalid">{errorText(save.error)}</p>
   {:else if !bytes.ok && kind !== 'delete'}
     <p class="t-danger">{w('invalid')}</p>
+  {/if}
+  {#if draft.changesLineEndings && kind === 'edit'}
+    <p class="t-warn" data-testid="change-endings">
+      {detailMessages('endingsUnified', { ending: draft.lineEnding.toUpperCase() })}
+    </p>
   {/if}
   {#if canReveal && !isRevealed}
     <p class="dim">{valueText('masked')}</p>
   {:else if rows.length > 0}
-    {#if checked.found !== null}
+    {#if checked.found !== null && draft.message === null}
       {@const { line, message } = checked.found}
-      <p class="t-warn">
+      <p class="t-warn" data-testid="change-issue">
         {detailMessages('issueLine', { language: kindLabel(detailMessages, draft.checkedAs), line, message })}
       </p>
     {/if}
@@ -121,6 +151,8 @@ const rows = $derived.by(() => {
       {#if removed === null}{w('missing')}
       {:else if removed !== undefined}{formatBytes(removed.valueBytes)} · <PreviewText preview={removed.preview} />{/if}
     </p>
+  {:else if draft.isApplied && !isSaving}
+    <p class="dim">{w('applied')}</p>
   {:else if bytes.ok}
     <p class="dim">
       {viewMessages('changed', { size: formatBytes(bytes.bytes.length), was: formatBytes(replaced?.length ?? 0) })}

@@ -1,37 +1,83 @@
 <script lang="ts">
+import { tick, untrack } from 'svelte';
+import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
-import { displayShort } from '#lib/bytes.ts';
+import Icon from '#components/Icon.svelte';
+import UnsavedDot from '#components/UnsavedDot.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { displayShort, equalBytes } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { isFocusLost } from '#lib/lost-focus.ts';
+import type { Preferences } from '../detail/preferences.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
+import { ChangeReview, canSave } from './change-review.svelte.ts';
+import { followDrafts } from './follow-drafts.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
+import { saveAndReport } from './save-and-report.ts';
 
-const { model, onback }: { model: KeysModel; onback: () => void } = $props();
+interface Props {
+  model: KeysModel;
+  client: ContractClient;
+  cluster: ClusterSummary;
+  preferences: Preferences;
+  /** Takes the result of the visible merge. Returns false if that merge still has conflicts. */
+  finishMerge: () => boolean;
+  /** Returns the focus to the list. */
+  onback: () => void;
+}
+
+const props: Props = $props();
+// A save can outlive this component, so these props are read only once.
+const { model, client, cluster, preferences, finishMerge, onback } = untrack(() => ({ ...props }));
 const app = useApp();
 const w = useMessages(keyChangesMessages);
 const viewMessages = useMessages(keysMessages);
 
-const MAX_NAMED_KEYS = 10;
-const { editor, opened, past } = $derived(model.browser);
+const { editor, opened } = model.browser;
 const { changed } = $derived(editor);
-const names = $derived(changed.slice(0, MAX_NAMED_KEYS).map(({ key }) => displayShort(key, 60)));
-const isUnknown = $derived(changed.some(({ mayBeSaved }) => mayBeSaved));
-/** A single edit has its own Save button while it is shown. */
-const isOnlyOpenEdit = $derived.by(() => {
-  const isShown = model.place === 'list' && past === null && model.tabs.compared === null;
-  const isEdited = opened.key !== null && editor.changeOf(opened.key) === 'edit';
-  return changed.length === 1 && isShown && isEdited;
+const only = $derived(changed.length === 1 ? changed[0] : undefined);
+const conflicts = $derived(changed.filter(({ conflict }) => conflict !== null).length);
+const isSaving = $derived(changed.some(({ save }) => save.kind === 'saving'));
+/** The review can be turned off only for a single edit that the user is looking at. */
+const skipsReview = $derived.by(() => {
+  if (preferences.reviewFirst || only?.change !== 'edit' || only.hasSecrets) return false;
+  const isShown = model.place === 'list' && model.tabs.compared === null;
+  const isOpen = opened.key !== null && equalBytes(opened.key, only.key);
+  return isShown && isOpen && model.refusal === null && canSave(only);
 });
 
-const review = {
-  id: 'keys.saveAll',
-  keys: 'mod+shift+s',
-  label: () => w('review'),
-  group: () => viewMessages('title'),
-  run: () => model.reviewChanges(),
-};
-$effect(() => registerAll(app.shortcuts, [review]));
-$effect(() => app.offer(() => (changed.length > 0 ? [review] : [])));
+followDrafts(
+  client,
+  cluster.id,
+  editor,
+  (key) => can(props.cluster, 'watch') && model.access.canRead(key),
+);
+
+const group = () => viewMessages('title');
+const saving = { id: 'keys.saveAll', keys: 'mod+s', label: () => w('review'), group, run: save };
+const reviewing = { keys: 'mod+shift+s', label: () => w('reviewAlways'), group, run: review };
+$effect(() => registerAll(app.shortcuts, [saving, reviewing]));
+$effect(() => app.offer(() => (changed.length > 0 ? [saving] : [])));
+
+function review(): void {
+  if (finishMerge()) model.reviewChanges();
+}
+
+function save(): void {
+  if (!finishMerge()) return;
+  if (skipsReview) void saveImmediately();
+  else model.reviewChanges();
+}
+
+async function saveImmediately(): Promise<void> {
+  const context = { app, model, cluster, review: new ChangeReview(client, cluster.id, editor) };
+  await saveAndReport(context, editor.changed);
+  await tick();
+  // The focused element may have been removed with the editor.
+  if (isFocusLost()) onback();
+}
 
 function discardAll(): void {
   const records = changed.map((draft) => draft.record());
@@ -43,14 +89,52 @@ function discardAll(): void {
 }
 </script>
 
-{#if isUnknown || (changed.length > 0 && !isOnlyOpenEdit)}
+{#if changed.length > 0}
   <div class="foot-bar" data-testid="changes-bar">
-    <span class="med" role="status">{w('unsaved', { n: changed.length })}</span>
-    {#if isUnknown}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
-    <span class="mono faint grow ell">{names.join(', ')}</span>
-    <Button variant="quiet" testid="changes-discard" onclick={discardAll}>{w('discardAll')}</Button>
-    <Button variant="primary" kbd={app.shortcuts.display(review.keys)} testid="changes-review" onclick={review.run}>
-      {w('review')}
+    <UnsavedDot />
+    <span class="status" role="status">
+      <span class="strong count">{w('unsaved', { n: changed.length })}</span>
+      {#if conflicts > 0}
+        <span class="warning t-warn med" data-testid="changes-conflicts">
+          <Icon name="alert" size={14} />{w('conflicts', { n: conflicts })}
+        </span>
+      {/if}
+      {#if changed.some(({ mayBeSaved }) => mayBeSaved)}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
+    </span>
+    <span class="faint grow ell">
+      {#if editor.mayBeOutdated}{w('unchecked')}
+      {:else if only !== undefined}<span class="mono">{displayShort(only.key, 80)}</span>
+      {:else}{w('together')}{/if}
+    </span>
+    <Button variant="quiet" disabled={isSaving} testid="changes-discard" onclick={discardAll}>
+      {only === undefined ? w('discardAll') : viewMessages('discard')}
     </Button>
+    <Button
+      variant="primary"
+      kbd={app.shortcuts.display(saving.keys)}
+      busy={isSaving}
+      busyLabel={viewMessages('saving')}
+      testid="changes-review"
+      onclick={save}
+    >{skipsReview ? viewMessages('save') : w('review')}</Button>
   </div>
 {/if}
+
+<style>
+  .foot-bar {
+    min-height: 2.75rem;
+    padding-right: var(--gutter);
+  }
+  .status,
+  .warning {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+  }
+  .warning {
+    gap: var(--s-1);
+  }
+  .count {
+    font-size: var(--text-md);
+  }
+</style>

@@ -1,37 +1,42 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { on } from 'svelte/events';
+import { SvelteSet } from 'svelte/reactivity';
 import { errorText } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { SaveResult } from '#contract/keys/save.ts';
-import { storePrefixOf } from '#contract/kubernetes/store.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes, joinSentences } from '#lib/format.ts';
-import { undoAction } from '#lib/undo-edit.ts';
+import { formatBytes } from '#lib/format.ts';
+import { commandChoice } from '../detail/command-choice.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
+import type { Preferences } from '../detail/preferences.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import ChangeItem from './ChangeItem.svelte';
-import { type ChangeReview, MAX_SAVE_BYTES } from './change-review.svelte.ts';
+import { type ChangeReview, MAX_SAVE_BYTES, transactionOf } from './change-review.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
+import { saveAndReport } from './save-and-report.ts';
 
 interface Props {
   model: KeysModel;
   review: ChangeReview;
   cluster: ClusterSummary;
+  preferences: Preferences;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
 }
 
 const props: Props = $props();
 // A save can outlive this component, so these props are read only once.
-const { model, review, cluster } = untrack(() => ({ ...props }));
+const { model, review, cluster, preferences } = untrack(() => ({ ...props }));
 const app = useApp();
 const w = useMessages(keyChangesMessages);
 const viewMessages = useMessages(keysMessages);
@@ -39,9 +44,19 @@ const viewMessages = useMessages(keysMessages);
 const { editor } = review;
 const { changed } = $derived(editor);
 const { stop, error, savedKeys } = $derived(review);
+const revealed = new SvelteSet<Draft>();
 const obstacle = $derived(props.refusal ?? (review.isBlocked ? w('blocked') : null));
+const isDisabled = $derived(obstacle !== null || stop?.kind === 'overLimit');
 const hasDeletions = $derived(changed.some(({ change }) => change === 'delete'));
+/** A command contains the new values, and only the main process can encode a protobuf message. */
+const hasCommand = $derived(
+  changed.every((draft) => {
+    const isMasked = draft.hasSecrets && !revealed.has(draft);
+    return draft.change === 'delete' || (draft.bytes.ok && draft.message === null && !isMasked);
+  }),
+);
 const deleted = new Latest(() => review.previewDeletions());
+const checked = new Latest(() => untrack(() => review.check()));
 const namesOf = (keys: readonly Uint8Array[]) => keys.map(displayBytes).join(', ');
 const isOpen = () => model.dialog?.kind === 'review' && model.dialog.review === review;
 
@@ -49,35 +64,26 @@ function onclose(): void {
   if (isOpen()) model.dialog = null;
 }
 
-async function save(maySplit: boolean): Promise<void> {
-  const keys = changed.map(({ key }) => key);
-  const result = await review.save(maySplit);
-  if (result === null) return;
-  report(result, keys);
-  if (result.stop === null) onclose();
-  if (result.revisions.length > 0) await model.reload();
+async function save(drafts: Draft[], maySplit = false): Promise<void> {
+  const isAll = drafts.length === changed.length;
+  const isSaved = await saveAndReport({ app, model, cluster, review }, drafts, maySplit);
+  if (isSaved && isAll) onclose();
 }
 
-function report({ revisions, transactions, undoId, stop }: SaveResult, keys: Uint8Array[]): void {
-  // Undo shows a warning if any key belongs to Kubernetes.
-  const key = keys.find((one) => storePrefixOf(cluster, one) !== null) ?? new Uint8Array();
-  const { client } = model.operations;
-  const undo = undoAction(app, client, cluster, { key, undoId }, () => void model.reload());
-  const n = revisions.length;
-  const place = { cluster: cluster.name };
-  if (stop !== null) {
-    if (n === 0) return;
-    const stopped = w('savedPart', { ...place, saved: n, total: keys.length });
-    app.toasts.failed(joinSentences(stopped, errorText(review.error)), undo);
-  } else if (transactions === 0) app.toasts.done(w('alreadySaved', place));
-  else if (transactions > 1) app.toasts.done(w('savedSplit', { ...place, n, transactions }), undo);
-  else app.toasts.done(w('saved', { ...place, n, revision: Math.max(...revisions) }), undo);
+/** The shortcut that opened the review also confirms it, unless that would delete keys. */
+function confirmByShortcut(inside: HTMLElement): () => void {
+  return on(inside.closest('dialog') ?? inside, 'keydown', (event) => {
+    if (event.repeat || app.shortcuts.find(event)?.keys !== 'mod+s') return;
+    event.preventDefault();
+    if (!isDisabled && !hasDeletions) void save(changed);
+  });
 }
 
-function open({ key }: Draft): void {
+function open(draft: Draft): void {
   onclose();
+  draft.startMerge();
   model.leave();
-  model.tabs.keep(key);
+  model.tabs.keep(draft.key);
 }
 
 /** Changes a draft, which outdates the last error unless other conflicts remain. */
@@ -87,7 +93,7 @@ function resolve(action: () => void): void {
     review.stop = null;
     review.call.reset();
   }
-  if (changed.length === 0) onclose();
+  if (editor.changed.length === 0) onclose();
 }
 </script>
 
@@ -95,7 +101,7 @@ function resolve(action: () => void): void {
   open
   places={changed.map(({ key }) => ({ key, isPrefix: false }))}
   title={w('unsaved', { n: changed.length })}
-  intro={w('intro')}
+  intro={w('intro', { n: changed.length })}
   width="760px"
   locked={review.call.isRunning}
   testid="changes-dialog"
@@ -116,7 +122,7 @@ function resolve(action: () => void): void {
     <Notice tone="warn" testid="changes-limit">
       {w(`limit_${stop.limit}`)} {w('splitWarning')}
       {#snippet action()}
-        <Button size="sm" disabled={obstacle !== null} testid="changes-split" onclick={() => void save(true)}>
+        <Button size="sm" disabled={obstacle !== null} testid="changes-split" onclick={() => void save(changed, true)}>
           {w('split')}
         </Button>
       {/snippet}
@@ -128,14 +134,22 @@ function resolve(action: () => void): void {
   {:else if stop === null}
     <CallError call={review.call} />
   {/if}
+  {#if editor.mayBeOutdated || checked.error !== undefined}
+    <Notice tone="warn" testid="changes-unchecked">{w('uncheckedReview')}</Notice>
+  {/if}
   {#if deleted.error !== undefined}
     <Notice tone="warn">{w('previewFailed', { error: errorText(deleted.error) })}</Notice>
   {/if}
-  <ul {@attach review.call.shown}>
+  <ul {@attach review.call.shown} {@attach confirmByShortcut}>
     {#each changed as draft (draft)}
       <ChangeItem
         {draft}
         deleted={deleted.value?.get(draft)}
+        isOnly={changed.length === 1}
+        isRevealed={revealed.has(draft)}
+        isDisabled={review.call.isRunning || props.refusal !== null}
+        onreveal={(isOn) => (isOn ? revealed.add(draft) : revealed.delete(draft))}
+        onsave={() => void save([draft])}
         onopen={() => open(draft)}
         ondiscard={() => resolve(() => editor.discard(draft))}
         onrebase={() => resolve(() => draft.rebase())}
@@ -143,16 +157,27 @@ function resolve(action: () => void): void {
     {/each}
   </ul>
   {#snippet footer()}
-    <span class="sm dim grow">{obstacle ?? ''}</span>
+    {#if hasCommand}
+      <CommandButton choices={[commandChoice(viewMessages('save'), transactionOf(changed), cluster)]} testid="changes-code" />
+    {/if}
+    <span class="sm dim grow">
+      {#if obstacle !== null}{obstacle}
+      {:else if changed.length === 1 && changed[0]?.change === 'edit'}
+        <Checkbox checked={preferences.reviewFirst} testid="review-first" onchange={(isOn) => preferences.setReviewFirst(isOn)}>
+          {w('reviewFirst')}
+        </Checkbox>
+      {/if}
+    </span>
     <span data-autofocus={hasDeletions ? '' : undefined}><CancelButton running={review.call.isRunning} {onclose} /></span>
     <span data-autofocus>
       <Button
         variant={hasDeletions ? 'dangerFill' : 'primary'}
-        disabled={obstacle !== null || stop?.kind === 'overLimit'}
+        kbd={hasDeletions ? undefined : app.shortcuts.display('mod+s')}
+        disabled={isDisabled}
         busy={review.call.isRunning}
         busyLabel={viewMessages('saving')}
         testid="changes-save"
-        onclick={() => void save(false)}
+        onclick={() => void save(changed)}
       >{w('save', { n: changed.length })}</Button>
     </span>
   {/snippet}

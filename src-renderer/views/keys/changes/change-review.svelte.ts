@@ -1,15 +1,16 @@
-import { Call } from '#api/call.svelte.ts';
+import { Call, type Write } from '#api/call.svelte.ts';
 import { asCallError, ContractCallError, type ContractClient } from '#api/client.ts';
 import { clientError } from '#api/errors.ts';
 import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { MAX_FRAME_BYTES } from '#contract/wire.ts';
+import { deleteIf, putIf, type Transaction } from '#lib/code/actions.ts';
 import { rendererMessage } from '#messages/renderer.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { Editor, Encoded } from '../detail/drafts/editor.svelte.ts';
 import { BATCH_KEYS } from '../list/key-previews.svelte.ts';
 
-/** The limit on the old and new values of one save, which travel to the main process in one frame. */
+/** The limit on the old and new values of several keys, which travel to the main process in one frame. */
 export const MAX_SAVE_BYTES = MAX_FRAME_BYTES / 2;
 
 type Stop = NonNullable<SaveResult['stop']> | { kind: 'tooLarge' };
@@ -21,7 +22,7 @@ interface Prepared {
   encoded: Encoded | null;
 }
 
-/** Saves all the drafts of a cluster together. A draft is dropped only once it is known to be saved. */
+/** Saves the drafts of a cluster together. A draft is dropped only once it is known to be saved. */
 export class ChangeReview {
   readonly call = new Call();
   /** The reason that the last attempt did not save everything. */
@@ -40,13 +41,22 @@ export class ChangeReview {
 
   /** Whether a draft is invalid or has an unresolved conflict. */
   get isBlocked(): boolean {
-    return this.editor.changed.some(
-      ({ save, bytes, change }) => save.kind === 'conflict' || (change !== 'delete' && !bytes.ok),
-    );
+    return !this.editor.changed.every(canSave);
   }
 
   get error(): ContractCallError | null {
     return this.stop && errorOf(this.stop);
+  }
+
+  /** Reads the edited keys again and validates protobuf messages, so that the review shows what a save would do. */
+  async check(): Promise<void> {
+    const { editor } = this;
+    const edits = editor.changed.filter(({ deleteAt }) => deleteAt === undefined);
+    const messages = edits.filter(({ message }) => message !== null);
+    await Promise.all([
+      ...edits.map((draft) => editor.refresh(draft)),
+      ...messages.map((draft) => editor.encode(draft)),
+    ]);
   }
 
   /** Previews the current values of the keys to delete, masked as in the list. Null stands for a missing key. */
@@ -65,14 +75,13 @@ export class ChangeReview {
   }
 
   /** Returns null if nothing was sent. */
-  async save(maySplit = false): Promise<SaveResult | null> {
-    const drafts = this.editor.changed;
+  async save(maySplit = false, drafts = this.editor.changed): Promise<SaveResult | null> {
     const isBusy = drafts.some(({ save }) => save.kind === 'saving');
-    if (isBusy || this.isBlocked || drafts.length === 0) return null;
+    if (isBusy || !drafts.every(canSave) || drafts.length === 0) return null;
     this.stop = null;
     for (const draft of drafts) draft.save = { kind: 'saving' };
     let result: SaveResult | null = null;
-    await this.call.write({ action: 'keys.changeAll', clusterId: this.#clusterId }, async () => {
+    await this.call.write(writeOf(drafts, this.#clusterId), async () => {
       result = await this.#save(drafts, maySplit);
       // The caller reports a partial save, together with its Undo.
       if (this.stop !== null && !result?.revisions.length) throw errorOf(this.stop);
@@ -85,7 +94,7 @@ export class ChangeReview {
     const prepared = await Promise.all(drafts.map((draft) => this.#prepare(draft)));
     if (!prepared.every((one) => one !== null)) return null;
     const changes = prepared.map(({ change }) => change);
-    if (bytesOf(changes) > MAX_SAVE_BYTES) {
+    if (changes.length > 1 && bytesOf(changes) > MAX_SAVE_BYTES) {
       this.stop = { kind: 'tooLarge' };
       return null;
     }
@@ -141,12 +150,34 @@ export class ChangeReview {
   async #showConflict(key: Uint8Array): Promise<void> {
     const draft = this.editor.of(key);
     try {
-      const theirs = await this.#client.call('keys.get', { clusterId: this.#clusterId, key });
-      if (draft !== null) await this.editor.showConflict(draft, theirs);
+      if (draft !== null) await this.editor.refresh(draft);
     } catch {
       // The key is still named as a conflict, and the next attempt reads it again.
     }
   }
+}
+
+/** Returns whether a draft is valid and has no unresolved conflict. */
+export function canSave({ conflict, bytes, change }: Draft): boolean {
+  return conflict === null && (change === 'delete' || bytes.ok);
+}
+
+/** Returns the transaction that saves valid drafts, for the equivalent command. */
+export function transactionOf(drafts: readonly Draft[]): Transaction {
+  const parts = drafts.map(({ key, bytes, baseModRevision, deleteAt, lease }) => {
+    if (deleteAt !== undefined) return deleteIf(key, deleteAt);
+    const options = lease === undefined ? { ignoreLease: baseModRevision > 0 } : { lease };
+    return putIf(key, bytes.ok ? bytes.bytes : new Uint8Array(), baseModRevision, options);
+  });
+  const compare = parts.flatMap((part) => part.compare);
+  return { kind: 'txn', compare, success: parts.flatMap((part) => part.success), failure: [] };
+}
+
+/** The failure of a single put names its key. */
+function writeOf([first, ...others]: readonly Draft[], clusterId: string): Write {
+  return first === undefined || others.length > 0 || first.change === 'delete'
+    ? { action: 'keys.changeAll', clusterId }
+    : { action: 'keys.put', clusterId, subject: first.key };
 }
 
 function errorOf(stop: Stop): ContractCallError {

@@ -3,6 +3,7 @@ import { ContractCallError } from '#api/client.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Encode as bytes } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
+import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import { Editor } from '../detail/drafts/editor.svelte.ts';
 import { ChangeReview } from './change-review.svelte.ts';
 
@@ -12,7 +13,7 @@ const detailOf = (key: string) =>
 /** Edits the keys a, b and c. */
 function setup() {
   const fake = new FakeClient();
-  const editor = new Editor(fake.client, 'dev', () => {});
+  const editor = new Editor(fake.client, 'dev');
   for (const key of 'abc') editor.begin(detailOf(key))?.type(`new ${key}`);
   return { fake, editor, review: new ChangeReview(fake.client, 'dev', editor) };
 }
@@ -58,6 +59,48 @@ test('a draft is stored with an unknown outcome while it is being saved', async 
   expect(stored()).toEqual([true, true, true]);
   await saving;
   expect(stored()).toEqual([false, false, false]);
+});
+
+test('one change can be saved alone, guarded by its revision and value', async () => {
+  const { fake, editor, review } = setup();
+  fake.answer('keys.putAll', () => ({ revisions: [6], transactions: 1, stop: null }));
+  await editor.observe(editor.changed[0] as Draft, null);
+  expect(await review.save()).toBeNull();
+  await review.save(false, editor.changed.slice(1, 2));
+  expect(fake.lastCall('keys.putAll').input).toMatchObject({
+    changes: [{ value: bytes('new b'), expectModRevision: 5, expectValue: bytes('old') }],
+  });
+  expect(editor.changed.map(({ text }) => text)).toEqual(['new a', 'new c']);
+});
+
+test('a conflict that only the save detects is shown on its draft', async () => {
+  const { fake, editor, review } = setup();
+  const stop = { kind: 'conflict' as const, keys: [bytes('b')] };
+  fake.answer('keys.putAll', () => ({ revisions: [], transactions: 0, stop }));
+  fake.answer('keys.get', () => ({ ...detailOf('b'), modRevision: 9 }));
+  await review.save();
+  const conflicts = editor.changed.map(({ conflict }) => conflict?.theirs?.modRevision);
+  expect(conflicts).toEqual([undefined, 9, undefined]);
+});
+
+test('a save keeps the text and the deletion that were entered while it ran', async () => {
+  const { fake, editor, review } = setup();
+  const saving = review.save();
+  await expect.poll(() => fake.calls.at(-1)?.name).toBe('keys.putAll');
+  editor.of(bytes('a'))?.type('new a and more');
+  editor.deleteLater([detailOf('b')]);
+  // The watch reports the draft's own write before the response arrives.
+  await editor.observe(editor.changed[0] as Draft, {
+    ...detailOf('a'),
+    value: bytes('new a'),
+    modRevision: 6,
+  });
+  fake.lastCall('keys.putAll').resolve({ revisions: [6, 6, 6], transactions: 1, stop: null });
+  await saving;
+  expect(editor.changed).toMatchObject([
+    { text: 'new a and more', baseModRevision: 6, conflict: null },
+    { deleteAt: 6, conflict: null },
+  ]);
 });
 
 test('an invalid draft prevents the entire save', async () => {

@@ -13,6 +13,7 @@ import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
 import CodeEditor from './code-editor/CodeEditor.svelte';
+import type { EditorMemory } from './code-editor/code-editor.ts';
 import { isDecodedKind, type ViewKind } from './content.ts';
 import type { Decoding } from './decoding.svelte.ts';
 import { decoderMessages } from './schemas/messages.ts';
@@ -26,11 +27,12 @@ interface Props {
   /** Whether the value may be a protobuf message. */
   isBinary: boolean;
   wrap: boolean;
+  memory?: EditorMemory | undefined;
   onhex: () => void;
   ondialog: (dialog: 'schemas' | 'encryption') => void;
 }
 
-const { decoding, value, kind, isBinary, wrap, onhex, ondialog }: Props = $props();
+const { decoding, value, kind, isBinary, wrap, memory, onhex, ondialog }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const shared = useMessages(valueMessages);
 const w = useMessages(decoderMessages);
@@ -113,6 +115,7 @@ const title = $derived.by(() => {
       testid="key-value"
       readOnly
       {wrap}
+      {memory}
     />
   </div>
 {:else if locked !== null && isDecoded}
@@ -128,7 +131,7 @@ const title = $derived.by(() => {
 {:else if hidesBytes || isDecoded}
   <EmptyState title={shared('masked')} text={shared('maskedText')} testid="value-masked" />
 {:else}
-  <ValuePane {value} {kind} {wrap} {onhex} />
+  <ValuePane {value} {kind} {wrap} {memory} {onhex} />
 {/if}
 
 <style>

@@ -2,6 +2,7 @@
 import { onMount, tick, untrack } from 'svelte';
 import { asCallError, type ContractClient, errorText } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
@@ -21,7 +22,7 @@ import { formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
 import { isTextField } from '#lib/keyboard.ts';
 import { undoAction } from '#lib/undo-edit.ts';
 import { keysMessages } from '../messages.ts';
-import CopyAs from './CopyAs.svelte';
+import { commandChoice } from './command-choice.ts';
 import type { ViewKind } from './content.ts';
 import { type HistoryEntry, KeyHistory } from './key-history.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
@@ -130,26 +131,20 @@ async function restore(): Promise<void> {
   // The props change if the user opens another tab or cluster before the response.
   const ownHistory = history;
   const { key } = ownHistory;
-  const ownCluster = cluster;
+  const [ownCluster, refresh, expected] = [cluster, onrefresh, modRevision];
   const names = { key: displayShort(key, 80), cluster: ownCluster.name };
   const write = { action: 'keys.restore', clusterId: ownCluster.id, subject: key } as const;
   await ownHistory.restoring.write(write, async () => {
     try {
-      await ownHistory.restore(revision, modRevision);
-      const undo = undoAction(
-        app,
-        client,
-        ownCluster,
-        { key, undoId: ownHistory.undoId },
-        onrefresh,
-      );
+      await ownHistory.restore(revision, expected);
+      const undo = undoAction(app, client, ownCluster, { key, undoId: ownHistory.undoId }, refresh);
       app.toasts.done(w('restored', { ...names, revision }), undo);
     } catch (error) {
       if (asCallError(error).code !== 'Conflict') throw error;
       // A toast outlasts this pane, which the refresh replaces.
       app.toasts.failed(w('restoreConflict', names));
     }
-    onrefresh();
+    refresh();
   });
   ownHistory.cancelRestore();
 }
@@ -326,13 +321,13 @@ function onkey(event: KeyboardEvent): void {
       >{w('restoreDo', { revision: entry.revision })}</Button>
     {:else}
       <span class="grow faint ell">{restoreRefusal ?? ''}</span>
-      <CopyAs
-        reach={cluster}
-        testid="history-copy-as"
-        actions={entry.kind === 'delete'
-          ? [{ verb: 'Read', action: () => ({ kind: 'get', key, revision: entry.revision - 1 }) }]
-          : [{ verb: 'Read', action: () => ({ kind: 'get', key, revision: entry.revision }) }]}
-      />
+      {#if cluster.snapshot === undefined}
+        {@const revision = entry.revision - (entry.kind === 'delete' ? 1 : 0)}
+        <CommandButton
+          choices={[commandChoice(w('commandRead'), { kind: 'get', key, revision }, cluster)]}
+          testid="history-code"
+        />
+      {/if}
       {#if isWritable}
         <Button
           disabled={restoreRefusal !== null}

@@ -1,4 +1,4 @@
-<!-- The clients that watch the open key, and the one that last wrote it. -->
+<!-- The part of the metadata line that names the watchers of the open key and its last writer, if there are any. -->
 <script lang="ts">
 import { ContractCallError, type ContractClient, errorText } from '#api/client.ts';
 import { clientText } from '#contract/clients/wording.ts';
@@ -21,7 +21,7 @@ const app = useApp();
 const w = useMessages(keyClientMessages);
 
 const POLL_MS = 1_500;
-const MAX_NAMED = 2;
+const MAX_NAMED = 1;
 
 const about = new Polled(
   POLL_MS,
@@ -38,65 +38,26 @@ const cause = $derived(problem ? ContractCallError.from(problem) : about.error);
 </script>
 
 {#snippet link(label: string, params: Record<string, string>)}
-  <button type="button" class="link ell" title={label} onclick={() => app.navigate('clients', params)}>{label}</button>
+  <button type="button" class="link" onclick={() => app.navigate('clients', params)}>{label}</button>
 {/snippet}
 
-<dl data-testid="key-clients">
-  <div>
-    <dt>{w('watchedBy')}</dt>
-    <dd data-testid="key-watchers">
-      {#each watchers.slice(0, MAX_NAMED) as one (one.id)}
-        {@render link(clientText(one), { client: one.id })}
-      {/each}
-      {#if watchers.length > MAX_NAMED}<span title={watchers.map(clientText).join('\n')}>{w('more', { n: watchers.length - MAX_NAMED })}</span>{/if}
-      {#if isUnknown}
-        <span title={cause ? errorText(cause) : undefined}>{w(watchers.length > 0 ? 'maybeMore' : 'unknown')}</span>
-      {:else if about.value !== null && watchers.length === 0}
-        {w('nobody')}
-      {/if}
-    </dd>
-  </div>
-  <div>
-    <dt>{w('writtenBy')}</dt>
-    <dd data-testid="key-writer">
-      {#if writer !== null && writer.revision >= modRevision}
-        {@render link(clientText(writer.client), { client: writer.client.id })}
-        <span>{formatClock(writer.atMs)}</span>
-      {:else if about.value !== null}
-        {@render link(w('notRecorded'), {})}
-      {/if}
-    </dd>
-  </div>
-</dl>
-
-<style>
-  /* The height does not depend on the content, so that the value does not move when the clients arrive. */
-  dl {
-    display: grid;
-    flex: none;
-    grid-template-columns: repeat(auto-fit, minmax(min(320px, 100%), 1fr));
-    grid-auto-rows: 18px;
-    gap: 0 var(--s-6);
-    padding: 0 var(--gutter) var(--s-2);
-    font-size: var(--text-sm);
-    line-height: 18px;
-  }
-  div,
-  dd {
-    display: flex;
-    align-items: baseline;
-    gap: 0 var(--s-2);
-    min-width: 0;
-    white-space: nowrap;
-  }
-  dt {
-    font-size: var(--text-xs);
-    color: var(--fg-3);
-  }
-  /* In a short window the value needs the space. */
-  @media (max-height: 560px) {
-    dl {
-      display: none;
-    }
-  }
-</style>
+{#if watchers.length > 0 || isUnknown}
+  <span class="fact" data-testid="key-watchers">
+    {#if watchers.length > 0}{w('watchedBy')}{/if}
+    {#each watchers.slice(0, MAX_NAMED) as one (one.id)}
+      {@render link(clientText(one), { client: one.id })}
+    {/each}
+    {#if watchers.length > MAX_NAMED}
+      <span title={watchers.map(clientText).join('\n')}>{w('more', { n: watchers.length - MAX_NAMED })}</span>
+    {/if}
+    {#if isUnknown}
+      <span title={cause ? errorText(cause) : undefined}>{w(watchers.length > 0 ? 'maybeMore' : 'unknown')}</span>
+    {/if}
+  </span>
+{/if}
+{#if writer !== null && writer.revision >= modRevision}
+  <span class="fact" title={formatClock(writer.atMs)} data-testid="key-writer">
+    {w('writtenBy')}
+    {@render link(clientText(writer.client), { client: writer.client.id })}
+  </span>
+{/if}

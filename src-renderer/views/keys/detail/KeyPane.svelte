@@ -1,12 +1,11 @@
 <script lang="ts">
-import { onMount, tick, untrack } from 'svelte';
+import { onDestroy, onMount, untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import Select from '#components/controls/Select.svelte';
 import Tabs from '#components/controls/Tabs.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { valueMessages } from '#components/values/messages.ts';
@@ -14,11 +13,9 @@ import RevealButton from '#components/values/RevealButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
-import { displayBytes, displayShort } from '#lib/bytes.ts';
+import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { type PaletteAction, registerAll, useApp, useMessages } from '#lib/context.ts';
-import { isFocusLost } from '#lib/lost-focus.ts';
 import { reveal } from '#lib/reveal.ts';
-import { undoAction } from '#lib/undo-edit.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
 import { keyChangesMessages } from '../changes/messages.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
@@ -26,6 +23,8 @@ import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
 import { keysStoreMessages } from '../store-messages.ts';
 import ChangeHighlight from './ChangeHighlight.svelte';
+import type { EditorMemory } from './code-editor/code-editor.ts';
+import { TypeAhead } from './code-editor/type-ahead.svelte.ts';
 import ConflictPanel from './conflicts/ConflictPanel.svelte';
 import MergePane from './conflicts/MergePane.svelte';
 import { isDecodedKind, type ViewKind } from './content.ts';
@@ -34,13 +33,13 @@ import { DetailModel } from './detail-model.svelte.ts';
 import DraftPane from './drafts/DraftPane.svelte';
 import DraftTools from './drafts/DraftTools.svelte';
 import type { Draft } from './drafts/draft.svelte.ts';
-import { MAX_DRAFTS, type SaveOutcome } from './drafts/editor.svelte.ts';
+import { MAX_DRAFTS } from './drafts/editor.svelte.ts';
 import HistoryPane from './HistoryPane.svelte';
-import KeyClients from './KeyClients.svelte';
 import KeyHeader from './KeyHeader.svelte';
 import { kindLabel } from './kind-label.ts';
 import { LiveKey } from './live-key.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
+import type { Preferences } from './preferences.svelte.ts';
 import DecoderDialogs from './schemas/DecoderDialogs.svelte';
 import { decoderMessages } from './schemas/messages.ts';
 import { folderOf } from './viewer-memory.ts';
@@ -49,8 +48,11 @@ interface Props {
   browser: KeyBrowser;
   client: ContractClient;
   cluster: ClusterSummary;
+  preferences: Preferences;
+  /** The selection and scroll position of the open tab's viewer. */
+  viewerMemory: EditorMemory | undefined;
   /** False hides Edit, Delete and Restore: on a snapshot, or without permission. */
-  isWritable?: boolean;
+  isWritable: boolean;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** The reason that restoring a past value is disabled, or null. */
@@ -60,15 +62,17 @@ interface Props {
   ondelete: (detail: KeyDetail) => void;
   /** Returns the focus to the list. */
   onback: () => void;
-  /** Opens the dialog that restores a past value, with the diff formatted as `view`. */
-  onrestore: (detail: KeyDetail, view: ViewKind) => void;
+  /** Opens the dialog that restores a past value. */
+  onrestore: (detail: KeyDetail) => void;
 }
 
 const {
   browser,
   client,
   cluster,
-  isWritable = true,
+  preferences,
+  viewerMemory,
+  isWritable,
   refusal,
   restoreRefusal,
   onedit,
@@ -85,23 +89,22 @@ const valueText = useMessages(valueMessages);
 const storeMessages = useMessages(keysStoreMessages);
 const changesMessages = useMessages(keyChangesMessages);
 
-// A save can outlive this component, and the prop then names another cluster.
-const ownCluster = untrack(() => cluster);
-const { id: clusterId, name: clusterName } = ownCluster;
+// A restore can outlive this component, so these props are read only once.
+const [clusterId, ownBrowser] = untrack(() => [cluster.id, browser] as const);
+const refresh = () => void ownBrowser.refresh();
 const hasHistory = $derived(app.cluster === null || can(app.cluster, 'history'));
-const model = untrack(
-  () => new DetailModel(browser, clusterId, app.workspace.of(cluster), app.workspace.shared),
-);
-const { preferences, decoding } = model;
-const { opened, editor } = $derived(browser);
-const { tab, key, detail, draft, text, content, kind, isGone, merge } = $derived(model);
-let draftPane: DraftPane | undefined = $state();
+const model = untrack(() => new DetailModel(browser, clusterId, app.workspace.of(cluster)));
+const { decoding } = model;
+const { opened, editor } = ownBrowser;
+const { tab, key, detail, draft, text, content, kind, isGone } = $derived(model);
+const typeAhead = new TypeAhead();
+/** The key whose editor `typeAhead` is waiting for. */
+let typedKey: Uint8Array | null = null;
 let mergePane: MergePane | undefined = $state();
 /** The draft that the user started most recently. */
 let begun = $state.raw<Draft | null>(null);
 let dialog = $state<'schemas' | 'encryption' | null>(null);
 const editRefusal = $derived(model.editObstacle && decoderText(model.editObstacle));
-const hasOtherChanges = $derived(editor.changed.some((other) => other !== draft));
 const isBinary = $derived(content?.text === null && kind !== 'kubernetes');
 
 const live = untrack(() => new LiveKey(client, clusterId));
@@ -136,6 +139,19 @@ $effect(() => {
   model.revealedDraft = null;
   begun = null;
 });
+// Typed text must never reach the editor of another key, or wait for a value that cannot be read.
+$effect(() => {
+  const isOtherKey = key === null || typedKey === null || !equalBytes(key, typedKey);
+  const isUnreadable = draft === null && (isGone || opened.state.kind === 'failed');
+  if (isOtherKey || isUnreadable) untrack(() => typeAhead.cancel());
+});
+onDestroy(() => typeAhead.cancel());
+// This also covers a draft without changes, which the save bar does not follow.
+$effect(() => {
+  if (draft === null || opened.reloading || (detail === null && !isGone)) return;
+  const [of, current] = [draft, detail];
+  untrack(() => void editor.observe(of, current));
+});
 
 onMount(() => void decoding.decoder.refresh());
 
@@ -163,17 +179,11 @@ $effect(() =>
   ),
 );
 
-// A save that fails while its draft is not visible becomes a toast.
-$effect(() => {
-  if (draft === null || tab !== 'value' || model.isDraftMasked) return;
-  return editor.callOf(draft).shown();
-});
-
 function discarding(of: Draft): PaletteAction {
   const run = () => editor.discard(of);
   return {
     id: 'keys.discard',
-    label: () => viewMessages('discard'),
+    label: () => w('discardEdit'),
     icon: 'close',
     danger: true,
     run,
@@ -192,13 +202,35 @@ function deleting(of: KeyDetail): PaletteAction {
 }
 
 export function edit(): void {
-  if (refusal !== null || !isWritable) return;
+  if (refusal !== null || !isWritable || key === null) return;
   const outcome = model.edit();
   if (outcome === 'full') app.toasts.failed(viewMessages('tooManyDrafts', { max: MAX_DRAFTS }));
   else if (outcome === 'refused') app.toasts.failed(editRefusal ?? '');
-  else if (outcome === 'open') draftPane?.focus();
-  else if (outcome === 'begun') begun = model.draft;
-  if (model.draft !== null) onedit(model.draft.key);
+  else if (outcome === 'begun') begun = draft;
+  const isLoading = opened.state.kind === 'loading' || decoding.isPending;
+  if (draft === null ? isLoading : !model.isDraftMasked && draft.merge === null) focusEditor();
+  else typeAhead.cancel();
+  if (draft !== null) onedit(draft.key);
+}
+
+function focusEditor(): void {
+  typedKey = key;
+  typeAhead.start(w('editorLoading'));
+}
+
+/** Takes the result of the visible merge. Returns false, and goes to the next conflict, if one is unresolved. */
+export function finishMerge(): boolean {
+  const merged = mergePane ? draft?.merge?.model : null;
+  if (merged?.open === 0) draft?.finishMerge();
+  else if (merged) mergePane?.nextConflict();
+  return !merged || merged.open === 0;
+}
+
+/** Returns from a merge to the editor, with or without its result. */
+function leaveMerge(of: Draft, takesResult: boolean): void {
+  if (takesResult) of.finishMerge();
+  else of.merge = null;
+  focusEditor();
 }
 
 /** Returns to the list, and discards the draft if it has no changes. */
@@ -208,24 +240,7 @@ function leaveDraft(of: Draft): void {
   onback();
 }
 
-export async function save(): Promise<void> {
-  if (refusal !== null || tab !== 'value') return;
-  if (mergePane && merge !== null) await mergePane.save();
-  else await afterSave(await model.save());
-}
-
-async function afterSave(outcome: SaveOutcome): Promise<void> {
-  const edit = editor.lastSave;
-  if (outcome !== 'saved' || edit === null) return;
-  const undo = undoAction(app, client, ownCluster, edit, () => void browser.refresh());
-  const place = { key: displayShort(edit.key, 80), cluster: clusterName };
-  app.toasts.done(viewMessages('saved', { ...place, revision: edit.revision }), undo);
-  await tick();
-  // The focused element may have been removed with the editor.
-  if (isFocusLost()) onback();
-}
-
-/** Scrolls the entire editor into view in a short window, including its warning and buttons. */
+/** Scrolls the entire editor into view in a short window, including its warnings. */
 function showEdit(panel: HTMLElement): void {
   if (draft !== null && draft === begun) reveal(panel);
 }
@@ -248,20 +263,14 @@ function choose(next: ViewKind | 'auto'): void {
 />
 
 {#snippet viewer()}
-  {#if content !== null && detail !== null && draft === null && tab === 'value'}
-    {#if content.text !== null && !isDecodedKind(kind) && !decoding.hidesBytes}
-      <CopyButton text={content.text} label={viewMessages('copyValue')} />
+  {#if draft !== null && !model.isDraftMasked && tab === 'value' && draft.merge === null}
+    {#if !draft.isChanged}
+      <Button variant="quiet" size="sm" testid="draft-stop" onclick={() => leaveDraft(draft)}>{w('stopEditing')}</Button>
     {/if}
-    <Button
-      variant="quiet"
-      size="sm"
-      pressed={preferences.wrap}
-      testid="value-wrap"
-      onclick={() => preferences.setWrap(!preferences.wrap)}
-    >{w('wrap')}</Button>
-  {/if}
-  {#if draft !== null && !model.isDraftMasked && tab === 'value' && draft.stage === 'edit' && draft.save.kind !== 'conflict'}
     <DraftTools {draft} />
+  {/if}
+  {#if content?.text != null && draft === null && tab === 'value' && !isDecodedKind(kind) && !decoding.hidesBytes}
+    <CopyButton text={content.text} label={viewMessages('copyValue')} />
   {/if}
   {#if content !== null && (draft === null || tab === 'history')}
     <Select
@@ -276,9 +285,29 @@ function choose(next: ViewKind | 'auto'): void {
         },
         ...content.kinds.map((one) => ({ value: one, label: kindLabel(w, one) })),
       ]}
+      isQuiet
       testid="value-mode"
       onchange={choose}
     />
+  {/if}
+  {#if detail !== null && isWritable && browser.past !== null}
+    <Button
+      size="sm"
+      icon="history"
+      disabled={restoreRefusal !== null}
+      title={restoreRefusal ?? ''}
+      testid="past-restore"
+      onclick={() => onrestore(detail)}
+    >{pastMessages('restore')}</Button>
+  {:else if detail !== null && isWritable && draft === null && !model.isToBeDeleted}
+    <Button
+      size="sm"
+      kbd="E"
+      disabled={(refusal ?? editRefusal) !== null}
+      title={refusal ?? editRefusal ?? ''}
+      testid="key-edit"
+      onclick={edit}
+    >{viewMessages('edit')}</Button>
   {/if}
 {/snippet}
 
@@ -288,22 +317,13 @@ function choose(next: ViewKind | 'auto'): void {
       {text}
       {key}
       {detail}
-      isEditing={draft !== null || model.isToBeDeleted}
       isPast={browser.past !== null}
-      {restoreRefusal}
-      onrestore={() => {
-        if (detail !== null) onrestore(detail, kind);
-      }}
-      reach={cluster}
-      {refusal}
-      {editRefusal}
-      {isWritable}
+      {cluster}
       {client}
-      {clusterId}
-      onedit={edit}
-      ondelete={() => {
-        if (detail !== null) ondelete(detail);
-      }}
+      {preferences}
+      {refusal}
+      ondiscard={draft?.isChanged ? () => editor.discard(draft) : null}
+      ondelete={detail !== null && isWritable ? () => ondelete(detail) : null}
       onexpired={() => void opened.reload()}
     />
     {#if model.isToBeDeleted}
@@ -316,9 +336,6 @@ function choose(next: ViewKind | 'auto'): void {
     {/if}
     {#if live.isOutdated && (detail !== null || isGone)}
       <Notice tone="warn" testid="key-outdated">{w('outdated')}</Notice>
-    {/if}
-    {#if detail !== null && browser.past === null && app.cluster !== null && can(app.cluster, 'clients')}
-      <KeyClients {client} {clusterId} {text} modRevision={detail.modRevision} />
     {/if}
     {#if detail !== null || isGone}
       <Tabs
@@ -351,7 +368,7 @@ function choose(next: ViewKind | 'auto'): void {
             isRaw={model.chosen !== null && !isDecodedKind(kind)}
             {isWritable}
             {refusal}
-            onrefresh={() => void browser.refresh()}
+            onrefresh={refresh}
             {onback}
           />
         {/key}
@@ -359,59 +376,29 @@ function choose(next: ViewKind | 'auto'): void {
         <EmptyState title={valueText('masked')} text={w('draftMasked')} testid="draft-masked">
           <RevealButton isRevealed={false} onchange={() => (model.revealedDraft = draft)} />
         </EmptyState>
+      {:else if draft?.merge}
+        {@const { version: { theirs }, model: merged } = draft.merge}
+        {@const exits = {
+          onfinish: () => leaveMerge(draft, true),
+          oncancel: () => leaveMerge(draft, false),
+          ondiscard: () => editor.discard(draft),
+        }}
+        {#key draft.merge}
+          {#if theirs !== null && merged !== null}
+            <MergePane bind:this={mergePane} {draft} {theirs} model={merged} {...exits} />
+          {:else}
+            <ConflictPanel {draft} {theirs} {...exits} />
+          {/if}
+        {/key}
       {:else if draft !== null}
-        {#if isGone && draft.change !== 'create' && draft.save.kind !== 'conflict'}
-          <p class="note sm t-warn" role="status">{viewMessages('detailGone')}</p>
-        {/if}
-        {#if draft.save.kind === 'conflict'}
-          <KubernetesWriteWarning places={[{ key, isPrefix: false }]} />
-        {/if}
-        {#if merge !== null}
-          {#key merge.model}
-            <MergePane
-              bind:this={mergePane}
-              {draft}
-              theirs={merge.theirs}
-              model={merge.model}
-              {hasOtherChanges}
-              {refusal}
-              onsave={async (merged) => afterSave(await editor.saveMerged(draft, merged))}
-              ondiscard={() => editor.discard(draft)}
-              onkeep={() => editor.keepEditing(draft)}
-            />
-          {/key}
-        {:else if draft.save.kind === 'conflict'}
-          <ConflictPanel
-            {draft}
-            theirs={draft.save.theirs}
-            onoverwrite={async () => afterSave(await editor.overwrite(draft))}
-            ondiscard={() => editor.discard(draft)}
-            onkeep={() => editor.keepEditing(draft)}
-          />
-        {:else}
-          {#key draft}
-            <DraftPane
-              bind:this={draftPane}
-              {draft}
-              {hasOtherChanges}
-              isBegun={draft === begun}
-              reach={cluster}
-              {refusal}
-              newerRevision={model.newerRevision}
-              wrap={preferences.wrap}
-              reviewFirst={preferences.reviewFirst}
-              onreviewfirst={(value) => preferences.setReviewFirst(value)}
-              oncompare={() => model.compare()}
-              onsave={() => void save()}
-              ondiscard={() => editor.discard(draft)}
-              onback={() => leaveDraft(draft)}
-            />
-          {/key}
-        {/if}
+        {#key draft}
+          <DraftPane {draft} {typeAhead} wrap={preferences.wrap} onback={() => leaveDraft(draft)} />
+        {/key}
       {:else if detail !== null}
         <DecodedPane
           {decoding}
           {isBinary}
+          memory={decoding.isSensitive ? undefined : viewerMemory}
           ondialog={(name) => (dialog = name)}
           value={detail.value}
           {kind}
@@ -420,7 +407,7 @@ function choose(next: ViewKind | 'auto'): void {
         />
       {:else if isGone && !hasHistory}
         <EmptyState title={viewMessages('detailGone')} text={storeMessages('gone')} testid="key-gone">
-          <Button onclick={() => void browser.refresh()}>{viewMessages('refresh')}</Button>
+          <Button onclick={refresh}>{viewMessages('refresh')}</Button>
         </EmptyState>
       {:else if isGone}
         <EmptyState
@@ -431,7 +418,7 @@ function choose(next: ViewKind | 'auto'): void {
           testid="key-gone"
         >
           <Button testid="gone-history" onclick={() => (model.tab = 'history')}>{w('openHistory')}</Button>
-          <Button onclick={() => void browser.refresh()}>{viewMessages('refresh')}</Button>
+          <Button onclick={refresh}>{viewMessages('refresh')}</Button>
         </EmptyState>
       {:else if opened.state.kind === 'failed'}
         <EmptyState
@@ -468,9 +455,5 @@ function choose(next: ViewKind | 'auto'): void {
   .panel {
     position: relative;
     flex: 1;
-  }
-  .note {
-    flex: none;
-    padding: var(--s-1) var(--gutter);
   }
 </style>

@@ -9,6 +9,7 @@ import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { keysMessages } from '../messages.ts';
 import CodeEditor from './code-editor/CodeEditor.svelte';
+import type { EditorMemory } from './code-editor/code-editor.ts';
 import type { ViewKind } from './content.ts';
 import HexView from './HexView.svelte';
 import { kindLabel } from './kind-label.ts';
@@ -19,11 +20,12 @@ interface Props {
   value: Uint8Array;
   kind: ViewKind;
   wrap: boolean;
+  memory?: EditorMemory | undefined;
   /** Chooses hex as the viewer. Without it, this pane shows the bytes itself. */
   onhex?: (() => void) | undefined;
 }
 
-const { value, kind, wrap, onhex }: Props = $props();
+const { value, kind, wrap, memory, onhex }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
@@ -94,6 +96,7 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
         testid="key-value"
         readOnly
         {wrap}
+        {memory}
       />
     {/if}
   {/if}

@@ -4,8 +4,6 @@ import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { type Content, inspectContent, type ViewKind } from './content.ts';
 import { Decoding } from './decoding.svelte.ts';
 import type { Draft } from './drafts/draft.svelte.ts';
-import type { SaveOutcome } from './drafts/editor.svelte.ts';
-import { Preferences } from './preferences.svelte.ts';
 import { type TextStore, ViewerMemory } from './viewer-memory.ts';
 
 /** The state of the detail pane: the viewer and the draft of the open key. */
@@ -13,7 +11,6 @@ export class DetailModel {
   tab = $state<'value' | 'history'>('value');
   /** The draft that may show its secret data. The pane clears it when another key is opened. */
   revealedDraft = $state.raw<Draft | null>(null);
-  readonly preferences: Preferences;
   readonly decoding: Decoding;
   readonly #browser: KeyBrowser;
   readonly #memory: ViewerMemory;
@@ -22,15 +19,9 @@ export class DetailModel {
   /** The key to edit as soon as its value has loaded. */
   #awaited: Uint8Array | null = null;
 
-  constructor(
-    browser: KeyBrowser,
-    clusterId: string,
-    workspace: TextStore | null = null,
-    sharedWorkspace: TextStore | null = null,
-  ) {
+  constructor(browser: KeyBrowser, clusterId: string, workspace: TextStore | null = null) {
     this.#browser = browser;
     this.decoding = new Decoding(browser.editor.decoder, () => browser.opened.detail);
-    this.preferences = new Preferences(sharedWorkspace);
     this.#memory = new ViewerMemory(workspace, clusterId);
   }
 
@@ -82,15 +73,6 @@ export class DetailModel {
     return this.decoding.hidesBytes ? 'revealToEdit' : null;
   });
 
-  /** The latest known mod revision of the key, if it differs from the base revision of the draft. */
-  readonly newerRevision: number | null = $derived.by(() => {
-    const { draft, detail } = this;
-    if (draft === null || detail === null) return null;
-    return detail.modRevision === draft.baseModRevision ? null : detail.modRevision;
-  });
-
-  readonly merge = $derived(this.draft?.merge() ?? null);
-
   /**
    * Starts a draft. Returns `open` if the key already has one, `full` if there are too many drafts, `refused` if
    * there is an `editObstacle`, and `awaited` if the value is still loading or decoding (see `isAwaited`).
@@ -115,25 +97,6 @@ export class DetailModel {
     const isThis = this.#awaited !== null && equalBytes(this.#awaited, key);
     this.#awaited = null;
     return isThis;
-  }
-
-  /** Saves the draft, or shows the review first if that preference is on. */
-  async save(): Promise<SaveOutcome> {
-    const { draft } = this;
-    if (draft === null || !draft.isChanged || !draft.bytes.ok) return 'refused';
-    if (draft.save.kind === 'conflict' || this.isDraftMasked) return 'refused';
-    if (draft.stage === 'edit' && this.preferences.reviewFirst && draft.baseText !== null) {
-      const fits = draft.message === null || (await this.#browser.editor.encode(draft));
-      if (fits) draft.stage = 'review';
-      return 'refused';
-    }
-    return this.#browser.editor.save(draft);
-  }
-
-  /** Compares the draft with the current value, without attempting to save. */
-  compare(): void {
-    const { draft, detail } = this;
-    if (draft !== null && detail !== null) void this.#browser.editor.showConflict(draft, detail);
   }
 
   toggleHistory(): void {

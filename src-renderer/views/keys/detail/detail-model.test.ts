@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
+import { ChangeReview } from '../changes/change-review.svelte.ts';
 import { StoredDrafts } from '../changes/stored-drafts.svelte.ts';
 import { KeyBrowser } from '../key-browser.svelte.ts';
 import { DetailModel } from './detail-model.svelte.ts';
@@ -14,7 +15,7 @@ function setup(kept: DraftStore['load'] = async () => [], stored = '{"a":1}') {
   const rest = { ...numbers, lease: null, leaseTtl: null, valueBytes: value.length };
   fake.answer('keys.get', ({ key }) => ({ key, value, ...rest }));
   fake.answer('keys.list', () => ({ rows: [], count: 0, revision: 9, next: null }));
-  fake.answer('keys.put', () => ({ revision: 10 }));
+  fake.answer('keys.putAll', () => ({ revisions: [10], transactions: 1, stop: null }));
   const browser = new KeyBrowser(fake.client, 'c1');
   const written: unknown[] = [];
   const write: DraftStore['write'] = async (_, changes) => void written.push(...changes.values());
@@ -39,21 +40,6 @@ test('an edit requested while the value is loading starts when that value arrive
   model.edit();
   await Promise.all([next, open('/c')]);
   expect(model.isAwaited({ ...detail, key: utf8Encode('/c') })).toBe(false);
-});
-
-test('saving shows a review of the changes first, unless reviews are disabled', async () => {
-  const { fake, model, open } = setup();
-  await open('/a');
-  model.edit();
-  expect(await model.save()).toBe('refused');
-  model.draft?.type('{"a":2}');
-  expect([await model.save(), model.draft?.stage]).toEqual(['refused', 'review']);
-  expect(await model.save()).toBe('saved');
-  expect(fake.lastCall('keys.put').input).toMatchObject({ value: utf8Encode('{"a":2}') });
-  model.preferences.setReviewFirst(false);
-  model.edit();
-  model.draft?.type('{"a":3}');
-  expect(await model.save()).toBe('saved');
 });
 
 test('a chosen viewer applies to the folder, with content detection for values that it cannot show', async () => {
@@ -81,7 +67,6 @@ test('the draft of a Secret is masked until revealed, and is removed from the st
   await restore();
   await open('/a');
   expect(model.isDraftMasked).toBe(true);
-  expect([await model.save(), model.draft?.stage]).toEqual(['refused', 'edit']);
   model.revealedDraft = model.draft;
   expect(model.isDraftMasked).toBe(false);
   drafts.persist();
@@ -101,7 +86,7 @@ test('stored drafts are restored after a reload, and an unreadable draft store i
   const { model, open, restore } = setup(async () => [record]);
   expect(await restore()).toBe(1);
   await open('/a');
-  expect([model.draft?.text, model.newerRevision]).toEqual(['{"a":7}', 5]);
+  expect([model.draft?.text, model.draft?.baseModRevision]).toEqual(['{"a":7}', 4]);
   const broken = setup(() => Promise.reject(new Error('no database')));
   expect(await broken.restore()).toBe(0);
 });
@@ -115,7 +100,7 @@ test('a save that finishes after a change of user removes its draft from the new
   if (draft === null) throw new Error('no draft');
   draft.type('{"a":2}');
   const { editor } = new KeyBrowser(fake.client, 'c1');
-  const saving = browser.editor.save(draft);
+  const saving = new ChangeReview(fake.client, 'c1', browser.editor).save();
   void drafts.attach(editor);
   expect(editor.changed).toEqual([draft]);
   await saving;

@@ -82,7 +82,10 @@ export class KeyHistory {
     this.key = key;
   }
 
-  readonly entry: HistoryEntry | null = $derived(this.entries[this.selected] ?? null);
+  /** Not derived, because a restore can still read it after the pane that created this model has closed. */
+  get entry(): HistoryEntry | null {
+    return this.entries[this.selected] ?? null;
+  }
 
   /** Loads the first page. For a deleted key, loads the versions before the deletion. */
   async start(view: ViewKind): Promise<void> {

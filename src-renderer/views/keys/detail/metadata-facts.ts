@@ -9,6 +9,8 @@ export interface Fact {
   text: string;
   /** An identifier, which is shown in monospaced type. */
   isCode?: boolean;
+  /** Whether it is shown without a request for all metadata. */
+  isMain?: boolean;
 }
 
 /** Returns the metadata of a ZooKeeper or Consul key in display order. */
@@ -23,22 +25,29 @@ export function metadataFacts(
   if (metadata.store === 'consul') {
     return [
       number(w('createIndex'), metadata.createIndex),
-      number(w('modifyIndex'), metadata.modifyIndex),
+      { ...number(w('modifyIndex'), metadata.modifyIndex), isMain: true },
       number(w('lockIndex'), metadata.lockIndex),
-      { label: w('flags'), text: metadata.flags },
-      code(w('session'), metadata.session),
+      { label: w('flags'), text: metadata.flags, isMain: metadata.flags !== '0' },
+      { ...code(w('session'), metadata.session), isMain: Boolean(metadata.session) },
     ];
   }
   const when = (atMs: number, zxid: string) => `${formatWhen(atMs, nowMs)} (${zxid})`;
   const acl = metadata.acl?.map(({ scheme, id, permissions }) => `${scheme}:${id}:${permissions}`);
   return [
     { label: w('created'), text: when(metadata.createdAtMs, metadata.createdZxid) },
-    { label: w('modified'), text: when(metadata.modifiedAtMs, metadata.modifiedZxid) },
+    {
+      label: w('modified'),
+      text: when(metadata.modifiedAtMs, metadata.modifiedZxid),
+      isMain: true,
+    },
     number(w('dataVersion'), metadata.dataVersion),
     number(w('childVersion'), metadata.childVersion),
     number(w('aclVersion'), metadata.aclVersion),
-    number(w('children'), metadata.childCount),
-    code(w('ephemeralOwner'), metadata.ephemeralOwner),
+    { ...number(w('children'), metadata.childCount), isMain: metadata.childCount > 0 },
+    {
+      ...code(w('ephemeralOwner'), metadata.ephemeralOwner),
+      isMain: Boolean(metadata.ephemeralOwner),
+    },
     code(w('acl'), acl?.join(', '), w('aclHidden')),
   ];
 }

@@ -6,7 +6,7 @@ const NAME = 'raftdeck.value-view';
 export class Preferences {
   /** Whether long lines are wrapped. */
   wrap = $state(true);
-  /** Whether a diff is shown before each save. */
+  /** If false, a single edit is saved without a review while it is shown. */
   reviewFirst = $state(true);
   readonly #store: TextStore | null;
 

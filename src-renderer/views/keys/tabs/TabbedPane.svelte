@@ -1,16 +1,19 @@
 <script lang="ts">
 import { type Snippet, tick } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import IconButton from '#components/controls/IconButton.svelte';
-import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
+import TabStrip from '#components/controls/TabStrip.svelte';
+import Icon from '#components/Icon.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
+import UnsavedDot from '#components/UnsavedDot.svelte';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import ComparePane from './ComparePane.svelte';
+import type { KeyTab } from './key-tabs.svelte.ts';
 import { keyTabsMessages } from './messages.ts';
 import { keepOnOpeningDoubleClick } from './opening-double-click.ts';
 import TabItem from './TabItem.svelte';
-import { tabLabel } from './tab-label.ts';
+import { tabLabels } from './tab-label.ts';
 
 interface Props {
   model: KeysModel;
@@ -26,21 +29,30 @@ const { model, client, clusterId, onback, children }: Props = $props();
 const app = useApp();
 const w = useMessages(keyTabsMessages);
 
+const STATUS_ICONS = { conflict: 'alert', unsaved: 'edit' } as const;
+
 const { tabs } = $derived(model);
 const { active, compared } = $derived(tabs);
+const { editor } = $derived(model.browser);
+const labels = $derived(tabLabels(tabs.list.map(({ name }) => name)));
+const labelOf = ({ name }: KeyTab) => labels.get(name) ?? name;
 let strip: HTMLElement | undefined = $state();
-let anchor: HTMLButtonElement | undefined = $state();
 let isMenuOpen = $state(false);
-let widthPx = $state(0);
-let hasHiddenTabs = $state(false);
 
-// The rows wrap differently whenever the width, the tabs or their marks change.
-$effect(() => {
-  void [widthPx, active, tabs.list, model.browser.editor.changed.length];
-  if (!strip) return;
-  strip.querySelector('[aria-current=true]')?.scrollIntoView({ block: 'nearest' });
-  hasHiddenTabs = strip.scrollHeight > strip.clientHeight;
-});
+function statusOf({ key }: KeyTab): 'conflict' | 'unsaved' | null {
+  const draft = editor.of(key);
+  if (draft === null || !draft.isChanged) return null;
+  return draft.conflict === null ? 'unsaved' : 'conflict';
+}
+
+function describe(tab: KeyTab) {
+  const status = statusOf(tab);
+  return {
+    name: status === null ? labelOf(tab) : `${labelOf(tab)} (${w(status)})`,
+    title: tabs.preview === tab ? `${tab.name}\n${w('previewHint')}` : tab.name,
+    icon: status === null ? undefined : STATUS_ICONS[status],
+  };
+}
 
 /** Changes the tabs. A focus in the strip follows the active tab, and a lost one returns to the list. */
 async function change(action: () => void): Promise<void> {
@@ -80,12 +92,10 @@ $effect(() => app.offer(() => commands.filter(({ when }) => when())));
 
 const items = $derived.by((): MenuItem[] => {
   if (active === null) return [];
-  const names = tabs.list.map(({ name }) => name);
   const others = tabs.list.filter((tab) => tab !== active);
-  const all = others.map(({ key, name }, i): MenuItem => {
-    const { base, folders } = tabLabel(name, names);
-    const label = w('compareWith', { key: folders === '' ? base : `${base} (${folders})` });
-    return { id: `compare-${i}`, label, run: () => tabs.compare(active.key, key) };
+  const all = others.map((tab, i): MenuItem => {
+    const label = w('compareWith', { key: labelOf(tab) });
+    return { id: `compare-${i}`, label, run: () => tabs.compare(active.key, tab.key) };
   });
   const close = () => void change(() => tabs.close());
   all.push({ id: 'close-tab', label: w('close'), separated: others.length > 0, run: close });
@@ -95,34 +105,37 @@ const items = $derived.by((): MenuItem[] => {
   if (tabs.preview === active) all.push({ id: 'keep-tab', label: w('keep'), run: keep });
   return all;
 });
-
-function onkeydown(event: KeyboardEvent): void {
-  if (event.altKey || event.metaKey || !['ArrowLeft', 'ArrowRight'].includes(event.key)) return;
-  event.preventDefault();
-  void change(() => tabs.step(event.key === 'ArrowLeft' ? -1 : 1));
-}
 </script>
 
 <div class="tabbed">
   {#if active !== null}
-    <div class="strip">
-      <!-- svelte-ignore a11y_no_noninteractive_element_interactions (key events bubble up from the buttons) -->
-      <ul bind:this={strip} bind:clientWidth={widthPx} aria-label={w('label')} {onkeydown}>
-        {#each tabs.list as tab (tab)}
-          <TabItem {tab} {model} {client} {clusterId} onclose={() => void change(() => tabs.close(tab))} />
-        {/each}
-      </ul>
-      {#if hasHiddenTabs}<span class="xs faint" data-testid="tabs-count">{w('count', { n: tabs.list.length })}</span>{/if}
-      <IconButton
-        bind:element={anchor}
-        icon="down"
-        size="sm"
-        label={w('menu')}
-        haspopup="menu"
-        expanded={isMenuOpen}
-        testid="tabs-menu"
-        onclick={() => (isMenuOpen = !isMenuOpen)}
-      />
+    <div bind:this={strip}>
+      <TabStrip
+        tabs={tabs.list}
+        {active}
+        label={w('label')}
+        {describe}
+        {items}
+        menuLabel={w('menu')}
+        note={tabs.list.length === 1 ? w('compareHint') : null}
+        bind:isMenuOpen
+        testid="key-tab"
+        onselect={(tab) => tabs.select(tab)}
+        onclose={(tab) => void change(() => tabs.close(tab))}
+        ondblclick={(tab) => tabs.keep(tab.key)}
+      >
+        {#snippet children(tab)}
+          <TabItem {tab} label={labelOf(tab)} {model} {client} {clusterId} />
+        {/snippet}
+        {#snippet mark(tab)}
+          {@const status = statusOf(tab)}
+          {#if status === 'conflict'}
+            <span class="conflict t-warn" data-testid="tab-conflict"><Icon name="alert" size={14} label={w(status)} /></span>
+          {:else if status === 'unsaved'}
+            <UnsavedDot label={w(status)} testid="tab-unsaved" />
+          {/if}
+        {/snippet}
+      </TabStrip>
     </div>
   {/if}
   {#if active !== null && compared !== null}
@@ -139,15 +152,6 @@ function onkeydown(event: KeyboardEvent): void {
     {@render children()}
   {/if}
 </div>
-<Menu
-  open={isMenuOpen}
-  {anchor}
-  {items}
-  label={w('menu')}
-  note={tabs.list.length === 1 ? w('compareHint') : null}
-  align="end"
-  onclose={() => (isMenuOpen = false)}
-/>
 
 <style>
   .tabbed {
@@ -155,24 +159,7 @@ function onkeydown(event: KeyboardEvent): void {
     grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
     border-left: 1px solid var(--line-1);
   }
-  .strip {
+  .conflict {
     display: flex;
-    align-items: center;
-    gap: var(--s-1);
-    padding-right: var(--s-2);
-    background: var(--bg-1);
-    box-shadow: inset 0 -1px var(--line-1);
-  }
-  ul {
-    display: flex;
-    flex: 1;
-    min-width: 0;
-    flex-wrap: wrap;
-    /* One to three complete rows, depending on the height of the window. */
-    max-height: clamp(30px, round(down, 10vh, 30px), 90px);
-    overflow-y: auto;
-    scroll-snap-type: y mandatory;
-    list-style: none;
-    scrollbar-width: thin;
   }
 </style>

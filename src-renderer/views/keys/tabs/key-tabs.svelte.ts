@@ -1,5 +1,6 @@
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
+import type { EditorMemory } from '../detail/code-editor/code-editor.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 
 /** Each tab has a watch. Beyond this number, the oldest tab is closed; its draft stays. */
@@ -9,6 +10,8 @@ export interface KeyTab {
   readonly key: Uint8Array;
   /** The key in display form. */
   readonly name: string;
+  /** The selection and scroll position of its viewer. A draft keeps those of its editor. */
+  readonly viewerMemory: EditorMemory;
 }
 
 type Store = Pick<TextStorage, 'getItem' | 'setItem'>;
@@ -117,7 +120,7 @@ export class KeyTabs {
   }
 
   #add(key: Uint8Array, replaced: KeyTab | null = null): KeyTab {
-    const tab = { key, name: displayBytes(key) };
+    const tab = { key, name: displayBytes(key), viewerMemory: {} };
     const { list, active } = this;
     this.list = replaced ? list.with(list.indexOf(replaced), tab) : [...list, tab];
     if (this.list.length > MAX_TABS) {

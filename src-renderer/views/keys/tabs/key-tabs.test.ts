@@ -4,7 +4,7 @@ import { FakeClient, summary } from '#testing/fake-client.ts';
 import { Draft } from '../detail/drafts/draft.svelte.ts';
 import { KeysModel } from '../keys-model.svelte.ts';
 import { MAX_TABS } from './key-tabs.svelte.ts';
-import { tabLabel } from './tab-label.ts';
+import { tabLabels } from './tab-label.ts';
 
 function setup(entries = new Map<string, string>()) {
   const fake = new FakeClient();
@@ -67,7 +67,39 @@ test('a link opens a key at a past revision', async () => {
   expect([browser.opened.pinned, model.past?.wanted]).toEqual([7, 7]);
 });
 
-test('a label names only the folders that distinguish equal names', () => {
-  const all = ['/eu/db/host', '/us/db/host', '/us/db/port'];
-  expect(all.map((name) => tabLabel(name, all).folders)).toEqual(['eu/', 'us/', '']);
+test.each([
+  [['/config/eu/checkout/logging.yaml'], ['logging.yaml']],
+  [
+    ['/c/checkout/log.yaml', '/c/payments/log.yaml'],
+    ['checkout', 'payments'],
+  ],
+  [
+    ['/eu/db/host', '/us/db/host', '/us/db/port'],
+    ['eu', 'us/…/host', 'port'],
+  ],
+  [
+    ['/eu/cart/log', '/eu/pay/log', '/us/cart/log'],
+    ['eu/cart', 'pay', 'us/cart'],
+  ],
+  [
+    ['/a/b', '/x/a/b', 'a/b'],
+    ['/a/b', 'x', 'a/b'],
+  ],
+  [
+    ['/eu/host', '/us/host', '/regions/eu'],
+    ['eu/host', 'us', 'eu'],
+  ],
+  [
+    ['/jobs/', '/jobs'],
+    ['jobs/', 'jobs'],
+  ],
+  [
+    [
+      'com.example.platform.payments.gateway.production.timeout',
+      'com.example.platform.payments.gateway.production.retries',
+    ],
+    ['…timeout', '…retries'],
+  ],
+])('the tabs %j are labelled %j', (names, labels) => {
+  expect([...tabLabels(names).values()]).toEqual(labels);
 });

@@ -1,13 +1,14 @@
 <script lang="ts">
 import { onMount, tick } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClockMs } from '#lib/format.ts';
-import CopyAs from '../detail/CopyAs.svelte';
+import { commandChoice } from '../detail/command-choice.ts';
 import CompareRows from './CompareRows.svelte';
 import { keysTxnMessages } from './messages.ts';
 import OpRows from './OpRows.svelte';
@@ -101,8 +102,7 @@ function onkeydown(event: KeyboardEvent): void {
       <Button variant="quiet" testid="txn-close" kbd="Esc" onclick={onclose}>{w('close')}</Button>
       <span class="gap"></span>
       {#if draft.transaction !== null}
-        {@const { transaction } = draft}
-        <CopyAs {reach} testid="txn-copy-as" actions={[{ verb: 'Run', action: () => transaction }]} />
+        <CommandButton choices={[commandChoice(w('run'), draft.transaction, reach)]} testid="txn-code" />
       {/if}
       <Button disabled={draft.isEmpty} testid="txn-clear" onclick={() => draft.clear()}>{w('clear')}</Button>
       <Button

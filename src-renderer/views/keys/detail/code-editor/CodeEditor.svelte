@@ -3,9 +3,17 @@ import { onMount, untrack } from 'svelte';
 import { useMessages } from '#lib/context.ts';
 import type { Issue } from '../issue.ts';
 import { keyDetailMessages } from '../messages.ts';
-import type { CodeEditorView, Edit, EditorSettings, Mark } from './code-editor.ts';
+import type {
+  CodeEditorView,
+  Edit,
+  EditorEvents,
+  EditorMemory,
+  EditorSettings,
+  Mark,
+} from './code-editor.ts';
 import { editorPhrases } from './editor-phrases.ts';
 import type { Language } from './languages.ts';
+import type { TypeAhead } from './type-ahead.svelte.ts';
 
 interface Props {
   text: string;
@@ -21,9 +29,11 @@ interface Props {
   marks?: readonly Mark[];
   /** Makes Tab move the focus instead of indenting, for an editor in the middle of a tab sequence. */
   tabLeaves?: boolean;
-  /** Focuses the editor as soon as it has loaded. */
-  autofocus?: boolean;
-  /** Starts with the text selected, so that typing replaces it. */
+  /** Keeps the undo history, selection and scroll position for the next editor of this value. */
+  memory?: EditorMemory | undefined;
+  /** While it is waiting, the editor takes its text and the focus as soon as it has loaded. */
+  typeAhead?: TypeAhead | undefined;
+  /** Selects the text at that moment, so that typing replaces it. */
   autoselect?: boolean;
   onedit?: (text: string, edits: readonly Edit[]) => void;
   onescape?: () => void;
@@ -41,7 +51,8 @@ const {
   issue = null,
   marks = [],
   tabLeaves = false,
-  autofocus = false,
+  memory,
+  typeAhead,
   autoselect = false,
   onedit,
   onescape,
@@ -52,6 +63,7 @@ let host: HTMLDivElement | undefined = $state();
 let view = $state.raw<CodeEditorView | null>(null);
 let failed = $state(false);
 let heightPx = $state(0);
+let lastMemory: EditorMemory | undefined;
 
 /** CodeMirror lays out all of a wrapped line once, which blocks the window for about a second per megabyte. */
 const MAX_WRAPPED_CHARS = 1024 * 1024;
@@ -81,21 +93,38 @@ onMount(() => {
     .then(({ CodeEditorView: View }) => {
       if (isGone || host === undefined) return;
       const root = host.attachShadow({ mode: 'open', delegatesFocus: true });
-      view = new View(root, text, settings, {
+      const events: EditorEvents = {
         onedit: (next, edits) => onedit?.(next, edits),
         onescape: () => onescape?.(),
-      });
-      if (autoselect) view.selectAll();
-      if (autofocus) view.focus();
+      };
+      view = new View(root, text, settings, events, memory);
+      if (memory) memory.left = undefined;
     })
     .catch(() => {
       failed = true;
     });
   return () => {
     isGone = true;
+    if (view !== null && lastMemory) lastMemory.left = view.leave();
     view?.dispose();
   };
 });
+
+// When the editor is destroyed, the prop may already belong to another value.
+$effect(() => {
+  lastMemory = memory;
+});
+
+$effect(() => {
+  if (view !== null && typeAhead?.isWaiting) untrack(() => view && takeOver(view, typeAhead));
+});
+
+function takeOver(editor: CodeEditorView, from: TypeAhead): void {
+  const { typed, selectsAll, hasFocus } = from.take();
+  if (autoselect || selectsAll) editor.selectAll();
+  if (typed !== '') editor.type(typed);
+  if (hasFocus) editor.focus();
+}
 
 // CodeMirror keeps its own state, so these effects push prop changes into it.
 $effect(() => {

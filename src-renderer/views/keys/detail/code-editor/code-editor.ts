@@ -6,13 +6,13 @@
 import {
   defaultKeymap,
   history,
+  historyField,
   historyKeymap,
   indentWithTab,
   toggleTabFocusMode,
 } from '@codemirror/commands';
 import { json } from '@codemirror/lang-json';
 import { xml } from '@codemirror/lang-xml';
-import { yaml } from '@codemirror/lang-yaml';
 import {
   bracketMatching,
   codeFolding,
@@ -25,6 +25,7 @@ import { linter, setDiagnostics } from '@codemirror/lint';
 import { highlightSelectionMatches, search, searchKeymap } from '@codemirror/search';
 import {
   Compartment,
+  EditorSelection,
   EditorState,
   type Extension,
   RangeSetBuilder,
@@ -44,6 +45,7 @@ import { diffLines } from '#lib/text/line-diff.ts';
 import type { Issue } from '../issue.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
+import { colouredYaml } from './code-yaml.ts';
 import type { Language } from './languages.ts';
 
 /** Changed lines are not highlighted in longer texts, because the diff runs on every keystroke. */
@@ -72,6 +74,18 @@ export interface Edit {
   insert: string;
 }
 
+/** What an editor leaves for the next editor of the same value. Only this file reads its content. */
+export interface EditorMemory {
+  left?:
+    | {
+        selection: EditorSelection;
+        scroll: StateEffect<unknown> | undefined;
+        /** The serialised text and undo history. A viewer leaves none, so that it retains no value. */
+        undo: { notation: EditorSettings['notation']; state: unknown } | null;
+      }
+    | undefined;
+}
+
 export interface EditorEvents {
   /** Called after a user edit with the new text and the changes, in order, as offsets into the previous text. */
   onedit: (text: string, edits: readonly Edit[]) => void;
@@ -85,6 +99,8 @@ export interface Mark {
   tone: 'conflict' | 'theirs' | 'mine';
 }
 
+const KEPT_FIELDS = { history: historyField };
+
 const setMarksEffect = StateEffect.define<readonly Mark[]>();
 const setBaseline = StateEffect.define<string | null>();
 
@@ -94,10 +110,25 @@ export class CodeEditorView {
   readonly #history = new Compartment();
   #isOurs = false;
   #current: EditorSettings;
+  /** Recorded while scrolling, because the position is lost once the editor has left the document. */
+  #scroll: StateEffect<unknown> | undefined;
 
-  constructor(parent: ShadowRoot, text: string, settings: EditorSettings, events: EditorEvents) {
+  constructor(
+    parent: ShadowRoot,
+    text: string,
+    settings: EditorSettings,
+    events: EditorEvents,
+    { left }: EditorMemory = {},
+  ) {
     this.#current = settings;
+    this.#scroll = left?.scroll;
+    const scrolling = EditorView.domEventObservers({
+      scroll: (_, view) => {
+        this.#scroll = view.scrollSnapshot();
+      },
+    });
     const listener = EditorView.updateListener.of((update) => {
+      if (update.docChanged) this.#scroll = this.#scroll?.map(update.changes);
       if (!update.docChanged || this.#isOurs) return;
       const edits: Edit[] = [];
       update.changes.iterChanges((from, to, _fromB, _toB, insert) =>
@@ -115,33 +146,37 @@ export class CodeEditorView {
       indentWithTab,
       ...defaultKeymap,
     ]);
-    this.#view = new EditorView({
-      parent,
-      root: parent,
-      state: EditorState.create({
-        doc: text,
-        extensions: [
-          keys,
-          this.#history.of(historyOf(settings)),
-          lineNumbers(),
-          codeFolding(),
-          drawSelection(),
-          indentOnInput(),
-          indentUnit.of('  '),
-          bracketMatching(),
-          highlightSelectionMatches({ minSelectionLength: 2 }),
-          search({ top: true }),
-          linter(null),
-          codeTheme,
-          invisibleCharacters,
-          changedLines,
-          marks,
-          listener,
-          typedOver,
-          this.#settings.of(extensionsOf(settings)),
-        ],
-      }),
-    });
+    const extensions = [
+      keys,
+      this.#history.of(historyOf(settings)),
+      lineNumbers(),
+      codeFolding(),
+      drawSelection(),
+      indentOnInput(),
+      indentUnit.of('  '),
+      bracketMatching(),
+      highlightSelectionMatches({ minSelectionLength: 2 }),
+      search({ top: true }),
+      linter(null),
+      codeTheme,
+      invisibleCharacters,
+      changedLines,
+      marks,
+      listener,
+      scrolling,
+      typedOver,
+      this.#settings.of(extensionsOf(settings)),
+    ];
+    // CodeMirror counts a CRLF as one character.
+    const selection = within(text.replaceAll('\r\n', '\n'), left?.selection);
+    const state =
+      left?.undo?.notation === settings.notation
+        ? EditorState.fromJSON(left.undo.state, { extensions }, KEPT_FIELDS)
+        : EditorState.create({ doc: text, selection, extensions });
+    const scroll = left?.scroll && { scrollTo: left.scroll };
+    this.#view = new EditorView({ parent, root: parent, state, ...scroll });
+    // A merge may have changed the text since the previous editor was closed.
+    if (left?.undo) this.setText(text);
     this.#view.dispatch({ effects: setBaseline.of(settings.baseline) });
     if (settings.tabLeaves) this.#view.setTabFocusMode(true);
   }
@@ -215,6 +250,20 @@ export class CodeEditorView {
     this.#view.dispatch({ selection: { anchor: 0, head: this.#view.state.doc.length } });
   }
 
+  /** Replaces the selection, as typing does. */
+  type(text: string): void {
+    const { state } = this.#view;
+    this.#view.dispatch(state.replaceSelection(text), { userEvent: 'input.type' });
+  }
+
+  /** Returns what the next editor of this value needs to continue here. */
+  leave(): EditorMemory['left'] {
+    const { state } = this.#view;
+    const { readOnly, notation } = this.#current;
+    const undo = readOnly ? null : { notation, state: state.toJSON(KEPT_FIELDS) };
+    return { selection: state.selection, scroll: this.#scroll, undo };
+  }
+
   focus(): void {
     this.#view.focus();
   }
@@ -222,6 +271,12 @@ export class CodeEditorView {
   dispose(): void {
     this.#view.destroy();
   }
+}
+
+/** Returns the main selection, limited to a text that may have become shorter. */
+function within(text: string, selection: EditorSelection | undefined): EditorSelection {
+  const { anchor = 0, head = 0 } = selection?.main ?? {};
+  return EditorSelection.single(Math.min(anchor, text.length), Math.min(head, text.length));
 }
 
 /** A viewer has no history, because CodeMirror's Ctrl+U undoes changes even in a read-only editor. */
@@ -250,7 +305,7 @@ function extensionsOf(settings: EditorSettings): Extension[] {
 
 function languageOf(language: Language): Extension {
   if (language === 'json') return json();
-  if (language === 'yaml') return yaml();
+  if (language === 'yaml') return colouredYaml;
   return language === 'xml' ? xml() : [];
 }
 

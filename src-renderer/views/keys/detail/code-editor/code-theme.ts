@@ -67,6 +67,8 @@ const theme = EditorView.theme({
     backgroundColor: 'var(--bg-2)',
     boxShadow: 'inset 2px 0 0 var(--line-3)',
   },
+  '.yaml-string': { color: 'var(--code-string)' },
+  '.yaml-constant': { color: 'var(--code-number)' },
   '.cm-lintRange-error': {
     backgroundImage: 'none',
     textDecoration: 'underline wavy var(--danger)',

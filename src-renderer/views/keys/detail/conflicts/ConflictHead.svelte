@@ -1,22 +1,29 @@
 <script lang="ts">
-const { title, text }: { title: string; text: string } = $props();
+import type { Snippet } from 'svelte';
+
+/** Names the conflict that is being resolved. The children are the buttons that leave it. */
+const { text, children }: { text: string; children: Snippet } = $props();
 </script>
 
-<div role="alert">
-  <h3>{title}</h3>
-  <p class="dim">{text}</p>
+<div class="head sm">
+  <h3 class="med"><span role="alert">{text}</span></h3>
+  <div class="buttons">{@render children()}</div>
 </div>
 
 <style>
-  div {
+  .head {
+    display: flex;
     flex: none;
-    padding: var(--s-2) var(--gutter);
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s-1) var(--s-2);
+    padding: 6px var(--gutter);
     background: var(--warn-soft);
-    font-size: var(--text-sm);
   }
-  h3 {
-    font-size: var(--text-md);
-    font-weight: var(--weight-strong);
-    color: var(--warn);
+  .buttons {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s-1);
+    margin-left: auto;
   }
 </style>

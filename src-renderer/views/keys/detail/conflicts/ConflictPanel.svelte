@@ -12,12 +12,13 @@ interface Props {
   draft: Draft;
   /** What is stored now; null if the key is gone. */
   theirs: KeyDetail | null;
-  onoverwrite: () => void;
+  /** Bases the draft on their version, which the next save then replaces. */
+  onfinish: () => void;
   ondiscard: () => void;
-  onkeep: () => void;
+  oncancel: () => void;
 }
 
-const { draft, theirs, onoverwrite, ondiscard, onkeep }: Props = $props();
+const { draft, theirs, onfinish, ondiscard, oncancel }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 
 const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
@@ -32,26 +33,19 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
 
 <div class="conflict" data-testid="key-conflict">
   <ConflictHead
-    title={theirs === null ? viewMessages('conflictGoneTitle') : viewMessages('conflictTitle')}
     text={theirs === null
       ? viewMessages('conflictGoneText')
-      : viewMessages('conflictText', { base: draft.baseModRevision, theirs: theirs.modRevision })}
-  />
+      : viewMessages('conflictText', { revision: theirs.modRevision })}
+  >
+    <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>
+    <Button size="sm" variant="quiet" testid="conflict-discard" onclick={ondiscard}>{viewMessages('takeTheirs')}</Button>
+    <Button size="sm" testid="conflict-overwrite" onclick={onfinish}>{viewMessages('keepMine')}</Button>
+  </ConflictHead>
   <div class="sides" class:one={theirs === null}>
     {#if theirs !== null}
       {@render side(viewMessages('theirs', { revision: theirs.modRevision }), theirs.value, 'conflict-theirs')}
     {/if}
     {@render side(viewMessages('yours'), mine, 'conflict-yours')}
-  </div>
-  <div class="foot-bar">
-    <span class="grow"></span>
-    <Button onclick={onkeep}>{viewMessages('keepEditing')}</Button>
-    <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
-    <Button variant="dangerFill" onclick={onoverwrite} testid="conflict-overwrite">
-      {theirs === null
-        ? viewMessages('createAgain')
-        : viewMessages('overwrite', { revision: theirs.modRevision })}
-    </Button>
   </div>
 </div>
 

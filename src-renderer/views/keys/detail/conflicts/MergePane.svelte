@@ -2,7 +2,7 @@
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import type { KeyDetail } from '#contract/keys/rows.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
 import { keysMessages } from '../../messages.ts';
 import CodeEditor from '../code-editor/CodeEditor.svelte';
@@ -17,18 +17,12 @@ interface Props {
   draft: Draft;
   theirs: KeyDetail;
   model: MergeModel;
-  /** The reason that saving is disabled, or null. */
-  refusal: string | null;
-  onsave: (text: string) => void;
+  onfinish: () => void;
   ondiscard: () => void;
-  onkeep: () => void;
-  /** Whether other keys have unsaved changes, with which the merged text can be saved. */
-  hasOtherChanges: boolean;
+  oncancel: () => void;
 }
 
-const { draft, theirs, model, refusal, onsave, ondiscard, onkeep, hasOtherChanges }: Props =
-  $props();
-const app = useApp();
+const { draft, theirs, model, onfinish, ondiscard, oncancel }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
@@ -57,11 +51,6 @@ const verdict = $derived.by(() => {
   return model.open > 0 ? w('mergeOpen', { n: model.open }) : w('mergeDecided');
 });
 
-export function save(): void {
-  if (model.open === 0 && refusal === null) onsave(model.text);
-  else if (model.open > 0) nextConflict();
-}
-
 function title(decision: Decision, index: number): string {
   const { kind } = decision.chunk;
   if (kind === 'conflict') {
@@ -71,7 +60,7 @@ function title(decision: Decision, index: number): string {
   return kind === 'mine' ? w('mergeOnlyMine') : w('mergeBoth');
 }
 
-function nextConflict(): void {
+export function nextConflict(): void {
   const index = model.decisions.findIndex((decision) => decision.choice === null);
   const block = list?.querySelector<HTMLElement>(`[data-index="${index}"]`);
   block?.querySelector<HTMLElement>('[role=radio]')?.focus();
@@ -104,10 +93,10 @@ function choose(index: number, choice: Choice): void {
 {/snippet}
 
 <div class="merge" data-testid="key-conflict">
-  <ConflictHead
-    title={w('mergeTitle')}
-    text={w('mergeText', { base: draft.baseModRevision, theirs: theirs.modRevision })}
-  />
+  <ConflictHead text={w('mergeText', { revision: theirs.modRevision })}>
+    <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>
+    <Button size="sm" variant="quiet" testid="conflict-discard" onclick={ondiscard}>{viewMessages('takeTheirs')}</Button>
+  </ConflictHead>
   <div class="section">
     <h4>{w('mergeChunks')}</h4>
     <span class={model.open > 0 ? 't-warn med' : 'dim'} role="status" data-testid="merge-verdict">
@@ -164,7 +153,17 @@ function choose(index: number, choice: Choice): void {
       </p>
     {/if}
   </div>
-  <div class="section result-head"><h4>{w('mergeResult')}</h4></div>
+  <div class="section result-head">
+    <h4 class="grow">{w('mergeResult')}</h4>
+    <Button
+      size="sm"
+      icon="check"
+      disabled={model.open > 0}
+      title={model.open > 0 ? w('mergeUseRefused') : undefined}
+      testid="merge-use"
+      onclick={onfinish}
+    >{w('mergeUse')}</Button>
+  </div>
   <div class="result">
     <CodeEditor
       bind:this={editor}
@@ -184,24 +183,6 @@ function choose(index: number, choice: Choice): void {
       {w('issueLine', { language: kindLabel(w, draft.checkedAs), line: checked.found.line, message: checked.found.message })}
     </p>
   {/if}
-  <div class="foot-bar">
-    <span class="faint grow ell">{w('mergeGuard', { revision: theirs.modRevision })}</span>
-    <Button onclick={onkeep} testid="merge-keep">{viewMessages('keepEditing')}</Button>
-    <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
-    {#if hasOtherChanges}
-      <Button variant="primary" disabled={model.open > 0} testid="merge-later" onclick={() => draft.rebase(model.text)}>
-        {viewMessages('saveLater')}
-      </Button>
-    {/if}
-    <Button
-      variant={hasOtherChanges ? 'default' : 'primary'}
-      kbd={app.shortcuts.display('mod+s')}
-      disabled={model.open > 0 || refusal !== null}
-      title={refusal ?? (model.open > 0 ? w('mergeSaveRefused') : '')}
-      testid="merge-save"
-      onclick={save}
-    >{w('mergeSave')}</Button>
-  </div>
 </div>
 
 <style>
@@ -213,23 +194,13 @@ function choose(index: number, choice: Choice): void {
     /* In a short window, scroll instead of collapsing the texts to zero height. */
     overflow-y: auto;
   }
-  .foot-bar {
-    position: sticky;
-    bottom: 0;
-    flex-wrap: wrap;
-    justify-content: flex-end;
-    padding-block: var(--s-1);
-  }
-  .foot-bar .ell {
-    flex: 1 1 auto;
-  }
   .section {
     display: flex;
     align-items: center;
     gap: var(--s-3);
     flex: none;
-    height: 32px;
-    padding: 0 var(--s-3) 0 var(--gutter);
+    height: 36px;
+    padding: 0 var(--gutter);
     border-bottom: 1px solid var(--line-1);
     font-size: var(--text-sm);
   }
@@ -242,8 +213,9 @@ function choose(index: number, choice: Choice): void {
     font-weight: var(--weight-medium);
   }
   .blocks {
-    flex: 1.1 1 0;
-    min-height: 132px;
+    /* The result gets the space that the differences do not need, and at least half of it. */
+    flex: none;
+    max-height: max(38%, 132px);
     overflow: auto;
   }
   .block {
@@ -272,7 +244,7 @@ function choose(index: number, choice: Choice): void {
     flex-wrap: wrap;
     align-items: center;
     gap: 0 var(--s-2);
-    padding: var(--s-2) var(--s-3) var(--s-1) var(--gutter);
+    padding: var(--s-2) var(--gutter) var(--s-1);
     font-size: var(--text-sm);
   }
   .side {

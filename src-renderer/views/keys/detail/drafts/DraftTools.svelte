@@ -35,7 +35,7 @@ const MODES: readonly DraftMode[] = ['text', 'json', 'yaml', 'xml', 'hex', 'base
     label={w('viewAs')}
     hideLabel
     size="sm"
-    width="168px"
+    isQuiet
     options={MODES.map((mode) => ({ value: mode, label: kindLabel(w, mode) }))}
     testid="draft-mode"
   />

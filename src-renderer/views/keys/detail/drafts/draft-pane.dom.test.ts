@@ -7,22 +7,7 @@ import { Draft } from './draft.svelte.ts';
 
 function edit(value: Uint8Array) {
   const draft = new Draft({ key: utf8Encode('/k'), value, modRevision: 1 });
-  const ignore = () => {};
-  const rendered = renderInApp(DraftPane, {
-    draft,
-    isBegun: false,
-    reach: { endpoints: ['http://127.0.0.1:2379'] },
-    refusal: null,
-    newerRevision: null,
-    hasOtherChanges: false,
-    wrap: true,
-    reviewFirst: true,
-    onreviewfirst: ignore,
-    oncompare: ignore,
-    onsave: ignore,
-    ondiscard: ignore,
-    onback: ignore,
-  });
+  const rendered = renderInApp(DraftPane, { draft, wrap: true, onback: () => {} });
   return { draft, ...rendered };
 }
 
@@ -43,11 +28,4 @@ test('the editor does not call binary data text', async () => {
   draft.setMode('text');
   expect((await find('draft-hint')).textContent).toContain('cannot be shown as text');
   expect(view.textContent).not.toContain('not UTF-8');
-});
-
-test('the review names a change of only the line endings', async () => {
-  const { draft, find } = edit(utf8Encode('a=1\r\nb=2\n'));
-  draft.editAsText('lf');
-  draft.stage = 'review';
-  expect((await find('review-count')).textContent).toContain('Only line endings change');
 });

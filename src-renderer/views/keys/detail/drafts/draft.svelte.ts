@@ -4,7 +4,7 @@ import { isSensitive } from '#contract/values/sensitive.ts';
 import { equalBytes, fromBase64, toBase64, utf8Encode } from '#lib/bytes.ts';
 import { parseHexText, toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson, minifyJson } from '#lib/text/json-text.ts';
-import { countChanged, diffLines, splitLines } from '#lib/text/line-diff.ts';
+import type { EditorMemory } from '../code-editor/code-editor.ts';
 import { formatJsonDraft, type Language } from '../code-editor/languages.ts';
 import { MergeModel } from '../conflicts/merge.svelte.ts';
 import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
@@ -23,14 +23,22 @@ export type DraftProblem =
 export type SaveState =
   | { kind: 'idle' }
   | { kind: 'saving' }
-  /**
-   * Another client wrote first. `theirs` is the current value, or null if the key was deleted.
-   * For a message it holds the JSON, and `stored` the bytes.
-   */
-  | { kind: 'conflict'; theirs: KeyDetail | null; stored?: Uint8Array | undefined }
   /** The JSON does not fit the message type, so nothing was sent. */
-  | { kind: 'invalid'; error: unknown }
-  | { kind: 'failed'; error: unknown };
+  | { kind: 'invalid'; error: unknown };
+
+/** A version of a draft's key. */
+export interface Version {
+  /** Null if the key was deleted. For a protobuf message, its value is the JSON. */
+  theirs: KeyDetail | null;
+  /** The stored bytes, which differ from that value only for a protobuf message. */
+  stored?: Uint8Array | undefined;
+}
+
+export interface Merge {
+  version: Version;
+  /** Null if the values cannot be merged by lines, so that the user must choose one. */
+  model: MergeModel | null;
+}
 
 export type DraftBytes = { ok: true; bytes: Uint8Array } | { ok: false; problem: DraftProblem };
 
@@ -62,7 +70,6 @@ const MIN_ONE_LINE_CHARS = 60;
 /** Longer JSON is too slow to minify on every keystroke. */
 const MAX_ONE_LINE_CHARS = 256 * 1024;
 
-const MAX_COUNTED_LINES = 5_000;
 const LF = 0x0a;
 const CR = 0x0d;
 
@@ -71,13 +78,18 @@ export type ChangeKind = 'edit' | 'create' | 'delete';
 /** An unsaved change to a key, with the value and revision that it is based on. */
 export class Draft {
   readonly key: Uint8Array;
+  /** The undo history, selection and scroll position, while no editor shows the draft. */
+  readonly editorMemory: EditorMemory = {};
   readonly #wasJson: boolean;
-  readonly #merges = new WeakMap<SaveState, MergeModel>();
   /** The value that the draft is based on. */
   baseValue = $state.raw<Uint8Array>(new Uint8Array());
   /** The mod revision that a save expects. 0 means that the key does not exist and the save creates it. */
   baseModRevision = $state(0);
   save = $state.raw<SaveState>({ kind: 'idle' });
+  /** The current version of the key, or null while it is not known to differ from the base. */
+  latest = $state.raw<Version | null>(null);
+  /** The merge that the user has opened. It stays with its version even if the key changes again. */
+  merge = $state.raw<Merge | null>(null);
   /** Null unless a protobuf message is edited as JSON. */
   message = $state.raw<DraftMessage | null>(null);
   mode = $state<DraftMode>('text');
@@ -88,8 +100,6 @@ export class Draft {
   oneLine = $state(false);
   /** Whether the `oneLine` option is offered. */
   canBeOneLine = $state(false);
-  /** Whether the editor or the diff is shown. */
-  stage = $state<'edit' | 'review'>('edit');
   /** The last action that failed. Typing clears it. */
   note = $state<'cannotShow' | 'formatRefused' | null>(null);
   /** Whether the draft is too large to survive a reload. */
@@ -160,11 +170,28 @@ export class Draft {
     return this.bytes.ok && equalBytes(this.bytes.bytes, this.baseValue) ? null : 'edit';
   });
   readonly isChanged: boolean = $derived(this.change !== null);
+  /** Whether the key already has this change, as it does after a save whose response was lost. */
+  readonly isApplied: boolean = $derived.by(() => {
+    const { latest, bytes, lease } = this;
+    if (latest === null) return false;
+    const { theirs } = latest;
+    if (this.deleteAt !== undefined) return theirs === null;
+    if (theirs === null || !bytes.ok || !equalBytes(theirs.value, bytes.bytes)) return false;
+    // A typed lease ID can have leading zeros.
+    return lease === undefined || BigInt(`0x${lease}`) === BigInt(`0x${theirs.lease ?? '0'}`);
+  });
+  /** The version that another client has written, and that prevents a save. */
+  readonly conflict: Version | null = $derived.by(() => {
+    const { latest, deleteAt } = this;
+    // During a save, the newer version is probably the draft's own.
+    if (latest === null || this.isApplied || this.save.kind === 'saving') return null;
+    return deleteAt !== undefined && deleteAt === latest.theirs?.modRevision ? null : latest;
+  });
   /** Whether the draft exposes a Kubernetes Secret or a Helm release. Such a draft is never stored. */
   readonly hasSecrets: boolean = $derived.by(() => {
-    const { key, baseValue, bytes, save } = this;
-    const theirs = save.kind === 'conflict' ? save.theirs?.value : undefined;
-    const values = [baseValue, bytes.ok ? bytes.bytes : undefined, theirs];
+    const { key, baseValue, bytes, latest, merge } = this;
+    const others = [latest?.theirs?.value, merge?.version.theirs?.value];
+    const values = [baseValue, bytes.ok ? bytes.bytes : undefined, ...others];
     return values.some((value) => value !== undefined && isSensitive(key, value));
   });
   readonly #baseLineEnding: LineEnding = $derived(inspectContent(this.baseValue).lineEnding);
@@ -198,33 +225,41 @@ export class Draft {
   /** The base value in the draft's notation, or null if that notation cannot represent it. */
   readonly baseText: string | null = $derived.by(() => this.shownAs(this.baseValue));
 
-  /** The number of changed lines, or null if the text is too long to compare on every keystroke. */
-  readonly changedLines: number | null = $derived.by(() => {
-    if (this.baseText === null) return null;
-    const from = splitLines(this.baseText);
-    const to = splitLines(this.text);
-    if (Math.max(from.length, to.length) > MAX_COUNTED_LINES) return null;
-    const { added, removed } = countChanged(diffLines(from, to));
-    return Math.max(added, removed);
-  });
-
   /** Returns bytes in the draft's notation, or null if that notation cannot represent them. */
   shownAs(bytes: Uint8Array): string | null {
     return decode(bytes, this.mode, this.oneLine);
   }
 
-  /** Returns the merge of the current conflict, which lasts as long as the conflict. Null if lines cannot be merged. */
-  merge(): { theirs: KeyDetail; model: MergeModel } | null {
-    const { save, baseText } = this;
-    if (save.kind !== 'conflict' || save.theirs === null) return null;
-    const theirText = this.mode === 'base64' ? null : this.shownAs(save.theirs.value);
+  /** Returns whether the draft is based on this version. After a restore, another value can have the same revision. */
+  isBasedOn(current: KeyDetail | null): boolean {
+    if ((current?.modRevision ?? 0) !== this.baseModRevision) return false;
+    if (current === null || this.deleteAt !== undefined) return true;
+    return equalBytes(current.value, this.message?.stored ?? this.baseValue);
+  }
+
+  /** Opens the merge of the current conflict, unless one is open. */
+  startMerge(): void {
+    const version = this.conflict;
+    if (version === null || this.deleteAt !== undefined) return;
+    this.merge ??= { version, model: version.theirs && this.#mergeWith(version.theirs.value) };
+  }
+
+  #mergeWith(theirs: Uint8Array): MergeModel | null {
+    const { baseText } = this;
+    const theirText = this.mode === 'base64' ? null : this.shownAs(theirs);
     if (theirText === null || baseText === null) return null;
     // A merged text has one line ending, so it would change lines that neither side has edited.
-    const isMixed = inspectContent(save.theirs.value).lineEnding === 'mixed';
+    const isMixed = inspectContent(theirs).lineEnding === 'mixed';
     if (isMixed && isLanguage(this.mode) && !this.changesLineEndings) return null;
-    const model = this.#merges.get(save) ?? new MergeModel(baseText, theirText, this.text);
-    this.#merges.set(save, model);
-    return { theirs: save.theirs, model };
+    return new MergeModel(baseText, theirText, this.text);
+  }
+
+  /** Takes the result of the open merge. If the key has changed again meanwhile, that is the next conflict. */
+  finishMerge(): void {
+    const { merge } = this;
+    if (merge === null) return;
+    this.text = merge.model?.text ?? this.text;
+    this.rebase(merge.version);
   }
 
   record(): DraftRecord {
@@ -247,16 +282,16 @@ export class Draft {
     return message === null ? record : { ...record, message };
   }
 
-  /** Resolves a conflict without saving: the next save replaces the version that the conflict showed. */
-  rebase(text = this.text): void {
-    if (this.save.kind !== 'conflict') return;
-    const { theirs, stored = new Uint8Array() } = this.save;
-    this.save = { kind: 'idle' };
+  /** Resolves a conflict without saving: the next save replaces this version. */
+  rebase(version = this.conflict): void {
+    if (version === null) return;
+    const { theirs, stored = new Uint8Array() } = version;
+    this.merge = null;
     if (this.deleteAt !== undefined) {
       this.deleteAt = theirs?.modRevision ?? 0;
       return;
     }
-    this.text = text;
+    if (this.latest === version) this.latest = null;
     if (theirs !== null) this.#adoptLineEnding(theirs.value);
     this.message &&= { ...this.message, stored };
     this.baseValue = theirs?.value ?? new Uint8Array();

@@ -95,10 +95,13 @@ test('a new key keeps its CRLF after a reload', () => {
 test("a merge keeps the other client's line endings", () => {
   const draft = new Draft(detail('a\nb\n'));
   draft.type('a\nmine\n');
-  draft.save = { kind: 'conflict', theirs: detail('a\r\nb\n', 2) };
-  expect(draft.merge()).toBeNull();
-  draft.save = { kind: 'conflict', theirs: detail('a\r\nb\r\n', 3) };
-  expect(draft.merge()).not.toBeNull();
+  draft.latest = { theirs: detail('a\r\nb\n', 2) };
+  draft.startMerge();
+  expect(draft.merge?.model).toBeNull();
+  draft.merge = null;
+  draft.latest = { theirs: detail('a\r\nb\r\n', 3) };
+  draft.startMerge();
+  expect(draft.merge).toMatchObject({ model: { conflicts: 0 } });
   draft.rebase();
   expect(savedText(draft)).toBe('a\r\nmine\r\n');
 });

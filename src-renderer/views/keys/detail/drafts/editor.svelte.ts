@@ -1,31 +1,18 @@
-import { Call } from '#api/call.svelte.ts';
-import { asCallError, type ContractClient } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
 import { type DecoderClient, decoderOf } from '#components/values/decoder-client.svelte.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { equalBytes, utf8Encode } from '#lib/bytes.ts';
 import type { ViewKind } from '../content.ts';
-import { type ChangeKind, Draft, type DraftRecord } from './draft.svelte.ts';
+import { type ChangeKind, Draft, type DraftRecord, type Version } from './draft.svelte.ts';
 
 /** The maximum number of open drafts. Each draft holds its value twice. */
 export const MAX_DRAFTS = 200;
-
-export type SaveOutcome = 'saved' | 'conflict' | 'failed' | 'refused';
 
 /** The bytes of a draft's text and the bytes to store. They differ only for a protobuf message. */
 export interface Encoded {
   typed: Uint8Array;
   value: Uint8Array;
 }
-
-interface SavedEdit {
-  key: Uint8Array;
-  revision: number;
-  /** The operation that undoes the save, if it was recorded. */
-  undoId: string | undefined;
-}
-
-/** A draft outlives its editor, and so does the call that saves it. */
-const calls = new WeakMap<Draft, Call>();
 
 class DraftList {
   items = $state.raw<readonly Draft[]>([]);
@@ -34,21 +21,19 @@ class DraftList {
 /** The drafts of one cluster. A draft lasts until it is saved or discarded, even while another key is open. */
 export class Editor {
   #list = $state.raw(new DraftList());
-  lastSave: SavedEdit | null = null;
+  /** Whether a conflict could go unnoticed until the save, because the keys of the drafts cannot be followed. */
+  mayBeOutdated = $state(false);
   readonly decoder: DecoderClient;
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  readonly #onSaved: (key: Uint8Array, revision: number) => void;
+  /** Numbers the observations, so that a slow one cannot replace a later one. */
+  #observations = 0;
+  readonly #observedAt = new WeakMap<Draft, number>();
 
-  constructor(
-    client: ContractClient,
-    clusterId: string,
-    onSaved: (key: Uint8Array, revision: number) => void,
-  ) {
+  constructor(client: ContractClient, clusterId: string) {
     this.decoder = decoderOf(client, clusterId);
     this.#client = client;
     this.#clusterId = clusterId;
-    this.#onSaved = onSaved;
   }
 
   get drafts(): readonly Draft[] {
@@ -137,46 +122,25 @@ export class Editor {
     this.drafts = this.drafts.filter((other) => other !== draft);
   }
 
-  /** Returns the call that saves a draft. Its failure becomes a toast unless the draft is shown. */
-  callOf(draft: Draft): Call {
-    const call = calls.get(draft) ?? new Call();
-    calls.set(draft, call);
-    return call;
+  /** Reads the key of a draft, to find out whether another client has changed it. */
+  async refresh(draft: Draft): Promise<void> {
+    const at = ++this.#observations;
+    const input = { clusterId: this.#clusterId, key: draft.key };
+    await this.observe(draft, await this.#client.call('keys.get', input), at);
   }
 
-  save(draft: Draft): Promise<SaveOutcome> {
-    return this.#put(draft, draft.baseModRevision);
-  }
-
-  /** Resolves a conflict by overwriting the version that was shown. A newer version causes another conflict. */
-  overwrite(draft: Draft): Promise<SaveOutcome> {
-    if (draft.save.kind !== 'conflict') return Promise.resolve('refused');
-    draft.rebase();
-    return this.#put(draft, draft.baseModRevision);
-  }
-
-  /** Resolves a conflict by saving the merged text. A newer version causes another conflict. */
-  saveMerged(draft: Draft, text: string): Promise<SaveOutcome> {
-    if (draft.save.kind !== 'conflict') return Promise.resolve('refused');
-    draft.text = text;
-    return this.overwrite(draft);
-  }
-
-  /** Returns from a conflict to the editor. The next save checks the revision again. */
-  keepEditing(draft: Draft): void {
-    draft.save = { kind: 'idle' };
-  }
-
-  /** Shows the conflict between a draft and the current value, which is null if the key was deleted. */
-  async showConflict(draft: Draft, theirs: KeyDetail | null): Promise<void> {
-    if (theirs === null || draft.message === null) {
-      draft.save = { kind: 'conflict', theirs };
-      return;
+  /** Records the current version of a draft's key, which is null if the key does not exist. */
+  async observe(draft: Draft, current: KeyDetail | null, at = ++this.#observations): Promise<void> {
+    const version: Version = { theirs: current, stored: current?.value };
+    if (current !== null && draft.message !== null && !draft.isBasedOn(current)) {
+      const decoded = await this.decoder.decode(current).catch(() => null);
+      const json = decoded?.format === 'protobuf' ? decoded.text : null;
+      if (json !== null) version.theirs = { ...current, value: utf8Encode(json) };
     }
-    const decoded = await this.decoder.decode(theirs).catch(() => null);
-    const json = decoded?.format === 'protobuf' ? decoded.text : null;
-    const shown = json === null ? theirs : { ...theirs, value: utf8Encode(json) };
-    draft.save = { kind: 'conflict', theirs: shown, stored: theirs.value };
+    if (at < (this.#observedAt.get(draft) ?? 0)) return;
+    this.#observedAt.set(draft, at);
+    if (draft.isBasedOn(current)) draft.latest = null;
+    else if (!isSameVersion(draft.latest, version)) draft.latest = version;
   }
 
   /** Returns the bytes to store. Returns null if the text is invalid, and the draft then shows the reason. */
@@ -188,41 +152,8 @@ export class Editor {
       return { typed: utf8Encode(text), value };
     } catch (error) {
       draft.save = { kind: 'invalid', error };
-      draft.stage = 'edit';
       return null;
     }
-  }
-
-  async #put(draft: Draft, expected: number): Promise<SaveOutcome> {
-    const { bytes, message } = draft;
-    if (!bytes.ok || draft.save.kind === 'saving') return 'refused';
-    draft.save = { kind: 'saving' };
-    const encoded =
-      message === null ? { typed: bytes.bytes, value: bytes.bytes } : await this.encode(draft);
-    if (encoded === null) return 'refused';
-    const clusterId = this.#clusterId;
-    const { key, lease } = draft;
-    let outcome: SaveOutcome = 'failed';
-    const write = { action: 'keys.put', clusterId, subject: key } as const;
-    const result = await this.callOf(draft).write(write, async () => {
-      try {
-        const { revision, undoId } = await this.#client.call('keys.put', {
-          clusterId,
-          key,
-          value: encoded.value,
-          expectModRevision: expected,
-          expectValue: message?.stored ?? draft.baseValue,
-          lease,
-          undoable: true,
-        });
-        outcome = this.#saved(draft, encoded, revision, undoId);
-      } catch (error) {
-        if (asCallError(error).code === 'Conflict') outcome = await this.#conflict(draft, encoded);
-        if (outcome !== 'saved') throw error;
-      }
-    });
-    if (!result.ok && outcome === 'failed') draft.save = { kind: 'failed', error: result.error };
-    return outcome;
   }
 
   /** Drops a draft that was saved at this revision. */
@@ -236,33 +167,15 @@ export class Editor {
       draft.message &&= { ...draft.message, stored: value };
       draft.baseModRevision = revision;
       draft.save = { kind: 'idle' };
-      draft.stage = 'edit';
+      if ((draft.latest?.theirs?.modRevision ?? 0) <= revision) draft.latest = null;
+      this.#observedAt.set(draft, ++this.#observations);
     } else {
       this.discard(draft);
     }
   }
-
-  #saved(draft: Draft, encoded: Encoded, revision: number, undoId?: string): SaveOutcome {
-    this.markSaved(draft, encoded, revision);
-    this.lastSave = { key: draft.key, revision, undoId };
-    this.#onSaved(draft.key, revision);
-    return 'saved';
-  }
-
-  async #conflict(draft: Draft, encoded: Encoded): Promise<SaveOutcome> {
-    const input = { clusterId: this.#clusterId, key: draft.key };
-    const theirs = await this.#client.call('keys.get', input);
-    const hasLease = draft.lease === undefined || sameLease(draft.lease, theirs?.lease ?? '0');
-    if (theirs !== null && hasLease && equalBytes(theirs.value, encoded.value)) {
-      // An earlier save succeeded although its response was lost, or another client wrote the same value.
-      return this.#saved(draft, encoded, theirs.modRevision);
-    }
-    await this.showConflict(draft, theirs);
-    return 'conflict';
-  }
 }
 
-/** A typed lease ID can have leading zeros. */
-function sameLease(a: string, b: string): boolean {
-  return BigInt(`0x${a}`) === BigInt(`0x${b}`);
+function isSameVersion(a: Version | null, b: Version): boolean {
+  if (a === null || a.theirs?.modRevision !== b.theirs?.modRevision) return false;
+  return equalBytes(a.stored ?? new Uint8Array(), b.stored ?? new Uint8Array());
 }

@@ -1,6 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { ContractCallError } from '#api/client.ts';
-import type { CallInput } from '#contract/calls.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { formatJson } from '#lib/text/json-text.ts';
@@ -26,35 +24,7 @@ function detail(key: string, value: string | Uint8Array, modRevision = 5): KeyDe
   };
 }
 
-/** One key in a store that checks the expected revision as etcd does. */
-class Store {
-  now: KeyDetail | null;
-  failure: Error | null = null;
-  saved: number[] = [];
-
-  constructor(now: KeyDetail | null) {
-    this.now = now;
-  }
-
-  readonly get = async () => this.now;
-  readonly put = async (input: CallInput<'keys.put'>) => {
-    const { key, value, expectModRevision: expected = 0, expectValue: was } = input;
-    if (this.failure !== null) throw this.failure;
-    const isOther = expected > 0 && was !== undefined && text(was) !== text(this.now?.value);
-    if ((this.now?.modRevision ?? 0) !== expected || isOther) {
-      throw new ContractCallError('Conflict', 'conflict');
-    }
-    this.now = detail(text(key), value, (this.now?.modRevision ?? 5) + 1);
-    return { revision: this.now.modRevision };
-  };
-
-  editor(): Editor {
-    const fake = new FakeClient();
-    fake.answer('keys.get', this.get);
-    fake.answer('keys.put', this.put);
-    return new Editor(fake.client, 'c1', (_, revision) => this.saved.push(revision));
-  }
-}
+const newEditor = () => new Editor(new FakeClient().client, 'c1');
 
 function begun(editor: Editor, of: KeyDetail): Draft {
   const draft = editor.begin(of);
@@ -62,123 +32,9 @@ function begun(editor: Editor, of: KeyDetail): Draft {
   return draft;
 }
 
-describe('saving', () => {
-  test('uses a compare-and-swap on the base revision, and closes the draft', async () => {
-    const store = new Store(detail('a', 'one'));
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'one'));
-    draft.text = 'two';
-    expect(await editor.save(draft)).toBe('saved');
-    expect(text(store.now?.value)).toBe('two');
-    expect(store.saved).toEqual([6]);
-    expect(editor.drafts).toEqual([]);
-  });
-
-  test('reports the revision of each save, even if it is lower after a restore', async () => {
-    const store = new Store(null);
-    const editor = store.editor();
-    for (const revision of [40, 5]) {
-      store.now = detail('a', 'one', revision);
-      const draft = begun(editor, store.now);
-      draft.text = 'two';
-      await editor.save(draft);
-      expect(editor.lastSave?.revision).toBe(revision + 1);
-    }
-  });
-
-  test.each([
-    [null, 'conflict'],
-    ['1f', 'saved'],
-  ])('a new key on a lease that finds its value on lease %s ends as %s', async (lease, outcome) => {
-    const editor = new Store({ ...detail('a', 'one'), lease }).editor();
-    expect(await editor.save(Draft.ofNewKey(utf8('a'), utf8('one'), '001f'))).toBe(outcome);
-  });
-
-  test('conflicts with a different value at the same revision, as after a restore', async () => {
-    const store = new Store(detail('a', 'of another life'));
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'one'));
-    draft.text = 'two';
-    expect(await editor.save(draft)).toBe('conflict');
-    expect(await editor.overwrite(draft)).toBe('saved');
-  });
-
-  test('writes nothing on a conflict, and overwrites only the version that was shown', async () => {
-    const store = new Store(detail('a', 'theirs', 9));
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'one'));
-    draft.text = 'mine';
-    expect(await editor.save(draft)).toBe('conflict');
-    expect(text(store.now?.value)).toBe('theirs');
-    expect(draft.save).toMatchObject({ kind: 'conflict', theirs: { modRevision: 9 } });
-    // A second write before the user decides also causes a conflict.
-    store.now = detail('a', 'again', 12);
-    expect(await editor.overwrite(draft)).toBe('conflict');
-    expect(draft.save).toMatchObject({ theirs: { modRevision: 12 } });
-    expect(await editor.overwrite(draft)).toBe('saved');
-    expect(text(store.now?.value)).toBe('mine');
-  });
-
-  test('a merge overwrites only the version that was shown', async () => {
-    const store = new Store(detail('a', 'theirs', 9));
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'one'));
-    draft.text = 'mine';
-    expect(await editor.saveMerged(draft, 'x')).toBe('refused');
-    expect(await editor.save(draft)).toBe('conflict');
-    store.now = detail('a', 'again', 12);
-    expect(await editor.saveMerged(draft, 'theirs and mine')).toBe('conflict');
-    expect(text(store.now?.value)).toBe('again');
-    expect(await editor.saveMerged(draft, 'all three')).toBe('saved');
-    expect(text(store.now?.value)).toBe('all three');
-  });
-
-  test('recreates a concurrently deleted key only after confirmation', async () => {
-    const store = new Store(null);
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'one'));
-    draft.text = 'mine';
-    expect(await editor.save(draft)).toBe('conflict');
-    expect(draft.save).toEqual({ kind: 'conflict', theirs: null });
-    expect(store.now).toBeNull();
-    expect(await editor.overwrite(draft)).toBe('saved');
-    expect(text((store.now as KeyDetail | null)?.value)).toBe('mine');
-  });
-
-  test('succeeds on retry if a timed-out write was applied', async () => {
-    const store = new Store(detail('a', 'one'));
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'one'));
-    draft.text = 'two';
-    store.failure = new Error('timed out');
-    expect(await editor.save(draft)).toBe('failed');
-    expect(draft.save).toMatchObject({ kind: 'failed', error: { message: 'timed out' } });
-    expect(editor.drafts).toEqual([draft]);
-    // The write was applied despite the error.
-    store.failure = null;
-    store.now = detail('a', 'two', 6);
-    expect(await editor.save(draft)).toBe('saved');
-    expect(store.saved).toEqual([6]);
-  });
-
-  test('keeps text typed during the save as a draft of the new revision', async () => {
-    const store = new Store(detail('a', 'one'));
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'one'));
-    draft.text = 'two';
-    const saving = editor.save(draft);
-    draft.text = 'two and more';
-    await saving;
-    expect(editor.of(utf8('a'))).toBe(draft);
-    expect(draft.baseModRevision).toBe(6);
-    expect(await editor.save(draft)).toBe('saved');
-    expect(text(store.now?.value)).toBe('two and more');
-  });
-});
-
 describe('a draft', () => {
   test('survives while other keys are edited, and the number of drafts is limited', () => {
-    const editor = new Store(null).editor();
+    const editor = newEditor();
     const first = begun(editor, detail('k0', 'v'));
     first.text = 'w';
     for (let i = 1; i < MAX_DRAFTS; i++) begun(editor, detail(`k${i}`, 'v')).text = 'w';
@@ -263,7 +119,7 @@ describe('a draft', () => {
     expect(again.text).toBe('one\nthree');
     expect(again.baseModRevision).toBe(7);
     expect(again.bytes).toEqual({ ok: true, bytes: utf8('one\r\nthree') });
-    const editor = new Store(null).editor();
+    const editor = newEditor();
     const open = begun(editor, detail('a', 'newer'));
     open.text = 'typed since';
     begun(editor, detail('b', 'opened but not changed'));
@@ -272,25 +128,75 @@ describe('a draft', () => {
     expect(editor.of(utf8('b'))?.text).toBe('one\nthree');
   });
 
-  test('is not saved if the value exceeds the size limit', async () => {
-    const store = new Store(detail('a', 'v'));
-    const editor = store.editor();
-    const draft = begun(editor, detail('a', 'v'));
+  test('is invalid if the value exceeds the size limit', () => {
+    const draft = new Draft(detail('a', 'v'));
     draft.text = 'x'.repeat(MAX_PUT_BYTES + 1);
     expect(draft.bytes).toMatchObject({ ok: false, problem: { kind: 'tooLarge' } });
-    expect(await editor.save(draft)).toBe('refused');
-    expect(text(store.now?.value)).toBe('v');
   });
 });
 
-test('a save keeps an incomplete text and a deletion that were entered while it ran', async () => {
-  const fake = new FakeClient();
-  fake.answer('keys.put', () => ({ revision: 6 }));
-  const editor = new Editor(fake.client, 'dev', () => {});
-  for (const key of 'ab') editor.begin(detail(key, 'old'), 'hex')?.type('01');
-  const saves = editor.drafts.map((draft) => editor.save(draft));
-  editor.of(utf8('a'))?.type('01 02 0');
-  editor.deleteLater([detail('b', 'old')]);
-  await Promise.all(saves);
-  expect(editor.changed).toMatchObject([{ text: '01 02 0', baseModRevision: 6 }, { deleteAt: 6 }]);
+describe('a conflict', () => {
+  function edited() {
+    const editor = newEditor();
+    const draft = begun(editor, detail('a', 'one\n\ntwo'));
+    draft.type('mine\n\ntwo');
+    return { editor, draft };
+  }
+
+  test.each([
+    ['a newer value', detail('a', 'theirs', 9), true],
+    ['a deletion', null, true],
+    ['another value at the same revision, as after a restore', detail('a', 'restored'), true],
+    ['the base', detail('a', 'one\n\ntwo'), false],
+    ["the draft's own value", detail('a', 'mine\n\ntwo', 9), false],
+  ])('is recognised correctly after observing %s', async (_, current, isConflict) => {
+    const { editor, draft } = edited();
+    await editor.observe(draft, current);
+    expect(draft.conflict !== null).toBe(isConflict);
+  });
+
+  test.each([
+    [null, true],
+    ['1f', false],
+  ])('a new key on a lease finds its own value on lease %s', async (lease, isConflict) => {
+    const draft = Draft.ofNewKey(utf8('a'), utf8('one'), '001f');
+    await newEditor().observe(draft, { ...detail('a', 'one'), lease });
+    expect(draft.conflict !== null).toBe(isConflict);
+  });
+
+  test('a merge stays with its version, and a later write is the next conflict', async () => {
+    const { editor, draft } = edited();
+    await editor.observe(draft, detail('a', 'one\n\ntheirs', 9));
+    draft.startMerge();
+    await editor.observe(draft, detail('a', 'one\n\nagain', 12));
+    draft.finishMerge();
+    expect([draft.text, draft.baseModRevision]).toEqual(['mine\n\ntheirs', 9]);
+    expect(draft.conflict?.theirs?.modRevision).toBe(12);
+    draft.startMerge();
+    draft.finishMerge();
+    expect([draft.text, draft.baseModRevision, draft.conflict]).toEqual([
+      'mine\n\nagain',
+      12,
+      null,
+    ]);
+  });
+
+  test('keeping the edit of a deleted key makes it a creation', async () => {
+    const { editor, draft } = edited();
+    await editor.observe(draft, null);
+    draft.rebase();
+    expect([draft.change, draft.conflict, text(draft.baseValue)]).toEqual(['create', null, '']);
+  });
+
+  test('a slow read does not replace the result of a later one', async () => {
+    const fake = new FakeClient();
+    const editor = new Editor(fake.client, 'c1');
+    const draft = begun(editor, detail('a', 'one'));
+    const reads = [editor.refresh(draft), editor.refresh(draft)];
+    fake.calls.at(-1)?.resolve(detail('a', 'newer', 9));
+    await reads[1];
+    fake.calls.at(-2)?.resolve(detail('a', 'one'));
+    await reads[0];
+    expect(draft.conflict?.theirs?.modRevision).toBe(9);
+  });
 });

@@ -62,8 +62,8 @@ test('explains why a watch on the wrong prefix gets no events', async ({ page, t
   // The key confirms it, and the recording continues in other views.
   await rowsOf(page, '[data-method=Put]').click();
   await page.getByTestId('request-open-key').click();
-  await expect(page.getByTestId('key-watchers')).toHaveText('no client');
   await expect(page.getByTestId('key-writer')).toContainText(named('wrong-prefix'));
+  await expect(page.getByTestId('key-watchers')).toHaveCount(0);
   await expect(page.getByTestId('nav-clients')).toContainText('REC');
   const watch = target.client.watch({ key: '/shop/settings/currency' }, () => {});
   await expect(page.getByTestId('key-watchers').getByRole('button')).toHaveCount(1);

@@ -3,6 +3,7 @@ import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
 import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
+import { keyAction, saveChanges } from './keys/editing.ts';
 
 test.skip(!has('etcdctl'), 'etcdctl was not found');
 
@@ -54,9 +55,9 @@ test('a key is created, found by prefix, edited and deleted, and the edit reache
   await expect(page.getByTestId('key-row')).toHaveCount(1);
   await page.getByTestId('key-edit').click();
   await page.getByTestId('draft-input').fill('{"retries": 5}');
-  await page.getByTestId('draft-save').click();
-  await expect(page.getByTestId('review-diff')).toContainText('5');
-  await page.getByTestId('draft-confirm').click();
+  await page.getByTestId('changes-review').click();
+  await expect(page.getByTestId('change-diff')).toContainText('5');
+  await page.getByTestId('changes-save').click();
   await expect(page.getByTestId('value-pane')).toContainText('5');
   for (const node of nodes) {
     const { stdout } = etcdctl([node], 'get', '/app/settings.json', '--print-value-only');
@@ -69,14 +70,14 @@ test('a key is created, found by prefix, edited and deleted, and the edit reache
   // Match by name, because the first row shows another key until the search returns.
   await page.getByTestId('key-row').filter({ hasText: 'settings.json' }).click();
   await expect(page.getByTestId('key-name')).toContainText('settings.json');
-  await page.getByTestId('key-delete').click();
+  await keyAction(page, 'delete');
   await expect(page.getByTestId('delete-key')).toHaveText('/app/settings.json');
   await expectAccessible(page, 'delete-dialog');
   await page.getByTestId('delete-submit').click();
   await expect(page.getByTestId('keys-none')).toBeVisible();
 });
 
-test('saving a concurrently changed value shows a conflict instead of overwriting it', async ({
+test('a concurrent change shows as a conflict, and is replaced only after a merge', async ({
   page,
 }) => {
   const [node] = (await endpoints(page)) as [string];
@@ -87,13 +88,12 @@ test('saving a concurrently changed value shows a conflict instead of overwritin
   await page.getByTestId('key-edit').click();
   await page.getByTestId('draft-input').fill('mine');
   put(node, '/shared', 'theirs');
-  await page.getByTestId('draft-save').click();
-  await page.getByTestId('draft-confirm').click();
+  await page.getByTestId('draft-merge').click();
   await expect(page.getByTestId('key-conflict')).toBeVisible();
   await expect(page.getByTestId('key-conflict')).toContainText('theirs');
   await screenshots(page, 'keys-conflict');
   await page.getByTestId('merge-take').getByRole('radio').nth(1).click();
-  await page.getByTestId('merge-save').click();
+  await saveChanges(page);
   await expect(page.getByTestId('key-conflict')).toBeHidden();
   expect(etcdctl([node], 'get', '/shared', '--print-value-only').stdout.trim()).toBe('mine');
 });

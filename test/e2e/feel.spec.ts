@@ -329,9 +329,10 @@ test(
     const editor = page.getByTestId('key-pane').getByRole('textbox', { name: /value/i });
     await expect(editor).toBeFocused();
     await expect(editor).toBeInViewport();
-    await expect(page.getByTestId('draft-save')).toBeInViewport({ ratio: 1 });
     await page.keyboard.press('ControlOrMeta+a');
     await page.keyboard.type('after');
+    await expect(editor).toBeInViewport();
+    await expect(page.getByTestId('changes-review')).toBeInViewport({ ratio: 1 });
     await page.keyboard.press('ControlOrMeta+s');
     await page.keyboard.press('ControlOrMeta+s');
     await expect(page.getByTestId('keys-list')).toBeFocused();

@@ -7,6 +7,7 @@ import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible, stumbles } from './a11y.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
+import { keyAction } from './keys/editing.ts';
 import { savedBy } from './saved.ts';
 
 const SETTINGS = '/registry/configmaps/shop/settings';
@@ -128,7 +129,7 @@ test('a saved connection is offered read-only once, warns about writes and recov
   await id('read-only-decline').click();
 
   await show(`keys?key=${SETTINGS}`);
-  await id('key-delete').click();
+  await keyAction(page, 'delete');
   await expect(warning).toBeVisible();
   await screenshots(page, 'kubernetes-delete');
   await page.keyboard.press('Escape');

@@ -28,9 +28,9 @@ test('creates a cluster, edits a key and connects over TLS', {
   await page.keyboard.press('ControlOrMeta+A');
   await page.keyboard.insertText('edited');
   await page.keyboard.press('ControlOrMeta+S');
-  await expect(page.getByTestId('review-diff')).toBeVisible();
+  await expect(page.getByTestId('change-diff')).toBeVisible();
   await page.keyboard.press('ControlOrMeta+S');
-  await expect(page.getByTestId('review-diff')).toBeHidden();
+  await expect(page.getByTestId('change-diff')).toBeHidden();
 
   await shown.click();
   await page.getByTestId('menu-secure').click();

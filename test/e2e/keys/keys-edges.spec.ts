@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test';
 import type { ClientFrame, ServerFrame } from '#contract/wire.ts';
 import { inFull } from '../../support/full.ts';
 import { expect, goTo, healthy, onEachKind, putMany, screenshots, test } from '../fixtures.ts';
+import { keyAction } from './editing.ts';
 
 const LONG_KEY = `/long/${'segment-of-a-name/'.repeat(22)}end`;
 const MEGABYTE = 1_000_000;
@@ -155,7 +156,7 @@ test(
     await title.selectText();
     expect(await page.evaluate('getSelection().toString()')).toBe(name);
 
-    await page.getByTestId('key-delete').click();
+    await keyAction(page, 'delete');
     await page.getByTestId('delete-dialog').getByTestId('command-show').click();
     const code = page.getByTestId('delete-dialog').locator('code');
     await expect(code).toContainText("printf '%s\\n'");

@@ -24,7 +24,6 @@ test(
     await page.getByTestId('changes-review').click();
     await expect(page.getByTestId('change-deleted')).toHaveText(['35 B · masked', '3 B · db1']);
     await client.put('/db', 'password=hunter3');
-    await page.getByTestId('changes-save').click();
     await expect(page.getByTestId('change-deleted')).toHaveText(['16 B · masked', '3 B · db1']);
   },
 );

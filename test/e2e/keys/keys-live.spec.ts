@@ -162,7 +162,7 @@ test(
     await page.getByTestId('history-restore').click();
     await client.put('/a', 'third');
     await expect(outdated).toBeVisible();
-    await expect(page.getByTestId('key-version')).toHaveText('3');
+    await expect(page.getByTestId('key-version')).toContainText('Version 3,');
     await expect(versions).toHaveText([/put(?!.*current)/s, /created/]);
     await screenshots(page, 'live-history');
     await page.getByTestId('restore-confirm').click();

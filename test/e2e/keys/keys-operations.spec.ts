@@ -5,6 +5,7 @@ import { inFull } from '../../support/full.ts';
 import { stumbles } from '../a11y.ts';
 import { endpoints, expect, goTo, healthy, putMany, screenshots, test } from '../fixtures.ts';
 import { openInBrowser, serve } from '../hosts.ts';
+import { keyAction, saveChanges } from './editing.ts';
 
 const KEYS = 3_000;
 /** Delays each transaction, which leaves time to close the page or kill the app during the operation. */
@@ -135,15 +136,14 @@ test('undoes a create, a save and a delete, from the toast and from History', as
   await expect(page.getByTestId('draft-input')).toBeFocused();
   await page.keyboard.press('ControlOrMeta+A');
   await page.keyboard.insertText('two');
-  await page.getByTestId('draft-save').click();
-  await page.getByTestId('draft-confirm').click();
+  await saveChanges(page);
   await expect(toast).toContainText('Saved');
   expect(await stored()).toBe('two');
   await toast.getByRole('button', { name: 'Undo' }).click();
   await expect.poll(stored).toBe('one');
   await expect(page.getByTestId('value-pane')).toContainText('one');
 
-  await page.getByTestId('key-delete').click();
+  await keyAction(page, 'delete');
   await screenshots(page, 'delete-named');
   await page.getByTestId('delete-submit').click();
   await expect(toast).toContainText('Deleted');

@@ -1,16 +1,7 @@
 import { etcdctl } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';
-import {
-  asProgram,
-  copied,
-  expect,
-  goTo,
-  healthy,
-  inShell,
-  screenshots,
-  test,
-} from '../fixtures.ts';
+import { expect, goTo, healthy, runCode, screenshots, test } from '../fixtures.ts';
 
 test.describe('transactions', () => {
   test('are built, run, copied as code, and reopened after a reload', async ({
@@ -46,19 +37,13 @@ test.describe('transactions', () => {
     await screenshots(page, 'txn-else');
 
     // The generated command and program have the same effect.
-    await page.getByTestId('txn-copy-as').click();
-    await page.getByTestId('menu-run-etcdctl').click();
-    const code = await copied(page);
-    expect(inShell(code)).toContain('FAILURE');
+    expect(await runCode(page, 'txn-code', 'etcdctl')).toContain('FAILURE');
     await client.delete().key('/lock');
-    expect(inShell(code)).toContain('SUCCESS');
+    expect(await runCode(page, 'txn-code', 'etcdctl')).toContain('SUCCESS');
     expect(await client.get('/lock')).toBe('me "1"');
-    await page.getByTestId('txn-copy-as').click();
-    await page.getByTestId('menu-run-typescript').click();
-    const program = await copied(page);
     await client.delete().key('/lock');
-    expect(asProgram(program, 'txn').trim()).toBe('true');
-    expect(asProgram(program, 'txn').trim()).toBe('false');
+    expect((await runCode(page, 'txn-code', 'TypeScript')).trim()).toBe('true');
+    expect((await runCode(page, 'txn-code', 'TypeScript')).trim()).toBe('false');
     expect(await client.get('/lock')).toBe('me "1"');
 
     // Past transactions can be run again, even after a reload.

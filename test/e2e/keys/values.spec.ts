@@ -5,6 +5,7 @@ import { ENCRYPTION_CONFIGURATION, encrypt, secret } from '#services/values/test
 import { inFull } from '../../support/full.ts';
 import { expectAccessible } from '../a11y.ts';
 import { expect, goTo, ownApp, screenshots, test } from '../fixtures.ts';
+import { saveChanges } from './editing.ts';
 
 const ORDER = `syntax = "proto3"; package shop.v1; import "common/money.proto";
   message Order { uint64 id = 1; string note = 2; common.Money total = 3; }`;
@@ -55,15 +56,17 @@ test(
 
     await page.getByTestId('key-edit').click();
     await type(page, { totl: {} });
-    await page.getByTestId('draft-save').click();
+    await page.getByTestId('changes-review').click();
+    await expect(page.getByTestId('change-invalid')).toContainText('totl');
+    await page.getByTestId('change-open').click();
     await expect(page.getByTestId('draft-invalid')).toContainText('totl');
     await type(page, { id: '7', note: 'gift', total: { units: '13' } });
-    await page.getByTestId('draft-save').click();
-    await expect(page.getByTestId('review-diff')).toContainText('"13"');
+    await page.getByTestId('changes-review').click();
+    await expect(page.getByTestId('change-diff')).toContainText('"13"');
     // Another client changes a different field and the unknown one, so the save must merge.
     await etcd3.put('/orders/1').value(order(8, 12, 'new'));
-    await page.getByTestId('draft-confirm').click();
-    await page.getByTestId('merge-save').click();
+    await page.getByTestId('changes-dialog').getByRole('button', { name: 'Merge…' }).click();
+    await saveChanges(page);
     await expect.poll(() => etcd3.get('/orders/1').buffer()).toEqual(order(8, 13, 'new'));
     await page.getByRole('button', { name: 'Undo', exact: true }).click();
     await expect(page.getByTestId('key-value')).toContainText('"units": "12"');

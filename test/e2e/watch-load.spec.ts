@@ -74,7 +74,11 @@ async function observe(page: Page): Promise<void> {
         (row) => ({
           seq: Number(row.dataset.seq),
           top: Number(/(-?[\d.]+)px/.exec(row.parentElement?.style.transform ?? '')?.[1]),
-          value: Number.parseInt(row.lastElementChild?.textContent ?? '', 10),
+          value: Number(
+            /(\d+) x+\s*$/.exec(
+              row.querySelector('[data-testid=watch-change]')?.textContent ?? '',
+            )?.[1],
+          ),
         }),
       );
       rows.sort((a, b) => a.top - b.top);
@@ -104,6 +108,7 @@ test.describe(`${EVENTS_PER_SECOND} events a second for ${SECONDS} s`, () => {
   }, async ({ page, target: { client } }) => {
     test.setTimeout(120_000 + SECONDS * 3_000);
     await goTo(page, 'watch');
+    await page.getByTestId('watch-new').click();
     await page.getByTestId('watch-key').fill('/load/');
     await page.getByTestId('watch-key').press('Enter');
     await expect(page.getByTestId('watch-status')).toHaveText('Live');
@@ -121,9 +126,12 @@ test.describe(`${EVENTS_PER_SECOND} events a second for ${SECONDS} s`, () => {
     if (total > 50_000) {
       const dropped = (total - 50_000).toLocaleString('en-US');
       // On a busy machine the last events are still in flight, but all must arrive.
-      await expect(page.getByTestId('watch-dropped')).toHaveText(`${dropped} older discarded`, {
-        timeout: 20_000 + SECONDS * 1_000,
-      });
+      await expect(page.getByTestId('watch-dropped')).toHaveText(
+        `${dropped} older events were discarded.`,
+        {
+          timeout: 20_000 + SECONDS * 1_000,
+        },
+      );
     }
     const measured = await page.evaluate(
       () => (window as unknown as { measured: Measured }).measured,

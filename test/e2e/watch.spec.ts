@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test';
 import { until } from '#base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
-import { expectAccessible } from './a11y.ts';
+import { expectAccessible, stumbles } from './a11y.ts';
 import {
   expect,
   goTo,
@@ -22,9 +22,7 @@ async function openWatch(
   options: { scope?: 'range' | 'key'; end?: string; revision?: number; kinds?: string } = {},
 ): Promise<Locator> {
   const form = page.getByRole('form', { name: 'New watch' });
-  const another = page.getByTestId('watch-new');
-  await expect(form.or(another).first()).toBeVisible();
-  if (await another.isVisible()) await page.keyboard.press('w');
+  await page.getByTestId('watch-new').click();
   await expect(form).toBeVisible();
   const scopes = { prefix: 'Prefix', range: 'Range', key: 'Key' };
   await form.getByRole('radio', { name: scopes[options.scope ?? 'prefix'], exact: true }).click();
@@ -45,7 +43,7 @@ async function openWatch(
 const names = (pane: Locator) =>
   pane
     .getByTestId('watch-event')
-    .evaluateAll((rows) => rows.map((row) => row.children[3]?.textContent));
+    .evaluateAll((rows) => rows.map((row) => row.children[2]?.textContent));
 
 test.describe('the Watch view', () => {
   test('shows prefix, range and key watches, each with its own events', async ({
@@ -102,7 +100,7 @@ test.describe('the Watch view', () => {
       // The arrow keys start at the newest event and freeze the list, as scrolling does.
       await page.keyboard.press('ArrowUp');
       await page.keyboard.press('ArrowUp');
-      await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
+      await expect(pane.getByTestId('watch-status')).toHaveText('Paused while you read');
       await expect(pane.locator('.row.active')).toContainText('/long/298');
       await page.keyboard.press('End');
       await expect(pane.getByTestId('watch-status')).toHaveText('Live');
@@ -122,6 +120,19 @@ test.describe('the Watch view', () => {
     await client.delete('/job/3');
     await expect(pane.getByTestId('watch-count')).toHaveText('31 events');
 
+    await expect(pane.locator('[data-seq="30"]')).toHaveText(/run: 19\s*→\s*29/);
+
+    // The detail takes the place of the last rows, but the row that was opened stays in view.
+    const newest = pane.locator('[data-testid=watch-event][data-seq="31"]');
+    await newest.click();
+    await expect(pane.getByTestId('watch-value')).toContainText('"run": 23');
+    await expect(newest).toBeInViewport({ ratio: 0.9 });
+    const detailTop = async () => (await pane.getByTestId('watch-detail').boundingBox())?.y ?? 0;
+    const usualTop = await detailTop();
+    await pane.getByTestId('stream-divider').press('ArrowUp');
+    await expect.poll(detailTop).toBeLessThan(usualTop);
+    await pane.getByTestId('watch-detail').getByRole('button', { name: 'Close' }).click();
+
     await page.keyboard.press('Space');
     await expect(pane.getByTestId('watch-status')).toHaveText('Paused');
     await client.put('/held', 'x');
@@ -130,7 +141,7 @@ test.describe('the Watch view', () => {
     await page.keyboard.press('Space');
     await expect(pane.getByTestId('watch-count')).toHaveText('32 events');
 
-    await pane.getByRole('radio', { name: 'Delete' }).click();
+    await pane.getByRole('radio', { name: 'Deletes' }).click();
     await expect(pane.getByTestId('watch-count')).toHaveText('1 of 32 events');
     await pane.getByRole('radio', { name: 'All' }).click();
     await page.keyboard.press('/');
@@ -147,6 +158,7 @@ test.describe('the Watch view', () => {
     const detail = pane.getByTestId('watch-detail');
     await expect(detail.getByTestId('watch-diff')).toContainText('"run": 19');
     await expect(detail.getByTestId('watch-diff')).toContainText('"run": 29');
+    expect(await stumbles(page)).toEqual([]);
     await screenshots(page, 'watch-detail');
     await page.keyboard.press('Escape');
     await expect(detail).toBeHidden();
@@ -175,6 +187,7 @@ test.describe('the Watch view', () => {
       await screenshots(page, 'watch-compacted');
       await pane.getByTestId('watch-earliest').click();
       await expect(pane.getByTestId('watch-count')).toHaveText('10 events');
+      await expect(page.getByTestId('watch-tab-status')).toHaveText('Events missed');
       await expect(pane.getByTestId('watch-status')).toHaveText('Live');
     },
   );
@@ -207,7 +220,7 @@ test.describe('the Watch view', () => {
       await dialog.getByTestId('rule-add').click();
       await dialog.getByTestId('rule-prefix').fill('/gone/');
       await dialog.getByTestId('rule-threshold').fill('1');
-      await dialog.getByRole('radio', { name: 'Delete' }).click();
+      await dialog.getByRole('radio', { name: 'Deletes' }).click();
       await dialog.getByTestId('rule-add').click();
       await expect(dialog.getByTestId('watch-rule')).toHaveCount(2);
       await screenshots(page, 'watch-rules');
@@ -227,7 +240,7 @@ test.describe('the Watch view', () => {
       // Rules survive a reload, and watches resume where they stopped.
       await page.reload();
       await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
-      await page.getByTestId('watch-rules-open').click();
+      await page.getByRole('button', { name: '2 notification rules are on.' }).click();
       await expect(page.getByTestId('watch-rule')).toHaveCount(2);
     },
   );

@@ -2,12 +2,11 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
 
-const { children, end = '' }: { children: Snippet; end?: string | undefined } = $props();
+const { children }: { children: Snippet } = $props();
 </script>
 
 <footer>
   {@render children()}
-  <span class="end">{end}</span>
 </footer>
 
 <style>
@@ -24,8 +23,5 @@ const { children, end = '' }: { children: Snippet; end?: string | undefined } = 
     color: var(--fg-3);
     white-space: nowrap;
     overflow: hidden;
-  }
-  .end {
-    margin-left: auto;
   }
 </style>

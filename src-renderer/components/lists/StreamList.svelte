@@ -23,6 +23,8 @@ interface Props {
   listShare?: number;
   testid: string;
   onselect: (index: number) => void;
+  /** Called with the range of the rendered rows. */
+  onrange?: (from: number, to: number) => void;
   /** Called when the user scrolls away from the end, and when the list is at its end again. */
   onscrolled: (atEnd: boolean) => void;
   /** Called for Escape while the list is frozen. */
@@ -44,6 +46,7 @@ const {
   listShare = 0.6,
   testid,
   onselect,
+  onrange,
   onscrolled,
   onescape,
   heads,
@@ -124,12 +127,14 @@ export function focus(): boolean {
         {selected}
         follow={isLive}
         recycle
+        lined={false}
         {scroll}
         {testid}
         onactive={(index) => {
           if (isOpen) onselect(index);
         }}
         onopen={open}
+        {onrange}
         {onatend}
         {onkey}
         {heads}

@@ -3,33 +3,17 @@ import { localize } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { useMessages } from '#lib/context.ts';
-import { formatClock } from '#lib/format.ts';
 import { watchMessages } from './messages.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 
-const { session, onresume }: { session: WatchSession; onresume: () => void } = $props();
+const { session }: { session: WatchSession } = $props();
 const w = useMessages(watchMessages);
-
-const held = $derived.by(() => {
-  const { count, isFull, reason, sinceMs } = session.hold;
-  if (isFull) return w('holdFull', { count, revision: session.lastRevision });
-  if (reason === 'reading') {
-    return count === 0 ? w('heldReadingNone') : w('heldReading', { count });
-  }
-  const time = formatClock(sinceMs);
-  return count === 0 ? w('heldNone', { time }) : w('held', { count, time });
-});
 </script>
 
-{#if session.hold.reason !== null}
-  <Notice tone={session.hold.isFull ? 'warn' : 'plain'} isSpoken={false} testid="watch-held">
-    {held}
-    {#snippet action()}
-      <Button size="sm" kbd={session.hold.reason === 'paused' ? 'Space' : ''} onclick={onresume}>
-        {session.hold.count > 0 ? w('showHeld') : w('backToLive')}
-      </Button>
-    {/snippet}
-  </Notice>
+{#if session.hold.isFull}
+  <Notice tone="warn" testid="watch-hold-full">{w('holdFull', { revision: session.lastRevision })}</Notice>
+{:else if session.status === 'live' && session.lag.behind !== null}
+  <Notice tone="warn" isSpoken={false} testid="watch-late">{w('late', session.lag.behind)}</Notice>
 {/if}
 {#if session.events.unsearched > 0}
   <Notice tone="warn" isSpoken={false} testid="watch-unsearched">

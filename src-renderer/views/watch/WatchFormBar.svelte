@@ -15,8 +15,7 @@ interface Props {
   refusal: string | null;
   field?: HTMLInputElement | undefined;
   onstart: () => void;
-  /** Omitted when no watch is open, because the form cannot be closed then. */
-  onclose?: (() => void) | undefined;
+  onclose: () => void;
 }
 
 interface Choice {
@@ -61,7 +60,7 @@ function submit(event: SubmitEvent): void {
 }
 
 function onkeydown(event: KeyboardEvent): void {
-  if (event.key !== 'Escape' || onclose === undefined) return;
+  if (event.key !== 'Escape') return;
   event.preventDefault();
   onclose();
 }
@@ -154,9 +153,7 @@ function onkeydown(event: KeyboardEvent): void {
     title={refusal ?? ''}
     testid="watch-start"
   >{w('start')}</Button>
-  {#if onclose}
-    <IconButton icon="close" label={t('common.close')} testid="watch-form-close" onclick={onclose} />
-  {/if}
+  <IconButton icon="close" label={t('common.close')} testid="watch-form-close" onclick={onclose} />
 </form>
 {#if problem !== null}
   <p class="problem sm t-danger" role="alert" data-testid="watch-problem">{problem}</p>
@@ -168,6 +165,7 @@ function onkeydown(event: KeyboardEvent): void {
     min-height: 44px;
     flex-wrap: wrap;
     padding-block: var(--s-2);
+    background: var(--bg-1);
   }
   .key {
     flex: 1;

@@ -23,6 +23,8 @@ export class Hold {
   /** The number of buffered events. */
   count = $state(0);
   isFull = $state(false);
+  /** Whether revisions were missed during the hold. */
+  hasGap = $state(false);
   /** The start of the hold, in Unix milliseconds. */
   sinceMs = $state(0);
   #arrivals: Arrival[] = [];
@@ -37,7 +39,8 @@ export class Hold {
     const { batch, from } = arrival;
     this.#arrivals.push(arrival);
     this.#bytes += batch.byteLength;
-    if (!isGapAt(batch, from)) this.count += batch.length - from;
+    if (isGapAt(batch, from)) this.hasGap = true;
+    else this.count += batch.length - from;
     this.isFull = this.count >= MAX_HELD_EVENTS || this.#bytes >= MAX_HELD_BYTES;
   }
 
@@ -46,6 +49,7 @@ export class Hold {
     this.#arrivals = [];
     this.#bytes = 0;
     this.count = 0;
+    this.hasGap = false;
   }
 
   /** Ends the hold and returns the buffered events. */

@@ -2,31 +2,30 @@
 import { tick, untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
-import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
-import type { MenuItem } from '#components/overlays/Menu.svelte';
+import Menu from '#components/overlays/Menu.svelte';
 import ReadableRanges from '#components/ReadableRanges.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { copyText } from '#lib/clipboard.ts';
 import type { KeyAction } from '#lib/code/actions.ts';
 import { SHELL_NAMES } from '#lib/code/command.ts';
-import { etcdctl, toEtcdctl } from '#lib/code/etcdctl.ts';
+import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
-import { formatBytes } from '#lib/format.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { useKept, useKeptState, usePlace } from '#lib/workspace/view-state.svelte.ts';
 import { saveEvents } from './events/event-export.ts';
 import { watchMessages } from './messages.ts';
 import RulesDialog from './notifications/RulesDialog.svelte';
+import { sentenceOf } from './status.ts';
 import WatchFormBar from './WatchFormBar.svelte';
-import WatchList from './WatchList.svelte';
 import WatchPane from './WatchPane.svelte';
-import { offeredActions, watchShortcuts } from './watch-actions.ts';
+import WatchTabs from './WatchTabs.svelte';
+import { menuItems, offeredActions, watchShortcuts } from './watch-actions.ts';
 import { MAX_SESSIONS } from './watch-board.svelte.ts';
 import { WatchForm } from './watch-form.svelte.ts';
 import { keepWatchHost } from './watch-host.svelte.ts';
@@ -44,6 +43,9 @@ const form = useKept('form', () => new WatchForm());
 
 const formBar = useKeptState('form bar', { isOpen: false });
 let areRulesOpen = $state(false);
+let isMenuOpen = $state(false);
+let more: HTMLButtonElement | undefined = $state();
+let newButton: HTMLButtonElement | undefined = $state();
 let field: HTMLInputElement | undefined = $state();
 let pane: WatchPane | undefined = $state();
 
@@ -54,14 +56,7 @@ const refusal = $derived.by(() => {
   if (isStopped) return w('clusterStopped');
   return board.isFull ? w('tooMany', { max: MAX_SESSIONS }) : null;
 });
-const sentence = $derived.by(() => {
-  if (isEmpty) return w('summaryNone');
-  const watches = w('summaryMany', { n: board.sessions.length });
-  const [rate, n, size] = [board.eventsPerSecond, board.kept, formatBytes(board.bytes)];
-  return rate === null
-    ? w('summaryWithoutRate', { watches, n, size })
-    : w('summary', { watches, rate, n, size });
-});
+const ruleCount = $derived(board.rules.list.filter(({ isOn }) => isOn).length);
 
 $effect(() => {
   if (overview?.revision != null) board.seen.observe(Date.now(), overview.revision);
@@ -94,7 +89,7 @@ function showPlace({ watch, search = '', type }: ViewParams): void {
   if (shown !== events.shownType || search !== events.searchText) events.narrow(shown, search);
 }
 
-/** Opens the watch that another view has requested. */
+/** Shows the watch on a key or prefix, without the form. */
 function watchKey(key: Uint8Array, scope: Scope): void {
   form.show(key, scope);
   const target = { scope, key, rangeEnd: new Uint8Array(), startRevision: 0, only: null };
@@ -127,6 +122,11 @@ const actions = {
 $effect(() => registerAll(app.shortcuts, watchShortcuts(board, actions, w)));
 $effect(() => app.offer(() => offeredActions(board, actions, w)));
 
+function watchAll(): void {
+  watchKey(new Uint8Array(), 'prefix');
+  closeForm();
+}
+
 function openForm(): void {
   formBar.isOpen = true;
   void tick().then(() => {
@@ -136,7 +136,7 @@ function openForm(): void {
 }
 
 function focusPane(): void {
-  void tick().then(() => pane?.focus());
+  void tick().then(() => (pane ?? newButton)?.focus());
 }
 
 function closeForm(): void {
@@ -194,39 +194,6 @@ async function exportEvents(session: WatchSession): Promise<void> {
   if (saved.ok) app.toasts.done(w('exported', { n: saved.value.count, name: saved.value.name }));
   else app.toasts.failed(errorText(saved.error));
 }
-
-function menuOf(session: WatchSession): MenuItem[] {
-  const nothing = session.events.length === 0 ? w('nothingToExport') : null;
-  return [
-    {
-      id: 'stop',
-      label: session.isOpen ? w('stop') : w('restart'),
-      icon: session.isOpen ? 'stop' : 'restart',
-      run: () => (session.isOpen ? session.stop() : session.restart()),
-    },
-    {
-      id: 'export',
-      label: w('export', { n: session.events.length }),
-      icon: 'download',
-      refusal: nothing,
-      run: () => void exportEvents(session),
-    },
-    {
-      id: 'copy',
-      label: w('copyCommand'),
-      icon: 'terminal',
-      run: () => copyCommand(session),
-    },
-    {
-      id: 'copy-typescript',
-      label: w('copyTypeScript'),
-      icon: 'file',
-      run: () => void copy(typeScriptCode(session)),
-    },
-    { id: 'clear', label: w('clear'), icon: 'trash', refusal: nothing, run: () => session.clear() },
-    { id: 'close', label: w('close'), icon: 'close', run: () => board.close(session.id) },
-  ];
-}
 </script>
 
 {#snippet readable()}
@@ -239,65 +206,55 @@ function menuOf(session: WatchSession): MenuItem[] {
 <div class="view" data-testid="watch-view">
   <header class="view-head">
     <h1>{w('title')}</h1>
-    <p class="say ell" data-testid="watch-say">{sentence}</p>
+    <p class="say ell" data-testid="watch-say">
+      {sentenceOf(board, w)}
+      {#if ruleCount > 0}<button type="button" class="link" onclick={actions.rules}>{w('rulesOn', { n: ruleCount })}</button>{/if}
+    </p>
     <div class="acts">
+      <Button
+        bind:element={newButton}
+        variant={isEmpty || formBar.isOpen ? 'default' : 'primary'}
+        icon="plus"
+        kbd="W"
+        disabled={refusal !== null}
+        title={refusal ?? ''}
+        expanded={formBar.isOpen}
+        testid="watch-new"
+        onclick={openForm}
+      >{w('formLabel')}</Button>
       <IconButton
-        icon="bell"
-        outlined
-        label={w('rulesTitle')}
-        haspopup="dialog"
-        pressed={board.rules.isAnyOn}
-        testid="watch-rules-open"
-        onclick={actions.rules}
+        bind:element={more}
+        icon="more"
+        label={w('more')}
+        haspopup="menu"
+        expanded={isMenuOpen}
+        testid="watch-more"
+        onclick={() => (isMenuOpen = true)}
       />
-      {#if !isEmpty}
-        <Button
-          icon={board.isAnyRunning ? 'pause' : 'play'}
-          testid="watch-pause-all"
-          onclick={actions.toggleAll}
-        >{board.isAnyRunning ? w('pauseAll') : w('resumeAll')}</Button>
-        <Button
-          variant={formBar.isOpen ? 'default' : 'primary'}
-          kbd="W"
-          disabled={refusal !== null}
-          title={refusal ?? ''}
-          expanded={formBar.isOpen}
-          testid="watch-new"
-          onclick={openForm}
-        >{w('formLabel')}</Button>
-      {/if}
+      <Menu
+        open={isMenuOpen}
+        anchor={more}
+        label={w('more')}
+        align="end"
+        items={menuItems(board, actions, w)}
+        testid="watch-menu"
+        onclose={() => (isMenuOpen = false)}
+      />
     </div>
   </header>
-  {#if isEmpty || formBar.isOpen}
-    <WatchFormBar
-      {form}
-      {refusal}
-      bind:field
-      onstart={start}
-      onclose={isEmpty ? undefined : closeForm}
-    />
+  {#if formBar.isOpen}
+    <WatchFormBar {form} {refusal} bind:field onstart={start} onclose={closeForm} />
   {/if}
   {#if isStopped && !isEmpty}
     <Notice testid="watch-cluster-stopped">{w('clusterStopped')}</Notice>
   {/if}
   {#if !isEmpty}
-    <div class="desk" class:single={board.sessions.length === 1}>
-      <WatchList {board} />
-      <div class="shown">
-        <!-- A keyed block, so that a pane that is being removed still refers to its own session. -->
-        {#each active === null ? [] : [active] as session (session.id)}
-          <WatchPane
-            bind:this={pane}
-            {session}
-            {client}
-            clusterId={cluster.id}
-            reach={cluster}
-            {readable}
-            menu={menuOf(session)}
-            ontoggle={() => togglePause(session)}
-          />
-        {/each}
-      </div>
+    <WatchTabs {board} />
+    <div class="shown">
+      <!-- A keyed block, so that a pane that is being removed still refers to its own session. -->
+      {#each active === null ? [] : [active] as session (session.id)}
+        <WatchPane bind:this={pane} {session} {client} {cluster} {readable} />
+      {/each}
     </div>
   {:else if isStopped}
     <EmptyState title={w('stoppedTitle')} text={w('clusterStopped')} testid="watch-cluster-stopped">
@@ -305,8 +262,10 @@ function menuOf(session: WatchSession): MenuItem[] {
     </EmptyState>
   {:else}
     <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="watch-empty">
+      <Button variant={formBar.isOpen ? 'default' : 'primary'} icon="activity" testid="watch-all" onclick={watchAll}>
+        {w('watchAll')}
+      </Button>
       {#if cluster.user !== undefined}{@render readable()}{/if}
-      <CommandButton label={t('common.sameAsCode')} command={etcdctl(cluster, 'watch', '--prefix', '--prev-kv', '')} />
     </EmptyState>
   {/if}
 </div>
@@ -319,35 +278,11 @@ function menuOf(session: WatchSession): MenuItem[] {
 />
 
 <style>
-  .desk {
-    display: grid;
-    grid-template-columns: 264px minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
-  }
   .shown {
     display: grid;
     grid-auto-rows: minmax(auto, 1fr);
-    min-width: 0;
+    flex: 1;
     min-height: 0;
     overflow-y: auto;
-  }
-  @container pane (max-width: 1132px) {
-    .desk {
-      grid-template-columns: 228px minmax(0, 1fr);
-    }
-  }
-  /* The watch list moves above the events, as a single row. */
-  @container pane (max-width: 620px) {
-    .desk {
-      grid-template-columns: minmax(0, 1fr);
-      grid-template-rows: minmax(0, 77px) minmax(0, 1fr);
-    }
-    .desk.single {
-      grid-template-rows: minmax(0, 1fr);
-    }
-    .desk.single > :global(.watches) {
-      display: none;
-    }
   }
 </style>

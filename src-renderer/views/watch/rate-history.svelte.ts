@@ -1,11 +1,11 @@
 /** The length of the plotted history. */
-export const RATE_SECONDS = 120;
+export const RATE_SECONDS = 30;
 
 /** The window over which the current rate is averaged. */
 const RATE_WINDOW_MS = 2_000;
 
 /**
- * The current event rate and the per-second counts of the last two minutes. A second in which the stream was closed or
+ * The current event rate and the per-second counts of the last 30 seconds. A second in which the stream was closed or
  * was replaying history is unknown, not zero.
  */
 export class RateHistory {
@@ -56,40 +56,4 @@ export class RateHistory {
       this.#counts[last] ??= 0;
     }
   }
-}
-
-/** Returns an SVG path that shades the unknown seconds after the first known one, to distinguish them from zero. */
-export function gapPath(
-  seconds: readonly (number | null)[],
-  width: number,
-  height: number,
-): string {
-  const step = width / seconds.length;
-  const first = seconds.findIndex((value) => value !== null);
-  return seconds
-    .map((value, index) =>
-      value === null && first >= 0 && index > first
-        ? `M${(index * step).toFixed(1)} 0h${step.toFixed(1)}v${height}h${(-step).toFixed(1)}z`
-        : '',
-    )
-    .join('');
-}
-
-/** Returns an SVG path with one bar for each second that has events. */
-export function barPath(
-  seconds: readonly (number | null)[],
-  maxY: number,
-  width: number,
-  height: number,
-): string {
-  const step = width / seconds.length;
-  const bar = Math.max(1, step - (step > 4 ? 1.5 : 0.5));
-  let path = '';
-  seconds.forEach((value, index) => {
-    if (value === null || value === 0 || maxY <= 0) return;
-    const tall = Math.max(1, (Math.min(value, maxY) / maxY) * height);
-    const x = (index * step).toFixed(1);
-    path += `M${x} ${height}v${(-tall).toFixed(1)}h${bar.toFixed(1)}V${height}z`;
-  });
-  return path;
 }

@@ -1,24 +1,29 @@
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { watchMessages } from './messages.ts';
+import type { WatchBoard } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 
 export type WatchMessages = MessageLookup<(typeof watchMessages)['en']>;
-export type Tone = 'plain' | 'ok' | 'warn' | 'danger';
 
-/** Returns the status badge of a watch. */
-export function statusOf(session: WatchSession, w: WatchMessages): { tone: Tone; text: string } {
-  if (session.status === 'live' && session.hold.reason === 'paused') {
-    return { tone: 'warn', text: w('statusPaused') };
-  }
-  if (session.status === 'live' && session.hold.reason === 'reading') {
-    return { tone: 'plain', text: w('statusReading') };
+export interface Status {
+  tone: 'plain' | 'warn' | 'danger';
+  text: string;
+}
+
+/** Returns whether a watch's list is live, and otherwise why it is not. */
+export function statusOf(session: WatchSession, w: WatchMessages): Status {
+  if (session.status === 'live' && session.hold.reason !== null) {
+    return {
+      tone: 'plain',
+      text: w(session.hold.reason === 'paused' ? 'statusPaused' : 'statusReading'),
+    };
   }
   if (session.status === 'live' && session.lag.behind !== null) {
     return { tone: 'warn', text: w('statusLate') };
   }
-  const states: Record<WatchSession['status'], { tone: Tone; text: string }> = {
+  const states: Record<WatchSession['status'], Status> = {
     opening: { tone: 'plain', text: w('statusOpening') },
-    live: { tone: 'ok', text: w('statusLive') },
+    live: { tone: 'plain', text: w('statusLive') },
     reconnecting: { tone: 'warn', text: w('statusReconnecting') },
     lost: { tone: 'warn', text: w('statusReconnecting') },
     compacted: { tone: 'warn', text: w('statusCompacted') },
@@ -28,12 +33,28 @@ export function statusOf(session: WatchSession, w: WatchMessages): { tone: Tone;
   return states[session.status];
 }
 
-/** Describes a watch ("Prefix, from revision 48,211, puts only"), or its progress while it is catching up. */
+/** Returns what a watch's tab must point out, or null if the watch receives all its events as they happen. */
+export function tabStatusOf(session: WatchSession, w: WatchMessages): Status | null {
+  if (session.status !== 'live') return statusOf(session, w);
+  if (session.hold.isFull) return { tone: 'warn', text: w('statusFull') };
+  if (session.lag.behind !== null) return { tone: 'warn', text: w('statusLate') };
+  if (session.hasGap) return { tone: 'warn', text: w('statusGap') };
+  return session.hold.reason === 'paused' ? statusOf(session, w) : null;
+}
+
+/** Returns the header's sentence. It gives a rate only if that is known for every running watch. */
+export function sentenceOf({ sessions, eventsPerSecond }: WatchBoard, w: WatchMessages): string {
+  if (sessions.length === 0) return w('summaryNone');
+  const watches = w('watches', { n: sessions.length });
+  const interrupted = sessions.filter(({ isInterrupted }) => isInterrupted).length;
+  if (interrupted > 0) return w('summaryInterrupted', { watches, n: interrupted });
+  const isAnyLive = sessions.some(({ status }) => status === 'live');
+  if (!isAnyLive || eventsPerSecond === null) return w('summaryWithoutRate', { watches });
+  return w('summary', { watches, n: eventsPerSecond });
+}
+
+/** Describes a watch: "Prefix, from revision 48,211, puts only". */
 export function describe(session: WatchSession, w: WatchMessages): string {
-  const { behind } = session.lag;
-  if (session.status === 'live' && behind !== null) {
-    return w('late', { at: behind.at, of: behind.of });
-  }
   const { scope, startRevision, only } = session.target;
   const parts = [
     { prefix: w('scopePrefix'), range: w('scopeRange'), key: w('scopeKey') }[scope],

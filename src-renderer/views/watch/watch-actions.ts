@@ -1,9 +1,10 @@
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import type { PaletteAction } from '#lib/context.ts';
 import type { Shortcut } from '#lib/keyboard.ts';
 import type { WatchMessages } from './status.ts';
 import type { WatchBoard } from './watch-board.svelte.ts';
 
-/** The actions of the view, shared by its buttons, shortcuts and palette entries. */
+/** The actions of the view, shared by its buttons, menu, shortcuts and palette entries. */
 export interface WatchActions {
   newWatch(): void;
   search(): void;
@@ -58,6 +59,47 @@ export function watchShortcuts(
   ];
 }
 
+/** Returns the items of the header's menu: those of the shown watch, then those of all watches. */
+export function menuItems(board: WatchBoard, actions: WatchActions, w: WatchMessages): MenuItem[] {
+  const { active } = board;
+  const rules: MenuItem = { id: 'rules', label: w('rulesMenu'), icon: 'bell', run: actions.rules };
+  if (active === null) return [rules];
+  const n = active.events.matching;
+  const refusal = active.events.length === 0 ? w('nothingToExport') : null;
+  return [
+    {
+      id: 'export',
+      label: w('export', { n }),
+      icon: 'download',
+      refusal,
+      run: actions.exportEvents,
+    },
+    { id: 'copy', label: w('copyCommand'), icon: 'terminal', run: actions.copy },
+    {
+      id: 'copy-typescript',
+      label: w('copyTypeScript'),
+      icon: 'file',
+      run: actions.copyTypeScript,
+    },
+    { id: 'clear', label: w('clear'), icon: 'trash', separated: true, refusal, run: actions.clear },
+    {
+      id: 'stop',
+      label: active.isOpen ? w('stop') : w('restart'),
+      icon: active.isOpen ? 'stop' : 'restart',
+      run: actions.stop,
+    },
+    { id: 'close', label: w('close'), icon: 'close', run: actions.close },
+    {
+      id: 'pause-all',
+      label: board.isAnyRunning ? w('pauseAll') : w('resumeAll'),
+      icon: board.isAnyRunning ? 'pause' : 'play',
+      separated: true,
+      run: actions.toggleAll,
+    },
+    rules,
+  ];
+}
+
 export function offeredActions(
   board: WatchBoard,
   actions: WatchActions,
@@ -102,7 +144,13 @@ export function offeredActions(
   );
   add('search', w('searchLabel'), 'search', actions.search, '/');
   if (active.events.length > 0) {
-    add('export', w('export', { n: active.events.length }), 'download', actions.exportEvents, 'e');
+    add(
+      'export',
+      w('export', { n: active.events.matching }),
+      'download',
+      actions.exportEvents,
+      'e',
+    );
   }
   add('copy', w('copyCommand'), 'terminal', actions.copy);
   add('copy-typescript', w('copyTypeScript'), 'file', actions.copyTypeScript);

@@ -49,8 +49,10 @@ export class WatchBoard {
       return sum === null || rate.perSecond === null ? null : sum + rate.perSecond;
     }, 0),
   );
-  readonly kept = $derived(this.sessions.reduce((sum, session) => sum + session.events.kept, 0));
-  readonly bytes = $derived(this.sessions.reduce((sum, session) => sum + session.events.bytes, 0));
+  /** The number of watches that the user has not stopped and that have not failed. */
+  readonly running = $derived(
+    this.sessions.filter(({ isOpen, status }) => isOpen || status === 'lost').length,
+  );
   readonly isAnyRunning = $derived(
     this.sessions.some((session) => session.isOpen && session.hold.reason !== 'paused'),
   );

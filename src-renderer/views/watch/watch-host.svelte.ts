@@ -102,7 +102,7 @@ function createWatchHost(
   return {
     board,
     get navCount() {
-      return board.sessions.length === 0 ? '' : formatInteger(board.sessions.length);
+      return board.running === 0 ? '' : formatInteger(board.running);
     },
     saveRules: () =>
       saveRules(

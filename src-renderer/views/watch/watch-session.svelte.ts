@@ -117,6 +117,16 @@ export class WatchSession {
     return this.status === 'opening' || this.status === 'live' || this.status === 'reconnecting';
   }
 
+  /** Whether the watch has stopped receiving events although the user did not stop it. */
+  get isInterrupted(): boolean {
+    return this.status !== 'opening' && this.status !== 'live' && this.status !== 'stopped';
+  }
+
+  /** Whether the retained or buffered events have a gap. */
+  get hasGap(): boolean {
+    return this.events.hasGap || this.hold.hasGap;
+  }
+
   /** Selects an event and freezes the list until `closeDetail` or `resume`. */
   select(seq: number): void {
     this.selectedSeq = seq;

@@ -384,7 +384,7 @@ describe('the board', () => {
     again.restore(saved);
     next.send(events(501, 1_500));
     next.draw();
-    expect([again.kept, again.sessions[0]?.events.dropped]).toEqual([1_000, 490]);
+    expect([again.active?.events.kept, again.active?.events.dropped]).toEqual([1_000, 490]);
   });
 
   test('rejects watches beyond the limit, and activates another when one is closed', () => {

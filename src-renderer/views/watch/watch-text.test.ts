@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { exportJsonLines, exportName, jsonLine } from './events/event-export.ts';
-import { barPath, gapPath, RATE_SECONDS, RateHistory } from './rate-history.svelte.ts';
+import { RATE_SECONDS, RateHistory } from './rate-history.svelte.ts';
 import { event, target, utf8 } from './testing/bench.ts';
 import { covers, isEveryKey, targetEnd, targetText } from './watch-target.ts';
 
@@ -78,6 +78,4 @@ test('the rate history has one slot per second, with gaps while not watching', (
   expect(history.seconds.slice(-4)).toEqual([3, 0, 5, null]);
   history.tick(14_000 + 500_000, true);
   expect(new Set(history.seconds)).toEqual(new Set([0]));
-  expect(gapPath([null, 0, null, 4], 40, 10)).toBe('M20.0 0h10.0v10h-10.0z');
-  expect(barPath([null, 0, 2, 4], 4, 40, 10)).toBe('M20.0 10v-5.0h8.5V10zM30.0 10v-10.0h8.5V10z');
 });

@@ -1,50 +1,53 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
+import ChangeKind from '#components/changes/ChangeKind.svelte';
+import ValueChange from '#components/changes/ValueChange.svelte';
 import KeyName from '#components/KeyName.svelte';
 import ValuePreview from '#components/values/ValuePreview.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
-import { formatBytes, formatClockMs, formatInteger } from '#lib/format.ts';
+import { formatClockMs, formatInteger } from '#lib/format.ts';
 import { watchMessages } from '../messages.ts';
-import type { LogEvent } from './event-log.ts';
+import { kindOf, type LogEvent } from './event-log.ts';
 
 interface Props {
   event: LogEvent;
   client: ContractClient;
   clusterId: string;
-  /** The watched prefix and the keys of the neighbouring rows, in display form. */
-  prefix: string;
-  above: string | undefined;
-  below: string | undefined;
+  /** The keys of the rendered rows, in display form. */
+  visible: readonly string[];
 }
 
-const { event, client, clusterId, prefix, above, below }: Props = $props();
+const { event, client, clusterId, visible }: Props = $props();
 const w = useMessages(watchMessages);
 
-const key = $derived(displayBytes(event.key));
-const isPut = $derived(event.type === 'put');
-const NO_VALUE = new Uint8Array();
+const { key, value, prevValue } = $derived(event);
+const shown = $derived(displayBytes(key));
+const kind = $derived(kindOf(event));
+const onlyValue = $derived(value ?? prevValue);
 </script>
 
 <div class="cells watch-columns" data-testid="watch-event" data-type={event.type} data-seq={event.seq}>
   {#if event.isPast}
     <span role="gridcell" class="faint" title={w('earlierWhy')}>{w('earlier')}</span>
   {:else}
-    <span role="gridcell" class="faint">{formatClockMs(event.receivedAtMs)}</span>
+    <span role="gridcell" class="time num faint">{formatClockMs(event.receivedAtMs)}</span>
   {/if}
-  <span role="gridcell" class="num more">{formatInteger(event.modRevision)}</span>
-  <span role="gridcell" class={isPut ? 'put' : 'del'}>{isPut ? w('put') : w('del')}</span>
-  <span role="gridcell" class="ell" title={key}><KeyName shown={key} {prefix} {above} {below} /></span>
-  <span role="gridcell" class="num faint more">
-    {isPut ? formatBytes(event.value?.length ?? 0) : ''}
+  <span role="gridcell"><ChangeKind {kind} /></span>
+  <span role="gridcell" class="key" title={shown}><KeyName {shown} {visible} /></span>
+  <span role="gridcell" class="ell" data-testid="watch-change">
+    {#if value !== null && prevValue !== null}
+      <ValueChange {client} {clusterId} {key} before={prevValue} after={value} />
+    {:else if onlyValue === null}
+      <span class="faint">{w('previousUnknown')}</span>
+    {:else}
+      <span class="faint">
+        {#if kind !== 'created'}<span class="lead">{w(kind === 'deleted' ? 'was' : 'nowOnly')}</span>{/if}
+        <ValuePreview {client} {clusterId} {key} value={onlyValue} />
+      </span>
+    {/if}
   </span>
-  {#if isPut}
-    <span role="gridcell" class="ell dim"><ValuePreview {client} {clusterId} key={event.key} value={event.value ?? NO_VALUE} /></span>
-  {:else}
-    <span role="gridcell" class="ell faint">
-      {event.prevValue === null ? w('deletedUnknown') : w('deletedWas', { size: formatBytes(event.prevValue.length) })}
-    </span>
-  {/if}
+  <span role="gridcell" class="revision num faint">{formatInteger(event.modRevision)}</span>
 </div>
 
 <style>
@@ -53,16 +56,13 @@ const NO_VALUE = new Uint8Array();
     height: 100%;
     white-space: nowrap;
   }
-  .put,
-  .del {
-    font-size: var(--text-xs);
-    font-weight: var(--weight-strong);
-    letter-spacing: 0.02em;
+  .time {
+    text-align: left;
   }
-  .put {
-    color: var(--put);
+  .lead {
+    margin-right: var(--s-1);
   }
-  .del {
-    color: var(--delete);
+  .key {
+    min-width: 0;
   }
 </style>

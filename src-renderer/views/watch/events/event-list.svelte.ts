@@ -68,9 +68,9 @@ export class EventList {
     return this.#gaps.filter((seq) => seq >= this.#log.firstSeq).length;
   }
 
-  get bytes(): number {
+  get hasGap(): boolean {
     void this.#version;
-    return this.#log.bytes;
+    return this.#gapsKept > 0;
   }
 
   /** The number of older events that were evicted to stay within the limits. */

@@ -1,3 +1,4 @@
+import type { ChangeKind } from '#contract/history/history.ts';
 import type { EventBatch } from '#contract/watch/batch.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
 
@@ -13,6 +14,12 @@ export interface LogEvent extends WatchEventView {
   seq: number;
   /** The event was written before the stream opened, so its time is unknown. */
   isPast: boolean;
+}
+
+/** Uses the revisions, because a missing previous value may only have been compacted. */
+export function kindOf({ type, createRevision, modRevision }: WatchEventView): ChangeKind {
+  if (type === 'delete') return 'deleted';
+  return createRevision === modRevision ? 'created' : 'changed';
 }
 
 interface Run {

@@ -22,7 +22,7 @@ test.each([
   const logged = { ...change, seq: 1, receivedAtMs: 0, isPast: false } as LogEvent;
   const props = { event: logged, client: fake.client, clusterId: 'c1' };
 
-  const row = renderInApp(EventCells, { ...props, prefix: '', above: undefined, below: undefined });
+  const row = renderInApp(EventCells, { ...props, visible: [] });
   const detail = renderInApp(EventDetail, { ...props, reach: summary(), onclose: () => {} });
   await detail.find('value-reveal');
   expect(row.view.innerHTML + detail.view.innerHTML).not.toContain('hunter2');

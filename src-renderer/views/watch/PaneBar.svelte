@@ -1,0 +1,121 @@
+<!-- The toolbar of a watch: its filters, and whether its list is live. -->
+<script lang="ts">
+import Button from '#components/controls/Button.svelte';
+import SearchField from '#components/controls/SearchField.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import { useMessages } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
+import type { ShownType } from './events/event-filter.ts';
+import { watchMessages } from './messages.ts';
+import { statusOf } from './status.ts';
+import type { WatchSession } from './watch-session.svelte.ts';
+
+interface Props {
+  session: WatchSession;
+  /** Moves the focus to the list. */
+  onlist: () => void;
+}
+
+const { session, onlist }: Props = $props();
+const w = useMessages(watchMessages);
+const { events, hold } = $derived(session);
+
+let field: HTMLInputElement | undefined = $state();
+
+const status = $derived(statusOf(session, w));
+const isHeld = $derived(hold.reason !== null);
+const count = $derived.by(() => {
+  if (!events.isFiltered) return w('count', { n: events.kept });
+  return w(events.isSearching ? 'countSoFar' : 'countMatching', {
+    n: events.kept,
+    shown: events.matching,
+  });
+});
+const statusTitle = $derived(
+  [
+    isHeld ? w('pausedAt', { time: formatClock(hold.sinceMs) }) : '',
+    session.node === '' ? '' : w('servedBy', { node: session.node }),
+  ]
+    .filter((line) => line !== '')
+    .join('\n'),
+);
+const holdText = $derived.by(() => {
+  if (!isHeld) return w('pause');
+  return hold.count > 0 ? w('showHeld', { n: hold.count }) : w('resume');
+});
+
+export function focusSearch(): void {
+  field?.focus();
+  field?.select();
+}
+
+function onkeydown(event: KeyboardEvent): void {
+  if (event.key === 'Escape' && events.searchText !== '') {
+    event.preventDefault();
+    events.narrow(events.shownType, '');
+  } else if (event.key === 'ArrowDown' || event.key === 'Enter' || event.key === 'Escape') {
+    event.preventDefault();
+    onlist();
+  }
+}
+</script>
+
+<div class="bar">
+  <div class="search">
+    <SearchField
+      bind:element={field}
+      value={events.searchText}
+      label={w('searchLabel')}
+      kbd="/"
+      placeholder={w('searchPlaceholder')}
+      testid="watch-search"
+      {onkeydown}
+      oninput={(text) => events.narrow(events.shownType, text)}
+    />
+  </div>
+  <Segments
+    value={events.shownType}
+    label={w('typeLabel')}
+    options={[
+      { value: 'all' as ShownType, label: w('typeAll') },
+      { value: 'put' as ShownType, label: w('typePut') },
+      { value: 'delete' as ShownType, label: w('typeDelete') },
+    ]}
+    testid="watch-type"
+    onchange={(type) => events.narrow(type, events.searchText)}
+  />
+  <span class="count num sm faint" data-testid="watch-count">{count}</span>
+  <div class="hold sm" data-testid={isHeld ? 'watch-held' : undefined}>
+    <span class="t-{status.tone}" title={statusTitle} data-testid="watch-status">{status.text}</span>
+    {#if session.isOpen || isHeld}
+      <Button
+        icon={isHeld ? 'play' : 'pause'}
+        title={hold.reason === 'reading' ? undefined : w('keySpace')}
+        testid="watch-pause"
+        onclick={() => (isHeld ? session.resume() : session.pause())}
+      >{holdText}</Button>
+    {/if}
+  </div>
+</div>
+
+<style>
+  .search {
+    flex: 1 1 120px;
+    min-width: 120px;
+    max-width: 320px;
+  }
+  .count {
+    min-width: 96px;
+    padding-left: var(--s-1);
+    text-align: left;
+  }
+  .hold {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+    margin-left: auto;
+  }
+  .t-plain {
+    color: var(--fg-3);
+  }
+</style>

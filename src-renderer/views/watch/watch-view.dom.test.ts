@@ -1,0 +1,119 @@
+import { flushSync } from 'svelte';
+import { expect, test } from 'vitest';
+import { summaryOf } from '#contract/values/summary.ts';
+import type { WatchEventView } from '#contract/watch/watch.ts';
+import { secret } from '#services/values/testing/secrets.ts';
+import { ValueDecoder } from '#services/values/value-decoder.ts';
+import { fakeApp, renderInApp, until } from '#testing/app.ts';
+import { FakeClient } from '#testing/fake-client.ts';
+import EventCells from './events/EventCells.svelte';
+import { watchMessages } from './messages.ts';
+import PaneBar from './PaneBar.svelte';
+import { sentenceOf } from './status.ts';
+import { Bench, event, events, opened, target, utf8 } from './testing/bench.ts';
+import WatchTabs from './WatchTabs.svelte';
+
+const textOf = (element: Element | null | undefined) => {
+  flushSync();
+  return element?.textContent.replace(/\s+/g, ' ').trim();
+};
+
+function renderRow(change: Partial<WatchEventView>) {
+  const fake = new FakeClient();
+  const decoder = new ValueDecoder(null);
+  fake.answer('values.settings', () => ({ assignments: [], decryptionKeys: [] }));
+  fake.answer('values.summarize', ({ changes }) =>
+    Promise.all(changes.map((one) => summaryOf(decoder, one.key, one))),
+  );
+  const logged = { ...event(5, { createRevision: 2, ...change }), seq: 1, isPast: false };
+  const props = { event: logged, client: fake.client, clusterId: 'c1', visible: [] };
+  const cells = renderInApp(EventCells, props).view.querySelectorAll('[role=gridcell]');
+  const calls = () => fake.calls.filter(({ name }) => name === 'values.summarize').length;
+  return { read: () => `${textOf(cells[1])}: ${textOf(cells[3])}`, calls };
+}
+
+const changed = (before: string, after: string) => ({
+  prevValue: utf8(before),
+  value: utf8(after),
+});
+
+test.each<[string, Partial<WatchEventView>]>([
+  ['Created: v', { createRevision: 5 }],
+  ['Changed: level: info → debug', changed('level: info', 'level: debug')],
+  [
+    'Changed: depth: 8 → 13 and 1 more',
+    changed('{"ts":1798521293,"depth":8}', '{"ts":1798521301,"depth":13}'),
+  ],
+  ['Changed: same value', changed('a', 'a')],
+  ['Changed: masked', changed('token: a', 'token: b')],
+  ['Changed: 1 B → 2 B', { prevValue: Uint8Array.of(0), value: Uint8Array.of(0, 1) }],
+  ['Changed: 1 B → 100 KiB', changed('a', 'a'.repeat(100 * 1024))],
+  ['Changed: previous value unknown, now v', {}],
+  ['Deleted: was a', { type: 'delete', prevValue: utf8('a') }],
+  ['Deleted: previous value unknown', { type: 'delete' }],
+])('a row reads "%s" without waiting for the main process', (text, change) => {
+  const { read, calls } = renderRow(change);
+  expect([read(), calls()]).toEqual([text, 0]);
+});
+
+test('the main process summarises long values and Kubernetes Secrets', async () => {
+  const comments = '# comment\n'.repeat(1_000);
+  const long = renderRow(changed(`${comments}level: info`, `${comments}level: debug`));
+  const masked = renderRow({
+    prevValue: secret({ a: 'hunter2' }),
+    value: secret({ a: 'hunter22' }),
+  });
+  expect([long.read(), masked.read()]).toEqual(['Changed: …', 'Changed: …']);
+  await until(() => long.read() === 'Changed: level: info → debug');
+  await until(() => masked.read().startsWith('Changed: a: <masked'));
+  expect(masked.read()).not.toMatch(/hunter|aHVudGVy/);
+});
+
+test('the tab, the sentence and the count of running watches follow the state of a watch', () => {
+  const bench = new Bench();
+  const board = bench.board();
+  const session = board.start(target('/a/'));
+  const { view, app } = renderInApp(WatchTabs, { board }, fakeApp());
+  const state = () => {
+    flushSync();
+    const status = textOf(view.querySelector('[data-testid=watch-tab-status]'));
+    return [status, sentenceOf(board, app.i18n.messages(watchMessages)), board.running];
+  };
+  expect(state()).toEqual(['Opening', '1 watch.', 1]);
+  bench.send(opened, events(11, 12));
+  bench.draw();
+  board.tick();
+  expect(state()).toEqual([undefined, '1 watch, 1 event per second.', 1]);
+  bench.send({ kind: 'reconnecting', nextRevision: 13, error: 'reset' });
+  expect(state()).toEqual(['Reconnecting', '1 watch, 1 interrupted.', 1]);
+
+  // A gap is reported while it is still buffered, and until the list is cleared.
+  session?.pause();
+  bench.send({ kind: 'compacted', compactRevision: 20 });
+  session?.restart();
+  bench.send(opened);
+  expect(state()[0]).toBe('Events missed');
+  session?.resume();
+  expect(state()[0]).toBe('Events missed');
+  session?.clear();
+  expect(state()[0]).toBeUndefined();
+
+  bench.send({ kind: 'failed', error: 'permission denied' });
+  expect(state()).toEqual(['Failed', '1 watch, 1 interrupted.', 0]);
+});
+
+test('the pause button counts the buffered events and shows them', async () => {
+  const bench = new Bench();
+  const session = bench.session();
+  bench.send(opened);
+  const bar = renderInApp(PaneBar, { session, onlist: () => {} });
+  const button = await bar.find('watch-pause');
+  await bar.click('watch-pause');
+  expect(textOf(button)).toBe('Resume');
+  bench.send(events(11, 11));
+  expect(textOf(button)).toBe('Show 1 new event');
+  bench.send(events(12, 22));
+  expect(textOf(button)).toBe('Show 12 new events');
+  await bar.click('watch-pause');
+  expect([textOf(button), textOf(await bar.find('watch-count'))]).toEqual(['Pause', '12 events']);
+});

@@ -124,6 +124,10 @@ $effect(() => {
   void storageIds;
   if (isConnected && app.clusters.loaded) untrack(() => void app.leftovers.sweep());
 });
+$effect(() => {
+  void storageIds;
+  untrack(() => void app.unsaved.read(app.clusters.list));
+});
 // Commands come from the native menus and from `raftdeck open`.
 $effect(() => {
   if (!isConnected) return;

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { MediaQuery } from 'svelte/reactivity';
 import Icon from '#components/Icon.svelte';
+import UnsavedDot from '#components/UnsavedDot.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { CheckId, FindingSummary } from '#contract/diagnosis/findings.ts';
 import { quotaUse } from '#contract/storage/quota-warning.ts';
@@ -73,6 +74,9 @@ function count(section: ViewName): string {
     >
       <Icon name={SECTION_ICONS[section]} size={16} />
       {#if !isNarrow.current}<span class="ell">{name}</span>{/if}
+      {#if section === 'keys' && app.unsaved.has(cluster)}
+        <UnsavedDot label={t('cluster.unsaved')} testid="sidebar-unsaved" />
+      {/if}
       {#if n !== ''}
         <span class={['n', 'num', findingsTone(findings)]} title={findingTexts({ findings }, app.i18n).join('\n') || undefined}>{n}</span>
       {/if}

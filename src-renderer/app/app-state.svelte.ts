@@ -25,6 +25,7 @@ import { BrowserData, type WebStorage } from './clusters/browser-data.ts';
 import { Guard } from './clusters/guard.svelte.ts';
 import { Leftovers } from './clusters/leftovers.svelte.ts';
 import { SampleControls } from './clusters/samples.svelte.ts';
+import { UnsavedChanges } from './clusters/unsaved-changes.svelte.ts';
 import { removeRecent } from './palette/recents.ts';
 import { viewOf } from './sections.ts';
 import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
@@ -84,6 +85,7 @@ export class AppState implements AppContext {
   readonly guard = new Guard();
   readonly browserData: BrowserData;
   readonly leftovers: Leftovers;
+  readonly unsaved: UnsavedChanges;
   readonly snapshotOpener: SnapshotOpener;
   readonly snapshotRestorer: SnapshotRestorer;
   readonly isMac: boolean;
@@ -163,6 +165,10 @@ export class AppState implements AppContext {
       new BrowserDraftStore(),
     );
     this.leftovers = new Leftovers(client, this.browserData);
+    this.unsaved = new UnsavedChanges(
+      this.browserData,
+      (id) => this.keptOf(id, 'keys')?.unsavedKeys,
+    );
     this.overview = new OverviewStore(client);
     this.injected = new FaultsStore(client);
     this.samples = new SampleControls(client, this);

@@ -2,6 +2,7 @@
 import IconButton from '#components/controls/IconButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
+import UnsavedDot from '#components/UnsavedDot.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';
@@ -25,6 +26,7 @@ function describe(cluster: ClusterSummary): string {
     `${cluster.name} (${kindText(cluster, t)})`,
     cluster.skipsTlsVerification && t('cluster.unverified'),
     cluster.group,
+    app.unsaved.has(cluster) && t('cluster.unsaved'),
     ...(isStale ? [] : statusDetails(cluster, app.i18n)),
     cluster.readOnly ? t('cluster.readOnly') : cluster.guarded && guardText('guarded'),
   ]
@@ -68,6 +70,7 @@ function reveal(entry: HTMLElement): void {
         {:else}<span class="dot"></span>{/if}
       </span>
       <span class="name"><span class="ell"><ExactText shown={displayText(start)} /></span><span>{end}</span></span>
+      {#if app.unsaved.has(cluster)}<UnsavedDot testid="sidebar-unsaved" />{/if}
       <span class="protections">
         {#if cluster.skipsTlsVerification}<Icon name="shieldOff" size={13} />{/if}
         {#if cluster.readOnly && !can(cluster, 'snapshot')}<Icon name="lock" size={13} />

@@ -86,6 +86,7 @@ export const en = {
   'snapshot.severalEntries': 'This archive contains several databases.',
   'snapshot.chooseEntry': 'Choose',
   'snapshot.damaged': 'Damaged file',
+  'cluster.unsaved': 'unsaved changes',
   'cluster.remote': 'remote',
   'cluster.up': '{up} of {n} up',
   'cluster.seen': '{up} of {n} reachable',

@@ -84,6 +84,7 @@ export const zh: Translation<typeof en> = {
   'snapshot.severalEntries': '此压缩包中有多个数据库。',
   'snapshot.chooseEntry': '选择',
   'snapshot.damaged': '文件已损坏',
+  'cluster.unsaved': '有未保存的更改',
   'cluster.remote': '远程',
   'cluster.up': '{up}/{n} 在线',
   'cluster.seen': '{up}/{n} 可达',

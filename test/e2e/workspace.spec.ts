@@ -172,7 +172,7 @@ test('the open key shows a change and a deletion, and a draft is not overwritten
   const editor = pane.getByRole('textbox');
   await editor.fill('my draft');
   await client.delete('/flag');
-  await expect(pane).toContainText('This key has been deleted.');
+  await expect(page.getByTestId('draft-newer')).toContainText('This key was deleted');
   await expect(editor).toHaveText('my draft');
 });
 

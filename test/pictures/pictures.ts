@@ -1,205 +1,138 @@
-// Takes the manual's screenshots, one for each view, with a small example data set.
+// Takes the manual's screenshots. Each test has its own app, so `npm run pictures -- -g leases` retakes one picture.
 import { join } from 'node:path';
-import { expect, type Locator, type Page, test } from '@playwright/test';
 import { EtcdConnection } from '#remote/connection.ts';
 import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
+import { KEYS, openCompany } from '../e2e/company.ts';
 import { Examples } from '../e2e/examples.ts';
-import { addRemote } from '../e2e/fixtures.ts';
-import { closeChromium, openInBrowser, type RunningApp, serve } from '../e2e/hosts.ts';
-import { fillLikeKubernetes, quotaFlags, RUNAWAY_KEY } from '../e2e/runaway-key.ts';
-import { etcdctl, ROOT, removeDir, startMember, tempDir } from '../support/cluster.ts';
-import { Shop } from './shop.ts';
+import { addRemote, expect, goTo, healthy, ownApp } from '../e2e/fixtures.ts';
+import { quotaFlags } from '../e2e/runaway-key.ts';
+import { etcdctl, startMember } from '../support/cluster.ts';
+import { collectSamples, finding, inject, take, test } from './stage.ts';
 
-const PICTURES = join(ROOT, 'docs/pictures');
-const WIDTH = 1280;
-const STORAGE_HEIGHT = 900;
-const QUOTA_BYTES = 32 * 1024 * 1024;
-/** Text stays sharp at this quality, and the file is half the size of a PNG. */
-const QUALITY = 90;
+const QUOTA_BYTES = 64 * 1024 * 1024;
 
-const dataDir = tempDir();
-let app: RunningApp;
-let page: Page;
-let shop: Shop | undefined;
-
-// The tests share one app, and each builds on the state that the previous test left.
-test.describe.configure({ mode: 'serial' });
-
-test.beforeAll(async () => {
-  app = await openInBrowser(await serve(dataDir));
-  page = app.page;
-  await page.emulateMedia({ colorScheme: 'light', reducedMotion: 'reduce' });
-  await healthy();
-});
-
-test.afterAll(async () => {
-  await shop?.close();
-  await app.close();
-  await closeChromium();
-  removeDir(dataDir);
-});
-
-async function healthy(): Promise<void> {
-  const health = page.getByTestId('cluster-health');
-  await expect(health).toHaveAttribute('data-health', 'healthy', { timeout: 60_000 });
-}
-
-function finding(id: string): Locator {
-  return page.locator(`[data-testid="finding"][data-id="${id}"]`);
-}
-
-async function goTo(view: string): Promise<void> {
-  await page.getByTestId(`nav-${view}`).click();
-}
-
-/** Waits for the toasts to expire, because clicking to close them would race with their timeout. */
-async function withoutToasts(): Promise<void> {
-  await expect(page.getByTestId('toast')).toHaveCount(0, { timeout: 30_000 });
-}
-
-/** Takes a screenshot at the manual's width. `height` should fit the view's content, and the sidebar needs 560. */
-async function take(name: string, height: number, top?: Locator): Promise<void> {
-  await page.setViewportSize({ width: WIDTH, height });
-  await top?.evaluate((element) => element.scrollIntoView({ block: 'start' }));
-  await page.mouse.move(0, 0);
-  // Lists and plots redraw after a resize.
-  await page.waitForTimeout(500);
-  const path = join(PICTURES, `${name}.webp`);
-  await page.screenshot({ path, type: 'webp', quality: QUALITY, animations: 'disabled' });
-}
-
-test('a new local cluster', async () => {
+test('new-cluster', ownApp, async ({ page }) => {
   await page.getByTestId('add-cluster').click();
-  await page.getByTestId('local-name').fill('shop');
+  await page.getByTestId('local-name').fill('staging');
   await page.getByTestId('local-more').click();
-  await page.getByTestId('local-quota').fill('0.01');
   await page.getByTestId('local-compaction').getByRole('radio', { name: 'By time' }).click();
   await expect(page.getByTestId('local-engine')).not.toContainText('Searching');
-  await take('new-cluster', 790);
-  await page.getByTestId('local-start').click();
-  await expect(page.getByTestId('cluster-menu')).toContainText('shop');
-  await healthy();
-  const endpoints = await page.getByTestId('nodes').innerText();
-  shop = new Shop([...endpoints.matchAll(/127\.0\.0\.1:\d+/g)].map(([address]) => address));
-  await shop.open();
+  await take(page, 'new-cluster', 790);
 });
 
-test('a remote cluster', async () => {
+test('connection', ownApp, async ({ page }) => {
   await page.getByTestId('add-cluster').click();
   await page.getByTestId('remote-connect').click();
   const hosts = ['etcd-1', 'etcd-2', 'etcd-3'].map((host) => `https://${host}.example.com:2379`);
-  const command = `etcdctl --endpoints=${hosts.join(',')} --user=mia get /shop --prefix`;
+  const command = `etcdctl --endpoints=${hosts.join(',')} --user=operations get /config --prefix`;
   await page.getByTestId('connect-paste').fill(command);
-  await page.getByTestId('connect-name').fill('shop, live');
-  await page.getByTestId('connect-ca').fill('/home/mia/certs/ca.pem');
+  await page.getByTestId('connect-name').fill('prod-eu-west-1');
+  await page.getByTestId('connect-ca').fill('/etc/etcd/certs/ca.pem');
   await page.getByTestId('connect-password').fill('a-long-password');
-  await take('connection', 920);
-  await page.getByTestId('sidebar-shop').click();
+  await take(page, 'connection', 920);
 });
 
-test('keys', async () => {
-  await goTo('keys');
-  await page.getByTestId('keys-list').focus();
-  await page.keyboard.press('t');
-  const row = (name: string) => page.getByTestId('tree-row').filter({ hasText: name }).first();
-  await row('config/').click();
-  await row('cart').dblclick();
-  await row('checkout').click();
-  await expect(page.getByTestId('key-value')).toContainText('retries');
-  await take('keys', 560);
-  for (let i = 0; i < 3; i++) await page.getByTestId('divider').press('ArrowLeft');
+test('overview', ownApp, async ({ page }) => {
+  await page.getByTestId('sample-start').click();
+  await collectSamples(page, 90);
+  await take(page, 'overview', 720);
+});
+
+test('keys and key-history', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'keys');
+  await page.getByTestId('keys-search').fill('production logging');
+  await page.getByTestId('keys-search').press('Enter');
+  const row = (text: string) => page.getByTestId('key-row').filter({ hasText: text });
+  await row('eu-west-1/checkout/logging.yaml').dblclick();
+  await row(KEYS.yaml).click();
+  await expect(page.getByTestId('key-value')).toContainText('discovery');
+  await take(page, 'keys', 720);
   await page.getByRole('tab', { name: 'History' }).click();
-  await take('key-history', 760);
+  await page.getByTestId('history-diff').waitFor();
+  await take(page, 'key-history', 720);
 });
 
-test('watch', async () => {
-  shop?.startSelling();
-  await goTo('watch');
-  await page.getByTestId('watch-new').click();
-  await page.getByTestId('watch-key').fill('/shop/orders/');
-  await page.getByTestId('watch-key').press('Enter');
-  await page.getByTestId('watch-new').click();
-  await page.getByTestId('watch-key').fill('/shop/stock/');
-  await page.getByTestId('watch-key').press('Enter');
-  await expect(page.getByTestId('watch-count')).toHaveText(/^[2-9]\d events/);
-  await take('watch', 600);
+test('watch', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'watch');
+  for (const prefix of ['/locks/', '/']) {
+    await page.getByTestId('watch-new').click();
+    await page.getByTestId('watch-key').fill(prefix);
+    await page.getByTestId('watch-key').press('Enter');
+  }
+  await collectSamples(page, 20);
+  await page.getByTestId('watch-event').filter({ hasText: 'heartbeat' }).last().click();
+  await take(page, 'watch', 720);
 });
 
-test('history', async () => {
-  await goTo('history');
+test('history', ownApp, async ({ page, company: _ }) => {
+  await collectSamples(page, 10);
+  await goTo(page, 'history');
   await page.getByTestId('history-entry').first().click();
   await page.getByTestId('history-values').waitFor();
-  await take('history', 600);
+  await take(page, 'history', 720);
 });
 
-test('leases', async () => {
-  await goTo('leases');
-  await expect(page.getByTestId('lease-row')).toHaveCount(5);
-  await take('leases', 560);
+test('leases', ownApp, async ({ page, company }) => {
+  await goTo(page, 'leases');
+  await collectSamples(page, 45);
+  const { key } = company.stopRenewing();
+  const row = page
+    .getByTestId('lease-row')
+    .filter({ hasText: key.slice(key.lastIndexOf('/') + 1) });
+  await row.click();
+  await expect(row).toContainText('Stopped renewing', { timeout: 30_000 });
+  await take(page, 'leases', 720);
 });
 
-test('clients', async () => {
-  await goTo('overview');
-  const address = /127\.0\.0\.1:\d+/.exec(await page.getByTestId('nodes').innerText())?.[0];
-  await goTo('clients');
+test('clients', ownApp, async ({ page, target }) => {
+  await page.getByTestId('sample-start').click();
+  await goTo(page, 'clients');
   await page.getByTestId('clients-record').click();
   await expect(page.getByTestId('clients-say')).toContainText('Requests are being recorded');
   const examples = new Examples();
   try {
     for (const name of ['wrong-prefix', 'lost-lease', 'stale-swap'] as const)
-      await examples.start(name, address);
+      await examples.start(name, target.nodes[0]);
     await page.getByTestId('requests-prefix').fill('/shop/stock/lamp');
     const failures = page.locator('[data-testid=request-row][data-failed=true]');
     await failures.nth(4).click();
     await expect(page.getByTestId('request-command-show')).toBeVisible();
-    await take('clients', 680);
+    await take(page, 'clients', 680);
   } finally {
     examples.stop();
   }
-  await page.getByTestId('clients-record').click();
 });
 
-test('overview', async () => {
-  await goTo('overview');
-  await expect(page.getByTestId('plot-walSyncMs')).toContainText(/ms, others/);
-  await take('overview', 800);
+test('incident-slow-disk', ownApp, async ({ page, company: _ }) => {
+  await collectSamples(page, 20);
+  await goTo(page, 'raft');
+  await inject(page, 'slowDisk', 'n2');
+  await goTo(page, 'overview');
+  await expect(finding(page, 'slow-disk')).toBeVisible({ timeout: 60_000 });
+  await collectSamples(page, 10);
+  await take(page, 'incident-slow-disk', 800);
 });
 
-test('a slow disk', async () => {
-  await goTo('raft');
-  await page.getByTestId('open-lab').click();
-  await page.getByTestId('fault-kind').selectOption('slowDisk');
-  await page.getByTestId('fault-node').selectOption('n2');
-  await page.getByTestId('fault-inject').click();
-  await goTo('overview');
-  await expect(finding('slow-disk')).toBeVisible();
-  await expect(page.getByTestId('plot-walSyncMs')).toContainText(/2\d\d ms, others/);
-  await withoutToasts();
-  await take('incident-slow-disk', 800);
-  await page.getByTestId('title-heal').click();
-  await healthy();
-});
-
-test('members', async () => {
+test('members', ownApp, async ({ page, company: _ }) => {
+  await collectSamples(page, 20);
   await page.getByTestId('member-add').click();
   await page.getByTestId('member-submit').click();
   const joined = page.getByTestId('node-n4');
   await expect(joined).toHaveAttribute('data-role', 'learner', { timeout: 90_000 });
-  await healthy();
-  await withoutToasts();
-  await take('members', 560);
+  await healthy(page);
+  await take(page, 'members', 600);
 });
 
-test('users and roles', async () => {
-  await goTo('users');
+test('users', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'users');
   const dialog = page.getByTestId('users-dialog');
   const save = async () => {
     await page.getByTestId('users-do').click();
     await expect(dialog).toBeHidden();
   };
   for (const [name, key] of [
-    ['seller', '/shop/orders/'],
-    ['settings', '/shop/config/'],
+    ['orders', '/orders/eu-west-1/'],
+    ['settings', '/config/production/'],
   ] as const) {
     await page.getByTestId('role-new').click();
     await page.getByTestId('role-name').fill(name);
@@ -208,8 +141,8 @@ test('users and roles', async () => {
     await save();
   }
   for (const [name, role] of [
-    ['checkout', 'seller'],
-    ['ops', 'settings'],
+    ['checkout', 'orders'],
+    ['operations', 'settings'],
   ] as const) {
     await page.getByTestId('user-new').click();
     await page.getByTestId('user-name').fill(name);
@@ -218,60 +151,68 @@ test('users and roles', async () => {
     await save();
   }
   await page.getByTestId('user-row').filter({ hasText: 'checkout' }).click();
-  await page.getByTestId('who-key').fill('/shop/config/checkout');
-  await withoutToasts();
-  await take('users', 560);
+  await page.getByTestId('who-key').fill(KEYS.json);
+  await take(page, 'users', 560);
 });
 
-test('logs and notes', async () => {
-  await goTo('logs');
-  await take('logs', 560);
-  await goTo('notes');
+test('logs', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'logs');
+  await take(page, 'logs', 560);
+});
+
+test('notes', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'notes');
   await page.getByTestId('note-watch-missed').click();
-  await take('notes', 900);
+  await take(page, 'notes', 900);
 });
 
-test('raft and an isolated leader', async () => {
-  await goTo('raft');
+test('raft and incident-isolated', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'raft');
+  await collectSamples(page, 20);
   const leader = page.locator('[data-testid="raft-members"] [role="row"][data-role="leader"]');
   const name = (await leader.getAttribute('data-testid'))?.replace('raft-', '') ?? '';
-  // The fault lab is still open from the slow disk.
-  await page.getByTestId('fault-kind').selectOption('isolate');
-  await page.getByTestId('fault-node').selectOption(name);
-  await page.getByTestId('fault-inject').click();
+  await inject(page, 'isolate', name);
   await expect(page.getByTestId(`raft-${name}`)).not.toHaveAttribute('data-role', 'leader');
   await expect(leader).toHaveCount(1);
-  await withoutToasts();
-  await take('raft', 720);
-  await goTo('overview');
-  await expect(finding('member-isolated')).toContainText(name);
-  await take('incident-isolated', 640);
+  await take(page, 'raft', 720);
+  await goTo(page, 'overview');
+  await expect(finding(page, 'member-isolated')).toContainText(name);
+  await take(page, 'incident-isolated', 720);
 });
 
-// These come last, because their clusters would appear in the other screenshots.
-test('storage', async () => {
+test('storage and incident-quota', ownApp, async ({ page }) => {
   const etcd = await startMember('etcd', quotaFlags(QUOTA_BYTES));
+  const company = await openCompany([etcd.address]);
   try {
-    await fillLikeKubernetes(etcd.client, QUOTA_BYTES);
-    const runAway = async () => {
-      for (let i = 0; i < 1_000; i++) await etcd.client.put(RUNAWAY_KEY, 'x'.repeat(200_000));
+    await addRemote(page, etcd.address, 'prod-eu-west-1');
+    await goTo(page, 'storage');
+    await collectSamples(page, 15);
+    // A faulty job rewrites its report in a loop.
+    const report = (await etcd.client.get(KEYS.large)).kvs[0]?.value.toString() ?? '';
+    const fillTo = async (share: number, pauseMs: number) => {
+      while ((await etcd.client.status()).dbSize < share * QUOTA_BYTES) {
+        await etcd.client.put(KEYS.large, report);
+        await page.waitForTimeout(pauseMs);
+      }
     };
-    await expect(runAway()).rejects.toThrow(/space exceeded/);
-    await addRemote(page, etcd.address, 'staging', 'degraded');
-    await expect(finding('quota')).toContainText('Database is full');
-    await withoutToasts();
-    await take('incident-quota', 600);
-    await goTo('storage');
-    await page.getByTestId('recovery-scan').click();
-    await expect(page.getByTestId('recovery-culprits')).toBeVisible();
-    await withoutToasts();
-    await take('storage', STORAGE_HEIGHT);
+    await fillTo(0.89, 60);
+    await goTo(page, 'overview');
+    await goTo(page, 'storage');
+    await expect(page.getByTestId('space-treemap')).toBeVisible();
+    await take(page, 'storage', 900);
+
+    await expect(fillTo(2, 0)).rejects.toThrow(/space exceeded/);
+    await goTo(page, 'overview');
+    await expect(finding(page, 'quota')).toContainText('Database is full');
+    await take(page, 'incident-quota', 640);
   } finally {
+    await company.close();
     await etcd.dispose();
   }
 });
 
-test('Kubernetes and a snapshot', async () => {
+// A Kubernetes store has keys of its own.
+test('kubernetes and snapshot', ownApp, async ({ page, dataDir }) => {
   const member = await startMember('etcd');
   const etcd = new EtcdConnection([member.clientUrl]);
   try {
@@ -279,10 +220,9 @@ test('Kubernetes and a snapshot', async () => {
     const file = join(dataDir, 'last-night.db');
     expect(etcdctl([member.address], 'snapshot', 'save', file).code).toBe(0);
     await addRemote(page, member.address, 'production');
-    await goTo('kubernetes');
+    await goTo(page, 'kubernetes');
     await expect(page.getByTestId('kubernetes-summary')).toContainText('objects');
-    await withoutToasts();
-    await take('kubernetes', 640);
+    await take(page, 'kubernetes', 640);
 
     for (const kind of ['configmaps', 'deployments', 'secrets']) {
       const folder = `/registry/${kind}/shop`;
@@ -298,7 +238,7 @@ test('Kubernetes and a snapshot', async () => {
     await page.getByTestId('snapshot-gone').click();
     await expect(page.getByTestId('diff-say')).toContainText('gone from production');
     await page.getByTestId('diff-row').first().click();
-    await take('snapshot', 640);
+    await take(page, 'snapshot', 640);
   } finally {
     etcd.dispose();
     await member.dispose();

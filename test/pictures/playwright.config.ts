@@ -4,8 +4,11 @@ export default defineConfig({
   testDir: '.',
   testMatch: 'pictures.ts',
   outputDir: '../../test-output/pictures',
+  globalSetup: '../e2e/hosts.ts',
   workers: 1,
-  timeout: 120_000,
+  timeout: 180_000,
   expect: { timeout: 20_000 },
   reporter: 'list',
+  // The fixtures choose the host by the project's name.
+  projects: [{ name: 'browser' }],
 });

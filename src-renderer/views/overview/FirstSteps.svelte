@@ -90,14 +90,15 @@ const OPEN: Record<Link, () => void> = {
   }
   ul {
     display: grid;
-    grid-template-columns: repeat(4, minmax(min-content, 280px));
+    grid-template-columns: repeat(4, minmax(min-content, 1fr));
+    max-width: 1280px;
     gap: var(--s-3) var(--s-5);
     margin: var(--s-1) 0 0;
     padding: 0;
     list-style: none;
   }
   li p {
-    margin-top: 2px;
+    margin-top: var(--s-1);
   }
   .step {
     display: inline-flex;

@@ -140,7 +140,7 @@ function defineTests(engine: Engine): void {
     expect([await textOf(CHANGING), await textOf(HEARTBEAT)]).toEqual([edited, 'mine']);
   });
 
-  it('does not revoke one of its leases if the user has attached a key', async () => {
+  it('does not revoke one of its leases if the user has attached a key', inFull, async () => {
     await start();
     const [lease = 0n] = await leaseIds();
     await put('/mine', '', lease);
@@ -148,22 +148,26 @@ function defineTests(engine: Engine): void {
     expect([await names(), await leaseIds()]).toEqual([['/mine'], [lease]]);
   });
 
-  it('finds its keys and leases after a restart of the app, and resumes or removes them', async () => {
-    await start();
-    const leases = await leaseIds();
-    open();
-    await until('the keys are found', () => sample.status?.state === 'stopped');
-    const version = await versionOf(HEARTBEAT);
-    await sample.start();
-    await runUntil('it writes again', async () => (await versionOf(HEARTBEAT)) > version);
-    expect(await leaseIds()).toEqual(leases);
+  it(
+    'finds its keys and leases after a restart of the app, and resumes or removes them',
+    inFull,
+    async () => {
+      await start();
+      const leases = await leaseIds();
+      open();
+      await until('the keys are found', () => sample.status?.state === 'stopped');
+      const version = await versionOf(HEARTBEAT);
+      await sample.start();
+      await runUntil('it writes again', async () => (await versionOf(HEARTBEAT)) > version);
+      expect(await leaseIds()).toEqual(leases);
 
-    open();
-    await sample.stop();
-    expect([await names(), await leaseIds()]).toEqual([[], []]);
-  });
+      open();
+      await sample.stop();
+      expect([await names(), await leaseIds()]).toEqual([[], []]);
+    },
+  );
 
-  it('does not take a copy of its keys for its own', async () => {
+  it('does not take a copy of its keys for its own', inFull, async () => {
     await start();
     const copies = await Promise.all([MARKER_KEY, SETTING].map((key) => readKey(etcd, key)));
     await sample.stop();
@@ -174,7 +178,7 @@ function defineTests(engine: Engine): void {
     expect(await names()).toEqual([SETTING, MARKER_KEY]);
   });
 
-  it('ends when its marker is deleted, and leaves the other keys to the user', async () => {
+  it('ends when its marker is deleted, and leaves the other keys to the user', inFull, async () => {
     await start();
     await remove(MARKER_KEY);
     await runUntil('it has ended', () => sample.status === null);
@@ -185,35 +189,43 @@ function defineTests(engine: Engine): void {
     ['readOnly', { isReadOnly: true }],
     ['space', { isNearlyFull: true }],
     ['unavailable', { isRunning: false }],
-  ] as const)('writes nothing during a pause for "%s", and resumes', async (reason, change) => {
-    await start();
-    const before = { ...facts };
-    Object.assign(facts, change);
-    await pausedFor(reason);
-    const paused = await revision();
-    await runRounds(2);
-    expect(await revision()).toBe(paused);
-    Object.assign(facts, before);
-    await runUntil('it writes again', async () => (await revision()) > paused);
-  });
+  ] as const)(
+    'writes nothing during a pause for "%s", and resumes',
+    inFull,
+    async (reason, change) => {
+      await start();
+      const before = { ...facts };
+      Object.assign(facts, change);
+      await pausedFor(reason);
+      const paused = await revision();
+      await runRounds(2);
+      expect(await revision()).toBe(paused);
+      Object.assign(facts, before);
+      await runUntil('it writes again', async () => (await revision()) > paused);
+    },
+  );
 
-  it('stops writing at the limit of its history without compacting, and resumes after a compaction', async () => {
-    const first = (await put('/mine', 'old')).header?.revision ?? 0;
-    await put('/mine', 'new');
-    open({ maxRevisions: 75 });
-    await start();
-    await pausedFor('history');
-    const paused = await revision();
-    expect(paused - first).toBeGreaterThan(75);
-    expect(paused - first).toBeLessThan(90);
-    await runRounds(2);
-    expect(await revision()).toBe(paused);
-    const past = await etcd.range({ key: Buffer.from('/mine'), revision: first });
-    expect(past.kvs[0]?.value.toString()).toBe('old');
+  it(
+    'stops writing at the limit of its history without compacting, and resumes after a compaction',
+    inFull,
+    async () => {
+      const first = (await put('/mine', 'old')).header?.revision ?? 0;
+      await put('/mine', 'new');
+      open({ maxRevisions: 75 });
+      await start();
+      await pausedFor('history');
+      const paused = await revision();
+      expect(paused - first).toBeGreaterThan(75);
+      expect(paused - first).toBeLessThan(90);
+      await runRounds(2);
+      expect(await revision()).toBe(paused);
+      const past = await etcd.range({ key: Buffer.from('/mine'), revision: first });
+      expect(past.kvs[0]?.value.toString()).toBe('old');
 
-    await etcd.compact({ revision: paused, physical: false });
-    await runUntil('it writes again', async () => (await revision()) > paused);
-  });
+      await etcd.compact({ revision: paused, physical: false });
+      await runUntil('it writes again', async () => (await revision()) > paused);
+    },
+  );
 
   it('hands the lock to the oldest waiter', inFull, async () => {
     await start();

@@ -2,7 +2,10 @@
 import type { TextMatch } from '#contract/keys/search.ts';
 import { displayText, typedBytes } from '#lib/bytes.ts';
 import type { Span } from '#lib/text/key-parts.ts';
+import { typedWords } from '#lib/text/search-words.ts';
 import { type Listed, parseListed } from '../list/listed.ts';
+
+export { wordSpans } from '#lib/text/search-words.ts';
 
 export interface QueryOptions {
   isRegex: boolean;
@@ -21,9 +24,6 @@ export interface Query extends QueryOptions {
   isFolder: boolean;
 }
 
-/** A word, or a phrase in double quotes. Quotes inside a word are literal, as in `"port":`. */
-const WORD = /"([^"]+)"(?=\s|$)|\S+/g;
-
 export function parseQuery(text: string, options: QueryOptions, separator: string): Query {
   const isRegex = options.isRegex && text !== '';
   const listed = isRegex ? { prefix: typedBytes(text) } : parseListed(text);
@@ -40,8 +40,7 @@ export function parseQuery(text: string, options: QueryOptions, separator: strin
 
 function wordsOf(text: string): string[] {
   const decoder = new TextDecoder();
-  const words = [...text.matchAll(WORD)].map(([word, phrase]) => phrase ?? word);
-  return [...new Set(words.map((word) => decoder.decode(typedBytes(word))))];
+  return [...new Set(typedWords(text).map((word) => decoder.decode(typedBytes(word))))];
 }
 
 /** Returns the prefix in a text that was typed as for etcdctl or a shell, such as `get /app/ --prefix` or `/app/*`. */
@@ -59,16 +58,6 @@ export function meantPrefix({ text, isRegex }: Query): string | null {
 /** Case is ignored, except in a pattern with a capital letter that is not part of an escape. */
 export function foldsCase({ isRegex }: QueryOptions, terms: readonly string[]): boolean {
   return !isRegex || !/\p{Lu}/u.test(terms.join('').replace(/\\[pP]\{\w*\}|\\./g, ''));
-}
-
-/** Returns where each word first occurs in a key from position `from`, or anywhere before that. */
-export function wordSpans(shown: string, words: readonly string[], from: number): Span[] {
-  return words.flatMap((word): Span[] => {
-    const pattern = new RegExp(word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'), 'giu');
-    pattern.lastIndex = from;
-    const found = pattern.exec(shown) ?? pattern.exec(shown);
-    return found === null ? [] : [[found.index, found.index + found[0].length]];
-  });
 }
 
 /** Locates a match that the main process found. A user's pattern never runs here, because it may not finish. */

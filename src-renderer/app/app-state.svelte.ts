@@ -379,6 +379,10 @@ export class AppState implements AppContext {
     this.router.toView(clusterId, viewOf(this.clusters.byId(clusterId), view));
   }
 
+  connectClient(): void {
+    this.dialog = 'connect';
+  }
+
   secureCluster(): void {
     this.dialog = 'secure';
   }
@@ -416,9 +420,6 @@ export class AppState implements AppContext {
     if (!isFirst || !this.settings.current.firstSteps) return null;
     return {
       connectApp: () => this.connectTo(''),
-      connectProgram: () => {
-        this.dialog = 'connect';
-      },
       close: () => void this.settings.set({ firstSteps: false }),
     };
   }

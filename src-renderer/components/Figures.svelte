@@ -13,6 +13,8 @@ export interface Figure {
   tone?: 'plain' | 'warn' | 'danger' | undefined;
   /** Explains how the value is measured. */
   title?: string | undefined;
+  /** A few words opposite the label, such as "2 of 3 members". */
+  aside?: string | undefined;
   /** A line of text below the value. */
   note?: string | undefined;
   /** The share of a limit, from 0 to 1. */
@@ -54,7 +56,10 @@ const w = useMessages(plotMessages);
     {#each figures as figure (figure.id)}
       {@const { value, prefix, unit, tone = 'plain', note, meter, spark } = figure}
       <div class="figure" data-testid={figure.testid} data-tone={tone}>
-        <dt class="sm faint" title={figure.title}>{figure.label}</dt>
+        <dt class="sm faint">
+          <span title={figure.title}>{figure.label}</span>
+          {#if figure.aside}<span class="aside">{figure.aside}</span>{/if}
+        </dt>
         <dd>
           <p class="value" title={figure.title}>
             {#if value === null}
@@ -91,14 +96,27 @@ const w = useMessages(plotMessages);
   }
   .figure {
     position: relative;
+    display: grid;
+    grid-row: span 2;
+    grid-template: subgrid / minmax(0, 1fr);
     padding: var(--s-4) var(--gutter) 14px;
     border-bottom: 1px solid var(--line-1);
   }
   .figure + .figure {
     border-left: 1px solid var(--line-1);
   }
+  dt {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: space-between;
+    column-gap: var(--s-2);
+  }
+  .aside {
+    font-variant-numeric: tabular-nums;
+  }
   dd {
     display: grid;
+    align-content: start;
     grid-template-columns: minmax(0, 1fr);
     gap: 2px;
     margin-top: 2px;

@@ -37,7 +37,7 @@ function toggle(): void {
       <button type="button" aria-expanded={isOpen === true} data-testid={testid && `${testid}-toggle`} onclick={toggle}>
         <Icon name={isOpen ? 'down' : 'right'} size={14} />
         <span class="title strong nowrap" {id}>{title}</span>
-        {#if note}<span class="sm faint">{note}</span>{/if}
+        {#if note}<span class="note sm faint">{note}</span>{/if}
       </button>
     </h2>
     {#if isOpen && actions}<div class="acts">{@render actions()}</div>{/if}
@@ -64,6 +64,10 @@ function toggle(): void {
   }
   h2 {
     flex: 1 1 auto;
+    min-width: 0;
+  }
+  .note {
+    overflow-wrap: anywhere;
   }
   button {
     width: 100%;

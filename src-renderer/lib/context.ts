@@ -38,8 +38,6 @@ export interface RetainedState {
 export interface FirstSteps {
   /** Opens the form that connects to an existing cluster. */
   connectApp(): void;
-  /** Shows the client connection settings of the current cluster. */
-  connectProgram(): void;
   /** Dismisses the first steps permanently. */
   close(): void;
 }
@@ -95,6 +93,8 @@ export interface AppContext {
    * removed or the window closes.
    */
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
+  /** Shows the client connection settings of the current cluster. */
+  connectClient(): void;
   /** Opens the dialog that enables TLS and authentication for a local cluster. */
   secureCluster(): void;
   /** Opens the login dialog for a cluster, above any other dialog. */

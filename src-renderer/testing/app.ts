@@ -43,6 +43,7 @@ export function fakeApp(change: Partial<AppContext> = {}): AppContext {
     navigate: ignore,
     goTo: ignore,
     setPlace: ignore,
+    connectClient: ignore,
     secureCluster: ignore,
     logIn: ignore,
     editConnection: ignore,

@@ -62,7 +62,7 @@ function scroll(selector: string): Step {
 const id = (testid: string) => `[data-testid=${testid}]`;
 
 export const VIEW_STATES: Record<string, ViewState> = {
-  overview: { kept: [open('checks-toggle', 'checks'), scroll('.view > .content')] },
+  overview: { kept: [open('checks-toggle', 'check-list'), scroll('.view > .content')] },
   keys: {
     routed: [
       type('keys-search', '/app/'),

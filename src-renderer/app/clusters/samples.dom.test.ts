@@ -16,7 +16,7 @@ function setUp(change: Partial<ClusterSummary> = {}) {
   onTestFinished(() => app.dispose());
   const cluster = summary(change);
   fake.lastStream('clusters.follow').push([cluster]);
-  const steps = { connectApp: () => {}, connectProgram: () => {}, close: () => {} };
+  const steps = { connectApp: () => {}, close: () => {} };
   const rendered = renderInApp(FirstSteps, { cluster, steps }, app);
   const report = (status: SampleStatus | null): void => {
     fake.lastStream('sample.follow').push(status === null ? {} : { c1: status });

@@ -5,7 +5,7 @@ import { useMessages } from '#lib/context.ts';
 import { formatWhen } from '#lib/format.ts';
 import { plotMessages } from './messages.ts';
 import { type Domain, type PlotSeries, shareOf } from './plot.ts';
-import { indexAfterKey, nearestIndex, stopsOf, toleranceOf, valueAt } from './readings.ts';
+import { indexAfterKey, nearestIndex, pointAt, stopsOf, toleranceOf } from './readings.ts';
 
 interface Props {
   label: string;
@@ -32,9 +32,9 @@ const x = $derived(stops[index] ?? domain.toX);
 const time = $derived(formatWhen(x, domain.toX));
 const readings = $derived(
   series.map(({ name, points }) => {
-    const y = valueAt(points, x, tolerance);
-    const text = y === null ? w('gap') : formatY(y);
-    return { name, text, share: y === null ? null : y / domain.maxY };
+    const { y = null, note } = pointAt(points, x, tolerance) ?? {};
+    if (y === null) return { name, text: w('gap'), share: null };
+    return { name, text: note ? `${formatY(y)} · ${note}` : formatY(y), share: y / domain.maxY };
   }),
 );
 const valueText = $derived.by(() => {
@@ -92,7 +92,7 @@ function onkeydown(event: KeyboardEvent): void {
       {:else}
         {time}
         {#each readings as { name, text } (name)}
-          <p><span class="ell">{name}</span> <span class="med">{text}</span></p>
+          <p><span class="ell">{name}</span> <span class="med nowrap">{text}</span></p>
         {/each}
       {/if}
     </div>
@@ -127,7 +127,7 @@ function onkeydown(event: KeyboardEvent): void {
   .tip {
     z-index: 3;
     width: max-content;
-    max-width: 260px;
+    max-width: max(100%, 180px);
     margin-bottom: var(--s-2);
     padding: var(--s-1) var(--s-2);
     border: 1px solid transparent;
@@ -137,7 +137,6 @@ function onkeydown(event: KeyboardEvent): void {
     font-size: var(--text-xs);
     line-height: var(--lh-xs);
     font-variant-numeric: tabular-nums;
-    white-space: nowrap;
   }
   p {
     display: flex;

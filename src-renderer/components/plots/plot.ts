@@ -5,6 +5,8 @@ export interface PlotPoint {
   x: number;
   /** Null leaves a gap in the line. */
   y: number | null;
+  /** Qualifies the value when it is read, e.g. "2 of 3 members". */
+  note?: string | undefined;
 }
 
 export interface PlotSeries {

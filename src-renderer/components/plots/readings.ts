@@ -38,11 +38,15 @@ export function nearestIndex(times: readonly number[], x: number): number {
   return distances.lastIndexOf(distances.reduce((a, b) => Math.min(a, b), Number.MAX_VALUE));
 }
 
-/** Returns the value that a line has at a stop, or null if it was not measured then. */
-export function valueAt(points: readonly PlotPoint[], x: number, tolerance: number): number | null {
+/** Returns the point that a line has at a stop, or undefined if it was not measured then. */
+export function pointAt(
+  points: readonly PlotPoint[],
+  x: number,
+  tolerance: number,
+): PlotPoint | undefined {
   const times = points.map((point) => point.x);
   const point = points[nearestIndex(times, x)];
-  return point !== undefined && Math.abs(point.x - x) <= tolerance ? point.y : null;
+  return point !== undefined && Math.abs(point.x - x) <= tolerance ? point : undefined;
 }
 
 /** Returns the stop that a key moves to, or null for a key that does not move. */

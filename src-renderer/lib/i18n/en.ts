@@ -32,8 +32,6 @@ export const en = {
   'common.ago': '{for} ago',
   'common.now': 'now',
   'plot.measuring': 'Measuring',
-  'plot.range': '{label}; from {least} to {most} since {time}',
-  'plot.before': 'Measured since {time}',
 
   'role.leader': 'Leader',
   'role.follower': 'Follower',

@@ -30,8 +30,6 @@ export const zh: Translation<typeof en> = {
   'common.ago': '{for}前',
   'common.now': '现在',
   'plot.measuring': '正在测量',
-  'plot.range': '{label}；自 {time} 起在 {least} 到 {most} 之间',
-  'plot.before': '自 {time} 起测量',
 
   'role.leader': '领导者',
   'role.follower': '跟随者',

@@ -40,7 +40,7 @@ const links = $derived.by((): Link[] => {
 const OPEN: Record<Link, () => void> = {
   keys: () => app.navigate('keys'),
   watch: () => app.navigate('watch', { key: '/', prefix: '1' }),
-  program: () => steps.connectProgram(),
+  program: () => app.connectClient(),
   fail: () => app.navigate('raft', { lab: 'scenarios' }),
   app: () => steps.connectApp(),
 };

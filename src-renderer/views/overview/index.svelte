@@ -1,21 +1,24 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
-import CopyButton from '#components/controls/CopyButton.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
 import Notice from '#components/Notice.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { isServed } from '#contract/overview/served.ts';
 import { useAccess } from '#lib/access.svelte.ts';
+import { copyText } from '#lib/clipboard.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatClock, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import ActionNotices from './ActionNotices.svelte';
-import AvailabilityLane from './AvailabilityLane.svelte';
-import EventList from './EventList.svelte';
+import EventsSection from './events/EventsSection.svelte';
 import FirstSteps from './FirstSteps.svelte';
 import ForceNewClusterDialog from './ForceNewClusterDialog.svelte';
+import ChecksSection from './findings/ChecksSection.svelte';
 import { CheckRun } from './findings/check-run.svelte.ts';
 import FindingsSection from './findings/FindingsSection.svelte';
 import { findingsMessages } from './findings/messages.ts';
@@ -27,7 +30,10 @@ import { overviewMessages } from './messages.ts';
 import { NodeActions } from './node-actions.svelte.ts';
 import { nodeActions } from './node-menu.ts';
 import { recoveryAction } from './node-state.ts';
+import FiguresSection from './plots/FiguresSection.svelte';
+import { MemberMetrics } from './plots/member-metrics.svelte.ts';
 import PlotsSection from './plots/PlotsSection.svelte';
+import { poll } from './poll.ts';
 import QuorumHelp from './QuorumHelp.svelte';
 import { isOutOfService, startOrder } from './quorum-help.ts';
 import { type Sentence, sentenceOf } from './sentence.ts';
@@ -40,10 +46,15 @@ const scroll = useScroll('page');
 const findingsText = useMessages(findingsMessages);
 const membersText = useMessages(membersMessages);
 
+/** The figures are empty until the second scrape, so the first points are awaited with a shorter pause. */
+const METRICS_POLL_MS = { first: 1_000, usual: 5_000 } as const;
+
 const actions = untrack(() => new NodeActions(client, cluster.id));
 const members = untrack(() => new MembersModel(client, cluster.id));
 const checkRun = untrack(() => new CheckRun(client, cluster.id));
+const metrics = untrack(() => new MemberMetrics(client, cluster.id));
 
+let checks = $state<ChecksSection>();
 let forcing = $state.raw<ViewProps['overview']>(null);
 
 const sentence = $derived.by((): Sentence | null => {
@@ -62,6 +73,11 @@ const sentence = $derived.by((): Sentence | null => {
 const managesNodes = $derived(can(cluster, 'processes'));
 const isStopped = $derived(cluster.health === 'stopped');
 const isUnreachable = $derived(cluster.health === 'unreachable');
+const isStarting = $derived(cluster.health === 'starting');
+const isMeasured = $derived(overview !== null && !isStopped && !isUnreachable);
+/** Metrics are expected until a read after the first checks has returned none. */
+const hasMetrics = $derived(metrics.readAtMs === null || metrics.series.length > 0 || isStarting);
+const pace = $derived(hasMetrics && metrics.rounds.length === 0 ? 'first' : 'usual');
 const needsRecovery = $derived(isUnreachable || (overview !== null && isOutOfService(overview)));
 /** The cluster serves reads, but this user may not see its leader or member status. */
 const isStatusHidden = $derived(
@@ -82,17 +98,59 @@ const refusal = $derived.by(() => {
   return isListed ? null : membersText('refuseUnlisted');
 });
 
+async function copyReport(): Promise<void> {
+  if (overview === null || sentence === null) return;
+  const isCopied = await copyText(reportOf(overview, sentence.lead, app.i18n));
+  if (isCopied) app.toasts.done(app.i18n.t('common.copied'));
+  else app.toasts.failed(app.i18n.t('common.copyFailed'));
+}
+
+function runChecks(): void {
+  checks?.reveal();
+  void checkRun.start('all');
+}
+
+function diagnosisItems(): MenuItem[] {
+  if (overview === null || isStopped) return [];
+  return [
+    { id: 'checks', label: findingsText('runAll'), icon: 'check', run: runChecks },
+    { id: 'report', label: findingsText('copyReport'), icon: 'copy', run: () => void copyReport() },
+  ];
+}
+
+function menuItems(): MenuItem[] {
+  const items = diagnosisItems();
+  if (!managesNodes) return items;
+  items.push({ id: 'logs', label: w('openLogs'), icon: 'log', run: () => app.navigate('logs') });
+  if (isStopped) return items;
+  if (can(cluster, 'raft')) {
+    const run = (): void => app.navigate('raft', { lab: 'scenarios' });
+    items.push({ id: 'simulate', label: w('simulate'), icon: 'scissors', run });
+  }
+  const run = (): void => actions.requestStopCluster();
+  return [
+    ...items,
+    { id: 'stop-cluster', label: w('stopCluster'), icon: 'stop', separated: true, run },
+  ];
+}
+
 $effect(() =>
-  app.offer(() => {
-    if (overview === null) return [];
-    const label = (): string => findingsText('runAll');
-    const runChecks = { id: 'overview.checks', label, run: () => void checkRun.start('all') };
-    return [
-      ...(isStopped ? [] : [runChecks]),
-      ...(managesNodes ? nodeActions(overview, actions, w) : []),
-    ];
-  }),
+  app.offer(() => [
+    ...diagnosisItems().map(({ id, label, run }) => ({
+      id: `overview.${id}`,
+      label: () => label,
+      run,
+    })),
+    ...(managesNodes && overview !== null ? nodeActions(overview, actions, w) : []),
+  ]),
 );
+
+// The first metrics arrive with the first checks, so the end of those triggers a read.
+$effect(() => {
+  void isStarting;
+  if (!isMeasured) return undefined;
+  return poll(() => metrics.read(overview?.atMs ?? 0), METRICS_POLL_MS[pace]);
+});
 </script>
 
 <div class="view" data-testid="view-overview">
@@ -109,16 +167,6 @@ $effect(() =>
       {/if}
     </p>
     <div class="acts">
-      {#if overview !== null && sentence !== null && !isStopped}
-        <CopyButton
-          withLabel
-          variant="default"
-          size="md"
-          text={() => reportOf(overview, sentence.lead, app.i18n)}
-          label={findingsText('copyReport')}
-          testid="copy-report"
-        />
-      {/if}
       {#if managesNodes && isStopped}
         <Button
           variant="primary"
@@ -127,25 +175,22 @@ $effect(() =>
           busyLabel={w('starting')}
           testid="start-cluster"
           onclick={() => void actions.power(true)}>{w('startCluster')}</Button>
-      {:else if managesNodes}
+      {:else if actions.clusterBusy === 'stop'}
+        <Button icon="stop" busy busyLabel={w('stopping')}>{w('stopCluster')}</Button>
+      {:else if managesNodes && firstToStart !== null}
+        {@const node = firstToStart.name}
+        {@const action = recoveryAction(firstToStart) ?? 'start'}
         <Button
-          icon="stop"
-          busy={actions.clusterBusy === 'stop'}
-          busyLabel={w('stopping')}
-          testid="stop-cluster"
-          onclick={() => actions.requestStopCluster()}>{w('stopCluster')}</Button>
-        {#if firstToStart !== null}
-          {@const node = firstToStart.name}
-          {@const action = recoveryAction(firstToStart) ?? 'start'}
-          <Button
-            variant="primary"
-            busy={actions.running.get(node) === action}
-            busyLabel={w(action === 'start' ? 'starting' : 'busyResume')}
-            testid="primary-start-node"
-            onclick={() => void actions.run(action, node)}
-          >{w(action === 'start' ? 'doStart' : 'doResume', { node })}</Button>
-        {/if}
+          variant="primary"
+          busy={actions.running.get(node) === action}
+          busyLabel={w(action === 'start' ? 'starting' : 'busyResume')}
+          testid="primary-start-node"
+          onclick={() => void actions.run(action, node)}
+        >{w(action === 'start' ? 'doStart' : 'doResume', { node })}</Button>
+      {:else if can(cluster, 'etcd')}
+        <Button testid="connect-client" onclick={() => app.connectClient()}>{w('connectClient')}</Button>
       {/if}
+      {#if overview !== null}<MoreButton label={w('more')} items={menuItems} testid="overview-more" />{/if}
     </div>
   </header>
 
@@ -157,47 +202,37 @@ $effect(() =>
   {/if}
 
   <ActionNotices {cluster} {overview} {actions} />
+  <CallError call={checkRun.call} testid="checks-failed" text={(error) => findingsText('runFailed', { error })} />
 
   <div class="content" {@attach scroll.attach}>
-    {#if app.firstSteps !== null && managesNodes && !hasProblems && !isStopped}
-      <FirstSteps {cluster} {client} steps={app.firstSteps} />
-    {/if}
-
     {#if overview === null}
       <Skeleton rows={4} columns={['160px', '64px', '48px', '48px', '120px']} />
     {:else}
-      {#if overview.diagnosis.checks.length > 0}
+      {@const { diagnosis } = overview}
+      {#snippet figures()}
+        {#if isMeasured}<FiguresSection {overview} {client} metrics={hasMetrics ? metrics : null} />{/if}
+      {/snippet}
+      {#if diagnosis.findings.length > 0}
         <FindingsSection
-          diagnosis={overview.diagnosis}
+          findings={diagnosis.findings}
           context={{ app, cluster, actions, checkRun, members, canChangeMembers: refusal === null }}
         />
       {/if}
+      {#if !needsRecovery}{@render figures()}{/if}
       <MembersSection {cluster} {overview} {actions} model={members} {refusal} />
+      <!-- In an outage, the members and the steps to recover matter more than the figures. -->
       {#if needsRecovery}
         <QuorumHelp {cluster} {overview} {actions} onforce={() => (forcing = overview)} />
+        {@render figures()}
       {/if}
-      <div class="history">
-        {#if !isStopped && !isUnreachable}<PlotsSection {overview} {client} />{/if}
-        <div class="timeline">
-          {#if !needsRecovery && !isStatusHidden && overview.nodes.length > 0}
-            <AvailabilityLane {overview} />
-          {/if}
-          <section class="events" aria-labelledby="events-title">
-            <div class="section-head">
-              <h2 id="events-title">{w('eventsTitle')}</h2>
-              <span class="note">{w('eventsNote')}</span>
-              {#if managesNodes}
-                <div class="acts">
-                  <Button variant="quiet" size="sm" onclick={() => app.navigate('logs')}>
-                    {w('openLogs')}
-                  </Button>
-                </div>
-              {/if}
-            </div>
-            <EventList events={overview.events} />
-          </section>
-        </div>
-      </div>
+      {#if app.firstSteps !== null && managesNodes && !hasProblems && !isStopped}
+        <FirstSteps {cluster} steps={app.firstSteps} />
+      {/if}
+      {#if isMeasured}<PlotsSection {overview} {metrics} {hasMetrics} />{/if}
+      <EventsSection {overview} hasAvailability={!needsRecovery && !isStatusHidden && overview.nodes.length > 0} />
+      {#if diagnosis.checks.length > 0}
+        <ChecksSection {cluster} checks={diagnosis.checks} {checkRun} bind:this={checks} />
+      {/if}
     {/if}
   </div>
 </div>
@@ -217,39 +252,9 @@ $effect(() =>
   .content {
     /* Contains the texts for screen readers, which are positioned absolutely. */
     position: relative;
-    display: flex;
-    flex-direction: column;
     flex: 1;
     min-height: 0;
     overflow: auto;
-  }
-  .history {
-    display: grid;
-    flex: 1 0 auto;
-    grid-template-columns: minmax(0, 1fr);
-    align-content: start;
-  }
-  .timeline:not(:first-child) {
-    border-top: 1px solid var(--line-1);
-  }
-  .events {
-    display: flex;
-    flex-direction: column;
-    max-height: 400px;
-    padding-block: var(--s-3);
-  }
-  .events > .section-head {
-    padding: 0 var(--gutter);
-  }
-  @container pane (min-width: 1400px) {
-    .history:has(> :global(:nth-child(2))) {
-      grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
-      align-content: stretch;
-    }
-    .timeline:not(:first-child) {
-      border-top: 0;
-      border-left: 1px solid var(--line-1);
-    }
   }
   /* At 200% zoom, the sentence wraps below the actions. */
   @container pane (max-width: 680px) {

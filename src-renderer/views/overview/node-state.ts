@@ -1,13 +1,15 @@
 /** Formats the state of a node for the table of members. */
 
 import { localize } from '#api/client.ts';
-import type { NodeView } from '#contract/overview/overview.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { AppContext } from '#lib/context.ts';
-import { formatDuration } from '#lib/format.ts';
-import { isAlive, isStuck, type OverviewLookup } from './overview-model.ts';
+import { formatDuration, type Language } from '#lib/format.ts';
+import { isAlive, isLagging, isStuck, lagOf, type OverviewLookup } from './overview-model.ts';
 
 /** The exit reason after a requested stop, which is not shown. */
 const CLEAN_EXIT = 'exited with code 0';
+
+const MINUTE_MS = 60_000;
 
 const STATE_LABELS = {
   stopped: 'stateStopped',
@@ -50,6 +52,27 @@ export function stateText(
     return w('upFor', { for: formatDuration(nowMs - process.startedAtMs, i18n.language) });
   }
   return w(STATE_LABELS[process.state]);
+}
+
+/** Returns how well a node replicates if it is online, and otherwise its state. Only proven progress is "In sync". */
+export function syncText(
+  node: NodeView,
+  overview: ClusterOverview,
+  w: OverviewLookup,
+  app: Pick<AppContext, 'nowMs' | 'i18n'>,
+): string {
+  const isRunning = node.process === null || node.process.state === 'running';
+  if (!isRunning || isSilent(node) || node.isWorking === false) return stateText(node, w, app);
+  if (node.reach !== 'answers')
+    return w(node.process === null ? REACH_LABELS[node.reach] : 'stateRunning');
+  if (isLagging(node, overview)) return w('behind', { n: lagOf(node, overview) });
+  const hasLog = node.appliedIndex !== null && node.role !== 'serving';
+  return w(node.isWorking && hasLog ? 'inSync' : 'answers');
+}
+
+/** Formats an uptime or a tenure. It drops the seconds after the first minute, so that the text holds still. */
+export function formatAge(ms: number, language: Language): string {
+  return formatDuration(ms < MINUTE_MS ? ms : ms - (ms % MINUTE_MS), language);
 }
 
 /** Returns the second line of the state: warnings, cut links, restarts and the last error. */

@@ -3,12 +3,12 @@ import { ContractCallError } from '#api/client.ts';
 import type { ClusterEvent } from '#contract/overview/overview.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { FakeClient, node, overview } from '#testing/fake-client.ts';
-import { availabilityOf, MAX_SPAN_MS, MIN_SPAN_MS } from './availability.ts';
-import { overviewMessages } from './messages.ts';
-import { eventText, isLagging, LAG_ENTRIES, shortAddress } from './overview-model.ts';
+import { availabilityOf, MAX_SPAN_MS, MIN_SPAN_MS } from './events/availability.ts';
+import { eventText } from './events/event-text.ts';
+import { isLagging, LAG_ENTRIES } from './overview-model.ts';
 import { Activity } from './plots/activity.svelte.ts';
 
-const w = new I18n('en').messages(overviewMessages);
+const i18n = new I18n('en');
 const leader = node('n1', { role: 'leader' });
 
 describe('eventText', () => {
@@ -22,21 +22,21 @@ describe('eventText', () => {
   });
 
   it('builds the text from the event details, and uses the supplied text for unknown kinds', () => {
-    expect(eventText(event('leader', { term: 8, noLeaderMs: 391 }), w, 'en')).toBe(
+    expect(eventText(event('leader', { term: 8, noLeaderMs: 391 }), i18n)).toBe(
       'Became leader in term 8, after 391 ms without a leader',
     );
-    expect(eventText(event('leader', { term: 8, noLeaderMs: 61_000 }), w, 'en')).toContain(
+    expect(eventText(event('leader', { term: 8, noLeaderMs: 61_000 }), i18n)).toContain(
       '1 min 1 s',
     );
-    expect(eventText(event('leader', { term: 8, noLeaderMs: 391, unseen: 1 }), w, 'en')).toBe(
+    expect(eventText(event('leader', { term: 8, noLeaderMs: 391, unseen: 1 }), i18n)).toBe(
       'Was already leader, term 8',
     );
-    expect(eventText(event('crashed', { exit: 'killed by SIGKILL' }), w, 'en')).toBe(
+    expect(eventText(event('crashed', { exit: 'killed by SIGKILL' }), i18n)).toBe(
       'Crashed: killed by SIGKILL',
     );
-    expect(eventText(event('compacted', { revision: 41_002 }), w, 'en')).toContain('41,002');
-    expect(eventText(event('alarm', { type: 'NOSPACE' }), w, 'en')).toContain('disarmed');
-    expect(eventText(event('later' as never, {}), w, 'en')).toBe('from main');
+    expect(eventText(event('compacted', { revision: 41_002 }), i18n)).toContain('41,002');
+    expect(eventText(event('alarm', { type: 'NOSPACE' }), i18n)).toContain('disarmed');
+    expect(eventText(event('later' as never, {}), i18n)).toBe('from main');
   });
 });
 
@@ -45,11 +45,6 @@ it('marks a node as lagging only from the lag threshold on', () => {
   const o = (n: ReturnType<typeof at>) => overview([node('n1', { commitIndex: 1_000 }), n]);
   expect(isLagging(at(1_000 - LAG_ENTRIES), o(at(1_000 - LAG_ENTRIES)))).toBe(true);
   expect(isLagging(at(1_001 - LAG_ENTRIES), o(at(1_001 - LAG_ENTRIES)))).toBe(false);
-});
-
-it('shortens only loopback addresses to their port', () => {
-  expect(shortAddress('http://127.0.0.1:2379')).toBe(':2379');
-  expect(shortAddress('https://10.0.0.1:2379')).toBe('10.0.0.1:2379');
 });
 
 describe('availabilityOf', () => {

@@ -39,10 +39,10 @@ function found(
 describe('the sentence of a healthy cluster', () => {
   const healthy = { health: 'healthy' } as const;
 
-  it('counts the checks that ran, and ignores informational findings', () => {
+  it('ignores informational findings', () => {
     const note = finding('even-voters', null, { severity: 'info' });
     expect(render(healthy, found(three, [note]))).toBe(
-      'Healthy. 2 of 3 checks ran. The cluster can tolerate 1 node failure.',
+      'Healthy. The cluster can tolerate 1 node failure.',
     );
   });
 
@@ -80,27 +80,22 @@ describe('the sentence of a healthy cluster', () => {
 describe('the sentence of a cluster with findings', () => {
   const degraded = { health: 'degraded' } as const;
 
-  it('names the worst cause and its member, and counts the other problems', () => {
+  it('counts the problems, and leaves their titles to the findings', () => {
     const nodes = [leader, node('n2'), node('n3', { role: 'candidate' })];
     const o = found(nodes, [finding('member-isolated', 'n3'), finding('fragmented', 'n1')]);
     expect(sentence(degraded, o)).toEqual({
       tone: 'warn',
-      lead: 'Member is isolated: n3.',
-      rest: 'There is 1 more problem. One more node failure will take the cluster down.',
+      lead: '2 problems need attention.',
+      rest: 'One more node failure will take the cluster down.',
     });
   });
 
-  it('names a few members with the same problem, and counts many', () => {
-    const slow = (...names: string[]): string =>
-      sentence(
-        degraded,
-        found(
-          three,
-          names.map((name) => finding('slow-disk', name)),
-        ),
-      ).lead;
-    expect(slow('a', 'b')).toBe('Disk is slow: a, b.');
-    expect(slow('a', 'b', 'c', 'd')).toBe('Disk is slow: 4 members.');
+  it('takes its tone from the worst problem', () => {
+    const o = found(three, [finding('quota', 'n1', { severity: 'critical' })]);
+    expect(sentence(degraded, o)).toMatchObject({
+      tone: 'danger',
+      lead: '1 problem needs attention.',
+    });
   });
 
   it('gives the length of an outage, and no tolerance', () => {
@@ -108,14 +103,14 @@ describe('the sentence of a cluster with findings', () => {
     const o = found(nodes, [finding('no-quorum', null)], { noLeaderSinceMs: 2_000 });
     expect(sentence({ health: 'noQuorum' }, o).tone).toBe('danger');
     expect(render({ health: 'noQuorum' }, o)).toMatch(
-      /^No quorum\. No read has succeeded since [\d:]+ \(40 s\)\.$/,
+      /^Out of service\. No read has succeeded since [\d:]+ \(40 s\)\.$/,
     );
   });
 
-  it('names the cause of an unreachable cluster if it is known', () => {
+  it('points to the cause of an unreachable cluster if it is known', () => {
     const o = found([], [finding('certificate-expiry', null)]);
     expect(render({ health: 'unreachable' }, o)).toBe(
-      'Certificate expires soon. Cluster unreachable.',
+      'Cluster unreachable. 1 problem needs attention.',
     );
   });
 });
@@ -184,11 +179,11 @@ describe('the sentence of a remote cluster', () => {
 
 describe('the summary of the members', () => {
   it('gives the tenure of the leader only if its election was observed', () => {
-    expect(membersSummary(overview(three), 42_000, i18n)).toBe(
-      '3 voters, quorum is 2. n1 has been leader for 42 s, term 7.',
+    expect(membersSummary(overview(three), 742_000, i18n)).toBe(
+      'n1 has been the leader for 12 min. The quorum is 2 of 3 voters.',
     );
     expect(membersSummary(overview(three, { isLeaderSinceExact: false }), 42_000, i18n)).toBe(
-      '3 voters, quorum is 2. n1 is leader, term 7.',
+      'n1 is the leader. The quorum is 2 of 3 voters.',
     );
   });
 

@@ -1,11 +1,10 @@
 /** The sentence in the overview's header. It words the cluster's health and findings, and decides neither. */
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { countChecksRun, type Diagnosis, isProblem } from '#contract/diagnosis/findings.ts';
+import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { isServed } from '#contract/overview/served.ts';
 import { formatClock, formatDuration, joinSentences, type Language } from '#lib/format.ts';
-import { groupFindings, phraseText } from './findings/groups.ts';
 import { isUp, type OverviewLookup, refusalOf, upNodes } from './overview-model.ts';
 
 /** More members than this are counted instead of named. */
@@ -26,7 +25,7 @@ export interface SentenceContext {
 }
 
 export function sentenceOf(context: SentenceContext): Sentence {
-  const { cluster, overview, w } = context;
+  const { cluster, w } = context;
   if (cluster.needsLogin) return { tone: 'warn', lead: w('leadLogin'), rest: '' };
   switch (cluster.health) {
     case 'stopped': {
@@ -35,37 +34,30 @@ export function sentenceOf(context: SentenceContext): Sentence {
     }
     case 'starting':
       return starting(context);
-    case 'healthy': {
-      const rest = joinSentences(checksRunText(overview.diagnosis, w), service(context));
-      return { tone: 'plain', lead: w('leadHealthy'), rest };
-    }
+    case 'healthy':
+      return { tone: 'plain', lead: w('leadHealthy'), rest: service(context) };
     case 'unreachable':
-      return worstCause(context) ?? unreachable(context);
+      return explained(context) ?? unreachable(context);
     default:
-      return worstCause(context) ?? unexplained(context);
+      return explained(context) ?? unexplained(context);
   }
 }
 
-export function checksRunText(diagnosis: Diagnosis, w: OverviewLookup): string {
-  const n = diagnosis.checks.length;
-  return n === 0 ? '' : w('checksRun', { run: countChecksRun(diagnosis), n });
-}
-
-function worstCause(context: SentenceContext): Sentence | null {
+/** Describes the effect of the problems, and leaves their names to the findings. Returns null if there are none. */
+function explained(context: SentenceContext): Sentence | null {
   const { cluster, overview, w } = context;
   const problems = overview.diagnosis.findings.filter(isProblem);
-  const [worst] = groupFindings(problems);
-  if (worst === undefined) return null;
-  const title = phraseText(worst.title);
-  const lead =
-    worst.members.length === 0
-      ? w('leadFinding', { title })
-      : w('leadFindingOn', { title, names: namesOf(worst.members, w) });
-  const others = problems.length - worst.findings.length;
-  const more = others === 0 ? '' : w('moreProblems', { n: others });
-  const tone = worst.severity === 'critical' || cluster.health !== 'degraded' ? 'danger' : 'warn';
-  const state = cluster.health === 'unreachable' ? w('leadUnreachable') : service(context);
-  return { tone, lead, rest: joinSentences(more, state) };
+  if (problems.length === 0) return null;
+  const count = w('leadProblems', { n: problems.length });
+  if (cluster.health === 'unreachable') {
+    return { tone: 'danger', lead: w('leadUnreachable'), rest: count };
+  }
+  if (cluster.health !== 'degraded') {
+    const lead = w(cluster.isLeaderUnknown ? 'leadNotResponding' : 'leadOutage');
+    return { tone: 'danger', lead, rest: service(context) };
+  }
+  const isCritical = problems.some(({ severity }) => severity === 'critical');
+  return { tone: isCritical ? 'danger' : 'warn', lead: count, rest: service(context) };
 }
 
 function namesOf(names: readonly string[], w: OverviewLookup): string {

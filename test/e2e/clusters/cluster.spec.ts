@@ -1,5 +1,5 @@
 import { inFull } from '../../support/full.ts';
-import { expectAccessible } from '../a11y.ts';
+import { expectAccessible, stumbles } from '../a11y.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test, withNode } from '../fixtures.ts';
 
 test.use({ firstRun: true });
@@ -14,16 +14,17 @@ test(
     }
     await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
     await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(2);
-    // The charts include data collected before the view was opened.
-    await expect(page.getByTestId('plots').getByRole('img').first()).toBeVisible();
-    await expect(page.getByTestId('plots')).toContainText('Measured since');
+    await expect(page.getByTestId('members-sentence')).toContainText(
+      /n\d (is|has been) the leader/,
+    );
+    await expect(page.getByTestId('figure-database')).toContainText(/Revision \d+.*\d+\s+KiB of/s);
     await screenshots(page, 'overview');
 
     // The getting-started suggestions are shown until they are dismissed.
     await page.getByTestId('first-fail').click();
     await expect(page.getByTestId('scenario-list')).toBeVisible();
     await goTo(page, 'overview');
-    await page.getByTestId('first-program').click();
+    await page.getByTestId('connect-client').click();
     await expect(page.getByTestId('connection-code')).toContainText('127.0.0.1');
     await page.keyboard.press('Escape');
     await page.getByTestId('first-close').click();
@@ -32,6 +33,23 @@ test(
     await healthy(page);
     await expect(page.getByTestId('nodes')).toBeVisible();
     await expect(page.getByTestId('first-steps')).toBeHidden();
+  },
+);
+
+test(
+  'the charts show their values by pointer and keyboard, and stay open after a reload',
+  inFull,
+  async ({ page }) => {
+    await goTo(page, 'overview');
+    const readout = page.getByTestId('plot-readout');
+    await page.getByTestId('figure-database').getByRole('slider').hover();
+    await expect(readout).toHaveText(/\d\d:\d\d:\d\d · [\d.]+ [KM]iB/);
+    await page.getByTestId('plots-toggle').click();
+    await page.getByTestId('plot-watchers').getByRole('slider').press('Home');
+    await expect(readout).toContainText(/n\d\s+\d+/);
+    expect(await stumbles(page)).toEqual([]);
+    await page.reload();
+    await expect(page.getByTestId('plot-watchers')).toContainText('now');
   },
 );
 
@@ -93,6 +111,7 @@ test(
     await page.getByTestId('primary-start-node').click();
     await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
     // The outage is still shown, and the Raft view has the leadership history.
+    await page.getByTestId('event-log-toggle').click();
     await expect(page.getByTestId('service-note')).toContainText(/with (one|\d+) outage/);
     await page.getByTestId('service').getByRole('button').click();
     await expect(page.getByTestId('raft-timeline')).toBeVisible();

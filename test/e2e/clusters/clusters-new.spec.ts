@@ -111,6 +111,7 @@ test(
     await expect(page.getByTestId('overview-sentence')).toContainText(
       'can tolerate 2 node failures',
     );
+    await page.getByTestId('event-log-toggle').click();
     await expect(page.getByTestId('service-note')).toContainText('no outages');
     await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(4);
     await ask('late', '1');

@@ -20,7 +20,7 @@ test.describe('nodes on a database', () => {
   test('are shown with the Database view instead of the Raft view', async ({ page }) => {
     await addRemote(page, nodes.endpoints.join(','), 'shared');
     await expect(page.getByTestId('overview-sentence')).toHaveText(
-      /^Healthy\.\s+\d+ of \d+ checks ran\. The database is online/,
+      /^Healthy\.\s+The database is online/,
     );
     await expect(page.getByTestId('ring-database')).toBeVisible();
     await expect(page.getByTestId('nav-raft')).toHaveCount(0);
@@ -83,7 +83,8 @@ test.describe('nodes on a database', () => {
     await postgres.kill();
     const health = page.getByTestId('cluster-health');
     await expect(health).toHaveAttribute('data-health', 'noDatabase', { timeout: 60_000 });
-    await expect(page.getByTestId('overview-sentence')).toContainText('Database unreachable.');
+    await expect(page.getByTestId('findings')).toContainText('Database unreachable');
+    await page.getByTestId('event-log-toggle').click();
     await expect(page.getByTestId('view-overview')).not.toContainText(/leader|quorum/i);
     await screenshots(page, 'database-away');
     await postgres.start();

@@ -44,9 +44,9 @@ test('the members route shows the overview, which counts and lists its checks', 
   await page.evaluate("location.hash = '#/c/dev/members'");
   await expect(page.getByTestId('nav-overview')).toHaveAttribute('aria-current', 'page');
   await expect(page.getByTestId('member-add')).toBeEnabled();
-  await expect(page.getByTestId('overview-sentence')).toContainText(
-    /^\s*Healthy\.\s+\d+ of \d+ checks ran\./,
-  );
+  await expect(page.getByTestId('overview-sentence')).toContainText(/^\s*Healthy\./);
+  await expect(page.getByTestId('findings')).toHaveCount(0);
+  await expect(page.getByTestId('checks-toggle')).toHaveText(/Checks\s+\d+ passed, \d+ skipped/);
   await expect(links(page, 'live')).toHaveCount(2);
   await page.getByTestId('checks-toggle').click();
   await expect(page.getByTestId('check-no-quorum')).toContainText('Passed');
@@ -70,7 +70,8 @@ test('reports an isolated node and its cut links, copies a report, and warns bef
   await expect(finding(page, 'member-isolated').getByTestId('finding-members')).toHaveText(node, {
     timeout: 30_000,
   });
-  await expect(page.getByTestId('overview-sentence')).toContainText(`Member is isolated: ${node}.`);
+  await expect(page.getByTestId('overview-sentence')).toContainText(/problems? needs? attention/);
+  await expect(page.getByTestId('view-overview').getByText('Member is isolated')).toHaveCount(1);
   await expect(page.getByTestId('view-overview')).not.toContainText(
     /Healthy|Start the stopped members/,
   );
@@ -80,7 +81,9 @@ test('reports an isolated node and its cut links, copies a report, and warns bef
   expect(await stumbles(page)).toEqual([]);
   await screenshots(page, 'overview-isolated');
 
-  await page.getByTestId('copy-report').click();
+  await page.getByTestId('overview-more').click();
+  await page.getByTestId('menu-report').click();
+  await expect(page.getByTestId('toast')).toContainText('Copied');
   expect(await copied(page)).toMatch(
     new RegExp(`^### .*\`member-isolated\`\\)\n\n- Evidence: ${node}: `, 'm'),
   );
@@ -99,6 +102,7 @@ test('reports and plots a slow disk without showing quorum recovery steps', {
   const [node] = await followers(page);
   await inject(dataDir, [{ node, links: [], disk: { syncDelayMs: 300 } }]);
   await expect(page.getByTestId('topology')).toContainText('disk +300 ms');
+  await page.getByTestId('plots-toggle').click();
   const afterWrite = async (shown: Locator): Promise<string> => {
     await client.put('/slow', 'x');
     return (await shown.allTextContents()).join();
@@ -110,6 +114,7 @@ test('reports and plots a slow disk without showing quorum recovery steps', {
   await expect
     .poll(() => afterWrite(page.getByTestId('plot-walSyncMs')), patiently)
     .toMatch(/3\d\d ms, others/);
+  await expect(page.getByTestId('figure-logSync')).toContainText(/3\d\d\s+ms/);
   await expect(page.getByTestId('plots-members').getByRole('button', { pressed: true })).toHaveText(
     node,
   );
@@ -123,7 +128,10 @@ test("running all checks also compares the members' data", {
   await goTo(page, 'overview');
   await page.getByTestId('checks-toggle').click();
   await expect(page.getByTestId('checks-compare')).toBeVisible();
-  await page.getByTestId('checks-run').click();
+  // A run from the menu opens the folded section, which shows its progress.
+  await page.getByTestId('checks-toggle').click();
+  await page.getByTestId('overview-more').click();
+  await page.getByTestId('menu-checks').click();
   await expect(page.getByTestId('checks-progress')).toContainText('Sampling');
   await expect(page.getByTestId('checks-progress')).toContainText('Last full run', {
     timeout: 30_000,

@@ -6,7 +6,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, TestCluster, type TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';
-import { expectAccessible } from '../a11y.ts';
+import { expectAccessible, stumbles } from '../a11y.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from '../fixtures.ts';
 
 const row = (page: Page, name: string): Locator => page.getByTestId(`node-${name}`);
@@ -55,7 +55,7 @@ test(
   }) => {
     test.skip(!has('etcdctl'), 'etcdctl was not found');
     await goTo(page, 'overview');
-    await expect(page.getByTestId('members-sentence')).toContainText('3 voters, quorum is 2');
+    await expect(page.getByTestId('members-sentence')).toContainText('The quorum is 2 of 3 voters');
     await page.getByTestId('member-add').click();
     await expectAccessible(page, 'member-dialog');
     await expect(page.getByTestId('member-submit')).toBeEnabled();
@@ -102,6 +102,17 @@ test(
     await screenshots(page, 'members-zh');
   },
 );
+
+test("a member's menu shows its ID and process, and returns the focus", async ({ page }) => {
+  await goTo(page, 'overview');
+  await act(page, 'n2', /Details/);
+  const details = page.getByTestId('member-details');
+  await expect(details).toContainText(/ID\s*[\da-f]{12,16}.*Process ID\s*\d+/s);
+  expect(await stumbles(page, '[data-testid=member-details]')).toEqual([]);
+  await page.keyboard.press('Escape');
+  await expect(details).toHaveCount(0);
+  await expect(page.getByTestId('node-menu-n2')).toBeFocused();
+});
 
 test('a change that would lose quorum needs explicit confirmation', inFull, async ({ page }) => {
   await goTo(page, 'overview');
@@ -189,7 +200,9 @@ test.describe('a remote etcd of three members', inFull, () => {
     await expect(page.getByTestId('member-submit')).toBeDisabled();
     await page.getByTestId('member-urls').fill(added.peerUrl.replace('127.0.0.1', 'localhost'));
     await submit(page);
-    await expect(row(page, 'm3')).toContainText('http://localhost:');
+    await act(page, 'm3', /Details/);
+    await expect(page.getByTestId('member-details')).toContainText('http://localhost:');
+    await page.keyboard.press('Escape');
     await act(page, 'm3', /Make leader/);
     await submit(page);
     await expect(row(page, 'm3')).toHaveAttribute('data-role', 'leader');

@@ -110,6 +110,7 @@ test('stopping the leader is listed before the election, and both views report t
   await expect(row).toHaveCount(1);
   const leader = ((await row.getAttribute('data-testid')) ?? '').replace('node-', '');
   await withNode(page, leader, 'stop');
+  await page.getByTestId('event-log-toggle').click();
   const events = page.getByTestId('events').getByRole('row');
   await expect(events.filter({ hasText: 'Stopped' })).toHaveCount(1);
   const won = events.filter({ hasText: /after [\d.]+ m?s without a leader/ });

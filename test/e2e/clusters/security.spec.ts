@@ -19,6 +19,7 @@ test(
     const events = page.getByTestId('events');
     const killed = () => events.getByText('Killed').count();
     await goTo(page, 'overview');
+    await page.getByTestId('event-log-toggle').click();
     await expect(events).toContainText('Running');
     // Another test may have killed nodes of this shared cluster.
     const killedBefore = await killed();

@@ -313,7 +313,7 @@ test.describe('a remote etcd that is full', inFull, () => {
     await expect(page.getByTestId('cluster-health')).toContainText('Database is nearly full');
     await expect(page.getByTestId('nav-storage')).toContainText(/\d+%/);
     await expect(page.getByTestId('sidebar-full')).toHaveAccessibleName(/nearly full/);
-    await expect(page.getByTestId('overview-sentence')).toContainText('Database is nearly full');
+    await expect(page.getByTestId('findings')).toContainText('Database is nearly full');
     await screenshots(page, 'storage-warning');
     await page.getByTestId('step-openStorage').click();
     await page.getByTestId('space-start').click();

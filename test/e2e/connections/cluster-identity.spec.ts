@@ -45,7 +45,7 @@ test.describe('cluster identity check', inFull, () => {
     // New rows wait while the pointer is over the list.
     await page.mouse.move(0, 0);
     await expect(page.getByTestId('key-row')).toHaveText(/current/);
-    await expect(page.getByText('m0 is leader')).toBeVisible();
+    await healthy(page);
     await screenshots(page, 'cluster-replaced');
     await page.getByTestId('cluster-replaced').getByRole('button', { name: 'Dismiss' }).click();
     await expect(page.getByTestId('cluster-replaced')).toHaveCount(0);

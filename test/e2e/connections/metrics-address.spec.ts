@@ -24,7 +24,9 @@ test.describe('an etcd whose client port has no metrics, as in k3s', inFull, () 
     await goTo(page, 'storage');
     await expect(page.getByTestId('storage-say')).toContainText('the quota is unknown');
     await goTo(page, 'overview');
-    await page.getByTestId('add-metrics').first().click();
+    await expect(page.getByTestId('figure-latency')).toContainText(/\d\s+m?s/);
+    await page.getByTestId('plots-toggle').click();
+    await page.getByTestId('add-metrics').click();
     const field = page.getByTestId('connect-metrics');
     await expect(field).toBeFocused();
     await expect(field).toHaveValue('');

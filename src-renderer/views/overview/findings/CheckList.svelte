@@ -48,7 +48,7 @@ const columns: Columns<Check> = $derived([
   rows={sorted}
   key={({ id }) => id}
   rowAttributes={({ id, result }) => ({ 'data-testid': `check-${id}`, 'data-result': result })}
-  testid="checks"
+  testid="check-list"
 />
 
 <style>

@@ -46,19 +46,21 @@ const evidence = $derived(evidenceOf(group));
   </div>
   <div class="next">
     <div>
-      <p class="label xs faint">{w('nextStep')}</p>
+      <div class="label">
+        <p class="xs faint">{w('nextStep')}</p>
+        {#if steps.commands.length > 0}
+          <CommandButton command={linesOf(steps.commands)} label={w('showCommand')} size="sm" testid="step-command" />
+        {/if}
+      </div>
       <p>{joinSentences(...group.advice.map(phraseText))}</p>
     </div>
-    {#if steps.buttons.length + steps.commands.length > 0}
+    {#if steps.buttons.length > 0}
       <div class="buttons">
         {#each steps.buttons as { id, label, isBusy, run } (id)}
           <Button size="sm" busy={isBusy} busyLabel={w('working')} testid="step-{id}" onclick={run}>
             {label}
           </Button>
         {/each}
-        {#if steps.commands.length > 0}
-          <CommandButton command={linesOf(steps.commands)} label={w('showCommand')} testid="step-command" />
-        {/if}
       </div>
     {/if}
   </div>
@@ -100,7 +102,10 @@ const evidence = $derived(evidenceOf(group));
     padding-left: var(--s-4);
   }
   .label {
-    line-height: 20px;
+    display: flex;
+    align-items: center;
+    gap: var(--s-1);
+    height: 20px;
   }
   .buttons {
     display: flex;

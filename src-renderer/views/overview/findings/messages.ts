@@ -18,7 +18,6 @@ const en = {
   working: 'Working',
 
   checks: 'Checks',
-  checkCounts: 'Checks: {counts}',
   separator: ', ',
   count_failed: '{n} failed',
   count_passed: '{n} passed',
@@ -41,6 +40,7 @@ const en = {
   reportTitle: 'Diagnosis of {name}',
   reportTime: 'Time',
   reportVerdict: 'Verdict',
+  checksRun: '{run} of {n} checks ran.',
   reportCluster: 'Cluster ID',
   reportRevision: 'Revision',
   reportTerm: 'Term',
@@ -73,7 +73,6 @@ const zh: Translation<typeof en> = {
   working: '执行中',
 
   checks: '检查项',
-  checkCounts: '检查项：{counts}',
   separator: '，',
   count_failed: '{n} 项未通过',
   count_passed: '{n} 项通过',
@@ -96,6 +95,7 @@ const zh: Translation<typeof en> = {
   reportTitle: '{name} 的诊断报告',
   reportTime: '时间',
   reportVerdict: '结论',
+  checksRun: '已运行 {n} 项检查中的 {run} 项。',
   reportCluster: '集群 ID',
   reportRevision: '修订版本',
   reportTerm: '任期',

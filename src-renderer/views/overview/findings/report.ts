@@ -3,18 +3,17 @@
  * names, keys and the URLs of proxies and databases.
  */
 import { fillTemplate, type MessageRef } from '#base/message.ts';
-import type { Check, Phrase } from '#contract/diagnosis/findings.ts';
+import { type Check, countChecksRun, type Phrase } from '#contract/diagnosis/findings.ts';
 import type { ClusterEvent, ClusterOverview } from '#contract/overview/overview.ts';
 import { commandFor } from '#contract/shell/command.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { formatBytes, joinSentences } from '#lib/format.ts';
 import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { TEMPLATES } from '#messages/index.ts';
+import { eventText } from '../events/event-text.ts';
 import { membersMessages } from '../members/messages.ts';
 import { overviewMessages } from '../messages.ts';
 import { stateText } from '../node-state.ts';
-import { eventText } from '../overview-model.ts';
-import { checksRunText } from '../sentence.ts';
 import { checkName, outcomeOf } from './check-outcome.ts';
 import {
   evidenceOf,
@@ -31,11 +30,12 @@ const MAX_EVENTS = 30;
 /** `verdict` is the headline of the overview. */
 export function reportOf(overview: ClusterOverview, verdict: string, i18n: I18n): string {
   const w = i18n.messages(findingsMessages);
-  const view = i18n.messages(overviewMessages);
   const { cluster, diagnosis, events } = overview;
+  const n = diagnosis.checks.length;
+  const checksRun = n === 0 ? '' : w('checksRun', { run: countChecksRun(diagnosis), n });
   const facts: [string, string | number | null][] = [
     [w('reportTime'), new Date(overview.atMs).toISOString()],
-    [w('reportVerdict'), joinSentences(verdict, checksRunText(diagnosis, view))],
+    [w('reportVerdict'), joinSentences(verdict, checksRun)],
     [w('reportCluster'), overview.clusterIdHex],
     [w('reportRevision'), overview.revision],
     [w('reportTerm'), overview.term],
@@ -149,8 +149,7 @@ function gapLines(check: Check, i18n: I18n): string[] {
 function eventLine(event: ClusterEvent, i18n: I18n): string {
   const omitted = i18n.messages(findingsMessages)('omitted');
   const detail = { ...event.detail, exit: omitted, error: omitted };
-  const w = i18n.messages(overviewMessages);
-  const text = eventText({ ...event, detail, text: event.kind }, w, i18n.language);
+  const text = eventText({ ...event, detail, text: event.kind }, i18n);
   const line = prefixed(event.node === null ? [] : [event.node], text, i18n);
   return `- ${new Date(event.atMs).toISOString()} ${escaped(line)}`;
 }

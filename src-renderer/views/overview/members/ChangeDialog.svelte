@@ -195,19 +195,19 @@ async function submit(): Promise<void> {
         <p class="sm dim">{w('keepData')}</p>
       </div>
     {/if}
-    {#if urls !== null && !(kind === 'add' && managesNodes)}
-      <div><CommandButton command={changeCommand(reach, table, { kind, member, name, urls })} label={t('common.sameAsCode')} /></div>
-      {#if kind === 'add'}
-        <div class="sm dim">
-          {w('startThere')}
-          <CommandButton command={startCommand(table, name, urls)} testid="member-start-command" />
-        </div>
-      {/if}
+    {#if urls !== null && kind === 'add' && !managesNodes}
+      <div class="sm dim">
+        {w('startThere')}
+        <CommandButton command={startCommand(table, name, urls)} testid="member-start-command" />
+      </div>
     {/if}
     {#if wait !== null}<Notice testid="member-waiting">{w(WAITS[wait])}</Notice>{/if}
     <CallError {call} testid="member-error" text={(error) => w('refused', { error })} />
   </div>
   {#snippet footer()}
+    {#if urls !== null && !(kind === 'add' && managesNodes)}
+      <div class="grow"><CommandButton command={changeCommand(reach, table, { kind, member, name, urls })} /></div>
+    {/if}
     <span data-autofocus><Button onclick={onclose} kbd={running ? undefined : 'Esc'} testid="member-cancel">
       {running ? w('leave') : w('cancel')}
     </Button></span>

@@ -3,16 +3,15 @@
 
 import type { Snippet } from 'svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
-import RoleMark from '#components/RoleMark.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
-import { formatBytes, formatLatency } from '#lib/format.ts';
+import { formatBytes } from '#lib/format.ts';
 import { overviewMessages } from '../messages.ts';
-import { detailText, isBad, stateText } from '../node-state.ts';
-import { isLagging, isStuck, isUp, lagOf, shortAddress } from '../overview-model.ts';
+import { detailText, formatAge, isBad, syncText } from '../node-state.ts';
+import { isLagging, isStuck } from '../overview-model.ts';
 import { membersMessages } from './messages.ts';
 import { isUnstarted, type Row } from './rows.ts';
 
@@ -28,10 +27,11 @@ const t = useT();
 const w = useMessages(membersMessages);
 const view = useMessages(overviewMessages);
 
+const NUMBER_WIDTH = 'minmax(52px, auto)';
+
 const isStopped = $derived(overview.cluster.health === 'stopped');
 const isOnDatabase = $derived(can(overview.cluster, 'database'));
-const lag = ({ node }: Row) =>
-  isUp(node) && node.appliedIndex !== null ? lagOf(node, overview) : null;
+const hasProcesses = $derived(can(overview.cluster, 'processes'));
 
 /** An unreachable remote member has no role, because it may still be running in any role. */
 function roleText({ node }: Row): string {
@@ -44,92 +44,59 @@ function roleText({ node }: Row): string {
   return isLearner ? t('role.learner') : '';
 }
 
-/** The problems of the node, or else what identifies its process or how quickly it responds. */
-function detailOf({ node }: Row): string {
-  const behind = isLagging(node, overview) ? view('behind', { n: lagOf(node, overview) }) : '';
-  const problems = [behind, detailText(node, view)].filter((text) => text !== '').join(', ');
-  if (problems !== '') return problems;
-  const pid = node.process?.pid ?? null;
-  if (pid !== null) return w('pid', { pid: String(pid) });
-  return node.latencyMs === null ? '' : w('respondsIn', { time: formatLatency(node.latencyMs) });
+function uptimeOf({ node: { process } }: Row): string {
+  if (process?.state !== 'running' || process.startedAtMs === null) return '';
+  return formatAge(app.nowMs - process.startedAtMs, app.i18n.language);
 }
 
 const columns: Columns<Row> = $derived([
-  { label: w('colName'), kind: 'name', width: grow(84, 1.5), cell: nameCell },
-  { label: w(isOnDatabase ? 'colDatabase' : 'colRole'), cell: roleCell },
-  { label: w('colAddress'), width: grow(72, 1.5), cell: addressCell },
-  { label: w('colVersion'), hideBelow: 730, value: ({ node }) => node.version },
-  // The state also reports a lag that matters.
+  { label: w('colName'), kind: 'name', width: 'minmax(84px, auto)', cell: nameCell },
+  {
+    label: w(isOnDatabase ? 'colDatabase' : 'colRole'),
+    width: 'minmax(64px, auto)',
+    cell: roleCell,
+  },
+  { label: w('colAddress'), kind: 'inline', width: 'minmax(96px, auto)', cell: addressCell },
+  { label: w('colState'), width: grow(84), cell: stateCell, testid: 'member-state' },
   !isOnDatabase &&
-    numeric(w('colLag'), lag, {
-      hint: w('lagTitle'),
-      width: 'minmax(36px, auto)',
-      hideBelow: 810,
-      class: ({ node }) => ({ 't-warn': isLagging(node, overview) }),
+    numeric(w('colSize'), ({ node }) => node.dbSizeBytes, {
+      format: formatBytes,
+      width: NUMBER_WIDTH,
+      hideBelow: 480,
     }),
-  !isOnDatabase && { label: w('colSize'), kind: 'number', hideBelow: 730, cell: sizeCell },
-  { label: w('colState'), width: grow(72, 1.3), cell: stateCell, testid: 'member-state' },
+  // The uptime of a remote member is unknown.
+  hasProcesses
+    ? numeric(w('colUp'), uptimeOf, { width: NUMBER_WIDTH, hideBelow: 540 })
+    : numeric(w('colVersion'), ({ node }) => node.version, { width: NUMBER_WIDTH, hideBelow: 540 }),
   { label: w('colActions'), kind: 'actions', cell: buttons },
 ]);
 </script>
 
-{#snippet nameCell({ node, member }: Row)}
-  {@const memberId = member?.id ?? node.memberId}
-  <RoleMark role={node.role} label="" muted={isStopped || isStuck(node)} />
-  <div class="grow">
-    <div class="wraps med">{node.name}</div>
-    {#if memberId !== null && memberId !== node.name}
-      <div class="second mono ell" title={memberId}>{memberId}</div>
-    {/if}
-  </div>
+{#snippet nameCell({ node }: Row)}
+  <span class="wraps strong">{node.name}</span>
 {/snippet}
 
 {#snippet roleCell(row: Row)}
   <span class={['role', isStopped || isStuck(row.node) ? 'unknown' : row.node.role]}>{roleText(row)}</span>
 {/snippet}
 
-{#snippet addressCell({ node, member }: Row)}
-  {@const advertised = node.process === null ? (member?.clientUrls ?? []) : []}
-  {@const peerUrls = member?.peerUrls ?? (node.peerUrl === null ? [] : [node.peerUrl])}
+{#snippet addressCell({ node }: Row)}
   {#if node.clientUrl !== ''}
-    <div class="address">
-      <span class="mono ell" title={node.clientUrl}>{node.clientUrl.replace(/^https?:\/\//, '')}</span>
-      <CopyButton text={node.clientUrl} label={w('copyEndpoint', { endpoint: node.clientUrl })} />
-    </div>
-  {/if}
-  {#if advertised.some((url) => url !== node.clientUrl)}
-    {@const text = w('advertises', { urls: advertised.join(', ') })}
-    <div class="second ell" title={text}>{text}</div>
-  {/if}
-  {#if peerUrls.length > 0 && !isOnDatabase}
-    <div class="second ell" title={peerUrls.join(', ')}>
-      {w('peerUrls', { urls: (node.process === null ? peerUrls : peerUrls.map(shortAddress)).join(', ') })}
-    </div>
-  {/if}
-{/snippet}
-
-{#snippet sizeCell({ node }: Row)}
-  {#if node.dbSizeBytes !== null}
-    <div title={node.dbSizeInUseBytes === null ? undefined : w('inUse', { size: formatBytes(node.dbSizeInUseBytes) })}>
-      {formatBytes(node.dbSizeBytes)}
-    </div>
-    {#if node.quotaBytes !== null}
-      <div class="second">{w('ofQuota', { quota: formatBytes(node.quotaBytes) })}</div>
-    {/if}
+    <span class="wraps mono" title={node.clientUrl}>{node.clientUrl.replace(/^https?:\/\//, '')}</span>
+    <CopyButton text={node.clientUrl} label={w('copyEndpoint', { endpoint: node.clientUrl })} />
   {/if}
 {/snippet}
 
 {#snippet stateCell(row: Row)}
   {@const { node } = row}
-  {@const detail = detailOf(row)}
+  {@const detail = detailText(node, view)}
   {#if isUnstarted(row)}
     <div class="t-warn">{w('notStarted')}</div>
   {:else}
     <div
-      class="ell"
-      class:t-danger={isBad(node)}
+      class={['wraps', isBad(node) ? 't-danger' : isLagging(node, overview) ? 't-warn' : 'dim']}
       title={node.reach === 'unseen' && node.isWorking !== false ? w('unseenTitle') : undefined}
-    >{stateText(node, view, app)}</div>
+    >{syncText(node, overview, view, app)}</div>
     {#if detail !== ''}<div class="second ell" title={detail}>{detail}</div>{/if}
   {/if}
 {/snippet}
@@ -151,13 +118,7 @@ const columns: Columns<Row> = $derived([
 />
 
 <style>
-  .address {
-    display: flex;
-    align-items: center;
-    gap: var(--s-1);
-    height: 18px;
-  }
-  /* Names often differ only at their end. */
+  /* Names and addresses often differ only at their end. */
   .wraps {
     white-space: normal;
     overflow-wrap: anywhere;
@@ -172,7 +133,7 @@ const columns: Columns<Row> = $derived([
     font-weight: var(--weight-medium);
   }
   .role.follower {
-    color: var(--follower);
+    color: var(--fg-2);
   }
   .role.waiting,
   .role.candidate {

@@ -8,13 +8,13 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { NodeActions } from '../node-actions.svelte.ts';
 import { poll } from '../poll.ts';
-import Topology from '../Topology.svelte';
 import ChangeDialog from './ChangeDialog.svelte';
 import MembersTable from './MembersTable.svelte';
 import type { MembersModel, Proposal } from './members-model.svelte.ts';
 import { membersMessages } from './messages.ts';
 import { membershipKey, rowsOf } from './rows.ts';
 import { membersSummary } from './summary.ts';
+import Topology from './Topology.svelte';
 
 interface Props {
   cluster: ClusterSummary;
@@ -31,6 +31,8 @@ const w = useMessages(membersMessages);
 
 /** The overview reports most changes, so the member list is polled quickly only during a change or after a failure. */
 const POLL_MS = { urgent: 1_000, usual: 10_000 } as const;
+/** A name and an address of more characters than this need the diagram's width in a narrow window. */
+const LONG_ROW_CHARS = 32;
 
 const isListed = $derived(
   can(cluster, 'members') && cluster.health !== 'stopped' && cluster.health !== 'unreachable',
@@ -45,6 +47,9 @@ const isUrgent = $derived(
 /** Without a quorum, the findings already explain why the list cannot be read. */
 const isServing = $derived(cluster.health === 'healthy' || cluster.health === 'degraded');
 const hasTopology = $derived(overview.nodes.length > 1 || can(cluster, 'database'));
+const hasLongRows = $derived(
+  rows.some(({ node }) => node.name.length + node.clientUrl.length > LONG_ROW_CHARS),
+);
 const hasFaults = $derived(
   app.faults.length > 0 || overview.nodes.some(({ cutFrom }) => cutFrom.length > 0),
 );
@@ -80,7 +85,6 @@ function doneWith(proposal: Proposal): () => void {
     {#if can(cluster, 'members')}
       <div class="acts">
         <Button
-          size="sm"
           icon="plus"
           disabled={refusal !== null}
           title={refusal ?? undefined}
@@ -96,7 +100,7 @@ function doneWith(proposal: Proposal): () => void {
   {#if isListed && isServing && model.problem !== null}
     <Notice tone="warn" testid="members-failed">{w('failed', { error: errorText(model.problem) })}</Notice>
   {/if}
-  <div class="body" class:drawn={hasTopology} class:faulty={hasFaults}>
+  <div class="body" class:drawn={hasTopology} class:cramped={hasLongRows && !hasFaults}>
     {#if hasTopology}<Topology {overview} />{/if}
     <MembersTable {rows} {overview} {actions} {model} {refusal} />
   </div>
@@ -119,10 +123,13 @@ function doneWith(proposal: Proposal): () => void {
 {/if}
 
 <style>
-  .section-head {
-    margin: 0;
-    padding: var(--s-3) var(--gutter) var(--s-2);
+  section {
     border-bottom: 1px solid var(--line-1);
+  }
+  .section-head {
+    align-items: center;
+    margin: 0;
+    padding: 14px var(--gutter) var(--s-2);
   }
   .note {
     min-width: 0;
@@ -131,28 +138,23 @@ function doneWith(proposal: Proposal): () => void {
   .body {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
-    border-bottom: 1px solid var(--line-1);
-  }
-  /* The rows share the diagram's height, and the last row's border overlaps that of the section. */
-  .body > :global([role='table']) {
-    grid-template-rows: 28px;
-    align-content: stretch;
+    align-items: center;
+    /* Without a diagram, the last row's border overlaps that of the section. */
     margin-bottom: -1px;
   }
   .drawn {
-    grid-template-columns: 268px minmax(0, 1fr);
+    grid-template-columns: 250px minmax(0, 1fr);
+    margin-bottom: var(--s-4);
   }
-  @container pane (max-width: 1132px) {
+  @container pane (max-width: 1000px) {
     .drawn {
-      grid-template-columns: 232px minmax(0, 1fr);
+      grid-template-columns: 210px minmax(0, 1fr);
     }
-  }
-  /* Unless a link or a disk has a fault, the table has all the information that the diagram has. */
-  @container pane (max-width: 970px) {
-    .drawn:not(.faulty) {
+    /* Unless a link or a disk has a fault, the table has all the information that the diagram has. */
+    .drawn.cramped {
       grid-template-columns: minmax(0, 1fr);
     }
-    .drawn:not(.faulty) > :global(.ring) {
+    .cramped > :global(.ring) {
       display: none;
     }
   }

@@ -10,6 +10,7 @@ import { nodeMenu } from '../node-menu.ts';
 import { recoveryAction } from '../node-state.ts';
 import { outageSummary } from '../outage.ts';
 import { isAlive } from '../overview-model.ts';
+import MemberDetails from './MemberDetails.svelte';
 import MemberRows from './MemberRows.svelte';
 import { memberMenu } from './member-menu.ts';
 import type { MembersModel } from './members-model.svelte.ts';
@@ -41,9 +42,11 @@ const BUSY_LABELS = {
 } as const;
 
 let menuOf = $state<string | null>(null);
+let detailsOf = $state<string | null>(null);
 let anchor = $state<HTMLElement>();
 
 const chosen = $derived(rows.find(({ node }) => node.name === menuOf) ?? null);
+const detailed = $derived(rows.find(({ node }) => node.name === detailsOf) ?? null);
 const impact = $derived.by(() => {
   if (chosen === null || chosen.node.process === null || !isAlive(chosen.node)) return null;
   const { name } = chosen.node;
@@ -52,7 +55,14 @@ const impact = $derived.by(() => {
 
 function menuItems(row: Row): MenuItem[] {
   const own = row.node.process === null ? [] : nodeMenu(row.node, actions, app);
-  return [...own, ...memberMenu(row, { cluster: overview.cluster, model, refusal }, app.i18n)];
+  const run = (): void => {
+    detailsOf = row.node.name;
+  };
+  return [
+    { id: 'details', label: w('details'), icon: 'info', run },
+    ...own,
+    ...memberMenu(row, { cluster: overview.cluster, model, refusal }, app.i18n),
+  ];
 }
 
 function openMenu(event: MouseEvent, name: string): void {
@@ -82,20 +92,21 @@ function bringBack({ currentTarget }: MouseEvent, action: NodeAction, name: stri
       onclick={(event) => bringBack(event, action, name)}
     >{view(running === undefined ? action : BUSY_LABELS[running])}</Button>
   {/if}
-  {#if menuItems(row).length > 0}
-    <IconButton
-      size="sm"
-      icon="more"
-      label={w('actions', { name })}
-      haspopup="menu"
-      expanded={menuOf === name}
-      testid="node-menu-{name}"
-      onclick={(event) => openMenu(event, name)}
-    />
-  {/if}
+  <IconButton
+    size="sm"
+    icon="more"
+    label={w('actions', { name })}
+    haspopup="menu"
+    expanded={menuOf === name}
+    testid="node-menu-{name}"
+    onclick={(event) => openMenu(event, name)}
+  />
 {/snippet}
 
 <MemberRows {rows} {overview} {buttons} />
+{#if detailed !== null}
+  <MemberDetails row={detailed} {overview} {anchor} onclose={() => (detailsOf = null)} />
+{/if}
 <Menu
   open={chosen !== null}
   {anchor}

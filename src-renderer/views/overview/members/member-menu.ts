@@ -29,7 +29,7 @@ export function memberMenu(
       id: kind,
       label,
       danger: kind === 'remove',
-      separated: items.length === 0 && node.process !== null,
+      separated: items.length === 0,
       refusal: refusal ?? ownRefusal,
       run: () => void model.propose(kind, member),
     });

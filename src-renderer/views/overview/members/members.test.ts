@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
-import { FakeClient, node, overview } from '#testing/fake-client.ts';
+import { downNode, FakeClient, node, overview } from '#testing/fake-client.ts';
 import { overviewMessages } from '../messages.ts';
-import { isBad, stateText } from '../node-state.ts';
+import { isBad, stateText, syncText } from '../node-state.ts';
 import { MembersModel } from './members-model.svelte.ts';
 import { rowsOf } from './rows.ts';
 
@@ -38,6 +39,21 @@ it('does not show a member that responds without making progress as online', () 
     );
     expect(isBad(stalled)).toBe(true);
   }
+});
+
+it.each<[string, NodeView]>([
+  ['In sync', node('a')],
+  ['100 entries behind', node('a', { appliedIndex: 0 })],
+  ['Online', node('a', { isWorking: null })],
+  ['Online', node('a', { role: 'serving' })],
+  ['No progress', node('a', { isWorking: false })],
+  ['Access denied', node('a', { reach: 'refuses', process: null })],
+  ['Status unknown', node('a', { role: 'unknown', reach: 'unseen', process: null })],
+  ['Paused', downNode('a', 'paused')],
+])('shows a member as in sync only with evidence: %s', (text, member) => {
+  const i18n = new I18n('en');
+  const w = i18n.messages(overviewMessages);
+  expect(syncText(member, overview([member, node('b')]), w, { nowMs: 0, i18n })).toBe(text);
 });
 
 describe('a proposed change', () => {

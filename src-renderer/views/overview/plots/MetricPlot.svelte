@@ -4,11 +4,9 @@
 import Plot from '#components/plots/Plot.svelte';
 import { points } from '#components/plots/samples.ts';
 import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
-import { useMessages, useT } from '#lib/context.ts';
-import { formatClock } from '#lib/format.ts';
+import { useMessages } from '#lib/context.ts';
 import { plotsMessages } from './messages.ts';
 import { latestOf, type PlottedMetric } from './metrics.ts';
-import PlotFrame from './PlotFrame.svelte';
 
 interface Props {
   metric: PlottedMetric;
@@ -19,7 +17,6 @@ interface Props {
 }
 
 const { metric, series, highlighted, fromMs, toMs }: Props = $props();
-const t = useT();
 const w = useMessages(plotsMessages);
 
 const { id, format, base } = $derived(metric);
@@ -33,7 +30,7 @@ const lines = $derived(
   })),
 );
 const note = $derived.by(() => {
-  if (series.every((one) => one.points.length === 0)) return '';
+  if (lines.every((line) => line.points.every(({ y }) => y === null))) return '';
   const latest = (list: readonly MemberSeries[]): number[] =>
     list.flatMap((one) => latestOf(one, id, toMs) ?? []);
   const [[current], rest] = [latest(own), latest(others)];
@@ -42,15 +39,23 @@ const note = $derived.by(() => {
 });
 </script>
 
-<PlotFrame title={w(id)} {note} testid="plot-{id}">
+<div data-testid="plot-{id}">
+  <h3 class="sm med">{w(id)}</h3>
+  <p class="xs faint ell" title={note}>{note}</p>
   <Plot
     label={w('label', { title: w(id), member: highlighted, note })}
     series={lines}
     fromX={fromMs}
     toX={toMs}
     formatY={format}
-    xLabels={[formatClock(fromMs), '', t('common.now')]}
     {base}
-    height={64}
+    height={72}
   />
-</PlotFrame>
+</div>
+
+<style>
+  p {
+    min-height: var(--lh-xs);
+    margin-bottom: var(--s-1);
+  }
+</style>

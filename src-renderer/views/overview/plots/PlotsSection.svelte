@@ -1,44 +1,32 @@
 <script lang="ts">
-import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
-import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
+import Fold from '#components/Fold.svelte';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
-import { useMessages, useT } from '#lib/context.ts';
-import { formatClock } from '#lib/format.ts';
+import { useMessages } from '#lib/context.ts';
 import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import AddMetricsButton from '../findings/AddMetricsButton.svelte';
 import { byPhrase, gapsNeeding } from '../findings/groups.ts';
 import MembersLine from '../findings/MembersLine.svelte';
-import { poll } from '../poll.ts';
 import { shortNames } from '../short-names.ts';
 import MetricPlot from './MetricPlot.svelte';
+import type { MemberMetrics } from './member-metrics.svelte.ts';
 import { plotsMessages } from './messages.ts';
 import { memberToHighlight, metricsOf } from './metrics.ts';
-import StatusPlots from './StatusPlots.svelte';
 
 interface Props {
   overview: ClusterOverview;
-  client: ContractClient;
+  metrics: MemberMetrics;
+  hasMetrics: boolean;
 }
 
-const { overview, client }: Props = $props();
-const t = useT();
+const { overview, metrics, hasMetrics }: Props = $props();
 const w = useMessages(plotsMessages);
 
 const MAX_NAME_CHARS = 16;
-const POLL_MS = 5_000;
-/** The minimum span of the x axis, so that a new line grows in from the right. */
-const MIN_SPAN_MS = 60_000;
 
-let series = $state.raw<readonly MemberSeries[]>([]);
-/** When the series were read, on the clock of their points. */
-let readAtMs = $state<number | null>(null);
-const reading = new Call();
-/** Unlike the call's own error, it stays during the next poll. */
-let failure = $state<string | null>(null);
 const chosen = useKeptState('plots', { member: '' });
 
+const { series, range, failure } = $derived(metrics);
 const members = $derived(series.map(({ member }) => member));
 const labels = $derived(shortNames(members, MAX_NAME_CHARS));
 const highlighted = $derived(
@@ -47,39 +35,11 @@ const highlighted = $derived(
 const gaps = $derived(
   byPhrase(gapsNeeding(overview.diagnosis.checks, 'metrics'), ({ reason }) => reason),
 );
-const isStarting = $derived(overview.cluster.health === 'starting');
-const hasNoMetrics = $derived(readAtMs !== null && series.length === 0 && !isStarting);
-const times = $derived(series.flatMap(({ points }) => points.map(({ atMs }) => atMs)));
-const toMs = $derived(Math.max(readAtMs ?? overview.atMs, ...times));
-const fromMs = $derived(Math.min(toMs - MIN_SPAN_MS, ...times));
-
-async function read(): Promise<void> {
-  // The prop is gone if the user selects another cluster during the call.
-  const { atMs, cluster } = overview;
-  const result = await reading.read(() =>
-    client.call('diagnosis.series', { clusterId: cluster.id }),
-  );
-  if (result.ok) series = result.value;
-  else if (result.error === null) return;
-  failure = reading.errorText || null;
-  readAtMs = atMs;
-}
-
-// The first metrics arrive with the first checks, so the end of those triggers a read.
-$effect(() => {
-  void isStarting;
-  return poll(read, POLL_MS);
-});
+const note = $derived(hasMetrics && failure === null ? '' : w('unavailable'));
 </script>
 
-<section aria-labelledby="plots-title" data-testid="plots">
-  <div class="section-head">
-    <h2 id="plots-title">{w('title')}</h2>
-    {#if !hasNoMetrics}
-      <span class="note">
-        {times.length === 0 ? t('plot.measuring') : t('plot.before', { time: formatClock(Math.min(...times)) })}
-      </span>
-    {/if}
+<Fold name="overview.metrics" title={w('title')} {note} testid="plots">
+  {#snippet actions()}
     {#if members.length > 1}
       <div class="legend" role="group" aria-label={w('highlight')} data-testid="plots-members">
         {#each members as member (member)}
@@ -89,44 +49,40 @@ $effect(() => {
         {/each}
       </div>
     {/if}
-  </div>
-  {#if failure !== null}
-    <p class="why sm t-warn">{w('failed', { error: failure })}</p>
-  {:else if gaps.length > 0}
-    <div class="why sm dim" data-testid="plots-gaps">
-      <div>
-        {#each gaps as line (line.phrase.text)}<MembersLine {line} />{/each}
-        {#if hasNoMetrics}<p>{w('noMetrics')}</p>{/if}
+  {/snippet}
+  <div class="body">
+    {#if failure !== null}
+      <p class="sm t-warn">{w('failed', { error: failure })}</p>
+    {:else if gaps.length > 0 || !hasMetrics}
+      <div class="why sm dim" data-testid="plots-gaps">
+        <div>
+          {#each gaps as line (line.phrase.text)}<MembersLine {line} />{/each}
+          {#if !hasMetrics}<p>{w('noMetrics')}</p>{/if}
+        </div>
+        <AddMetricsButton cluster={overview.cluster} />
       </div>
-      <AddMetricsButton cluster={overview.cluster} />
-    </div>
-  {/if}
-  <div class="grid">
-    {#if hasNoMetrics}
-      <StatusPlots {overview} {client} />
-    {:else}
-      {#each metricsOf(overview) as metric (metric.id)}
-        <MetricPlot {metric} {series} {highlighted} {fromMs} {toMs} />
-      {/each}
+    {/if}
+    {#if hasMetrics}
+      <div class="grid">
+        {#each metricsOf(overview) as metric (metric.id)}
+          <MetricPlot {metric} {series} {highlighted} fromMs={range.fromX} toMs={range.toX} />
+        {/each}
+      </div>
     {/if}
   </div>
-</section>
+</Fold>
 
 <style>
-  section {
-    min-width: 0;
-    padding: var(--s-3) var(--gutter) var(--s-4);
-    container: plots / inline-size;
-  }
-  .section-head {
-    flex-wrap: wrap;
+  .body {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s-3);
+    padding: 0 var(--gutter) var(--s-4);
   }
   .legend {
     display: flex;
     flex-wrap: wrap;
-    align-self: center;
     gap: var(--s-1);
-    margin-left: auto;
   }
   .key {
     width: 12px;
@@ -140,14 +96,13 @@ $effect(() => {
     align-items: flex-start;
     justify-content: space-between;
     gap: var(--s-4);
-    margin-bottom: var(--s-3);
   }
   .grid {
     display: grid;
     grid-template-columns: repeat(3, minmax(0, 1fr));
-    gap: var(--s-3) var(--s-6);
+    gap: var(--s-4) var(--s-8);
   }
-  @container plots (max-width: 640px) {
+  @container pane (max-width: 680px) {
     .grid {
       grid-template-columns: repeat(auto-fill, minmax(190px, 1fr));
     }

@@ -9,7 +9,7 @@ import { formatBytes, formatLatency } from '#lib/format.ts';
 /** Covers two of etcd's measurements of the peer round trip. */
 const RECENT_MS = 60_000;
 /** Covers two scrapes in the background. A member whose last point is older has no current values. */
-const CURRENT_MS = 30_000;
+export const CURRENT_MS = 30_000;
 
 export interface PlottedMetric {
   id: Exclude<keyof MetricsPoint, 'atMs'>;

@@ -2,12 +2,12 @@
 import EventLines, { type EventLine } from '#components/EventLines.svelte';
 import type { ClusterEvent } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { overviewMessages } from './messages.ts';
-import { eventText } from './overview-model.ts';
+import { eventText } from './event-text.ts';
+import { eventsMessages } from './messages.ts';
 
 const { events }: { events: readonly ClusterEvent[] } = $props();
 const app = useApp();
-const w = useMessages(overviewMessages);
+const w = useMessages(eventsMessages);
 
 const BAD = new Set<ClusterEvent['kind']>([
   'noLeader',
@@ -27,7 +27,7 @@ const lines = $derived(
     (event): EventLine => ({
       ...event,
       node: event.node ?? '',
-      text: eventText(event, w, app.i18n.language),
+      text: eventText(event, app.i18n),
       tone: isFailure(event) ? 'danger' : undefined,
     }),
   ),

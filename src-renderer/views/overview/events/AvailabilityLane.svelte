@@ -7,11 +7,11 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatClock, formatDuration, formatGap } from '#lib/format.ts';
 import { availabilityOf, type Outage, type Stretch } from './availability.ts';
-import { overviewMessages } from './messages.ts';
+import { eventsMessages } from './messages.ts';
 
 const { overview }: { overview: ClusterOverview } = $props();
 const app = useApp();
-const w = useMessages(overviewMessages);
+const w = useMessages(eventsMessages);
 
 const isOnDatabase = $derived(can(overview.cluster, 'database'));
 const availability = $derived(availabilityOf(overview));
@@ -70,7 +70,7 @@ const stretches = $derived.by((): RoleStretch[] => {
 
 <section class="service" aria-labelledby="service-title" data-testid="service">
   <div class="section-head">
-    <h2 id="service-title">{w('serviceTitle')}</h2>
+    <h3 id="service-title" class="sm med">{w('serviceTitle')}</h3>
     <span class="note" data-testid="service-note">{note}</span>
     <div class="acts">
       <Button variant="quiet" size="sm" onclick={() => app.navigate(isOnDatabase ? 'database' : 'raft')}>
@@ -78,13 +78,13 @@ const stretches = $derived.by((): RoleStretch[] => {
       </Button>
     </div>
   </div>
-  <RoleLanes lanes={[{ name: isOnDatabase ? w('colDatabase') : w('serviceLane'), stretches, label: note }]} spanMs={availability.spanMs} />
+  <RoleLanes lanes={[{ name: isOnDatabase ? w('dbServiceLane') : w('serviceLane'), stretches, label: note }]} spanMs={availability.spanMs} />
 </section>
 
 <style>
   .service {
     flex: none;
-    padding: var(--s-3) var(--gutter) var(--s-2);
+    padding: 0 var(--gutter) var(--s-3);
     border-bottom: 1px solid var(--line-1);
   }
   .section-head {

@@ -4,7 +4,6 @@ export default defineConfig({
   testDir: '.',
   testMatch: 'pictures.ts',
   outputDir: '../../test-output/pictures',
-  globalSetup: '../e2e/hosts.ts',
   workers: 1,
   timeout: 180_000,
   expect: { timeout: 20_000 },

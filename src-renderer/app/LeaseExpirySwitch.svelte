@@ -1,5 +1,5 @@
 <script lang="ts">
-// Pauses lease expiry for debugging. It is in the title bar, so that nobody leaves it paused by mistake.
+// Shows in the title bar that lease expiry is paused, so that nobody leaves it paused by mistake, and resumes it.
 
 import Icon from '#components/Icon.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -9,61 +9,48 @@ import { toggleLeaseExpiry } from './clusters/cluster-menu.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const isPaused = $derived(cluster.isLeaseExpiryPaused === true);
 </script>
 
 <button
   type="button"
-  role="switch"
-  class="switch"
-  aria-checked={isPaused}
-  aria-label={t('leaseExpiry.pause')}
-  title={t(isPaused ? 'leaseExpiry.pausedWhat' : 'leaseExpiry.pauseWhat')}
+  title={t('leaseExpiry.pausedWhat')}
   data-testid="lease-expiry"
   onclick={() => toggleLeaseExpiry(app, cluster)}
 >
   <Icon name="pause" size={12} />
-  <span class="long">{t(isPaused ? 'leaseExpiry.paused' : 'leaseExpiry.pause')}</span>
-  <span class="short">{t(isPaused ? 'leaseExpiry.pausedShort' : 'leaseExpiry.pauseShort')}</span>
+  <span class="words">{t('leaseExpiry.paused')}</span>
+  <span class="sr-only">{t('leaseExpiry.resume')}</span>
 </button>
 
 <style>
-  .switch {
+  button {
     display: flex;
     flex: none;
     align-items: center;
     gap: 5px;
     height: var(--h-control-sm);
     padding: 0 var(--s-2);
-    border: 1px solid var(--line-2);
+    border: 1px solid transparent;
     border-radius: var(--r-2);
-    background: none;
-    color: var(--fg-2);
+    background: var(--warn-soft);
+    color: var(--warn);
     font-size: var(--text-sm);
+    font-weight: var(--weight-medium);
     white-space: nowrap;
     cursor: default;
   }
-  .switch:hover {
-    border-color: var(--line-3);
+  button:hover {
+    border-color: var(--warn);
   }
-  .switch[aria-checked='true'] {
-    border-color: transparent;
-    background: var(--warn-soft);
-    color: var(--warn);
-    font-weight: var(--weight-medium);
-  }
-  .short {
-    display: none;
-  }
-  @media (max-width: 1400px) {
-    .long {
+  /* In a narrow window or next to active faults, the icon must suffice, or the cluster's status would have no space. */
+  @media (max-width: 800px) {
+    .words {
       display: none;
     }
   }
-  /* Next to active faults, the icon's colour must suffice, or the cluster's status would have no space. */
-  @media (min-width: 801px) and (max-width: 1400px) {
-    .switch:not(:has(~ :global(.faults))) .short {
-      display: inline;
+  @media (max-width: 1400px) {
+    button:has(~ :global(.faults)) .words {
+      display: none;
     }
   }
 </style>

@@ -95,7 +95,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
   </button>
   {#if cluster !== null}
   <div class="end">
-    {#if !isStale && can(cluster, 'leasePause')}<LeaseExpirySwitch {app} {cluster} />{/if}
+    {#if !isStale && cluster.isLeaseExpiryPaused}<LeaseExpirySwitch {app} {cluster} />{/if}
     <CurrentUser {app} {cluster} />
     <div
       class={['right', tone]}

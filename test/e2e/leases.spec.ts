@@ -1,7 +1,9 @@
 import type { Page } from '@playwright/test';
 import type { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
+import { stumbles } from './a11y.ts';
 import { expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
+import { readKeyNames } from './key-names.ts';
 
 const LEASES = 10_000;
 const AT_ONCE = 200;
@@ -60,7 +62,7 @@ async function tenThousand(page: Page): Promise<void> {
   await page.getByTestId('lease-row').click();
   const keep = page.getByTestId('lease-keepalive');
   await keep.click();
-  await expect(page.getByTestId('lease-row').locator('.keep')).toContainText('by Raftdeck');
+  await expect(page.getByTestId('lease-row')).toContainText('by Raftdeck');
   await keep.click();
   await page
     .getByTestId('lease-drawer')
@@ -95,14 +97,17 @@ test(
     const rows = page.getByTestId('lease-row');
     await expect(rows).toHaveCount(2);
     await page.getByTestId('leases-grant').click();
-    await page.getByTestId('grant-ttl').fill('8');
+    await page.getByTestId('grant-ttl').fill('9');
     await page.getByTestId('grant-submit').click();
     await expect(rows).toHaveCount(3);
-    // The lease that expires first is listed first, and its TTL counts down.
-    await expect(rows.first()).toContainText(/[5678] s/);
+    // Sorted by time left, the lease that expires first is listed first, and its TTL counts down.
+    await page.getByRole('button', { name: 'Time left' }).click();
+    await expect(rows.first()).toContainText(/[56789] s/);
     await expect(rows.first()).toContainText(/[1234] s/);
     await expect(rows.first()).toHaveClass(/gone/);
     await screenshots(page, 'leases-expired');
+    // Its row stays while it is open or the pointer is over the list.
+    await page.getByTestId('lease-drawer').getByRole('button', { name: 'Close' }).click();
     await expect(rows).toHaveCount(2);
     await page.getByRole('button', { name: 'TTL', exact: true }).click();
     const granted = async () => (await rows.allTextContents()).map((text) => /15 min/.test(text));
@@ -148,12 +153,12 @@ test('a lease is labelled by its keys, and more keys can be attached from its dr
   await page.getByTestId('create-attach').click();
   await expect(page.getByTestId('value-pane')).toContainText('as it was');
   await goTo(page, 'leases');
-  await expect(page.getByTestId('lease-row')).toContainText('/made +1');
+  await expect(page.getByTestId('lease-row')).toContainText(/\/made\s+\+1 key/);
   // A search for any attached key finds the lease and shows that key.
   await client.grant(600);
   await expect(page.getByTestId('lease-row')).toHaveCount(2);
-  await page.getByTestId('leases-search').fill('/ther');
-  await expect(page.getByTestId('lease-row')).toHaveText([/\/there \+1/]);
+  await page.getByTestId('leases-search').fill('THER');
+  await expect(page.getByTestId('lease-row')).toHaveText([/\/there\s+\+1 key/]);
   // Any other lease can be entered by ID.
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();
@@ -161,6 +166,50 @@ test('a lease is labelled by its keys, and more keys can be attached from its dr
   await expect(page.getByTestId('create-lease')).toBeFocused();
   await page.keyboard.press('Escape');
 });
+
+test(
+  'a lease that stops renewing is marked and plotted, and its keys stay current',
+  inFull,
+  async ({ page, etcd3 }) => {
+    const folder = '/services/notification-dispatcher/production/eu-west-1/instances/';
+    const name = 'notification-dispatcher-canary-d29bd05a1-56a4';
+    const [live, dying] = [etcd3.lease(12), etcd3.lease(12)];
+    await live.put(`${folder}other`).value('up');
+    await dying.put(folder + name).value('up');
+    await dying.put('/work/41').value('claimed');
+    await goTo(page, 'leases');
+    const row = page.getByTestId('lease-row').filter({ hasText: name });
+    await row.click();
+    await expect(page.getByTestId('lease-keys')).toContainText('/work/41');
+    await expect(page.getByTestId('folder-row')).toContainText(folder);
+    expect(await readKeyNames(row)).toMatchObject([{ text: name, isClipped: false }]);
+
+    await etcd3
+      .if('/work/41', 'Version', '>', 0)
+      .then(
+        etcd3.delete().key('/work/41'),
+        etcd3.put('/work/42').value('claimed').lease(dying.grant()),
+      )
+      .commit();
+    await expect(page.getByTestId('lease-keys').getByRole('button')).toHaveText([
+      folder + name,
+      '/work/42',
+    ]);
+
+    await expect(page.getByTestId('lease-renewal')).toContainText('about every', {
+      timeout: 30_000,
+    });
+    dying.release();
+    await expect(page.getByTestId('leases-say')).toHaveText(
+      '2 leases hold 3 keys. 1 has stopped renewing.',
+      { timeout: 15_000 },
+    );
+    await expect(page.getByTestId('lease-plot')).toBeVisible();
+    await expect(row).toContainText('Expired or revoked', { timeout: 15_000 });
+    expect(await stumbles(page)).toEqual([]);
+    await live.revoke();
+  },
+);
 
 test.describe('ten thousand leases', () => {
   test('are listed, searched by ID and checked for attached keys', {

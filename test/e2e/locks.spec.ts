@@ -37,7 +37,8 @@ onEachKind('locks and elections on', () => {
     await goTo(page, 'leases');
     const leaseRow = (id: string) => page.locator(`[data-testid=lease-row][data-id="${id}"]`);
     await expect(leaseRow(first.lease)).toContainText('holder');
-    await expect(leaseRow(third.lease)).toContainText('waiter 2');
+    await expect(leaseRow(third.lease)).toContainText('waiting');
+    await expect(leaseRow(third.lease).getByTitle('number 2 in the queue')).toBeVisible();
     await page.getByRole('radio', { name: 'Locks and elections' }).click();
     const [holder, queue] = [page.getByTestId('lock-holder'), page.getByTestId('lock-contender')];
     const outcome = page.getByTestId('lock-outcome');
@@ -85,8 +86,8 @@ test(
     await expect(page.getByTestId('cluster-health')).toHaveText('Frozen');
 
     await goTo(page, 'leases');
-    await expect(page.getByTestId('lease-row')).toContainText(['frozen', 'frozen']);
-    await page.getByTestId('lease-row').filter({ hasText: 'waiter 1' }).click();
+    await expect(page.getByTestId('lease-row')).toContainText(['Frozen', 'Frozen']);
+    await page.getByTestId('lease-row').filter({ hasText: 'waiting' }).click();
     await expect(page.getByTestId('lease-renewal')).toHaveText(
       'Leases do not expire in a snapshot.',
     );

@@ -81,7 +81,7 @@ test(
     await expect(rows.filter({ hasText: '/locks/deploy' })).toContainText('holder');
     await page.getByRole('columnheader').getByRole('checkbox').check();
     await expect(page.getByTestId('leases-marked')).toContainText('3');
-    const revoked = await rows.first().getAttribute('data-id');
+    const revoked = await rows.last().getAttribute('data-id');
     await rows.filter({ hasText: '/services/' }).click();
     await page.getByTestId('command-show').click();
     await expect(page.getByTestId('command')).toContainText('lease timetolive');
@@ -201,7 +201,8 @@ test('a window without browser storage resumes the watches in any view, and has 
   await page.reload();
   await expect(page.getByTestId('nav-watch')).toContainText('1');
   await goTo(page, 'keys');
-  await page.getByTestId('keys-bookmarks').click();
+  await page.getByTestId('keys-more').click();
+  await page.getByTestId('menu-bookmarks').click();
   await expect(page.getByTestId('keys-bookmarks-list')).toContainText('/demo/a');
 });
 

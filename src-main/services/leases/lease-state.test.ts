@@ -109,9 +109,10 @@ describe.each(LINKS)('on $link', (link) => {
       renewUntil,
       until: renewUntil + 600,
     });
+    const roundingUp = link.round === undefined ? 0 : 1;
     expect(sequence.slice(-2)).toEqual(['renewing', 'stopped']);
     expect(firstAt('stopped') - renewUntil).toBeGreaterThan(client.renewEvery);
-    expect(firstAt('stopped') - renewUntil).toBeLessThan(client.within);
+    expect(firstAt('stopped') - renewUntil).toBeLessThan(client.within + roundingUp);
   });
 
   it.each([10, 30, DAY])('rounding is no renewal of a lease with a TTL of %d s', (ttl) => {

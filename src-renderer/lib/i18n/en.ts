@@ -110,10 +110,8 @@ export const en = {
   'cluster.kindTest': { one: 'test, {n} node', other: 'test, {n} nodes' },
   'cluster.testOwner': 'Started by process {pid} in {cwd}',
   'leaseExpiry.pause': 'Pause lease expiry',
-  'leaseExpiry.pauseShort': 'Pause leases',
-  'leaseExpiry.pausedShort': 'Leases paused',
   'leaseExpiry.resume': 'Resume lease expiry',
-  'leaseExpiry.paused': 'Lease expiry paused',
+  'leaseExpiry.paused': 'Leases paused',
   'leaseExpiry.pauseWhat':
     'Pause lease expiry, so that a program at a breakpoint keeps its leases and locks',
   'leaseExpiry.pausedWhat': 'No lease expires. Click to resume; every lease then has its full TTL.',

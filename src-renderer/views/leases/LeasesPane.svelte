@@ -1,21 +1,16 @@
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
-import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
-import Segments from '#components/controls/Segments.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import SampleButton from '#components/sample/SampleButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatClock, formatInteger } from '#lib/format.ts';
 import { afterLastRow } from '#lib/last-row.svelte.ts';
-import { MAX_LOOKED_UP } from './key-lookup.svelte.ts';
 import LeaseDrawer from './LeaseDrawer.svelte';
 import LeaseList from './LeaseList.svelte';
-import type { Filter } from './lease-table.svelte.ts';
+import LeasesBar from './LeasesBar.svelte';
 import type { LeasesModel } from './leases-model.svelte.ts';
 import type { LockRole } from './locks/locks-model.svelte.ts';
 import MarkedBar from './MarkedBar.svelte';
@@ -44,20 +39,27 @@ let {
 }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
-const { table, lookup } = $derived(model);
+const { table, searching } = $derived(model);
 let list: LeaseList | undefined = $state();
 
 const isStopped = $derived(cluster.health === 'stopped');
 const hasNoQuorum = $derived(cluster.health === 'noQuorum');
 const hasNoDatabase = $derived(cluster.health === 'noDatabase');
 const rows = $derived(table.visible);
-const counted = (label: string, count: number, isKnown: boolean) =>
-  table.loaded && isKnown ? `${label} ${formatInteger(count)}` : label;
-const noKeysLabel = $derived.by(() => {
-  const { noKeysCount: count, keysReadCount: read, livingCount } = table;
-  const isPart = read < livingCount;
-  if (isPart && !table.isPart) return w('filterNoKeysOf', { count, read });
-  return counted(w('filterNoKeys'), count, !isPart);
+const isSearching = $derived.by(() => {
+  if (table.words.length === 0 || searching.error !== null) return false;
+  const { latest } = searching;
+  return latest === null || latest.searched + latest.skipped < latest.total;
+});
+/** Says what the list or the search does not cover. */
+const limit = $derived.by(() => {
+  const { latest, error } = searching;
+  if (error !== null) return w('searchFailed', { error: errorText(error) });
+  if (latest !== null && isSearching)
+    return w('searching', { count: latest.searched, total: latest.total });
+  if (latest !== null && latest.skipped > 0) return w('searchSkipped', { n: latest.skipped });
+  const isCut = table.total > table.items.length && table.counts.living > 0;
+  return isCut ? w('statusCut', { count: table.counts.living, total: table.total }) : '';
 });
 
 afterLastRow(
@@ -74,59 +76,13 @@ function problemText(problem: unknown): string {
 }
 </script>
 
-{#if isStopped && table.loaded}
-  <Notice testid="leases-stopped">{w('stoppedNotice')}</Notice>
-{:else if model.problem !== null && table.loaded}
-  <Notice tone="warn" testid="leases-stale">
-    {w('staleNotice', { error: errorText(model.problem), time: formatClock(model.readAtMs) })}
-    {#snippet action()}
-      <Button size="sm" onclick={() => model.follow()}>{w('retry')}</Button>
-    {/snippet}
-  </Notice>
-{/if}
-<div class="split beside" class:open={table.loaded && table.openId !== null}>
+<LeasesBar bind:search {model} {cluster} onenter={focus} />
+<div class="split beside" class:open={table.loaded && model.detail !== null}>
   <div class="pane">
-    <div class="bar">
-      <TextField
-        bind:value={table.query}
-        bind:element={search}
-        label={w('searchLabel')}
-        hideLabel
-        placeholder={w('searchPlaceholder')}
-        icon="search"
-        kbd="/"
-        mono
-        width="240px"
-        testid="leases-search"
-        onkeydown={(event) => {
-          if (event.key === 'Escape') table.query = '';
-          else if (event.key === 'ArrowDown' || event.key === 'Enter') list?.focus();
-        }}
-      />
-      <Segments
-        value={table.filter}
-        label={w('filterLabel')}
-        options={[
-          { value: 'all' as Filter, label: counted(w('filterAll'), table.livingCount, true) },
-          { value: 'expiring' as Filter, label: counted(w('filterExpiring'), table.expiringCount + table.overdueCount, !table.isPart) },
-          { value: 'noKeys' as Filter, label: noKeysLabel },
-        ]}
-        onchange={(filter) => (table.filter = filter)}
-      />
-      {#if lookup.isCut}
-        <span class="sm faint ell">{w('searchCut', { n: MAX_LOOKED_UP })}</span>
-      {:else if table.unsearchedCount > 0}
-        <span class="sm faint ell">{w('unsearched', { n: table.unsearchedCount })}</span>
-      {:else if table.total > table.items.length && table.livingCount > 0}
-        <span class="sm faint ell">
-          {w('statusCut', { count: table.livingCount, total: table.total })}
-        </span>
-      {/if}
-    </div>
     {#if table.filter === 'noKeys' && table.loaded}
       <OrphanBar
         search={model.check}
-        unknown={table.livingCount - table.keysReadCount}
+        unknown={table.counts.living - table.counts.keysRead}
         disabled={isStopped}
       />
     {/if}
@@ -151,16 +107,14 @@ function problemText(problem: unknown): string {
       <Skeleton rows={10} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
     {:else if table.items.length === 0}
       <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
-        {#if isWritable}
-          <CommandButton label={app.i18n.t('common.sameAsCode')} command={etcdctl(cluster, 'lease', 'grant', '60')} />
-        {/if}
+        <SampleButton {cluster} />
       </EmptyState>
-    {:else if rows.length === 0 && lookup.isSearching}
+    {:else if rows.length === 0 && isSearching}
       <Skeleton rows={1} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
     {:else if rows.length === 0}
       <EmptyState
         title={w('noMatchTitle')}
-        text={table.query.trim() === '' ? '' : w('noMatchText')}
+        text={table.words.length === 0 || limit !== '' ? '' : w('noMatchText')}
         testid="leases-none"
       >
         <Button
@@ -172,19 +126,18 @@ function problemText(problem: unknown): string {
     {:else}
       <LeaseList bind:this={list} {model} {roles} {onrevoke} />
     {/if}
+    {#if limit !== ''}<p class="limit sm dim" data-testid="leases-limit">{limit}</p>{/if}
     {#if table.loaded && table.marked.size > 0 && isWritable}<MarkedBar {model} {onrevoke} />{/if}
   </div>
-  {#if table.loaded && table.openId !== null}
-    {@const id = table.openId}
+  {#if table.loaded && model.detail !== null}
+    {@const { id } = model.detail}
     <LeaseDrawer
       {model}
-      {id}
-      item={table.open}
+      detail={model.detail}
       reach={cluster}
       {refusal}
       {isWritable}
       role={roles.get(id)}
-      onlock={(lock) => app.navigate('leases', { lock })}
       onrevoke={() => onrevoke([id])}
       onclose={() => {
         model.close();
@@ -193,6 +146,14 @@ function problemText(problem: unknown): string {
     />
   {/if}
 </div>
+{#if model.problem !== null && table.loaded && !isStopped}
+  <Notice tone="warn" testid="leases-stale">
+    {w('staleNotice', { error: errorText(model.problem) })}
+    {#snippet action()}
+      <Button size="sm" onclick={() => model.follow()}>{w('retry')}</Button>
+    {/snippet}
+  </Notice>
+{/if}
 
 <style>
   .split {
@@ -202,18 +163,17 @@ function problemText(problem: unknown): string {
     min-height: 0;
   }
   .split.open {
-    grid-template-columns: minmax(0, 1fr) 372px;
+    grid-template-columns: minmax(0, 1fr) clamp(332px, 35%, 480px);
   }
   .pane {
-    container: leases / inline-size;
     display: flex;
     flex-direction: column;
     min-width: 0;
     min-height: 0;
   }
-  @container pane (max-width: 1132px) {
-    .split.open {
-      grid-template-columns: minmax(0, 1fr) 332px;
-    }
+  .limit {
+    margin-top: auto;
+    padding: var(--s-2) var(--gutter);
+    border-top: 1px solid var(--line-1);
   }
 </style>

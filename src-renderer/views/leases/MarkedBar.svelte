@@ -5,6 +5,7 @@ import IconButton from '#components/controls/IconButton.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
 import { leasesMessages } from './messages.ts';
+import { keysText } from './summary.ts';
 
 interface Props {
   model: LeasesModel;
@@ -21,20 +22,19 @@ const markedKeys = $derived(
   table.markedItems.reduce((sum, item) => sum + (item.row.keyCount ?? 0), 0),
 );
 const areRead = $derived(table.markedItems.every((item) => item.row.keyCount !== null));
-const keysText = $derived(markedKeys === 0 ? w('keyNone') : w('keyCount', { n: markedKeys }));
 
 async function renewMarked(): Promise<void> {
   const ids = [...table.marked];
   const write = { action: 'leases.renew', clusterId: model.clusterId } as const;
   const result = await call.write(write, () => model.renewAll(ids));
-  if (result.ok) app.toasts.done(w('actionRenewMany', { count: ids.length }));
+  if (result.ok) app.toasts.done(w('actionRenewMany', { n: ids.length }));
 }
 </script>
 
 <div class="foot-bar" data-testid="leases-marked">
   <span class="med">{w('marked', { n: table.marked.size })}</span>
   <span class="faint grow">
-    {areRead ? w('markedKeys', { count: keysText }) : ''}
+    {areRead ? w('markedKeys', { count: keysText(markedKeys, w) }) : ''}
   </span>
   <Button variant="quiet" size="sm" busy={call.isRunning} onclick={() => void renewMarked()}>
     {w('renewOnce')}

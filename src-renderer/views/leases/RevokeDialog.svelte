@@ -18,11 +18,12 @@ import { useMessages } from '#lib/context.ts';
 import { whileMounted } from '#lib/while-mounted.ts';
 import { leasesMessages } from './messages.ts';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
+import { keysText } from './summary.ts';
 
 interface Props {
   plan: RevokePlan;
   reach: ClientSettings;
-  ondone: (leases: number, keys: number) => void;
+  ondone: (ids: readonly string[], keys: number) => void;
   onclose: () => void;
 }
 
@@ -35,13 +36,11 @@ const MAX_COMMANDS = 20;
 
 const n = $derived(plan.ids.length);
 const title = $derived(w('revokeTitle', { n, id: formatLeaseId(plan.ids[0] ?? '0') }));
-const keys = $derived(plan.keyCount === 0 ? w('keyNone') : w('keyCount', { n: plan.keyCount }));
+const keys = $derived(keysText(plan.keyCount, w));
 const isChecked = $derived(plan.phase === 'ready' || plan.isRevoking);
 const commands = $derived(
   linesOf(plan.ids.slice(0, MAX_COMMANDS).map((id) => leaseCommand(reach, id, 'revoke'))),
 );
-
-const names = $derived(plan.sample.map(({ key }) => displayBytes(key)));
 
 async function run(): Promise<void> {
   if (plan.phase === 'failed') {
@@ -52,7 +51,7 @@ async function run(): Promise<void> {
   const running = plan;
   if (!(await running.run())) return;
   close();
-  ondone(running.ids.length, running.keyCount);
+  ondone(running.ids, running.keyCount);
 }
 
 const columns: Columns<RevokePlan['sample'][number]> = $derived([
@@ -61,8 +60,8 @@ const columns: Columns<RevokePlan['sample'][number]> = $derived([
 ]);
 </script>
 
-{#snippet keyCell({ key }: { key: Uint8Array }, index: number)}
-  <KeyName shown={displayBytes(key)} above={names[index - 1]} below={names[index + 1]} />
+{#snippet keyCell({ key }: { key: Uint8Array })}
+  <KeyName shown={displayBytes(key)} />
 {/snippet}
 
 <WriteDialog

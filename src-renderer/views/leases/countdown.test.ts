@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { estimateEnd, remainingMs, remainingShare, wholeSeconds } from './countdown.ts';
+import { estimateEnd, formatLeft, remainingMs, remainingShare } from './countdown.ts';
 
 test('readings in whole seconds do not make the countdown jump', () => {
   let end = estimateEnd(null, 60, 0);
@@ -21,5 +21,9 @@ test('the remaining time is never negative, and its share never exceeds 1', () =
   expect(remainingShare(70_000, 60)).toBe(1);
   expect(remainingShare(30_000, 60)).toBe(0.5);
   expect(remainingShare(30_000, 0)).toBe(0);
-  expect([wholeSeconds(0), wholeSeconds(1), wholeSeconds(4_200)]).toEqual([0, 1, 5]);
+});
+
+test('the time left is rounded up, and is negative for an overdue lease', () => {
+  const texts = [0, 1, 4_200, -10_000, null].map((ms) => formatLeft(ms, 'en'));
+  expect(texts).toEqual(['0 s', '1 s', '5 s', '−10 s', '–']);
 });

@@ -1,6 +1,7 @@
 import type { LeaseTime } from '#contract/leases/lease-time.ts';
+import { formatTtl, type Language } from '#lib/format.ts';
 
-/** Below this remaining time a lease counts as expiring, and its meter turns red. */
+/** Below this remaining time a lease that is not renewing counts as expiring. */
 export const EXPIRING_MS = 5_000;
 /**
  * How long a reading of an expiring lease is trusted. Expiring leases are polled every second unless there are too
@@ -31,11 +32,6 @@ export function signedSeconds({ ttl, overdueSeconds = 0 }: LeaseTime): number {
   return ttl - overdueSeconds;
 }
 
-/** Returns the whole seconds since the expiry of a lease that the server has reported as overdue. */
-export function secondsOverdue(endMs: number, nowMs: number): number {
-  return Math.max(1, Math.floor((nowMs - endMs) / 1_000));
-}
-
 /** Returns the remaining time, which is never negative. */
 export function remainingMs(endMs: number, nowMs: number): number {
   return Math.max(0, endMs - nowMs);
@@ -47,7 +43,8 @@ export function remainingShare(leftMs: number, grantedTtlSeconds: number): numbe
   return Math.min(1, Math.max(0, leftMs / (grantedTtlSeconds * 1_000)));
 }
 
-/** Rounds up to whole seconds, as a countdown does: 4.2 s is shown as 5. */
-export function wholeSeconds(leftMs: number): number {
-  return Math.ceil(leftMs / 1_000);
+/** Formats the time left. It rounds up as a countdown does, so 4.2 s is shown as 5 s. */
+export function formatLeft(leftMs: number | null, language: Language): string {
+  if (leftMs === null) return '–';
+  return (leftMs < 0 ? '−' : '') + formatTtl(Math.ceil(Math.abs(leftMs) / 1_000), language);
 }

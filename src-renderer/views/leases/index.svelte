@@ -4,10 +4,9 @@ import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
-import { isLockKey } from '#contract/leases/lock-keys.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
-import { formatTtl, joinSentences } from '#lib/format.ts';
+import { formatClock, formatTtl, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { keepFields, usePlace } from '#lib/workspace/view-state.svelte.ts';
 import GrantDialog from './GrantDialog.svelte';
@@ -19,17 +18,18 @@ import { locksMessages } from './locks/messages.ts';
 import { leasesMessages } from './messages.ts';
 import RevokeDialog from './RevokeDialog.svelte';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
+import { keysText, leasesSummary, locksSummary, type Sentence } from './summary.ts';
 
 const { cluster, client }: ViewProps = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const model = untrack(() => new LeasesModel(client, cluster.id));
-const { table, lookup } = model;
+const { table } = model;
+const { clock } = table;
 const l = useMessages(locksMessages);
 const access = useAccess();
-const isLive = untrack(() => can(cluster, 'live'));
-const locks = untrack(() => new LocksModel(client, cluster.id, isLive));
-table.isFrozen = !isLive;
+clock.isFrozen = untrack(() => !can(cluster, 'live'));
+const locks = untrack(() => new LocksModel(client, cluster.id, clock));
 
 type Tab = 'leases' | 'locks';
 let tab = $state<Tab>('leases');
@@ -59,52 +59,34 @@ const refusal = $derived.by(() => {
   if (cluster.health === 'unreachable') return app.i18n.t('cluster.unreachableWhy');
   return hasNoQuorum ? w('grantNoQuorum') : '';
 });
-const locksSentence = $derived.by(() => {
-  const { list, items } = locks;
-  if (list === null) return '';
-  const waiting = items.reduce((sum, lock) => sum + lock.waiting, 0);
-  const stopped = items.filter(({ hasMissedRenewal }) => hasMissedRenewal).length;
-  return joinSentences(
-    ...(items.length > 0 ? [l('summary', { held: items.length, waiting })] : []),
-    ...(stopped > 0 ? [l('stopped', { n: stopped })] : []),
-    ...(list.checked < list.leases
-      ? [l('checking', { checked: list.checked, leases: list.leases })]
-      : []),
-  );
-});
-const sentence = $derived.by(() => {
-  if (tab === 'locks') return locksSentence;
-  if (!table.loaded) {
-    const cannotLoad = isStopped || hasNoQuorum || hasNoDatabase || model.problem !== null;
-    return cannotLoad ? '' : w('statusLoading');
+const isDown = $derived(
+  isStopped ||
+    hasNoQuorum ||
+    hasNoDatabase ||
+    cluster.health === 'unreachable' ||
+    cluster.needsLogin === true ||
+    app.lostSinceMs !== null,
+);
+const sentences = $derived.by((): Sentence[] => {
+  if (clock.haltedAtMs !== null) {
+    const time = formatClock(clock.haltedAtMs);
+    if (isStopped) return [{ text: w('stoppedNotice') }];
+    return [{ text: w(cluster.needsLogin ? 'haltedLogin' : 'halted', { time }), tone: 'warn' }];
   }
-  if (table.livingCount === 0) return w('statusNone');
-  const leases = w('leaseCount', { n: table.total });
-  const keys = keysText(table.keyCount);
-  const isKnown = table.keysReadCount === table.livingCount;
-  const parts = [isKnown ? w('statusSummary', { leases, keys }) : w('statusLeases', { leases })];
-  if (table.overdueCount > 0) parts.push(w('statusOverdue', { n: table.overdueCount }));
-  if (table.isPart) return joinSentences(...parts);
-  if (table.readCount < table.livingCount) {
-    parts.push(w('statusReading', { count: table.readCount, total: table.livingCount }));
-  } else if (table.staleCount > 0) {
-    const read = table.livingCount - table.staleCount;
-    parts.push(w('statusExpiringOf', { count: table.expiringCount, read }));
-  } else if (table.expiringCount > 0) {
-    parts.push(w('statusExpiring', { n: table.expiringCount }));
-  }
-  return joinSentences(...parts);
+  if (tab === 'locks') return locksSummary(locks, l);
+  if (table.loaded) return leasesSummary(table, w);
+  return isDown || model.problem !== null ? [] : [{ text: w('statusLoading') }];
 });
 
 $effect(() => {
   // Reopen the stream when the sort order or the filter needs leases that are off screen.
-  void table.read;
+  void [table.read, table.withKeys];
   untrack(() => model.follow());
 });
 
 $effect(() => {
   if (hasSeenLock || table.isPart) return;
-  hasSeenLock = table.items.some(({ row }) => row.firstKey && isLockKey(row.firstKey, row.id));
+  hasSeenLock = table.items.some(({ row }) => row.hasLockKey);
 });
 
 $effect(() => {
@@ -113,7 +95,15 @@ $effect(() => {
   return () => locks.stop();
 });
 
-$effect(() => lookup.search(table.query.trim()));
+$effect(() => {
+  const { words } = table;
+  if (tab === 'leases' && words.length > 0) return untrack(() => model.search(words));
+});
+
+$effect.pre(() => {
+  clock.isPaused = cluster.isLeaseExpiryPaused === true;
+  clock.isDown = isDown || (tab === 'locks' && locks.problem !== null);
+});
 
 onMount(() => {
   const timer = setInterval(() => model.tick(), TICK_MS);
@@ -196,16 +186,16 @@ function revoke(ids: readonly string[]): void {
   revoking = plan;
   void plan.check();
 }
-
-function keysText(count: number): string {
-  return count === 0 ? w('keyNone') : w('keyCount', { n: count });
-}
 </script>
 
 <div class="view" data-testid="leases-view">
   <header class="view-head">
     <h1>{w('title')}</h1>
-    <p class="say ell" title={sentence} data-testid="leases-say">{sentence}</p>
+    <p class="say ell" title={joinSentences(...sentences.map(({ text }) => text))} data-testid="leases-say">
+      {#each sentences as { text, tone }, index (index)}
+        {index > 0 && app.i18n.language === 'en' ? ' ' : ''}<span class={tone && `t-${tone}`}>{text}</span>
+      {/each}
+    </p>
     <div class="acts">
       <Segments
         value={tab}
@@ -235,7 +225,6 @@ function keysText(count: number): string {
       bind:search
       model={locks}
       {cluster}
-      nowMs={table.nowMs}
       onrevoke={isWritable ? (id) => revoke([id]) : null}
       onlease={(id) => {
         model.open(id);
@@ -263,9 +252,11 @@ function keysText(count: number): string {
   <RevokeDialog
     plan={revoking}
     reach={cluster}
-    ondone={(leases, keys) => {
+    ondone={(ids, keys) => {
       table.clearMarks();
-      app.toasts.done(w('revoked', { n: leases, keys: keysText(keys) }));
+      table.removeRevoked(ids);
+      if (ids.includes(table.openId ?? '')) model.close();
+      app.toasts.done(w('revoked', { n: ids.length, keys: keysText(keys, w) }));
     }}
     onclose={() => (revoking = null)}
   />

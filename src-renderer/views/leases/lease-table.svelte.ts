@@ -2,91 +2,79 @@ import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { MANY_LEASES } from '#lib/limits.ts';
+import { typedWords } from '#lib/text/search-words.ts';
 import {
   EXPIRING_MS,
   estimateEnd,
   NEAR_END_MS,
   RECENT_MS,
   remainingMs,
-  secondsOverdue,
   signedSeconds,
 } from './countdown.ts';
+import { LeaseClock } from './lease-clock.svelte.ts';
+import {
+  countAll,
+  type LeaseItem,
+  observedState,
+  orderBy,
+  type ShownState,
+  type SortColumn,
+  unreadItem,
+} from './lease-item.ts';
+import { heldLayout, type Layout, NO_ROWS, sortedLayout } from './lease-layout.ts';
 
-export type SortColumn = 'ttl' | 'granted' | 'id' | 'keys';
 export type Filter = 'all' | 'expiring' | 'noKeys';
 
 /** How long an expired lease stays in the list, faded, so that the user can see which one it was. */
 export const FADE_MS = 1_500;
-/** Readings are rounded to seconds, so only a larger step of the expiry time proves a renewal. */
-const RENEWAL_MS = 2_000;
-const FINE_MS = 60_000;
+/** The maximum number of expired leases that stay in a held list. */
+const MAX_HELD_GONE = 500;
+const MAX_LOAD_MS = 15_000;
 /** The maximum number of selected leases, which is the limit of one revoke call. */
 export const MAX_MARKED = 1_000;
-
-export interface LeaseItem {
-  row: LeaseRow;
-  /** False while only the ID is known. */
-  isRead: boolean;
-  /** The expiry time on the local clock, or infinity if it is unknown. */
-  endMs: number;
-  readAtMs: number;
-  /** Whether the lease is expiring according to an old reading, although it may have been renewed since. */
-  isStale: boolean;
-  /** When the lease was found to be gone, or null while it exists. */
-  goneAtMs: number | null;
-  /** When the lease was last seen to refill, and its expiry time then or at its first reading. */
-  renewal?: { atMs: number | null; endMs: number };
-}
 
 /**
  * The leases of a cluster as a table with sorting, search, selection and a countdown between readings. Items are
  * immutable: a change replaces the item.
  */
 export class LeaseTable {
+  readonly clock = new LeaseClock();
   items = $state.raw<readonly LeaseItem[]>([]);
   /** The number of leases in the cluster. It exceeds the length of `items` if the list was truncated. */
   total = $state(0);
   loaded = $state(false);
-  nowMs = $state(0);
   query = $state('');
+  readonly words = $derived(typedWords(this.query));
+  /** The leases that the search of all keys has found, each with its matching key or ''. */
+  found = $state.raw<ReadonlyMap<string, string>>(new Map());
   filter = $state<Filter>('all');
-  /** The default is remaining time, or ID if sorting by time would require reading thousands of leases. */
-  readonly sort = $derived.by(() => this.chosenSort ?? (this.#areMany ? 'id' : 'ttl'));
-  /** The leases of a snapshot never expire. */
-  isFrozen = false;
+  /** The default is the key, or the ID if sorting by key would require reading thousands of leases. */
+  readonly sort = $derived.by(() => this.chosenSort ?? (this.#areMany ? 'id' : 'key'));
   chosenSort = $state<SortColumn | null>(null);
   descending = $state(false);
   marked = $state.raw<ReadonlySet<string>>(new Set());
   openId = $state<string | null>(null);
+  /** The pointer is over the list. */
+  isPointed = $state(false);
+  /** The list has the keyboard's focus. */
+  isFocused = $state(false);
+  /** No row moves: expired leases keep their place, and new ones are added at the end. */
+  readonly isHeld = $derived(this.isPointed || this.isFocused || this.openId !== null);
 
-  /** The leases that have any key starting with the query. */
-  readonly #found: () => ReadonlyMap<string, unknown>;
   #areMany = $state(false);
   /** In a large cluster only the visible leases are read, until the sort order or the filter needs all of them. */
   readonly read = $derived.by((): 'all' | 'seen' =>
     this.#areMany && (this.sort !== 'id' || this.filter !== 'all') ? 'all' : 'seen',
   );
+  /** Whether the keys of leases that are off screen are needed. */
+  readonly withKeys = $derived(!this.#areMany || this.sort === 'key' || this.sort === 'keyCount');
   /** Whether only the visible leases are read, so that totals are unknown. */
   readonly isPart = $derived(this.#areMany && this.read === 'seen');
 
-  /** The number of leases that a substring search on the first key misses, because their keys have not been read. */
-  readonly unsearchedCount = $derived.by(() =>
-    /^-?(0x)?[0-9a-f]*$/i.test(this.query.trim()) ? 0 : this.livingCount - this.keysReadCount,
-  );
-
-  readonly #counts = $derived(countAll(this.items));
-  readonly keyCount = $derived(this.#counts.keys);
-  readonly noKeysCount = $derived(this.#counts.noKeys);
-  /** The number of live leases, of those whose TTL has been read, and of those whose keys have been read. */
-  readonly livingCount = $derived(this.#counts.living);
-  readonly readCount = $derived(this.#counts.read);
-  readonly keysReadCount = $derived(this.#counts.keysRead);
-  /** Counts expiring leases. Stale leases are counted separately because they may have been renewed. */
-  readonly #ending = $derived(this.#countEnding());
-  readonly expiringCount = $derived(this.#ending.expiring);
-  readonly overdueCount = $derived(this.#counts.overdue);
-  readonly staleCount = $derived(this.#ending.stale);
-  readonly visible = $derived.by(() => this.#visible());
+  readonly counts = $derived(countAll(this.items));
+  readonly expiringCount = $derived(this.items.filter((item) => this.#isExpiring(item)).length);
+  readonly layout = $derived.by(() => this.#arrange());
+  readonly visible = $derived(this.layout.rows);
   readonly open = $derived(this.#find(this.openId));
   readonly markedItems = $derived(
     [...this.marked].map((id) => this.#find(id)).filter((item) => item !== null),
@@ -97,62 +85,72 @@ export class LeaseTable {
   readonly #gone = new Set<string>();
   /** The last sort result and its sort key. */
   #sorted: { by: string; items: readonly LeaseItem[] } = { by: '', items: [] };
+  /** The last layout, and the choices of the user that it was made for. */
+  #arranged = { choices: '', layout: NO_ROWS };
+  /** Incremented to sort a held list once. */
+  #releases = $state(0);
+  /** The keys are still arriving for the first time, until this time at the latest. */
+  #loadsUntilMs = 0;
   /** The items replaced or removed since the last sort, and the IDs added or updated. */
   readonly #stale = new Set<LeaseItem>();
   readonly #fresh = new Set<string>();
 
-  constructor(found: () => ReadonlyMap<string, unknown> = () => new Map()) {
-    this.#found = found;
-  }
-
-  /** Applies a change. Existing rows keep their countdown, and removed rows fade out. */
-  take(change: LeaseChange, nowMs: number): void {
-    this.takeAll([change], nowMs);
-  }
-
-  /** Applies several changes with a single sort and render. */
-  takeAll(changes: readonly LeaseChange[], nowMs: number): void {
+  /** Applies changes with a single sort and render. Existing rows keep their countdown, and removed rows fade out. */
+  take(changes: readonly LeaseChange[], nowMs: number): void {
     let differs = !this.loaded;
+    if (!this.loaded) this.#loadsUntilMs = nowMs + MAX_LOAD_MS;
+    const keysReadBefore = this.counts.keysRead;
     for (const change of changes) differs = this.#take(change, nowMs) || differs;
-    this.total = changes[changes.length - 1]?.total ?? this.total;
+    this.total = changes.at(-1)?.total ?? this.total;
     this.loaded = true;
-    this.nowMs = nowMs;
-    this.#dropFaded(nowMs);
+    this.clock.tick(nowMs);
     if (differs) this.#publish();
+    const { keysRead, living } = this.counts;
+    // The keys arrive in batches, and even a held list must start in order.
+    if (nowMs < this.#loadsUntilMs && keysRead > keysReadBefore) this.#releases += 1;
+    if (keysRead === living || !this.withKeys) this.#loadsUntilMs = 0;
   }
 
   /** Advances the countdown. */
   tick(nowMs: number): void {
-    this.nowMs = nowMs;
-    const hasFaded = this.#dropFaded(nowMs);
-    if (this.#age(nowMs) || hasFaded) this.#publish();
+    this.clock.tick(nowMs);
+    if (this.#gone.size > MAX_HELD_GONE && this.isHeld) this.sortAgain();
+    const hasFaded = !this.isHeld && this.#dropGone(nowMs - FADE_MS);
+    if (this.#age() || hasFaded) this.#publish();
+  }
+
+  /** Brings a held list up to date. */
+  sortAgain(): void {
+    this.#releases += 1;
+    if (this.#dropGone(Number.POSITIVE_INFINITY)) this.#publish();
+  }
+
+  /** Removes leases that the user has revoked, even from a held list. */
+  removeRevoked(ids: readonly string[]): void {
+    for (const item of ids.map((id) => this.#byId.get(id))) {
+      if (item?.goneAtMs !== null) continue;
+      this.#fade(item, this.clock.nowMs);
+      this.total -= 1;
+    }
+    this.sortAgain();
   }
 
   has(id: string): boolean {
     return this.#byId.has(id);
   }
 
-  keyCountOf(id: string): number | null {
-    return this.#byId.get(id)?.row.keyCount ?? null;
+  stateOf(item: LeaseItem): ShownState {
+    return this.clock.shownState(observedState(item));
   }
 
-  /**
-   * Returns the remaining time. Above a minute it is rounded to seconds, so that rows re-render only when their text
-   * changes.
-   */
-  leftMs(item: LeaseItem): number {
-    if (item.goneAtMs !== null) return 0;
-    const leftMs = remainingMs(item.endMs, this.nowMs);
-    return leftMs < FINE_MS ? leftMs : Math.ceil(leftMs / 1_000) * 1_000;
-  }
-
-  /** Returns for how many whole seconds a lease has been overdue, or null if it is not. */
-  overdueSeconds(item: LeaseItem): number | null {
-    return isOverdue(item) ? secondsOverdue(item.endMs, this.nowMs) : null;
+  /** Returns the time left, or null if it is unknown. */
+  leftMs(item: LeaseItem): number | null {
+    if (!item.isRead || item.isStale || item.goneAtMs !== null) return null;
+    return this.clock.leftMs(item.endMs, item.row);
   }
 
   sortBy(column: SortColumn): void {
-    this.descending = this.sort === column ? !this.descending : column === 'keys';
+    this.descending = this.sort === column ? !this.descending : column === 'keyCount';
     this.chosenSort = column;
   }
 
@@ -184,12 +182,13 @@ export class LeaseTable {
   }
 
   /** Marks items as stale and returns whether any changed. This runs on every tick, for up to 10,000 items. */
-  #age(nowMs: number): boolean {
+  #age(): boolean {
+    const { nowMs } = this.clock;
     let hasAged = false;
     for (const item of this.items) {
       if (item.endMs - nowMs >= EXPIRING_MS || item.isStale || item.goneAtMs !== null) continue;
       // An overdue lease cannot have been renewed.
-      if (isOverdue(item)) continue;
+      if (item.row.state === 'overdue') continue;
       const { readAtMs, endMs } = item;
       if (nowMs - readAtMs <= RECENT_MS && endMs - readAtMs <= NEAR_END_MS) continue;
       this.#set({ ...item, isStale: true });
@@ -198,19 +197,13 @@ export class LeaseTable {
     return hasAged;
   }
 
+  /** Returns whether a lease is about to lose its keys, unless a client renews it unexpectedly. */
   #isExpiring(item: LeaseItem): boolean {
-    return !item.isStale && remainingMs(item.endMs, this.nowMs) < EXPIRING_MS;
-  }
-
-  #countEnding(): { expiring: number; stale: number } {
-    const { nowMs } = this;
-    const ending = { expiring: 0, stale: 0 };
-    for (const item of this.items) {
-      if (item.endMs - nowMs >= EXPIRING_MS || item.goneAtMs !== null) continue;
-      if (item.isStale) ending.stale += 1;
-      else if (!isOverdue(item)) ending.expiring += 1;
-    }
-    return ending;
+    const state = observedState(item);
+    if (state === 'stopped' || state === 'overdue')
+      return state === 'overdue' || !this.clock.isPaused;
+    if (state === 'renewing' || state === 'kept' || this.clock.isPaused) return false;
+    return (this.leftMs(item) ?? EXPIRING_MS) < EXPIRING_MS;
   }
 
   /** Applies one change and returns whether any item changed. */
@@ -229,6 +222,7 @@ export class LeaseTable {
         if (isCut && mayLive) this.#delete(item.row.id);
         else this.#fade(item, nowMs);
       }
+      if (isCut) this.#releases += 1;
     }
     for (const id of change.removed) {
       const item = this.#byId.get(id);
@@ -239,96 +233,108 @@ export class LeaseTable {
       const known = this.#byId.get(id);
       if (known !== undefined && known.goneAtMs === null) continue;
       this.#gone.delete(id);
-      this.#set(unread(id));
+      this.#set(unreadItem(id));
+      // The row has lost its place.
+      if (known !== undefined) this.#releases += 1;
       differs = true;
     }
     for (const row of change.rows) differs = this.#takeRow(row, nowMs) || differs;
     return differs;
   }
 
-  #takeRow(row: LeaseRow, nowMs: number): boolean {
-    const known = this.#byId.get(row.id);
+  #takeRow(read: LeaseRow, nowMs: number): boolean {
+    const known = this.#byId.get(read.id);
     if (known === undefined) return false;
-    if (row.ttl < 0) {
-      this.#fade({ ...known, row }, nowMs);
+    if (read.ttl < 0) {
+      this.#fade(known, nowMs);
       return true;
     }
-    const before = known.isRead ? known.endMs : null;
-    const endMs = this.isFrozen
+    // A reopened stream sends the times before the keys, and the row must keep its name meanwhile.
+    const { keyCount, firstKey } = known.row;
+    const row = read.keyCount === null ? { ...read, keyCount, firstKey } : read;
+    const key = read.steadyKey ?? read.firstKey;
+    const name = read.keyCount === null ? known.name : displayBytes(key ?? new Uint8Array());
+    const endMs = this.clock.isFrozen
       ? Number.POSITIVE_INFINITY
-      : estimateEnd(before, signedSeconds(row), nowMs);
-    const last = known.renewal ?? { atMs: null, endMs };
-    const renewal = endMs - last.endMs > RENEWAL_MS ? { atMs: nowMs, endMs } : last;
+      : estimateEnd(known.isRead ? known.endMs : null, signedSeconds(row), nowMs);
     this.#gone.delete(row.id);
-    this.#set({
-      row,
-      isRead: true,
-      endMs,
-      readAtMs: nowMs,
-      isStale: false,
-      goneAtMs: null,
-      renewal,
-    });
+    this.#set({ row, name, isRead: true, endMs, readAtMs: nowMs, isStale: false, goneAtMs: null });
     return true;
   }
 
   #fade(item: LeaseItem, nowMs: number): void {
-    const { id } = item.row;
     if (item.goneAtMs !== null) return;
-    this.#gone.add(id);
-    // Keep the row's sort position while it fades.
-    const endMs = item.isRead ? item.endMs : nowMs;
-    this.#set({ ...item, isRead: true, endMs, goneAtMs: nowMs });
+    this.#gone.add(item.row.id);
+    this.#set({ ...item, goneAtMs: nowMs });
   }
 
-  #dropFaded(nowMs: number): boolean {
-    let dropped = false;
-    for (const id of this.#gone) {
-      const goneAtMs = this.#byId.get(id)?.goneAtMs ?? null;
-      if (goneAtMs !== null && nowMs - goneAtMs < FADE_MS) continue;
-      this.#gone.delete(id);
-      this.#delete(id);
-      dropped = true;
-    }
-    return dropped;
+  /** Removes the leases that were gone at this time, and returns whether there were any. */
+  #dropGone(atMs: number): boolean {
+    const ids = [...this.#gone].filter((id) => (this.#byId.get(id)?.goneAtMs ?? 0) <= atMs);
+    for (const id of ids) this.#delete(id);
+    return ids.length > 0;
   }
 
   #publish(): void {
     this.items = [...this.#byId.values()];
-    this.#dropLost();
-  }
-
-  /** Deselects leases that are gone, because they would be counted and then fail to revoke. */
-  #dropLost(): void {
     if (this.marked.size === 0) return;
+    // Leases that are gone would be counted, and then fail to revoke.
     const marked = [...this.marked].filter((id) => this.#byId.get(id)?.goneAtMs === null);
     if (marked.length < this.marked.size) this.marked = new Set(marked);
   }
 
-  #visible(): readonly LeaseItem[] {
-    const sorted = this.#sort();
-    const typed = this.query.trim();
-    const matchesId = leaseIdMatcher(typed);
-    const { filter } = this;
-    if (typed === '' && filter === 'all') return sorted;
-    const found = this.#found();
-    return sorted.filter((item) => {
-      if (filter === 'noKeys' && item.row.keyCount !== 0) return false;
-      if (filter === 'expiring' && item.goneAtMs === null && !this.#isExpiring(item)) return false;
-      const { firstKey } = item.row;
-      if (typed === '' || matchesId(item.row.id) || found.has(item.row.id)) return true;
-      return firstKey !== null && displayBytes(firstKey).includes(typed);
-    });
+  #arrange(): Layout {
+    const { sort, isHeld } = this;
+    const named = this.#namer();
+    const wanted = this.#wanted(named);
+    const choices = [sort, this.descending, this.filter, this.#releases, this.query].join();
+    const before = this.#arranged;
+    const current = (item: LeaseItem) => {
+      const latest = this.#byId.get(item.row.id) ?? item;
+      return named(latest) ?? latest;
+    };
+    const layout =
+      isHeld && choices === before.choices
+        ? heldLayout(wanted, sort, before.layout, current)
+        : sortedLayout(wanted, sort, before.layout);
+    this.#arranged = { choices, layout };
+    return layout;
+  }
+
+  /** Returns a function that labels a lease with the key that matches the search, or returns null if it does not match. */
+  #namer(): (item: LeaseItem) => LeaseItem | null {
+    if (this.words.length === 0) return (item) => item;
+    const { found } = this;
+    const terms = this.words.map((word) => ({
+      text: word.toLowerCase(),
+      matchesId: leaseIdMatcher(word),
+    }));
+    return (item) => {
+      const { id } = item.row;
+      const name = item.name.toLowerCase();
+      if (terms.every(({ text, matchesId }) => name.includes(text) || matchesId(id))) return item;
+      const key = found.get(id);
+      return key === undefined ? null : { ...item, name: key || item.name };
+    };
+  }
+
+  /** Returns the leases that pass the filter and the search, in order. */
+  #wanted(named: (item: LeaseItem) => LeaseItem | null): readonly LeaseItem[] {
+    let items = this.#sort();
+    if (this.filter === 'noKeys') items = items.filter(({ row }) => row.keyCount === 0);
+    if (this.filter === 'expiring') items = items.filter((item) => this.#isExpiring(item));
+    if (this.words.length === 0) return items;
+    const matching = items.flatMap((item) => named(item) ?? []);
+    return this.sort === 'key' ? matching.sort(orderBy('key', this.descending)) : matching;
   }
 
   /** Returns all items in order. Only changed items are sorted, and then merged into the previous result. */
   #sort(): readonly LeaseItem[] {
     const { items, sort, descending } = this;
-    const sign = descending ? -1 : 1;
-    const inOrder = (a: LeaseItem, b: LeaseItem) => sign * compare(a, b, sort) || compareTies(a, b);
-    const by = `${sort} ${sign}`;
+    const inOrder = orderBy(sort, descending);
+    const by = `${sort} ${descending}`;
     if (this.#sorted.by !== by) {
-      this.#sorted = { by, items: [...items].sort(inOrder) };
+      this.#sorted = { by, items: items.toSorted(inOrder) };
     } else if (this.#stale.size + this.#fresh.size > 0) {
       const kept = this.#sorted.items.filter((item) => !this.#stale.has(item));
       const fresh = [...this.#fresh].map((id) => this.#byId.get(id)).filter((i) => i !== undefined);
@@ -352,11 +358,8 @@ export class LeaseTable {
     if (before !== undefined) this.#stale.add(before);
     this.#byId.delete(id);
     this.#fresh.delete(id);
+    this.#gone.delete(id);
   }
-}
-
-function isOverdue({ row, goneAtMs }: LeaseItem): boolean {
-  return goneAtMs === null && row.overdueSeconds !== undefined;
 }
 
 function merge<T>(a: readonly T[], b: readonly T[], inOrder: (a: T, b: T) => number): T[] {
@@ -370,60 +373,4 @@ function merge<T>(a: readonly T[], b: readonly T[], inOrder: (a: T, b: T) => num
     merged.push(item);
   }
   return merged.concat(b.slice(next));
-}
-
-function unread(id: string): LeaseItem {
-  const row = { id, ttl: 0, grantedTtl: 0, keyCount: null, firstKey: null, keepAlive: false };
-  return {
-    row,
-    isRead: false,
-    endMs: Number.POSITIVE_INFINITY,
-    readAtMs: 0,
-    isStale: false,
-    goneAtMs: null,
-  };
-}
-
-function countAll(items: readonly LeaseItem[]) {
-  const counts = { living: 0, read: 0, keysRead: 0, keys: 0, noKeys: 0, overdue: 0 };
-  for (const { row, isRead, goneAtMs } of items) {
-    if (goneAtMs !== null) continue;
-    counts.living += 1;
-    if (isRead) counts.read += 1;
-    if (row.overdueSeconds !== undefined) counts.overdue += 1;
-    if (row.keyCount === null) continue;
-    counts.keysRead += 1;
-    counts.keys += row.keyCount;
-    if (row.keyCount === 0) counts.noKeys += 1;
-  }
-  return counts;
-}
-
-/** IDs are hex without leading zeros, so a longer ID is larger. */
-function compareIds(a: string, b: string): number {
-  return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
-}
-
-function knownEnd({ endMs, isStale }: LeaseItem): number {
-  return isStale ? Number.POSITIVE_INFINITY : endMs;
-}
-
-/** Unread leases sort last and keep the server's order. */
-function compareTies(a: LeaseItem, b: LeaseItem): number {
-  if (a.isRead && b.isRead) return compareIds(a.row.id, b.row.id);
-  return Number(b.isRead) - Number(a.isRead);
-}
-
-function compare(a: LeaseItem, b: LeaseItem, column: SortColumn): number {
-  switch (column) {
-    case 'ttl':
-      // Subtracting two infinite values would give NaN.
-      return knownEnd(a) === knownEnd(b) ? 0 : knownEnd(a) - knownEnd(b);
-    case 'granted':
-      return a.row.grantedTtl - b.row.grantedTtl;
-    case 'keys':
-      return (a.row.keyCount ?? -1) - (b.row.keyCount ?? -1);
-    case 'id':
-      return compareIds(a.row.id, b.row.id);
-  }
 }

@@ -1,25 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
+import type { LeaseRow } from '#contract/leases/leases.ts';
 import { MANY_LEASES } from '#lib/limits.ts';
 import { GrantForm } from './grant-form.svelte.ts';
 import { FADE_MS, LeaseTable } from './lease-table.svelte.ts';
-
-function row(id: string, ttl: number, part: Partial<LeaseRow> = {}): LeaseRow {
-  return { id, ttl, grantedTtl: 60, keyCount: 0, firstKey: null, keepAlive: false, ...part };
-}
-
-/** Builds the full list that starts a stream. */
-function whole(rows: LeaseRow[], total = rows.length): LeaseChange {
-  return { reset: true, added: rows.map(({ id }) => id).join(' '), removed: [], rows, total };
-}
-
-function change(part: Partial<LeaseChange>): LeaseChange {
-  return { reset: false, added: '', removed: [], rows: [], total: 0, ...part };
-}
+import {
+  leaseChange as change,
+  leaseRow as row,
+  leaseList as whole,
+  withKey,
+} from './testing/rows.ts';
 
 function table(rows: LeaseRow[], nowMs = 0): LeaseTable {
   const made = new LeaseTable();
-  made.take(whole(rows), nowMs);
+  made.take([whole(rows)], nowMs);
   return made;
 }
 
@@ -29,9 +22,9 @@ describe('LeaseTable', () => {
   test('reads only the visible leases of a large list, unless the sort or filter needs all', () => {
     const many = Array.from({ length: MANY_LEASES + 1 }, (_, i) => (i + 1).toString(16));
     const leases = new LeaseTable();
-    expect([leases.sort, leases.read]).toEqual(['ttl', 'seen']);
+    expect([leases.sort, leases.read]).toEqual(['key', 'seen']);
     const { length: total } = many;
-    leases.take(change({ reset: true, added: many.join(' '), total }), 0);
+    leases.take([change({ reset: true, added: many.join(' '), total })], 0);
     expect([leases.sort, leases.read, leases.isPart]).toEqual(['id', 'seen', true]);
     leases.sortBy('ttl');
     expect([leases.sort, leases.read, leases.isPart]).toEqual(['ttl', 'all', false]);
@@ -46,12 +39,13 @@ describe('LeaseTable', () => {
       row('100', 10, { keyCount: 5 }),
       row('a', 20),
     ]);
+    leases.sortBy('ttl');
     expect(shown(leases)).toEqual(['100', 'a', 'ff']);
     leases.sortBy('ttl');
     expect(shown(leases)).toEqual(['ff', 'a', '100']);
     leases.sortBy('id');
     expect(shown(leases)).toEqual(['a', 'ff', '100']);
-    leases.sortBy('keys');
+    leases.sortBy('keyCount');
     expect(shown(leases)).toEqual(['100', 'ff', 'a']);
   });
 
@@ -60,27 +54,37 @@ describe('LeaseTable', () => {
     const leases = table([row('694d9a', 3), row('694d9b', 30, { keyCount: 2, firstKey })]);
     leases.query = '0x694D9B';
     expect(shown(leases)).toEqual(['694d9b']);
-    leases.query = 'app/W';
-    expect([shown(leases), leases.unsearchedCount]).toEqual([['694d9b'], 0]);
+    leases.query = 'worker 4d9 app/';
+    expect(shown(leases)).toEqual(['694d9b']);
+    leases.found = new Map([['694d9a', '/app/a-worker']]);
+    expect(leases.visible.map(({ name }) => name)).toEqual(['/app/Worker', '/app/a-worker']);
     leases.query = '';
     leases.filter = 'expiring';
     expect(shown(leases)).toEqual(['694d9a']);
     leases.filter = 'noKeys';
     expect(shown(leases)).toEqual(['694d9a']);
-    expect([leases.expiringCount, leases.noKeysCount, leases.keyCount]).toEqual([1, 1, 2]);
+    expect([leases.expiringCount, leases.counts.noKeys, leases.counts.keys]).toEqual([1, 1, 2]);
   });
 
   test('does not count leases as expiring that may have been renewed since they were read', () => {
     const leases = table([row('a', 10), row('b', 10), row('c', 60)]);
     // Only one of the leases that are about to expire is read again.
-    leases.take(change({ rows: [row('b', 4)], total: 3 }), 6_000);
+    leases.take([change({ rows: [row('b', 4)], total: 3 })], 6_000);
     leases.tick(6_100);
-    expect([leases.expiringCount, leases.staleCount]).toEqual([1, 1]);
+    leases.sortBy('ttl');
+    expect(leases.expiringCount).toBe(1);
+    expect(leases.visible.map((item) => leases.leftMs(item))).toEqual([3_900, 53_900, null]);
     expect(shown(leases)).toEqual(['b', 'c', 'a']);
     leases.filter = 'expiring';
     expect(shown(leases)).toEqual(['b']);
-    leases.take(change({ rows: [row('a', 9)], total: 3 }), 7_000);
-    expect([leases.expiringCount, leases.staleCount]).toEqual([1, 0]);
+    leases.take([change({ rows: [row('a', 9)], total: 3 })], 7_000);
+    expect(leases.expiringCount).toBe(1);
+  });
+
+  test('counts a stopped lease as expiring, but not one with a short TTL that is renewing', () => {
+    const leases = table([row('a', 20, { state: 'stopped' }), row('b', 2, { state: 'renewing' })]);
+    leases.filter = 'expiring';
+    expect(shown(leases)).toEqual(['a']);
   });
 
   test('counts down between readings', () => {
@@ -104,7 +108,7 @@ describe('LeaseTable', () => {
     const leases = table([row('a', 1), row('b', 50)]);
     leases.toggle('a');
     leases.toggle('b');
-    leases.take(whole([row('b', 49)]), 1_000);
+    leases.take([whole([row('b', 49)])], 1_000);
     expect(leases.items.find((item) => item.row.id === 'a')?.goneAtMs).toBe(1_000);
     expect([...leases.marked]).toEqual(['b']);
     leases.tick(1_000 + FADE_MS - 1);
@@ -115,7 +119,7 @@ describe('LeaseTable', () => {
 
   test('removes a row without fading if it only dropped off a truncated list', () => {
     const leases = table([row('a', 500), row('b', 50)]);
-    leases.take(whole([row('b', 49)], 9_000), 1_000);
+    leases.take([whole([row('b', 49)], 9_000)], 1_000);
     expect(shown(leases)).toEqual(['b']);
     expect(leases.total).toBe(9_000);
   });
@@ -132,46 +136,114 @@ describe('LeaseTable', () => {
   test('sorts ten thousand leases by TTL', () => {
     const rows = Array.from({ length: 10_000 }, (_, i) => row((i + 1).toString(16), i % 977));
     const leases = table(rows);
+    leases.sortBy('ttl');
     expect(leases.visible).toHaveLength(10_000);
     expect(leases.visible[0]?.row.ttl).toBe(0);
+  });
+});
+
+describe('the order of the rows', () => {
+  const ROWS = [
+    row('1', 10, withKey('/svc/b/2')),
+    row('2', 20, withKey('/svc/b/1')),
+    row('3', 30, withKey('/svc/a')),
+    row('4', 40),
+  ];
+
+  test('is by key with shared folders as groups, and renewals do not change it', () => {
+    const leases = table(ROWS);
+    const { groups } = leases.layout;
+    expect(shown(leases)).toEqual(['3', '2', '1', '4']);
+    expect(groups).toEqual([{ folder: '/svc/b/', from: 1, to: 3, count: 2 }]);
+    leases.take([change({ rows: [row('1', 60, withKey('/svc/b/2'))], total: 4 })], 1_000);
+    expect(shown(leases)).toEqual(['3', '2', '1', '4']);
+    expect(leases.layout.groups).toBe(groups);
+  });
+
+  test.each([{ isPointed: true }, { isFocused: true }, { openId: '2' }])(
+    'by time left holds still with %j, and catches up afterwards',
+    (reading) => {
+      const leases = Object.assign(table(ROWS), reading);
+      leases.sortBy('ttl');
+      expect(shown(leases)).toEqual(['1', '2', '3', '4']);
+      const rows = [row('1', 60), row('5', 9)];
+      leases.take([change({ added: '5', removed: ['3'], rows, total: 4 })], 1_000);
+      leases.tick(1_000 + FADE_MS);
+      expect([shown(leases), leases.layout.isBehind]).toEqual([['1', '2', '3', '4', '5'], true]);
+      expect(leases.visible[0]?.row.ttl).toBe(60);
+      Object.assign(leases, { isPointed: false, isFocused: false, openId: null });
+      leases.tick(1_000 + FADE_MS);
+      expect(shown(leases)).toEqual(['5', '2', '4', '1']);
+    },
+  );
+
+  test('gets no new heading above a held row, until the list is updated', () => {
+    const leases = Object.assign(table(ROWS), { openId: '2' });
+    const { groups } = leases.layout;
+    const rows = [row('3', 30, withKey('/svc/a/1')), row('5', 9, withKey('/svc/a/2'))];
+    leases.take([change({ added: '5', rows, total: 5 })], 1_000);
+    expect([shown(leases), leases.layout.groups]).toEqual([['3', '2', '1', '4', '5'], groups]);
+    leases.sortAgain();
+    expect([shown(leases), leases.layout.groups.length]).toEqual([['3', '5', '2', '1', '4'], 2]);
+  });
+
+  test('is sorted once the keys arrive, although a link has opened a lease', () => {
+    const unread = ROWS.map(({ id, ttl }) => row(id, ttl, { keyCount: null }));
+    const leases = Object.assign(table(unread), { openId: '2' });
+    expect(shown(leases)).toEqual(['1', '2', '3', '4']);
+    leases.take([change({ rows: ROWS.slice(0, 1), total: 4 })], 50);
+    expect(shown(leases)[0]).toBe('1');
+    leases.take([change({ rows: ROWS, total: 4 })], 100);
+    expect(shown(leases)).toEqual(['3', '2', '1', '4']);
+    // A reopened stream starts without the keys again.
+    leases.take([whole(unread)], 200);
+    expect(leases.visible[0]?.name).toBe('/svc/a');
+  });
+
+  test('loses the leases that the user revokes immediately', () => {
+    const leases = Object.assign(table(ROWS), { isPointed: true });
+    expect(shown(leases)).toHaveLength(4);
+    leases.removeRevoked(['2', '3']);
+    expect([shown(leases), leases.total]).toEqual([['1', '4'], 2]);
   });
 });
 
 describe('an incrementally loaded lease list', () => {
   test('shows unread IDs immediately, below the leases that have been read', () => {
     const leases = new LeaseTable();
+    leases.sortBy('ttl');
     const added = 'a b c';
-    leases.take(change({ reset: true, added, rows: [row('b', 5)], total: 3 }), 0);
+    leases.take([change({ reset: true, added, rows: [row('b', 5)], total: 3 })], 0);
     expect(shown(leases)).toEqual(['b', 'a', 'c']);
-    expect([leases.livingCount, leases.readCount, leases.keysReadCount]).toEqual([3, 1, 1]);
-    leases.take(change({ rows: [row('c', 3, { keyCount: null })], total: 3 }), 0);
+    expect([leases.counts.living, leases.counts.read, leases.counts.keysRead]).toEqual([3, 1, 1]);
+    leases.take([change({ rows: [row('c', 3, { keyCount: null })], total: 3 })], 0);
     expect(shown(leases)).toEqual(['c', 'b', 'a']);
-    expect([leases.readCount, leases.keysReadCount, leases.noKeysCount]).toEqual([2, 1, 1]);
+    expect([leases.counts.read, leases.counts.keysRead, leases.counts.noKeys]).toEqual([2, 1, 1]);
     leases.filter = 'noKeys';
     expect(shown(leases)).toEqual(['b']);
   });
 
   test('fades out a removed lease, but keeps one that is granted again with the same ID', () => {
     const leases = table([row('a', 50), row('b', 60)]);
-    leases.take(change({ removed: ['a', 'b'], total: 0 }), 1_000);
-    expect([leases.livingCount, shown(leases)]).toEqual([0, ['a', 'b']]);
-    leases.take(change({ added: 'b', rows: [row('b', 60)], total: 1 }), 1_200);
+    leases.take([change({ removed: ['a', 'b'], total: 0 })], 1_000);
+    expect([leases.counts.living, shown(leases)]).toEqual([0, ['a', 'b']]);
+    leases.take([change({ added: 'b', rows: [row('b', 60)], total: 1 })], 1_200);
     leases.tick(1_000 + FADE_MS);
     expect(shown(leases)).toEqual(['b']);
   });
 
   test('ignores a row for a lease that is not listed', () => {
     const leases = table([row('a', 50)]);
-    leases.take(change({ rows: [row('z', 1)], total: 1 }), 1_000);
+    leases.take([change({ rows: [row('z', 1)], total: 1 })], 1_000);
     expect(shown(leases)).toEqual(['a']);
   });
 
   test('keeps the same items after an empty change', () => {
     const leases = table([row('a', 50)]);
     const before = leases.items;
-    leases.take(change({ total: 1 }), 1_000);
+    leases.take([change({ total: 1 })], 1_000);
     expect(leases.items).toBe(before);
-    leases.take(change({ rows: [row('a', 20, { keepAlive: true })], total: 1 }), 1_000);
+    leases.take([change({ rows: [row('a', 20, { keepAlive: true })], total: 1 })], 1_000);
     expect(leases.visible[0]).toMatchObject({ endMs: 21_000, row: { keepAlive: true } });
   });
 });

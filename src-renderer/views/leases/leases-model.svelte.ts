@@ -1,10 +1,10 @@
-import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import { leaseIdReadings } from '#contract/leases/lease-id.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_REFRESHED_LEASES } from '#lib/limits.ts';
 import { whenVisible } from '#lib/visibility.ts';
-import { KeyLookup } from './key-lookup.svelte.ts';
+import { LeaseDetail } from './lease-detail.svelte.ts';
 import { LeaseTable } from './lease-table.svelte.ts';
 import { OrphanSearch } from './orphan-search.svelte.ts';
 import { RevokePlan } from './revoke-plan.svelte.ts';
@@ -13,24 +13,20 @@ import { RevokePlan } from './revoke-plan.svelte.ts';
 export const POLL_INTERVAL_MS = 1_000;
 /** Polling starts only after scrolling has stopped for this long. */
 export const SETTLE_MS = 120;
+/** The search of all keys starts after typing has stopped for this long. */
+export const SEARCH_DELAY_MS = 150;
 const CONCURRENT_RENEWALS = 16;
-
-export type KeysState =
-  | { kind: 'loading' }
-  | { kind: 'ready'; keys: readonly Uint8Array[] }
-  | { kind: 'failed'; error: unknown };
 
 /** The leases of one cluster: the table, the stream that updates it, and the actions on leases. */
 export class LeasesModel {
-  readonly table = new LeaseTable(() => this.lookup.found);
-  readonly lookup: KeyLookup;
+  readonly table = new LeaseTable();
+  /** The search of all keys of all leases. */
+  readonly searching = new Task<'leases.search'>();
   readonly check: OrphanSearch;
-  /** When the latest update arrived, in Unix milliseconds on the local clock. */
-  readAtMs = $state(0);
   /** The error that stopped the updates. */
   problem = $state.raw<unknown>(null);
-  /** The keys attached to the open lease. */
-  keys = $state.raw<KeysState>({ kind: 'loading' });
+  /** The open lease. */
+  detail = $state.raw<LeaseDetail | null>(null);
 
   readonly #client: ContractClient;
   readonly clusterId: string;
@@ -41,44 +37,58 @@ export class LeasesModel {
   #disposed = false;
   /** The text passed to `openNamed`, until the list has loaded and shows which lease it means. */
   #namedBeforeLoad: string | null = null;
-  readonly #keysCall = new Call();
-  /** The lease and key count that `keys` was read for. */
-  #keysOf: { id: string; count: number } | null = null;
 
   constructor(client: ContractClient, clusterId: string, nowMs: () => number = Date.now) {
     this.#client = client;
     this.clusterId = clusterId;
     this.#nowMs = nowMs;
-    this.lookup = new KeyLookup(client, clusterId);
     this.check = new OrphanSearch(client, clusterId, nowMs);
   }
 
-  /** Streams updates until `dispose`. Call it again after an error, or when `table.read` changes. */
+  /** Streams updates until `dispose`. Call it again after an error, or when the table needs other details. */
   follow(): void {
     const before = this.#task;
     this.#task = new Task();
-    const input = { clusterId: this.clusterId, read: this.table.read };
+    const { read, withKeys, clock } = this.table;
+    const input = { clusterId: this.clusterId, read, withKeys };
     this.#task.follow(this.#client, 'leases.follow', input, {
       onItems: (changes) => {
-        this.readAtMs = this.#nowMs();
+        clock.heard(this.#nowMs());
         this.problem = null;
-        this.table.takeAll(changes, this.readAtMs);
+        this.table.take(changes, this.#nowMs());
         if (this.#namedBeforeLoad !== null) this.openNamed(this.#namedBeforeLoad);
-        this.#refreshKeys();
       },
       onEnd: () => {
         this.problem = this.#task.error;
+        clock.failed();
       },
     });
     // Close the old stream last, because the main process drops its cache when it has no subscribers.
     before.cancel();
+    this.#pollAfter(POLL_INTERVAL_MS);
   }
 
   /** Sets the visible rows, which are polled from now on. */
   show(from: number, to: number): void {
     this.#shown = { from, to };
-    clearTimeout(this.#pollTimer);
-    this.#pollTimer = setTimeout(() => void this.#poll(), SETTLE_MS);
+    this.#pollAfter(SETTLE_MS);
+  }
+
+  /** Call it when the list is removed, which sends no event for the pointer or the focus. */
+  hideList(): void {
+    this.#shown = { from: 0, to: 0 };
+    this.table.isPointed = false;
+    this.table.isFocused = false;
+  }
+
+  /** Searches all keys for the words, until the returned function is called. */
+  search(words: readonly string[]): () => void {
+    const timer = setTimeout(() => this.#startSearch(words), SEARCH_DELAY_MS);
+    return () => {
+      clearTimeout(timer);
+      this.searching.reset();
+      this.table.found = new Map();
+    };
   }
 
   tick(): void {
@@ -89,8 +99,9 @@ export class LeasesModel {
   open(id: string): void {
     if (this.table.openId === id) return;
     this.table.openId = id;
-    this.keys = { kind: 'loading' };
-    void this.#readKeys(id);
+    this.detail?.dispose();
+    this.detail = new LeaseDetail(this.#client, this.clusterId, id, this.#nowMs);
+    this.#refreshDetail();
   }
 
   /** Opens the lease that a link names in any spelling. A short number is hex, unless only its decimal reading exists. */
@@ -109,8 +120,8 @@ export class LeasesModel {
   close(): void {
     this.#namedBeforeLoad = null;
     this.table.openId = null;
-    this.#keysCall.reset();
-    this.#keysOf = null;
+    this.detail?.dispose();
+    this.detail = null;
   }
 
   async grant(ttl: number, id: string): Promise<{ id: string; ttl: number }> {
@@ -143,6 +154,10 @@ export class LeasesModel {
     await this.#client.call('leases.keepAlive', { clusterId: this.clusterId, id, on });
   }
 
+  async pauseExpiry(isPaused: boolean): Promise<void> {
+    await this.#client.call('clusters.pauseLeaseExpiry', { clusterId: this.clusterId, isPaused });
+  }
+
   planRevoke(ids: readonly string[]): RevokePlan {
     const { clusterId } = this;
     return new RevokePlan(clusterId, ids, {
@@ -156,49 +171,67 @@ export class LeasesModel {
     clearTimeout(this.#pollTimer);
     this.#task.cancel();
     this.check.cancel();
-    this.#keysCall.reset();
+    this.detail?.dispose();
+  }
+
+  #startSearch(words: readonly string[]): void {
+    const input = { clusterId: this.clusterId, words: words.map(typedBytes) };
+    let isFirst = true;
+    this.searching.follow(this.#client, 'leases.search', input, {
+      onLatest: ({ matches }) => {
+        this.table.found = new Map(
+          matches.map(({ id, key }) => [id, key === null ? '' : displayBytes(key)]),
+        );
+        // The user has just typed, and expects the results in order.
+        if (isFirst && !this.table.isPointed) this.table.sortAgain();
+        isFirst = false;
+      },
+    });
+  }
+
+  #pollAfter(ms: number): void {
+    clearTimeout(this.#pollTimer);
+    if (!this.#disposed) this.#pollTimer = setTimeout(() => void this.#poll(), ms);
   }
 
   /** Asks the main process to read the visible leases, then schedules the next poll. */
   async #poll(): Promise<void> {
-    clearTimeout(this.#pollTimer);
-    const shown = this.table.visible.slice(this.#shown.from, this.#shown.to);
-    const open = this.table.open;
-    const living = [...(open === null ? [] : [open]), ...shown].filter((i) => i.goneAtMs === null);
-    const ids = [...new Set(living.map((item) => item.row.id))].slice(0, MAX_REFRESHED_LEASES);
-    try {
-      if (ids.length > 0 && this.problem === null) {
-        await this.#client.call('leases.look', { clusterId: this.clusterId, ids });
+    const { table } = this;
+    if (table.loaded && this.problem === null) {
+      const ids = this.#idsToPoll();
+      try {
+        if (ids.length > 0)
+          await this.#client.call('leases.look', { clusterId: this.clusterId, ids });
+        table.clock.heard(this.#nowMs());
+        this.#refreshDetail();
+      } catch {
+        // The stream reports the error if it persists.
+        table.clock.failed();
       }
-    } catch {
-      // The stream reports cluster errors, and the countdown continues without new readings.
     }
     await whenVisible();
-    if (this.#disposed) return;
-    clearTimeout(this.#pollTimer);
-    this.#pollTimer = setTimeout(() => void this.#poll(), POLL_INTERVAL_MS);
+    this.#pollAfter(POLL_INTERVAL_MS);
   }
 
-  /** Reloads the keys in the drawer if the lease's key count has changed. */
-  #refreshKeys(): void {
-    const item = this.table.open;
-    if (item === null || item.goneAtMs !== null || this.#keysOf === null) return;
-    const { id, count } = this.#keysOf;
-    const { keyCount } = item.row;
-    if (item.row.id === id && keyCount !== null && keyCount !== count) void this.#readKeys(id);
-  }
-
-  async #readKeys(id: string): Promise<void> {
-    const count = this.table.keyCountOf(id) ?? -1;
-    this.#keysOf = { id, count };
-    const input = { clusterId: this.clusterId, id };
-    const result = await this.#keysCall.read((signal) =>
-      this.#client.call('leases.keys', input, { signal }),
+  /** Returns the open and the visible leases. Without any, another lease shows whether the cluster responds. */
+  #idsToPoll(): string[] {
+    const { open, visible, items } = this.table;
+    const shown = [
+      ...(open === null ? [] : [open]),
+      ...visible.slice(this.#shown.from, this.#shown.to),
+    ];
+    const living = shown.filter(({ goneAtMs }) => goneAtMs === null);
+    const polled = living.length > 0 ? living : [items.find(({ goneAtMs }) => goneAtMs === null)];
+    return [...new Set(polled.flatMap((item) => item?.row.id ?? []))].slice(
+      0,
+      MAX_REFRESHED_LEASES,
     );
-    if (result.ok) {
-      const { keys } = result.value;
-      this.#keysOf = { id, count: keys.length };
-      this.keys = { kind: 'ready', keys };
-    } else if (result.error !== null) this.keys = { kind: 'failed', error: result.error };
+  }
+
+  #refreshDetail(): void {
+    const { open, loaded, clock } = this.table;
+    const isGone = open === null ? loaded : open.goneAtMs !== null;
+    const isFinal = clock.isFrozen && this.detail?.keys !== null;
+    if (!isGone && !isFinal && !this.#disposed) this.detail?.refresh(open?.row.keyCount ?? null);
   }
 }

@@ -1,12 +1,15 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import { REOPEN_MS } from '#api/task.svelte.ts';
-import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
+import type { LeaseRow } from '#contract/leases/leases.ts';
 import { FakeClient } from '#testing/fake-client.ts';
+import { SILENT_MS } from './lease-clock.svelte.ts';
+import { MANY_KEYS } from './lease-detail.svelte.ts';
 import { LeasesModel, POLL_INTERVAL_MS, SETTLE_MS } from './leases-model.svelte.ts';
+import { leaseList, leaseRow } from './testing/rows.ts';
 
 beforeEach(() => {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ now: 1_000 });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -14,18 +17,12 @@ afterEach(() => {
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
-function row(id: string, keyCount = 0): LeaseRow {
-  return { id, ttl: 30, grantedTtl: 60, keyCount, firstKey: null, keepAlive: false };
-}
-
-function list(...rows: LeaseRow[]): LeaseChange {
-  const added = rows.map(({ id }) => id).join(' ');
-  return { reset: true, added, removed: [], rows, total: rows.length };
-}
+const row = (id: string, keyCount = 0) => leaseRow(id, 30, { keyCount });
+const list = (...rows: LeaseRow[]) => leaseList(rows);
 
 function following(): { fake: FakeClient; model: LeasesModel } {
   const fake = new FakeClient();
-  const model = new LeasesModel(fake.client, 'c1', () => 1_000);
+  const model = new LeasesModel(fake.client, 'c1', () => Date.now());
   model.follow();
   return { fake, model };
 }
@@ -37,7 +34,7 @@ async function settle(): Promise<void> {
 test('keeps its leases when the stream fails, and reopens the stream', () => {
   const { fake, model } = following();
   fake.lastStream('leases.follow').push(list(row('a')));
-  expect([model.table.total, model.readAtMs, model.problem]).toEqual([1, 1_000, null]);
+  expect([model.table.total, model.problem]).toEqual([1, null]);
   const failure = new ContractCallError('Unavailable', 'connection refused');
   fake.lastStream('leases.follow').end(failure);
   expect([model.problem, model.table.total]).toEqual([failure, 1]);
@@ -57,29 +54,68 @@ test('does not reopen the stream after dispose', () => {
   expect(fake.streams).toHaveLength(1);
 });
 
-test('reads the keys of the open lease, and again when their number changes', async () => {
+test('shows a key that replaced another one on the open lease', async () => {
+  const { fake, model } = following();
+  let keys = [utf8('/jobs/41')];
+  fake.answer('leases.look', () => ({ read: 1 }));
+  fake.answer('leases.keys', () => ({ ttl: 30, grantedTtl: 60, keys }));
+  fake.lastStream('leases.follow').push(list(row('a', 1)));
+  model.open('a');
+  await settle();
+  expect(model.detail?.keys).toEqual(keys);
+  keys = [utf8('/jobs/42')];
+  await vi.advanceTimersByTimeAsync(POLL_INTERVAL_MS);
+  expect(model.detail?.keys).toEqual(keys);
+});
+
+test('reads a long list of keys again only after a minute, or when its length changes', async () => {
+  const { fake, model } = following();
+  const keys = Array.from({ length: MANY_KEYS }, () => utf8('k'));
+  const reads = () => fake.calls.filter(({ name }) => name === 'leases.keys').length;
+  fake.answer('leases.look', () => ({ read: 1 }));
+  fake.answer('leases.keys', () => ({ ttl: 30, grantedTtl: 60, keys }));
+  fake.lastStream('leases.follow').push(list(row('a', MANY_KEYS)));
+  model.open('a');
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(reads()).toBe(1);
+  fake.lastStream('leases.follow').push(list(row('a', MANY_KEYS + 1)));
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(reads()).toBe(2);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(reads()).toBe(3);
+});
+
+test('discards the late keys of a lease after another one was opened', async () => {
   const { fake, model } = following();
   fake.lastStream('leases.follow').push(list(row('a', 1), row('b')));
   model.open('a');
-  expect(model.keys.kind).toBe('loading');
-  fake.lastCall('leases.keys').resolve({ ttl: 30, grantedTtl: 60, keys: [utf8('x')] });
-  await settle();
-  expect(model.keys).toEqual({ kind: 'ready', keys: [utf8('x')] });
-  fake.lastStream('leases.follow').push(list(row('a', 1), row('b')));
-  expect(fake.calls).toHaveLength(1);
-  fake.lastStream('leases.follow').push(list(row('a', 2), row('b')));
-  expect(fake.calls).toHaveLength(2);
-  // Another lease is opened meanwhile, so the late response is discarded.
   const late = fake.lastCall('leases.keys');
   model.open('b');
   expect(late.signal?.aborted).toBe(true);
-  late.resolve({ ttl: 1, grantedTtl: 1, keys: [utf8('x'), utf8('y')] });
-  await settle();
-  expect(model.keys.kind).toBe('loading');
-  const failure = new ContractCallError('NotFound', 'gone');
+  late.resolve({ ttl: 1, grantedTtl: 1, keys: [utf8('x')] });
+  const failure = new ContractCallError('PermissionDenied', 'denied');
   fake.lastCall('leases.keys').reject(failure);
   await settle();
-  expect(model.keys).toEqual({ kind: 'failed', error: failure });
+  expect([model.detail?.keys, model.detail?.keysError]).toEqual([null, failure]);
+});
+
+test('stops the clocks at the last response when the cluster freezes, and restarts them', async () => {
+  const { fake, model } = following();
+  const { table } = model;
+  const seen = async (afterMs: number) => {
+    await vi.advanceTimersByTimeAsync(afterMs);
+    model.tick();
+    return table.items.flatMap((item) => [table.stateOf(item), table.leftMs(item)]);
+  };
+  fake.lastStream('leases.follow').push(list(leaseRow('a', 30, { state: 'renewing' })));
+  expect(await seen(2_000)).toEqual(['renewing', 28_000]);
+  expect(await seen(SILENT_MS)).toEqual(['halted', 30_000]);
+  expect(await seen(4_500)).toEqual(['halted', 30_000]);
+  fake.lastCall('leases.look').resolve({ read: 1 });
+  expect(await seen(0)).toEqual(['renewing', 20_000]);
+  await seen(POLL_INTERVAL_MS);
+  fake.lastCall('leases.look').reject(new ContractCallError('Unavailable', 'refused'));
+  expect(await seen(0)).toEqual(['halted', 20_000]);
 });
 
 test('marks a lease as busy while an action runs, also when that fails', async () => {

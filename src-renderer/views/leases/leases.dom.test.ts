@@ -1,54 +1,88 @@
 import { type Component, flushSync } from 'svelte';
 import { expect, test } from 'vitest';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
+import type { Lock } from '#contract/leases/locks.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import LeasesView from './index.svelte';
+import { leaseList, leaseRow } from './testing/rows.ts';
 
 const KEY = utf8Encode('/lock/job/a3f9b014fc3e412');
 const OVERDUE = { ttl: 0, grantedTtl: 4, overdueSeconds: 600 };
-const ROW: LeaseRow = {
-  id: 'a3f9b014fc3e412',
-  ttl: 60,
-  grantedTtl: 60,
-  keyCount: 1,
-  firstKey: KEY,
-  keepAlive: false,
-};
+const ROW = leaseRow('a3f9b014fc3e412', 60, { keyCount: 1, firstKey: KEY });
 
-function open(params: ViewParams, row: LeaseRow = ROW) {
+function open(params: ViewParams, row: LeaseRow = ROW, cluster: Partial<ClusterSummary> = {}) {
   const fake = new FakeClient();
   const keys = [KEY];
   fake.answer('leases.keys', () => ({ ttl: row.ttl, grantedTtl: row.grantedTtl, keys: [...keys] }));
+  fake.answer('leases.look', () => ({ read: 1 }));
+  fake.answer('leases.history', () => ({
+    spans: [{ fromMs: -23_000, toMs: 0, expiresAtMs: 7_000, isJoined: false }],
+    observedMs: 80_000,
+    renewedAgoMs: 23_000,
+    intervalMs: 10_200,
+  }));
   const routed: Component<ViewProps> = (anchor, props) => {
     setViewScope({ params, setPlace: () => {}, keep: (_, make) => make() });
     return LeasesView(anchor, props);
   };
   const page = renderInApp(routed, {
-    cluster: summary(),
+    cluster: summary(cluster),
     overview: null,
     client: fake.client,
     params,
   });
-  fake
-    .lastStream('leases.follow')
-    .push({ reset: true, added: row.id, removed: [], rows: [row], total: 1 });
+  fake.lastStream('leases.follow').push(leaseList([row]));
   flushSync();
-  const textOf = async (testid: string) => (await page.find(testid)).textContent;
+  const textOf = async (testid: string) =>
+    (await page.find(testid)).textContent.replace(/\s+/g, ' ').trim();
   return { fake, page, keys, textOf };
 }
 
 test('shows an overdue lease with its keys', async () => {
-  const { textOf } = open({ id: ROW.id }, { ...ROW, ...OVERDUE });
-  expect(await textOf('lease-left')).toContain('overdue by 10 min');
-  expect(await textOf('leases-say')).toBe('1 lease, 1 key. 1 is overdue.');
+  const { textOf } = open({ id: ROW.id }, { ...ROW, ...OVERDUE, state: 'overdue' });
+  expect(await textOf('lease-left')).toContain('Overdue by 10 min');
+  expect(await textOf('leases-say')).toBe('1 lease holds 1 key. 1 is overdue.');
 });
 
-test('shows that the lock of an overdue lease stays taken', async () => {
-  const { fake, textOf } = open({ tab: 'locks' });
+test('says how a lease was renewed before it stopped, and which keys will go', async () => {
+  const { page, textOf } = open({ id: ROW.id }, { ...ROW, ttl: 7, state: 'stopped' });
+  expect(await textOf('leases-say')).toBe('1 lease holds 1 key. 1 has stopped renewing.');
+  expect(await textOf('lease-keys')).toBe('/lock/job/a3f9b014fc3e412');
+  expect(await textOf('lease-renewal')).toBe('It was renewed about every 10 s, and last 23 s ago.');
+  expect(page.view.textContent).toContain('1 key is deleted when it expires');
+});
+
+test.each(['unreachable', 'noQuorum', 'noDatabase'] as const)(
+  'marks the clocks as stopped while the cluster is %s',
+  async (health) => {
+    const { textOf } = open({ id: ROW.id }, { ...ROW, state: 'renewing' }, { health });
+    expect(await textOf('leases-say')).toMatch(/^The clocks stopped at [\d:]+, because/);
+    expect(await textOf('lease-drawer')).toContain('Clock stopped');
+  },
+);
+
+test('does not call a lease stopped while expiry is paused', async () => {
+  const row = { ...ROW, ttl: 7, state: 'stopped' } as const;
+  const { textOf } = open({ id: ROW.id }, row, { isLeaseExpiryPaused: true });
+  expect(await textOf('leases-say')).toBe('1 lease holds 1 key. Expiry is paused.');
+  expect(await textOf('lease-left')).toBe('1 min');
+});
+
+test('says that a search could not cover every lease', async () => {
+  const { fake, textOf } = open({ search: 'checkout "eu west"' });
+  const stream = await until(() => fake.streams.find(({ name }) => name === 'leases.search'));
+  expect(stream.input).toMatchObject({ words: ['checkout', 'eu west'].map(utf8Encode) });
+  stream.push({ matches: [], searched: 0, skipped: 1, total: 1 });
+  expect(await textOf('leases-limit')).toContain('The keys of 1 lease were not searched');
+});
+
+function openLock(part: Partial<Lock>, cluster: Partial<ClusterSummary> = {}) {
+  const { fake, textOf } = open({ tab: 'locks' }, ROW, cluster);
   const value = { kind: 'empty', label: '', text: '' } as const;
   const holder = {
     key: KEY,
@@ -59,8 +93,20 @@ test('shows that the lock of an overdue lease stays taken', async () => {
     isForeign: false,
   };
   const lock = { name: utf8Encode('/lock/job'), kind: 'lock', holder, waiters: [], waiting: 0 };
-  const locks = [{ ...lock, lease: OVERDUE, heldMs: null }];
+  const locks = [{ ...lock, heldMs: null, ...part }];
   fake.lastStream('leases.locks').push({ locks, checked: 1, leases: 1, isPartial: false });
+  return textOf;
+}
+
+test('stops the clock of a lock in an outage', async () => {
+  const lease = { ttl: 20, grantedTtl: 30 };
+  const textOf = openLock({ lease, leaseState: 'stopped' }, { health: 'unreachable' });
+  expect(await textOf('lock-outcome')).toMatch(/had 2\d s left at the last response/);
+  expect(await textOf('leases-say')).toContain('The clocks stopped');
+});
+
+test('shows that the lock of an overdue lease stays taken', async () => {
+  const textOf = openLock({ lease: OVERDUE, leaseState: 'overdue' });
   expect(await textOf('lock-outcome')).toContain(
     'until the server revokes it the lock stays taken',
   );

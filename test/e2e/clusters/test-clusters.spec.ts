@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { ROOT } from '../../support/cluster.ts';
 import { expect, goTo, healthy, screenshots, test } from '../fixtures.ts';
 
-test('the title bar pauses and resumes lease expiry', async ({ page, etcd3 }) => {
-  const toggle = page.getByRole('switch', { name: 'Pause lease expiry' });
+test('Leases pauses lease expiry, and the title bar resumes it', async ({ page, etcd3 }) => {
+  const toggle = page.getByTestId('lease-expiry');
+  await goTo(page, 'leases');
+  await expect(toggle).toBeHidden();
   await screenshots(page, 'lease-expiry-running');
-  await toggle.click();
-  await expect(toggle).toBeChecked();
+  await page.getByRole('button', { name: 'Pause lease expiry' }).click();
   await expect(toggle).toContainText('paused');
   await screenshots(page, 'lease-expiry-paused');
   const { ID } = await etcd3.leaseClient.leaseGrant({ TTL: 600 });
@@ -17,7 +18,7 @@ test('the title bar pauses and resumes lease expiry', async ({ page, etcd3 }) =>
   expect(await left()).toBeGreaterThan(597);
 
   await toggle.click();
-  await expect(toggle).not.toBeChecked();
+  await expect(toggle).toBeHidden();
   await expect.poll(left).toBeLessThan(599);
   await etcd3.leaseClient.leaseRevoke({ ID });
 });

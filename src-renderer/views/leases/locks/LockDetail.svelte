@@ -2,27 +2,28 @@
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import ExactText from '#components/ExactText.svelte';
+import KeyName from '#components/KeyName.svelte';
 import type { Contender } from '#contract/leases/locks.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatDuration, formatTtl, joinSentences } from '#lib/format.ts';
-import { remainingShare, wholeSeconds } from '../countdown.ts';
+import { formatLeft, remainingShare } from '../countdown.ts';
+import type { ShownState } from '../lease-item.ts';
 import { contenderName } from './contender-name.ts';
 import type { LockItem } from './locks-model.svelte.ts';
 import { locksMessages } from './messages.ts';
 
 interface Props {
   lock: LockItem;
-  /** The time left on the holder's lease; null without a lease and in a snapshot. */
+  /** The time left on the holder's lease; null without a lease and in a snapshot, and negative if overdue. */
   leftMs: number | null;
-  /** For how long the holder's lease has been overdue, or null. */
-  overdueSeconds: number | null;
+  state: ShownState;
   onrevoke: ((lease: string) => void) | null;
   onlease: (lease: string) => void;
 }
 
-const { lock, leftMs, overdueSeconds, onrevoke, onlease }: Props = $props();
+const { lock, leftMs, state, onrevoke, onlease }: Props = $props();
 const app = useApp();
 const access = useAccess();
 const w = useMessages(locksMessages);
@@ -50,7 +51,10 @@ const outcome = $derived(
 );
 
 const heading = $derived.by(() => {
-  if (overdueSeconds !== null) return w('overdueBy', { time: formatTtl(overdueSeconds, language) });
+  if (state === 'halted') return w('halted');
+  if (state === 'overdue') return w('overdueBy', { time: formatLeft(-(leftMs ?? 0), language) });
+  if (state === 'stopped') return w('hasStopped');
+  if (state === 'paused') return w('ifExpires');
   return w(lease !== null && leftMs === null ? 'ifExpires' : 'ifStops');
 });
 
@@ -62,17 +66,22 @@ function open({ key }: Contender): void {
 <section aria-label={lock.id} data-testid="lock-detail">
   <div class="body">
     <header>
-      <span class="mono name"><ExactText shown={lock.id} /></span>
+      <KeyName shown={lock.id} wrap />
       <CopyButton text={lock.id} label={w('copyName')} />
     </header>
     <h2 data-testid="lock-holder">{w(`head_${kind}`, { name: name.text })}</h2>
     <p class="sm dim">{about}</p>
 
-    <h3>{heading}</h3>
+    <h3 class:t-warn={state === 'stopped' || state === 'halted'}>{heading}</h3>
     <div data-testid="lock-outcome">
       {#if lease === null}
         <p class="sm">{w('noLease')}</p>
-      {:else if overdueSeconds !== null}
+      {:else if state === 'halted'}
+        <p class="sm dim">{w('haltedText', { time: formatLeft(leftMs, language) })}</p>
+      {:else if state === 'paused'}
+        <p class="sm">{outcome}</p>
+        <p class="sm dim">{w('paused')}</p>
+      {:else if state === 'overdue'}
         <div class="phases sm">
           <p><b>{w('untilRevoked')}</b> {w(`during_${kind}`)}</p>
           <p><b>{w('afterwards')}</b> {outcome}</p>
@@ -82,18 +91,18 @@ function open({ key }: Contender): void {
         <p class="sm">{outcome}</p>
         <p class="sm dim">{w('frozen', { ttl: formatTtl(lease.grantedTtl, language) })}</p>
       {:else}
-        <div class="line" class:stopped={lock.hasMissedRenewal} aria-hidden="true">
+        <div class="line" class:stopped={state === 'stopped'} aria-hidden="true">
           <span style:width="{TTL_WIDTH * remainingShare(leftMs, lease.grantedTtl)}%"></span>
           <span class:free={next === undefined}></span>
         </div>
         <div class="phases sm">
           <p>
-            <b>{w('during', { time: formatTtl(wholeSeconds(leftMs), language) })}</b>
+            <b>{w('during', { time: formatLeft(leftMs, language) })}</b>
             {w(`during_${kind}`)}
           </p>
           <p><b>{w('afterwards')}</b> {outcome}</p>
         </div>
-        {#if lock.hasMissedRenewal}
+        {#if state === 'stopped'}
           <p class="sm t-warn" data-testid="lock-overdue">
             {w('stoppedText', { time: formatDuration(lease.grantedTtl * 1_000 - leftMs, language) })}
           </p>
@@ -110,7 +119,7 @@ function open({ key }: Contender): void {
             <span class="xs" class:faint={position > 0} class:first={position === 0}>
               {position === 0 ? w(`first_${kind}`) : position}
             </span>
-            <span class="ell" class:med={source !== 'lease'}><ExactText shown={text} /></span>
+            <span class:med={source !== 'lease'}><ExactText shown={text} /></span>
             <span class="xs faint">
               {one.isForeign ? w('foreign') : w('revision', { revision: one.createRevision })}
             </span>
@@ -213,14 +222,13 @@ function open({ key }: Contender): void {
     align-items: center;
     gap: var(--s-2);
     width: 100%;
-    height: var(--h-row);
-    padding: 0;
+    min-height: var(--h-row);
+    padding: 2px 0;
     border: 0;
     border-bottom: 1px solid var(--line-1);
     background: none;
     font-size: var(--text-sm);
     text-align: left;
-    white-space: nowrap;
     cursor: pointer;
   }
   li button:hover {

@@ -1,26 +1,57 @@
 <script lang="ts">
-import Icon from '#components/Icon.svelte';
 import KeyName from '#components/KeyName.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import { formatLeaseId } from '#contract/leases/lease-id.ts';
-import { useApp, useMessages } from '#lib/context.ts';
-import { formatInteger, formatTtl } from '#lib/format.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
+import { widestName } from '#lib/text/key-folders.ts';
+import { namePx } from '#lib/text/key-width.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
-import { wholeSeconds } from '../countdown.ts';
+import { leasesMessages } from '../messages.ts';
+import StateLabel from '../StateLabel.svelte';
+import TimeLeft from '../TimeLeft.svelte';
 import { contenderName } from './contender-name.ts';
 import type { LockItem, LocksModel } from './locks-model.svelte.ts';
 import { locksMessages } from './messages.ts';
 
-const { model, nowMs }: { model: LocksModel; nowMs: number } = $props();
-const app = useApp();
+const { model }: { model: LocksModel } = $props();
 const w = useMessages(locksMessages);
+const lease = useMessages(leasesMessages);
 const scroll = useScroll('locks');
-const ID_CHARS = 6;
-let list: VirtualList | undefined = $state();
 
-const rows = $derived(model.visible);
+/** The widths of the columns with their gaps. The frame is the gutters, a glyph, the time left and the waiters. */
+const PX = { frame: 214, state: 112, kind: 68, gap: 12 };
+
+let list: VirtualList | undefined = $state();
+let listPx = $state(0);
+/** The rows that were shown when the pointer entered the list. They keep their places until it leaves. */
+let held = $state.raw<readonly LockItem[]>([]);
+
+const current = $derived(new Map(model.visible.map((lock) => [lock.id, lock])));
+const rows = $derived([
+  ...new Map([...held.map((lock) => [lock.id, lock] as const), ...current]).values(),
+]);
 const selected = $derived(rows.findIndex(({ id }) => id === model.chosenId));
+/** Other columns give way to the name, and then to the holder. The detail shows both. */
+const columns = $derived.by(() => {
+  const ownPx = namePx(widestName(rows.map(({ id }) => id)));
+  const holderPx =
+    namePx(widestName(rows.map(({ holder }) => contenderName(holder, w).text))) + PX.gap;
+  const freePx = listPx - PX.frame - ownPx;
+  const hasHolder = freePx >= holderPx;
+  const hasStateText = freePx >= (hasHolder ? holderPx : 0) + PX.state;
+  const hasKind = freePx >= holderPx + PX.state + PX.kind;
+  const names = hasHolder
+    ? `minmax(${ownPx}px, 1fr) minmax(${holderPx - PX.gap}px, 1fr)`
+    : 'minmax(0, 1fr)';
+  const tracks = `${names} ${hasKind ? '56px' : ''} ${hasStateText ? '124px' : '12px'} 72px 44px`;
+  return { hasHolder, hasStateText, hasKind, tracks };
+});
+
+$effect(() => {
+  void model.query;
+  held = [];
+});
 
 export function focus(): void {
   list?.focus();
@@ -29,69 +60,84 @@ export function focus(): void {
 function choose(index: number): void {
   model.chosenId = rows[index]?.id ?? model.chosenId;
 }
-
-/** The IDs that one member grants differ only at the end. */
-function shortLease({ holder }: LockItem): string {
-  const id = formatLeaseId(holder.lease ?? '0');
-  return w('leaseName', { id: `…${id.slice(-ID_CHARS)}` });
-}
-
-function expiry(lock: LockItem): string {
-  if (lock.lease === null) return w('never');
-  if (model.overdueSeconds(lock, nowMs) !== null) return w('overdue');
-  const leftMs = model.leftMs(lock, nowMs);
-  return leftMs === null ? '–' : formatTtl(wholeSeconds(leftMs), app.i18n.language);
-}
 </script>
 
-<VirtualList
-  {scroll}
-  bind:this={list}
-  count={rows.length}
-  label={w('title')}
-  active={selected}
-  {selected}
-  keyOf={(index) => rows[index]?.id ?? index}
-  testid="locks-list"
-  onactive={choose}
-  onopen={choose}
+<div
+  class="locks"
+  role="presentation"
+  style:--lock-tracks={columns.tracks}
+  bind:clientWidth={listPx}
+  onpointermove={() => {
+    if (held.length < rows.length) held = rows;
+  }}
+  onpointerleave={() => (held = [])}
 >
-  {#snippet heads()}
-    <div class="columns heads" role="row">
-      <ColumnHead label={w('colName')} />
-      <ColumnHead label={w('colKind')} />
-      <ColumnHead label={w('colHolder')} />
-      <ColumnHead label={w('colLeft')} numeric />
-      <ColumnHead label={w('colWaiting')} numeric />
-    </div>
-  {/snippet}
-  {#snippet row(index)}
-    {@const lock = rows[index]}
-    {#if lock}
-      {@const holder = contenderName(lock.holder, w)}
-      <div class="columns" data-testid="lock-row">
-        <span role="gridcell" title={lock.id}>
-          <KeyName shown={lock.id} above={rows[index - 1]?.id} below={rows[index + 1]?.id} />
-        </span>
-        <span role="gridcell" class="dim">{w(lock.kind)}</span>
-        <span role="gridcell" class="ell" class:dim={holder.source === 'lease'} title={holder.text}>
-          <KeyName shown={holder.source === 'lease' ? shortLease(lock) : holder.text} />
-        </span>
-        <span role="gridcell" class={['num left', lock.hasMissedRenewal ? 't-warn med' : 'dim']}>
-          {#if lock.hasMissedRenewal}<Icon name="alert" size={12} />{/if}{expiry(lock)}
-        </span>
-        <span role="gridcell" class="num" class:faint={lock.waiting === 0}>{formatInteger(lock.waiting)}</span>
+  <VirtualList
+    {scroll}
+    bind:this={list}
+    count={rows.length}
+    label={w('title')}
+    active={selected}
+    {selected}
+    keyOf={(index) => rows[index]?.id ?? index}
+    testid="locks-list"
+    onactive={choose}
+    onopen={choose}
+  >
+    {#snippet heads()}
+      <div class="columns heads" role="row">
+        <ColumnHead label={w('colName')} />
+        {#if columns.hasHolder}<ColumnHead label={w('colHolder')} />{/if}
+        {#if columns.hasKind}<ColumnHead label={w('colKind')} />{/if}
+        {#if columns.hasStateText}
+          <ColumnHead label={lease('colState')} />
+        {:else}
+          <span role="columnheader"><span class="sr-only">{lease('colState')}</span></span>
+        {/if}
+        <ColumnHead label={lease('colLeft')} numeric />
+        <ColumnHead label={w('colWaiting')} numeric />
       </div>
-    {/if}
-  {/snippet}
-</VirtualList>
+    {/snippet}
+    {#snippet row(index)}
+      {@const lock = rows[index]}
+      {#if lock}
+        {@const holder = contenderName(lock.holder, w)}
+        {@const state = model.stateOf(lock)}
+        <div class="columns" data-testid="lock-row">
+          <span role="gridcell" title={lock.id}><KeyName shown={lock.id} /></span>
+          {#if !current.has(lock.id)}
+            <span role="gridcell" class="faint rest">{w('free')}</span>
+          {:else}
+            {#if columns.hasHolder}
+              <span role="gridcell" class:dim={holder.source === 'lease'}><KeyName shown={holder.text} /></span>
+            {/if}
+            {#if columns.hasKind}<span role="gridcell" class="faint">{w(lock.kind)}</span>{/if}
+            {#if lock.lease === null}
+              <span role="gridcell" class="faint num both">{w('never')}</span>
+            {:else}
+              <StateLabel {state} isShort={!columns.hasStateText} />
+              <TimeLeft leftMs={model.leftMs(lock)} grantedTtl={lock.lease.grantedTtl} {state} hasMeter={false} />
+            {/if}
+            <span role="gridcell" class="num" class:faint={lock.waiting === 0}>{formatInteger(lock.waiting)}</span>
+          {/if}
+        </div>
+      {/if}
+    {/snippet}
+  </VirtualList>
+</div>
 
 <style>
+  .locks {
+    display: flex;
+    flex-direction: column;
+    flex: 1;
+    min-height: 0;
+  }
   .columns {
     display: grid;
-    grid-template-columns: minmax(0, 1.6fr) 64px minmax(0, 1fr) 88px 52px;
+    grid-template-columns: var(--lock-tracks);
     align-items: center;
-    column-gap: var(--s-3);
+    column-gap: 12px;
     height: 100%;
     padding: 0 var(--gutter);
     white-space: nowrap;
@@ -100,23 +146,13 @@ function expiry(lock: LockItem): string {
     min-width: 0;
   }
   .heads {
-    flex: none;
     height: 26px;
     border-bottom: 1px solid var(--line-1);
   }
-  .left {
-    display: flex;
-    align-items: center;
-    justify-content: flex-end;
-    gap: 4px;
+  .both {
+    grid-column: span 2;
   }
-  @container locks (max-width: 640px) {
-    .columns {
-      grid-template-columns: minmax(0, 1.4fr) minmax(0, 1fr) 76px 44px;
-      column-gap: var(--s-2);
-    }
-    .columns > :global(:nth-child(2)) {
-      display: none;
-    }
+  .rest {
+    grid-column: 2 / -1;
   }
 </style>

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import CommandButton from '#components/commands/CommandButton.svelte';
+import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
-import TextField from '#components/controls/TextField.svelte';
+import SearchField from '#components/controls/SearchField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -17,14 +17,13 @@ import { locksMessages } from './messages.ts';
 interface Props {
   model: LocksModel;
   cluster: ClusterSummary;
-  nowMs: number;
   search?: HTMLInputElement | undefined;
   /** Null if leases cannot be revoked on this cluster. */
   onrevoke: ((lease: string) => void) | null;
   onlease: (lease: string) => void;
 }
 
-let { model, cluster, nowMs, search = $bindable(), onrevoke, onlease }: Props = $props();
+let { model, cluster, search = $bindable(), onrevoke, onlease }: Props = $props();
 const t = useT();
 const w = useMessages(locksMessages);
 let rows: LockList | undefined = $state();
@@ -44,57 +43,53 @@ const { list } = $derived(model);
     text={isExample ? w('emptyText') : w(list.isPartial ? 'partial' : 'method')}
     testid="locks-empty"
   >
-    {#if isExample}<CommandButton label={w('example')} command={etcdctl(cluster, 'lock', '/locks/demo')} />{/if}
+    {#if isExample}<CommandLine command={etcdctl(cluster, 'lock', '/locks/demo')} testid="command" />{/if}
   </EmptyState>
 {:else}
-  {#if model.problem !== null}
-    <Notice tone="warn" testid="locks-stale">{w('stale', { error: errorText(model.problem) })}</Notice>
-  {/if}
+  <div class="bar">
+    <SearchField
+      bind:value={model.query}
+      bind:element={search}
+      label={w('search')}
+      placeholder={w('search')}
+      kbd="/"
+      width="320px"
+      testid="locks-search"
+      onkeydown={(event) => {
+        if (event.key === 'Escape') model.query = '';
+        else if (event.key === 'ArrowDown' || event.key === 'Enter') rows?.focus();
+      }}
+    />
+  </div>
   <div class="split beside">
     <div class="pane">
-      <div class="bar">
-        <TextField
-          bind:value={model.query}
-          bind:element={search}
-          label={w('search')}
-          hideLabel
-          placeholder={w('search')}
-          icon="search"
-          kbd="/"
-          mono
-          width="240px"
-          testid="locks-search"
-          onkeydown={(event) => {
-            if (event.key === 'Escape') model.query = '';
-            else if (event.key === 'ArrowDown' || event.key === 'Enter') rows?.focus();
-          }}
-        />
-      </div>
       {#if model.visible.length === 0}
         <EmptyState title={w('noMatch')} />
       {:else}
-        <LockList bind:this={rows} {model} {nowMs} />
+        <LockList bind:this={rows} {model} />
       {/if}
       <p class="method xs faint">{w('method')} {list.isPartial ? w('partial') : ''}</p>
     </div>
     {#if model.chosen !== null}
       {@const lock = model.chosen}
-      <LockDetail {lock} overdueSeconds={model.overdueSeconds(lock, nowMs)} leftMs={model.leftMs(lock, nowMs)} {onrevoke} {onlease} />
+      <LockDetail {lock} state={model.stateOf(lock)} leftMs={model.leftMs(lock)} {onrevoke} {onlease} />
     {:else}
       <p class="gone dim" role="status">{w('released', { name: model.chosenId ?? '' })}</p>
     {/if}
   </div>
+  {#if model.problem !== null}
+    <Notice tone="warn" testid="locks-stale">{w('stale', { error: errorText(model.problem) })}</Notice>
+  {/if}
 {/if}
 
 <style>
   .split {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) clamp(332px, 36%, 520px);
+    grid-template-columns: minmax(0, 1fr) clamp(332px, 35%, 480px);
     flex: 1;
     min-height: 0;
   }
   .pane {
-    container: locks / inline-size;
     display: flex;
     flex-direction: column;
     min-width: 0;

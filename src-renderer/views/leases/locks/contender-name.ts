@@ -2,6 +2,7 @@ import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { Contender } from '#contract/leases/locks.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import type { LockRole } from './locks-model.svelte.ts';
 import type { locksMessages } from './messages.ts';
 
 export interface ContenderName {
@@ -20,4 +21,14 @@ export function contenderName(
   const last = otherKey === null ? undefined : displayBytes(otherKey).split('/').findLast(Boolean);
   if (last !== undefined) return { text: last, source: 'otherKey' };
   return { text: w('leaseName', { id: formatLeaseId(lease ?? '0') }), source: 'lease' };
+}
+
+/** Describes a lease's place in the queue of a lock. */
+export function roleText(
+  { lock, position }: LockRole,
+  w: MessageLookup<typeof locksMessages.en>,
+): string {
+  return position === 0
+    ? w('holds', { name: lock.id })
+    : w('waits', { name: lock.id, n: position });
 }

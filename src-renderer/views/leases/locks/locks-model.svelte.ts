@@ -3,15 +3,16 @@ import { Task } from '#api/task.svelte.ts';
 import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
 import { displayBytes } from '#lib/bytes.ts';
-import { estimateEnd, remainingMs, secondsOverdue, signedSeconds } from '../countdown.ts';
+import { typedWords } from '#lib/text/search-words.ts';
+import { estimateEnd, signedSeconds } from '../countdown.ts';
+import type { LeaseClock } from '../lease-clock.svelte.ts';
+import type { ShownState } from '../lease-item.ts';
 
 export interface LockItem extends Lock {
   /** The name as display text. */
   id: string;
-  /** When the holder's lease expires, on the local clock; null without a lease and in a snapshot. */
+  /** When the holder's lease expires, on the local clock; null without a lease. */
   endMs: number | null;
-  /** The holder has missed a renewal. Clients renew after a third of the TTL, and this is set after half of it. */
-  hasMissedRenewal: boolean;
 }
 
 /** A lease's place in the queue of a lock; 0 for the holder. */
@@ -31,30 +32,23 @@ export class LocksModel {
   chosenId = $state<string | null>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  readonly #isLive: boolean;
+  readonly #clock: LeaseClock;
   readonly #nowMs: () => number;
 
-  constructor(client: ContractClient, clusterId: string, isLive: boolean, nowMs = Date.now) {
+  constructor(client: ContractClient, clusterId: string, clock: LeaseClock, nowMs = Date.now) {
     this.#client = client;
     this.#clusterId = clusterId;
-    this.#isLive = isLive;
+    this.#clock = clock;
     this.#nowMs = nowMs;
   }
 
-  /** The locks whose name, or a contender's value, lease or other key, contains the query. */
-  readonly visible: readonly LockItem[] = $derived.by(() => {
-    const query = this.query.trim().toLowerCase();
-    if (query === '') return this.items;
-    const matchesId = leaseIdMatcher(query);
-    const hasQuery = (text: string) => text.toLowerCase().includes(query);
-    const matches = ({ value, lease, otherKey }: Contender) =>
-      hasQuery(value.text) ||
-      (lease !== null && matchesId(lease)) ||
-      (otherKey !== null && hasQuery(displayBytes(otherKey)));
-    return this.items.filter(
-      ({ id, holder, waiters }) => hasQuery(id) || [holder, ...waiters].some(matches),
-    );
-  });
+  /** The locks that have every word of the query in their name, or in a contender's value, lease or other key. */
+  readonly visible: readonly LockItem[] = $derived.by(() =>
+    typedWords(this.query.toLowerCase()).reduce(
+      (items, word) => items.filter(matcherOf(word)),
+      this.items,
+    ),
+  );
 
   /** Null if the chosen lock has been released by everyone. Another lock must not take its place under the pointer. */
   readonly chosen: LockItem | null = $derived(
@@ -86,15 +80,13 @@ export class LocksModel {
     this.items = [];
   }
 
-  leftMs({ endMs }: LockItem, nowMs: number): number | null {
-    return endMs === null ? null : remainingMs(endMs, nowMs);
+  /** Returns the time left on the holder's lease; null without a lease and in a snapshot, and negative if overdue. */
+  leftMs({ endMs, lease }: LockItem): number | null {
+    return endMs === null || lease === null ? null : this.#clock.leftMs(endMs, lease);
   }
 
-  /** Returns for how many whole seconds the holder's lease has been overdue, or null if it is not. */
-  overdueSeconds({ endMs, lease }: LockItem, nowMs: number): number | null {
-    return endMs === null || lease?.overdueSeconds === undefined
-      ? null
-      : secondsOverdue(endMs, nowMs);
+  stateOf({ leaseState = 'unobserved' }: LockItem): ShownState {
+    return this.#clock.shownState(leaseState);
   }
 
   #take(list: LockList): void {
@@ -102,15 +94,21 @@ export class LocksModel {
     const before = new Map(this.items.map((item) => [item.id, item.endMs]));
     this.items = list.locks.map((lock) => {
       const id = displayBytes(lock.name);
-      const lease = this.#isLive ? lock.lease : null;
+      const { lease } = lock;
       const endMs =
         lease === null ? null : estimateEnd(before.get(id) ?? null, signedSeconds(lease), nowMs);
-      // The server rounds the TTL down, and a reading is a little old when it arrives.
-      const hasMissedRenewal =
-        lease !== null &&
-        (lease.overdueSeconds !== undefined || lease.ttl + 2 < lease.grantedTtl / 2);
-      return { ...lock, id, endMs, hasMissedRenewal };
+      return { ...lock, id, endMs };
     });
     this.chosenId ??= this.items[0]?.id ?? null;
   }
+}
+
+function matcherOf(word: string): (lock: LockItem) => boolean {
+  const matchesId = leaseIdMatcher(word);
+  const hasWord = (text: string) => text.toLowerCase().includes(word);
+  const matches = ({ value, lease, otherKey }: Contender) =>
+    hasWord(value.text) ||
+    (lease !== null && matchesId(lease)) ||
+    (otherKey !== null && hasWord(displayBytes(otherKey)));
+  return ({ id, holder, waiters }) => hasWord(id) || [holder, ...waiters].some(matches);
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Contender, Lock } from '#contract/leases/locks.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { LeaseTable } from '../lease-table.svelte.ts';
+import { LeaseClock } from '../lease-clock.svelte.ts';
 import { LocksModel } from './locks-model.svelte.ts';
 
 const contender = (lease: string): Contender => ({
@@ -21,11 +21,13 @@ const lock = (name: string, ttl: number, holder: string, waiter: string): Lock =
   holder: contender(holder),
   waiters: [contender(waiter)],
   lease: { ttl, grantedTtl: 60 },
+  leaseState: ttl < 30 ? 'stopped' : 'renewing',
 });
 
 function modelWith(isLive: boolean) {
   const fake = new FakeClient();
-  const model = new LocksModel(fake.client, 'c1', isLive, () => 0);
+  const clock = Object.assign(new LeaseClock(), { isFrozen: !isLive });
+  const model = new LocksModel(fake.client, 'c1', clock, () => 0);
   model.follow();
   const send = (...locks: Lock[]) =>
     fake.lastStream('leases.locks').push({ locks, checked: 2, leases: 2, isPartial: false });
@@ -33,12 +35,17 @@ function modelWith(isLive: boolean) {
   return { model, send };
 }
 
-test('a holder is overdue after half of its TTL, but never in a snapshot', () => {
-  expect(modelWith(true).model.items).toMatchObject([
-    { endMs: 40_000, hasMissedRenewal: false },
-    { endMs: 20_000, hasMissedRenewal: true },
-  ]);
-  expect(modelWith(false).model.items[1]).toMatchObject({ endMs: null, hasMissedRenewal: false });
+test('a holder has the state and the time left of its lease, but not in a snapshot', () => {
+  const seen = ({ model }: { model: LocksModel }) =>
+    model.items.flatMap((item) => [model.stateOf(item), model.leftMs(item)]);
+  expect(seen(modelWith(true))).toEqual(['renewing', 40_000, 'stopped', 20_000]);
+  expect(seen(modelWith(false))).toEqual(['frozen', null, 'frozen', null]);
+});
+
+test('the search takes words from the name and from any contender', () => {
+  const { model } = modelWith(true);
+  model.query = 'B2 /b';
+  expect(model.visible.map(({ id }) => id)).toEqual(['/b']);
 });
 
 test('the selection does not move to another lock when the chosen one is released', () => {
@@ -46,19 +53,4 @@ test('the selection does not move to another lock when the chosen one is release
   expect([model.chosen?.id, model.roles.get('b2')?.position]).toEqual(['/a', 0]);
   send(lock('/b', 20, 'b2', 'c3'));
   expect(model.chosen).toBeNull();
-});
-
-test('a lease counts as renewed when it refills, but not because of rounding', () => {
-  const table = new LeaseTable();
-  const read = (ttl: number, nowMs: number) => {
-    const row = { id: 'a1', ttl, grantedTtl: 60, keyCount: 0, firstKey: null, keepAlive: false };
-    table.take({ reset: false, added: 'a1', removed: [], rows: [row], total: 1 }, nowMs);
-    return table.items[0]?.renewal?.atMs;
-  };
-  expect([read(50, 0), read(50, 1_500), read(59, 10_000), read(58, 11_000)]).toEqual([
-    null,
-    null,
-    10_000,
-    10_000,
-  ]);
 });

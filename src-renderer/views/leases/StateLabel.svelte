@@ -1,0 +1,47 @@
+<script lang="ts">
+import Icon from '#components/Icon.svelte';
+import type { IconName } from '#components/icons.ts';
+import { useMessages } from '#lib/context.ts';
+import { type ShownState, toneOf } from './lease-item.ts';
+import { leasesMessages } from './messages.ts';
+
+interface Props {
+  state: ShownState;
+  /** Shows only a glyph, and nothing for an ordinary state. */
+  isShort?: boolean;
+}
+
+const { state, isShort = false }: Props = $props();
+const w = useMessages(leasesMessages);
+
+const GLYPHS: Partial<Record<ShownState, IconName>> = {
+  stopped: 'alert',
+  overdue: 'alert',
+  kept: 'refresh',
+  paused: 'pause',
+  halted: 'pause',
+  gone: 'close',
+};
+
+const tone = $derived(toneOf(state));
+const glyph = $derived(GLYPHS[state]);
+const text = $derived(w(`state_${state}`));
+</script>
+
+<span
+  role="gridcell"
+  class={['state', tone === 'plain' ? 'faint' : `t-${tone}`]}
+  title={text}
+  data-testid="lease-state"
+>
+  {#if isShort && glyph !== undefined}<Icon name={glyph} size={12} />{/if}
+  <span class={isShort ? 'sr-only' : 'ell'}>{text}</span>
+</span>
+
+<style>
+  .state {
+    display: flex;
+    align-items: center;
+    min-width: 0;
+  }
+</style>

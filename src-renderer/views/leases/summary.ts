@@ -1,0 +1,57 @@
+/** The sentences in the header of the view. */
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import type { LeaseTable } from './lease-table.svelte.ts';
+import type { LocksModel } from './locks/locks-model.svelte.ts';
+import type { locksMessages } from './locks/messages.ts';
+import type { leasesMessages } from './messages.ts';
+
+export interface Sentence {
+  text: string;
+  tone?: 'warn' | 'danger';
+}
+
+type Words = MessageLookup<typeof leasesMessages.en>;
+
+export function keysText(count: number, w: Words): string {
+  return count === 0 ? w('keyNone') : w('keyCount', { n: count });
+}
+
+/** Returns the totals, and then what needs attention. */
+export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
+  const { living, read, keysRead, keys, states } = table.counts;
+  if (living === 0) return [{ text: w('statusNone') }];
+  const n = table.total;
+  const areKeysKnown = keysRead === living && living >= n;
+  const text = areKeysKnown
+    ? w('statusSummary', { n, keys: keysText(keys, w) })
+    : w('statusLeases', { n });
+  const sentences: Sentence[] = [{ text }];
+  if (table.clock.isFrozen) return sentences;
+  const { stopped = 0, overdue = 0, renewing = 0, kept = 0 } = states;
+  if (overdue > 0) sentences.push({ text: w('statusOverdue', { n: overdue }), tone: 'danger' });
+  if (table.clock.isPaused) return [...sentences, { text: w('statusPaused'), tone: 'warn' }];
+  if (table.isPart) return [...sentences, { text: w('statusPart') }];
+  if (stopped > 0) sentences.push({ text: w('statusStopped', { n: stopped }), tone: 'warn' });
+  if (read < living) sentences.push({ text: w('statusReading', { count: read, total: living }) });
+  else if (renewing + kept === n) sentences.push({ text: w('statusRenewing', { n }) });
+  return sentences;
+}
+
+export function locksSummary(
+  locks: LocksModel,
+  l: MessageLookup<typeof locksMessages.en>,
+): Sentence[] {
+  const { list, items } = locks;
+  if (list === null) return [];
+  const waiting = items.reduce((sum, lock) => sum + lock.waiting, 0);
+  const states = items.map((lock) => locks.stateOf(lock));
+  const stopped = states.filter((state) => state === 'stopped').length;
+  const overdue = states.filter((state) => state === 'overdue').length;
+  const sentences: Sentence[] = [];
+  if (items.length > 0) sentences.push({ text: l('summary', { held: items.length, waiting }) });
+  if (overdue > 0) sentences.push({ text: l('overdue', { n: overdue }), tone: 'danger' });
+  if (stopped > 0) sentences.push({ text: l('stopped', { n: stopped }), tone: 'warn' });
+  const { checked, leases } = list;
+  if (checked < leases) sentences.push({ text: l('checking', { checked, leases }) });
+  return sentences;
+}

@@ -1,5 +1,6 @@
 <script lang="ts">
 import {
+  foldersOf,
   type KeyRun,
   lastSegmentStart,
   layoutKey,
@@ -30,6 +31,9 @@ interface Props {
 /** Draws a key. If it does not fit, it is cut as key-parts.ts describes, but its text stays complete. */
 const { shown, prefix = '', marks = [], wrap = false, visible, above, below }: Props = $props();
 
+/** A wrapped key breaks between its folders, and inside one only if that is longer than this. */
+const UNBROKEN_CHARS = 28;
+
 const omitted = $derived(omittedLength(shown, prefix));
 const name = $derived(shown.slice(omitted));
 const runs = $derived.by(() => {
@@ -58,7 +62,9 @@ $effect(() => (visible === undefined && !wrap ? addName(name) : undefined));
 {#if wrap}
   {@const last = lastSegmentStart(shown)}
   <bdi class="mono wrap" dir="ltr" data-key-name
-    ><span class="dimmed"><ExactText {shown} to={last} /></span><span class="last"
+    >{#each foldersOf(shown) as [from, to] (from)}<span class="dimmed" class:nowrap={to - from <= UNBROKEN_CHARS}
+        ><ExactText {shown} {from} {to} /></span
+      ><wbr />{/each}<span class="last"
       ><ExactText {shown} from={last} /></span
     ></bdi
   >

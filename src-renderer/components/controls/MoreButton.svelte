@@ -12,11 +12,20 @@ interface Props {
   note?: string | null;
   testid: string;
   onopen?: () => void;
+  /** The button, to which an item can attach a popover. */
+  element?: HTMLButtonElement | undefined;
 }
 
-const { label, size = 'md', items, note = null, testid, onopen }: Props = $props();
+let {
+  label,
+  size = 'md',
+  items,
+  note = null,
+  testid,
+  onopen,
+  element = $bindable(),
+}: Props = $props();
 
-let button: HTMLButtonElement | undefined = $state();
 let isOpen = $state(false);
 </script>
 
@@ -27,7 +36,7 @@ let isOpen = $state(false);
   haspopup="menu"
   expanded={isOpen}
   {testid}
-  bind:element={button}
+  bind:element
   onclick={() => {
     onopen?.();
     isOpen = !isOpen;
@@ -35,7 +44,7 @@ let isOpen = $state(false);
 />
 <Menu
   open={isOpen}
-  anchor={button}
+  anchor={element}
   {label}
   items={isOpen ? items() : []}
   {note}

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';
-import { lastSegmentStart, layoutKey, omittedLength } from './key-parts.ts';
+import { foldersOf, lastSegmentStart, layoutKey, omittedLength } from './key-parts.ts';
 import { cellsOf } from './key-width.ts';
 
 /** Returns what is visible at a width, by the rules of KeyName's styles. */
@@ -148,6 +148,15 @@ test('dims the folder, except for matches', () => {
     'dimmed 8',
     'plain 9',
   ]);
+});
+
+test.each([
+  ['/app//db/host', ['/app//', 'db/']],
+  ['app:db:host', ['app:', 'db:']],
+  ['/host/', ['/']],
+  ['host', []],
+])('%s wraps after %j', (key, folders) => {
+  expect(foldersOf(key).map((span) => key.slice(...span))).toEqual(folders);
 });
 
 test('omits the complete folders of a prefix, but never the entire key', () => {

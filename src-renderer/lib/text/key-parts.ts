@@ -70,13 +70,21 @@ export function lastSegmentStart(key: string, separator = separatorOf(key)): num
   return key.slice(0, -1).lastIndexOf(separator) + 1;
 }
 
+/** Returns the ranges of the folders before the last segment, each with its separator. */
+export function foldersOf(key: string): Span[] {
+  const folders = key.slice(0, lastSegmentStart(key));
+  const pattern = separatorOf(key) === '/' ? /\/*[^/]+\/+|\/+/g : /:*[^:]+:+|:+/g;
+  return [...folders.matchAll(pattern)].map(({ 0: text, index }) => [index, index + text.length]);
+}
+
 /**
- * Returns the length of the complete folders of `prefix`, which a list need not repeat. It is never the entire key. A
- * prefix that ends with punctuation counts as a folder, because the user can choose the separator.
+ * Returns the length of the complete folders of `prefix`, which a list need not repeat. It is never the entire key. In
+ * a key without slashes, any punctuation can end a folder, because the user can choose the separator.
  */
 export function omittedLength(key: string, prefix: string): number {
   if (!key.startsWith(prefix)) return 0;
-  if (prefix.length < key.length && /[^\p{L}\p{N}]$/u.test(prefix)) return prefix.length;
+  const isFolder = !key.includes('/') && /[^\p{L}\p{N}]$/u.test(prefix);
+  if (isFolder && prefix.length < key.length) return prefix.length;
   return lastSegmentStart(key.slice(0, prefix.length + 1), separatorOf(key));
 }
 

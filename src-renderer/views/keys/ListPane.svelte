@@ -6,7 +6,6 @@ import Divider from '#components/Divider.svelte';
 import Notice from '#components/Notice.svelte';
 import type { Anchor } from '#components/overlays/Popover.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
-import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -18,10 +17,11 @@ import FlatList from './list/FlatList.svelte';
 import ListEmpty from './list/ListEmpty.svelte';
 import ListHeads from './list/ListHeads.svelte';
 import ListToolbar from './list/ListToolbar.svelte';
-import { type Columns, DEFAULT_SHARE } from './list/list-mode.svelte.ts';
+import { type ColumnWishes, layoutColumns, listShare } from './list/list-layout.ts';
 import type { Viewport } from './list/live/shown-spans.ts';
 import { useLiveList } from './list/live/use-live-list.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
+import { BLOCK_ROWS, nearbyFlatRows, nearbyTreeRows } from './list/nearby-rows.ts';
 import ReadableBar from './list/ReadableBar.svelte';
 import RowMenu from './list/RowMenu.svelte';
 import type { RowCommands } from './list/row-commands.ts';
@@ -29,6 +29,7 @@ import { type RowTarget, scopeOf } from './list/row-target.ts';
 import SelectionBar from './list/SelectionBar.svelte';
 import TreeList from './list/TreeList.svelte';
 import { keysMessages } from './messages.ts';
+import type { Query } from './search/query.ts';
 import ScanStatus from './search/ScanStatus.svelte';
 
 interface Props {
@@ -49,12 +50,10 @@ const { browser, tree, mode } = $derived(model);
 const { pages, results } = $derived(browser);
 const { scan } = $derived(results);
 
-/** Beside an open key, a list below these widths drops its numbers, and then its values. */
-const NARROW_PX = 600;
-const MIN_VALUES_PX = 360;
-
 let root: HTMLElement | undefined = $state();
+/** Zero until the view is displayed. */
 let widthPx = $state(0);
+let splitPx = $state(0);
 let toolbar: ListToolbar | undefined = $state();
 let list: FlatList | TreeList | undefined = $state();
 /** Set when the focus is to move from the search box to the list, which it does once the rows have loaded. */
@@ -71,28 +70,41 @@ const isTree = $derived(
     results.order === null &&
     scan.hits.length === 0,
 );
-/** In a narrow list the keys need the space, and the detail pane shows the numbers of the open key. */
-const isNarrow = $derived(isOpen && widthPx < NARROW_PX);
-const columns = $derived<Columns>({
-  value:
-    (mode.columns.value && !(isOpen && widthPx < MIN_VALUES_PX)) ||
-    (results.query.inValues && scan.plan?.inValues === true),
-  size: !isTree && mode.columns.size && (!isNarrow || results.order?.by === 'size'),
-  modRevision: model.hasRevisions && (!isNarrow || results.order?.by === 'modRevision'),
-  version: model.hasRevisions && !isTree && !isOpen,
-});
-const template = $derived(
-  [
-    '14px minmax(0, 3fr)',
-    columns.value && 'minmax(0, 2fr)',
-    isTree && '72px',
-    columns.size && '64px',
-    columns.modRevision && '72px',
-    columns.version && '56px',
-  ]
-    .filter(Boolean)
-    .join(' '),
+const block = $derived(Math.floor(viewport.from / BLOCK_ROWS));
+const nearby = $derived(
+  isTree ? nearbyTreeRows(tree.rows, block) : nearbyFlatRows(results, block, mode.separator),
 );
+
+let widest = { keyPx: 0, folderPx: 0 };
+let widestOf: { query: Query; isTree: boolean } | undefined;
+/** The widths only grow until the next search, so that they do not change back and forth while the rows scroll. */
+const needs = $derived.by(() => {
+  const { query } = results;
+  const { keyPx, folderPx } = nearby;
+  if (keyPx === 0) return widest;
+  if (widestOf?.query !== query || widestOf.isTree !== isTree) widest = { keyPx, folderPx };
+  widestOf = { query, isTree };
+  widest = { keyPx: Math.max(keyPx, widest.keyPx), folderPx: Math.max(folderPx, widest.folderPx) };
+  return widest;
+});
+const wishes = $derived<ColumnWishes>({
+  ...needs,
+  // The detail pane shows the numbers of the open key.
+  wanted: {
+    value: mode.columns.value,
+    size: mode.columns.size && !isTree,
+    modRevision: model.hasRevisions && !isOpen,
+    version: model.hasRevisions && !isOpen && !isTree,
+  },
+  required: [
+    ...(results.query.inValues && scan.plan?.inValues ? (['value'] as const) : []),
+    ...(results.order === null ? [] : [results.order.by]),
+  ],
+  isTree,
+});
+const { columns, template } = $derived(layoutColumns(widthPx || Number.POSITIVE_INFINITY, wishes));
+const neededShare = $derived(listShare(splitPx, wishes));
+const share = $derived(mode.share ?? neededShare);
 const isCompacted = $derived(
   pages.problem !== null && asCallError(pages.problem).code === 'Compacted',
 );
@@ -205,16 +217,16 @@ const commands: RowCommands = {
 <svelte:document bind:visibilityState={visibility} />
 
 {#snippet heads()}
-  <ListHeads {mode} {isTree} countsChildren={model.readsLevels} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
+  <ListHeads {isTree} countsChildren={model.readsLevels} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
 {/snippet}
 
 <div class="browser" hidden={model.place !== 'list'}>
-  <ListToolbar bind:this={toolbar} {model} hasTransactions={can(cluster, 'transactions')} {refusal} onenter={enter} onleave={focus} />
+  <ListToolbar bind:this={toolbar} {model} onenter={enter} onleave={focus} />
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />
   {/if}
-  <div class="split" class:beside={isOpen} style:--share="{mode.share * 100}%" onclickcapture={finishDoubleClick}>
-    <section bind:this={root} bind:clientWidth={widthPx} class="pane" style:--key-columns={template} aria-label={w('listLabel')}>
+  <div bind:clientWidth={splitPx} class="split" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
+    <section bind:this={root} bind:clientWidth={widthPx} class="pane" class:selecting={browser.markedCount > 0} style:--key-columns={template} aria-label={w('listLabel')}>
       {#if pages.problem !== null && pages.loaded && !(isCompacted && browser.past !== null)}
         <Notice tone="warn" testid="keys-stale">
           {#if isCompacted}{w('compacted', { revision: pages.revision })}
@@ -228,11 +240,11 @@ const commands: RowCommands = {
         </Notice>
       {/if}
       {#if results.count === 0}
-        <ListEmpty {model} reach={cluster} {refusal} />
+        <ListEmpty {model} {cluster} {refusal} />
       {:else if isTree}
         <TreeList bind:this={list} {heads} {model} {columns} {commands} {onviewport} />
       {:else}
-        <FlatList bind:this={list} {heads} {model} {columns} {commands} {onviewport} />
+        <FlatList bind:this={list} {heads} {model} {columns} groups={nearby.groups} {commands} {onviewport} />
       {/if}
       {#if scan.plan !== null}<ScanStatus {results} plan={scan.plan} />{/if}
       {#if browser.markedCount > 0}<SelectionBar {model} {cluster} {refusal} />{/if}
@@ -241,10 +253,10 @@ const commands: RowCommands = {
     <div class="detail" hidden={!isOpen}>{@render children()}</div>
     {#if isOpen}
       <Divider
-        share={mode.share}
-        usual={DEFAULT_SHARE}
+        {share}
+        usual={neededShare}
         label={listMessages('divider')}
-        onchange={(share) => mode.setShare(share)}
+        onchange={(chosen) => mode.setShare(chosen === neededShare ? null : chosen)}
       />
     {/if}
   </div>
@@ -269,6 +281,8 @@ const commands: RowCommands = {
     min-height: 0;
   }
   .pane {
+    /* The checkboxes are in the gutter. */
+    --gutter: 24px;
     overflow: hidden;
   }
   .split,
@@ -286,9 +300,36 @@ const commands: RowCommands = {
     display: none;
   }
   .pane :global(.key-columns) {
+    display: grid;
     grid-template-columns: var(--key-columns);
+    align-items: center;
     column-gap: var(--s-3);
-    padding: 0 var(--s-4) 0 var(--gutter);
+    height: 100%;
+    padding: 0 var(--s-5) 0 var(--gutter);
+  }
+  .pane :global(.key-columns > *) {
+    min-width: 0;
+  }
+  .pane :global(.key-columns > .select) {
+    position: absolute;
+    inset-block: 0;
+    left: 0;
+    display: flex;
+    opacity: 0;
+  }
+  .pane :global(.select label) {
+    justify-content: center;
+    width: var(--gutter);
+  }
+  .selecting :global(.key-columns > .select),
+  .pane :global(.key-columns:hover > .select),
+  .pane :global(:focus-visible .active .select) {
+    opacity: 1;
+  }
+  @media (hover: none) {
+    .pane :global(.key-columns > .select) {
+      opacity: 1;
+    }
   }
   .pane :global(.key-columns.changed:not(.deleted)) {
     background: var(--ok-soft);
@@ -297,10 +338,5 @@ const commands: RowCommands = {
   .pane :global(.key-columns.deleted .mono) {
     color: var(--fg-3);
     text-decoration: line-through;
-  }
-  /* The previous value stays until the new one has been read, but not for long. */
-  .pane :global(.key-columns .previous) {
-    visibility: hidden;
-    transition: visibility 0s 2s;
   }
 </style>

@@ -2,8 +2,6 @@
 import type { Messages } from '#lib/i18n/catalogue.ts';
 
 const en = {
-  statusCount: { one: '1 key', other: '{n} keys' },
-  statusMatches: { one: '1 match', other: '{n} matches' },
   statusLevels: 'Folders are read when you open them',
   copyTo: 'Copy to…',
   gone: 'It was listed but no longer exists.',
@@ -34,8 +32,6 @@ const en = {
 export const keysStoreMessages: Messages<typeof en> = {
   en,
   zh: {
-    statusCount: '{n} 个键',
-    statusMatches: '{n} 个匹配项',
     statusLevels: '文件夹在展开时才读取',
     copyTo: '复制到…',
     gone: '该键曾被列出，但现已不存在。',

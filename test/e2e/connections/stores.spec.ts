@@ -74,12 +74,13 @@ test('reads only the expanded levels of a ZooKeeper tree', inFull, async ({ page
     expect((await received()) - before).toBeLessThan(1_000);
 
     await page.getByTestId('find-run').click();
-    await expect(page.getByTestId('find-status')).toHaveText('1 other match');
-    await expect(page.getByTestId('keys-say')).toHaveText('3,001 keys');
+    await expect(page.getByTestId('keys-say')).toHaveText(
+      '3,001 keys start with /wide/, and 1 other matches.',
+    );
     await page.getByTestId('keys-search').fill('');
     await expect(counts).toHaveText(['1', '1']);
     await page.getByRole('radio', { name: 'List' }).click();
-    await expect(page.getByTestId('keys-say')).toHaveText('3,005 keys');
+    await expect(page.getByTestId('keys-say')).toHaveText('3,005 keys.');
   } finally {
     await server.dispose();
   }

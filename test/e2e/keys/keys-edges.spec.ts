@@ -28,7 +28,7 @@ onEachKind('the key list of', () => {
 
     await client.put('/one', 'value');
     await expect(rows).toHaveCount(1);
-    await expect(page.getByTestId('keys-say')).toContainText('1 key at revision');
+    await expect(page.getByTestId('keys-say')).toHaveText('1 key.');
 
     await client.put(LONG_KEY, 'of a long key');
     await rows.filter({ hasText: '/long/' }).click();

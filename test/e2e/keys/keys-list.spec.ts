@@ -8,10 +8,12 @@ import {
   goTo,
   healthy,
   inShell,
+  putMany,
   runCode,
   screenshots,
   test,
 } from '../fixtures.ts';
+import { readKeyNames } from '../key-names.ts';
 
 /** More entries than fit in one page of a folder. */
 const MANY = 450;
@@ -83,12 +85,19 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
   await expect(tree).toBeVisible();
 
   // Another separator gives different folders, and the choice survives a reload.
+  const openSeparator = async () => {
+    await page.getByTestId('keys-more').click();
+    await page.getByTestId('menu-separator').click();
+  };
+  await openSeparator();
   await page.getByTestId('keys-separator').fill('y');
   await page.getByTestId('keys-separator').press('Enter');
+  await expect(page.getByTestId('keys-more')).toBeFocused();
   await expect(row('/many')).toBeVisible();
   await page.reload();
   await healthy(page);
   await goTo(page, 'keys');
+  await openSeparator();
   await expect(page.getByTestId('keys-separator')).toHaveValue('y');
   await page.getByTestId('keys-separator').fill('/');
   await page.getByTestId('keys-separator').press('Enter');
@@ -179,7 +188,7 @@ async function arrange(page: Page, client: Etcd3): Promise<void> {
   await page.getByTestId('keys-more').click();
   await page.getByTestId('menu-column-size').click();
   await expect(rows).toHaveText([/production.*xxx.*300\sB/s, /staging.*short.*5\sB/s]);
-  await list.getByRole('button', { name: 'Mod rev' }).click();
+  await list.getByRole('button', { name: 'Revision' }).click();
   await expect(rows).toHaveText([/staging/, /production/]);
   await list.getByRole('button', { name: 'Size' }).click();
   await expect(rows).toHaveText([/production/, /staging/]);
@@ -187,7 +196,7 @@ async function arrange(page: Page, client: Etcd3): Promise<void> {
   const full = await width();
   await rows.last().click();
   await page.keyboard.press('s');
-  await expect.poll(width).toBeCloseTo(full / 2, -1);
+  await expect.poll(width).toBeLessThan(full * 0.56);
   await page.getByTestId('divider').hover();
   await page.mouse.down();
   await page.mouse.move(((await list.boundingBox())?.x ?? 0) + full * 0.6, 400);
@@ -199,7 +208,8 @@ async function arrange(page: Page, client: Etcd3): Promise<void> {
 
   await page.reload();
   await healthy(page);
-  await page.getByTestId('keys-bookmarks').click();
+  await page.getByTestId('keys-more').click();
+  await page.getByTestId('menu-bookmarks').click();
   await expect(page.getByTestId('keys-recent')).toContainText('staging');
   expect(await stumbles(page, '[data-testid=keys-view]')).toEqual([]);
   await page.getByTestId('keys-starred').getByRole('button').first().click();
@@ -215,4 +225,37 @@ test.describe('keys', () => {
   test('are browsed as a tree', ({ page, etcd3 }) => browseAsTree(page, etcd3));
   test('can be listed by range, selected, and copied from the row menu', ({ page, etcd3 }) =>
     workOnRows(page, etcd3));
+});
+
+test('a folder is written once and stays on top, and long names are cut differently', async ({
+  page,
+  target: { client },
+}) => {
+  const folder = '/config/production/eu-west-1/notification-dispatcher/';
+  const nameOf = (i: number) => `circuit-breaker-thresholds-for-upstream-${10_000 + i}`;
+  await putMany(client, 60, (i) => [folder + nameOf(i), 'v']);
+  for (const middle of 'AB')
+    await client.put(`/a/${'x'.repeat(500)}${middle}${'y'.repeat(500)}`, 'v');
+  await page.setViewportSize({ width: 1_280, height: 800 });
+  await goTo(page, 'keys');
+  const list = page.getByTestId('keys-list');
+  await page
+    .getByTestId('key-row')
+    .filter({ hasText: nameOf(0) })
+    .click();
+  await expect(page.getByTestId('key-name')).toContainText(nameOf(0));
+  await expect(page.getByTestId('folder-row')).toHaveText(`${folder} 60 keys`);
+  const names = await readKeyNames(page.getByTestId('key-row'));
+  expect(names.slice(0, 3).map(({ text }) => text)).toEqual([
+    expect.stringMatching(/….*A.*…y+$/),
+    expect.stringMatching(/….*B.*…y+$/),
+    nameOf(0),
+  ]);
+  expect(names.filter(({ isClipped }) => isClipped)).toEqual([]);
+
+  await list.press('End');
+  await expect(page.getByTestId('stuck-heading')).toContainText(folder);
+  await expect(page.getByTestId('key-row').filter({ hasText: nameOf(59) })).toBeInViewport({
+    ratio: 0.9,
+  });
 });

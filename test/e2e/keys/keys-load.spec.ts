@@ -114,9 +114,9 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
       await page.getByTestId('keys-kind').getByRole('radio').first().click();
       // Beside an open key the list is too narrow for its revision column.
       await page.getByTestId('keys-list').press('Escape');
-      await expect(page.getByRole('columnheader', { name: 'Mod rev' })).toBeVisible();
+      await expect(page.getByRole('columnheader', { name: 'Revision' })).toBeVisible();
       const enter = `press('keys-search', 'Enter')`;
-      const isDone = `one('find-status')?.dataset.state === 'done'`;
+      const isDone = `one('keys-say').dataset.scan === 'done'`;
       await measure(
         'sort by revision',
         `one('keys-list').querySelector('[aria-sort] button').click()`,

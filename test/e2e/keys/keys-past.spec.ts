@@ -34,7 +34,7 @@ test.describe('browsing a past revision', () => {
       await expect(page.getByTestId('keys-new')).toBeDisabled();
       await expect(page.getByTestId('past-revision')).toBeFocused();
       await page.keyboard.type(String(then));
-      await expect(page.getByTestId('keys-say')).toContainText(`as of revision ${shown(then)}`);
+      await expect(page.getByTestId('keys-say')).toContainText(`At revision ${shown(then)}:`);
       await expect(rows).toHaveText([/\/past\/a/, /\/past\/b/, /\/past\/c/]);
       await rows.filter({ hasText: '/past/a' }).click();
       await expect(page.getByTestId('value-pane')).toContainText('first a');
@@ -84,7 +84,7 @@ test.describe('browsing a past revision', () => {
       await expect(page.getByTestId('past-compacted')).toContainText(shown(then));
       await expect(page.getByTestId('past-earliest')).toContainText(shown(newest));
       await page.getByTestId('past-earliest').click();
-      await expect(page.getByTestId('keys-say')).toContainText(`as of revision ${shown(newest)}`);
+      await expect(page.getByTestId('keys-say')).toContainText(`At revision ${shown(newest)}:`);
       await expect(rows).toHaveCount(4);
       // Move the focus away from any control.
       await page.getByTestId('keys-say').click();

@@ -21,7 +21,9 @@ test.describe('key search', () => {
     // Words match anywhere, in any order and case, without Enter.
     await text.fill('/0000 USERS');
     await expect(hits).toHaveCount(3);
-    expect((await hits.first().locator('mark').allTextContents()).join('')).toBe('Users/0000');
+    await expect(page.getByTestId('keys-say')).toHaveText('3 of 5,000 match.');
+    await expect(page.getByTestId('folder-row').locator('mark')).toHaveText('Users/');
+    await expect(hits.first().locator('mark')).toHaveText('0000');
 
     // Keys that start with the text come first, and only those are the scope of the menu.
     await client.put('carts/0000', 'x');
@@ -126,7 +128,7 @@ test.describe('key search', () => {
       const hits = page.getByTestId('key-row');
       // Until the search finishes, Esc would only cancel it.
       const isDone = () =>
-        expect(page.getByTestId('find-status')).toHaveAttribute('data-state', 'done');
+        expect(page.getByTestId('keys-say')).toHaveAttribute('data-scan', 'done');
       await page.keyboard.press('Control+k');
       await page.keyboard.type('ments/lim');
       // The search is the only option, because no prefix matches.
@@ -139,7 +141,7 @@ test.describe('key search', () => {
       // Esc clears the box and then leaves it, so letters are shortcuts again.
       await page.keyboard.press('/');
       await page.keyboard.press('Escape');
-      await expect(page.getByTestId('keys-say')).toContainText('1 key at');
+      await expect(page.getByTestId('keys-say')).toHaveText('1 key.');
       await page.keyboard.press('Escape');
       await page.keyboard.press('t');
       await expect(page.getByTestId('keys-tree')).toBeFocused();

@@ -1,8 +1,10 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
+import FolderRow from '#components/lists/FolderRow.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import { displayBytes, equalBytes } from '#lib/bytes.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
+import { type FolderGroup, groupAt } from '#lib/text/key-folders.ts';
 import type { Span } from '#lib/text/key-parts.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
@@ -11,33 +13,29 @@ import KeyRowCells from './KeyRowCells.svelte';
 import type { Columns } from './list-mode.svelte.ts';
 import type { Viewport } from './live/shown-spans.ts';
 import { useMarkLimit } from './mark-limit.ts';
+import { keysListMessages } from './messages.ts';
+import { textOf } from './nearby-rows.ts';
 import { onRowKey, type RowCommands, targetOf } from './row-commands.ts';
 
 interface Props {
   heads: Snippet;
   model: KeysModel;
   columns: Columns;
+  groups: readonly FolderGroup[];
   commands: RowCommands;
   onviewport: (viewport: Viewport) => void;
 }
 
-const { heads, model, columns, commands, onviewport }: Props = $props();
+const { heads, model, columns, groups, commands, onviewport }: Props = $props();
 const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysListMessages);
 const { browser } = $derived(model);
 const { results, opened } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
 
 let visible = $state.raw({ from: 0, to: 0 });
-
-/** The text that the rows need not repeat. The typed prefix stays if other matches follow its keys. */
-const omitted = $derived.by(() => {
-  const { folder, query, scan } = results;
-  if (folder !== '') return folder;
-  const hasOthers = scan.hits.length > 0 && scan.plan?.terms.length !== 0;
-  return hasOthers || query.listed.rangeEnd !== undefined ? '' : displayBytes(query.listed.prefix);
-});
 
 const selected = $derived.by(() => {
   const { key } = opened;
@@ -57,16 +55,10 @@ $effect(() => {
   if (jumpedTo !== null) untrack(() => list?.reveal(jumpedTo));
 });
 
-function textAt(index: number): string | undefined {
-  const row = results.row(index);
-  return row === undefined ? undefined : displayBytes(row.key);
-}
-
 const visibleKeys = $derived(
-  Array.from(
-    { length: visible.to - visible.from },
-    (_, i) => textAt(visible.from + i) ?? [],
-  ).flat(),
+  Array.from({ length: visible.to - visible.from }, (_, i) => results.row(visible.from + i) ?? [])
+    .flat()
+    .map(textOf),
 );
 
 function marksAt(index: number, shown: string): Span[] {
@@ -74,6 +66,13 @@ function marksAt(index: number, shown: string): Span[] {
   if (plan === null || results.scan.hits.length === 0) return [];
   if (plan.isRegex) return matchSpans(shown, results.hit(index)?.inKey ?? null);
   return wordSpans(shown, plan.terms, results.folder.length);
+}
+
+/** Returns the matches in a folder that all its rows have. A pattern can match differently in each. */
+function folderMarks({ from, folder }: FolderGroup): Span[] {
+  const first = results.row(from);
+  if (first === undefined || results.query.isRegex) return [];
+  return marksAt(from, textOf(first)).filter(([start]) => start < folder.length);
 }
 
 function onrange(from: number, to: number): void {
@@ -123,6 +122,8 @@ function onkey(event: KeyboardEvent, index: number): void {
 <VirtualList
   bind:this={list}
   {heads}
+  {groups}
+  lined={false}
   active={browser.cursor}
   count={results.count}
   label={viewMessages('listLabel')}
@@ -146,38 +147,30 @@ function onkey(event: KeyboardEvent, index: number): void {
   {onkey}
   {onrange}
 >
+  {#snippet heading(group)}
+    <FolderRow folder={group.folder} count={group.count === null ? null : w('keys', { n: group.count })} marks={folderMarks(group)} />
+  {/snippet}
   {#snippet row(index)}
     {@const item = results.row(index)}
     {#if item}
-      {@const shown = displayBytes(item.key)}
+      {@const shown = textOf(item)}
+      {@const group = groupAt(groups, index)}
       <KeyRowCells
         {model}
         row={item}
-        name={{
-          shown,
-          prefix: omitted,
-          above: textAt(index - 1),
-          below: textAt(index + 1),
-          visible: visibleKeys,
-          marks: marksAt(index, shown),
-        }}
+        name={{ shown, prefix: group?.folder, visible: visibleKeys, marks: marksAt(index, shown) }}
         {columns}
         inValue={results.hit(index)?.inValue ?? null}
-        startsMatches={index > 0 && index === results.listedCount}
+        startsSection={group === undefined && index > 0 && (index === results.listedCount || groupAt(groups, index - 1) !== undefined)}
         onmark={() => mark(index)}
       />
     {:else}
-      <div class="missing key-columns"><span></span><i></i></div>
+      <div class="missing key-columns"><i></i></div>
     {/if}
   {/snippet}
 </VirtualList>
 
 <style>
-  .missing {
-    display: grid;
-    align-items: center;
-    height: 100%;
-  }
   .missing i {
     width: 55%;
     height: 8px;

@@ -4,7 +4,8 @@ import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import type { ClientSettings } from '#contract/clusters/summary.ts';
+import SampleButton from '#components/sample/SampleButton.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayShort, typedBytes } from '#lib/bytes.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -18,17 +19,18 @@ import { keysListMessages } from './messages.ts';
 
 interface Props {
   model: KeysModel;
-  reach: ClientSettings;
+  cluster: ClusterSummary;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
 }
 
 /** Shows the loading, error or empty state in place of the rows. */
-const { model, reach, refusal }: Props = $props();
+const { model, cluster, refusal }: Props = $props();
 const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 const searchMessages = useMessages(keysSearchMessages);
+const PREFIX_CHARS = 200;
 const { browser } = $derived(model);
 const { pages, results } = $derived(browser);
 const { scan } = $derived(results);
@@ -41,6 +43,10 @@ const isLoading = $derived(
   browser.isTyping || results.isAwaited || (!pages.loaded && !model.access.isLoaded),
 );
 const isStoreEmpty = $derived(pages.loaded && isEveryKey(pages.listed));
+/** The typed folder, if it is known to have no keys. */
+const emptyFolder = $derived(
+  results.query.isFolder && pages.loaded ? listedText(pages.listed, PREFIX_CHARS) : null,
+);
 const meant = $derived(meantPrefix(results.query));
 let hasV2Keys = $state(false);
 
@@ -61,7 +67,7 @@ $effect(() => {
   {#if meant !== null}
     {@const prefix = meant}
     <Button variant="primary" testid="find-prefix" onclick={() => browser.type(prefix)}>
-      {searchMessages('showPrefix', { prefix: displayShort(typedBytes(prefix), 24) })}
+      {searchMessages('showPrefix', { prefix: displayShort(typedBytes(prefix), 60) })}
     </Button>
   {/if}
 {/snippet}
@@ -80,6 +86,11 @@ $effect(() => {
   </EmptyState>
 {:else if scanProblem !== null || (isDenied(pages.problem) && !pages.loaded && scan.plan === null)}
   <EmptyState title={viewMessages('listDenied')} text={viewMessages('listDeniedText')} testid="keys-denied" />
+{:else if scan.state === 'waiting' && emptyFolder !== null}
+  <EmptyState title={searchMessages('noneUnder', { prefix: emptyFolder })} text={searchMessages('noneUnderText')} testid="keys-none">
+    <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
+    {@render create()}
+  </EmptyState>
 {:else if scan.state === 'waiting' || scan.state === 'cancelled'}
   <EmptyState title={searchMessages('waitingTitle')} text={searchMessages('waitingText')} testid="find-waiting">
     {@render suggestion()}
@@ -87,7 +98,9 @@ $effect(() => {
 {:else if scan.state === 'done'}
   {@const inValues = scan.progress?.unsearched ? 'noneInSomeValues' : 'noneInValues'}
   <EmptyState
-    title={searchMessages(scan.progress?.unsearched || scan.progress?.isPartial ? 'noneInPart' : 'none')}
+    title={scan.progress?.unsearched || scan.progress?.isPartial
+      ? searchMessages('noneInPart')
+      : searchMessages(emptyFolder === null ? 'none' : 'noneUnder', { prefix: emptyFolder ?? '' })}
     text={searchMessages(results.query.inValues ? inValues : 'noneText', { n: scan.progress?.looked ?? 0 })}
     testid="keys-none"
   >
@@ -116,11 +129,12 @@ $effect(() => {
   <EmptyState title={viewMessages('emptyTitle')} text={viewMessages('emptyText')} testid="keys-empty">
     <div class="acts">
       {@render create()}
-      <CommandButton command={etcdctl(reach, 'put', '/greeting', 'hello')} />
+      <SampleButton {cluster} />
+      <CommandButton command={etcdctl(cluster, 'put', '/greeting', 'hello')} />
     </div>
   </EmptyState>
 {:else}
-  {@const prefix = listedText(pages.listed, 40)}
+  {@const prefix = listedText(pages.listed, PREFIX_CHARS)}
   <EmptyState
     title={pages.listed.rangeEnd === undefined
       ? viewMessages('noMatchTitle', { prefix })

@@ -1,5 +1,6 @@
 <script lang="ts">
 import Icon from '#components/Icon.svelte';
+import UnsavedDot from '#components/UnsavedDot.svelte';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -27,10 +28,10 @@ const unsaved = $derived(editor.changeOf(row.key));
   {@const label = viewMessages('onLease', { lease: formatLeaseId(lease) })}
   <span class="faint" title={label}><Icon name="clock" size={13} {label} /></span>
 {/if}
-{#if unsaved !== null}
-  <span class="xs t-accent" title={w('unsaved')} data-testid="row-unsaved">
-    {unsaved === 'delete' ? w('toDelete') : viewMessages('edited')}
-  </span>
+{#if unsaved === 'delete'}
+  <span class="xs t-accent" title={w('unsaved')} data-testid="row-unsaved">{w('toDelete')}</span>
+{:else if unsaved !== null}
+  <UnsavedDot label={w('unsaved')} testid="row-unsaved" />
 {/if}
 
 <style>

@@ -6,7 +6,6 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
 import KeyName from '#components/KeyName.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import PreviewText from '#components/values/PreviewText.svelte';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
@@ -17,9 +16,11 @@ import type { Columns } from './list-mode.svelte.ts';
 import type { Viewport } from './live/shown-spans.ts';
 import { useMarkLimit } from './mark-limit.ts';
 import { keysListMessages } from './messages.ts';
+import { TREE_INDENT_PX, treeName } from './nearby-rows.ts';
 import RowBadges from './RowBadges.svelte';
 import { onRowKey, type RowCommands } from './row-commands.ts';
 import type { RowTarget } from './row-target.ts';
+import ValueCell from './ValueCell.svelte';
 
 interface Props {
   heads: Snippet;
@@ -33,7 +34,7 @@ const { heads, model, columns, commands, onviewport }: Props = $props();
 const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
-const { browser, tree, previews } = $derived(model);
+const { browser, tree } = $derived(model);
 const { live } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
@@ -69,19 +70,6 @@ export function enter(): void {
 
 function isOpenKey(key: Uint8Array): boolean {
   return browser.opened.key !== null && equalBytes(browser.opened.key, key);
-}
-
-/** Returns the name of a row relative to its folder. */
-function nameOf(row: TreeRow): string {
-  if (row.kind === 'more') return '';
-  const bytes = row.kind === 'key' ? row.row.key : row.folder.prefix;
-  const from = row.parent.depth === 0 ? 0 : row.parent.prefix.length;
-  return displayBytes(bytes.subarray(from)) || displayBytes(bytes);
-}
-
-function siblingName(index: number, of: TreeRow): string | undefined {
-  const row = tree.rows[index];
-  return row?.parent === of.parent && row.kind !== 'more' ? nameOf(row) : undefined;
 }
 
 function onactive(index: number): void {
@@ -163,19 +151,15 @@ function depthOf(row: TreeRow): number {
 }
 </script>
 
-{#snippet name(item: TreeRow, index: number)}
-  <KeyName
-    shown={nameOf(item)}
-    prefix={item.parent.depth === 0 ? displayBytes(item.parent.prefix) : ''}
-    above={siblingName(index - 1, item)}
-    below={siblingName(index + 1, item)}
-  />
+{#snippet name(item: TreeRow)}
+  <KeyName shown={treeName(item)} prefix={item.parent.depth === 0 ? displayBytes(item.parent.prefix) : ''} />
 {/snippet}
 
 <VirtualList
   bind:this={list}
   {heads}
   kind="treegrid"
+  lined={false}
   scroll={browser.scroll.tree}
   active={tree.cursor}
   count={tree.rows.length}
@@ -208,13 +192,13 @@ function depthOf(row: TreeRow): number {
     {@const item = tree.rows[index]}
     {#if item}
       <div
-        class="cells key-columns"
+        class="key-columns"
         class:changed={isChanged(item)}
         class:deleted={isDeleted(item)}
         data-testid="tree-row"
         data-kind={item.kind}
       >
-        <span role="gridcell" class="check">
+        <span role="gridcell" class="select">
           {#if item.kind === 'key'}
             <Checkbox
               checked={browser.isMarked(item.row)}
@@ -233,18 +217,18 @@ function depthOf(row: TreeRow): number {
             />
           {/if}
         </span>
-        <span role="gridcell" class="name" style:padding-left="{(depthOf(item) - 1) * 16}px">
+        <span role="gridcell" class="name" style:padding-left="{item.parent.depth * TREE_INDENT_PX}px">
           {#if item.kind === 'folder'}
             <span class="twist"
               ><Icon name={item.folder.isOpen ? 'down' : 'right'} size={14} /></span
             >
             <span class="mono med ell" title={displayBytes(item.folder.prefix)}
-              >{@render name(item, index)}</span
+              >{@render name(item)}</span
             >
             {#if isDeleted(item)}<span class="xs t-danger" data-testid="row-deleted">{w('deleted')}</span>{/if}
           {:else if item.kind === 'key'}
             <span class="twist"></span>
-            <span class="mono ell" title={displayBytes(item.row.key)}>{@render name(item, index)}</span>
+            <span class="mono ell" title={displayBytes(item.row.key)}>{@render name(item)}</span>
             <RowBadges {model} row={item.row} />
           {:else if item.parent.problem !== null}
             <span class="twist"></span>
@@ -263,15 +247,10 @@ function depthOf(row: TreeRow): number {
           </span>
         {:else if item.kind === 'key'}
           {@const current = live.current(item.row)}
-          {#if columns.value}
-            {@const value = previews.of(current)}
-            <span role="gridcell" class="mono ell dim" class:previous={!previews.isCurrent(current)} data-testid="key-row-value">
-              {#if value !== null}<PreviewText preview={value.preview} />{/if}
-            </span>
-          {/if}
+          {#if columns.value}<ValueCell {model} row={current} />{/if}
           <span role="gridcell"></span>
           {#if columns.modRevision}
-            <span role="gridcell" class="num">{formatInteger(current.modRevision)}</span>
+            <span role="gridcell" class="num faint">{formatInteger(current.modRevision)}</span>
           {/if}
         {/if}
       </div>
@@ -280,17 +259,6 @@ function depthOf(row: TreeRow): number {
 </VirtualList>
 
 <style>
-  .cells {
-    display: grid;
-    align-items: center;
-    height: 100%;
-  }
-  .cells > * {
-    min-width: 0;
-  }
-  .check {
-    display: flex;
-  }
   .name {
     display: flex;
     align-items: center;

@@ -1,6 +1,7 @@
 const NAME = 'raftdeck.keys-list';
 export const DEFAULT_SEPARATOR = '/';
-export const DEFAULT_SHARE = 0.5;
+/** Earlier versions stored this share as their default, so it is not a choice of the user. */
+const FORMER_SHARE = 0.5;
 
 export type ListKind = 'flat' | 'tree';
 export type OptionalColumn = 'value' | 'size';
@@ -13,8 +14,8 @@ export class ListMode {
   /** The folder separator. It is never empty. */
   separator = $state(DEFAULT_SEPARATOR);
   columns = $state.raw<Record<OptionalColumn, boolean>>({ value: true, size: false });
-  /** The list's share of the width while a key is open. */
-  share = $state(DEFAULT_SHARE);
+  /** The list's share of the width while a key is open, or null for the width that its names need. */
+  share = $state<number | null>(null);
   readonly #store: TextStore | null;
   readonly #name: string;
 
@@ -32,7 +33,7 @@ export class ListMode {
         size: 'size' in stored && stored.size === true,
       };
       const share = 'share' in stored ? Number(stored.share) : 0;
-      if (share > 0 && share < 1) this.share = share;
+      if (share > 0 && share < 1 && share !== FORMER_SHARE) this.share = share;
       if ('separator' in stored && typeof stored.separator === 'string') {
         this.separator = stored.separator || DEFAULT_SEPARATOR;
       }
@@ -58,7 +59,7 @@ export class ListMode {
     this.#save();
   }
 
-  setShare(share: number): void {
+  setShare(share: number | null): void {
     this.share = share;
     this.#save();
   }

@@ -32,6 +32,12 @@ test('values are shown despite the default that an earlier version stored', () =
   expect(new ListMode(store, 'a').columns.value).toBe(true);
 });
 
+test('the list is sized by its names despite the share that an earlier version stored by default', () => {
+  const store = memory();
+  store.items.set('raftdeck.keys-list.a', '{"kind":"flat","share":0.5}');
+  expect(new ListMode(store, 'a').share).toBeNull();
+});
+
 test('the list mode falls back to defaults if storage is missing or malformed', () => {
   const store = memory();
   store.items.set('raftdeck.keys-list.a', '{"kind":4,"separator":""');

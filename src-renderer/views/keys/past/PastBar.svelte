@@ -89,9 +89,9 @@ onDestroy(() => model.dispose());
       label={w('ago')}
       hideLabel
       size="sm"
-      width="100px"
+      width="130px"
       options={[
-        { value: '', label: w('agoChoose') },
+        { value: '', label: w('ago') },
         ...times.map(({ ageMs, revision }) => ({
           value: String(revision),
           label: formatDuration(ageMs, app.i18n.language),

@@ -5,6 +5,7 @@ import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -12,7 +13,7 @@ import ValueDiff from '#components/values/ValueDiff.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { isSensitive } from '#contract/values/sensitive.ts';
-import { displayShort } from '#lib/bytes.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
@@ -52,13 +53,14 @@ async function run(): Promise<void> {
 <WriteDialog
   places={[{ key: plan.old.key, isPrefix: false }]}
   open
-  title={w('restoreTitle', { key: displayShort(plan.old.key, 60) })}
+  title={w('restoreTitle')}
   intro={w('restoreIntro', { revision: plan.revision })}
   width="720px"
   locked={plan.call.isRunning}
   testid="past-restore-dialog"
   {onclose}
 >
+  <KeyName shown={displayBytes(plan.old.key)} wrap />
   {#if plan.hasConflict}
     <CallError call={plan.call} tone="warn" testid="past-conflict" text={() => w('conflict')} />
   {:else}

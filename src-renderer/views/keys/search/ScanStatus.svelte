@@ -8,7 +8,7 @@ import type { KeyResults } from './key-results.svelte.ts';
 import type { ScanPlan } from './key-scan.svelte.ts';
 import { keysSearchMessages } from './messages.ts';
 
-/** The line below the list that offers, follows and summarises a search or sort. */
+/** The line below the list that offers or follows a search or sort, and warns if its results are incomplete. */
 const { results, plan }: { results: KeyResults; plan: ScanPlan } = $props();
 const w = useMessages(keysSearchMessages);
 
@@ -25,14 +25,15 @@ const gaps = $derived([
 
 const summary = $derived.by(() => {
   const n = hits.length;
-  if (stage === 'waiting') return results.count === 0 ? '' : w(isSort ? 'unsorted' : 'prefixOnly');
+  if (stage === 'waiting') return isSort && results.count > 0 ? w('unsorted') : '';
   if (stage === 'cancelled')
     return progress === null ? w('cancelledEarly') : w('cancelled', counts);
   if (stage === 'failed') return `${w('interrupted', counts)} ${errorText(error)}`;
-  if (stage === 'running' && (isSort || progress === null)) return w(isSort ? 'sorting' : 'begun');
   if (progress?.isCapped) return w(isSort ? 'cappedSort' : 'capped', { n, ...counts });
-  return w(isSort ? 'sorted' : results.listedCount > 0 ? 'foundMore' : 'found', { n });
+  return w(isSort ? 'sorting' : 'begun');
 });
+/** The header counts complete results. Without rows, the empty state explains a failure. */
+const isShown = $derived(!results.scan.isComplete && (stage !== 'failed' || results.count > 0));
 const startLabel = $derived.by(() => {
   if (results.pages.isUnlisted) return w('searchTree');
   return Number.isNaN(plan.total)
@@ -45,8 +46,7 @@ const startLabel = $derived.by(() => {
 {#if gaps.length > 0}
   <Notice tone="warn" testid="find-incomplete">{#each gaps as gap}<p>{gap}</p>{/each}</Notice>
 {/if}
-<!-- Without rows, the empty state explains a failure. -->
-{#if stage !== 'failed' || results.count > 0}
+{#if isShown}
   <div class="status sm">
     <span
       class="ell"
@@ -85,6 +85,9 @@ const startLabel = $derived.by(() => {
     border-top: 1px solid var(--line-1);
     background: var(--bg-1);
     font-variant-numeric: tabular-nums;
+  }
+  .status > span:empty {
+    margin-right: calc(-2 * var(--s-2));
   }
   .meter {
     flex: 0 1 160px;

@@ -70,6 +70,11 @@ export class KeyResults {
     return this.listedCount + this.scan.hits.length;
   }
 
+  /** Whether no further rows are expected: the keys are counted, and a search that has started has found them all. */
+  get isComplete(): boolean {
+    return !this.pages.isCounting && (this.scan.hits.length === 0 || this.scan.isComplete);
+  }
+
   /** Whether the first row may still arrive. */
   get isAwaited(): boolean {
     return this.count === 0 && (this.isPlanning || this.scan.state === 'running');

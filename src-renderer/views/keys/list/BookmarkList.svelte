@@ -2,7 +2,6 @@
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import KeyName from '#components/KeyName.svelte';
-import Popover from '#components/overlays/Popover.svelte';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { KeyBookmarks } from './key-bookmarks.svelte.ts';
@@ -13,26 +12,19 @@ interface Props {
   onopen: (key: Uint8Array) => void;
 }
 
+/** The starred keys and the keys that were opened last. */
 const { bookmarks, onopen }: Props = $props();
 const w = useMessages(keysListMessages);
-
-let button: HTMLButtonElement | undefined = $state();
-let isOpen = $state(false);
-
-function choose(shown: string): void {
-  isOpen = false;
-  onopen(typedBytes(shown));
-}
 </script>
 
 {#snippet section(title: string, keys: readonly string[], testid: string)}
   <h2 class="xs faint">{title}</h2>
   <ul data-testid={testid}>
-    {#each keys as shown, index (shown)}
+    {#each keys as shown (shown)}
       {@const isStarred = bookmarks.isStarred(shown)}
       <li class:starred={isStarred}>
-        <button type="button" class="key sm" title={shown} onclick={() => choose(shown)}>
-          <KeyName {shown} above={keys[index - 1]} below={keys[index + 1]} />
+        <button type="button" class="key sm" title={shown} onclick={() => onopen(typedBytes(shown))}>
+          <KeyName {shown} />
         </button>
         <IconButton
           icon="star"
@@ -45,34 +37,14 @@ function choose(shown: string): void {
   </ul>
 {/snippet}
 
-<IconButton
-  icon="star"
-  outlined
-  label={w('bookmarks')}
-  haspopup="dialog"
-  expanded={isOpen}
-  testid="keys-bookmarks"
-  bind:element={button}
-  onclick={() => (isOpen = !isOpen)}
-/>
-<Popover
-  open={isOpen}
-  anchor={button}
-  label={w('bookmarks')}
-  align="end"
-  width="min(460px, 90vw)"
-  testid="keys-bookmarks-list"
-  onclose={() => (isOpen = false)}
->
-  <div class="lists">
-    {@render section(w('starred'), bookmarks.starred, 'keys-starred')}
-    {#if bookmarks.starred.length === 0}<p class="sm dim">{w('noStars')}</p>{/if}
-    {#if bookmarks.recent.length > 0}
-      {@render section(w('recent'), bookmarks.recent, 'keys-recent')}
-      <Button size="sm" variant="quiet" onclick={() => bookmarks.clearRecent()}>{w('clearRecent')}</Button>
-    {/if}
-  </div>
-</Popover>
+<div class="lists">
+  {@render section(w('starred'), bookmarks.starred, 'keys-starred')}
+  {#if bookmarks.starred.length === 0}<p class="sm dim">{w('noStars')}</p>{/if}
+  {#if bookmarks.recent.length > 0}
+    {@render section(w('recent'), bookmarks.recent, 'keys-recent')}
+    <Button size="sm" variant="quiet" onclick={() => bookmarks.clearRecent()}>{w('clearRecent')}</Button>
+  {/if}
+</div>
 
 <style>
   .lists {

@@ -1,0 +1,192 @@
+<script lang="ts">
+import MoreButton from '#components/controls/MoreButton.svelte';
+import TextField from '#components/controls/TextField.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
+import Popover from '#components/overlays/Popover.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import type { KeysActions } from '../keys-actions.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
+import { keysMessages } from '../messages.ts';
+import { keysPastMessages } from '../past/messages.ts';
+import { keysTxnMessages } from '../txn/messages.ts';
+import BookmarkList from './BookmarkList.svelte';
+import type { OptionalColumn } from './list-mode.svelte.ts';
+import { isEveryKey, listedText } from './listed.ts';
+import { MAX_MARKED } from './marked-folders.svelte.ts';
+import { keysListMessages } from './messages.ts';
+import { useScopeItems } from './scope-items.ts';
+
+interface Props {
+  model: KeysModel;
+  actions: KeysActions;
+  hasTransactions: boolean;
+  /** The reason that writes are disabled, or null. */
+  refusal: string | null;
+}
+
+/** The ⋯ menu of the view, and the popovers that it opens. */
+const { model, actions, hasTransactions, refusal }: Props = $props();
+const app = useApp();
+const w = useMessages(keysListMessages);
+const viewMessages = useMessages(keysMessages);
+const pastMessages = useMessages(keysPastMessages);
+const txnMessages = useMessages(keysTxnMessages);
+const scopeItems = useScopeItems();
+const { browser, mode } = $derived(model);
+const { results } = $derived(browser);
+
+let button: HTMLButtonElement | undefined = $state();
+let popover = $state<'bookmarks' | 'separator' | null>(null);
+
+/** Names the keys that the menu's actions apply to. */
+const scopeNote = $derived.by(() => {
+  const { scope } = results;
+  if (scope === null) return w('scopeUnknown', { max: MAX_MARKED });
+  if (scope.kind !== 'prefix') return w('scopeMatches', { n: scope.keys.length });
+  if (isEveryKey(scope)) return w('scopeAll');
+  const prefix = listedText(scope, 200);
+  if (scope.rangeEnd !== undefined) return w('scopeRange', { range: prefix });
+  return w(results.count > results.prefixCount ? 'scopePrefixOnly' : 'scopePrefix', { prefix });
+});
+
+const bookmarks: MenuItem = $derived({
+  id: 'bookmarks',
+  label: w('bookmarks'),
+  icon: 'star',
+  run: () => (popover = 'bookmarks'),
+});
+const compare: MenuItem = $derived({
+  id: 'compare',
+  label: w('compareKeys'),
+  icon: 'diff',
+  run: () => {
+    const revision = browser.past === null ? {} : { rev: String(browser.past) };
+    app.navigate('diff', {
+      mode: 'compare',
+      prefix: displayBytes(browser.typed().prefix),
+      ...revision,
+    });
+  },
+});
+const settings: MenuItem[] = $derived([
+  { ...columnItem('value'), separated: true },
+  columnItem('size'),
+  { id: 'separator', label: w('separatorMenu'), icon: 'tree', run: () => (popover = 'separator') },
+]);
+
+// The other items of the menu are offered in keys-actions.ts.
+$effect(() =>
+  app.offer(() =>
+    [bookmarks, compare, ...settings].map(({ id, label, icon = 'more', run }) => ({
+      id: `keys.${id}`,
+      label: () => label,
+      icon,
+      run,
+    })),
+  ),
+);
+
+function columnItem(column: OptionalColumn): MenuItem {
+  return {
+    id: `column-${column}`,
+    label: w(mode.columns[column] ? `hide_${column}` : `show_${column}`),
+    icon: 'columns',
+    run: () => {
+      mode.toggleColumn(column);
+      // The tree has no sizes.
+      if (column === 'size' && mode.columns.size) mode.setKind('flat');
+      else if (results.order?.by === column) void browser.sort(null);
+    },
+  };
+}
+
+function items(): MenuItem[] {
+  const pastLabel = pastMessages(model.past === null ? 'open' : 'back');
+  const past: MenuItem = {
+    id: 'past',
+    label: `${pastLabel} (P)`,
+    icon: 'history',
+    run: actions.past,
+  };
+  const txn: MenuItem = {
+    id: 'txn',
+    label: `${txnMessages('open')} (X)`,
+    icon: 'terminal',
+    run: actions.txn,
+  };
+  const ofScope = scopeItems(model, results.scope, {
+    id: 'bulk',
+    refusal,
+    isSeparated: true,
+    hasImport: true,
+  });
+  return [
+    {
+      id: 'refresh',
+      label: `${viewMessages('refresh')} (R)`,
+      icon: 'refresh',
+      run: actions.refresh,
+    },
+    bookmarks,
+    ...(model.hasRevisions ? [past] : []),
+    compare,
+    ...(hasTransactions ? [txn] : []),
+    ...settings,
+    ...ofScope.filter(({ id }) => id !== compare.id),
+  ];
+}
+
+function close(): void {
+  popover = null;
+}
+</script>
+
+<MoreButton
+  bind:element={button}
+  label={w('more')}
+  {items}
+  note={scopeNote}
+  testid="keys-more"
+  onopen={() => browser.flushSearch()}
+/>
+{#if popover === 'bookmarks'}
+  <Popover open anchor={button} label={w('bookmarks')} align="end" width="min(560px, 90vw)" testid="keys-bookmarks-list" onclose={close}>
+    <BookmarkList
+      bookmarks={model.bookmarks}
+      onopen={(key) => {
+        close();
+        button?.focus();
+        browser.openKey(key);
+      }}
+    />
+  </Popover>
+{:else if popover === 'separator'}
+  <Popover open anchor={button} label={w('separator')} align="end" width="260px" onclose={close}>
+    <div class="separator">
+      <TextField
+        value={mode.separator}
+        label={w('separator')}
+        hint={w('separatorHint')}
+        maxlength={8}
+        mono
+        testid="keys-separator"
+        oninput={(text) => mode.setSeparator(text)}
+        onkeydown={(event) => {
+          if (event.key !== 'Enter') return;
+          // The key would otherwise press the button that gets the focus.
+          event.preventDefault();
+          close();
+          button?.focus();
+        }}
+      />
+    </div>
+  </Popover>
+{/if}
+
+<style>
+  .separator {
+    padding: var(--s-2);
+    white-space: normal;
+  }
+</style>

@@ -1,0 +1,103 @@
+/** Reads the folders and the widths of the rows around the viewport, because a list can have millions of rows. */
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { type FolderGroup, groupByFolder, widestName } from '#lib/text/key-folders.ts';
+import { cellsOf, namePx } from '#lib/text/key-width.ts';
+import type { KeyResults } from '../search/key-results.svelte.ts';
+import type { TreeRow } from './key-tree.svelte.ts';
+import { DEFAULT_SEPARATOR } from './list-mode.svelte.ts';
+
+/** The block of the first visible row is read with the blocks before and after it. */
+export const BLOCK_ROWS = 500;
+export const TREE_INDENT_PX = 16;
+/** The indentation below a heading, and the arrow of a folder in the tree. */
+const INDENT_PX = 12;
+const ARROW_PX = 20;
+/** Space for one badge, such as the mark of a lease or of an unsaved change. */
+const BADGE_PX = 20;
+/** Space for the count in a heading. */
+const COUNT_PX = 64;
+
+export interface NearbyRows {
+  groups: readonly FolderGroup[];
+  /** The width that the key column needs, or 0 without rows. */
+  keyPx: number;
+  /** The width that the headings need. */
+  folderPx: number;
+}
+
+type Rows = Pick<KeyResults, 'row' | 'count' | 'listedCount' | 'order' | 'isComplete'>;
+
+const texts = new WeakMap<KeyRow, string>();
+
+/** Returns `displayBytes` of a row's key, which is needed again for each page that arrives. */
+export function textOf(row: KeyRow): string {
+  const text = texts.get(row) ?? displayBytes(row.key);
+  texts.set(row, text);
+  return text;
+}
+
+export function nearbyFlatRows(rows: Rows, block: number, separator: string): NearbyRows {
+  const end = Math.min(rows.count, (block + 2) * BLOCK_ROWS);
+  const groups: FolderGroup[] = [];
+  let cells = 0;
+  for (let start = Math.max(0, (block - 1) * BLOCK_ROWS); start < end; ) {
+    // The keys with the typed prefix and the other matches are sorted separately.
+    const [first, last] =
+      start < rows.listedCount ? [0, rows.listedCount] : [rows.listedCount, rows.count];
+    const keys = loadedKeys(rows, start, Math.min(end, last));
+    const found =
+      rows.order === null ? groupByFolder(keys, { separator: separatorFor(keys, separator) }) : [];
+    cells = Math.max(cells, widestName(keys, found));
+    for (const { folder, from, to, count } of found) {
+      const hasStart = from > 0 || start === first;
+      const hasEnd = to < keys.length || (start + to === last && rows.isComplete);
+      groups.push({
+        folder,
+        from: start + from,
+        to: start + to,
+        count: hasStart && hasEnd ? count : null,
+      });
+    }
+    start += Math.max(1, keys.length);
+  }
+  return {
+    groups,
+    keyPx: cells === 0 ? 0 : INDENT_PX + namePx(cells) + BADGE_PX,
+    folderPx: namePx(widestName(groups.map(({ folder }) => folder))) + COUNT_PX,
+  };
+}
+
+/** Returns the keys up to the first row that has not loaded. */
+function loadedKeys(rows: Rows, from: number, to: number): string[] {
+  const keys: string[] = [];
+  for (let index = from; index < to; index++) {
+    const row = rows.row(index);
+    if (row === undefined) break;
+    keys.push(textOf(row));
+  }
+  return keys;
+}
+
+/** Keys in the style of Redis get headings without a setting. */
+function separatorFor(keys: readonly string[], chosen: string): string {
+  return chosen === DEFAULT_SEPARATOR && !keys.some((key) => key.includes(chosen)) ? ':' : chosen;
+}
+
+export function nearbyTreeRows(rows: readonly TreeRow[], block: number): NearbyRows {
+  const widths = rows
+    .slice(Math.max(0, (block - 1) * BLOCK_ROWS), (block + 2) * BLOCK_ROWS)
+    .map(
+      (row) =>
+        row.parent.depth * TREE_INDENT_PX + ARROW_PX + namePx(cellsOf(treeName(row))) + BADGE_PX,
+    );
+  return { groups: [], keyPx: Math.max(0, ...widths), folderPx: 0 };
+}
+
+/** Returns the name of a row of the tree, relative to its folder. */
+export function treeName(row: TreeRow): string {
+  if (row.kind === 'more') return '';
+  const bytes = row.kind === 'key' ? row.row.key : row.folder.prefix;
+  const from = row.parent.depth === 0 ? 0 : row.parent.prefix.length;
+  return displayBytes(bytes.subarray(from)) || displayBytes(bytes);
+}

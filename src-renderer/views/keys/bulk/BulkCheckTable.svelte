@@ -45,7 +45,8 @@ const columns: Columns<BulkSample> = $derived([
 
 {#snippet name(names: readonly string[], index: number)}
   {@const shown = names[index] ?? ''}
-  <div class="ell" title={shown}><KeyName {shown} above={names[index - 1]} below={names[index + 1]} /></div>
+  <!-- Two keys do not fit on one line, and a cut could hide how they differ. -->
+  <div class="name" title={shown}><KeyName {shown} wrap={hasTargets} /></div>
 {/snippet}
 
 {#snippet source(_: BulkSample, index: number)}{@render name(keys, index)}{/snippet}
@@ -99,10 +100,14 @@ const columns: Columns<BulkSample> = $derived([
     border-radius: var(--r-1);
     overflow-y: auto;
   }
+  .name {
+    min-width: 0;
+    padding-block: var(--s-1);
+  }
   .short {
     max-height: calc(5.5 * var(--h-row));
   }
-  p {
+  .sample p {
     line-height: var(--h-row);
   }
 </style>

@@ -2,9 +2,10 @@
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import KeyName from '#components/KeyName.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
-import { displayShort } from '#lib/bytes.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import { type CommandPlace, changeCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
@@ -22,16 +23,29 @@ interface Props {
 const { model, place, onclose }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
-const TITLE_CHARS = 60;
 const { phase, check, isOver, isWriting } = $derived(model);
 const what = $derived.by(() => {
   const { scope, only } = model;
-  if (only !== undefined) return displayShort(only, TITLE_CHARS);
+  if (only !== undefined) return w('whatOne');
   if (scope.kind === 'keys') return w('whatKeys', { n: scope.keys.length });
   if (scope.kind === 'several') return w('whatSeveral');
   if (isEveryKey(scope)) return w('whatAll');
-  return w('whatPrefix', { prefix: listedText(scope, TITLE_CHARS) });
+  return w(scope.rangeEnd === undefined ? 'whatPrefix' : 'whatRange');
 });
+/** The key, prefix or range that the title refers to. */
+const subject = $derived.by(() => {
+  const { scope, only } = model;
+  if (only !== undefined) return displayBytes(only);
+  return scope.kind === 'prefix' && !isEveryKey(scope) ? listedText(scope) : null;
+});
+/** The form of a copy or move starts with the same prefix in a field. */
+const isSubjectInForm = $derived(
+  (model.kind === 'copy' || model.kind === 'move') &&
+    model.only === undefined &&
+    subject === model.from &&
+    !isOver &&
+    !isWriting,
+);
 const title = $derived(w(`title_${model.kind}`, { what }));
 const intro = $derived.by(() => {
   if (isOver || isWriting) return '';
@@ -77,6 +91,7 @@ $effect(() => {
   verb={model.kind === 'lease' ? 'change' : model.kind}
   {onclose}
 >
+  {#if subject !== null && !isSubjectInForm}<div data-testid="bulk-subject"><KeyName shown={subject} wrap /></div>{/if}
   {#if !isOver && !isWriting}
     {#if model.kind === 'copy' || model.kind === 'move'}
       {#if model.only === undefined}

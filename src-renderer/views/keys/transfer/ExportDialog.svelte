@@ -4,6 +4,7 @@ import { errorText } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
@@ -38,7 +39,7 @@ const title = $derived.by(() => {
   if (scope.kind === 'keys') return w('exportTitleKeys', { n: scope.keys.length });
   if (scope.kind === 'several') return w('exportTitleSeveral');
   if (isEveryKey(scope)) return w('exportTitleAll');
-  return w('exportTitle', { prefix: listedText(scope, 60) });
+  return w(scope.rangeEnd === undefined ? 'exportTitle' : 'exportTitleRange');
 });
 /** Part of the suggested file name. */
 const folder = $derived(scope.kind === 'prefix' ? listedText(scope, 40) : 'marked');
@@ -58,6 +59,7 @@ function start(): void {
   {onclose}
 >
   <div class="stack" data-state={run.state} data-testid="export-state">
+    {#if scope.kind === 'prefix' && !isEveryKey(scope)}<KeyName shown={listedText(scope)} wrap />{/if}
     {#if run.state !== 'running'}
       <Segments
         bind:value={run.format}

@@ -1,6 +1,6 @@
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
-import ExactText from '#components/ExactText.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { ImportQuestion, ImportReading } from '#contract/keys/transfer.ts';
@@ -37,7 +37,7 @@ const nameOf = ({ format, encoding }: ImportReading) =>
         </div>
         {#each reading.sample as { key, value }, index (index)}
           <div class="sm entry">
-            <span class="mono ell" title={displayBytes(key)}><ExactText shown={displayBytes(key)} /></span>
+            <span title={displayBytes(key)}><KeyName shown={displayBytes(key)} /></span>
             <span class="mono ell dim"><PreviewText preview={plainPreview(key, value)} /></span>
           </div>
         {/each}
@@ -80,7 +80,7 @@ const nameOf = ({ format, encoding }: ImportReading) =>
   }
   .entry {
     display: grid;
-    grid-template-columns: repeat(2, minmax(0, 1fr));
+    grid-template-columns: minmax(0, 2fr) minmax(0, 1fr);
     column-gap: var(--s-3);
   }
 </style>

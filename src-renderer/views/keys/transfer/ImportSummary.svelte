@@ -30,7 +30,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
 </script>
 
 {#snippet name(at: number)}
-  <span title={names[at]}><KeyName shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></span>
+  <span title={names[at]}><KeyName shown={names[at] ?? ''} /></span>
 {/snippet}
 
 {#if check.faultCount > 0}
@@ -134,7 +134,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     display: block;
   }
   .list li.new {
-    grid-template-columns: 64px minmax(0, 2fr) minmax(0, 1fr);
+    grid-template-columns: 64px minmax(0, max-content) minmax(64px, 1fr);
   }
   .list li.one {
     grid-template-columns: 64px minmax(0, 1fr) auto;

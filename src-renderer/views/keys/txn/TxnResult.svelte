@@ -56,7 +56,7 @@ function summary(result: TxnResult): string {
         <li data-testid="txn-outcome">
           <div class="head">
             <span class="kind">{w(result.kind)}</span>
-            <span title={operation && displayBytes(operation.key)}>{#if operation}<KeyName shown={displayBytes(operation.key)} />{/if}</span>
+            <span>{#if operation}<KeyName shown={displayBytes(operation.key)} wrap />{/if}</span>
             <span class="did">{summary(result)}</span>
           </div>
           {#if result.kind === 'get' && result.rows.length > 0}
@@ -64,7 +64,7 @@ function summary(result: TxnResult): string {
             <dl>
               {#each result.rows as row, at (names[at])}
                 <div>
-                  <dt title={names[at]}><KeyName shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></dt>
+                  <dt title={names[at]}><KeyName shown={names[at] ?? ''} /></dt>
                   <dd class="rev">{row.modRevision}</dd>
                   <dd class="mono value">
                     {#if row.valueBytes > row.value.length}
@@ -110,12 +110,13 @@ function summary(result: TxnResult): string {
   }
   dl {
     margin: 4px 0 4px 72px;
+    display: grid;
+    grid-template-columns: minmax(0, max-content) auto minmax(80px, 1fr);
+    column-gap: var(--s-3);
     font-size: var(--text-sm);
   }
   dl > div {
-    display: grid;
-    grid-template-columns: minmax(80px, 50%) 56px minmax(0, 1fr);
-    gap: var(--s-2);
+    display: contents;
   }
   .rev {
     text-align: right;

@@ -3,6 +3,7 @@ import { prefixEnd } from '#base/bytes.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
 import type { SamplePause } from '#contract/sample/sample.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
@@ -226,6 +227,22 @@ function defineTests(engine: Engine): void {
       await runUntil('it writes again', async () => (await revision()) > paused);
     },
   );
+
+  it('pauses on a full database, and can still be removed from it', inFull, async () => {
+    await start();
+    const memberID = (await etcd.status(server.clientUrl)).header?.memberId ?? 0n;
+    const alarm = { memberID, alarm: AlarmType.NOSPACE };
+    await etcd.alarm({ ...alarm, action: AlarmRequest_AlarmAction.ACTIVATE });
+    try {
+      await pausedFor('space');
+      await sample.stop();
+      expect([await names(), await leaseIds()]).toEqual([[], []]);
+      await expect(sample.start()).rejects.toMatchObject({ code: 'NoSpace' });
+      expect(sample.status).toBeNull();
+    } finally {
+      await etcd.alarm({ ...alarm, action: AlarmRequest_AlarmAction.DEACTIVATE });
+    }
+  });
 
   it('hands the lock to the oldest waiter', inFull, async () => {
     await start();

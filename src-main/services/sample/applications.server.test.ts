@@ -33,9 +33,9 @@ async function keyCount(): Promise<{ count: number; revision: number }> {
 
 async function isWriting(): Promise<void> {
   await statusIs({ state: 'running' });
-  await until('the cluster serves', passes(keyCount));
-  const { revision } = await keyCount();
-  await until('it writes', async () => (await keyCount()).revision > revision);
+  const read = () => keyCount().catch(() => undefined);
+  const { revision } = await until('the cluster serves', read);
+  await until('it writes', async () => ((await read())?.revision ?? 0) > revision);
 }
 
 /** Waits until the application is listed as a client and meets a condition. */
@@ -47,8 +47,8 @@ async function clientWhere(holds: (view: ClientView) => boolean): Promise<Client
 }
 
 async function createDev(): Promise<void> {
-  const basePort = await freeBasePort(2);
-  await client.call('clusters.createLocal', { name: 'dev', nodes: 1, basePort });
+  const basePort = await freeBasePort(6);
+  await client.call('clusters.createLocal', { name: 'dev', nodes: 3, basePort, timing: 'etcd' });
   await client.overviewWhere('dev', ({ cluster }) => cluster.health === 'healthy', 'dev serves');
 }
 
@@ -86,6 +86,15 @@ describe('the sample application of a local cluster', inFull, () => {
     await statusIs({ state: 'paused', reason: 'readOnly' });
     await clientWhere(({ isConnected }) => !isConnected);
     await client.call('clusters.setReadOnly', { ...dev, readOnly: false });
+    await isWriting();
+  });
+
+  it('survives the loss of a node, and waits for a lost quorum', async () => {
+    await client.call('nodes.kill', { ...dev, node: 'n1' });
+    await isWriting();
+    await client.call('nodes.kill', { ...dev, node: 'n2' });
+    await statusIs({ state: 'paused', reason: 'unavailable' });
+    await Promise.all(['n1', 'n2'].map((node) => client.call('nodes.start', { ...dev, node })));
     await isWriting();
   });
 

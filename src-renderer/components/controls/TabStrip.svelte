@@ -58,16 +58,14 @@ let list: HTMLElement | undefined = $state();
 let anchor: HTMLButtonElement | undefined = $state();
 let stripPx = $state(0);
 const widthsPx = new SvelteMap<T, number>();
-let previousFrom = 0;
+let previous: readonly T[] = [];
 
 const shown = $derived.by(() => {
-  const widths = tabs.map((tab) => widthsPx.get(tab) ?? 0);
-  const totalPx = widths.reduce((sum, width) => sum + width, items.length > 0 ? MENU_PX : 0);
-  if (stripPx === 0 || totalPx <= stripPx) return tabs;
-  const at = active === null ? 0 : Math.max(0, tabs.indexOf(active));
-  const { from, to } = fittingTabs(widths, at, stripPx - MORE_PX, previousFrom);
-  previousFrom = from;
-  return tabs.slice(from, to);
+  const widthOf = (tab: T) => widthsPx.get(tab) ?? 0;
+  const totalPx = tabs.reduce((sum, tab) => sum + widthOf(tab), items.length > 0 ? MENU_PX : 0);
+  const fitsAll = stripPx === 0 || totalPx <= stripPx;
+  previous = fitsAll ? tabs : fittingTabs(tabs, active, widthOf, stripPx - MORE_PX, previous);
+  return previous;
 });
 const hidden = $derived(tabs.filter((tab) => !shown.includes(tab)));
 const menuItems = $derived([

@@ -1,19 +1,21 @@
 import { expect, test } from 'vitest';
 import { fittingTabs } from './fitting-tabs.ts';
 
-const widths = [100, 100, 100, 100, 100];
+/** Every tab is 100 px wide, except W. */
+function shown(tabs: string, active: string, availablePx: number, previous = ''): string {
+  const widthOf = (tab: string) => (tab === 'W' ? 400 : 100);
+  return fittingTabs([...tabs], active, widthOf, availablePx, [...previous]).join('');
+}
 
-test('the range moves only as far as the active tab requires', () => {
-  expect(fittingTabs(widths, 0, 320, 0)).toEqual({ from: 0, to: 3 });
-  expect(fittingTabs(widths, 3, 320, 0)).toEqual({ from: 1, to: 4 });
-  expect(fittingTabs(widths, 2, 320, 1)).toEqual({ from: 1, to: 4 });
-  expect(fittingTabs(widths, 0, 320, 2)).toEqual({ from: 0, to: 3 });
+test('selecting a visible tab moves nothing, and a hidden one replaces the farthest', () => {
+  expect(shown('abcde', 'c', 320, 'abc')).toBe('abc');
+  expect(shown('abcde', 'e', 320, 'abc')).toBe('bce');
 });
 
-test('earlier tabs return when there is space for them', () => {
-  expect(fittingTabs(widths, 4, 500, 3)).toEqual({ from: 0, to: 5 });
+test('a wide tab does not keep narrower ones out', () => {
+  expect(shown('abWc', 'c', 320)).toBe('abc');
 });
 
 test('the active tab is shown even if it does not fit', () => {
-  expect(fittingTabs(widths, 2, 50, 0)).toEqual({ from: 2, to: 3 });
+  expect(shown('aWb', 'W', 320, 'ab')).toBe('W');
 });

@@ -1,25 +1,23 @@
-/** The tabs from index `from` up to, but not including, index `to`. */
-export interface TabRange {
-  from: number;
-  to: number;
-}
-
 /**
- * Returns the adjacent tabs that fit into `availablePx`, always including the active one. The range starts at
- * `previousFrom` if it can, so that selecting a visible tab does not move the tabs under the pointer.
+ * Returns the tabs that fit into `availablePx`, in their order and always with the active one. Those in `previous` come
+ * first, so that selecting a visible tab does not move the tabs under the pointer. Nearer tabs fill the remaining space.
  */
-export function fittingTabs(
-  widthsPx: readonly number[],
-  active: number,
+export function fittingTabs<T>(
+  tabs: readonly T[],
+  active: T | null,
+  widthOf: (tab: T) => number,
   availablePx: number,
-  previousFrom: number,
-): TabRange {
-  const fits = (from: number, to: number) =>
-    widthsPx.slice(from, to).reduce((sum, width) => sum + width, 0) <= availablePx;
-  let from = Math.min(previousFrom, active);
-  let to = active + 1;
-  while (from < active && !fits(from, to)) from++;
-  while (to < widthsPx.length && fits(from, to + 1)) to++;
-  while (from > 0 && fits(from - 1, to)) from--;
-  return { from, to };
+  previous: readonly T[],
+): T[] {
+  const at = active === null ? 0 : tabs.indexOf(active);
+  const rank = (tab: T) =>
+    Math.abs(tabs.indexOf(tab) - at) + (tab === active || previous.includes(tab) ? 0 : tabs.length);
+  const chosen = new Set<T>();
+  let freePx = availablePx;
+  for (const tab of tabs.toSorted((a, b) => rank(a) - rank(b))) {
+    if (chosen.size > 0 && widthOf(tab) > freePx) continue;
+    chosen.add(tab);
+    freePx -= widthOf(tab);
+  }
+  return tabs.filter((tab) => chosen.has(tab));
 }

@@ -165,8 +165,7 @@ const rows = $derived.by(() => {
     display: flex;
     flex-direction: column;
     gap: var(--s-1);
-    padding-block: var(--s-2);
-    border-top: 1px solid var(--line-1);
+    padding-block: var(--s-1) var(--s-3);
     font-size: var(--text-sm);
   }
   .line {

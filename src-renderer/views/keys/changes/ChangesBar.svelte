@@ -13,6 +13,7 @@ import type { Preferences } from '../detail/preferences.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { ChangeReview, canSave } from './change-review.svelte.ts';
+import { discardWithUndo } from './discard.ts';
 import { followDrafts } from './follow-drafts.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
 import { saveAndReport } from './save-and-report.ts';
@@ -80,11 +81,7 @@ async function saveImmediately(): Promise<void> {
 }
 
 function discardAll(): void {
-  const records = changed.map((draft) => draft.record());
-  const run = editor.restore.bind(editor, records);
-  editor.drafts = [];
-  const message = records.some(({ mayBeSaved }) => mayBeSaved) ? 'discardedUnknown' : 'discarded';
-  app.toasts.done(w(message, { n: records.length }), { label: w('restoreDiscarded'), run });
+  discardWithUndo(app, editor, editor.drafts);
   onback();
 }
 </script>

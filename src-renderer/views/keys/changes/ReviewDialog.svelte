@@ -79,6 +79,13 @@ function confirmByShortcut(inside: HTMLElement): () => void {
   });
 }
 
+/** Waits a frame, because the dialog has no layout until it has opened. */
+function showFirstConflict(list: HTMLElement): void {
+  requestAnimationFrame(() => {
+    list.querySelector('[data-state=conflict]')?.scrollIntoView({ block: 'nearest' });
+  });
+}
+
 function open(draft: Draft): void {
   onclose();
   draft.startMerge();
@@ -140,7 +147,7 @@ function resolve(action: () => void): void {
   {#if deleted.error !== undefined}
     <Notice tone="warn">{w('previewFailed', { error: errorText(deleted.error) })}</Notice>
   {/if}
-  <ul {@attach review.call.shown} {@attach confirmByShortcut}>
+  <ul {@attach review.call.shown} {@attach confirmByShortcut} {@attach showFirstConflict}>
     {#each changed as draft (draft)}
       <ChangeItem
         {draft}

@@ -17,6 +17,7 @@ import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { type PaletteAction, registerAll, useApp, useMessages } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
+import { discardWithUndo } from '../changes/discard.ts';
 import { keyChangesMessages } from '../changes/messages.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
@@ -180,7 +181,7 @@ $effect(() =>
 );
 
 function discarding(of: Draft): PaletteAction {
-  const run = () => editor.discard(of);
+  const run = () => discardWithUndo(app, editor, [of]);
   return {
     id: 'keys.discard',
     label: () => w('discardEdit'),
@@ -202,15 +203,15 @@ function deleting(of: KeyDetail): PaletteAction {
 }
 
 export function edit(): void {
-  if (refusal !== null || !isWritable || key === null) return;
-  const outcome = model.edit();
+  const outcome = refusal === null && isWritable && key !== null ? model.edit() : null;
   if (outcome === 'full') app.toasts.failed(viewMessages('tooManyDrafts', { max: MAX_DRAFTS }));
   else if (outcome === 'refused') app.toasts.failed(editRefusal ?? '');
   else if (outcome === 'begun') begun = draft;
-  const isLoading = opened.state.kind === 'loading' || decoding.isPending;
-  if (draft === null ? isLoading : !model.isDraftMasked && draft.merge === null) focusEditor();
+  const isLoading = outcome === 'awaited' && !isGone && opened.state.kind !== 'failed';
+  const hasEditor = outcome !== null && draft?.merge === null && !model.isDraftMasked;
+  if (draft === null ? isLoading : hasEditor) focusEditor();
   else typeAhead.cancel();
-  if (draft !== null) onedit(draft.key);
+  if (outcome !== null && draft !== null) onedit(draft.key);
 }
 
 function focusEditor(): void {
@@ -322,7 +323,7 @@ function choose(next: ViewKind | 'auto'): void {
       {client}
       {preferences}
       {refusal}
-      ondiscard={draft?.isChanged ? () => editor.discard(draft) : null}
+      ondiscard={draft?.isChanged ? () => discardWithUndo(app, editor, [draft]) : null}
       ondelete={detail !== null && isWritable ? () => ondelete(detail) : null}
       onexpired={() => void opened.reload()}
     />
@@ -381,7 +382,7 @@ function choose(next: ViewKind | 'auto'): void {
         {@const exits = {
           onfinish: () => leaveMerge(draft, true),
           oncancel: () => leaveMerge(draft, false),
-          ondiscard: () => editor.discard(draft),
+          ondiscard: () => discardWithUndo(app, editor, [draft]),
         }}
         {#key draft.merge}
           {#if theirs !== null && merged !== null}

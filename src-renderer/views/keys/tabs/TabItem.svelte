@@ -38,7 +38,7 @@ const isDeleted = $derived(
 );
 </script>
 
-<span class="mono ell" class:preview={isPreview} class:struck={isDeleted || change === 'delete'} data-preview={isPreview}>
+<span class="mono" class:preview={isPreview} class:struck={isDeleted || change === 'delete'} data-preview={isPreview}>
   <ExactText shown={label} />
 </span>
 {#if isDeleted}<span class="xs t-danger">{w('deleted')}</span>{/if}
@@ -47,9 +47,19 @@ const isDeleted = $derived(
 {/if}
 
 <style>
-  /* An italic letter extends beyond its cell. */
+  /* A label that is wider than the strip takes a second line. */
   .mono {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+    /* An italic letter extends beyond its cell. */
     padding-right: 2px;
+    line-height: 14px;
+    text-align: left;
+    white-space: normal;
+    overflow-wrap: anywhere;
   }
   .preview {
     font-style: italic;

@@ -102,6 +102,7 @@ onMount(() => {
     })
     .catch(() => {
       failed = true;
+      if (!isGone) typeAhead?.cancel();
     });
   return () => {
     isGone = true;

@@ -298,6 +298,8 @@ function extensionsOf(settings: EditorSettings): Extension[] {
     EditorView.contentAttributes.of({
       'aria-label': label,
       'data-testid': testid,
+      // Accessibility checkers do not count an editable element as the keyboard access to its scroller.
+      tabindex: '0',
       ...(readOnly ? { 'aria-readonly': 'true' } : {}),
     }),
   ];

@@ -1,8 +1,10 @@
 <script lang="ts">
+import { onMount } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { useMessages } from '#lib/context.ts';
+import { isFocusLost } from '#lib/lost-focus.ts';
 import { reveal } from '#lib/reveal.ts';
 import { keysMessages } from '../../messages.ts';
 import CodeEditor from '../code-editor/CodeEditor.svelte';
@@ -51,6 +53,11 @@ const verdict = $derived.by(() => {
   return model.open > 0 ? w('mergeOpen', { n: model.open }) : w('mergeDecided');
 });
 
+// The button that started the merge is gone. A merge that is only revisited leaves the focus in the list.
+onMount(() => {
+  if (isFocusLost()) nextConflict();
+});
+
 function title(decision: Decision, index: number): string {
   const { kind } = decision.chunk;
   if (kind === 'conflict') {
@@ -94,8 +101,9 @@ function choose(index: number, choice: Choice): void {
 
 <div class="merge" data-testid="key-conflict">
   <ConflictHead text={w('mergeText', { revision: theirs.modRevision })}>
-    <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>
     <Button size="sm" variant="quiet" testid="conflict-discard" onclick={ondiscard}>{viewMessages('takeTheirs')}</Button>
+    <!-- It comes last, where a double click on the button that opened this pane ends. -->
+    <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>
   </ConflictHead>
   <div class="section">
     <h4>{w('mergeChunks')}</h4>

@@ -74,7 +74,7 @@ function count(section: ViewName): string {
     >
       <Icon name={SECTION_ICONS[section]} size={16} />
       {#if !isNarrow.current}<span class="ell">{name}</span>{/if}
-      {#if section === 'keys' && app.unsaved.has(cluster)}
+      {#if section === 'keys' && !isNarrow.current && app.unsaved.has(cluster)}
         <UnsavedDot label={t('cluster.unsaved')} testid="sidebar-unsaved" />
       {/if}
       {#if n !== ''}

@@ -163,5 +163,11 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
   <ImportDialog {run} {place} onclose={() => void changed(run.hasWritten)} />
 {:else}
   {@const run = dialog.model}
-  <BulkDialog model={run} {place} onclose={() => void changed(run.hasWritten, run.renamedTo)} />
+  <BulkDialog model={run} {place} onclose={() => void changed(run.hasWritten, run.renamedTo)}>
+    {#snippet warning()}
+      {#if run.kind === 'move' || run.kind === 'delete'}
+        <UnsavedWarning {model} scope={run.scope} kind={run.kind} />
+      {/if}
+    {/snippet}
+  </BulkDialog>
 {/if}

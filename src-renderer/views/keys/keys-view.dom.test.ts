@@ -113,6 +113,17 @@ test('the review names a change of only the line endings', async () => {
   expect((await find('[data-testid=change-endings]')).textContent).toContain('every line ending');
 });
 
+test('moving a folder warns about the unsaved edits inside it, and only those', async () => {
+  const { model, view, begin } = await opened('/app/port');
+  begin('9090');
+  const warningFor = (prefix: string) => {
+    flushSync(() => model.change('move', { kind: 'prefix', prefix: utf8Encode(prefix) }));
+    return view.querySelector('[data-testid=unsaved-warning]')?.textContent;
+  };
+  expect(warningFor('/app/')).toContain('/app/port has an unsaved edit');
+  expect(warningFor('/apple/')).toBeUndefined();
+});
+
 test('each tab keeps its undo history and selection', async () => {
   const { begin, show, editor } = await opened('/a');
   const draft = begin();

@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { Snippet } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
@@ -18,9 +19,11 @@ interface Props {
   model: BulkModel;
   place: CommandPlace;
   onclose: () => void;
+  /** Shown above the form, until the change starts. */
+  warning?: Snippet;
 }
 
-const { model, place, onclose }: Props = $props();
+const { model, place, onclose, warning }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
 const { phase, check, isOver, isWriting } = $derived(model);
@@ -93,6 +96,7 @@ $effect(() => {
 >
   {#if subject !== null && !isSubjectInForm}<div data-testid="bulk-subject"><KeyName shown={subject} wrap /></div>{/if}
   {#if !isOver && !isWriting}
+    {@render warning?.()}
     {#if model.kind === 'copy' || model.kind === 'move'}
       {#if model.only === undefined}
         <TextField

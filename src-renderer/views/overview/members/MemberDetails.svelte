@@ -19,13 +19,19 @@ interface Props {
   onclose: () => void;
 }
 
+interface Fact {
+  label: string;
+  text: string | null;
+  isCode?: boolean;
+}
+
 const { row, overview, anchor, onclose }: Props = $props();
 const w = useMessages(membersMessages);
 const view = useMessages(overviewMessages);
 
 const { node, member } = $derived(row);
 const id = $derived(member?.id ?? node.memberId);
-const facts = $derived.by(() => {
+const facts = $derived.by((): Fact[] => {
   const number = (value: number | null | undefined, format: (value: number) => string): string =>
     value == null ? '' : format(value);
   const advertised = member?.clientUrls.some((url) => url !== node.clientUrl)

@@ -61,18 +61,17 @@ function onkeydown(event: KeyboardEvent): void {
 </script>
 
 <div class="bar">
-  <div class="search">
-    <SearchField
-      bind:element={field}
-      value={events.searchText}
-      label={w('searchLabel')}
-      kbd="/"
-      placeholder={w('searchPlaceholder')}
-      testid="watch-search"
-      {onkeydown}
-      oninput={(text) => events.narrow(events.shownType, text)}
-    />
-  </div>
+  <SearchField
+    bind:element={field}
+    value={events.searchText}
+    label={w('searchLabel')}
+    placeholder={w('searchPlaceholder')}
+    width="clamp(160px, 100cqw - 610px, 320px)"
+    kbd="/"
+    testid="watch-search"
+    {onkeydown}
+    oninput={(text) => events.narrow(events.shownType, text)}
+  />
   <Segments
     value={events.shownType}
     label={w('typeLabel')}
@@ -99,11 +98,6 @@ function onkeydown(event: KeyboardEvent): void {
 </div>
 
 <style>
-  .search {
-    flex: 1 1 120px;
-    min-width: 120px;
-    max-width: 320px;
-  }
   .count {
     min-width: 96px;
     padding-left: var(--s-1);

@@ -4,6 +4,7 @@ import type { ContractClient } from '#api/client.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import StreamFoot from '#components/lists/StreamFoot.svelte';
+import SampleButton from '#components/sample/SampleButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
@@ -18,7 +19,7 @@ import PaneNotices from './PaneNotices.svelte';
 import WatchAnnouncer from './WatchAnnouncer.svelte';
 import { MAX_REPLAYED_EVENTS } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
-import { targetText } from './watch-target.ts';
+import { isEveryKey, targetText } from './watch-target.ts';
 
 interface Props {
   session: WatchSession;
@@ -91,8 +92,9 @@ export function focusSearch(): void {
         />
       {:else if session.isOpen || session.status === 'lost'}
         <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
+          {#if isEveryKey(target)}<SampleButton {cluster} />{/if}
           {#if example !== null}
-            <div>
+            <div class="example">
               <p class="field-label">{w('waitingCommand')}</p>
               <CommandLine command={example} testid="watch-example" />
             </div>
@@ -123,6 +125,9 @@ export function focusSearch(): void {
   /* Keeps an open event visible in a short window. */
   .pane.open {
     min-height: 360px;
+  }
+  .example {
+    width: 100%;
   }
   .readable {
     padding: var(--s-4) var(--gutter);

@@ -3,10 +3,9 @@ import { tick, untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
-import IconButton from '#components/controls/IconButton.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
-import Menu from '#components/overlays/Menu.svelte';
 import ReadableRanges from '#components/ReadableRanges.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { typedBytes } from '#lib/bytes.ts';
@@ -43,8 +42,6 @@ const form = useKept('form', () => new WatchForm());
 
 const formBar = useKeptState('form bar', { isOpen: false });
 let areRulesOpen = $state(false);
-let isMenuOpen = $state(false);
-let more: HTMLButtonElement | undefined = $state();
 let newButton: HTMLButtonElement | undefined = $state();
 let field: HTMLInputElement | undefined = $state();
 let pane: WatchPane | undefined = $state();
@@ -222,24 +219,7 @@ async function exportEvents(session: WatchSession): Promise<void> {
         testid="watch-new"
         onclick={openForm}
       >{w('formLabel')}</Button>
-      <IconButton
-        bind:element={more}
-        icon="more"
-        label={w('more')}
-        haspopup="menu"
-        expanded={isMenuOpen}
-        testid="watch-more"
-        onclick={() => (isMenuOpen = true)}
-      />
-      <Menu
-        open={isMenuOpen}
-        anchor={more}
-        label={w('more')}
-        align="end"
-        items={menuItems(board, actions, w)}
-        testid="watch-menu"
-        onclose={() => (isMenuOpen = false)}
-      />
+      <MoreButton label={w('more')} items={() => menuItems(board, actions, w)} testid="watch-more" />
     </div>
   </header>
   {#if formBar.isOpen}

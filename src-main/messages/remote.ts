@@ -48,8 +48,8 @@ export const remoteMessage = defineMessages('remote', {
     zh: '数据库已达到配额：集群拒绝写入',
   },
   noSpaceHint: {
-    en: 'In the Storage view: compact, defragment each member, then disarm the NOSPACE alarm.',
-    zh: '请在“存储”视图中压缩历史、对每个成员进行碎片整理，然后解除 NOSPACE 告警。',
+    en: 'In the Storage view, choose Reclaim to compact, defragment and disarm the NOSPACE alarm.',
+    zh: '请在“存储”视图中选择“回收”，以压缩历史、整理碎片并解除 NOSPACE 告警。',
   },
   responseTooLarge: {
     en: 'the response from {endpoint} is too large: {details}',

@@ -31,6 +31,9 @@ const WITHOUT_WRITE = [
   'app/snapshots/OpenSnapshotDialog.svelte',
   'components/kubernetes/ManifestsDialog.svelte',
   'views/keys/transfer/ExportDialog.svelte',
+  'views/storage/HashDialog.svelte',
+  'views/storage/backups/RestoreInPlaceDialog.svelte',
+  'views/storage/backups/ScheduleDialog.svelte',
   'views/watch/notifications/RulesDialog.svelte',
 ];
 

@@ -10,6 +10,7 @@ import {
   formatPercent,
   formatTtl,
   formatWhen,
+  roundDuration,
 } from './format.ts';
 
 describe('number formatting', () => {
@@ -75,4 +76,16 @@ describe('time formatting', () => {
     expect(formatWhen(at, at + 3_600_000)).toBe('04:07:03');
     expect(formatWhen(at, at + 86_400_000)).toBe('2026-11-22 04:07:03');
   });
+});
+
+it.each([
+  [59_000, 'down', '59 seconds'],
+  [119_000, 'down', '1 minutes'],
+  [294_000, 'nearest', '5 minutes'],
+  [37 * 60_000, 'nearest', '35 minutes'],
+  [58 * 60_000, 'nearest', '1 hours'],
+  [23 * 3_600_000, 'nearest', '1 days'],
+] as const)('rounds %i ms %s to one unit', (ms, rounding, expected) => {
+  const { count, unit } = roundDuration(ms, rounding);
+  expect(`${count} ${unit}`).toBe(expected);
 });

@@ -50,6 +50,28 @@ export function formatDuration(ms: number, language: Language = 'en'): string {
   return join(Math.floor(total / DAY_MS), units.d, hours % 24, units.h);
 }
 
+const ROUGH_UNITS = [
+  ['days', DAY_MS],
+  ['hours', HOUR_MS],
+  ['minutes', MINUTE_MS],
+  ['seconds', SECOND_MS],
+] as const;
+
+/** Expresses a span in one unit. The `nearest` value suits an estimate: from 10 on, it is a multiple of 5. */
+export function roundDuration(
+  ms: number,
+  rounding: 'down' | 'nearest',
+): { count: number; unit: (typeof ROUGH_UNITS)[number][0] } {
+  const [unit, unitMs] = ROUGH_UNITS.find(([, size]) => ms >= size) ?? ['seconds', SECOND_MS];
+  const exact = Math.max(0, ms) / unitMs;
+  if (rounding === 'down') return { count: Math.floor(exact), unit };
+  const step = exact < 10 ? 1 : 5;
+  const count = step * Math.round(exact / step);
+  // 58 minutes round to 60, which is one hour.
+  const carried = roundDuration(count * unitMs, 'down');
+  return carried.unit === unit ? { count, unit } : carried;
+}
+
 /** Formats an outage, which lasts tenths of a second for an election but can last minutes. */
 export function formatGap(ms: number, language: Language): string {
   return ms < 10 * SECOND_MS ? formatLatency(ms) : formatDuration(ms, language);

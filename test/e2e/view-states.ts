@@ -99,7 +99,9 @@ export const VIEW_STATES: Record<string, ViewState> = {
     routed: [choose('radio', 'No keys'), select(id('lease-row'), `${id('lease-drawer')} header`)],
     kept: [scroll(id('leases-list'))],
   },
-  storage: { kept: [type('backup-folder', '/unfinished'), scroll('.view div.left')] },
+  storage: {
+    kept: [choose('radio', 'Members'), choose('radio', 'Prefixes'), scroll('.view > .content')],
+  },
   raft: {
     routed: [open('open-lab', 'fault-lab'), choose('tab', 'Reads')],
     kept: [type('reads-key', '/unfinished')],

@@ -219,7 +219,8 @@ test('adopts a cluster, restarts it and changes its members in a browser', async
 
   await test.step('rolling restart', async () => {
     await page.getByTestId('nav-storage').click();
-    await page.getByTestId('auto-change').click();
+    await page.getByTestId('storage-more').click();
+    await page.getByTestId('menu-auto').click();
     await page.getByTestId('auto-dialog').getByRole('radio', { name: 'By revisions' }).click();
     await page.getByTestId('auto-retention').fill('5000');
     await page.getByTestId('auto-submit').click();

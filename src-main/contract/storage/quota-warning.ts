@@ -6,7 +6,7 @@ import type { ClusterSample } from './view.ts';
 export const WARN_SHARE = 0.8;
 export const DANGER_SHARE = 0.95;
 /** The forecast rests on a few minutes of samples, so only a near one justifies a warning. */
-const NEAR_MS = 3_600_000;
+export const NEAR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 
 export type QuotaLevel = 'normal' | 'warn' | 'danger';

@@ -28,6 +28,8 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'action-keys.schemas': 'protobuf proto descriptor schema decode 解码',
   'action-keys.encryption': 'kubernetes k8s secret encryption decrypt aescbc 加密 解密',
   'action-keys.txn': 'transaction txn 事务',
+  'action-storage.reclaim': 'reclaim free space shrink nospace alarm 回收 释放 告警',
+  'action-storage.backups': 'backup schedule cron 备份 定时',
   'action-storage.snapshot': BACKUP,
   'action-storage.restore': `${RESTORE} ${BACKUP}`,
   'action-storage.compact': COMPACT,

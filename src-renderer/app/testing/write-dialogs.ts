@@ -42,6 +42,8 @@ import DefragDialog from '#views/storage/defrag/DefragDialog.svelte';
 import { DefragRun } from '#views/storage/defrag/defrag-run.svelte.ts';
 import QuotaDialog from '#views/storage/QuotaDialog.svelte';
 import RestoreSnapshotDialog from '#views/storage/RestoreDialog.svelte';
+import ReclaimDialog from '#views/storage/reclaim/ReclaimDialog.svelte';
+import { ReclaimRun } from '#views/storage/reclaim/reclaim-run.svelte.ts';
 import AuthToggleDialog from '#views/users/AuthToggleDialog.svelte';
 import RoleForm from '#views/users/RoleForm.svelte';
 import UserForm from '#views/users/UserForm.svelte';
@@ -354,6 +356,20 @@ const CLUSTER_DIALOGS: readonly WriteDialogCase[] = [
     },
   },
   {
+    file: 'views/storage/reclaim/ReclaimDialog.svelte',
+    request: 'storage.reclaim',
+    report: 'Reclaiming space in dev',
+    async submit(fake) {
+      const checks = { skipped: [], isFull: false, isCorrupt: false, outage: null, obstacle: null };
+      fake.answer('storage.reclaimPlan', () => ({ ...STORAGE, ...checks }));
+      const run = new ReclaimRun(fake.client, clusterId);
+      await run.prepare();
+      const facts = { view: STORAGE, defragCommands: [], timeline: [], summary: null };
+      const props = { ...common, ...facts, run, cluster, onend: ignore };
+      return submitted(renderInApp(ReclaimDialog, props), 'reclaim-submit');
+    },
+  },
+  {
     file: 'views/storage/compaction/CompactDialog.svelte',
     request: 'storage.compact',
     report: 'Compacting in dev',
@@ -393,7 +409,7 @@ const CLUSTER_DIALOGS: readonly WriteDialogCase[] = [
     report: 'Raising the quota in dev',
     submit(fake) {
       const raise = calling(fake, 'storage.raiseQuota');
-      const props = { ...common, quotaBytes: 2 ** 30, nodes: 3, raise };
+      const props = { ...common, quotaBytes: 2 ** 30, sizeBytes: 8_192, nodes: 3, raise };
       return submitted(renderInApp(QuotaDialog, props), 'quota-submit');
     },
   },

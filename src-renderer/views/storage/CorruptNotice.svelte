@@ -11,9 +11,10 @@ interface Props {
   alarms: StorageView['alarms'];
   hashes: HashCheck;
   disabledReason: string;
+  oncompare: () => void;
 }
 
-const { alarms, hashes, disabledReason }: Props = $props();
+const { alarms, hashes, disabledReason, oncompare }: Props = $props();
 const w = useMessages(storageMessages);
 
 /** etcd uses member ID 0 if it cannot determine which member is corrupt. */
@@ -33,21 +34,10 @@ const text = $derived.by(() => {
 
 <Notice tone="danger" testid="alarm-corrupt">
   <b>{title}</b>
-  <br />{text}
-  <p>
-    <Button
-      size="sm"
-      busy={hashes.call.isRunning}
-      busyLabel={w('corruptComparing')}
-      disabled={disabledReason !== ''}
-      title={disabledReason}
-      onclick={() => void hashes.run()}
-    >{w('corruptDo')}</Button>
-  </p>
+  {text}
+  {#snippet action()}
+    <Button size="sm" haspopup="dialog" disabled={disabledReason !== ''} title={disabledReason} onclick={oncompare}>
+      {w('corruptDo')}
+    </Button>
+  {/snippet}
 </Notice>
-
-<style>
-  p {
-    margin: var(--s-1) 0;
-  }
-</style>

@@ -10,22 +10,25 @@ import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { parseInteger } from '#lib/text/whole-number.ts';
 import { whileMounted } from '#lib/while-mounted.ts';
+import { suggestedQuotaBytes } from './quota.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   clusterId: string;
   quotaBytes: number;
+  /** The size of the largest member, which may exceed the quota. */
+  sizeBytes: number;
   nodes: number;
   raise: (quotaBytes: number) => Promise<void>;
   onclose: () => void;
 }
 
-const { clusterId, quotaBytes, nodes, raise, onclose }: Props = $props();
+const { clusterId, quotaBytes, sizeBytes, nodes, raise, onclose }: Props = $props();
 const w = useMessages(storageToolMessages);
 
 const MIB = 1024 * 1024;
-const beforeBytes = untrack(() => quotaBytes);
-let text = $state(String(Math.ceil((2 * beforeBytes) / MIB)));
+const beforeBytes = untrack(() => Math.max(quotaBytes, sizeBytes));
+let text = $state(untrack(() => String(suggestedQuotaBytes(quotaBytes, sizeBytes) / MIB)));
 const call = new Call();
 const close = whileMounted(() => onclose());
 const bytes = $derived(parseInteger(text) * MIB);

@@ -14,9 +14,8 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';
 import { inShell } from '#lib/code/command.ts';
 import { operands } from '#lib/code/etcdctl.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { whileMounted } from '#lib/while-mounted.ts';
-import { storageMessages } from './messages.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
@@ -29,9 +28,7 @@ interface Props {
 }
 
 const { client, clusterName, ondone, onclose }: Props = $props();
-const t = useT();
 const w = useMessages(storageToolMessages);
-const common = useMessages(storageMessages);
 const form = untrack(() => new RestoreForm(client, clusterName));
 const close = whileMounted(() => onclose());
 const file = $derived(form.entry ?? (form.file.trim() || 'snapshot.db'));
@@ -93,11 +90,7 @@ async function submit(): Promise<void> {
     <dt>{w('restoreStays')}</dt>
     <dd>{w('restoreStaysText')}</dd>
   </dl>
-  <div>
-    {#if form.entry !== null}<p class="sm dim">{w('restoreUnpack')}</p>{/if}
-    <CommandButton command={node} label={t('common.sameAsCode')} />
-    <CommandButton command={etcd} label={w('restoreEtcd')} />
-  </div>
+  {#if form.entry !== null}<p class="sm dim">{w('restoreUnpack')}</p>{/if}
   {#if form.isUnchecked}
     <div {@attach form.call.shown}>
       <Notice tone="warn" testid="restore-unchecked">{w('restoreUnchecked')}</Notice>
@@ -105,6 +98,14 @@ async function submit(): Promise<void> {
     <Checkbox bind:checked={form.consent} testid="restore-consent">{w('restoreConsent')}</Checkbox>
   {/if}
   {#snippet footer()}
+    <div class="grow">
+      <CommandButton
+        choices={[
+          { label: w('restoreNode'), command: node },
+          { label: w('restoreEtcd'), command: etcd },
+        ]}
+      />
+    </div>
     <CancelButton running={form.call.isRunning} {onclose} />
     <Button
       variant="primary"

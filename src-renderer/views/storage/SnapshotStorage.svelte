@@ -4,7 +4,8 @@ import { useMessages } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { keepFields, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { storageMessages } from './messages.ts';
-import UsageSection from './usage/UsageSection.svelte';
+import UsageMap from './usage/UsageMap.svelte';
+import UsageTable from './usage/UsageTable.svelte';
 import { UsageModel } from './usage/usage-model.svelte.ts';
 
 const { cluster, client }: ViewProps = $props();
@@ -12,6 +13,10 @@ const w = useMessages(storageMessages);
 const scroll = useScroll('page');
 const usage = untrack(() => new UsageModel(client, cluster.id));
 keepFields('usage', usage, ['folder', 'order']);
+
+const MAP_PX = 280;
+
+let map: ReturnType<typeof UsageMap> | undefined = $state();
 
 // Scanning a file puts no load on a cluster, so it starts without a request.
 onMount(() => {
@@ -31,14 +36,18 @@ onMount(() => {
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="storage-say">{w('summarySnapshot')}</p>
   </header>
-  <div class="content" {@attach scroll.attach}><UsageSection model={usage} isLive={false} /></div>
+  <div class="content" {@attach scroll.attach}>
+    <UsageMap bind:this={map} model={usage} view={null} heightPx={MAP_PX} />
+    {#if usage.report !== null && usage.report.totals.versions > 0}
+      <UsageTable model={usage} report={usage.report} onopen={(entry) => map?.open(entry)} />
+    {/if}
+  </div>
 </div>
 
 <style>
   .content {
     flex: 1;
     min-height: 0;
-    padding: var(--s-4) var(--gutter);
     overflow: auto;
   }
 </style>

@@ -1,7 +1,7 @@
-import { DANGER_SHARE, WARN_SHARE } from '#contract/storage/quota-warning.ts';
+import { levelOf, type QuotaLevel, WARN_SHARE } from '#contract/storage/quota-warning.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 
-export type Level = 'normal' | 'warn' | 'danger';
+const MIB = 1024 * 1024;
 
 export interface Gauge {
   name: string;
@@ -20,16 +20,30 @@ export interface Gauge {
   freeShare: number;
   /** The position of the quota on the bar. */
   limitShare: number | null;
-  level: Level;
+  level: QuotaLevel;
 }
 
-export function levelOf(share: number): Level {
-  if (share >= DANGER_SHARE) return 'danger';
-  return share >= WARN_SHARE ? 'warn' : 'normal';
+export function alarmsOf(view: StorageView, type: 'NOSPACE' | 'CORRUPT'): StorageView['alarms'] {
+  return view.alarms.filter((alarm) => alarm.type === type);
+}
+
+/** Returns the size of the largest member, or 0 if none reports its size. */
+export function largestBytes({ members }: StorageView): number {
+  return Math.max(0, ...members.map(({ dbSizeBytes }) => dbSizeBytes));
+}
+
+/** Returns whether every responding member is known to be well below its quota. */
+export function hasFreeSpace({ members }: StorageView): boolean {
+  return members.length > 0 && members.every((member) => (fullnessOf(member) ?? 1) < WARN_SHARE);
+}
+
+/** Returns twice the quota in whole MiB, or twice the database's size if that exceeds the quota. */
+export function suggestedQuotaBytes(quotaBytes: number, sizeBytes: number): number {
+  return MIB * Math.ceil((2 * Math.max(quotaBytes, sizeBytes)) / MIB);
 }
 
 /** Returns a member's size as a fraction of its quota; null if the quota is unknown. */
-export function fullnessOf({ dbSizeBytes, quotaBytes }: StorageMember): number | null {
+function fullnessOf({ dbSizeBytes, quotaBytes }: StorageMember): number | null {
   return quotaBytes === null ? null : dbSizeBytes / quotaBytes;
 }
 
@@ -40,7 +54,7 @@ export function hasMixedQuotas({ members }: StorageView): boolean {
 
 /** Measures each member against its own quota, or against the largest member if its quota is unknown. */
 export function gauges(view: StorageView): Gauge[] {
-  const largest = Math.max(1, ...view.members.map((member) => member.dbSizeBytes));
+  const largest = Math.max(1, largestBytes(view));
   // A database can slightly exceed its quota, because only the write that crosses it raises the alarm.
   const overshoot = Math.max(1, ...view.members.map((member) => fullnessOf(member) ?? 0));
   return view.members.map((member) => {
@@ -86,9 +100,8 @@ export function fullest(list: readonly Gauge[]): Gauge | null {
  */
 export function forecastLimitBytes(view: StorageView): number | null {
   if (!hasMixedQuotas(view)) return view.quotaBytes;
-  const largest = Math.max(...view.members.map(({ dbSizeBytes }) => dbSizeBytes));
   const left = view.members.flatMap(({ quotaBytes, dbSizeBytes }) =>
     quotaBytes === null ? [] : [quotaBytes - dbSizeBytes],
   );
-  return largest + Math.min(...left);
+  return largestBytes(view) + Math.min(...left);
 }

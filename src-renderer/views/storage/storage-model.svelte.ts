@@ -4,16 +4,8 @@ import { Task } from '#api/task.svelte.ts';
 import type { AutoCompaction, CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { DefragRun } from './defrag/defrag-run.svelte.ts';
-import { noSpaceAlarms, type RecoveryFacts, recoverySteps } from './recovery.ts';
-import { outlookOf } from './usage/outlook.ts';
+import { alarmsOf } from './quota.ts';
 import { UsageModel } from './usage/usage-model.svelte.ts';
-
-const NOTHING_DONE: RecoveryFacts = {
-  compactedTo: null,
-  defragmented: new Set(),
-  isDoneElsewhere: false,
-  isUsageKnown: false,
-};
 
 /** The live storage status of a cluster, and its maintenance actions. */
 export class StorageModel {
@@ -24,13 +16,10 @@ export class StorageModel {
   /** The error that interrupted the updates, if any. */
   readonly problem = $derived(this.#task.error);
   #recorded = $state.raw<readonly RevisionAt[]>([]);
-  facts = $state.raw<RecoveryFacts>(NOTHING_DONE);
   readonly disarming = new Call();
   readonly #timelineCall = new Call();
   defragRun = $state.raw<DefragRun | null>(null);
   readonly usage: UsageModel;
-  /** When this view first saw the current NOSPACE alarm; infinite without one. */
-  #alarmedAtMs = $state(Number.POSITIVE_INFINITY);
 
   /** The revision over time. The latest status is appended, because the record lags by two seconds. */
   readonly timeline: readonly RevisionAt[] = $derived(
@@ -38,17 +27,6 @@ export class StorageModel {
       ? this.#recorded
       : [...this.#recorded, { atMs: this.readAtMs, revision: this.view.revision }],
   );
-  /** What compaction would achieve; null without an up-to-date scan. */
-  readonly outlook = $derived.by(() => {
-    const { summary, isOwnScan } = this.usage;
-    return summary && this.view && outlookOf(summary.scan, this.view, isOwnScan);
-  });
-  readonly steps = $derived.by(() => {
-    const scannedAtMs = this.usage.summary?.scan.atMs ?? Number.NEGATIVE_INFINITY;
-    const isScanned = this.outlook !== null || scannedAtMs >= this.#alarmedAtMs;
-    const isUsageKnown = this.facts.isUsageKnown || isScanned;
-    return this.view && recoverySteps(this.view, { ...this.facts, isUsageKnown });
-  });
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -65,29 +43,17 @@ export class StorageModel {
   follow(): void {
     const input = { clusterId: this.#clusterId };
     this.#task.follow(this.#client, 'storage.follow', input, {
-      onLatest: (view) => this.take(view),
+      onLatest: (view) => {
+        this.view = view;
+        this.readAtMs = this.#nowMs();
+      },
     });
-  }
-
-  take(view: StorageView): void {
-    this.view = view;
-    this.readAtMs = this.#nowMs();
-    // Recovery progress applies only to the current alarm.
-    const isAlarmed = noSpaceAlarms(view).length > 0;
-    if (!isAlarmed) this.facts = NOTHING_DONE;
-    this.#alarmedAtMs = isAlarmed
-      ? Math.min(this.#alarmedAtMs, view.atMs)
-      : Number.POSITIVE_INFINITY;
   }
 
   /** Compacts to a revision. The caller displays any error. */
   async compact(revision: number, physical: boolean): Promise<void> {
-    await this.#client.call('storage.compact', {
-      clusterId: this.#clusterId,
-      revision,
-      physical,
-    });
-    this.facts = { ...this.facts, compactedTo: revision };
+    await this.#client.call('storage.compact', { clusterId: this.#clusterId, revision, physical });
+    this.usage.invalidate();
   }
 
   /** Resolves once all nodes run with the new setting. The caller displays any error. */
@@ -113,7 +79,7 @@ export class StorageModel {
     const result = await this.#timelineCall.read(() =>
       this.#client.call('storage.timeline', input),
     );
-    // The compaction dialog reports a time that the timeline does not cover.
+    // The dialogs report a time that the timeline does not cover.
     if (result.ok) this.#recorded = result.value;
   }
 
@@ -131,30 +97,15 @@ export class StorageModel {
     return run;
   }
 
-  startDefrag(): Promise<void> {
-    return (
-      this.defragRun?.start((memberId) => {
-        const defragmented = new Set([...this.facts.defragmented, memberId]);
-        this.facts = { ...this.facts, defragmented };
-      }) ?? Promise.resolve()
-    );
+  async startDefrag(): Promise<void> {
+    await this.defragRun?.start(() => this.usage.invalidate());
   }
 
-  skipScan(): void {
-    this.facts = { ...this.facts, isUsageKnown: true };
-  }
-
-  /** Records the user's confirmation that the unreachable members were defragmented. */
-  markDoneElsewhere(): void {
-    this.facts = { ...this.facts, isDoneElsewhere: true };
-  }
-
-  /** Disarms all NOSPACE alarms. Returns whether all of them were disarmed. */
-  async disarm(): Promise<boolean> {
+  /** Returns whether all NOSPACE alarms were disarmed. With `requiresAll`, a member that cannot be checked keeps them. */
+  async disarm(requiresAll: boolean): Promise<boolean> {
     if (this.view === null) return false;
     const clusterId = this.#clusterId;
-    const alarms = noSpaceAlarms(this.view);
-    const requiresAll = !this.facts.isDoneElsewhere;
+    const alarms = alarmsOf(this.view, 'NOSPACE');
     const result = await this.disarming.write({ action: 'storage.disarm', clusterId }, async () => {
       for (const { memberId, type } of alarms) {
         await this.#client.call('storage.disarm', { clusterId, memberId, type, requiresAll });

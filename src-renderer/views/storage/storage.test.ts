@@ -1,55 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { points, revisionsPerSecond } from '#components/plots/samples.ts';
 import type { MemberHash } from '#contract/storage/storage.ts';
-import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import { CompactForm, type StoreRange } from './compaction/compact-form.svelte.ts';
 import { planCompaction, readableRevisions } from './compaction/compact-plan.ts';
-import { isQuotaVisible } from './growth.ts';
 import { outliers } from './outliers.ts';
-import { forecastLimitBytes, fullest, gauges, levelOf } from './quota.ts';
-import {
-  fullLearners,
-  overQuota,
-  recoverySteps,
-  remainingShare,
-  stepCommands,
-  toDefragment,
-  unreachableMembers,
-} from './recovery.ts';
+import { forecastLimitBytes, fullest, gauges, suggestedQuotaBytes } from './quota.ts';
+import { isQuotaVisible } from './size/growth.ts';
+import { member, view } from './testing/states.ts';
 
 const MIB = 1024 * 1024;
-
-function member(
-  name: string,
-  dbSizeBytes: number,
-  dbSizeInUseBytes = 0,
-  quotaBytes: number | null = 100,
-): StorageMember {
-  return {
-    name,
-    memberId: `id-${name}`,
-    role: 'follower',
-    dbSizeBytes,
-    dbSizeInUseBytes,
-    quotaBytes,
-  };
-}
-
-function view(part: Partial<StorageView>): StorageView {
-  return {
-    members: [],
-    quotaBytes: null,
-    revision: 100,
-    compactRevision: null,
-    keyCount: null,
-    autoCompaction: null,
-    alarms: [],
-    samples: [],
-    unreachable: [],
-    atMs: 0,
-    ...part,
-  };
-}
 
 describe('a compaction', () => {
   test('to a revision discards the revisions since the last compaction', () => {
@@ -100,11 +59,12 @@ describe('the gauges', () => {
     expect(a).toMatchObject({ inUseShare: 0.4, freeBytes: 56, freeShare: 0.56, level: 'danger' });
     // The in-use size may be sampled after the total size, so it is capped at the total.
     expect(b).toMatchObject({ inUseBytes: 40, freeBytes: 0, level: 'normal' });
-    expect([levelOf(0.79), levelOf(0.8), levelOf(0.95)]).toEqual(['normal', 'warn', 'danger']);
   });
 
   test('scale to the largest member if the quota is unknown', () => {
-    const list = gauges(view({ members: [member('a', 50, 50, null), member('b', 100, 50, null)] }));
+    const list = gauges(
+      view({ quotaBytes: null, members: [member('a', 50, 50, null), member('b', 100, 50, null)] }),
+    );
     expect(list.map((gauge) => gauge.inUseShare)).toEqual([0.5, 0.5]);
     expect(fullest(list)?.name).toBe('b');
     expect(fullest([])).toBeNull();
@@ -124,106 +84,9 @@ describe('the gauges', () => {
   });
 });
 
-describe('NOSPACE recovery', () => {
-  const alarm = { memberId: 'id-a', name: 'a', type: 'NOSPACE' as const };
-  const full = view({
-    alarms: [alarm],
-    quotaBytes: 100,
-    members: [member('a', 100, 95), member('b', 98, 95)],
-  });
-  const facts = (compactedTo: number | null, defragmented: string[], isDoneElsewhere = false) => ({
-    compactedTo,
-    defragmented: new Set(defragmented),
-    isDoneElsewhere,
-    isUsageKnown: true,
-  });
-  const states = (compactedTo: number | null, defragmented: string[], of = full) =>
-    recoverySteps(of, facts(compactedTo, defragmented))?.map((s) => s.state);
-
-  test('advances one step at a time', () => {
-    expect(states(null, [])).toEqual(['done', 'next', 'later', 'later']);
-    expect(states(90, [])).toEqual(['done', 'done', 'next', 'later']);
-    expect(states(90, ['id-a'])).toEqual(['done', 'done', 'next', 'later']);
-    expect(states(90, ['id-a', 'id-b'])).toEqual(['done', 'done', 'done', 'next']);
-    // Defragmenting before compacting freed no space.
-    expect(states(null, ['id-a', 'id-b'])).toEqual(['done', 'next', 'later', 'later']);
-  });
-
-  test('recognises a compaction by another client, and ends when the alarm is cleared', () => {
-    expect(states(null, [], { ...full, compactRevision: 100 })?.[1]).toBe('done');
-    expect(states(null, [], { ...full, alarms: [] })).toBeUndefined();
-    expect(overQuota(full)).toEqual(['a']);
-  });
-
-  test('infers from the database sizes which steps other clients have completed', () => {
-    const compacted = [member('a', 100, 8), member('b', 98, 8)];
-    expect(states(null, [], { ...full, members: compacted, compactRevision: 70 })).toEqual([
-      ...['done', 'done', 'next', 'later'],
-    ]);
-    // A file that was never compacted has free pages, too.
-    expect(states(null, [], { ...full, members: compacted })?.[1]).toBe('next');
-    const defragmented = [member('a', 8, 8), member('b', 8, 8)];
-    expect(states(null, [], { ...full, members: defragmented })).toEqual([
-      ...['done', 'done', 'done', 'next'],
-    ]);
-  });
-
-  test('waits for unreachable members until the user confirms that they were defragmented', () => {
-    const unreachable = [
-      { name: 'c', error: 'not reached from here', why: 'unseen' as const },
-      { name: 'd', error: 'it has not started yet', why: 'notStarted' as const },
-    ];
-    const seen = { ...full, members: [member('a', 8, 8)], unreachable };
-    expect(states(90, ['id-a'], seen)).toEqual(['done', 'done', 'next', 'later']);
-    expect(unreachableMembers(seen, facts(90, ['id-a']))).toEqual(['c']);
-    expect(recoverySteps(seen, facts(90, ['id-a'], true))?.at(-1)?.state).toBe('next');
-  });
-
-  test('names the largest keys first, unless the space is already free', () => {
-    const first = (of: StorageView) =>
-      recoverySteps(of, { ...facts(null, []), isUsageKnown: false })?.[0]?.state;
-    expect(first(full)).toBe('next');
-    expect(first({ ...full, compactRevision: 100 })).toBe('next');
-    expect(first({ ...full, members: [member('a', 8, 8)] })).toBe('done');
-  });
-
-  test('warns if a member is still nearly full at the end', () => {
-    const share = (bytes: number, quotaBytes: number | null = 100) =>
-      remainingShare({
-        ...full,
-        quotaBytes,
-        members: [member('a', 8, 0, quotaBytes), member('b', bytes, 0, quotaBytes)],
-      });
-    expect([share(92), share(79), share(92, null)]).toEqual([0.92, null, null]);
-  });
-
-  test('follows the member with the smallest quota, not the largest one', () => {
-    const mixed = { ...full, members: [member('a', 100, 95), member('b', 150, 95, 2_000)] };
-    expect(overQuota(mixed)).toEqual(['a']);
-    expect(toDefragment(mixed, facts(90, []))).toEqual(['a']);
-    expect(states(null, [], mixed)).toEqual(['done', 'next', 'later', 'later']);
-    const freed = { ...mixed, members: [member('a', 8, 8), member('b', 150, 8, 2_000)] };
-    expect(states(90, ['id-a'], freed)).toEqual(['done', 'done', 'done', 'next']);
-    expect(remainingShare(freed)).toBeNull();
-  });
-
-  test('names a full learner apart from the members that can be defragmented', () => {
-    const learner = (name: string, size: number) => ({
-      ...member(name, size),
-      role: 'learner' as const,
-    });
-    const members = [member('a', 100), learner('b', 100), learner('c', 8)];
-    expect(toDefragment({ ...full, members }, facts(90, []))).toEqual(['a']);
-    expect(fullLearners({ ...full, members })).toEqual(['b']);
-  });
-
-  test('offers no disarm command if it would also clear a CORRUPT alarm', () => {
-    const disarm = (of: StorageView) =>
-      stepCommands(of, facts(null, []), { endpoints: ['http://a:1'] }, []).disarm?.('bash');
-    expect(disarm(full)).toContain('alarm disarm');
-    const corrupt = { ...alarm, type: 'CORRUPT' as const };
-    expect(disarm({ ...full, alarms: [alarm, corrupt] })).toBeUndefined();
-  });
+test('the suggested quota is above both the quota and the size of the database', () => {
+  expect(suggestedQuotaBytes(16 * MIB, 15 * MIB)).toBe(32 * MIB);
+  expect(suggestedQuotaBytes(16 * MIB, 100.2 * MIB)).toBe(201 * MIB);
 });
 
 describe('hash outliers', () => {

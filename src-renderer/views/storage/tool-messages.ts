@@ -1,6 +1,6 @@
 import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
-/** Messages of the storage tools: auto-compaction, forecast, snapshots and consistency check. */
+/** Messages of the storage tools: auto-compaction, quota, snapshots and consistency check. */
 const en = {
   autoTitle: 'Auto-compaction',
   autoText:
@@ -42,23 +42,14 @@ const en = {
   autoUnknown: 'not visible from here',
   autoUnknownTitle:
     'A remote cluster does not report this setting. Check --auto-compaction-mode and --auto-compaction-retention on its members.',
-  autoChange: 'Change…',
-  autoChangeLabel: 'Change auto-compaction',
 
   quotaTitle: 'Raise the quota',
   quotaLabel: 'New quota in MiB',
-  quotaProblem: 'Enter a whole number of MiB above the current quota of {quota}.',
-
-  forecast: 'Forecast:',
-  forecastEarly: 'Available in {wait}, once there is enough data.',
-  forecastFlat: 'No growth in the last {span}.',
-  forecastHits:
-    'The database will be full in {time} ({at}) if it keeps growing by {rate} per hour, as in the last {span}.',
-  forecastFull: 'The database has reached its quota.',
-  forecastNone: 'Not available: the quota is unknown.',
+  quotaProblem:
+    'Enter a whole number of MiB above the quota and the database’s size, so more than {quota}.',
+  autoOpen: 'Auto-compaction…',
 
   copies: 'Snapshot',
-  copiesNote: 'a full backup from one member',
   snapshotStart: 'Save snapshot',
   snapshotCancel: 'Cancel',
   snapshotRunning: '{got} of {total} from {node}',
@@ -72,14 +63,13 @@ const en = {
     'The snapshot was not saved: its checksum does not match, so the download is corrupt. Try again.',
   snapshotFailed: 'The snapshot was not saved: {error}',
 
-  restore: 'Restore…',
   restored: 'Restored the snapshot as {name}.',
   restoreTitle: 'Restore a snapshot into a new local cluster',
   restoreText: 'Creates a new cluster from the snapshot. Existing clusters are not affected.',
   restoreFile: 'Snapshot',
   restoreFileHint: 'Absolute path of an etcd or Raftdeck snapshot on this computer',
   restoreEntry: 'Chosen database: {entry}',
-  restoreUnpack: 'To use these commands instead, unpack the archive first.',
+  restoreUnpack: 'To use the equivalent command instead, unpack the archive first.',
   restoreName: 'Name of the new cluster',
   restoreNodes: 'Nodes',
   restoreNodesN: { one: '1 node', other: '{n} nodes' },
@@ -89,6 +79,7 @@ const en = {
   restoreStays: 'Not restored',
   restoreStaysText: 'members, alarms',
   restoreEtcd: 'With etcdutl (etcdctl in 3.4)',
+  restoreNode: 'With a Raftdeck node',
   restoreNoName: 'Enter a name for the new cluster.',
   restoreNoFile: 'Enter the path of the snapshot.',
   restoreRelative: 'Enter an absolute path.',
@@ -100,10 +91,9 @@ const en = {
   restoring: 'Restoring',
 
   hashes: 'Consistency check',
-  hashesNote: 'compares HashKV',
+  hashesOpen: 'Check consistency…',
   hashesCost:
-    'The members read their entire history one at a time, the leader last. Writes are delayed during the check.',
-  hashesPalette: 'Check member consistency (delays writes)',
+    'Compares the members’ hashes (HashKV). Each member in turn reads its entire history, the leader last, and writes are delayed meanwhile.',
   hashesStart: 'Check',
   hashesRunning: 'Checking',
   hashesFailed: 'The check failed: {error}',
@@ -168,22 +158,13 @@ const zh: Translation<typeof en> = {
   autoUnknown: '此处无法查看',
   autoUnknownTitle:
     '远程集群不提供此设置。请查看其成员的 --auto-compaction-mode 与 --auto-compaction-retention。',
-  autoChange: '更改…',
-  autoChangeLabel: '更改自动压缩',
 
   quotaTitle: '提高配额',
   quotaLabel: '新配额（MiB）',
-  quotaProblem: '请输入大于当前配额 {quota} 的整数（单位为 MiB）。',
-
-  forecast: '预测：',
-  forecastEarly: '正在收集数据：{wait}后可用。',
-  forecastFlat: '最近 {span}没有增长。',
-  forecastHits: '按最近 {span} 的速度（每小时 {rate}），数据库将在 {time}后写满（{at}）。',
-  forecastFull: '数据库已达到配额。',
-  forecastNone: '无法预测：配额未知。',
+  quotaProblem: '请输入大于当前配额和数据库大小（即大于 {quota}）的整数，单位为 MiB。',
+  autoOpen: '自动压缩…',
 
   copies: '快照',
-  copiesNote: '来自一个成员的完整备份',
   snapshotStart: '保存快照',
   snapshotCancel: '取消',
   snapshotRunning: '{got} / {total}，来自 {node}',
@@ -196,14 +177,13 @@ const zh: Translation<typeof en> = {
   snapshotDamaged: '快照未保存：校验和不匹配，下载的内容已损坏。请重试。',
   snapshotFailed: '快照未保存：{error}',
 
-  restore: '恢复…',
   restored: '已将快照恢复为 {name}。',
   restoreTitle: '将快照恢复到新的本地集群',
   restoreText: '从快照创建新集群，不影响现有集群。',
   restoreFile: '快照',
   restoreFileHint: '本机上 etcd 或 Raftdeck 快照的绝对路径',
   restoreEntry: '已选择的数据库：{entry}',
-  restoreUnpack: '如需改用以下命令，请先解压该压缩包。',
+  restoreUnpack: '如需改用等效命令，请先解压该压缩包。',
   restoreName: '新集群的名称',
   restoreNodes: '节点',
   restoreNodesN: '{n} 个节点',
@@ -212,6 +192,7 @@ const zh: Translation<typeof en> = {
   restoreStays: '不会恢复',
   restoreStaysText: '成员、告警',
   restoreEtcd: '使用 etcdutl（3.4 中为 etcdctl）',
+  restoreNode: '使用 Raftdeck 节点',
   restoreNoName: '请为新集群命名。',
   restoreNoFile: '请输入快照的路径。',
   restoreRelative: '请输入绝对路径。',
@@ -223,9 +204,8 @@ const zh: Translation<typeof en> = {
   restoring: '正在恢复',
 
   hashes: '一致性检查',
-  hashesNote: 'HashKV：所有成员的历史是否相同？',
-  hashesCost: '各成员依次读取其全部历史，领导者最后；期间写入需等待。',
-  hashesPalette: '检查成员一致性（会延迟写入）',
+  hashesOpen: '检查一致性…',
+  hashesCost: '比对各成员的哈希（HashKV）。各成员依次读取其全部历史，领导者最后；期间写入需等待。',
   hashesStart: '检查',
   hashesRunning: '正在检查',
   hashesFailed: '检查失败：{error}',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { removeDir, TestCluster, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { stumbles } from '../a11y.ts';
+import { expectAccessible, stumbles } from '../a11y.ts';
 import { addRemote, expect, goTo, inShell, screenshots, test } from '../fixtures.ts';
 
 test(
@@ -20,22 +20,24 @@ test(
       await goTo(page, 'storage');
       const state = page.getByTestId('backup-state');
       await expect(state).toContainText('No backup');
+      await page.getByTestId('backup-open-schedule').click();
       await page.getByTestId('backup-folder').fill(join(dir, 'my backups'));
-      await page.getByTestId('backup-schedule-show').click();
+      await expectAccessible(page, 'schedule-dialog');
       const line = await page.getByTestId('backup-schedule').locator('code').innerText();
       await page.keyboard.press('Escape');
       // cron provides almost no environment.
       execFileSync('/bin/sh', ['-c', line.replace('0 * * * * ', '')], { env: {} });
       await expect(state).toContainText('The last good backup is');
-      await page.getByTestId('backup-now').scrollIntoViewIfNeeded();
+      expect(await stumbles(page, '[data-testid=storage-backups]')).toEqual([]);
       await screenshots(page, 'backups');
 
       await etcd.at(0).client.put('/kept', 'changed after the backup');
       await etcd.kill();
-      await page.getByTestId('storage-backups').getByRole('radio', { name: 'Restore' }).click();
+      await page.getByTestId('restore-open').click();
+      await page.getByTestId('menu-restore-in-place').click();
       const commands = page.getByTestId('backup-restore').locator('code');
       await expect(commands).toHaveCount(2);
-      expect(await stumbles(page, '[data-testid=storage-backups]')).toEqual([]);
+      await expectAccessible(page, 'in-place-dialog');
       await screenshots(page, 'backups-restore');
       const lines = await commands.allInnerTexts();
       for (const command of lines) inShell(command, dir);
@@ -65,20 +67,26 @@ test(
     const state = page.getByTestId('backup-state');
     const [file, folder] = [info.outputPath('file'), info.outputPath('my backups')];
     writeFileSync(file, '');
-    await page.getByTestId('backup-folder').fill(file);
+    const schedule = async (path: string) => {
+      await page.getByTestId('backup-open-schedule').click();
+      await page.getByTestId('backup-folder').fill(path);
+      await page.getByTestId('backup-keep').fill('1');
+      await page.keyboard.press('Escape');
+    };
+    await schedule(file);
     await page.getByTestId('backup-now').click();
     await expect(state).toContainText('cannot write to');
 
-    await page.getByTestId('backup-folder').fill(folder);
-    await page.getByTestId('backup-keep').fill('1');
+    await schedule(folder);
     await page.getByTestId('backup-now').click();
     await expect(state).toContainText('The last good backup is');
     await expect(state).not.toContainText('failed');
 
     await goTo(page, 'overview');
     await goTo(page, 'storage');
+    await page.getByTestId('backup-open-schedule').click();
     await expect(page.getByTestId('backup-keep')).toHaveValue('1');
-    await expect(page.getByTestId('backup-now')).toBeInViewport();
+    await page.keyboard.press('Escape');
     const first = await state.locator('.mono').innerText();
     await page.getByTestId('backup-now').click();
     await expect(state).not.toContainText(first);

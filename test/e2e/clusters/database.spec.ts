@@ -52,7 +52,9 @@ test.describe('nodes on a database', () => {
     await goTo(page, 'storage');
     await expect(page.getByTestId('storage-database')).toBeVisible();
     await expect(page.getByTestId('storage-quota')).toHaveCount(0);
-    await expect(page.getByRole('button', { name: 'Defragment…' })).toHaveCount(0);
+    await page.getByTestId('storage-more').click();
+    await expect(page.getByTestId('menu-compact')).toBeVisible();
+    await expect(page.getByTestId('menu-defragment')).toHaveCount(0);
   });
 
   test('can be added to and removed from a local cluster', inFull, async ({ page }) => {

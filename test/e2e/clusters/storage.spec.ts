@@ -14,6 +14,7 @@ import {
   goTo,
   healthy,
   ownApp,
+  runCode,
   screenshots,
   test,
 } from '../fixtures.ts';
@@ -30,15 +31,30 @@ async function fill(client: TestClient): Promise<void> {
   for (let i = 0; i < 20; i++) await client.put('/config/0', `v${i}`);
 }
 
+/** Runs an action of the header's menu. */
+async function choose(page: Page, action: string): Promise<void> {
+  await page.getByTestId('storage-more').click();
+  await page.getByTestId(`menu-${action}`).click();
+}
+
+async function showTab(page: Page, name: 'Members' | 'Revisions' | 'Prefixes'): Promise<void> {
+  await page.getByRole('radio', { name }).click();
+}
+
 /** Uses the view's tools to measure, count, compare and save the displayed cluster. */
 async function useTools(page: Page, members: number, file: string): Promise<void> {
   await goTo(page, 'storage');
+  await expect(page.getByTestId('storage-say')).toHaveText('The database has enough space.');
+  await expect(page.getByTestId('storage-forecast')).toContainText(/Needs a minute|Not growing/);
+  await expect(page.getByTestId('storage-compaction')).toContainText('Never');
+  await showTab(page, 'Members');
+  await expect(page.getByTestId('storage-member')).toHaveCount(members);
+  await showTab(page, 'Revisions');
   await expect(page.getByTestId('storage-revision')).toContainText('61');
-  await expect(page.getByTestId('storage-forecast')).toHaveAttribute('data-kind', /tooEarly|not/);
 
-  await page.getByTestId('space-start').click();
-  const space = page.getByTestId('storage-space');
-  await expect(space).toHaveAttribute('data-state', 'done');
+  // A small database is scanned without a click.
+  await expect(page.getByTestId('space-key').first()).toHaveAttribute('data-key', '/config/0');
+  await showTab(page, 'Prefixes');
   const rows = page.getByTestId('space-row');
   await expect(rows).toHaveCount(2);
   await expect(rows.first()).toContainText('/registry/');
@@ -49,15 +65,16 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   await page.getByTestId('space-trail').getByRole('button').first().click();
   await expect(rows).toHaveCount(2);
 
+  await choose(page, 'hashes');
   await page.getByTestId('hashes-start').click();
   await expect(page.getByTestId('hashes-verdict')).toHaveAttribute(
     'data-verdict',
     members > 1 ? 'equal' : 'unknown',
   );
   await expect(page.getByTestId('hashes-row')).toHaveCount(members);
+  await expectAccessible(page, 'hashes-dialog');
+  await page.keyboard.press('Escape');
 
-  // When the action starts from the palette, its result is visible regardless of the scroll position.
-  await page.getByTestId('storage-revision').scrollIntoViewIfNeeded();
   const saved = await savedBy(page, async () => {
     await page.keyboard.press('Control+k');
     await page.keyboard.type('save snapshot');
@@ -71,18 +88,14 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   expect(code).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({ revision: 61 });
   await screenshots(page, 'storage-tools');
-  // In a short window, the result would appear below the fold.
   await page.setViewportSize({ width: 640, height: 400 });
-  await page.getByTestId('snapshot-start').press('Enter');
   await expect(page.getByTestId('snapshot-sum')).toBeInViewport({ ratio: 1 });
   await page.setViewportSize({ width: 1280, height: 800 });
-  await page.getByTestId('storage-hashes').scrollIntoViewIfNeeded();
-  await screenshots(page, 'storage-upkeep');
 }
 
 /** Checks that the revisions to remove are counted before compaction and gone after it. */
 async function compactTo(page: Page, nodes: string[]): Promise<void> {
-  await page.getByRole('button', { name: /^Compact/ }).click();
+  await choose(page, 'compact');
   await page.getByRole('radio', { name: 'To a time' }).click();
   await page.getByTestId('compact-time').fill('1d');
   await expectAccessible(page, 'compact-dialog');
@@ -96,10 +109,11 @@ async function compactTo(page: Page, nodes: string[]): Promise<void> {
   await screenshots(page, 'storage-compact');
   await page.getByTestId('compact-submit').click();
   await expect(page.getByTestId('storage-compacted')).toContainText('61');
+  await expect(page.getByTestId('storage-compaction')).toContainText('Just now');
   expect(etcdctl(nodes, 'get', '/config/0', '--rev=60').stderr).toContain('compacted');
 }
 
-/** Opens the command of a step or dialog, checks it, and closes it again. */
+/** Opens the command of a dialog, checks it, and closes it again. */
 async function expectCommand(within: Locator, text: string): Promise<void> {
   await expect(within.getByTestId('command')).toBeHidden();
   await within.getByTestId('command-show').click();
@@ -114,6 +128,7 @@ async function restore(page: Page, file: string): Promise<void> {
   bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) ^ 1;
   writeFileSync(damaged, bytes);
   await page.getByTestId('restore-open').click();
+  await page.getByTestId('menu-restore-new').click();
   await page.getByTestId('restore-file').fill(damaged);
   await page.getByRole('radio', { name: '1 node' }).click();
   await expectAccessible(page, 'restore-dialog');
@@ -124,8 +139,9 @@ async function restore(page: Page, file: string): Promise<void> {
   await page.getByTestId('restore-submit').click();
   await expect(page.getByTestId('restore-dialog')).toBeHidden();
   await healthy(page);
+  await showTab(page, 'Revisions');
   await expect(page.getByTestId('storage-revision')).toContainText('61');
-  await expect(page.getByTestId('storage-view')).toContainText('40');
+  await expect(page.getByTestId('storage-keys')).toContainText('40');
   await goTo(page, 'keys');
   await page.getByTestId('keys-search').fill('/config/deep/');
   await expect(page.getByTestId('key-row').filter({ hasText: '/config/deep/9' })).toHaveCount(1);
@@ -152,18 +168,38 @@ test('the Storage view compacts to a revision and defragments every member', {
   test.skip(!has('etcdctl'), 'etcdctl was not found');
   for (let i = 0; i < 20; i++) await client.put('/same', `v${i}`);
   await goTo(page, 'storage');
+  await showTab(page, 'Revisions');
   await expect(page.getByTestId('storage-revision')).toContainText('21');
-  await page.getByRole('button', { name: /^Compact/ }).click();
+  await choose(page, 'compact');
   await page.getByTestId('compact-revision').fill('15');
   await page.getByTestId('compact-submit').click();
   await expect(page.getByTestId('compact-dialog')).toBeHidden();
   await expect(page.getByTestId('storage-compacted')).toContainText('15');
   expect(etcdctl(nodes, 'get', '/same', '--rev=10').stderr).toContain('compacted');
   await screenshots(page, 'storage');
-  await page.getByRole('button', { name: /^Defragment/ }).click();
+  await choose(page, 'defragment');
+  await expectCommand(page.getByTestId('defrag-dialog'), 'defrag');
   await expectAccessible(page, 'defrag-dialog');
   await page.getByTestId('defrag-start').click();
   await expect(page.locator('[data-testid="defrag-row"][data-state="done"]')).toHaveCount(3);
+});
+
+test('both commands of the Reclaim dialog keep the chosen revisions', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, target: { nodes, client } }) => {
+  await goTo(page, 'storage');
+  await showTab(page, 'Revisions');
+  for (const [round, language] of (['etcdctl', 'raftdeck'] as const).entries()) {
+    for (let i = 0; i < 10; i++) await client.put('/same', `v${i}`);
+    const revision = 11 + 10 * round;
+    await expect(page.getByTestId('storage-revision')).toHaveText(`${revision}`);
+    await page.getByTestId('storage-reclaim').click();
+    await page.getByTestId('reclaim-keep').fill('3');
+    const output = await runCode(page, 'reclaim-code', language);
+    expect(output.match(/defragment/gi)).toHaveLength(nodes.length);
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('storage-compacted')).toHaveText(`${revision - 3}`);
+  }
 });
 
 /** Puts until the quota is reached. */
@@ -175,87 +211,75 @@ async function fillUp(client: TestClient, keyOf = (_: number) => '/blob'): Promi
   await expect(puts()).rejects.toThrow(/space exceeded/);
 }
 
-/** Recovers from NOSPACE by following the view's steps. */
-async function leadOut(page: Page, culprit: string, reclaims: string): Promise<void> {
+/** Recovers from NOSPACE with the Reclaim dialog. */
+async function reclaim(page: Page, culprit: string): Promise<void> {
   await goTo(page, 'storage');
-  await expect(page.getByTestId('alarm-nospace')).toBeVisible();
-  const step = (id: string) => page.getByTestId(`recovery-${id}`);
-  await expect(step('findUsage')).toContainText(/A scan reads \d+ keys? and/);
-  await screenshots(page, 'storage-alarm');
-  await page.getByTestId('recovery-scan').click();
-  await expect(page.getByTestId('recovery-culprits').getByRole('button').first()).toHaveText(
-    culprit,
-  );
-  await expect(page.getByTestId('space-outlook')).toHaveAttribute('data-futile', 'false');
-  await expect(step('compact')).toHaveAttribute('data-state', 'next');
+  await expect(page.getByTestId('alarm-nospace')).toContainText('Reclaim frees space');
+  await expect(page.getByTestId('space-key').first()).toHaveAttribute('data-key', culprit);
+  await expect(page.getByTestId('storage-reclaim')).toHaveText(/Reclaim [\d.]+ MiB/);
   expect(await stumbles(page, '[data-testid=storage-view]')).toEqual([]);
-  await expectCommand(step('compact'), 'etcdctl');
   await screenshots(page, 'storage-full');
-  await step('compact')
-    .getByRole('button', { name: /^Choose/ })
-    .click();
-  await expectCommand(page.getByTestId('compact-dialog'), '--physical');
-  await page.getByTestId('compact-submit').click();
-  await expect(step('defragment')).toHaveAttribute('data-state', 'next');
-  await expectCommand(step('defragment'), 'defrag');
-  await step('defragment')
-    .getByRole('button', { name: /^Defragment/ })
-    .click();
-  await expect(page.getByTestId('defrag-gives')).toContainText(reclaims);
-  await screenshots(page, 'storage-defrag');
-  await page.getByTestId('defrag-start').click();
-  await expect(page.locator('[data-testid="defrag-row"][data-state="done"]')).toHaveCount(1);
-  await page.getByTestId('defrag-dialog').getByRole('button', { name: 'Close' }).click();
-  await expect(step('disarm')).toHaveAttribute('data-state', 'next');
-  await expectCommand(step('disarm'), 'alarm disarm');
-  await expect(page.getByTestId('storage-view')).not.toContainText('not reported since');
-  await expect(step('disarm').getByRole('button', { name: /^Disarm/ })).toBeInViewport();
-  await step('disarm')
-    .getByRole('button', { name: /^Disarm/ })
-    .click();
+  await page.getByTestId('storage-reclaim').click();
+  await expect(page.getByTestId('reclaim-culprits')).toContainText(culprit);
+  await expectAccessible(page, 'reclaim-dialog');
+  await screenshots(page, 'storage-reclaim');
+  const submit = page.getByTestId('reclaim-submit');
+  await expect(submit).toHaveText(/Delete \d+ revisions, defragment 1 member/);
+  await submit.click();
+  await expect(page.getByTestId('reclaim-result')).toContainText(
+    /shrank.*Writes are accepted again/,
+  );
+  await expect(page.getByTestId('reclaim-dialog').locator('[data-state=done]')).toHaveCount(3);
+  await page.getByTestId('reclaim-close').click();
   await expect(page.getByTestId('alarm-nospace')).toBeHidden();
+  // The treemap follows without a click.
+  await expect(page.getByTestId('space-history')).toHaveAttribute('data-bytes', '0');
   await healthy(page);
 }
 
-test('guides a full local cluster through NOSPACE recovery', inFull, async ({ page }) => {
-  await page.getByTestId('add-cluster').click();
-  await page.getByTestId('local-name').fill('tiny');
-  await page.getByTestId('local-nodes').getByText('1', { exact: true }).click();
-  await page.getByTestId('local-more').click();
-  await page.getByTestId('local-quota').fill('0.02');
-  await page.getByTestId('local-start').click();
-  await healthy(page);
-  const client = new TestClient(`http://${(await endpoints(page))[0]}`);
-  await fillUp(client);
-  await healthy(page, 'degraded');
-  await page.getByTestId('step-openStorage').first().click();
-  await leadOut(page, '/blob', 'About');
+test(
+  'recovers a full local cluster by reclaiming, or else with a larger quota',
+  inFull,
+  async ({ page }) => {
+    await page.getByTestId('add-cluster').click();
+    await page.getByTestId('local-name').fill('tiny');
+    await page.getByTestId('local-nodes').getByText('1', { exact: true }).click();
+    await page.getByTestId('local-more').click();
+    await page.getByTestId('local-quota').fill('0.02');
+    await page.getByTestId('local-start').click();
+    await healthy(page);
+    const client = new TestClient(`http://${(await endpoints(page))[0]}`);
+    await fillUp(client);
+    await healthy(page, 'degraded');
+    await page.getByTestId('step-openStorage').first().click();
+    await reclaim(page, '/blob');
 
-  // Current values fill the database, so only a larger quota helps.
-  await fillUp(client, (i) => `/files/${i}`);
-  await page.getByTestId('recovery-scan').click();
-  await expect(page.getByTestId('space-outlook')).toContainText('Compaction will not help');
-  await screenshots(page, 'storage-futile');
-  await page.getByTestId('space-raise').click();
-  await page.getByTestId('quota-mib').fill('1');
-  await expect(page.getByTestId('quota-submit')).toBeDisabled();
-  await page.getByTestId('quota-mib').fill('64');
-  await expectAccessible(page, 'quota-dialog');
-  await page.getByTestId('quota-submit').click();
-  await expect(page.getByTestId('quota-dialog')).toBeHidden({ timeout: 60_000 });
-  await page.getByRole('button', { name: 'Disarm' }).click();
-  await healthy(page);
-  for (let i = 0; i < 8; i++) await client.put('/blob', 'x'.repeat(1024 * 1024));
-  client.close();
-});
+    // Current values fill the database, so only a larger quota helps.
+    await fillUp(client, (i) => `/files/${i}`);
+    await expect(page.getByTestId('space-outlook')).toContainText('Reclaiming will not help');
+    await screenshots(page, 'storage-futile');
+    await page.getByTestId('space-raise').click();
+    await page.getByTestId('quota-mib').fill('1');
+    await expect(page.getByTestId('quota-submit')).toBeDisabled();
+    await page.getByTestId('quota-mib').fill('64');
+    await expectAccessible(page, 'quota-dialog');
+    await page.getByTestId('quota-submit').click();
+    await expect(page.getByTestId('quota-dialog')).toBeHidden({ timeout: 60_000 });
+    await page.getByTestId('alarm-disarm').click();
+    await healthy(page);
+    for (let i = 0; i < 8; i++) await client.put('/blob', 'x'.repeat(1024 * 1024));
+    client.close();
+  },
+);
 
 test('auto-compaction is applied to a running cluster node by node, and is saved', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page, dataDir }) => {
   await goTo(page, 'storage');
+  await showTab(page, 'Revisions');
   const shown = page.getByTestId('auto-compaction');
   await expect(shown).toContainText('Off');
-  await page.getByTestId('auto-change').click();
+  await choose(page, 'auto');
   await page.getByTestId('auto-dialog').getByRole('radio', { name: 'By revisions' }).click();
   await expectAccessible(page, 'auto-dialog');
   await page.getByTestId('auto-retention').fill('many');
@@ -306,7 +330,7 @@ test.describe('a remote etcd that is full', inFull, () => {
   });
   test.afterAll(() => etcd.dispose());
 
-  test('recovers from NOSPACE step by step, with a command for each step', async ({ page }) => {
+  test('shows what fills it, and recovers from NOSPACE', async ({ page }) => {
     const client = new TestClient(`http://${etcd.address}`);
     await fillLikeKubernetes(client, quotaBytes);
     await addRemote(page, etcd.address, 'full', 'degraded');
@@ -316,21 +340,18 @@ test.describe('a remote etcd that is full', inFull, () => {
     await expect(page.getByTestId('findings')).toContainText('Database is nearly full');
     await screenshots(page, 'storage-warning');
     await page.getByTestId('step-openStorage').click();
-    await page.getByTestId('space-start').click();
     const tiles = page.getByTestId('space-tile');
     await expect(tiles.first()).toHaveAttribute('data-key', '/registry/configmaps/');
     await screenshots(page, 'storage-usage');
     await tiles.first().press('ArrowRight');
     await page.keyboard.press('Enter');
-    await expect(page.getByTestId('space-row').first()).toHaveAttribute('data-key', RUNAWAY_KEY);
-    await page.getByTestId('space-row').first().getByRole('button').click();
+    await expect(page.getByTestId('space-trail')).toContainText('monitoring/');
+    await expect(page.getByTestId('space-key').first()).toHaveAttribute('data-key', RUNAWAY_KEY);
+    await page.getByTestId('space-key').first().getByRole('button').click();
     await expect(page.getByTestId('key-value')).toBeVisible();
 
-    // etcd's file grows in uneven steps, so it may have no space left for the first large put. Without any write, the scan
-    // would still be current, and the view would not offer another.
-    await client.put(RUNAWAY_KEY, 'changed after the scan');
     await fillUp(client, () => RUNAWAY_KEY);
-    await leadOut(page, RUNAWAY_KEY, 'Unknown');
+    await reclaim(page, RUNAWAY_KEY);
     await screenshots(page, 'storage-recovered');
     await client.put('/blob', 'again');
     client.close();
@@ -350,13 +371,18 @@ test.describe('a remote etcd whose members have different quotas', inFull, () =>
   test('shows the usage of the member with the smallest quota', async ({ page }) => {
     await addRemote(page, etcd.endpoints.join(','));
     await goTo(page, 'storage');
-    await expect(page.getByTestId('storage-quota')).toContainText(/of 16(\.0)? MiB on m2/);
-    await expect(page.getByTestId('storage-left')).toContainText(/1[56]\.?\d* MiB/);
+    await expect(page.getByTestId('storage-quota')).toContainText(/of 16 MiB.*On m2/);
+    await showTab(page, 'Members');
+    await expect(page.getByTestId('storage-member')).toContainText([
+      /2.00 GiB/,
+      /2.00 GiB/,
+      /of 16 MiB/,
+    ]);
     await screenshots(page, 'storage-mixed');
     await fillUp(etcd.at(2).client);
-    await expect(page.getByTestId('storage-say')).toContainText('Database full');
-    await expect(page.getByTestId('storage-left')).toContainText(
-      'none until the alarm is disarmed',
+    await expect(page.getByTestId('storage-say')).toContainText('The database is full');
+    await expect(page.getByTestId('storage-forecast')).toContainText(
+      'No writes until the alarm is disarmed',
     );
     await screenshots(page, 'storage-mixed-full');
   });
@@ -372,8 +398,9 @@ test.describe('a remote etcd whose members have different quotas', inFull, () =>
     await goTo(page, 'storage');
     const [follower] = etcd.others(await etcd.leader()) as [TestMember];
     await follower.kill();
+    await showTab(page, 'Members');
     await expect(page.getByTestId('storage-unreachable')).toBeVisible();
-    await page.getByRole('button', { name: 'Defragment…' }).click();
+    await choose(page, 'defragment');
     await expect(page.getByTestId('defrag-no-quorum')).toContainText(
       `${follower.name} makes no progress`,
     );

@@ -106,8 +106,11 @@ test(
     await page.getByTestId('keys-readable').getByRole('button', { name: '/billing/' }).click();
     await expect(page.getByTestId('watch-status')).toHaveText('Live');
     await goTo(page, 'storage');
-    await expect(page.getByRole('button', { name: 'Defragment…' })).toBeDisabled();
-    await expect(page.getByTestId('snapshot-start')).toHaveAttribute('title', /^Only root can/);
+    await expect(page.getByTestId('storage-reclaim')).toBeDisabled();
+    await page.getByTestId('storage-more').click();
+    await expect(page.getByTestId('menu-defragment')).toBeDisabled();
+    await expect(page.getByTestId('menu-snapshot')).toHaveAttribute('title', /^Only root can/);
+    await page.keyboard.press('Escape');
     await goTo(page, 'overview');
     await expect(page.getByTestId('member-add')).toBeDisabled();
     await expect(page.getByTestId('member-add')).toHaveAttribute('title', /^Only root can/);

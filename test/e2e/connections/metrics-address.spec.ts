@@ -39,6 +39,6 @@ test.describe('an etcd whose client port has no metrics, as in k3s', inFull, () 
     await field.fill(`${metrics}/metrics`);
     await page.getByTestId('connect-save').click();
     await goTo(page, 'storage');
-    await expect(page.getByTestId('storage-quota')).toContainText('GiB per member');
+    await expect(page.getByTestId('storage-quota')).toContainText('of 2.00 GiB');
   });
 });

@@ -1,28 +1,66 @@
+<!-- The bar with the state of the backups and of a saved snapshot, and the ways to restore them. -->
 <script lang="ts">
 import { onMount } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
-import Segments from '#components/controls/Segments.svelte';
+import Button from '#components/controls/Button.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration } from '#lib/format.ts';
-import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import { useKept, useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import type { SnapshotRun } from '../snapshot-run.svelte.ts';
+import { isAbsoluteOn } from './commands.ts';
 import { backupMessages } from './messages.ts';
-import RestoreCommands from './RestoreCommands.svelte';
-import ScheduleCommands from './ScheduleCommands.svelte';
+import RestoreInPlaceDialog from './RestoreInPlaceDialog.svelte';
+import ScheduleDialog from './ScheduleDialog.svelte';
+import SnapshotStatus from './SnapshotStatus.svelte';
 
 /** Another process makes the backups, so their state is polled. */
 const POLL_MS = 5_000;
+const DEFAULT_KEEP = 7;
 
-const { cluster, client }: { cluster: ClusterSummary; client: ContractClient } = $props();
+interface Props {
+  cluster: ClusterSummary;
+  client: ContractClient;
+  snapshot: SnapshotRun;
+  /** Saves a snapshot with etcdctl. */
+  command: ShellText;
+  /** Opens the dialog that restores a backup as a new local cluster. */
+  onrestore: () => void;
+}
+
+const { cluster, client, snapshot, command, onrestore }: Props = $props();
 const app = useApp();
 const w = useMessages(backupMessages);
 
 let status = $state.raw<BackupStatus | null>(null);
+let opened = $state<'schedule' | 'inPlace' | 'menu' | null>(null);
+let anchor: HTMLButtonElement | undefined = $state();
 const call = new Call();
-const kept = useKeptState('backups', { tab: 'schedule' });
+// A backup continues after the user leaves the view.
+const run = useKept('backup', () => new Call());
+/** A field is null until the user edits it. */
+const typed = useKeptState('schedule', {
+  folder: null as string | null,
+  keep: null as string | null,
+});
+const folder = $derived(typed.folder ?? status?.folder ?? '');
+const keep = $derived(typed.keep ?? `${status?.last?.keep ?? DEFAULT_KEEP}`);
+const restores: MenuItem[] = $derived([
+  { id: 'restore-new', label: w('restoreNew'), icon: 'plus', run: onrestore },
+  {
+    id: 'restore-in-place',
+    label: w('restoreInPlace'),
+    icon: 'server',
+    run: () => (opened = 'inPlace'),
+  },
+  { id: 'restore-keys', label: w('restoreKeys'), icon: 'key', run: () => app.openSnapshot() },
+]);
 
 const age = (atMs: number): string =>
   formatDuration(Math.max(1_000, app.nowMs - atMs), app.i18n.language);
@@ -32,77 +70,118 @@ async function load(): Promise<void> {
   if (result.ok) status = result.value;
 }
 
+async function backUp(): Promise<void> {
+  // The dialog shows what is wrong with the folder.
+  if (!isAbsoluteOn(app.info?.platform ?? '', folder)) return openSchedule();
+  const input = { clusterId: cluster.id, folder };
+  const write = { action: 'backups.run', clusterId: input.clusterId } as const;
+  const result = await run.write(write, () => client.call('backups.run', input));
+  if (result.ok) await load();
+}
+
+function openSchedule(): void {
+  opened = 'schedule';
+}
+
 onMount(() => {
   void load();
   const timer = setInterval(() => document.hidden || call.isRunning || void load(), POLL_MS);
   return () => clearInterval(timer);
 });
+
+$effect(() =>
+  app.offer(() => [
+    { id: 'storage.backups', label: () => w('scheduleTitle'), icon: 'clock', run: openSchedule },
+  ]),
+);
 </script>
 
 <section aria-labelledby="storage-backups" data-testid="storage-backups">
-  <div class="section-head">
-    <h2 id="storage-backups">{w('title')}</h2>
-    <span class="acts">
-      <Segments
-        bind:value={kept.tab}
-        label={w('show')}
-        size="sm"
-        options={[
-          { value: 'schedule', label: w('schedule') },
-          { value: 'restore', label: w('restore') },
-        ]}
-      />
-    </span>
-  </div>
-  {#if call.errorText !== ''}
-    <p class="t-danger">{w('loadFailed', { error: call.errorText })}</p>
-  {/if}
-  {#if status !== null}
-    {@const { last, failure, warning } = status}
-    <div data-testid="backup-state">
-      {#if last === null && warning === undefined}
-        <p class="dim">{w('none')}</p>
-      {:else if last !== null}
-        <p class:t-danger={status.isMissing}>
-          {status.isMissing
-            ? w('missing', { age: age(last.atMs) })
-            : w('last', { age: age(last.atMs), size: formatBytes(last.bytes) })}
-        </p>
-        <p class="mono sm dim">{last.file}</p>
-      {/if}
-      {#if warning !== undefined}
-        <p class="t-warn">{w('warned', { age: age(warning.atMs), warning: warning.message })}</p>
-        <p class="mono sm dim">{warning.file}</p>
-        {#if warning.acceptCommand !== undefined}
-          <div class="sm dim">{w('accept')} <CommandButton command={() => warning.acceptCommand ?? null} /></div>
+  <h2 id="storage-backups" class="strong">{w('title')}</h2>
+  <div class="state sm">
+    {#if call.errorText !== ''}<p class="t-danger">{w('loadFailed', { error: call.errorText })}</p>{/if}
+    {#if status !== null}
+      {@const { last, failure, warning, isMissing } = status}
+      <div data-testid="backup-state">
+        {#if last === null && warning === undefined}
+          <p class="dim">{w('none')}</p>
+        {:else if last !== null}
+          <p class={isMissing ? 't-danger' : 'dim'}>
+            {isMissing
+              ? w('missing', { age: age(last.atMs) })
+              : w('last', { age: age(last.atMs), size: formatBytes(last.bytes) })}
+          </p>
+          <p class="mono file faint">{last.file}</p>
         {/if}
-      {/if}
-      {#if failure !== null}
-        <p class="t-danger">{w('failed', { age: age(failure.atMs), error: failure.message })}</p>
-      {/if}
-    </div>
-    {#if kept.tab === 'schedule'}
-      <ScheduleCommands {cluster} {client} {status} onbackup={load} />
-    {:else}
-      <RestoreCommands {client} proposed={last?.file ?? warning?.file ?? ''} />
+        {#if warning !== undefined}
+          <p class="t-warn">{w('warned', { age: age(warning.atMs), warning: warning.message })}</p>
+          <p class="mono file faint">{warning.file}</p>
+          {#if warning.acceptCommand !== undefined}
+            <div class="dim">{w('accept')} <CommandButton size="sm" command={() => warning.acceptCommand ?? null} /></div>
+          {/if}
+        {/if}
+        {#if failure !== null}
+          <p class="t-danger">{w('failed', { age: age(failure.atMs), error: failure.message })}</p>
+        {/if}
+      </div>
     {/if}
-  {/if}
+    <CallError call={run} testid="backup-error" />
+    <SnapshotStatus {snapshot} />
+  </div>
+  <div class="acts">
+    <Button
+      disabled={status === null}
+      title={w('nowTitle', { folder })}
+      busy={run.isRunning}
+      busyLabel={w('running')}
+      testid="backup-now"
+      onclick={() => void backUp()}
+    >{w('now')}</Button>
+    <Button bind:element={anchor} haspopup="menu" expanded={opened === 'menu'} testid="restore-open" onclick={() => (opened = 'menu')}>
+      {w('restore')}
+    </Button>
+    <Button disabled={status === null} haspopup="dialog" testid="backup-open-schedule" onclick={openSchedule}>{w('schedule')}</Button>
+    <CommandButton {command} />
+  </div>
 </section>
+<Menu open={opened === 'menu'} {anchor} label={w('restore')} items={restores} align="end" onclose={() => (opened = null)} />
+
+{#if opened === 'schedule' && status !== null}
+  <ScheduleDialog
+    {cluster}
+    {status}
+    bind:folder={() => folder, (text) => (typed.folder = text)}
+    bind:keep={() => keep, (text) => (typed.keep = text)}
+    onclose={() => (opened = null)}
+  />
+{:else if opened === 'inPlace'}
+  <RestoreInPlaceDialog {client} proposed={status?.last?.file ?? status?.warning?.file ?? ''} onclose={() => (opened = null)} />
+{/if}
 
 <style>
   section {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-2);
+    display: flex;
+    flex: none;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: var(--s-1) var(--s-3);
+    max-height: 45%;
+    padding: var(--s-2) var(--gutter);
+    border-top: 1px solid var(--line-1);
+    overflow: auto;
   }
-  .section-head {
-    align-items: center;
-    margin-bottom: 0;
-  }
-  .mono + p {
-    margin-top: var(--s-2);
-  }
-  p {
+  .state {
+    flex: 1 1 280px;
+    min-width: 0;
+    line-height: 18px;
     overflow-wrap: anywhere;
+  }
+  .file {
+    font-size: var(--text-xs);
+  }
+  .acts {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s-2);
   }
 </style>

@@ -13,7 +13,7 @@ import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { compactCommand } from '#lib/code/etcdctl.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
 import { whileMounted } from '#lib/while-mounted.ts';
 import { storageMessages } from '../messages.ts';
@@ -24,7 +24,7 @@ import { parseTime } from './compact-time.ts';
 
 interface Props {
   clusterId: string;
-  /** Starts at the current revision, as the recovery guide advises. */
+  /** Starts at the current revision, because a full database needs all the space. */
   isRecovery: boolean;
   view: StorageView;
   reach: ClientSettings;
@@ -46,7 +46,6 @@ const {
   ondone,
   onclose,
 }: Props = $props();
-const common = useT();
 const w = useMessages(storageMessages);
 const t = useMessages(storageToolMessages);
 const form = untrack(
@@ -204,11 +203,9 @@ async function submit(): Promise<void> {
       <dd>{w(view.store === 'database' ? 'compactSpaceDatabase' : 'compactSpace')}</dd>
     </dl>
   </div>
-  {#if plan.ok}
-    <div><CommandButton command={compactCommand(reach, plan.revision, form.physical)} label={common('common.sameAsCode')} /></div>
-  {/if}
   <CallError call={form.call} testid="compact-error" text={(error) => w('compactFailed', { error })} />
   {#snippet footer()}
+    {#if plan.ok}<CommandButton command={compactCommand(reach, plan.revision, form.physical)} />{/if}
     <span class="left"><Checkbox bind:checked={form.physical}>{w('compactPhysical')}</Checkbox></span>
     <CancelButton running={form.call.isRunning} {onclose} />
     <Button

@@ -7,10 +7,10 @@ import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { StorageView } from '#contract/storage/view.ts';
 import { linesOf, type ShellText } from '#lib/code/command.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { storageMessages } from '../messages.ts';
-import { copyBytes } from '../quota.ts';
+import DefragImpact from './DefragImpact.svelte';
 import DefragRiskNotice from './DefragRiskNotice.svelte';
 import type { DefragItem, DefragRun } from './defrag-run.svelte.ts';
 
@@ -25,7 +25,6 @@ interface Props {
 }
 
 const { run, view, freeBytes, commands, start, onclose }: Props = $props();
-const t = useT();
 const w = useMessages(storageMessages);
 
 const count = $derived(run.items.length);
@@ -37,10 +36,6 @@ const refusal = $derived(
 );
 const { check } = $derived(run);
 const disabledReason = $derived(refusal || (check.lacksConsent ? w('defragNeedsConsent') : ''));
-const impact = $derived.by((): string => {
-  if (view.members.length + view.unreachable.length === 1) return w('defragEffectSingle');
-  return check.risk?.needed.length ? w('defragEffectOutage') : w('defragEffect');
-});
 const title = $derived(w('defragTitle', { n: count, name: run.items[0]?.name ?? '' }));
 
 // The table displays a failure in the row of its member.
@@ -81,20 +76,11 @@ const columns: Columns<DefragItem> = $derived([
 <WriteDialog open {title} intro={w('defragText')} locked={run.running} testid="defrag-dialog" {onclose}>
   <DefragRiskNotice {run} />
   <dl class="kv">
-    <dt>{w('defragRowEffect')}</dt>
-    <dd class="t-warn">{impact}</dd>
+    <DefragImpact {view} losesQuorum={(check.risk?.needed.length ?? 0) > 0} />
     {#if count > 1}
       <dt>{w('defragRowOrder')}</dt>
       <dd>{w('defragOrder')}</dd>
     {/if}
-    <dt>{w('defragRowNeeds')}</dt>
-    <dd class={{ 't-warn': view.defragNeedsRoom }} data-testid="defrag-room">
-      {w(view.defragNeedsRoom ? 'defragDiskSpaceCrash' : 'defragDiskSpace', {
-        size: formatBytes(copyBytes(view)),
-      })}
-    </dd>
-    <dt>{w('defragRowBackups')}</dt>
-    <dd>{w('defragBackups')}</dd>
     {#if run.done.length === 0}
       <dt>{w('defragRowGives')}</dt>
       <dd data-testid="defrag-gives">
@@ -109,7 +95,6 @@ const columns: Columns<DefragItem> = $derived([
     rowAttributes={({ state }) => ({ 'data-testid': 'defrag-row', 'data-state': state })}
     flush
   />
-  <div><CommandButton command={linesOf(commands)} label={t('common.sameAsCode')} /></div>
   {#if refusal !== '' && !run.running}<Notice testid="defrag-copied">{refusal}</Notice>{/if}
   <p class="sm dim" role="status">
     {#if run.finished && run.done.length > 0}
@@ -119,6 +104,7 @@ const columns: Columns<DefragItem> = $derived([
     {/if}
   </p>
   {#snippet footer()}
+    <div class="grow"><CommandButton command={linesOf(commands)} /></div>
     {#if run.running}
       <Button disabled={run.isStopRequested} onclick={() => run.stop()}>
         {run.isStopRequested ? w('defragStopping') : w('defragStop')}

@@ -1,13 +1,15 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import Meter from '#components/Meter.svelte';
+import type { StorageView } from '#contract/storage/view.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes, joinSentences } from '#lib/format.ts';
+import { AUTO_SCAN_TIMEOUT_MS, autoScanLimits, isCheap } from './auto-scan.ts';
 import { usageMessages } from './messages.ts';
 import type { UsageModel } from './usage-model.svelte.ts';
 
-/** Shows what a scan will read, how far it is, or why it ended early. */
-const { model, showsPlan }: { model: UsageModel; showsPlan: boolean } = $props();
+/** Shows what a scan will read, how far it is, or why it ended early. `view` is null for a snapshot. */
+const { model, view }: { model: UsageModel; view: StorageView | null } = $props();
 const w = useMessages(usageMessages);
 
 const { plan, progress } = $derived(model);
@@ -35,16 +37,19 @@ const progressText = $derived.by(() => {
     <Meter value={progress === null ? 0 : progress.done / progress.total} label={w('progress')} tone="plot" />
     <span class="sm dim" data-testid="space-progress">{progressText}</span>
   </div>
-{:else if showsPlan || model.state !== 'done'}
+{:else}
   <div class="status sm">
-    {#if model.state === 'cancelled'}
-      <p role="status">{w('cancelled')}</p>
-    {:else if model.state === 'failed'}
+    {#if model.state === 'failed'}
       <p class="t-danger" role="alert">{w('failed', { error: errorText(model.error) })}</p>
+    {:else if model.autoStop === 'slow'}
+      <p role="status" data-testid="space-slow">{w('tooSlow', { seconds: AUTO_SCAN_TIMEOUT_MS / 1_000 })}</p>
+    {:else if model.state === 'cancelled'}
+      <p role="status">{w('cancelled')}</p>
     {/if}
-    {#if showsPlan}
-      <p class="dim" data-testid="space-plan">{planText}</p>
-      {#if plan?.isHeavy}<p class="t-warn">{w('planHeavy')}</p>{/if}
+    <p class="dim" data-testid="space-plan">{planText}</p>
+    {#if plan?.isHeavy}<p class="t-warn">{w('planHeavy')}</p>{/if}
+    {#if plan !== null && view !== null && !isCheap(plan, view)}
+      <p class="dim" data-testid="space-limit">{autoScanLimits(w)}</p>
     {/if}
   </div>
 {/if}
@@ -53,6 +58,7 @@ const progressText = $derived.by(() => {
   .status {
     display: grid;
     gap: var(--s-1);
+    width: 100%;
     line-height: 18px;
   }
 </style>

@@ -15,23 +15,29 @@ import { layoutTiles, type Tile } from './treemap.ts';
 interface Props {
   report: UsageReport;
   order: UsageOrder;
+  heightPx: number;
   onopen: (entry: UsageEntry) => void;
 }
 
-const { report, order, onopen }: Props = $props();
+const { report, order, heightPx, onopen }: Props = $props();
 const w = useMessages(usageMessages);
 
-const HEIGHT_PX = 216;
+/** A narrower tile is too small a target for a pointer. The table below lists its entry. */
+const MIN_TARGET_PX = 24;
 /** Smaller tiles have only a tooltip. */
-const LABEL = { width: 52, height: 22, twoLinesHeight: 40 };
+const LABEL = { width: 60, height: 22, twoLinesHeight: 40, wrappedHeight: 72 };
 const STEPS: Record<string, number> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
 
 let width = $state(0);
 let element: HTMLElement | undefined = $state();
-const tiles = $derived(layoutTiles(report, order, width, HEIGHT_PX));
-const entries = $derived(tiles.filter(({ entry }) => entry !== null));
+const tiles = $derived(layoutTiles(report, order, width, heightPx));
+const entries = $derived(tiles.filter(isTarget));
 /** The map is one tab stop, and the arrow keys move between its tiles. */
 let focused = $derived(entries[0]);
+
+function isTarget(tile: Tile): boolean {
+  return tile.entry !== null && Math.min(tile.width, tile.height) >= MIN_TARGET_PX;
+}
 
 function amount({ value }: Tile): string {
   return order === 'bytes' ? formatBytes(value) : w('writeCount', { n: value });
@@ -62,7 +68,8 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
 
 {#snippet label(tile: Tile, name: string)}
   {#if tile.width >= LABEL.width && tile.height >= LABEL.height}
-    <span class={['ell', { mono: tile.entry !== null, key: tile.entry?.isFolder === false, deleted: tile.entry?.isDeleted }]}
+    {@const isWrapped = !tile.isGroup && tile.height >= LABEL.wrappedHeight}
+    <span class={[isWrapped ? 'wrapped' : 'ell', { mono: tile.entry !== null, key: !isWrapped && tile.entry?.isFolder === false, deleted: tile.entry?.isDeleted }]}
       ><bdi dir="ltr"><ExactText shown={name} /></bdi></span>
     {#if tile.isGroup || tile.height >= LABEL.twoLinesHeight}
       <span class="amount">{amount(tile)}</span>
@@ -75,7 +82,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   role="group"
   aria-label={w('treemap')}
   data-testid="space-treemap"
-  style:height={tiles.length === 0 ? '0' : `${HEIGHT_PX}px`}
+  style:height="{heightPx}px"
   bind:this={element}
   bind:clientWidth={width}
 >
@@ -91,6 +98,8 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
     >
       {#if entry === null}
         <span class="face" title="{w('others')} {amount(tile)}">{@render label(tile, w('others'))}</span>
+      {:else if !isTarget(tile)}
+        <span class="face" title={describe(tile, entry)}></span>
       {:else}
         <button
           type="button"
@@ -112,8 +121,8 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
 <style>
   .map {
     position: relative;
-    font-size: var(--text-sm);
-    line-height: var(--lh-sm);
+    font-size: var(--text-xs);
+    line-height: var(--lh-xs);
   }
   .tile {
     position: absolute;
@@ -143,7 +152,18 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   .face > span {
     max-width: 100%;
     padding: 0 6px;
+    font-size: inherit;
     white-space: nowrap;
+  }
+  .face > .wrapped {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
+    overflow: hidden;
+    overflow-wrap: anywhere;
+    white-space: normal;
+    text-align: left;
   }
   .group .face {
     flex-direction: row;

@@ -1,5 +1,8 @@
+<!-- Ranks the keys or the prefixes below the folder that the treemap shows. -->
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { formatRate } from '#components/plots/samples.ts';
 import { type Column, type Columns, grow, numeric } from '#components/table/column.ts';
@@ -14,84 +17,96 @@ import {
 } from '#contract/storage/usage.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes, formatDuration } from '#lib/format.ts';
+import { formatBytes, formatDuration, joinSentences } from '#lib/format.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { usageMessages } from './messages.ts';
+import type { UsageModel } from './usage-model.svelte.ts';
 
 interface Props {
-  title: string;
+  model: UsageModel;
   report: UsageReport;
-  entries: readonly UsageEntry[];
-  order: UsageOrder;
-  /** Adds a row for the remainder, so that the table adds up to the folder's total. */
-  hasRemainder: boolean;
-  testid: string;
   onopen: (entry: UsageEntry) => void;
 }
 
-const { title, report, entries, order, hasRemainder, testid, onopen }: Props = $props();
+const { model, report, onopen }: Props = $props();
 const app = useApp();
 const w = useMessages(usageMessages);
+const kept = useKeptState('ranking', { list: 'keys' as 'keys' | 'prefixes', isExpanded: false });
 
-const FIRST_ROWS = 8;
-
-/** Collapses again when the entries change. */
-let isExpanded = $derived(entries.length === 0);
-const rows = $derived(isExpanded ? entries : entries.slice(0, FIRST_ROWS));
-const names = $derived(rows.map(({ key }) => displayBytes(key)));
-const remainder = $derived.by(() => {
-  const rest = { ...report.totals };
-  for (const field of Object.keys(rest) as (keyof UsageTotals)[]) {
-    for (const row of rows) rest[field] -= row[field];
-  }
-  return rest;
-});
+const FIRST_ROWS = 10;
 
 /** The remainder has no key. */
 type Row = UsageEntry | UsageTotals;
 
-/** Emphasizes the column that orders the rows. A narrow table keeps that column and one other. */
-function ranked(id: UsageOrder | 'versions' | 'current' | 'history', hint: string): Column<Row> {
-  if (id === order) return { hint, class: 'med', sorted: 'descending' };
-  const isKept = id === (order === 'bytes' ? 'history' : 'bytes');
-  return { hint, class: 'dim', hideBelow: isKept ? 0 : 600 };
+const { order } = $derived(model);
+const { scan } = $derived(report);
+const listsKeys = $derived(kept.list === 'keys');
+const entries = $derived(listsKeys ? report.topKeys : report.children);
+const shown = $derived(kept.isExpanded ? entries : entries.slice(0, FIRST_ROWS));
+/** The prefixes get a row for the remainder, so that they add up to the folder's total. */
+const rows = $derived.by((): readonly Row[] => {
+  const rest = { ...report.totals };
+  for (const field of Object.keys(rest) as (keyof UsageTotals)[]) {
+    for (const row of shown) rest[field] -= row[field];
+  }
+  return listsKeys || rest.versions === 0 ? shown : [...shown, rest];
+});
+const title = $derived.by(() => {
+  if (order === 'bytes') return w(listsKeys ? 'topKeys' : 'topPrefixes');
+  return w(listsKeys ? 'busyKeys' : 'busyPrefixes');
+});
+const orders = $derived<{ value: UsageOrder; label: string }[]>([
+  { value: 'bytes', label: w('size') },
+  { value: 'writes', label: w('byWrites') },
+  ...(scan.observedMs === null ? [] : [{ value: 'rate' as const, label: w('rate') }]),
+]);
+const basis = $derived.by(() => {
+  const span = formatDuration(scan.observedMs ?? 0, app.i18n.language);
+  const writes = w('writesBasis', { from: Math.max(1, scan.compactRevision), to: scan.revision });
+  return joinSentences(
+    { bytes: '', writes, rate: w('rateBasis', { span }) }[order],
+    scan.maxErrorBytes > 0 ? w('approximate', { size: formatBytes(scan.maxErrorBytes) }) : '',
+  );
+});
+
+/** The other columns give way before a name does. */
+function detail(hint: string, hideBelow: number): Column<Row> {
+  return { hint, class: 'dim', hideBelow };
 }
 
 const columns = $derived.by((): Columns<Row> => {
-  const { scan } = report;
-  const span = formatDuration(scan.observedMs ?? 0, app.i18n.language);
-  const revisions = { from: Math.max(1, scan.compactRevision), to: scan.revision };
-  const rate = (row: Row) => formatRate(writesPerMinute(row, scan) ?? 0);
+  const ranked: Column<Row> = { class: 'med', sorted: 'descending' };
+  const total = order === 'bytes' ? { ...ranked, hint: w('totalHint') } : detail(w('totalHint'), 0);
   return [
-    { label: title, kind: 'inline', width: grow(0), cell: keyCell },
-    numeric(w('versions'), (row) => row.versions, ranked('versions', w('versionsHint'))),
+    { label: w(listsKeys ? 'key' : 'prefix'), kind: 'inline', width: grow(0), cell: keyCell },
+    numeric(w('versions'), (row) => row.versions, detail(w('versionsHint'), 700)),
     numeric(
       w('currentColumn'),
       (row) => formatBytes(row.currentBytes),
-      ranked('current', w('currentHint')),
+      detail(w('currentHint'), 900),
     ),
-    numeric(
-      w('history'),
-      (row) => formatBytes(row.historyBytes),
-      ranked('history', w('historyHint')),
-    ),
-    numeric(w('total'), (row) => formatBytes(retainedBytes(row)), ranked('bytes', w('totalHint'))),
-    order === 'rate'
-      ? numeric(w('perMinute'), rate, ranked('rate', w('rateBasis', { span })))
-      : numeric(w('writes'), (row) => row.writes, ranked('writes', w('writesBasis', revisions))),
+    numeric(w('history'), (row) => formatBytes(row.historyBytes), detail(w('historyHint'), 560)),
+    numeric(w('total'), (row) => formatBytes(retainedBytes(row)), total),
+    order === 'writes' && numeric(w('writes'), (row: Row) => row.writes, ranked),
+    order === 'rate' &&
+      numeric(w('perMinute'), (row: Row) => formatRate(writesPerMinute(row, scan) ?? 0), ranked),
   ];
 });
 
 function rowAttributes(row: Row) {
-  if ('key' in row) return { 'data-testid': testid, 'data-key': displayBytes(row.key) };
-  return { 'data-testid': 'space-others' };
+  if (!('key' in row)) return { 'data-testid': 'space-others' };
+  return {
+    'data-testid': listsKeys ? 'space-key' : 'space-row',
+    'data-key': displayBytes(row.key),
+  };
 }
 </script>
 
-{#snippet keyCell(row: Row, index: number)}
+{#snippet keyCell(row: Row)}
   {#if 'key' in row}
-    {@const shown = displayBytes(row.key)}
-    <button type="button" class="link" title={shown} onclick={() => onopen(row)}>
-      <KeyName {shown} prefix={displayBytes(report.prefix)} above={names[index - 1]} below={names[index + 1]} />
+    {@const name = displayBytes(row.key)}
+    <button type="button" class="link" title={name} onclick={() => onopen(row)}>
+      <KeyName shown={name} prefix={displayBytes(report.prefix)} />
     </button>
     {#if row.isDeleted}<span class="faint">{w('deleted')}</span>{/if}
   {:else}
@@ -99,30 +114,52 @@ function rowAttributes(row: Row) {
   {/if}
 {/snippet}
 
-<div>
-  <Table
-    label={title}
-    {columns}
-    rows={hasRemainder && remainder.versions > 0 ? [...rows, remainder] : rows}
-    {rowAttributes}
-    flush
-  />
-  {#if entries.length > FIRST_ROWS}
-    <span class="more">
-      <Button size="sm" variant="quiet" expanded={isExpanded} onclick={() => (isExpanded = !isExpanded)}>
-        {isExpanded ? w('showFewer') : w('showTop', { n: entries.length })}
-      </Button>
+<section aria-labelledby="storage-ranking" data-testid="storage-ranking">
+  <div class="section-head">
+    <h2 id="storage-ranking">{title}</h2>
+    {#if report.prefix.length > 0}<span class="note"><KeyName shown={displayBytes(report.prefix)} /></span>{/if}
+    <span class="acts">
+      <Select size="sm" label={w('rankBy')} hideLabel value={order} options={orders} testid="space-order" onchange={(next) => void model.show(report.prefix, next)} />
+      <Segments
+        size="sm"
+        label={w('list')}
+        bind:value={kept.list}
+        options={[
+          { value: 'keys', label: w('keys') },
+          { value: 'prefixes', label: w('prefixes') },
+        ]}
+      />
     </span>
+  </div>
+  {#if basis !== ''}<p class="sm dim basis" data-testid="space-basis">{basis}</p>{/if}
+  <Table label={title} {columns} {rows} {rowAttributes} />
+  {#if entries.length > FIRST_ROWS}
+    <div class="more">
+      <Button size="sm" variant="quiet" expanded={kept.isExpanded} onclick={() => (kept.isExpanded = !kept.isExpanded)}>
+        {kept.isExpanded ? w('showFewer') : w('showTop', { n: entries.length })}
+      </Button>
+    </div>
   {/if}
-</div>
+</section>
 
 <style>
-  button {
+  .section-head {
+    align-items: center;
+    margin: 0;
+    padding: var(--s-3) var(--gutter) var(--s-1);
+  }
+  .note {
     min-width: 0;
+  }
+  .basis {
+    padding-inline: var(--gutter);
+  }
+  button.link {
+    min-width: 24px;
     min-height: 24px;
+    color: inherit;
   }
   .more {
-    display: block;
-    margin: var(--s-1) 0 0 calc(-1 * var(--s-2));
+    padding: var(--s-1) calc(var(--gutter) - 6px) var(--s-2);
   }
 </style>

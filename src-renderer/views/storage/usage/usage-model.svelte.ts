@@ -1,8 +1,11 @@
+import { untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task, type TaskState } from '#api/task.svelte.ts';
 import type { UsageOrder, UsagePlan, UsageReport } from '#contract/storage/usage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
+import { AUTO_SCAN_TIMEOUT_MS, isScanDue } from './auto-scan.ts';
 
 const ALL_KEYS = new Uint8Array();
 const MAX_ROWS = 100;
@@ -27,6 +30,13 @@ export class UsageModel {
   order = $state<UsageOrder>('bytes');
   /** The scan ran while this view was open, so the user has changed no keys in the app since. */
   isOwnScan = $state(false);
+  /** The running or last scan started without a click. */
+  isAutomatic = $state(false);
+  /** Why scans no longer start automatically. A scan that the user starts clears it. */
+  autoStop = $state<'slow' | 'cancelled' | null>(null);
+  #isLoaded = $state(false);
+  #isInvalidated = $state(false);
+  #slowTimer: ReturnType<typeof setTimeout> | undefined;
   error = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -54,8 +64,11 @@ export class UsageModel {
   /** Shows the result of an earlier scan, if there is one. */
   async load(): Promise<void> {
     const result = await this.#reportCall.read(() => this.#read(ALL_KEYS, 'bytes'));
-    if (!result.ok || result.value === null) return;
-    const summary = result.value;
+    if (result.ok && result.value !== null) await this.#restore(result.value);
+    this.#isLoaded = true;
+  }
+
+  async #restore(summary: UsageReport): Promise<void> {
     const order = this.order === 'rate' && summary.scan.observedMs === null ? 'writes' : this.order;
     [this.report, this.summary, this.order] = [summary, summary, 'bytes'];
     this.state = 'done';
@@ -72,22 +85,43 @@ export class UsageModel {
     else if (result.error !== null) this.plan = null;
   }
 
-  scan(): void {
+  /** Marks the last scan as outdated by the user's own maintenance. */
+  invalidate(): void {
+    this.#isInvalidated = true;
+  }
+
+  /** Scans if that is cheap and the last result is outdated. A failed scan is not repeated during this visit. */
+  scanIfDue(view: StorageView): void {
+    const isResting = this.state === 'idle' || this.state === 'done';
+    if (!this.#isLoaded || !isResting || this.autoStop !== null || this.plan === null) return;
+    const scan = this.summary?.scan ?? null;
+    const last = { scan, isOwnScan: this.isOwnScan, isInvalidated: this.#isInvalidated };
+    if (isScanDue(this.plan, view, last)) untrack(() => this.scan(true));
+  }
+
+  scan(isAutomatic = false): void {
     if (this.state === 'running') return;
+    this.isAutomatic = isAutomatic;
+    this.autoStop = null;
+    this.#isInvalidated = false;
+    if (isAutomatic) this.#slowTimer = setTimeout(() => this.#stop('slow'), AUTO_SCAN_TIMEOUT_MS);
     this.#reportCall.reset();
     this.error = null;
     this.state = 'running';
     const input = { clusterId: this.#clusterId, prefix: this.scope };
     this.#task.run(this.#client, 'storage.scanUsage', input, {
-      onEnd: (error) => (error === null ? void this.#showResult() : this.#fail(error)),
+      onEnd: (error) => {
+        clearTimeout(this.#slowTimer);
+        if (error === null) void this.#showResult();
+        else this.#fail(error);
+      },
     });
   }
 
   /** The previous result stays. */
   cancel(): void {
     if (this.state !== 'running') return;
-    this.#task.cancel();
-    this.state = 'cancelled';
+    this.#stop('cancelled');
   }
 
   /** Shows a folder from the last scan, without reading the cluster again. */
@@ -105,8 +139,16 @@ export class UsageModel {
   }
 
   dispose(): void {
+    clearTimeout(this.#slowTimer);
     this.#task.cancel();
     this.#planCall.reset();
+  }
+
+  #stop(reason: 'slow' | 'cancelled'): void {
+    clearTimeout(this.#slowTimer);
+    this.#task.cancel();
+    this.autoStop = reason;
+    this.state = 'cancelled';
   }
 
   async #showResult(): Promise<void> {
@@ -116,6 +158,8 @@ export class UsageModel {
       await this.show(this.report.prefix, 'writes');
     }
     if (this.state !== 'running') return;
+    // Without a result, as after a change of user, another automatic scan would start immediately.
+    if (this.summary === null) this.autoStop = 'cancelled';
     this.isOwnScan = true;
     this.state = 'done';
   }

@@ -1,58 +1,15 @@
-import { describe, expect, test } from 'vitest';
-import type { UsageEntry, UsageReport, UsageScan } from '#contract/storage/usage.ts';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { UsagePlan } from '#contract/storage/usage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { culpritsOf } from './culprits.ts';
-import { outlookOf } from './outlook.ts';
+import { member, NOSPACE, REPORT, scanOf, view } from '../testing/states.ts';
+import { AUTO_SCAN_TIMEOUT_MS, isScanDue, type LastScan } from './auto-scan.ts';
+import { futileBytes } from './outlook.ts';
 import { layoutTiles } from './treemap.ts';
 import { UsageModel } from './usage-model.svelte.ts';
 
-function entry(key: string, currentBytes: number, historyBytes = 0, parts: UsageEntry[] = []) {
-  const counts = { keys: 1, versions: 2, writes: 0, observedWrites: 0, currentBytes, historyBytes };
-  return { ...counts, key: utf8Encode(key), isFolder: key.endsWith('/'), isDeleted: false, parts };
-}
-
-function scanOf(currentBytes: number, historyBytes: number): UsageScan {
-  const sizes = { currentBytes, historyBytes, overheadBytes: 0, freeBytes: 0 };
-  return {
-    prefix: new Uint8Array(),
-    revision: 50,
-    compactRevision: 0,
-    atMs: 1,
-    observedMs: null,
-    totals: entry('', currentBytes, historyBytes),
-    file: { ...sizes, member: 'a', totalBytes: currentBytes + historyBytes, isStale: false },
-    maxErrorBytes: 0,
-  };
-}
-
-const hot = entry('/r/a/x/hot', 10, 590);
-const REPORT: UsageReport = {
-  scan: scanOf(410, 590),
-  prefix: utf8Encode('/r/'),
-  totals: entry('', 410, 590),
-  children: [
-    entry('/r/a/', 110, 590, [entry('/r/a/x/', 10, 590), entry('/r/a/y/', 100)]),
-    entry('/r/b/', 299, 0, [entry('/r/b/1', 100)]),
-    entry('/r/c', 1),
-  ],
-  others: entry('', 0),
-  topKeys: [hot, entry('/r/b/1', 100)],
-};
-
-test('the culprit is a single key only if it explains its folder', () => {
-  expect(culpritsOf(REPORT).map(({ key }) => displayBytes(key))).toEqual([
-    '/r/a/x/hot',
-    '/r/b/',
-    '/r/c',
-  ]);
-});
-
-test('a tiny entry is no culprit', () => {
-  const large = entry('/large', 100_000);
-  expect(culpritsOf({ ...REPORT, children: [large, entry('/lock', 10)] })).toEqual([large]);
-});
+const MIB = 1024 * 1024;
 
 test('the treemap nests large folders, merges tiny entries, and keeps the proportions', () => {
   const tiles = layoutTiles(REPORT, 'bytes', 1_000, 200);
@@ -64,28 +21,80 @@ test('the treemap nests large folders, merges tiny entries, and keeps the propor
   expect(layoutTiles(REPORT, 'writes', 1_000, 200)).toEqual([]);
 });
 
-describe('the outlook of a compaction', () => {
-  const view = (change: Partial<StorageView> = {}, dbSizeBytes = 100) =>
-    ({
-      members: [{ dbSizeBytes }],
-      quotaBytes: 100,
-      revision: 50,
-      compactRevision: 0,
-      ...change,
-    }) as StorageView;
-
+describe('a reclaim', () => {
   test('is futile if current values fill the quota', () => {
-    expect(outlookOf(scanOf(30, 70), view(), false)).toMatchObject({ isFutile: false });
-    expect(outlookOf(scanOf(92, 8), view(), false)).toMatchObject({ isFutile: true });
-    expect(outlookOf(scanOf(92, 8), view({ quotaBytes: null }), false)?.isFutile).toBe(false);
+    expect(futileBytes(view(), scanOf(30, 70), false)).toBeNull();
+    expect(futileBytes(view(), scanOf(92, 8), false)).toBe(92);
+    expect(futileBytes(view({ quotaBytes: null }), scanOf(92, 8), false)).toBeNull();
   });
 
-  test('is not estimated from an outdated scan', () => {
+  test('is not called futile because of an outdated scan', () => {
+    const scan = scanOf(92, 8);
+    expect(futileBytes(view({ compactRevision: 40 }), scan, true)).toBeNull();
+    expect(futileBytes(view({ members: [member('a', 200)] }), scan, true)).toBeNull();
+    expect(futileBytes(view({ revision: 51 }), scan, false)).toBeNull();
+    expect(futileBytes(view({ revision: 51 }), scan, true)).toBe(92);
+  });
+
+  test('is known to be futile without a scan if no history is left', () => {
+    expect(futileBytes(view({ compactRevision: 50 }), null, false)).toBe(100);
+    expect(futileBytes(view({ compactRevision: 50, isInUseStale: true }), null, false)).toBeNull();
+  });
+});
+
+describe('an automatic scan', () => {
+  const PLAN: UsagePlan = {
+    keys: 100_000,
+    revisions: 20_000,
+    maxBytes: 64 * MIB,
+    bytesPerSecond: null,
+    isHeavy: false,
+  };
+  const isDue = (
+    plan: Partial<UsagePlan>,
+    state: Partial<StorageView>,
+    last: Partial<LastScan> = {},
+  ) =>
+    isScanDue({ ...PLAN, ...plan }, view(state), {
+      scan: null,
+      isOwnScan: false,
+      isInvalidated: false,
+      ...last,
+    });
+
+  test('starts only within all three limits', () => {
+    const plans = [{}, { keys: 100_001 }, { revisions: 20_001 }, { maxBytes: 65 * MIB }];
+    expect(plans.map((plan) => isDue(plan, {}))).toEqual([true, false, false, false]);
+    expect(isDue({ maxBytes: null }, { members: [member('a', 65 * MIB)] })).toBe(false);
+  });
+
+  test('is repeated only for a changed database, after a pause that grows with its size', () => {
     const scan = scanOf(30, 70);
-    expect(outlookOf(scan, view({ compactRevision: 40 }), true)).toBeNull();
-    expect(outlookOf(scan, view({}, 200), true)).toBeNull();
-    expect(outlookOf(scan, view({ revision: 51 }), false)).toBeNull();
-    expect(outlookOf(scan, view({ revision: 51 }), true)).not.toBeNull();
+    const later = { revision: 51, atMs: 60_000 };
+    expect(isDue({}, { atMs: 3_600_000 }, { scan })).toBe(false);
+    expect(isDue({}, later, { scan })).toBe(false);
+    expect(isDue({}, { ...later, atMs: 320_000 }, { scan })).toBe(true);
+    expect(isDue({ maxBytes: MIB }, later, { scan })).toBe(true);
+    expect(isDue({ maxBytes: MIB }, later, { scan, isOwnScan: true })).toBe(false);
+    expect(isDue({}, { ...later, alarms: [NOSPACE] }, { scan })).toBe(true);
+    expect(isDue({}, {}, { scan, isInvalidated: true })).toBe(true);
+  });
+
+  test('stops on a slow link and is not repeated, whereas a requested scan continues', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const fake = new FakeClient();
+    fake.answer('storage.usage', () => null);
+    fake.answer('storage.usagePlan', () => PLAN);
+    const model = new UsageModel(fake.client, 'c1');
+    await Promise.all([model.load(), model.readPlan()]);
+    model.scanIfDue(view());
+    vi.advanceTimersByTime(AUTO_SCAN_TIMEOUT_MS);
+    model.scanIfDue(view());
+    expect([fake.streams.map(({ closed }) => closed), model.autoStop]).toEqual([[true], 'slow']);
+    model.scan();
+    vi.advanceTimersByTime(10 * AUTO_SCAN_TIMEOUT_MS);
+    expect(model.state).toBe('running');
   });
 });
 

@@ -1,0 +1,60 @@
+<!-- The header's Reclaim button and its menu. The palette offers the same actions. -->
+<script lang="ts">
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
+import { storageMessages } from './messages.ts';
+import type { Reclaimable } from './usage/outlook.ts';
+
+interface Props {
+  /** The first action is Reclaim, and the menu lists the others. */
+  actions: readonly [MenuItem, ...MenuItem[]];
+  reclaimable: Reclaimable | null;
+  isRecommended: boolean;
+  isReclaiming: boolean;
+}
+
+const { actions, reclaimable, isRecommended, isReclaiming }: Props = $props();
+const app = useApp();
+const w = useMessages(storageMessages);
+
+/** The button names no smaller amount, because it would change with every write. */
+const MIN_NAMED_BYTES = 1024 * 1024;
+
+let anchor: HTMLButtonElement | undefined = $state();
+let isOpen = $state(false);
+const [reclaim, ...others] = $derived(actions);
+const label = $derived.by(() => {
+  if (isReclaiming) return w('reclaiming');
+  const bytes = reclaimable?.isLowerBound === false ? (reclaimable.bytes ?? 0) : 0;
+  return bytes < MIN_NAMED_BYTES ? reclaim.label : w('reclaimSize', { size: formatBytes(bytes) });
+});
+
+$effect(() =>
+  app.offer(() =>
+    actions
+      .filter(({ refusal }) => !refusal)
+      .map(({ id, label: text, icon = 'database', run }) => ({
+        id: `storage.${id}`,
+        label: () => text,
+        icon,
+        run,
+      })),
+  ),
+);
+</script>
+
+<div class="acts">
+  <Button
+    variant={isRecommended ? 'primary' : 'default'}
+    disabled={Boolean(reclaim.refusal)}
+    title={reclaim.refusal ?? undefined}
+    haspopup="dialog"
+    testid="storage-reclaim"
+    onclick={reclaim.run}
+  >{label}</Button>
+  <IconButton bind:element={anchor} icon="more" label={w('more')} haspopup="menu" expanded={isOpen} testid="storage-more" onclick={() => (isOpen = !isOpen)} />
+  <Menu open={isOpen} {anchor} label={w('more')} items={others} align="end" testid="storage-menu" onclose={() => (isOpen = false)} />
+</div>

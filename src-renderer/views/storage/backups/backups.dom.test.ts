@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+import type { AppInfo } from '#contract/app/app.ts';
+import { fakeApp, renderInApp } from '#testing/app.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
+import { SnapshotRun } from '../snapshot-run.svelte.ts';
+import BackupsSection from './BackupsSection.svelte';
+
+function show(isProgramStable: boolean) {
+  const fake = new FakeClient();
+  const state = { last: null, failure: null, isMissing: false, folder: '/backups' };
+  fake.answer('backups.status', () => ({
+    ...state,
+    program: ['/usr/bin/raftdeck'],
+    isProgramStable,
+  }));
+  const props = {
+    cluster: summary(),
+    client: fake.client,
+    snapshot: new SnapshotRun(fake.client, 'c1'),
+    command: () => null,
+    onrestore: () => {},
+  };
+  const info = { platform: 'linux', dataDir: '/data' } as AppInfo;
+  return { ...renderInApp(BackupsSection, props, fakeApp({ info })), fake };
+}
+
+it('shows no schedule if the command line has no permanent path', async () => {
+  const { view, find, click } = show(false);
+  await click('backup-open-schedule');
+  expect((await find('backup-no-schedule')).textContent).toContain('temporary location');
+  expect(view.querySelector('[data-testid="backup-schedule"]')).toBeNull();
+});
+
+it('replaces the schedule with the reason if cron would misread the folder', async () => {
+  const { find, type, click } = show(true);
+  await click('backup-open-schedule');
+  await find('backup-schedule');
+  await type('backup-folder', '/a\\%b');
+  expect((await find('backup-no-schedule')).textContent).toContain('special characters');
+});
+
+it('backs up to the folder of the schedule, and shows why that failed', async () => {
+  const { fake, find, type, click } = show(true);
+  await click('backup-open-schedule');
+  await type('backup-folder', '/mnt/safe');
+  await click('backup-now');
+  expect(fake.lastCall('backups.run').input).toMatchObject({ folder: '/mnt/safe' });
+  fake.lastCall('backups.run').reject(new Error('disk full'));
+  expect((await find('backup-error')).textContent).toContain('disk full');
+});

@@ -1,0 +1,177 @@
+/** The sentence and the four figures that summarise a cluster's storage. */
+import type { Figure } from '#components/Figures.svelte';
+import { splitUnit } from '#components/figure-unit.ts';
+import { type Forecast, forecast } from '#contract/storage/forecast.ts';
+import { NEAR_MS, quotaUse } from '#contract/storage/quota-warning.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { formatBytes, formatInteger, roundDuration } from '#lib/format.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import { readableRevisions } from './compaction/compact-plan.ts';
+import type { figureMessages } from './figure-messages.ts';
+import {
+  alarmsOf,
+  forecastLimitBytes,
+  fullest,
+  gauges,
+  hasFreeSpace,
+  hasMixedQuotas,
+} from './quota.ts';
+import type { Reclaimable } from './usage/outlook.ts';
+
+type Lookup = MessageLookup<typeof figureMessages.en>;
+type Content = Omit<Figure, 'id' | 'label'>;
+
+const MINUTE_MS = 60_000;
+/** A trend is extrapolated to at most this many times the measured period: one hour for each minute. */
+const MAX_EXTRAPOLATION = 60;
+
+export interface Sentence {
+  /** The answer, which has the colour of `tone`. */
+  lead: string;
+  rest: string;
+  tone: 'plain' | 'warn' | 'danger';
+}
+
+export function forecastOf(view: StorageView): Forecast {
+  return forecast(view.samples, view.members.length === 0 ? null : forecastLimitBytes(view));
+}
+
+/** Returns the time until the database is full, if the measurements are long enough to support it. */
+export function supportedMs(trend: Forecast): number | null {
+  return trend.kind === 'hits' && trend.inMs <= MAX_EXTRAPOLATION * trend.overMs
+    ? trend.inMs
+    : null;
+}
+
+export function sentenceOf(view: StorageView, w: Lookup): Sentence {
+  const plain = (lead: string, rest = ''): Sentence => ({ lead, rest, tone: 'plain' });
+  if (alarmsOf(view, 'CORRUPT').length > 0) {
+    return { lead: w('sayCorrupt'), rest: w('sayCorruptText'), tone: 'danger' };
+  }
+  if (alarmsOf(view, 'NOSPACE').length > 0) {
+    const lead = w(hasFreeSpace(view) ? 'sayBlocked' : 'sayFull');
+    return { lead, rest: w('sayFullText'), tone: 'danger' };
+  }
+  const most = fullest(gauges(view));
+  if (most === null) return plain(w('sayNoSizes'));
+  if (view.store === 'database') return plain(w('sayDatabase'));
+  if (most.quotaBytes === null)
+    return plain(w('sayNoQuota', { size: formatBytes(most.sizeBytes) }));
+  const rest = w('sayLimit');
+  if (most.level === 'danger') return { lead: w('sayDanger'), rest, tone: 'danger' };
+  if (most.level === 'warn') return { lead: w('sayWarn'), rest, tone: 'warn' };
+  if (isNear(forecastOf(view))) return { lead: w('sayFilling'), rest, tone: 'warn' };
+  const unchecked = [
+    ...view.unreachable.filter(({ why }) => why !== 'notStarted'),
+    ...view.members.filter(({ quotaBytes }) => quotaBytes === null),
+  ];
+  if (unchecked.length === 0) return plain(w('sayFine'));
+  const names = unchecked.map(({ name }) => name).join(', ');
+  return plain(w('sayPartly'), w('sayUnchecked', { names }));
+}
+
+export function figuresOf(view: StorageView, reclaimable: Reclaimable, w: Lookup): Figure[] {
+  const isOnDatabase = view.store === 'database';
+  const figure = (id: string, label: string, content: () => Content): Figure => ({
+    id,
+    label,
+    testid: `storage-${id}`,
+    ...(view.members.length === 0 ? { value: null } : content()),
+  });
+  return [
+    figure(isOnDatabase ? 'database' : 'quota', w('used'), () => used(view, w)),
+    figure('reclaimable', w('reclaimable'), () => ({
+      ...reclaimableAmount(reclaimable, w),
+      note: reclaimableNote(reclaimable, isOnDatabase, w),
+      title: w('reclaimableTitle'),
+    })),
+    figure('forecast', w('untilFull'), () => untilFull(view, w)),
+    figure('compaction', w('lastCompaction'), () => lastCompaction(view, w)),
+  ];
+}
+
+function used(view: StorageView, w: Lookup): Content {
+  const most = fullest(gauges(view));
+  const use = quotaUse(view.members);
+  const size = formatBytes(most?.sizeBytes ?? 0);
+  if (view.store === 'database') return { ...splitUnit(size), note: w('usedDatabase') };
+  if (use === null || most?.quotaBytes == null) return { ...splitUnit(size), note: w('noQuota') };
+  const quota = formatBytes(most.quotaBytes);
+  const isSameUnit = splitUnit(size).unit === splitUnit(quota).unit;
+  const unit = w('usedOf', { size: isSameUnit ? splitUnit(size).value : size, quota });
+  return {
+    value: use.percent === 0 ? '<1%' : `${use.percent}%`,
+    unit,
+    tone: use.level === 'normal' ? 'plain' : use.level,
+    meter: { value: most.sizeBytes / most.quotaBytes, valueText: unit },
+    note: hasMixedQuotas(view) ? w('usedOn', { name: most.name }) : undefined,
+  };
+}
+
+function reclaimableAmount({ bytes, isLowerBound }: Reclaimable, w: Lookup): Content {
+  if (bytes === null) return { value: null };
+  const prefix = bytes === 0 ? undefined : w(isLowerBound ? 'atLeast' : 'about');
+  return { prefix, ...splitUnit(formatBytes(bytes)) };
+}
+
+function reclaimableNote(
+  { bytes, historyBytes, freeBytes }: Reclaimable,
+  isOnDatabase: boolean,
+  w: Lookup,
+): string {
+  if (historyBytes === null) return w(bytes === null ? 'unscanned' : 'freeOnly');
+  if (isOnDatabase) return w('historyDatabase');
+  if (freeBytes === null) return w(bytes === null ? 'unreported' : 'historyOnly');
+  return w('parts', { history: formatBytes(historyBytes), free: formatBytes(freeBytes) });
+}
+
+function untilFull(view: StorageView, w: Lookup): Content {
+  if (alarmsOf(view, 'NOSPACE').length > 0) {
+    return {
+      value: w(hasFreeSpace(view) ? 'blocked' : 'full'),
+      tone: 'danger',
+      note: w('alarmed'),
+    };
+  }
+  if (view.store === 'database') return { value: null, note: w('databaseNoQuota') };
+  const trend = forecastOf(view);
+  if (trend.kind === 'noQuota') return { value: null, note: w('noQuota') };
+  if (trend.kind === 'tooEarly') return { value: null, note: w('measuring') };
+  if (trend.kind === 'full') return { value: w('full'), tone: 'danger', note: w('atQuota') };
+  const span = durationText(trend.overMs, w);
+  if (trend.kind === 'notGrowing') return { value: w('flat'), note: w('measured', { span }) };
+  if (supportedMs(trend) === null) {
+    const time = durationText(MAX_EXTRAPOLATION * trend.overMs, w);
+    return { value: w('far'), note: w('farNote', { time }) };
+  }
+  return {
+    prefix: w(trend.inMs < MINUTE_MS ? 'under' : 'about'),
+    ...splitUnit(durationText(Math.max(MINUTE_MS, trend.inMs), w, 'nearest')),
+    tone: isNear(trend) ? 'warn' : 'plain',
+    note: w('measured', { span }),
+    title: w('rate', { rate: formatBytes(trend.bytesPerHour) }),
+  };
+}
+
+function lastCompaction(view: StorageView, w: Lookup): Content {
+  const { compactRevision, compactedAtMs = null } = view;
+  if (compactRevision === null) return { value: null, note: w('compactionUnknown') };
+  const note = w('kept', { n: readableRevisions(view) ?? 0 });
+  if (compactRevision === 0) return { value: w('never'), note };
+  if (compactedAtMs === null) {
+    const value = formatInteger(compactRevision);
+    return { prefix: w('toRevision'), value, note, title: w('undated') };
+  }
+  const ageMs = view.atMs - compactedAtMs;
+  if (ageMs < MINUTE_MS) return { value: w('justNow'), note };
+  return { ...splitUnit(w('ago', { time: durationText(ageMs, w) })), note };
+}
+
+function isNear(trend: Forecast): boolean {
+  return trend.kind === 'hits' && trend.inMs <= NEAR_MS;
+}
+
+function durationText(ms: number, w: Lookup, rounding: 'down' | 'nearest' = 'down'): string {
+  const { count, unit } = roundDuration(ms, rounding);
+  return w(`span_${unit}`, { n: count });
+}

@@ -1,0 +1,35 @@
+import type { ClientSettings } from '#contract/clusters/summary.ts';
+import type { ReclaimPlan } from '#contract/storage/reclaim.ts';
+import { inShell, linesOf, type ShellText } from '#lib/code/command.ts';
+import { compactCommand, etcdctl } from '#lib/code/etcdctl.ts';
+import type { CommandPlace } from '#lib/code/raftdeck.ts';
+
+export function reclaimCommand(
+  { cluster, dataDir }: CommandPlace,
+  keepRevisions: number,
+  isForced: boolean,
+): ShellText {
+  return inShell({
+    words: [
+      ...['raftdeck', 'storage', 'reclaim', '--cluster', cluster.id],
+      ...(dataDir === null ? [] : ['--data-dir', dataDir]),
+      ...(keepRevisions === 0 ? [] : ['--keep-revisions', `${keepRevisions}`]),
+      ...(isForced ? ['--force'] : []),
+    ],
+  });
+}
+
+/** Returns the same steps for etcdctl. `defragCommands` has one command for each member, in order. */
+export function reclaimScript(
+  reach: ClientSettings,
+  { isFull, isCorrupt, members }: ReclaimPlan,
+  compactTo: number | null,
+  defragCommands: readonly ShellText[],
+): ShellText {
+  return linesOf([
+    ...(compactTo === null ? [] : [compactCommand(reach, compactTo, true)]),
+    ...(members.length === 0 ? [] : defragCommands),
+    // `alarm disarm` clears all alarms, which would re-enable writes on a corrupt cluster.
+    ...(isFull && !isCorrupt ? [etcdctl(reach, 'alarm', 'disarm')] : []),
+  ]);
+}

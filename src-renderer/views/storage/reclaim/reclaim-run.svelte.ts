@@ -1,0 +1,90 @@
+import { Call } from '#api/call.svelte.ts';
+import { type ContractClient, isDeclined } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
+import { type ReclaimEvent, type ReclaimPlan, reclaimTarget } from '#contract/storage/reclaim.ts';
+import { parseInteger } from '#lib/text/whole-number.ts';
+import { type Step, stepsOf } from './steps.ts';
+
+export type ReclaimProblem = 'corrupt' | 'keepProblem' | 'nothing' | 'needsConsent';
+
+/** One reclaim: its plan, the user's choices and its progress. It uses getters, because it outlives its view. */
+export class ReclaimRun {
+  readonly planning = new Call();
+  readonly task = new Task<'storage.reclaim'>();
+  /** It does not follow the cluster, so the history that is deleted is exactly what the user saw. */
+  plan = $state.raw<ReclaimPlan | null>(null);
+  events = $state.raw<readonly ReclaimEvent[]>([]);
+  keepText = $state('0');
+  isOutageAccepted = $state(false);
+  /** The user has confirmed that the members that cannot be checked have free space. */
+  isDoneElsewhere = $state(false);
+  readonly #client: ContractClient;
+  readonly #clusterId: string;
+
+  constructor(client: ContractClient, clusterId: string) {
+    this.#client = client;
+    this.#clusterId = clusterId;
+  }
+
+  /** Null while the input is invalid. */
+  get keepRevisions(): number | null {
+    const count = parseInteger(this.keepText);
+    return Number.isSafeInteger(count) && count >= 0 ? count : null;
+  }
+
+  get compactTo(): number | null {
+    const { plan, keepRevisions } = this;
+    return plan === null || keepRevisions === null ? null : reclaimTarget(plan, keepRevisions);
+  }
+
+  get steps(): Step[] {
+    const { plan } = this;
+    return plan === null ? [] : stepsOf(plan, this.compactTo, this.events, this.task.state);
+  }
+
+  get problem(): ReclaimProblem | null {
+    if (this.plan?.isCorrupt) return 'corrupt';
+    if (this.keepRevisions === null) return 'keepProblem';
+    if (this.steps.length === 0) return 'nothing';
+    return this.plan?.outage && !this.isOutageAccepted ? 'needsConsent' : null;
+  }
+
+  /** Discards the previous result and consent, and reads a new plan. It does nothing while a reclaim runs. */
+  async prepare(): Promise<void> {
+    if (this.task.isRunning) return;
+    this.task.reset();
+    this.plan = null;
+    this.events = [];
+    this.isOutageAccepted = false;
+    this.isDoneElsewhere = false;
+    const input = { clusterId: this.#clusterId };
+    const result = await this.planning.read((signal) =>
+      this.#client.call('storage.reclaimPlan', input, { signal }),
+    );
+    if (result.ok) this.plan = result.value;
+  }
+
+  /** Runs the plan. `onEnd` is called after a failure too, because earlier steps may have succeeded. */
+  start(onEnd: (isDone: boolean) => void): void {
+    if (this.plan === null || this.problem !== null || this.task.state !== 'idle') return;
+    const clusterId = this.#clusterId;
+    const input = {
+      clusterId,
+      compactTo: this.compactTo,
+      nodes: this.plan.members.map(({ name }) => name),
+      insist: this.isOutageAccepted,
+      requiresAll: !this.isDoneElsewhere,
+    };
+    this.task.run(this.#client, 'storage.reclaim', input, {
+      write: { action: 'storage.reclaim', clusterId },
+      isComplete: ({ kind }) => kind === 'done',
+      onItems: (events) => {
+        this.events = [...this.events, ...events];
+      },
+      onEnd: (error) => {
+        if (error !== null && isDeclined(error)) this.task.reset();
+        else onEnd(error === null);
+      },
+    });
+  }
+}

@@ -1,0 +1,173 @@
+<!-- The treemap of the last scan, or the offer to scan. -->
+<script lang="ts">
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Select from '#components/controls/Select.svelte';
+import ExactText from '#components/ExactText.svelte';
+import type { UsageEntry } from '#contract/storage/usage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { useAccess } from '#lib/access.svelte.ts';
+import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatDuration } from '#lib/format.ts';
+import { autoScanLimits } from './auto-scan.ts';
+import FileParts from './FileParts.svelte';
+import { usageMessages } from './messages.ts';
+import ScanStatus from './ScanStatus.svelte';
+import Treemap from './Treemap.svelte';
+import type { UsageModel } from './usage-model.svelte.ts';
+
+interface Props {
+  model: UsageModel;
+  /** Null for a snapshot, whose result cannot change. */
+  view: StorageView | null;
+  heightPx: number;
+  disabledReason?: string | undefined;
+}
+
+const { model, view, heightPx, disabledReason = '' }: Props = $props();
+const app = useApp();
+const access = useAccess();
+const w = useMessages(usageMessages);
+
+const MINUTE_MS = 60_000;
+
+let trail: HTMLElement | undefined = $state();
+const { report, order } = $derived(model);
+const isRunning = $derived(model.state === 'running');
+const scopes = $derived(access.readable.filter(({ isPrefix }) => isPrefix).map(({ key }) => key));
+const note = $derived.by(() => {
+  if (report === null) return '';
+  const { revision, atMs, compactRevision } = report.scan;
+  if (view === null) return w('noteRevision', { revision });
+  if ((view.compactRevision ?? 0) > compactRevision) return w('noteCompacted');
+  const minutes = Math.floor((app.nowMs - atMs) / MINUTE_MS);
+  if (minutes < 1) return w('noteNow');
+  return w('note', { time: formatDuration(minutes * MINUTE_MS, app.i18n.language) });
+});
+
+// A restricted user can scan only a prefix that they may read.
+$effect(() => {
+  if (scopes.some((scope) => equalBytes(scope, model.scope))) return;
+  const scope = scopes[0] ?? new Uint8Array();
+  if (!equalBytes(scope, model.scope)) model.scope = scope;
+});
+
+/** Opens a key in the Keys view, or shows what fills a folder. */
+export async function open({ key, isFolder }: UsageEntry): Promise<void> {
+  if (!isFolder) return app.navigate('keys', { key: displayBytes(key) });
+  await model.show(key);
+  // The clicked row or tile is gone.
+  trail?.focus();
+}
+
+/** Scan and Cancel are one button, so that it keeps the focus. */
+const toggle = $derived({
+  testid: isRunning ? 'space-cancel' : 'space-start',
+  disabled: !isRunning && disabledReason !== '',
+  onclick: () => (isRunning ? model.cancel() : model.scan()),
+});
+</script>
+
+<section aria-labelledby="storage-space" data-testid="storage-space" data-state={model.state}>
+  <div class="section-head">
+    <h2 id="storage-space">{w('title')}</h2>
+    <span class="note ell" title={view === null ? undefined : autoScanLimits(w)} data-testid="space-note">{note}</span>
+    <span class="acts">
+      {#if scopes.length > 0}
+        <Select
+          label={w('scope')}
+          hideLabel
+          size="sm"
+          value={displayBytes(model.scope)}
+          options={scopes.map(displayBytes).map((value) => ({ value, label: value }))}
+          onchange={(value) => (model.scope = typedBytes(value))}
+        />
+      {/if}
+      {#if report !== null && view !== null}
+        <IconButton size="sm" icon={isRunning ? 'stop' : 'refresh'} label={isRunning ? w('cancel') : disabledReason || w('scanAgain')} {...toggle} />
+      {/if}
+    </span>
+  </div>
+  {#if report === null}
+    <div class="blank" style:min-height="{heightPx}px">
+      <ScanStatus {model} {view} />
+      <Button title={isRunning ? '' : disabledReason} {...toggle}>{w(isRunning ? 'cancel' : 'scan')}</Button>
+    </div>
+  {:else}
+    <nav aria-label={w('trail')} data-testid="space-trail" tabindex="-1" bind:this={trail}>
+      {#if report.prefix.length > 0}
+        {#each model.trail as { prefix, label }, i (i)}
+          <button
+            type="button"
+            class={['link', label === '' ? 'all' : 'mono']}
+            aria-current={i === model.trail.length - 1 ? 'location' : undefined}
+            onclick={() => void model.show(prefix)}
+          >{#if label === ''}{w('allKeys')}{:else}<ExactText shown={label} />{/if}</button>
+        {/each}
+        <button type="button" class="link browse" onclick={() => app.navigate('keys', { prefix: displayBytes(report.prefix) })}>
+          {w('browse')}
+        </button>
+      {/if}
+    </nav>
+    {#if report.totals.versions === 0}
+      <p class="blank sm dim" style:min-height="{heightPx}px">{w('nothing')}</p>
+    {:else}
+      <Treemap {report} {order} heightPx={heightPx - (report.prefix.length > 0 ? 24 : 0)} onopen={open} />
+    {/if}
+    <!-- An automatic rescan is quick, and must not move the page. -->
+    {#if model.state !== 'done' && !(isRunning && model.isAutomatic)}
+      <div class="again"><ScanStatus {model} {view} /></div>
+    {:else if report.totals.versions > 0}
+      <FileParts scan={report.scan} showsFree={view === null} />
+      {#if view !== null && model.plan?.isHeavy}<p class="sm t-warn again">{w('planHeavy')}</p>{/if}
+    {/if}
+  {/if}
+</section>
+
+<style>
+  section {
+    --current-tint: color-mix(in srgb, var(--plot-1) 30%, var(--bg-0));
+    --history-tint: color-mix(in srgb, var(--candidate-fill) 30%, var(--bg-0));
+    min-width: 0;
+    padding: var(--s-3) var(--gutter);
+  }
+  .section-head {
+    align-items: center;
+    min-height: var(--h-control-sm);
+  }
+  .blank {
+    display: grid;
+    grid-template-columns: minmax(0, 400px);
+    place-content: center;
+    justify-items: center;
+    gap: var(--s-3);
+    padding: var(--s-4);
+    border-radius: 2px;
+    background: var(--bg-1);
+    text-align: center;
+  }
+  .again {
+    margin-top: var(--s-2);
+  }
+  nav {
+    display: flex;
+    flex-wrap: wrap;
+    font-size: var(--text-sm);
+  }
+  nav button {
+    min-width: 24px;
+    min-height: 24px;
+    overflow-wrap: anywhere;
+  }
+  nav .all {
+    margin-right: var(--s-2);
+  }
+  nav .browse {
+    margin-left: auto;
+  }
+  nav button[aria-current] {
+    color: var(--fg-1);
+    font-weight: var(--weight-medium);
+  }
+</style>

@@ -23,7 +23,7 @@ export type SampleStatus =
 
 export interface SampleRemoval {
   removed: number;
-  /** The number of its keys that were kept, because somebody else had edited them. */
+  /** The number of its keys that were kept, because somebody else had edited or re-created them. */
   kept: number;
 }
 

@@ -121,7 +121,7 @@ function defineTests(engine: Engine): void {
     await put('/services/checkout/instances/mine', '', ID);
     await start();
     await runUntil('the heartbeats repeat', async () => (await versionOf(OTHER_HEARTBEAT)) > 2);
-    await sample.stop();
+    expect(await sample.stop()).toMatchObject({ kept: 0 });
     expect(await names()).toEqual([SETTING, '/services/checkout/instances/mine', HEARTBEAT]);
     expect([await textOf(SETTING), await versionOf(HEARTBEAT)]).toEqual(['mine', 1]);
     expect(await leaseIds()).toEqual([ID]);
@@ -133,8 +133,10 @@ function defineTests(engine: Engine): void {
     const edited = (await textOf(CHANGING))?.replace('info', 'debug') ?? '';
     await put(CHANGING, edited);
     await put(HEARTBEAT, 'mine');
-    // A key that is saved unchanged has been edited too.
-    await put(SETTING, (await textOf(SETTING)) ?? '');
+    // An undone deletion has the application's value and version, but is the user's write.
+    const restored = (await textOf(SETTING)) ?? '';
+    await remove(SETTING);
+    await put(SETTING, restored);
     await runRounds(14);
     expect(await sample.stop()).toMatchObject({ kept: 3 });
     expect(await names()).toEqual([CHANGING, SETTING, HEARTBEAT]);

@@ -81,31 +81,28 @@ export class CompanyKeys {
 
   /** Writes the next version of a key, unless somebody else has created, edited or deleted the key. */
   async advance(entry: CompanyKey): Promise<void> {
-    const found = await this.#find(entry);
-    if (found === undefined || !isUnedited(entry, found)) return;
+    const found = await readKey(this.#etcd, entry.key);
+    if (found === undefined || !this.#isUnedited(entry, found)) return;
     const value = entry.valueAt(found.version + 1);
     if (value === undefined) return;
     const compare = [compareMod(found.key, found.modRevision)];
     await this.#etcd.txn({ compare, success: [putOp(entry.key, value)] });
   }
 
-  /** Returns those of the keys that the company created and that still exist. */
+  /** Returns the keys that exist, except those that existed before the company. A re-created key counts as edited. */
   async list(keys: readonly CompanyKey[]): Promise<{ unedited: KeyValue[]; edited: KeyValue[] }> {
     const unedited: KeyValue[] = [];
     const edited: KeyValue[] = [];
     await inParallel(keys, CONCURRENCY, async (entry) => {
-      const found = await this.#find(entry);
-      if (found !== undefined) (isUnedited(entry, found) ? unedited : edited).push(found);
+      const found = await readKey(this.#etcd, entry.key);
+      if (found === undefined || found.createRevision < Math.min(...this.#createRevisions)) return;
+      (this.#isUnedited(entry, found) ? unedited : edited).push(found);
     });
     return { unedited, edited };
   }
 
-  async #find({ key }: CompanyKey): Promise<KeyValue | undefined> {
-    const found = await readKey(this.#etcd, key);
-    return found && this.#createRevisions.includes(found.createRevision) ? found : undefined;
+  #isUnedited({ valueAt }: CompanyKey, found: KeyValue): boolean {
+    if (!this.#createRevisions.includes(found.createRevision) || found.lease !== 0n) return false;
+    return valueAt(found.version) === found.value.toString();
   }
-}
-
-function isUnedited({ valueAt }: CompanyKey, { version, value, lease }: KeyValue): boolean {
-  return lease === 0n && valueAt(version) === value.toString();
 }

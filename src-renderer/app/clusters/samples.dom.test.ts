@@ -56,7 +56,7 @@ test('stopping reports the edited keys that were kept', async () => {
   fake.answer('sample.stop', () => ({ removed: 190, kept: 1 }));
   await click('sample-stop');
   await settled();
-  expect(app.toasts.current?.text).toContain('kept 1 key that you edited');
+  expect(app.toasts.current?.text).toContain('kept 1 key that you changed');
 });
 
 test('a failed start is reported, but a declined confirmation is not', async () => {

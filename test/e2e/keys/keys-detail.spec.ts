@@ -3,7 +3,17 @@ import type { Page } from '@playwright/test';
 import type { Etcd3 } from 'etcd3';
 import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';
-import { expect, goTo, inShell, numberText, screenshots, test } from '../fixtures.ts';
+import {
+  copied,
+  expect,
+  goTo,
+  inShell,
+  numberText,
+  runCode,
+  screenshots,
+  test,
+} from '../fixtures.ts';
+import { keyAction, saveChanges } from './editing.ts';
 
 const CHECKOUT = {
   service: 'checkout',
@@ -98,10 +108,12 @@ test.describe('the key detail pane', () => {
       const { kvs } = await client.get('/on-lease').exec();
       const kv = kvs[0];
       await show(page, '/on-lease');
-      const plain = (text: string | null) => (text ?? '').replaceAll(',', '');
-      expect(plain(await page.getByTestId('key-create').textContent())).toBe(kv?.create_revision);
-      expect(plain(await page.getByTestId('key-mod').textContent())).toBe(kv?.mod_revision);
-      await expect(page.getByTestId('key-version')).toHaveText('2');
+      const version = page.getByTestId('key-version');
+      await expect(version).toContainText('Version 2, changed');
+      await expect(version).toContainText(numberText(Number(kv?.mod_revision)));
+      await keyAction(page, 'metadata');
+      const created = numberText(Number(kv?.create_revision));
+      await expect(page.getByTestId('key-create')).toContainText(created);
       await expect(page.getByTestId('key-size')).toHaveText('6 B');
       const left = page.getByTestId('key-lease-left');
       await expect(left).toContainText('of 1 min');
@@ -141,14 +153,14 @@ test.describe('the key detail pane', () => {
     await write(page, 'draft-input', pretty({ ...CHECKOUT, maxAttempts: 5, deadlineMs: 9000 }));
     await screenshots(page, 'detail-edit');
     await page.keyboard.press('ControlOrMeta+S');
-    await expect(page.getByTestId('review-diff')).toContainText('"maxAttempts": 3,');
-    await expect(page.getByTestId('review-count')).toContainText('2');
+    await expect(page.getByTestId('change-diff')).toContainText('"maxAttempts": 3,');
+    await expect(page.getByTestId('change-diff').locator('.added')).toHaveCount(2);
     expect((await client.get('/e/config.json'))?.includes('"maxAttempts": 3')).toBe(true);
     await screenshots(page, 'detail-review');
     await page.keyboard.press('Escape');
     await expect(input).toBeFocused();
     await page.keyboard.press('ControlOrMeta+S');
-    await expect(page.getByTestId('review-diff')).toBeVisible();
+    await expect(page.getByTestId('change-diff')).toBeVisible();
     await page.keyboard.press('ControlOrMeta+S');
     await expect(page.getByTestId('value-pane')).toContainText('"maxAttempts": 5');
     expect(await client.get('/e/config.json')).toBe(
@@ -160,15 +172,14 @@ test.describe('the key detail pane', () => {
     await write(page, 'draft-input', 'a:   1\nb: [1\n');
     await expect(page.getByTestId('draft-issue')).toBeVisible();
     // The save review shows the problem too.
-    await page.getByTestId('draft-save').click();
-    await expect(page.getByTestId('review-diff')).toBeVisible();
-    await expect(page.getByTestId('draft-issue')).toBeVisible();
-    await page.getByTestId('review-back').click();
+    await page.getByTestId('changes-review').click();
+    await expect(page.getByTestId('change-issue')).toBeVisible();
+    await page.keyboard.press('Escape');
     await write(page, 'draft-input', 'a:   1\nb:\n    - y\n');
     await expect(page.getByTestId('draft-format')).toHaveCount(0);
-    await page.getByTestId('draft-save').click();
+    await page.getByTestId('changes-review').click();
     await page.getByTestId('review-first').click();
-    await page.getByTestId('draft-confirm').click();
+    await page.getByTestId('changes-save').click();
     await expect(page.getByTestId('value-pane')).toBeVisible();
     expect(await client.get('/e/app.yaml')).toBe('a:   1\nb:\n    - y\n');
 
@@ -177,7 +188,7 @@ test.describe('the key detail pane', () => {
     await page.getByTestId('key-edit').click();
     await expect(input).toContainText('"maxAttempts": 3,');
     await write(page, 'draft-input', pretty({ ...CHECKOUT, maxAttempts: 4 }));
-    await page.getByTestId('draft-save').click();
+    await page.getByTestId('changes-review').click();
     await expect(page.getByTestId('value-pane')).toBeVisible();
     expect(await client.get('/e/one-line.json')).toBe(
       JSON.stringify({ ...CHECKOUT, maxAttempts: 4 }),
@@ -196,19 +207,17 @@ test.describe('the key detail pane', () => {
       await page.reload();
       await show(page, '/d/kept');
       await expect(page.getByTestId('draft-input')).toContainText('typed, not saved');
-      await expect(page.getByTestId('key-row').filter({ hasText: 'kept' })).toContainText(
-        /edited|已编辑/,
-      );
+      const row = page.getByTestId('key-row').filter({ hasText: 'kept' });
+      await expect(row.getByTestId('row-unsaved')).toBeVisible();
       // Another client writes, and the editor reports that the draft is outdated.
       await client.put('/d/kept').value('two');
-      await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
       await expect(page.getByTestId('draft-newer')).toBeVisible();
       await client.put('/d/kept').value('two');
       await page.getByTestId('keys-search').fill('/d/');
       await page.getByTestId('key-row').filter({ hasText: 'other' }).click();
       await page.getByTestId('key-row').filter({ hasText: 'kept' }).click();
       await expect(page.getByTestId('draft-newer')).toBeVisible();
-      await page.getByTestId('draft-discard').click();
+      await keyAction(page, 'discard');
       await page.reload();
       await show(page, '/d/kept');
       await expect(page.getByTestId('value-pane')).toContainText('two');
@@ -229,11 +238,10 @@ test.describe('the key detail pane', () => {
         pretty({ ...CHECKOUT, maxAttempts: 5, owner: 'mine@example.com' }),
       );
       await client.put(key).value(pretty({ ...CHECKOUT, maxAttempts: 4, deadlineMs: 9000 }));
-      await page.getByTestId('draft-save').click();
-      await page.getByTestId('draft-confirm').click();
+      await page.getByTestId('draft-merge').click();
       await expect(page.getByTestId('key-conflict')).toBeVisible();
       await expect(page.getByTestId('merge-block')).toHaveCount(3);
-      await expect(page.getByTestId('merge-save')).toHaveAttribute('aria-disabled', 'true');
+      await expect(page.getByTestId('merge-use')).toHaveAttribute('aria-disabled', 'true');
       // Changes that do not conflict are already merged.
       const result = page.getByTestId('merge-result');
       await expect(result).toContainText('"deadlineMs": 9000');
@@ -258,12 +266,12 @@ test.describe('the key detail pane', () => {
       await expect(conflict.getByRole('radio').nth(1)).toBeChecked();
       await conflict.getByRole('radio').first().click();
       await expect(result).toContainText('"maxAttempts": 4,');
-      await expect(page.getByTestId('merge-save')).not.toHaveAttribute('aria-disabled', 'true');
+      await expect(page.getByTestId('merge-use')).not.toHaveAttribute('aria-disabled', 'true');
       // Tab moves through the result without inserting anything.
       const merged = await result.innerText();
       await result.click();
       await page.keyboard.press('Tab');
-      await expect(page.getByTestId('merge-keep')).toBeFocused();
+      await expect(result).not.toBeFocused();
       expect(await result.innerText()).toBe(merged);
       await result.click();
       await page.keyboard.press('ControlOrMeta+End');
@@ -272,14 +280,16 @@ test.describe('the key detail pane', () => {
       await page.keyboard.press('Backspace');
       await expect(page.getByTestId('merge-issue')).toBeHidden();
       await screenshots(page, 'detail-merge-decided');
-      // A third write before the save opens another merge, which has no conflicts.
+      // A third write during the merge is another conflict, whose lines merge cleanly.
       await client.put(key).value(pretty({ ...CHECKOUT, maxAttempts: 4, deadlineMs: 9500 }));
-      await page.getByTestId('merge-save').click();
+      await page.getByTestId('merge-use').click();
+      await page.getByTestId('draft-merge').click();
       await expect(page.getByTestId('merge-block').filter({ hasText: '9500' })).toBeVisible();
       await expect(conflict).toHaveCount(0);
       await expect(result).toContainText('"deadlineMs": 9500');
       await page.keyboard.press('ControlOrMeta+S');
-      await expect(page.getByTestId('key-conflict')).toBeHidden();
+      await page.getByTestId('changes-save').click();
+      await expect(page.getByTestId('changes-bar')).toBeHidden();
       expect(await client.get(key)).toBe(
         pretty({ ...CHECKOUT, maxAttempts: 4, deadlineMs: 9500, owner: 'mine@example.com' }),
       );
@@ -337,7 +347,7 @@ test.describe('the key detail pane', () => {
       await page.getByTestId('history-restore').press('Enter');
       await expect(page.getByTestId('restore-confirm')).toBeEnabled();
       await page.getByTestId('restore-confirm').press('Enter');
-      await expect(page.getByTestId('key-version')).toHaveText('40');
+      await expect(page.getByTestId('key-version')).toContainText('Version 40,');
       expect(await client.get(key)).toBe(value(1));
       // A deleted key has a history, too.
       await client.delete().key(key);
@@ -347,7 +357,7 @@ test.describe('the key detail pane', () => {
       await rows.nth(1).click();
       await page.getByTestId('history-restore').click();
       await page.getByTestId('restore-confirm').click();
-      await expect(page.getByTestId('key-version')).toHaveText('1');
+      await expect(page.getByTestId('key-version')).toContainText('Version 1,');
       expect(await client.get(key)).toBe(value(1));
       // The history reloads when the user returns to the window, and must not take the focus from another field.
       await client.put(key).value(value(41));
@@ -365,27 +375,18 @@ test.describe('the key detail pane', () => {
       test.skip(!has('etcdctl'), 'etcdctl was not found');
       await client.put('/c/it').value("it's");
       await show(page, '/c/it');
-      // The renderer has no clipboard permission here. The script is a string because it uses browser globals.
-      await page.evaluate(
-        'navigator.clipboard.writeText = async (text) => { globalThis.copied = text; }',
-      );
-      const copied = () => page.evaluate<string>('globalThis.copied');
-      await page.getByTestId('copy-as').click();
-      await screenshots(page, 'detail-copy');
-      await page.getByTestId('menu-read-etcdctl').click();
-      await expect.poll(copied).toMatch(/^etcdctl --endpoints=\S+ get \/c\/it$/);
-      expect(inShell(await copied())).toBe("/c/it\nit's\n");
+      expect(await runCode(page, 'key-code', 'etcdctl')).toBe("/c/it\nit's\n");
       await page.getByTestId('key-edit').click();
       await write(page, 'draft-input', 'a "new" one');
-      await page.getByTestId('draft-copy-as').click();
-      await page.getByTestId('menu-save-typescript').click();
-      await expect.poll(copied).toContain(`.value('a "new" one').ignoreLease()`);
-      await page.getByTestId('draft-copy-as').click();
-      await page.getByTestId('menu-save-etcdctl').click();
-      await expect.poll(copied).toMatch(/etcdctl .*txn/s);
+      await page.getByTestId('changes-review').click();
+      await page.getByTestId('changes-code-show').click();
+      const code = page.getByTestId('changes-code-popover');
+      await code.getByRole('radio', { name: 'TypeScript' }).click();
+      await expect(code).toContainText(`.value('a "new" one').ignoreLease()`);
+      await page.keyboard.press('Escape');
       // Like a save, the command succeeds once and does not overwrite a newer value.
-      const line = await copied();
-      expect(inShell(line)).toContain('SUCCESS');
+      expect(await runCode(page, 'changes-code', 'etcdctl')).toContain('SUCCESS');
+      const line = await copied(page);
       expect(await client.get('/c/it')).toBe('a "new" one');
       await client.put('/c/it').value('theirs');
       expect(inShell(line)).toContain('FAILURE');
@@ -409,10 +410,64 @@ test(
     await expect(page.getByTestId('draft-input')).toBeFocused();
     await page.getByTestId('draft-input').fill('{"retries": 4}');
     await expect(page.getByTestId('draft-input')).toHaveText('{"retries": 4}');
-    await expect(page.getByTestId('draft-save')).toBeEnabled();
-    await page.getByTestId('draft-discard').click();
+    await saveChanges(page);
+    expect(await client.get('/late/a.json')).toBe('{"retries": 4}');
   },
 );
+
+test(
+  'text typed right after E reaches the editor, which keeps its undo and scroll position',
+  inFull,
+  async ({ page, etcd3: client }) => {
+    const lines = Array.from({ length: 300 }, (_, i) => `line${i}: ${i}`);
+    await client.put('/t/long').value(lines.join('\n'));
+    await client.put('/t/short').value('old');
+    await show(page, '/t/long');
+    const input = page.getByTestId('draft-input');
+    await page.keyboard.press('e');
+    await expect(input).toBeFocused();
+    await page.keyboard.press('ControlOrMeta+End');
+    await page.keyboard.type('!');
+    const lastLine = input.getByText('line299');
+    await expect(lastLine).toBeInViewport();
+
+    // N would open New key, and O would leave the view.
+    await page.getByTestId('keys-search').fill('/t/');
+    await page.getByTestId('key-row').filter({ hasText: 'short' }).click();
+    await page.keyboard.type('enone');
+    await expect(input).toHaveText('none');
+    await goTo(page, 'overview');
+    await goTo(page, 'keys');
+    await page.getByTestId('key-tab').filter({ hasText: 'long' }).click();
+    await expect(lastLine).toBeInViewport();
+    await page.keyboard.press('e');
+    await page.keyboard.press('ControlOrMeta+z');
+    await expect(page.getByTestId('changes-bar')).toContainText('1 unsaved change');
+  },
+);
+
+test('a new key with a TTL gets its own lease', inFull, async ({ page, etcd3: client, target }) => {
+  const grantedTo = async (key: string) => {
+    const { kvs } = await client.get(key).exec();
+    return (await client.leaseClient.leaseTimeToLive({ ID: kvs[0]?.lease ?? '0' })).grantedTTL;
+  };
+  await goTo(page, 'keys');
+  await page.getByTestId('keys-new').click();
+  await page.getByTestId('create-key').fill('/by-command');
+  await page.getByTestId('create-value').fill('-ünïcode "v"');
+  await page.getByTestId('create-ttl').fill('600');
+  await runCode(page, 'create-code', 'raftdeck');
+  expect(await grantedTo('/by-command')).toBe('600');
+  expect((await target.client.get('/by-command')).kvs[0]?.value.toString()).toBe('-ünïcode "v"');
+
+  await page.getByTestId('create-submit').click();
+  await expect(page.getByTestId('create-exists')).toBeVisible();
+  await page.getByTestId('create-key').fill('/by-form');
+  await page.getByTestId('create-submit').click();
+  await expect(page.getByTestId('key-lease-left')).toContainText('of 10 min');
+  expect(await grantedTo('/by-form')).toBe('600');
+  expect((await client.leaseClient.leaseLeases()).leases).toHaveLength(2);
+});
 
 /** Encodes [field, value] pairs as a protobuf message. */
 function message(...fields: [number, string | number | Buffer][]): Buffer {

@@ -3,7 +3,8 @@ import { etcdctl } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';
 import { expectAccessible, stumbles } from '../a11y.ts';
-import { copied, expect, goTo, ownApp, screenshots, test } from '../fixtures.ts';
+import { expect, goTo, ownApp, screenshots, test } from '../fixtures.ts';
+import { keyAction, saveChanges } from './editing.ts';
 
 const row = (page: Page, key: string) => page.getByTestId('key-row').filter({ hasText: key });
 
@@ -58,33 +59,39 @@ test(
     await goTo(page, 'keys');
     await edit(page, '/edited', 'mine');
     await row(page, '/removed').click();
-    await page.getByTestId('key-delete').click();
+    await keyAction(page, 'delete');
     await page.getByTestId('delete-later').click();
     await expect(page.getByTestId('key-to-delete')).toBeVisible();
     await page.getByTestId('keys-new').click();
     await page.getByTestId('create-key').fill('/created');
-    await page.getByTestId('create-copy-as').click();
+    await page.getByTestId('create-code-show').click();
+    await expect(page.getByTestId('create-code')).toContainText('/created');
     await screenshots(page, 'tabs-create');
-    await page.getByTestId('menu-save-etcdctl').click();
-    expect(await copied(page)).toContain('/created');
+    await page.keyboard.press('Escape');
     await page.getByTestId('create-later').click();
     await page.getByTestId('changes-discard').click();
     await page.getByTestId('toast').getByRole('button', { name: 'Undo' }).click();
     await goTo(page, 'overview');
+    // The sidebar marks the changes, also before Keys has restored them.
+    const marks = page.getByTestId('sidebar-unsaved');
+    await expect(marks).toHaveCount(2);
     await page.reload();
+    await expect(marks).toHaveCount(2);
     await goTo(page, 'keys');
     await expect(page.getByTestId('changes-bar')).toContainText('3 unsaved changes');
 
     await client.put('/edited').value('theirs');
     await page.keyboard.press('ControlOrMeta+Shift+S');
-    await page.getByTestId('changes-save').click();
-    await expect(page.getByTestId('changes-conflict')).toContainText('changed /edited.');
+    await expect(page.locator('[data-testid=change-item][data-state=conflict]')).toContainText(
+      /\/edited.*theirs.*mine/s,
+    );
+    await expect(page.getByTestId('changes-save')).toBeDisabled();
     await expect(page.getByTestId('change-item')).toHaveCount(3);
     expect(await client.getAll().strings()).toEqual({ '/edited': 'theirs', '/removed': 'old' });
     await screenshots(page, 'tabs-conflict');
-    await page.getByRole('button', { name: 'Merge…' }).click();
+    await page.getByTestId('changes-dialog').getByRole('button', { name: 'Merge…' }).click();
     await page.getByTestId('merge-take').getByRole('radio').nth(1).click();
-    await page.getByTestId('merge-later').click();
+    await page.getByTestId('merge-use').click();
 
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-guard').click();
@@ -96,6 +103,7 @@ test(
     await page.getByTestId('guard-do').click();
     await expect(page.getByTestId('toast')).toContainText('Saved 3 changes');
     expect(await client.getAll().strings()).toEqual({ '/created': '', '/edited': 'mine' });
+    await expect(marks).toHaveCount(0);
   },
 );
 
@@ -111,27 +119,30 @@ test(
       .if('/port', 'Value', '==', 'old')
       .then(client.put('/port').value('7000'), client.put('/user').value('root'))
       .commit();
+    await expect(page.getByTestId('tab-conflict')).toHaveCount(2);
     await page.getByTestId('changes-review').click();
-    await page.getByTestId('changes-save').click();
-    // The conflicts are read concurrently, so either key's button may appear first.
-    const merges = page.getByRole('button', { name: 'Merge…' });
+    const merges = page.getByTestId('changes-dialog').getByRole('button', { name: 'Merge…' });
     await expect(merges).toHaveCount(2);
     await merges.first().click();
     const result = page.getByTestId('merge-result');
     await expect(result).toHaveText('6000');
     await result.fill('6500');
     await row(page, '/user').click();
+    await page.getByTestId('draft-merge').click();
     await expect(result).toHaveText('admin');
     await page.getByTestId('merge-take').getByRole('radio', { name: 'Yours' }).click();
-    await page.getByTestId('merge-later').click();
+    await page.getByTestId('merge-use').click();
     await goTo(page, 'overview');
     await goTo(page, 'keys');
     await row(page, '/port').click();
     await expect(result).toHaveText('6500');
-    await page.getByTestId('merge-later').click();
+    await page.getByTestId('merge-use').click();
     await page.getByTestId('changes-review').click();
-    await page.getByTestId('changes-save').click();
-    await expect(page.getByTestId('toast')).toContainText('Saved 2 changes');
+    await page.getByTestId('change-save').last().click();
+    await expect(page.getByTestId('change-item')).toHaveCount(1);
+    expect(await client.getAll().strings()).toEqual({ '/port': '7000', '/user': 'admin' });
+    await page.keyboard.press('Escape');
+    await saveChanges(page);
     expect(await client.getAll().strings()).toEqual({ '/port': '6500', '/user': 'admin' });
   },
 );
@@ -180,7 +191,7 @@ test(
     await row(page, long).click();
     await screenshots(page, 'tabs-long');
     await row(page, '/us/host').click();
-    await expect(tabs).toHaveText([/host\s+eu/, /host\s+us/]);
+    await expect(tabs).toHaveText(['eu', 'us']);
     await page.keyboard.press('[');
     await expect(name).toHaveText('/eu/host');
     await page.goBack();
@@ -214,8 +225,11 @@ test(
     await goTo(page, 'keys');
     for (const key of keys) await row(page, key).dblclick();
     await page.setViewportSize({ width: 1000, height: 800 });
-    await expect(page.getByTestId('tabs-count')).toHaveText('8 tabs');
+    await expect(page.getByTestId('tabs-menu')).toHaveText('7 more');
     await expect(page.getByTestId('key-tab').last()).toBeInViewport({ ratio: 0.99 });
+    await page.getByTestId('tabs-menu').click();
+    await page.getByTestId('menu-tab-0').click();
+    await expect(page.getByTestId('key-tab').filter({ visible: true })).toHaveText(/^\s*0-/);
   },
 );
 
@@ -277,7 +291,7 @@ test(
     const { header } = await client.put('/config').value('a: 1\nb: 2');
     await goTo(page, 'keys');
     await row(page, '/config').click();
-    await expect(page.getByTestId('key-mod')).toBeVisible();
+    await expect(page.getByTestId('key-version')).toBeVisible();
     await page.keyboard.press('x');
     await expect(page.getByTestId('txn-compare-value')).toHaveValue(header.revision);
     await expect(page.getByTestId('txn-value')).toHaveValue('a: 1\nb: 2');

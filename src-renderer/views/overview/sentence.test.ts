@@ -180,10 +180,10 @@ describe('the sentence of a remote cluster', () => {
 describe('the summary of the members', () => {
   it('gives the tenure of the leader only if its election was observed', () => {
     expect(membersSummary(overview(three), 742_000, i18n)).toBe(
-      'n1 has been the leader for 12 min. The quorum is 2 of 3 voters.',
+      'n1 has been the leader for 12 min. A quorum needs 2 of 3 voters.',
     );
     expect(membersSummary(overview(three, { isLeaderSinceExact: false }), 42_000, i18n)).toBe(
-      'n1 is the leader. The quorum is 2 of 3 voters.',
+      'n1 is the leader. A quorum needs 2 of 3 voters.',
     );
   });
 

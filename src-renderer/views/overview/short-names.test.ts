@@ -11,13 +11,18 @@ it.each([
     ['…-plane-1', '…-plane-2'],
   ],
   [
-    ['ip-10-0-141-7.internal', 'ip-10-0-142-9.internal'],
+    ['ip-10-0-141-7.internal', 'ip-10-0-142-9.intranet'],
     ['…141-7.i…', '…142-9.i…'],
   ],
   [
     ['alpha.example.com', 'beta.example.com'],
-    ['alpha.ex…', 'beta.exa…'],
+    ['alpha', 'beta'],
   ],
 ])('keeps the part in which %j differ', (names, short) => {
   expect([...shortNames(names, 9).values()]).toEqual(short);
+});
+
+it('drops a domain that all names share before it cuts them', () => {
+  const names = ['ip-10-0-1-20.ec2.internal', 'ip-10-0-2-21.ec2.internal'];
+  expect([...shortNames(names, 12).values()]).toEqual(['ip-10-0-1-20', 'ip-10-0-2-21']);
 });

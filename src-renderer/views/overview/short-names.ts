@@ -1,9 +1,15 @@
 /**
- * Shortens the names of members to at most `maxChars`, by name. It keeps the part where they start to differ, because
- * host names often share both their start and their domain.
+ * Shortens the names of members to at most `maxChars`, by name. Host names often share both their start and their
+ * domain, so it first drops a shared domain, and then keeps the part where they start to differ.
  */
 export function shortNames(names: readonly string[], maxChars: number): Map<string, string> {
-  const all = names.map((name) => [...name]);
+  const domain = /\.[a-z].*/i.exec(names[0] ?? '')?.[0] ?? '';
+  const isShared = names.every((name) => name.endsWith(domain) && name !== domain);
+  const dropsDomain = isShared && names.some((name) => name.length > maxChars);
+  const charsOf = (name: string): string[] => [
+    ...(dropsDomain ? name.slice(0, name.length - domain.length) : name),
+  ];
+  const all = names.map(charsOf);
   const differsAt = (all[0] ?? []).findIndex((char, i) => all.some((other) => other[i] !== char));
   const shorten = (chars: string[]): string => {
     if (chars.length <= maxChars) return chars.join('');
@@ -15,5 +21,5 @@ export function shortNames(names: readonly string[], maxChars: number): Map<stri
     if (start + maxChars < chars.length) part[maxChars - 1] = '…';
     return part.join('');
   };
-  return new Map(names.map((name) => [name, shorten([...name])]));
+  return new Map(names.map((name) => [name, shorten(charsOf(name))]));
 }

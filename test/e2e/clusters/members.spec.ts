@@ -55,7 +55,9 @@ test(
   }) => {
     test.skip(!has('etcdctl'), 'etcdctl was not found');
     await goTo(page, 'overview');
-    await expect(page.getByTestId('members-sentence')).toContainText('The quorum is 2 of 3 voters');
+    await expect(page.getByTestId('members-sentence')).toContainText(
+      'A quorum needs 2 of 3 voters',
+    );
     await page.getByTestId('member-add').click();
     await expectAccessible(page, 'member-dialog');
     await expect(page.getByTestId('member-submit')).toBeEnabled();
@@ -103,16 +105,20 @@ test(
   },
 );
 
-test("a member's menu shows its ID and process, and returns the focus", async ({ page }) => {
-  await goTo(page, 'overview');
-  await act(page, 'n2', /Details/);
-  const details = page.getByTestId('member-details');
-  await expect(details).toContainText(/ID\s*[\da-f]{12,16}.*Process ID\s*\d+/s);
-  expect(await stumbles(page, '[data-testid=member-details]')).toEqual([]);
-  await page.keyboard.press('Escape');
-  await expect(details).toHaveCount(0);
-  await expect(page.getByTestId('node-menu-n2')).toBeFocused();
-});
+test(
+  "a member's menu shows its ID and process, and returns the focus",
+  inFull,
+  async ({ page }) => {
+    await goTo(page, 'overview');
+    await act(page, 'n2', /Details/);
+    const details = page.getByTestId('member-details');
+    await expect(details).toContainText(/ID\s*[\da-f]{12,16}.*Process ID\s*\d+/s);
+    expect(await stumbles(page, '[data-testid=member-details]')).toEqual([]);
+    await page.keyboard.press('Escape');
+    await expect(details).toHaveCount(0);
+    await expect(page.getByTestId('node-menu-n2')).toBeFocused();
+  },
+);
 
 test('a change that would lose quorum needs explicit confirmation', inFull, async ({ page }) => {
   await goTo(page, 'overview');

@@ -153,6 +153,7 @@ function doneWith(proposal: Proposal): () => void {
     /* Unless a link or a disk has a fault, the table has all the information that the diagram has. */
     .drawn.cramped {
       grid-template-columns: minmax(0, 1fr);
+      margin-bottom: -1px;
     }
     .cramped > :global(.ring) {
       display: none;

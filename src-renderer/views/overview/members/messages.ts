@@ -2,7 +2,7 @@ import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 const en = {
   title: 'Members',
-  summary: 'The quorum is {quorum} of {voters}.',
+  summary: 'A quorum needs {quorum} of {voters}.',
   summaryLeads: '{node} is the leader.',
   summaryLeadsFor: '{node} has been the leader for {for}.',
   summaryLeaderHidden: 'This user has no permission to see the leader.',

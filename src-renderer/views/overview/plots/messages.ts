@@ -81,7 +81,7 @@ const zh: Translation<typeof en> = {
   databaseTitle: '占用最多的成员的大小',
   perSecond: '次/秒',
   rate: '每秒 {rate} 次',
-  ofQuota: '{unit}，配额 {quota}',
+  ofQuota: '{unit} / {quota}',
   revision: '修订版本 {n}',
   someMembers: '{total} 个成员中的 {n} 个',
   measuring: '正在测量',

@@ -129,8 +129,8 @@ $effect(() => {
   <EmptyState title={viewMessages('emptyTitle')} text={viewMessages('emptyText')} testid="keys-empty">
     <div class="acts">
       {@render create()}
-      <SampleButton {cluster} />
       <CommandButton command={etcdctl(cluster, 'put', '/greeting', 'hello')} />
+      <SampleButton {cluster} />
     </div>
   </EmptyState>
 {:else}

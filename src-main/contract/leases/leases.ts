@@ -137,7 +137,7 @@ export interface LeaseRow extends LeaseTime {
   /** null if the keys were not read. */
   keyCount: number | null;
   firstKey: Uint8Array | null;
-  /** An earlier `firstKey` that is still attached. A list shows it instead, so that the row keeps its place. */
+  /** The oldest key, if it is known and is not `firstKey`. A list shows it, because it outlasts keys such as locks. */
   steadyKey?: Uint8Array;
   /** One of the keys belongs to a lock or an election. */
   hasLockKey?: true;

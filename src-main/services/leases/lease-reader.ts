@@ -23,6 +23,30 @@ export function inOrder(lease: LeaseTimeToLiveResponse): LeaseTimeToLiveResponse
   return { ...lease, keys: lease.keys.toSorted(compareBytes) };
 }
 
+/** Reading the age of a key costs a request, so it is done only for a lease with up to this many. */
+const MAX_AGED_KEYS = 8;
+
+/** Returns the key that was created first, or null if that is unknown. Of equally old keys, the longest says most. */
+export async function oldestKey(
+  etcd: Pick<EtcdConnection, 'range'>,
+  keys: readonly Uint8Array[],
+): Promise<Uint8Array | null> {
+  if (keys.length > MAX_AGED_KEYS) return null;
+  if (keys.length < 2) return keys[0] ?? null;
+  try {
+    const reads = keys.map((key) => etcd.range({ key: Buffer.from(key), keysOnly: true }));
+    const ages = (await Promise.all(reads)).map(
+      ({ kvs }) => kvs[0]?.createRevision ?? Number.POSITIVE_INFINITY,
+    );
+    const oldest = keys.filter((_, index) => ages[index] === Math.min(...ages));
+    return oldest.reduce((longest, key) => (key.length > longest.length ? key : longest));
+  } catch (error) {
+    // The user may lack the permission, and any other key can label the lease.
+    if (error instanceof RemoteError) return null;
+    throw error;
+  }
+}
+
 /** Reads single leases, including their keys if that is permitted and not too expensive. */
 export class LeaseReader {
   readonly #etcd: Pick<EtcdConnection, 'leaseTimeToLive'>;

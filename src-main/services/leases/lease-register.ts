@@ -13,7 +13,7 @@ import {
 } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { LeaseObserver } from './lease-observer.ts';
-import { LeaseReader } from './lease-reader.ts';
+import { LeaseReader, oldestKey } from './lease-reader.ts';
 
 /** Concurrent LeaseTimeToLive calls. */
 const CONCURRENCY = 32;
@@ -47,7 +47,7 @@ export type WithKeys = 'always' | 'due' | 'never';
 interface CachedLease extends LeaseReading {
   keyCount: number | null;
   firstKey: Uint8Array | null;
-  /** The first key when the keys were first read, for as long as it stays attached. */
+  /** The key that labels the lease for as long as it stays attached: the oldest, or else the first. */
   steadyKey: Uint8Array | null;
   hasLockKey: boolean;
   state: LeaseState;
@@ -177,7 +177,8 @@ export class LeaseRegister {
       if (keys.keyCount === 0 && this.#known.size < 2 * MAX_LEASES) this.#list(id);
       const known = this.#known.get(id);
       if (known === undefined) continue;
-      this.#known.set(id, { ...known, ...keys, steadyKey: keys.firstKey, keysReadAtMs });
+      const steadyKey = keys.keyCount > 1 ? known.steadyKey : keys.firstKey;
+      this.#known.set(id, { ...known, ...keys, steadyKey, keysReadAtMs });
       if (!this.#unread.has(id)) this.#rows.add(id);
       // The user is waiting for the orphans, so leases with keys move to the end of the read queue.
       else if (keys.keyCount > 0 && this.#unread.delete(id)) this.#unread.add(id);
@@ -187,8 +188,9 @@ export class LeaseRegister {
   /** Records the keys of a lease that were read for another purpose. */
   takeKeysOf(id: bigint, keys: readonly Uint8Array[]): void {
     const known = this.#known.get(id);
-    if (known === undefined) return;
-    const after = { ...known, ...keyFacts(id, keys, known), keysReadAtMs: this.#clock.nowMs() };
+    // The first reading of the keys also finds the oldest one.
+    if (known === undefined || known.keyCount === null) return;
+    const after = { ...known, ...keyFacts(id, keys, known.steadyKey) };
     this.#known.set(id, after);
     if (differs(known, after)) this.touch(id);
   }
@@ -307,18 +309,19 @@ export class LeaseRegister {
     if (!this.#known.has(id)) return;
     const sentAtMs = this.#clock.nowMs();
     const { response, hasKeys } = await this.reader.read(id, wantsKeys);
-    // The lease may have been removed or read again during the request.
+    const now = this.#clock.nowMs();
+    if (this.#known.has(id)) this.#observer.record(id, response, sentAtMs);
+    const labelKey = hasKeys ? await this.#labelKey(id, response.keys) : null;
+    // The lease may have been removed or read again during the requests.
     const known = this.#known.get(id);
     if (known === undefined) return;
-    this.#observer.record(id, response, sentAtMs);
-    const now = this.#clock.nowMs();
     const reading = leaseReadingOf(response, now);
     const isSame = Math.abs(known.expiresAtMs - reading.expiresAtMs) <= READING_ERROR_MS;
     const after: CachedLease = {
       ...known,
       ...reading,
       ...(isSame && { expiresAtMs: known.expiresAtMs }),
-      ...(hasKeys && keyFacts(id, response.keys, known)),
+      ...(hasKeys && keyFacts(id, response.keys, labelKey)),
       state: this.#observer.stateOf(id),
       lateAtMs: this.#observer.lateAtMs(id),
       readAtMs: now,
@@ -335,6 +338,11 @@ export class LeaseRegister {
     this.#known.set(id, after);
   }
 
+  async #labelKey(id: bigint, keys: readonly Uint8Array[]): Promise<Uint8Array | null> {
+    const steadyKey = this.#known.get(id)?.steadyKey ?? null;
+    return keys.find((key) => isSameKey(key, steadyKey)) ?? oldestKey(this.#etcd, keys);
+  }
+
   #wantsKeys(known: CachedLease | undefined, keys: WithKeys): boolean {
     if (known === undefined || (keys === 'never' && this.#known.size > FEW_LEASES)) return false;
     return this.#clock.nowMs() - known.keysReadAtMs >= KEYS_EVERY_MS;
@@ -344,7 +352,7 @@ export class LeaseRegister {
 function keyFacts(
   id: bigint,
   keys: readonly Uint8Array[],
-  { steadyKey }: CachedLease,
+  steadyKey: Uint8Array | null,
 ): Pick<CachedLease, 'keyCount' | 'firstKey' | 'steadyKey' | 'hasLockKey'> {
   const firstKey = keys[0] ?? null;
   const lease = leaseToHex(id);

@@ -75,6 +75,7 @@ it('LeaseInspector reports TTLs without waiting for the keys, and requests the k
         keys: withKeys ? [Buffer.from('/b'), Buffer.from('/a')] : [],
       };
     },
+    range: async () => ({ kvs: [] }),
   } as unknown as EtcdConnection;
   const leases = new LeaseInspector(etcd, new FakeClock());
   const changes: LeaseChange[] = [];
@@ -144,6 +145,9 @@ function observing() {
       grantedTTL: 30,
       keys: server.keys.map((key) => Buffer.from(key)),
     }),
+    range: async ({ key }: { key: Buffer }) => ({
+      kvs: [{ createRevision: server.keys.indexOf(`${key}`) }],
+    }),
   } as unknown as EtcdConnection;
   server.startedAtMs = clock.nowMs();
   const leases = new LeaseInspector(etcd, clock, undefined, () => server.pausedAtMs);
@@ -191,12 +195,11 @@ it('LeaseInspector continues its observations when the stream is opened again', 
   expect(row()?.state).toBe('renewing');
 });
 
-it('LeaseInspector keeps the key that labels a lease until it is deleted', async () => {
+it('LeaseInspector labels a lease with its oldest key until that is deleted', async () => {
   const { server, open, pass, row } = observing();
+  server.keys = ['/b', '/a/1'];
   open();
   await pass(0);
-  server.keys = ['/a/1', '/b'];
-  await pass(6);
   expect(`${row()?.firstKey} ${row()?.steadyKey} ${row()?.hasLockKey}`).toBe('/a/1 /b true');
   server.keys = ['/a/1', '/c'];
   await pass(6);

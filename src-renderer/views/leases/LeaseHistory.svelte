@@ -78,5 +78,6 @@ const forecast = $derived.by(() => {
   /* The sentence changes every second, and must not move the buttons below it. */
   p {
     min-height: calc(2 * var(--lh-sm));
+    margin-bottom: var(--s-1);
   }
 </style>

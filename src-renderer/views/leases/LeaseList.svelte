@@ -192,6 +192,7 @@ function sortable(column: SortColumn) {
           {item}
           {columns}
           folder={folderOf(index)}
+          followsGroup={groupAt(groups, index) === undefined && groupAt(groups, index - 1) !== undefined}
           words={table.words}
           role={roles.get(item.row.id)}
           state={table.stateOf(item)}

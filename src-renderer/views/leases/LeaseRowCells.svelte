@@ -20,6 +20,8 @@ interface Props {
   columns: LeaseColumns;
   /** The folder in the heading above the row. */
   folder: string | undefined;
+  /** The row has no heading, and must not look like a part of the group above it. */
+  followsGroup: boolean;
   /** The words of the search. */
   words: readonly string[];
   role: LockRole | undefined;
@@ -29,7 +31,8 @@ interface Props {
   onmark: () => void;
 }
 
-const { item, columns, folder, words, role, state, leftMs, marked, onmark }: Props = $props();
+const { item, columns, folder, followsGroup, words, role, state, leftMs, marked, onmark }: Props =
+  $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const l = useMessages(locksMessages);
@@ -40,7 +43,7 @@ const shownId = $derived(formatLeaseId(id));
 const isGone = $derived(state === 'gone');
 </script>
 
-<div class="cells lease-columns" class:gone={isGone} data-testid="lease-row" data-id={id}>
+<div class="cells lease-columns" class:gone={isGone} class:apart={followsGroup} data-testid="lease-row" data-id={id}>
   <span role="gridcell" class="check">
     <Checkbox
       checked={marked}
@@ -78,6 +81,9 @@ const isGone = $derived(state === 'gone');
   .cells {
     height: 100%;
     white-space: nowrap;
+  }
+  .apart {
+    box-shadow: inset 0 1px var(--line-2);
   }
   .check {
     display: flex;

@@ -97,7 +97,8 @@ $effect(() => {
 
 $effect(() => {
   const { words } = table;
-  if (tab === 'leases' && words.length > 0) return untrack(() => model.search(words));
+  if (tab !== 'leases' || words.length === 0) return undefined;
+  return untrack(() => model.search(words));
 });
 
 $effect.pre(() => {

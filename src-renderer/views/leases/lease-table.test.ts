@@ -163,7 +163,8 @@ describe('the order of the rows', () => {
   test.each([{ isPointed: true }, { isFocused: true }, { openId: '2' }])(
     'by time left holds still with %j, and catches up afterwards',
     (reading) => {
-      const leases = Object.assign(table(ROWS), reading);
+      const leases = table(ROWS);
+      Object.assign(leases, reading);
       leases.sortBy('ttl');
       expect(shown(leases)).toEqual(['1', '2', '3', '4']);
       const rows = [row('1', 60), row('5', 9)];

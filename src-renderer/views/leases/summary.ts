@@ -19,7 +19,8 @@ export function keysText(count: number, w: Words): string {
 /** Returns the totals, and then what needs attention. */
 export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
   const { living, read, keysRead, keys, states } = table.counts;
-  if (living === 0) return [{ text: w('statusNone') }];
+  // The empty list says this itself, unless it still shows expired leases.
+  if (living === 0) return table.items.length === 0 ? [] : [{ text: w('statusNone') }];
   const n = table.total;
   const areKeysKnown = keysRead === living && living >= n;
   const text = areKeysKnown

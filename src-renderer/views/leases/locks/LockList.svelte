@@ -2,6 +2,7 @@
 import KeyName from '#components/KeyName.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import { widestName } from '#lib/text/key-folders.ts';
@@ -35,8 +36,7 @@ const selected = $derived(rows.findIndex(({ id }) => id === model.chosenId));
 /** Other columns give way to the name, and then to the holder. The detail shows both. */
 const columns = $derived.by(() => {
   const ownPx = namePx(widestName(rows.map(({ id }) => id)));
-  const holderPx =
-    namePx(widestName(rows.map(({ holder }) => contenderName(holder, w).text))) + PX.gap;
+  const holderPx = namePx(widestName(rows.map(holderText))) + PX.gap;
   const freePx = listPx - PX.frame - ownPx;
   const hasHolder = freePx >= holderPx;
   const hasStateText = freePx >= (hasHolder ? holderPx : 0) + PX.state;
@@ -55,6 +55,12 @@ $effect(() => {
 
 export function focus(): void {
   list?.focus();
+}
+
+/** Returns the holder's name, or else only the ID of its lease. */
+function holderText({ holder }: LockItem): string {
+  const { text, source } = contenderName(holder, w);
+  return source === 'lease' ? formatLeaseId(holder.lease ?? '0') : text;
 }
 
 function choose(index: number): void {
@@ -101,7 +107,6 @@ function choose(index: number): void {
     {#snippet row(index)}
       {@const lock = rows[index]}
       {#if lock}
-        {@const holder = contenderName(lock.holder, w)}
         {@const state = model.stateOf(lock)}
         <div class="columns" data-testid="lock-row">
           <span role="gridcell" title={lock.id}><KeyName shown={lock.id} /></span>
@@ -109,7 +114,7 @@ function choose(index: number): void {
             <span role="gridcell" class="faint rest">{w('free')}</span>
           {:else}
             {#if columns.hasHolder}
-              <span role="gridcell" class:dim={holder.source === 'lease'}><KeyName shown={holder.text} /></span>
+              <span role="gridcell" class="dim"><KeyName shown={holderText(lock)} /></span>
             {/if}
             {#if columns.hasKind}<span role="gridcell" class="faint">{w(lock.kind)}</span>{/if}
             {#if lock.lease === null}

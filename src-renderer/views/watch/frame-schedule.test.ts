@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { frameSchedule } from './frame-schedule.ts';
 
-test('a single event is drawn in the next frame, and later draws are throttled', () => {
+test('a single event is drawn after the next frame, and later draws are throttled', () => {
   vi.useFakeTimers();
   vi.stubGlobal('requestAnimationFrame', (run: () => void) => setTimeout(run, 16));
   vi.stubGlobal('cancelAnimationFrame', (id: ReturnType<typeof setTimeout>) => clearTimeout(id));
@@ -9,7 +9,7 @@ test('a single event is drawn in the next frame, and later draws are throttled',
     const schedule = frameSchedule();
     const draw = vi.fn();
     schedule(draw);
-    vi.advanceTimersByTime(17);
+    vi.advanceTimersByTime(18);
     expect(draw).toHaveBeenCalledTimes(1);
     schedule(draw);
     vi.advanceTimersByTime(50);

@@ -34,6 +34,7 @@ const MIN_REVISION_CELLS = 7;
 
 let list: StreamList | undefined = $state();
 let firstRow = $state(0);
+/** The most rows that were rendered at once. The exact number changes with scrolling, which would lay out each key twice. */
 let rowCount = $state(0);
 let keyCells = MIN_KEY_CELLS;
 
@@ -82,7 +83,7 @@ function closeDetail(): void {
     scroll={session.scroll}
     testid="watch-list"
     onselect={select}
-    onrange={(from, to) => ([firstRow, rowCount] = [from, to - from])}
+    onrange={(from, to) => ([firstRow, rowCount] = [from, Math.max(rowCount, to - from)])}
     onscrolled={(atEnd) => session.scrolled(atEnd)}
     onescape={() => (selected === undefined ? session.resume() : session.closeDetail())}
     {empty}

@@ -5,7 +5,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { removeDir, TestCluster, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { expectAccessible, stumbles } from '../a11y.ts';
-import { addRemote, expect, goTo, inShell, screenshots, test } from '../fixtures.ts';
+import { addRemote, expect, goTo, inShell, runCode, screenshots, test } from '../fixtures.ts';
 
 test(
   'the cron line creates a backup, and the restore commands restore it',
@@ -20,6 +20,8 @@ test(
       await goTo(page, 'storage');
       const state = page.getByTestId('backup-state');
       await expect(state).toContainText('No backup');
+      await runCode(page, 'backup-code', 'etcdctl', dir);
+      expect(readdirSync(dir)).toEqual(['snapshot.db']);
       await page.getByTestId('backup-open-schedule').click();
       await page.getByTestId('backup-folder').fill(join(dir, 'my backups'));
       await expectAccessible(page, 'schedule-dialog');

@@ -141,7 +141,7 @@ $effect(() =>
       {w('restore')}
     </Button>
     <Button disabled={status === null} haspopup="dialog" testid="backup-open-schedule" onclick={openSchedule}>{w('schedule')}</Button>
-    <CommandButton {command} />
+    <CommandButton {command} testid="backup-code" />
   </div>
 </section>
 <Menu open={opened === 'menu'} {anchor} label={w('restore')} items={restores} align="end" onclose={() => (opened = null)} />

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { excerptOf, foldsCase, matchSpans, meantPrefix, parseQuery, wordSpans } from './query.ts';
+import { wordSpans } from '#lib/text/search-words.ts';
+import { excerptOf, foldsCase, matchSpans, meantPrefix, parseQuery } from './query.ts';
 
 const TEXT = { isRegex: false, inValues: false };
 const REGEX = { isRegex: true, inValues: false };

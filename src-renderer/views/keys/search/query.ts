@@ -5,8 +5,6 @@ import type { Span } from '#lib/text/key-parts.ts';
 import { typedWords } from '#lib/text/search-words.ts';
 import { type Listed, parseListed } from '../list/listed.ts';
 
-export { wordSpans } from '#lib/text/search-words.ts';
-
 export interface QueryOptions {
   isRegex: boolean;
   inValues: boolean;

@@ -41,8 +41,10 @@ const last = $derived(samples.at(-1));
 const largest = $derived(view.members.toSorted((a, b) => b.dbSizeBytes - a.dbSizeBytes)[0]);
 const silent = $derived(view.unreachable.filter(({ why }) => why !== 'notStarted').length);
 const forecast = $derived.by((): Forecast | null => {
+  // An alarm stops the growth.
+  if (!isLive || view.alarms.length > 0) return null;
   const [inMs, limitBytes] = [supportedMs(forecastOf(view)), forecastLimitBytes(view)];
-  if (!isLive || last === undefined || inMs === null || limitBytes === null) return null;
+  if (last === undefined || inMs === null || limitBytes === null) return null;
   return { x: last.atMs + inMs, y: limitBytes, tone: inMs <= NEAR_MS ? 'warn' : 'plain' };
 });
 const limit = $derived.by(() => {

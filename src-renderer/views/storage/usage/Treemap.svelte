@@ -161,7 +161,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
     -webkit-line-clamp: 3;
     line-clamp: 3;
     overflow: hidden;
-    overflow-wrap: anywhere;
+    line-break: anywhere;
     white-space: normal;
     text-align: left;
   }

@@ -146,6 +146,7 @@ const toggle = $derived({
     border-radius: 2px;
     background: var(--bg-1);
     text-align: center;
+    text-wrap: balance;
   }
   .again {
     margin-top: var(--s-2);

@@ -22,6 +22,7 @@ interface Props {
   width?: string | undefined;
   /** The shortcut that focuses the field. */
   kbd?: string | undefined;
+  maxlength?: number | undefined;
   error?: string | null | undefined;
   /** The tooltip, which can explain the syntax. */
   title?: string | undefined;

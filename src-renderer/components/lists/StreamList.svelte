@@ -1,9 +1,7 @@
 <!-- A list that follows a stream, with the detail of one row below it. Its pane must be the container `stream-pane`. -->
 <script lang="ts">
 import { type Snippet, tick, untrack } from 'svelte';
-import { useT } from '#lib/context.ts';
-import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
-import Divider from '../Divider.svelte';
+import ListWithDetail from './ListWithDetail.svelte';
 import { scrollIntent } from './scroll-intent.ts';
 import VirtualList from './VirtualList.svelte';
 
@@ -43,7 +41,7 @@ const {
   isLive,
   filter,
   scroll,
-  listShare = 0.6,
+  listShare,
   testid,
   onselect,
   onrange,
@@ -54,12 +52,9 @@ const {
   empty,
   detail,
 }: Props = $props();
-const t = useT();
-const split = useKeptState('stream split', { share: untrack(() => listShare) });
 
 let list: VirtualList | undefined = $state();
 let active = $state(-1);
-let rowsPx = $state(0);
 /** The scroll position at which a row was opened, until the list has shrunk. */
 let openedAtPx: number | null = null;
 const intent = scrollIntent();
@@ -67,6 +62,11 @@ const intent = scrollIntent();
 function open(index: number): void {
   if (!isOpen) openedAtPx = scroll.topPx;
   onselect(index);
+}
+
+function revealOpened(): void {
+  if (openedAtPx === scroll.topPx && selected >= 0) list?.reveal(selected);
+  openedAtPx = null;
 }
 
 function revealEnd(): void {
@@ -98,14 +98,6 @@ $effect(() => {
   active = -1;
   revealEnd();
 });
-// The detail takes the place of the last rows, one of which may be the row that was opened.
-$effect(() => {
-  void rowsPx;
-  untrack(() => {
-    if (openedAtPx === scroll.topPx && selected >= 0) list?.reveal(selected);
-    openedAtPx = null;
-  });
-});
 
 /** Returns false if there are no rows to take the focus. */
 export function focus(): boolean {
@@ -114,70 +106,30 @@ export function focus(): boolean {
 }
 </script>
 
-<div class="split" style:grid-template-rows={isOpen ? `${split.share * 100}% minmax(0, 1fr)` : undefined}>
-  <div class="rows" bind:clientHeight={rowsPx} {@attach intent.attach}>
-    {#if count === 0}
-      {@render empty()}
-    {:else}
-      <VirtualList
-        bind:this={list}
-        bind:active
-        {count}
-        {label}
-        {selected}
-        follow={isLive}
-        recycle
-        lined={false}
-        {scroll}
-        {testid}
-        onactive={(index) => {
-          if (isOpen) onselect(index);
-        }}
-        onopen={open}
-        {onrange}
-        {onatend}
-        {onkey}
-        {heads}
-        {row}
-      />
-    {/if}
-  </div>
-  {#if isOpen}
-    <Divider
-      orientation="horizontal"
-      share={split.share}
-      usual={listShare}
-      label={t('common.resizeDetail')}
-      testid="stream-divider"
-      onchange={(share) => (split.share = share)}
+<ListWithDetail {isOpen} {listShare} {detail} attach={intent.attach} onshrunk={revealOpened}>
+  {#if count === 0}
+    {@render empty()}
+  {:else}
+    <VirtualList
+      bind:this={list}
+      bind:active
+      {count}
+      {label}
+      {selected}
+      follow={isLive}
+      recycle
+      lined={false}
+      {scroll}
+      {testid}
+      onactive={(index) => {
+        if (isOpen) onselect(index);
+      }}
+      onopen={open}
+      {onrange}
+      {onatend}
+      {onkey}
+      {heads}
+      {row}
     />
   {/if}
-  {@render detail()}
-</div>
-
-<style>
-  .split {
-    position: relative;
-    display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
-  }
-  .rows {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
-    container: stream-list / inline-size;
-  }
-  .split > :global(.drawer) {
-    border-left: 0;
-    border-top: 1px solid var(--line-2);
-  }
-  @container stream-pane (max-height: 420px) {
-    .split > :global(.drawer) {
-      display: block;
-      overflow: auto;
-    }
-  }
-</style>
+</ListWithDetail>

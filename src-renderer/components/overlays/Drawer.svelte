@@ -9,24 +9,37 @@ interface Props {
   /** A CSS length. Put the drawer next to the list in a flex row; it narrows the list. */
   width?: string | undefined;
   testid?: string | undefined;
+  /** For tests, as the attribute `data-state`. */
+  state?: string | null | undefined;
   onclose: () => void;
   header: Snippet;
   children: Snippet;
   footer?: Snippet | undefined;
 }
 
-const { label, width = '372px', testid, onclose, header, children, footer }: Props = $props();
+const {
+  label,
+  width = '372px',
+  testid,
+  state,
+  onclose,
+  header,
+  children,
+  footer,
+}: Props = $props();
 const t = useT();
 
 function onkeydown(event: KeyboardEvent): void {
   if (event.key !== 'Escape' || event.defaultPrevented) return;
+  // Esc closes only a dialog that was opened from the drawer.
+  if (event.target instanceof Element && event.target.closest('dialog') !== null) return;
   event.preventDefault();
   onclose();
 }
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions (Esc from any control inside closes it) -->
-<aside class="drawer" aria-label={label} style:width data-testid={testid} {onkeydown}>
+<aside class="drawer" aria-label={label} style:width data-testid={testid} data-state={state} {onkeydown}>
   <header>
     <div class="title">{@render header()}</div>
     <IconButton icon="close" label={t('common.close')} onclick={onclose} />

@@ -1,6 +1,5 @@
 <!-- A table that renders all its rows. For thousands of rows, use VirtualList. -->
 <script lang="ts" generics="Row">
-import type { Snippet } from 'svelte';
 import type { HTMLAttributes } from 'svelte/elements';
 import { formatInteger } from '#lib/format.ts';
 import ColumnHead from '../lists/ColumnHead.svelte';
@@ -14,8 +13,6 @@ interface Props {
   key?: (row: Row) => unknown;
   /** The class `on` highlights a row. */
   rowAttributes?: (row: Row) => HTMLAttributes<HTMLDivElement>;
-  /** Puts a heading above each run of rows with the same key. */
-  groups?: { key: (row: Row) => unknown; heading: Snippet<[Row]> };
   head?: 'static' | 'sticky' | 'none';
   /** Removes the gutter, for a table in a dialog or a padded section. */
   flush?: boolean;
@@ -30,7 +27,6 @@ const {
   rows,
   key,
   rowAttributes,
-  groups,
   head = 'static',
   flush = false,
   tall = false,
@@ -80,12 +76,6 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   {/if}
   {#each rows as row, index (key ? key(row) : index)}
     {@const attributes = rowAttributes?.(row)}
-    {@const above = rows[index - 1]}
-    {#if groups && (above === undefined || groups.key(above) !== groups.key(row))}
-      <div class="line" role="row">
-        <div class="group" role="rowheader" aria-colspan={shown.length}>{@render groups.heading(row)}</div>
-      </div>
-    {/if}
     <div {...attributes} class={['line body', attributes?.class]} role="row">
       {#each shown as column (column.id)}
         {@const span = column.span?.(row) ?? 1}
@@ -161,10 +151,6 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   }
   .body.on {
     background: var(--accent-soft);
-  }
-  .group {
-    grid-column: 1 / -1;
-    padding-block: var(--s-4) var(--s-1);
   }
   .cell {
     min-width: 0;

@@ -73,12 +73,6 @@ test.each([
   expect(all(view, 'table')[0]?.style.gridTemplateColumns).toBe(tracks);
 });
 
-test('puts one heading above each group', () => {
-  const groups = { key: (row: Row) => row.name[0], heading: bold };
-  const view = render(RowTable, { ...PROPS, columns: [NAME], groups, head: 'none' });
-  expect(texts(view)).toEqual(['a', 'a1', 'a2', 'b', 'b1']);
-});
-
 test('lets a snippet cell cover its neighbour', () => {
   const columns: Column<Row>[] = [
     { cell: bold, span: (row) => (row.keys === null ? 2 : 1) },

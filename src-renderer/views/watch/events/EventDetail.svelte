@@ -5,6 +5,7 @@ import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import KeyName from '#components/KeyName.svelte';
+import DetailTitle from '#components/lists/DetailTitle.svelte';
 import Drawer from '#components/overlays/Drawer.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import ValueText from '#components/values/ValueText.svelte';
@@ -58,10 +59,10 @@ const read = $derived({
 
 <Drawer label={w('detailLabel')} width="100%" testid="watch-detail" {onclose}>
   {#snippet header()}
-    <div class="name grow">
-      <h2><KeyName {shown} wrap /></h2>
-      <p class="sm faint" data-testid="watch-facts"><ChangeKind {kind} /> · {facts.join(' · ')}</p>
-    </div>
+    <DetailTitle>
+      <KeyName {shown} wrap />
+      {#snippet meta()}<p data-testid="watch-facts"><ChangeKind {kind} /> · {facts.join(' · ')}</p>{/snippet}
+    </DetailTitle>
     <Button testid="watch-open-key" onclick={() => app.navigate('keys', { prefix: shown, key: shown })}>
       {w('openKey')}
     </Button>
@@ -96,14 +97,6 @@ const read = $derived({
 </Drawer>
 
 <style>
-  .name {
-    padding-block: var(--s-2);
-  }
-  /* A key can be kilobytes long, and must leave space for its value. */
-  h2 {
-    max-height: 3lh;
-    overflow-y: auto;
-  }
   .note {
     padding: 0 var(--gutter) var(--s-2);
   }

@@ -71,8 +71,8 @@ export const VIEW_STATES: Record<string, ViewState> = {
     kept: [scroll(id('keys-list'))],
   },
   history: {
-    routed: [open('history-entry', 'history-detail')],
-    kept: [scroll(id('history-entries')), type('history-prefix', '/unfinished')],
+    routed: [type('history-prefix', 'item'), open('history-entry', 'history-detail')],
+    kept: [scroll(id('history-entries'))],
   },
   diff: { kept: [type('diff-left-prefix', '/unfinished')] },
   kubernetes: {

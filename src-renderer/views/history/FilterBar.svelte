@@ -1,31 +1,37 @@
 <script lang="ts">
+import SearchField from '#components/controls/SearchField.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { useMessages } from '#lib/context.ts';
-import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { historyMessages } from './messages.ts';
 import type { HistoryQuery } from './query.ts';
+import { keepsPlace, prefixToApply } from './search.ts';
 
 interface Props {
   cluster: ClusterSummary;
   query: HistoryQuery;
+  text: string;
+  ontype: (text: string) => void;
   onchoose: (change: Partial<HistoryQuery>) => void;
+  /** Moves the focus to the list. */
+  onlist: () => void;
 }
 
-const { cluster, query, onchoose }: Props = $props();
+const { cluster, query, text, ontype, onchoose, onlist }: Props = $props();
+const app = useApp();
 const w = useMessages(historyMessages);
 
-/** The typed prefix, which is discarded when the applied one changes. */
-const prefix = useKeptState('prefix', { applied: '', typed: '' });
-$effect.pre(() => {
-  if (prefix.applied === query.prefix) return;
-  prefix.applied = query.prefix;
-  prefix.typed = query.prefix;
-});
+let field: HTMLInputElement | undefined = $state();
 
+const prefixSwitch = $derived({
+  label: w(query.isKey ? 'key' : 'prefix'),
+  title: w('prefixHelp'),
+  isOn: query.prefix !== '',
+  ontoggle: () => setPrefix(query.prefix === '' ? (prefixToApply(text, query) ?? text) : ''),
+  testid: 'history-is-prefix',
+});
 const kinds = $derived(
   (['all', 'deletions', 'own'] as const)
     .filter((only) => only !== 'own' || can(cluster, 'write'))
@@ -46,36 +52,52 @@ const periods = $derived.by(() => {
   return options;
 });
 
-function choose(change: Partial<HistoryQuery>): void {
-  onchoose(
-    prefix.typed === query.prefix ? change : { ...change, prefix: prefix.typed, isKey: false },
-  );
+$effect(() =>
+  registerAll(app.shortcuts, [
+    { keys: '/', label: () => w('search'), group: () => w('title'), run: focusField },
+  ]),
+);
+
+function focusField(): void {
+  field?.focus();
+  field?.select();
+}
+
+function setPrefix(prefix: string): void {
+  onchoose({ prefix, isKey: false });
+}
+
+function type(typed: string): void {
+  ontype(typed);
+  if (!keepsPlace(typed, query)) setPrefix('');
 }
 
 function onkeydown(event: KeyboardEvent): void {
-  if (event.key === 'Enter' && !event.isComposing) choose({});
+  if (event.isComposing || !['Enter', 'ArrowDown', 'Escape'].includes(event.key)) return;
+  event.preventDefault();
+  const prefix = prefixToApply(text, query);
+  if (event.key === 'Escape' && text !== '') type('');
+  else if (event.key === 'Enter' && prefix !== null) setPrefix(prefix);
+  else onlist();
 }
 </script>
 
 <div class="bar">
-  <div class="grow">
-    <TextField bind:value={prefix.typed} label={w('prefix')} hideLabel mono icon="search" placeholder={w('prefixHint')} testid="history-prefix" {onkeydown} />
-  </div>
-  <Segments value={query.only} label={w('only')} options={kinds} testid="history-only" onchange={(only) => choose({ only })} />
+  <SearchField
+    bind:element={field}
+    value={text}
+    label={w('search')}
+    placeholder={w('searchHint')}
+    title={w('searchHelp')}
+    width="clamp(160px, 100cqw - 470px, 560px)"
+    kbd="/"
+    switches={text === '' ? [] : [prefixSwitch]}
+    testid="history-prefix"
+    oninput={type}
+    {onkeydown}
+  />
+  <Segments value={query.only} label={w('only')} options={kinds} testid="history-only" onchange={(only) => onchoose({ only })} />
   {#if periods.length > 1}
-    <Select value={query.since} label={w('period')} hideLabel options={periods} width="170px" testid="history-since" onchange={(since) => choose({ since })} />
+    <Select value={query.since} label={w('period')} hideLabel options={periods} width="170px" testid="history-since" onchange={(since) => onchoose({ since })} />
   {/if}
 </div>
-
-<style>
-  .bar {
-    flex-wrap: wrap;
-    height: auto;
-    min-height: var(--h-bar);
-    padding-block: var(--s-1);
-  }
-  .grow {
-    min-width: 120px;
-    max-width: 480px;
-  }
-</style>

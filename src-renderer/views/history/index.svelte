@@ -1,6 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
+import ListWithDetail from '#components/lists/ListWithDetail.svelte';
 import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
@@ -17,9 +18,10 @@ import EntryList from './list/EntryList.svelte';
 import ListFoot from './list/ListFoot.svelte';
 import ListState from './list/ListState.svelte';
 import { historyMessages } from './messages.ts';
-import { type HistoryQuery, placeOf, queryOf } from './query.ts';
+import { compareParams, type HistoryQuery, placeOf, queryOf } from './query.ts';
 import RevertDialog from './revert/RevertDialog.svelte';
 import type { RevertTarget } from './revert/revert-run.svelte.ts';
+import { matchingRows, searchWords } from './search.ts';
 import { Visits } from './visits.ts';
 
 const { cluster, overview, client }: ViewProps = $props();
@@ -38,7 +40,10 @@ const scroll = useScroll('list');
 const kept = useKept('list', () => ({ source: '', span: null as RevisionSpan | null }));
 
 let wanted = $state.raw(queryOf({}));
+/** The text of the search field, which starts with the wanted prefix. */
+let text = $state('');
 let selectedId = $state('');
+let list: EntryList | undefined = $state();
 let model = $state.raw<HistoryModel | null>(null);
 let reverted = $state.raw<RevertTarget | null>(null);
 
@@ -47,10 +52,12 @@ usePlace({
     ...placeOf(wanted),
     only: wanted.only === 'all' ? '' : wanted.only,
     since: wanted.since,
+    search: text === wanted.prefix ? '' : text,
     entry: selectedId,
   }),
   go: (params) => {
     wanted = queryOf(params);
+    text = params.search?.startsWith(wanted.prefix) ? params.search : wanted.prefix;
     selectedId = params.entry ?? '';
   },
   steps: ['prefix', 'only', 'since'],
@@ -65,17 +72,34 @@ const query = $derived.by((): HistoryQuery => {
 const source = $derived(
   access.isLoaded ? JSON.stringify([query, cluster.etcdClusterId, access.user?.name]) : '',
 );
-const selected = $derived(model?.rows.find(({ id }) => id === selectedId));
+const words = $derived(searchWords(text, wanted));
+const rows = $derived(matchingRows(model?.rows ?? [], words));
+const matching = $derived(words.length === 0 ? null : rows.length);
+const selected = $derived(rows.find(({ id }) => id === selectedId));
 const health = $derived(cluster.health);
 const headline = $derived.by(() => {
   const since = model?.since ?? null;
   if (since === null || since === 'unknown') return '';
-  if (since.revision === 0) return w(query.only === 'own' ? 'sayOwn' : 'sayAll');
+  const { prefix, isKey, only } = query;
+  const keys = isKey ? prefix : w(prefix === '' ? 'keysAll' : 'keysUnder', { prefix });
+  if (since.revision === 0) return w(only === 'own' ? 'sayOwn' : 'sayAll', { keys });
   return since.atMs === null
-    ? w('sayRevision', since)
-    : w('sayTime', { time: formatWhen(since.atMs, app.nowMs) });
+    ? w('sayRevision', { keys, revision: since.revision })
+    : w('sayTime', { keys, time: formatWhen(since.atMs, app.nowMs) });
 });
+/** The start of the listed period, if the cluster still has that revision and something has changed since. */
+const comparable = $derived.by(() => {
+  const start = model?.since === 'unknown' ? 0 : (model?.since?.revision ?? 0);
+  const shown = model?.log?.shown;
+  return shown && start > 0 && start >= shown.compactedAt && model?.rows.length ? start : null;
+});
+const compareLabel = $derived(w(comparable === null ? 'compare' : 'comparePeriod'));
 
+$effect(() =>
+  app.offer(() => [
+    { id: 'history.compare', label: () => compareLabel, icon: 'diff', run: compare },
+  ]),
+);
 $effect(() => {
   if (source === '') return;
   untrack(() => {
@@ -123,7 +147,21 @@ function load(span: RevisionSpan | null = null): void {
 
 function choose(change: Partial<HistoryQuery>): void {
   wanted = { ...wanted, ...change };
+  if (!text.startsWith(wanted.prefix)) text = wanted.prefix;
   selectedId = '';
+}
+
+function type(typed: string): void {
+  text = typed;
+  selectedId = '';
+}
+
+function compare(): void {
+  const unchosen = { ...placeOf(query), mode: 'compare' };
+  app.navigate(
+    'diff',
+    comparable === null ? unchosen : compareParams(query, cluster.id, comparable),
+  );
 }
 
 function showNewest(id = ''): void {
@@ -147,28 +185,31 @@ function closeRevert(operationId: string | null): void {
 <div class="view" data-testid="history-view">
   <header class="view-head">
     <h1>{w('title')}</h1>
-    <p class="say ell">{headline}</p>
+    <p class="say ell" data-testid="history-say">{headline}</p>
     <div class="acts">
       {#if model?.hasNewer}
         <Button testid="history-newer" onclick={() => showNewest()}>{w('showNewer')}</Button>
       {/if}
+      <Button icon="diff" testid={comparable === null ? 'history-compare' : 'history-compare-period'} onclick={compare}>{compareLabel}</Button>
     </div>
   </header>
-  <FilterBar {cluster} {query} onchoose={choose} />
+  <FilterBar {cluster} query={wanted} {text} ontype={type} onchoose={choose} onlist={() => list?.focus()} />
   {#if model !== null}
     {#key model}
-      <ListState {model} {cluster} onchoose={choose} onretry={() => load(kept.span)} />
-      <div class="beside">
-        {#if !model.isLoading}
-          <EntryList {model} {scroll} bind:selectedId onhold={(span) => (kept.span = span)} />
-          {#if selected !== undefined}
-            {#key selected.id}
-              <EntryDetail {model} {cluster} row={selected} onrevert={(target) => (reverted = target)} onclose={() => (selectedId = '')} />
-            {/key}
-          {/if}
-        {/if}
-      </div>
-      <ListFoot {model} onolder={showOlder} />
+      <ListState {model} {cluster} {matching} onchoose={choose} onretry={() => load(kept.span)} />
+      {#if !model.isLoading}
+        <ListWithDetail isOpen={selected !== undefined} listShare={0.5} onshrunk={() => list?.revealSelected()}>
+          <EntryList bind:this={list} {model} {rows} {words} {scroll} bind:selectedId onhold={(span) => (kept.span = span)} />
+          {#snippet detail()}
+            {#if model !== null && selected !== undefined}
+              {#key selected.id}
+                <EntryDetail {model} {cluster} row={selected} {words} onrevert={(target) => (reverted = target)} onclose={() => (selectedId = '')} />
+              {/key}
+            {/if}
+          {/snippet}
+        </ListWithDetail>
+      {/if}
+      <ListFoot {model} {matching} onolder={showOlder} />
     {/key}
   {/if}
 </div>
@@ -176,12 +217,7 @@ function closeRevert(operationId: string | null): void {
 {#if reverted !== null}<RevertDialog {client} {cluster} target={reverted} onclose={closeRevert} />{/if}
 
 <style>
-  .beside {
-    display: grid;
-    grid-auto-flow: column;
-    grid-auto-columns: minmax(0, 1fr);
-    grid-template-rows: minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
+  .view {
+    container: stream-pane / size;
   }
 </style>

@@ -36,8 +36,17 @@ test('History follows changes with their previous values, and reverts an edit', 
   await expect(rows).toHaveCount(6);
   await screenshots(page, 'history-operation');
 
+  await id('history-prefix').fill('DB typo');
+  await expect(rows).toHaveText([/Revert revision/, /db1\s*→\s*typo/]);
+  await expect(id('history-matching')).toHaveText('Found 2 in 6 loaded changes.');
+  await id('history-is-prefix').click();
+  await expect(id('history-none')).toContainText('start with exactly “DB typo”');
+  await id('history-prefix').press('Escape');
+  await expect(rows).toHaveCount(6);
+
   await rows.nth(3).click();
-  await id('history-browse').click();
+  await id('history-more').click();
+  await id('menu-browse').click();
   await expect(id('past-bar')).toBeVisible();
   await expect(id('value-pane')).toContainText('typo');
 });
@@ -63,6 +72,7 @@ test('History restores deleted keys, and states a compaction and an unknown peri
 
   await id('history-prefix').fill('/t/');
   await page.keyboard.press('Enter');
+  await expect(id('history-say')).toContainText('under /t/');
   await expect(rows).toHaveCount(2);
   await rows.last().click();
   await expect(id('history-values')).toContainText('last of /t/a');
@@ -96,7 +106,7 @@ test('History restores deleted keys, and states a compaction and an unknown peri
 });
 
 test(
-  'History pages backwards, and keeps its place and unfinished input',
+  'History pages backwards, and keeps its place and its search',
   inFull,
   async ({ page, target: { client } }) => {
     const id = (name: string) => page.getByTestId(name);
@@ -111,13 +121,14 @@ test(
     await id('history-entries').press('End');
     await expect(id('history-older')).toHaveCount(0);
     await id('history-entries').press('End');
+    await id('history-prefix').fill('canary');
+    await id('history-entries').press('End');
     await transaction.click();
-    await id('history-prefix').fill('/unfinished');
     await goTo(page, 'overview');
     await client.put('/later', 'x');
     await goTo(page, 'history');
     await expect(transaction).toBeInViewport();
-    await expect(id('history-prefix')).toHaveValue('/unfinished');
+    await expect(id('history-prefix')).toHaveValue('canary');
     await expect(id('history-newer')).toBeVisible();
     await screenshots(page, 'history-transaction');
 
@@ -126,6 +137,7 @@ test(
     await id('history-revert').click();
     await expect(id('revert-run')).toHaveText('Delete 53 keys');
     await page.keyboard.press('Escape');
+    await id('history-prefix').fill('');
     await id('history-newer').click();
     await expect(id('history-entry').first()).toContainText('/later');
   },

@@ -157,7 +157,7 @@ test('undoes a create, a save and a delete, from the toast and from History', as
   await page.getByRole('radio', { name: 'My changes' }).click();
   const titles = ['Delete', 'Undo: Save', 'Save', 'Redo: Create', 'Undo: Create', 'Create'];
   await expect(page.getByTestId('history-entry')).toContainText(
-    titles.map((title) => new RegExp(`^\\s*${title} ….*/checkout-service`)),
+    titles.map((title) => new RegExp(`ed\\s+${title}\\s+/.*/checkout-service`)),
   );
   await expect(page.getByTestId('bulk-outcome')).toContainText('1 key deleted');
   await screenshots(page, 'operations-edits');

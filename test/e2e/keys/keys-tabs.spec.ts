@@ -174,7 +174,7 @@ test(
     // An emptied list hands the focus to the search field, which would take the letter as text.
     await expect(page.getByTestId('key-row')).toHaveCount(0);
     await page.getByTestId('nav-keys').press('o');
-    await expect(page.getByTestId('history-entry').first()).toContainText('and 129 more');
+    await expect(page.getByTestId('history-entry').first()).toContainText('130 keys deleted');
   },
 );
 

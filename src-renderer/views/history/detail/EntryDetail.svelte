@@ -1,12 +1,17 @@
 <script lang="ts">
-import Sign from '#components/changes/Sign.svelte';
+import ChangeKind from '#components/changes/ChangeKind.svelte';
 import Button from '#components/controls/Button.svelte';
-import IconButton from '#components/controls/IconButton.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
 import KeyName from '#components/KeyName.svelte';
+import DetailTitle from '#components/lists/DetailTitle.svelte';
+import FolderRow from '#components/lists/FolderRow.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle, outcomeVerb } from '#components/operations/operation-title.ts';
+import Drawer from '#components/overlays/Drawer.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
+import { Latest } from '#components/values/latest.svelte.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyChange } from '#contract/history/history.ts';
@@ -14,13 +19,16 @@ import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
+import { groupAt, groupByFolder } from '#lib/text/key-folders.ts';
 import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
 import ChangeCounts from '../list/ChangeCounts.svelte';
-import { type HistoryRow, keyCount, revisionOf, SIGN_OF } from '../list/rows.ts';
+import { labelOf, TITLE_CHARS } from '../list/row-label.ts';
+import { type HistoryRow, keyCount, revisionOf } from '../list/rows.ts';
 import { historyMessages } from '../messages.ts';
 import { compareParams, placeOf } from '../query.ts';
 import type { RevertTarget } from '../revert/revert-run.svelte.ts';
+import ChangeActions from './ChangeActions.svelte';
 import ChangeValues from './ChangeValues.svelte';
 import OperationStatus from './OperationStatus.svelte';
 
@@ -28,11 +36,13 @@ interface Props {
   model: HistoryModel;
   cluster: ClusterSummary;
   row: HistoryRow;
+  /** The words of the search, which choose the key that is shown first. */
+  words: readonly string[];
   onrevert: (target: RevertTarget) => void;
   onclose: () => void;
 }
 
-const { model, cluster, row, onrevert, onclose }: Props = $props();
+const { model, cluster, row, words, onrevert, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(historyMessages);
@@ -40,35 +50,49 @@ const operationText = useMessages(keysOperationsMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
 
-const TITLE_CHARS = 48;
-/** Half a row shows that the list scrolls. */
-const MAX_KEY_ROWS = 6.5;
-
+const { client } = $derived(model);
 const { entry, operation } = $derived(row);
-const changes = $derived(entry?.changes ?? []);
+const all = $derived(model.operations.all ?? []);
+const label = $derived(labelOf(operationText, row, all, words));
+const changes = $derived(operation?.isRunning ? [] : (entry?.changes ?? []));
+const names = $derived(changes.map(({ key }) => displayBytes(key)));
+const groups = $derived(groupByFolder(names));
 const count = $derived(entry === null ? 0 : keyCount(entry));
+const hasKeyList = $derived(changes.length > 0 && count > 1);
 const picked = useKeptState('change', { rowId: '', index: 0 });
-const index = $derived(picked.rowId === row.id && picked.index < changes.length ? picked.index : 0);
+const index = $derived(
+  picked.rowId === row.id && picked.index < changes.length
+    ? picked.index
+    : Math.max(0, names.indexOf(label.key)),
+);
 const change = $derived(changes[index]);
 const revision = $derived(revisionOf(row));
 const before = $derived(row.spans[0]?.after ?? 0);
 const oldest = $derived(Math.max(1, model.log?.shown?.compactedAt ?? 0));
+const isInHistory = $derived(before >= oldest);
 const title = $derived(
   operation === null
     ? w('atRevision', { revision })
-    : operationTitle(operationText, operation, model.operations.all ?? [], TITLE_CHARS),
+    : operationTitle(operationText, operation, all, TITLE_CHARS),
 );
+const time = $derived(entry?.atMs ? w('about', { time: formatDateTime(entry.atMs) }) : '');
 const refusal = $derived(refusalFor(changes));
+
+// These stay equal when the list is read again, so the values are requested once.
+const clusterId = $derived(cluster.id);
+const operationId = $derived(operation?.id);
+const changedKey = $derived(change?.key);
+const changedAt = $derived(change?.revision ?? 0);
+const values = new Latest(async () => {
+  if (changedKey === undefined) return undefined;
+  const input = { clusterId, key: changedKey, revision: changedAt, operation: operationId };
+  return client.call('history.values', input);
+});
 
 function refusalFor(written: readonly KeyChange[]): string | null {
   if (cluster.readOnly) return t('cluster.readOnlyWhy');
   if (written.every(({ key }) => access.canWrite(key))) return null;
   return writeText('notAllowed', { user: access.user?.name ?? '' });
-}
-
-function nameAt(at: number): string | undefined {
-  const key = changes[at]?.key;
-  return key && displayBytes(key);
 }
 
 function pick(at: number): void {
@@ -94,103 +118,143 @@ function browse(): void {
 function compare(to?: number): void {
   app.navigate('diff', compareParams(model.query, cluster.id, before, to));
 }
-</script>
 
-<section class="detail" aria-label={title} data-testid="history-detail" data-state={operation && model.operations.stateOf(operation)}>
-  <header>
-    <div class="line">
-      <h2 class="grow">{title}</h2>
-      {#if operation === null}
-        <span class="sm faint">{entry?.atMs ? w('about', { time: formatDateTime(entry.atMs) }) : w('noTime')}</span>
-      {/if}
-      <IconButton icon="close" size="sm" label={t('common.close')} onclick={onclose} />
-    </div>
-    <div class="line actions">
-      {#if operation?.progress.canUndo && !operation.isRunning}
-        <Button size="sm" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-undo" onclick={() => onrevert({ operation, title })}>
-          {w(outcomeVerb(operation) === 'undo' ? 'redo' : 'undo')}
-        </Button>
-      {:else if operation === null && can(cluster, 'write')}
-        <Button size="sm" disabled={refusal !== null} title={refusal ?? undefined} testid="history-revert" onclick={revert}>
-          {w(entry?.counts.deleted === count ? 'restore' : 'revert')}
-        </Button>
-      {/if}
-      {#if revision >= oldest}
-        <Button size="sm" testid="history-browse" onclick={browse}>{w('browse')}</Button>
-      {/if}
-      {#if before >= oldest}
-        <Button size="sm" title={w('compareHint')} testid="history-compare-since" onclick={() => compare()}>{w('compareSince')}</Button>
-      {/if}
-    </div>
-  </header>
-  {#if operation !== null}<OperationStatus model={model.operations} {operation} {refusal} />{/if}
-  {#if entry !== null && count > 1 && !operation?.isRunning}
-    <div class="line counts sm dim">
-      <span class="grow"><ChangeCounts {entry} /></span>
-      {#if count > changes.length}
-        {w('firstKeys', { n: changes.length })}
-        {#if before >= oldest}<Button size="sm" variant="quiet" onclick={() => compare(revision)}>{w('allKeys')}</Button>{/if}
-      {/if}
-    </div>
-    <div class="keys" style:height="{Math.min(changes.length, MAX_KEY_ROWS) * app.rowPx + 2}px">
-      <VirtualList count={changes.length} label={w('keys')} kind="listbox" active={index} selected={index} onactive={pick} testid="history-keys" row={keyRow} />
-    </div>
-  {/if}
-  {#if change !== undefined && !operation?.isRunning}
-    <ChangeValues client={model.client} {cluster} {change} operationId={operation?.id} isInHistory={before >= oldest}>
-      {#if count > 1 && before >= oldest && can(cluster, 'write') && refusalFor([change]) === null}
-        <Button size="sm" variant="quiet" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
-      {/if}
-    </ChangeValues>
-  {/if}
-</section>
+function menuItems(): MenuItem[] {
+  const compareItem: MenuItem = {
+    id: 'compare-since',
+    label: w('compareSince'),
+    icon: 'diff',
+    run: () => compare(),
+  };
+  const browseItem: MenuItem = { id: 'browse', label: w('browse'), icon: 'history', run: browse };
+  return isInHistory ? [compareItem, browseItem] : [browseItem];
+}
+</script>
 
 {#snippet keyRow(at: number)}
   {@const one = changes[at]}
   {#if one !== undefined}
-    <div class="line key" title={nameAt(at)}>
-      <Sign kind={SIGN_OF[one.kind]} label={w(one.kind)} />
-      <span class="grow mono"><KeyName shown={displayBytes(one.key)} above={nameAt(at - 1)} below={nameAt(at + 1)} /></span>
+    <div class="key" title={names[at]}>
+      <ChangeKind kind={one.kind} />
+      <KeyName shown={displayBytes(one.key)} prefix={groupAt(groups, at)?.folder} />
     </div>
   {/if}
 {/snippet}
 
+<Drawer label={title} width="100%" testid="history-detail" state={operation && model.operations.stateOf(operation)} {onclose}>
+  {#snippet header()}
+    {#if change !== undefined && !hasKeyList}
+      <DetailTitle>
+        <KeyName shown={displayBytes(change.key)} wrap />
+        {#snippet meta()}
+          <ChangeKind kind={change.kind} /> · {(operation === null ? [time, title] : [label.title]).filter(Boolean).join(' · ')}
+        {/snippet}
+      </DetailTitle>
+      <ChangeActions {client} {cluster} {change} before={values.value?.before} {isInHistory} />
+    {:else}
+      <DetailTitle>
+        <span class="strong">{title}</span>
+        {#snippet meta()}
+          {#if entry !== null && hasKeyList}<ChangeCounts {entry} />{operation === null && time ? ` · ${time}` : ''}{/if}
+        {/snippet}
+      </DetailTitle>
+    {/if}
+    {#if operation?.progress.canUndo && !operation.isRunning}
+      <Button disabled={refusal !== null} title={refusal ?? undefined} testid="operation-undo" onclick={() => onrevert({ operation, title })}>
+        {w(outcomeVerb(operation) === 'undo' ? 'redo' : 'undo')}
+      </Button>
+    {:else if operation === null && can(cluster, 'write')}
+      <Button disabled={refusal !== null} title={refusal ?? undefined} testid="history-revert" onclick={revert}>
+        {w(entry?.counts.deleted === count ? 'restore' : 'revert')}
+      </Button>
+    {/if}
+    {#if revision >= oldest}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
+  {/snippet}
+  <div class="parts">
+    {#if operation !== null || hasKeyList}
+      <div class="part" class:listing={hasKeyList}>
+        {#if operation !== null}<OperationStatus model={model.operations} {operation} {refusal} />{/if}
+        {#if hasKeyList}
+          <div class="keys">
+            <VirtualList count={changes.length} label={w('keys')} kind="listbox" lined={false} active={index} selected={index} onactive={pick} testid="history-keys" row={keyRow} {groups}>
+              {#snippet heading({ folder })}<FolderRow {folder} />{/snippet}
+            </VirtualList>
+          </div>
+          {#if count > changes.length}
+            <div class="line sm dim">
+              {w('firstKeys', { n: changes.length })}
+              {#if isInHistory}<Button size="sm" variant="quiet" onclick={() => compare(revision)}>{w('allKeys')}</Button>{/if}
+            </div>
+          {/if}
+        {/if}
+      </div>
+    {/if}
+    {#if change !== undefined}
+      <div class="part">
+        {#if hasKeyList}
+          <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
+          <div class="line">
+            <ChangeActions {client} {cluster} {change} before={values.value?.before} {isInHistory} size="sm" />
+            {#if isInHistory && can(cluster, 'write') && refusalFor([change]) === null}
+              <Button size="sm" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
+            {/if}
+          </div>
+        {/if}
+        <ChangeValues {client} {clusterId} key={change.key} values={values.value} error={values.error} />
+      </div>
+    {/if}
+  </div>
+</Drawer>
+
 <style>
-  .detail {
+  .parts {
     display: flex;
+    height: 100%;
+    border-top: 1px solid var(--line-1);
+  }
+  .part {
+    display: flex;
+    flex: 1;
     flex-direction: column;
     min-width: 0;
-    min-height: 0;
     overflow: auto;
+  }
+  .listing {
+    flex-grow: 1.25;
+  }
+  .part + .part {
     border-left: 1px solid var(--line-1);
-  }
-  header {
-    padding: var(--s-3) var(--s-3) var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
-  h2 {
-    font-weight: var(--weight-strong);
-    overflow-wrap: anywhere;
-  }
-  .line {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-  }
-  .actions {
-    flex-wrap: wrap;
-    margin-top: var(--s-2);
-  }
-  .counts {
-    padding: var(--s-2) var(--s-3) var(--s-2) var(--gutter);
   }
   .keys {
     display: flex;
-    flex: none;
-    border-block: 1px solid var(--line-1);
+    flex: 1;
+    min-height: calc(3.5 * var(--h-row));
   }
   .key {
+    display: grid;
+    grid-template-columns: 3.25rem minmax(0, 1fr);
+    align-items: center;
+    gap: var(--s-3);
     height: 100%;
     padding: 0 var(--gutter);
+  }
+  h3 {
+    padding: var(--s-2) var(--gutter) 0;
+  }
+  .line {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s-2);
+    padding: var(--s-1) var(--gutter);
+  }
+  @container pane (max-width: 760px) {
+    .parts {
+      display: block;
+      height: auto;
+    }
+    .part + .part {
+      border-left: 0;
+    }
   }
 </style>

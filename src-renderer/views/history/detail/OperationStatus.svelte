@@ -117,6 +117,8 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
     display: grid;
     gap: var(--s-2);
     padding: var(--s-3) var(--gutter);
+  }
+  .body:not(:last-child) {
     border-bottom: 1px solid var(--line-1);
   }
   .progress {

@@ -1,31 +1,52 @@
 <!-- The list of entries. It holds back new ones while the user has selected, scrolled or is pointing. -->
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
+import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
+import { keysOperationsMessages } from '#components/operations/messages.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
+import { cellsOf, namePx } from '#lib/text/key-width.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
 import { historyMessages } from '../messages.ts';
 import EntryCells from './EntryCells.svelte';
+import { labelOf, type RowLabel } from './row-label.ts';
+import { type HistoryRow, timeOf } from './rows.ts';
 
 interface Props {
   model: HistoryModel;
+  /** The model's rows that have the `words` of the search. */
+  rows: readonly HistoryRow[];
+  words: readonly string[];
   scroll: { topPx: number };
   selectedId: string;
   /** Reports the listed revisions while the list is held, and otherwise null. */
   onhold: (span: RevisionSpan | null) => void;
 }
 
-let { model, scroll, selectedId = $bindable(), onhold }: Props = $props();
+let { model, rows, words, scroll, selectedId = $bindable(), onhold }: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
+const operationText = useMessages(keysOperationsMessages);
 
 const POINTER_HOLD_MS = 2_000;
 /** The next page is read when the user scrolls this close to the end. */
 const READ_AHEAD_ROWS = 20;
+/** The least widths of the columns that follow their content, and the width of an operation's icon, in characters. */
+const MIN_KEY_CELLS = 48;
+const MIN_REVISION_CELLS = 7;
+const ICON_CELLS = 4;
 
-const { rows, log } = $derived(model);
+const { log } = $derived(model);
+const labels = $derived(
+  rows.map((row) => labelOf(operationText, row, model.operations.all ?? [], words)),
+);
+const keyPx = $derived(namePx(Math.max(MIN_KEY_CELLS, ...labels.map(labelCells))));
+const revisionCells = $derived(
+  Math.max(MIN_REVISION_CELLS, formatInteger(log?.shown?.upTo ?? 0).length),
+);
 const selected = $derived(rows.findIndex(({ id }) => id === selectedId));
 /** A list that starts in the past stays there until the user asks for newer entries. */
 const isPast = untrack(() => Boolean(log?.shown && log.shown.upTo < log.shown.newest));
@@ -39,7 +60,7 @@ let readAtRows = 0;
 const isHeld = $derived(selected >= 0 || isScrolled || isPast);
 /** Times of other days need a wider column. */
 const hasDates = $derived.by(() => {
-  const atMs = rows.reduce((min, { entry }) => Math.min(min, entry?.atMs ?? min), app.nowMs);
+  const atMs = rows.reduce((min, row) => Math.min(min, timeOf(row) ?? min), app.nowMs);
   return new Date(atMs).toDateString() !== new Date(app.nowMs).toDateString();
 });
 
@@ -49,8 +70,9 @@ $effect(() => {
   if (!model.hasNewer || !(isHeld || isPointing)) log.release();
   onhold(isHeld ? { after: log.shown.after, upTo: log.shown.upTo } : null);
 });
+// A search shortens the list, which must not cause reads.
 $effect(() => {
-  if (!isNearEnd || log?.reading !== null || rows.length === readAtRows) return;
+  if (words.length > 0 || !isNearEnd || log?.reading !== null || rows.length === readAtRows) return;
   readAtRows = rows.length;
   untrack(() => void model.readOlder());
 });
@@ -64,6 +86,18 @@ onMount(() => {
     selectedId ||= model.operations.announced?.id ?? rows[0]?.id ?? '';
 });
 
+export function focus(): void {
+  list?.focus();
+}
+
+export function revealSelected(): void {
+  if (selected >= 0) list?.reveal(selected);
+}
+
+function labelCells({ title, key }: RowLabel): number {
+  return cellsOf(title + key) + (title === '' ? 0 : ICON_CELLS);
+}
+
 function select(index: number): void {
   selectedId = rows[index]?.id ?? '';
 }
@@ -75,7 +109,14 @@ function onrange(_from: number, to: number): void {
 </script>
 
 {#if rows.length > 0}
-  <div class="place" class:dated={hasDates} role="presentation" onpointermove={() => (pointedAtMs = app.nowMs)}>
+  <div
+    class="place"
+    style:--time-width={hasDates ? '8.5rem' : '3.5rem'}
+    style:--key-width="{keyPx}px"
+    style:--revision-width="{revisionCells}ch"
+    role="presentation"
+    onpointermove={() => (pointedAtMs = app.nowMs)}
+  >
     <VirtualList
       bind:this={list}
       bind:active
@@ -83,6 +124,7 @@ function onrange(_from: number, to: number): void {
       label={w('title')}
       {selected}
       {scroll}
+      lined={false}
       keyOf={(index) => rows[index]?.id ?? index}
       onopen={select}
       onactive={(index) => selected >= 0 && select(index)}
@@ -91,18 +133,20 @@ function onrange(_from: number, to: number): void {
       testid="history-entries"
     >
       {#snippet heads()}
-        <div class="cells heads xs faint" role="row">
-          <span role="columnheader">{w('keys')}</span>
-          <span role="columnheader">{w('change')}</span>
-          <span role="columnheader">{w('time')}</span>
-          <span role="columnheader">{w('revision')}</span>
+        <div class="cells heads" role="row">
+          <div class="time"><ColumnHead label={w('time')} /></div>
+          <div class="kind"><ColumnHead label={w('event')} /></div>
+          <ColumnHead label={w('key')} />
+          <ColumnHead label={w('change')} />
+          <div class="revision"><ColumnHead label={w('revision')} numeric /></div>
         </div>
       {/snippet}
       {#snippet row(index)}
         {@const shown = rows[index]}
-        {#if shown !== undefined}
+        {@const label = labels[index]}
+        {#if shown !== undefined && label !== undefined}
           <div class="cells" data-testid="history-entry" data-state={shown.operation && model.operations.stateOf(shown.operation)}>
-            <EntryCells row={shown} above={rows[index - 1]} below={rows[index + 1]} operations={model.operations} />
+            <EntryCells row={shown} {label} {words} operations={model.operations} />
           </div>
         {/if}
       {/snippet}
@@ -113,50 +157,40 @@ function onrange(_from: number, to: number): void {
 <style>
   .place {
     display: flex;
+    flex: 1;
     flex-direction: column;
-    min-width: 0;
     min-height: 0;
-    container-type: inline-size;
   }
   .cells {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr) 64px 76px;
+    grid-template-columns: var(--time-width) 3.25rem minmax(0, var(--key-width)) minmax(28%, 1fr) var(--revision-width);
     align-items: center;
     gap: var(--s-3);
     height: 100%;
     padding: 0 var(--gutter);
     white-space: nowrap;
   }
-  .dated .cells {
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr) 148px 76px;
-  }
   .heads {
     height: 26px;
     border-bottom: 1px solid var(--line-1);
   }
-  .cells > :global(*) {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-    min-width: 0;
+  .heads > div {
+    display: grid;
   }
-  .cells > :global(:nth-child(n + 3)) {
-    justify-content: flex-end;
-    font-variant-numeric: tabular-nums;
-  }
-  @container (max-width: 680px) {
-    .place .cells {
-      grid-template-columns: minmax(0, 3fr) minmax(0, 2fr) 92px;
+  /* A narrow list omits the revision and then the time, which the detail includes. */
+  @container stream-list (max-width: 940px) {
+    .cells {
+      grid-template-columns: var(--time-width) 3.25rem minmax(0, var(--key-width)) minmax(28%, 1fr);
     }
-    .cells > :global(:nth-child(4)) {
+    .place .cells > :global(.revision) {
       display: none;
     }
   }
-  @container (max-width: 480px) {
-    .place .cells {
-      grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
+  @container stream-list (max-width: 600px) {
+    .cells {
+      grid-template-columns: 3.25rem minmax(0, var(--key-width)) minmax(28%, 1fr);
     }
-    .cells > :global(:nth-child(n + 3)) {
+    .place .cells > :global(.time) {
       display: none;
     }
   }

@@ -16,11 +16,13 @@ import type { HistoryQuery } from '../query.ts';
 interface Props {
   model: HistoryModel;
   cluster: ClusterSummary;
+  /** The number of rows that have the words of the search, or null without words. */
+  matching: number | null;
   onchoose: (change: Partial<HistoryQuery>) => void;
   onretry: () => void;
 }
 
-const { model, cluster, onchoose, onretry }: Props = $props();
+const { model, cluster, matching, onchoose, onretry }: Props = $props();
 const t = useT();
 const w = useMessages(historyMessages);
 
@@ -69,4 +71,6 @@ const emptyText = $derived.by(() => {
   </EmptyState>
 {:else if model.rows.length === 0}
   <EmptyState title={emptyTitle} text={emptyText} testid="history-none" />
+{:else if matching === 0}
+  <EmptyState title={w('noneLoaded')} text={w('searchHelp')} testid="history-no-match" />
 {/if}

@@ -1,8 +1,11 @@
 /** Merges the server's events with this app's operations, so that an operation is one row. */
-import type { HistoryEntry, OperationHistory, RevisionSpan } from '#contract/history/history.ts';
+import type {
+  ChangeKind,
+  HistoryEntry,
+  OperationHistory,
+  RevisionSpan,
+} from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
-
-export const SIGN_OF = { created: 'right', changed: 'changed', deleted: 'left' } as const;
 
 export interface HistoryRow {
   /** The id of an operation, or a revision. */
@@ -42,6 +45,17 @@ export function revisionOf({ spans }: HistoryRow): number {
 
 export function keyCount({ counts }: HistoryEntry): number {
   return counts.created + counts.changed + counts.deleted;
+}
+
+export function timeOf({ entry, operation }: HistoryRow): number | null {
+  return operation?.startedAtMs ?? entry?.atMs ?? null;
+}
+
+/** Returns what happened to all keys of a row, which is "changed" if they differ. Null if it has no known keys. */
+export function kindOf({ entry }: HistoryRow): ChangeKind | null {
+  if (entry === null || keyCount(entry) === 0) return null;
+  if (entry.counts.created === keyCount(entry)) return 'created';
+  return entry.counts.deleted === keyCount(entry) ? 'deleted' : 'changed';
 }
 
 /** Returns the rows of a span, newest first. Operations that are running or can be resumed come before them. */

@@ -76,7 +76,7 @@ const progressText = $derived.by(() => {
       <ul class="sample sm" data-testid="revert-sample">
         {#each check.sample as { key, isDeleted }, i (i)}
           <li title={names[i]}>
-            <span class="grow mono"><KeyName shown={displayBytes(key)} above={names[i - 1]} below={names[i + 1]} /></span>
+            <span class="grow"><KeyName shown={displayBytes(key)} /></span>
             <span class={isDeleted ? 't-danger' : 'dim'}>{w(isDeleted ? 'willDelete' : 'willRestore')}</span>
           </li>
         {/each}

@@ -1,0 +1,44 @@
+<!-- The buttons for one changed key. -->
+<script lang="ts">
+import type { ContractClient } from '#api/client.ts';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { KeyChange } from '#contract/history/history.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { putIf } from '#lib/code/actions.ts';
+import { toEtcdctl } from '#lib/code/etcdctl.ts';
+import { toTypeScript } from '#lib/code/typescript.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { historyMessages } from '../messages.ts';
+
+interface Props {
+  client: ContractClient;
+  cluster: ClusterSummary;
+  change: KeyChange;
+  /** The previous value, once it has been read. */
+  before: Uint8Array | null | undefined;
+  /** The server still has the previous value. */
+  isInHistory: boolean;
+  size?: 'md' | 'sm';
+}
+
+const { client, cluster, change, before, isInHistory, size = 'md' }: Props = $props();
+const app = useApp();
+const w = useMessages(historyMessages);
+
+const { key, kind, revision } = $derived(change);
+</script>
+
+{#if kind !== 'created' && isInHistory}
+  <ManifestsButton {client} place={{ key, isPrefix: false }} revision={revision - 1} {size} />
+{/if}
+<!-- The command contains the stored bytes. -->
+{#if kind === 'deleted' && before && can(cluster, 'write') && !isSensitive(key, before)}
+  {@const restore = putIf(key, before, 0)}
+  <CommandButton command={toEtcdctl(restore, cluster)} typescript={toTypeScript(restore, cluster)} label={w('restoreCommand')} {size} testid="history-restore-code" />
+{/if}
+<Button {size} onclick={() => app.navigate('keys', { key: displayBytes(key) })}>{w('openKey')}</Button>

@@ -1,0 +1,42 @@
+/** Names the rows of the list. */
+import type { keysOperationsMessages } from '#components/operations/messages.ts';
+import { operationTitle } from '#components/operations/operation-title.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import { type HistoryRow, keyCount } from './rows.ts';
+
+/** The length of each prefix in the title of a bulk operation. */
+export const TITLE_CHARS = 60;
+
+export interface RowLabel {
+  /** The operation, or '' for the write of another client. */
+  title: string;
+  /** The key after the title, or '' if the title says which keys were written. */
+  key: string;
+}
+
+/** Of several keys, the label has the first that contains most of the lower-case `words`. */
+export function labelOf(
+  w: MessageLookup<typeof keysOperationsMessages.en>,
+  { entry, operation }: HistoryRow,
+  all: readonly KeyOperation[],
+  words: readonly string[] = [],
+): RowLabel {
+  const keys = entry?.changes.map(({ key }) => key) ?? [];
+  const matchCount = (key: Uint8Array) =>
+    words.filter((word) => displayBytes(key).toLowerCase().includes(word)).length;
+  const counts = keys.map(matchCount);
+  const found = keys[counts.indexOf(Math.max(...counts))];
+  const key = displayBytes(found ?? operation?.edit?.key ?? new Uint8Array());
+  if (operation === null) return { title: '', key };
+  if (operation.edit !== undefined) {
+    // The key is drawn separately, so that it is cut only if it does not fit.
+    const edit = { ...operation.edit, key: new Uint8Array(), count: 1 };
+    return { title: operationTitle(w, { ...operation, edit }, all, TITLE_CHARS).trim(), key };
+  }
+  const isNamedByTitle =
+    operation.action !== null ||
+    (operation.kind === 'undo' && entry !== null && keyCount(entry) > 1);
+  return { title: operationTitle(w, operation, all, TITLE_CHARS), key: isNamedByTitle ? '' : key };
+}

@@ -1,0 +1,66 @@
+import { expect, it } from 'vitest';
+import type { HistoryEntry } from '#contract/history/history.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { eventRow, kindOf } from './list/rows.ts';
+import { keepsPlace, matchingRows, prefixToApply, searchWords } from './search.ts';
+
+const under = (prefix: string) => ({ prefix, isKey: false });
+
+it.each([
+  // text, applied prefix, words, the prefix that Enter applies
+  ['Checkout "log level"', '', ['checkout', 'log level'], null],
+  ['/config/ checkout', '', ['/config/', 'checkout'], '/config/'],
+  ['/config/ checkout', '/config/', ['checkout'], null],
+  ['/config/pro', '/config/', ['/config/pro'], '/config/pro'],
+  ['service/web/', '', ['service/web/'], 'service/web/'],
+  ['/my app/', '/my app/', [], null],
+  ['/my app/x', '/my app/', ['/my', 'app/x'], null],
+  ['lock', 'lock', [], null],
+])('reads %j under the prefix %j', (text, prefix, words, applied) => {
+  expect(searchWords(text, under(prefix))).toEqual(words);
+  expect(prefixToApply(text, under(prefix))).toBe(applied);
+});
+
+it('drops a prefix or key that would hide matches of the edited text', () => {
+  const key = { prefix: '/a/b', isKey: true };
+  const texts = ['/a/b', '/a/b debug', '/a/bc', '/a/', ''];
+  expect(texts.map((text) => keepsPlace(text, key))).toEqual([true, true, false, false, false]);
+  expect(texts.map((text) => keepsPlace(text, under('/a/b')))).toEqual([
+    true,
+    true,
+    true,
+    false,
+    false,
+  ]);
+});
+
+function rowOf(revision: number, keys: string[], change: Partial<HistoryEntry> = {}) {
+  return eventRow({
+    revision,
+    counts: { created: keys.length, changed: 0, deleted: 0 },
+    changes: keys.map((key) => ({ key: utf8Encode(key), kind: 'created', revision })),
+    summary: null,
+    atMs: null,
+    ...change,
+  });
+}
+
+it('finds all words in any named key of an entry and in its summary', () => {
+  const summary = { left: 'level: info', right: 'debug' } as HistoryEntry['summary'];
+  const rows = [rowOf(3, ['/a/logging.yaml'], { summary }), rowOf(2, ['/a/x', '/b/Logging.json'])];
+  const found = (...words: string[]) => matchingRows(rows, words).map(({ id }) => id);
+  expect(found('logging')).toEqual(['3', '2']);
+  expect(found('logging', 'debug')).toEqual(['3']);
+  expect(found('null')).toEqual([]);
+});
+
+it('calls an entry created or deleted only if that is true of all its keys', () => {
+  const kindFor = (created: number, deleted: number) =>
+    kindOf(rowOf(2, [], { counts: { created, changed: 0, deleted } }));
+  expect([kindFor(2, 0), kindFor(0, 2), kindFor(1, 1), kindFor(0, 0)]).toEqual([
+    'created',
+    'deleted',
+    'changed',
+    null,
+  ]);
+});

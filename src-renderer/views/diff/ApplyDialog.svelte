@@ -96,7 +96,7 @@ function close(): void {
   {intro}
   cluster={target}
   places={isPreview ? places : []}
-  width="580px"
+  width="680px"
   locked={run?.isWriting}
   testid="apply-dialog"
   onclose={close}

@@ -1,12 +1,10 @@
 <script lang="ts">
-import Sign from '#components/changes/Sign.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import type { SideName } from '#contract/diff/diff.ts';
-import type { DiffKind } from '#contract/diff/kinds.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
-import type { ApplyRun, Effect } from './apply-run.svelte.ts';
+import type { ApplyRun } from './apply-run.svelte.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { diffMessages } from './messages.ts';
 
@@ -22,11 +20,6 @@ const { run, result, to, hasLeases }: Props = $props();
 const w = useMessages(diffMessages);
 
 const MAX_SHOWN = 8;
-const SIGN_OF: Readonly<Record<Effect, DiffKind>> = {
-  create: 'right',
-  overwrite: 'changed',
-  delete: 'left',
-};
 
 const leaseHint = $derived.by(() => {
   const { left, right } = result.sides;
@@ -75,12 +68,10 @@ const sample = $derived(
   {/if}
   {#if sample.length > 0}
     <ul class="sample sm" aria-label={w('sample')} data-testid="apply-sample">
-      {#each sample as { effect, shown }, i (shown)}
+      {#each sample as { effect, shown } (shown)}
         <li title={shown}>
-          <Sign kind={SIGN_OF[effect]} />
-          <span class="grow mono">
-            <KeyName {shown} above={sample[i - 1]?.shown} below={sample[i + 1]?.shown} />
-          </span>
+          <span class="grow"><KeyName {shown} /></span>
+          <span class={effect === 'delete' ? 't-danger' : 'dim'}>{w(`will_${effect}`)}</span>
         </li>
       {/each}
       {#if run.writes > sample.length}

@@ -1,11 +1,11 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import Sign from '#components/changes/Sign.svelte';
 import Button from '#components/controls/Button.svelte';
-import IconButton from '#components/controls/IconButton.svelte';
-import ExactText from '#components/ExactText.svelte';
+import KeyName from '#components/KeyName.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
+import DetailTitle from '#components/lists/DetailTitle.svelte';
 import Notice from '#components/Notice.svelte';
+import Drawer from '#components/overlays/Drawer.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import type { DiffEntry, SideName } from '#contract/diff/diff.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -21,9 +21,10 @@ interface Props {
   entry: DiffEntry;
   wording: Wording;
   onapply: (direction: Direction, entry: DiffEntry) => void;
+  onclose: () => void;
 }
 
-const { client, result, entry, wording, onapply }: Props = $props();
+const { client, result, entry, wording, onapply, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(diffMessages);
 
@@ -55,89 +56,90 @@ function openKey(side: SideName): void {
 }
 </script>
 
-<section class="detail" aria-label={w('values')} data-testid="diff-detail">
-  <header>
-    <div class="title">
-      <h2 class="mono strong grow">
-        <ExactText shown={displayBytes(result.keyOf(entry.left ? 'left' : 'right', entry.name))} />
-      </h2>
-      <IconButton icon="close" size="sm" label={w('closeKey')} onclick={() => (result.opened = null)} />
+<Drawer label={w('values')} width="100%" testid="diff-detail" {onclose}>
+  {#snippet header()}
+    <div class="head">
+      <DetailTitle>
+        <KeyName shown={displayBytes(result.keyOf(entry.left ? 'left' : 'right', entry.name))} wrap />
+        {#snippet meta()}
+          <!-- The signs are those of the lines below. -->
+          {#each SIDES as side (side)}
+            <span class="legend">
+              <span class="med {side}"><span aria-hidden="true">{side === 'left' ? '−' : '+'}</span> {wording.sides[side]}</span>
+              {describe(side)}
+            </span>
+          {/each}
+        {/snippet}
+      </DetailTitle>
+      <div class="actions">
+        {#if entry.left && wording.clusters.left !== undefined && result.progress !== null}
+          <ManifestsButton
+            {client}
+            cluster={wording.clusters.left}
+            place={{ key: result.keyOf('left', entry.name), isPrefix: false }}
+            revision={result.progress.revisions.left}
+          />
+        {/if}
+        {#if current !== undefined}<Button onclick={() => openKey(current)}>{w('openKey')}</Button>{/if}
+        {#each wording.directions as direction (direction.to)}
+          <Button
+            disabled={direction.refusal !== null}
+            title={direction.refusal ?? undefined}
+            testid="diff-key-apply-{direction.to}"
+            onclick={() => onapply(direction, entry)}>{direction.label}</Button
+          >
+        {/each}
+      </div>
     </div>
-    {#each SIDES as side (side)}
-      <p class="legend sm">
-        <Sign kind={side} /><span class="med">{wording.sides[side]}</span>
-        <span class="dim">{describe(side)}</span>
-      </p>
-    {/each}
-    <div class="actions">
-      {#if entry.left && wording.clusters.left !== undefined && result.progress !== null}
-        <ManifestsButton
-          {client}
-          cluster={wording.clusters.left}
-          place={{ key: result.keyOf('left', entry.name), isPrefix: false }}
-          revision={result.progress.revisions.left}
-          size="sm"
-        />
-      {/if}
-      {#each wording.directions as direction (direction.to)}
-        <Button
-          size="sm"
-          disabled={direction.refusal !== null}
-          title={direction.refusal ?? undefined}
-          testid="diff-key-apply-{direction.to}"
-          onclick={() => onapply(direction, entry)}>{direction.label}</Button
-        >
-      {/each}
-      {#if current !== undefined}
-        <Button size="sm" variant="quiet" onclick={() => openKey(current)}>{w('openKey')}</Button>
-      {/if}
-    </div>
-  </header>
+  {/snippet}
   {#await values then { left, right }}
-    <ValueDiff
-      {client}
-      before={stored('left', left)}
-      after={stored('right', right)}
-      label={w('values')}
-      testid="diff-values"
-    />
+    <div class="values">
+      <ValueDiff
+        {client}
+        before={stored('left', left)}
+        after={stored('right', right)}
+        label={w('values')}
+        hasCounts={false}
+        testid="diff-values"
+      />
+    </div>
   {:catch error}
     <Notice tone="danger">{errorText(error)}</Notice>
   {/await}
-</section>
+</Drawer>
 
 <style>
-  .detail {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
-    border-left: 1px solid var(--line-1);
-  }
-  header {
-    flex: none;
-    max-height: 60%;
-    overflow: auto;
-    padding: var(--s-3) var(--s-3) var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
-  .title,
-  .legend,
+  .head,
   .actions {
     display: flex;
-    align-items: baseline;
-    gap: var(--s-2);
-  }
-  .title {
-    align-items: flex-start;
-    margin-bottom: var(--s-1);
-  }
-  h2 {
-    padding-top: 2px;
-    overflow-wrap: anywhere;
-  }
-  .actions {
     flex-wrap: wrap;
-    margin-top: var(--s-2);
+    align-items: center;
+    gap: 0 var(--s-2);
+  }
+  .head {
+    flex: 1;
+    min-width: 0;
+  }
+  /* The buttons move below a key that they would squeeze. */
+  .head > :global(:first-child) {
+    flex-basis: 360px;
+  }
+  .actions {
+    padding-block: var(--s-1);
+  }
+  .values {
+    display: flex;
+    height: 100%;
+    border-top: 1px solid var(--line-1);
+  }
+  .legend {
+    display: inline-block;
+    margin-right: var(--s-4);
+  }
+  .left {
+    color: var(--delete);
+  }
+  .right {
+    color: var(--put);
   }
 </style>

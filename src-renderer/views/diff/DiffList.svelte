@@ -1,16 +1,17 @@
 <script lang="ts">
-import { untrack } from 'svelte';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
-import Sign from '#components/changes/Sign.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
+import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import type { DiffEntry, DiffFolder } from '#contract/diff/diff.ts';
 import { folderOf } from '#contract/diff/kinds.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
+import { omittedLength } from '#lib/text/key-parts.ts';
+import { cellsOf, namePx } from '#lib/text/key-width.ts';
 import type { DiffResult, DiffRow } from './diff-result.svelte.ts';
 import { Marks } from './marks.ts';
 import { diffMessages } from './messages.ts';
@@ -26,13 +27,50 @@ const { result, wording, onapply }: Props = $props();
 const app = useApp();
 const w = useMessages(diffMessages);
 
+const MIN_KEY_CELLS = 32;
+/** The width of a row's checkbox and of its note about a lease, in characters. */
+const CHECKBOX_CELLS = 4;
+const LEASE_CELLS = 10;
+
+let list: VirtualList | undefined = $state();
 let active = $state(-1);
+let range = $state.raw({ from: 0, to: 0 });
+let widestCells = MIN_KEY_CELLS;
 /** The marks from before the range that is being extended. */
 let anchored = new Marks();
 const restore = $derived(wording.verb === 'restore' ? wording.directions[0] : undefined);
+/** The key column never shrinks, so that the other columns hold still while the list scrolls. */
+const keyPx = $derived.by(() => {
+  for (let index = range.from; index < range.to; index++) {
+    const row = result.rowAt(index);
+    if (row !== undefined && row.kind !== 'folder')
+      widestCells = Math.max(widestCells, nameCells(row));
+  }
+  return namePx(widestCells + CHECKBOX_CELLS);
+});
+const statusCells = $derived(Math.max(...Object.values(wording.kinds).map(cellsOf)));
 
-function keyText(row: DiffRow | undefined): string | undefined {
-  return row === undefined || row.kind === 'folder' ? undefined : textOf(row.name);
+export function focus(): void {
+  list?.focus();
+}
+
+export function revealOpened(): void {
+  if (result.openedAt >= 0) list?.reveal(result.openedAt);
+}
+
+function isLeased({ left, right }: DiffEntry): boolean {
+  return Boolean(left?.isLeased || right?.isLeased);
+}
+
+function nameCells(entry: DiffEntry): number {
+  const shown = textOf(entry.name);
+  const name = shown.slice(omittedLength(shown, folderText(folderOf(entry.name))));
+  return cellsOf(name) + (isLeased(entry) ? LEASE_CELLS : 0);
+}
+
+function onrange(from: number, to: number): void {
+  if (from !== range.from || to !== range.to) range = { from, to };
+  result.show(from, to);
 }
 
 function textOf(name: Uint8Array): string {
@@ -113,9 +151,9 @@ function sizesOf({ left, right }: DiffEntry): string {
   <div class="cells folder" data-testid="diff-folder">
     <span role="gridcell" class="name" title={shown}>
       {@render mark(index, shown)}
-      <span class="grow mono med"><KeyName {shown} /></span>
+      <KeyName {shown} />
     </span>
-    <span role="gridcell" class="end faint">{w('keys', { n: folder.keys })}</span>
+    <span role="gridcell" class="end num faint">{w('keys', { n: folder.keys })}</span>
   </div>
 {/snippet}
 
@@ -124,17 +162,10 @@ function sizesOf({ left, right }: DiffEntry): string {
   <div class="cells" data-testid="diff-row" data-kind={entry.kind}>
     <span role="gridcell" class="name" title={shown}>
       {@render mark(index, shown)}
-      <Sign kind={entry.kind} label={wording.kinds[entry.kind]} />
-      <span class="grow mono">
-        <KeyName
-          {shown}
-          prefix={folderText(folderOf(entry.name))}
-          above={keyText(result.rowAt(index - 1))}
-          below={keyText(result.rowAt(index + 1))}
-        />
-      </span>
-      {#if entry.left?.isLeased || entry.right?.isLeased}<span class="faint xs">{w(wording.product === undefined ? 'lease' : 'transient')}</span>{/if}
+      <KeyName {shown} prefix={folderText(folderOf(entry.name))} />
+      {#if isLeased(entry)}<span class="faint xs">{w(wording.product === undefined ? 'lease' : 'transient')}</span>{/if}
     </span>
+    <span role="gridcell" class="ell {entry.kind}" title={wording.kinds[entry.kind]}>{wording.kinds[entry.kind]}</span>
     <span role="gridcell" class="what"><ChangeSummary summary={entry.summary} isChanged={entry.kind === 'changed'} fallback={sizesOf(entry)} /></span>
     <span role="gridcell" class="end faint">
       {#if restore !== undefined && entry.left !== null}
@@ -151,8 +182,10 @@ function sizesOf({ left, right }: DiffEntry): string {
   </div>
 {/snippet}
 
-<div class="place">
+<div class="place" style:--key-width="{keyPx}px" style:--status-width="{statusCells}ch">
   <VirtualList
+    bind:this={list}
+    lined={false}
     count={result.rowCount ?? 0}
     label={w('list')}
     bind:active
@@ -164,12 +197,12 @@ function sizesOf({ left, right }: DiffEntry): string {
     onmark={toggle}
     onmarkrange={markRange}
     {onkey}
-    onrange={(from, to) => untrack(() => result.show(from, to))}
+    {onrange}
     testid="diff-list"
   >
     {#snippet heads()}
-      <div class="cells heads xs faint" role="row">
-        <span role="columnheader" class="name">
+      <div class="cells heads" role="row">
+        <span role="columnheader" class="name xs faint">
           <Checkbox
             checked={result.marks.isAll && !result.marks.hasExceptions}
             indeterminate={result.marks.hasExceptions}
@@ -179,7 +212,8 @@ function sizesOf({ left, right }: DiffEntry): string {
           />
           {w('key')}
         </span>
-        <span role="columnheader" class="what">{w('what')}</span>
+        <ColumnHead label={w('status')} />
+        <div class="what"><ColumnHead label={w('what')} /></div>
       </div>
     {/snippet}
     {#snippet row(index)}
@@ -198,14 +232,13 @@ function sizesOf({ left, right }: DiffEntry): string {
 <style>
   .place {
     display: flex;
+    flex: 1;
     flex-direction: column;
-    min-width: 0;
     min-height: 0;
-    container-type: inline-size;
   }
   .cells {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr) 96px;
+    grid-template-columns: minmax(0, var(--key-width)) minmax(0, var(--status-width)) minmax(20%, 1fr) auto;
     align-items: center;
     gap: var(--s-4);
     height: 100%;
@@ -213,7 +246,9 @@ function sizesOf({ left, right }: DiffEntry): string {
     white-space: nowrap;
   }
   .cells.folder {
+    --key-folder: var(--fg-2);
     grid-template-columns: minmax(0, 1fr) auto;
+    box-shadow: inset 0 -1px var(--line-1);
     background: color-mix(in srgb, var(--fg-1) 3%, transparent);
   }
   .heads {
@@ -231,9 +266,18 @@ function sizesOf({ left, right }: DiffEntry): string {
   .end {
     justify-content: flex-end;
   }
-  @container (max-width: 520px) {
+  .left {
+    color: var(--delete);
+  }
+  .right {
+    color: var(--put);
+  }
+  .changed {
+    color: var(--fg-2);
+  }
+  @container stream-list (max-width: 520px) {
     .cells {
-      grid-template-columns: minmax(0, 1fr) auto;
+      grid-template-columns: minmax(0, 1fr) fit-content(35%) auto;
     }
     .what {
       display: none;

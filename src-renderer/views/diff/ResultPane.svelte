@@ -1,9 +1,10 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
+import SearchField from '#components/controls/SearchField.svelte';
 import Tabs from '#components/controls/Tabs.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
+import ListWithDetail from '#components/lists/ListWithDetail.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { DiffEntry } from '#contract/diff/diff.ts';
 import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
@@ -26,6 +27,8 @@ interface Props {
 const { client, result, wording, onapply }: Props = $props();
 const w = useMessages(diffMessages);
 
+let list: DiffList | undefined = $state();
+
 const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[]>([
   { value: 'all', label: w('all'), count: formatInteger(result.total) },
   ...(wording.verb === 'revert' ? DIFF_KINDS : DIFF_KINDS.toReversed()).map((kind) => ({
@@ -34,6 +37,11 @@ const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[
     count: formatInteger(result.progress?.counts[kind] ?? 0),
   })),
 ]);
+
+function closeDetail(): void {
+  result.opened = null;
+  list?.focus();
+}
 </script>
 
 {#if result.total === 0}
@@ -47,15 +55,12 @@ const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[
 {:else}
   <Tabs value={result.only} label={w('kind')} {tabs} onchange={(only) => result.setFilter({ only })}>
     {#snippet end()}
-      <TextField
+      <SearchField
         value={result.text}
         label={w('filter')}
-        hideLabel
-        icon="filter"
-        size="sm"
         placeholder={w('filter')}
         maxlength={1000}
-        width="180px"
+        width="220px"
         testid="diff-filter"
         oninput={(text) => result.setFilter({ text })}
       />
@@ -68,22 +73,13 @@ const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[
       <Button onclick={() => result.setFilter({ only: 'all', text: '' })}>{w('showAll')}</Button>
     </EmptyState>
   {:else}
-    <div class="beside">
-      <DiffList {result} {wording} {onapply} />
-      {#if result.opened !== null}
-        {#key result.opened}<DiffDetail {client} {result} entry={result.opened} {wording} {onapply} />{/key}
-      {/if}
-    </div>
+    <ListWithDetail isOpen={result.opened !== null} listShare={0.5} onshrunk={() => list?.revealOpened()}>
+      <DiffList bind:this={list} {result} {wording} {onapply} />
+      {#snippet detail()}
+        {#if result.opened !== null}
+          {#key result.opened}<DiffDetail {client} {result} entry={result.opened} {wording} {onapply} onclose={closeDetail} />{/key}
+        {/if}
+      {/snippet}
+    </ListWithDetail>
   {/if}
 {/if}
-
-<style>
-  .beside {
-    display: grid;
-    grid-auto-flow: column;
-    grid-auto-columns: minmax(0, 1fr);
-    grid-template-rows: minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
-  }
-</style>

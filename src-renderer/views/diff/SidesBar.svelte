@@ -1,5 +1,4 @@
 <script lang="ts">
-import Sign from '#components/changes/Sign.svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import Select from '#components/controls/Select.svelte';
@@ -76,7 +75,7 @@ function onsubmit(event: SubmitEvent): void {
 
 {#snippet fields(side: SideName)}
   <div class="side" role="group" aria-label={w(side)}>
-    <Sign kind={side} />
+    <span class="sm faint nowrap">{w(side === 'left' ? 'compare' : 'with')}</span>
     <Select
       value={form[side].clusterId}
       label={w('cluster')}
@@ -125,14 +124,14 @@ function onsubmit(event: SubmitEvent): void {
   }
   .both {
     display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(min(100%, 520px), 1fr));
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 600px), 1fr));
     gap: var(--s-1) var(--s-5);
     flex: 1;
     min-width: 0;
   }
   .side {
     display: grid;
-    grid-template-columns: 12px minmax(0, 2fr) minmax(0, 3fr) 96px;
+    grid-template-columns: 3.5rem minmax(0, 1fr) minmax(0, 2fr) 96px;
     align-items: center;
     gap: var(--s-2);
   }

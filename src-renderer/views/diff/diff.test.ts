@@ -5,6 +5,23 @@ import { parseScope, scopeParams } from '#lib/scope-param.ts';
 import { summary } from '#testing/fake-client.ts';
 import { Marks } from './marks.ts';
 import { requestOf } from './request.ts';
+import { shortSideNames } from './side-names.ts';
+
+it.each([
+  ['/app/blue/', '/app/green/', '/app/blue/', '/app/green/'],
+  ['/config/production/eu-west-1/', '/config/staging/eu-west-1/', 'production/', 'staging/'],
+  [
+    '/config/production/eu-west-1/',
+    '/config/production/eu-west-1/v2/',
+    'eu-west-1/',
+    'eu-west-1/v2/',
+  ],
+  ['payments-platform-blue-eu-west-1', 'payments-platform-green-eu-west-1', '…blue…', '…green…'],
+  ['dev', 'payments-platform-production-eu-west-1', 'dev', 'payments-platform-production…'],
+  [`${'a'.repeat(40)}1`, `${'a'.repeat(40)}2`, '…1', '…2'],
+])('names the sides %s and %s by their difference', (left, right, ...names) => {
+  expect(shortSideNames(left, right)).toEqual(names);
+});
 
 it('compares a snapshot with its source cluster by default, showing keys only in the snapshot', () => {
   const snapshot = summary({

@@ -201,6 +201,7 @@ function closeCopy(hasWritten: boolean): void {
 
 <style>
   .body {
+    container: stream-pane / size;
     display: flex;
     flex-direction: column;
     flex: 1;

@@ -5,12 +5,11 @@ import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SideName } from '#contract/diff/diff.ts';
 import type { DiffKind } from '#contract/diff/kinds.ts';
-import { displayShort, typedBytes, utf8Encode } from '#lib/bytes.ts';
+import { displayBytes, displayText, typedBytes } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { diffMessages } from './messages.ts';
 import type { DiffRequest } from './request.ts';
-
-const MAX_LABEL_CHARS = 24;
+import { shortSideNames } from './side-names.ts';
 
 /** A side that differences can be applied to. */
 export interface Direction {
@@ -52,25 +51,26 @@ export function wordingOf(
   const label = (side: SideName) => {
     const { clusterId, prefix, revision } = request[side];
     if (verb === 'revert') return w(side === 'left' ? 'before' : 'now');
-    const name = utf8Encode(clusters[side]?.name ?? clusterId);
-    if (left.clusterId !== right.clusterId) return displayShort(name, MAX_LABEL_CHARS);
-    if (left.prefix !== right.prefix)
-      return displayShort(typedBytes(prefix), MAX_LABEL_CHARS) || '""';
+    if (left.clusterId !== right.clusterId) return displayText(clusters[side]?.name ?? clusterId);
+    if (left.prefix !== right.prefix) return displayBytes(typedBytes(prefix)) || '""';
     return revision === '' ? w('current') : w('atRevision', { revision: Number(revision) });
   };
-  const sides = { left: label('left'), right: label('right') };
+  const names = shortSideNames(label('left'), label('right'));
+  const sides = { left: names[0], right: names[1] };
   const kinds = {
     left: verb === 'apply' ? w('onlyIn', { side: sides.left }) : w('deleted'),
     right: verb === 'apply' ? w('onlyIn', { side: sides.right }) : w('added'),
     changed: w(verb === 'apply' ? 'different' : 'changed'),
   };
+  // A button's label ends with an ellipsis of its own.
+  const targetOf = (to: SideName) => ({ side: sides[to].replace(/…$/, '') });
   const targets: SideName[] = verb === 'apply' ? ['left', 'right'] : ['right'];
   const directions = targets
     .filter((to) => isLive(to) && Number(request[to].revision) === 0)
     .map((to) => ({
       to,
-      label: w(`${verb}Button`, { side: sides[to] }),
-      allLabel: w(`${verb}All`, { side: sides[to] }),
+      label: w(`${verb}Button`, targetOf(to)),
+      allLabel: w(`${verb}All`, targetOf(to)),
       refusal: clusters[to]?.readOnly ? w('readOnly', { name: clusters[to].name }) : null,
     }));
   const store = clusters.left?.product ?? clusters.right?.product;

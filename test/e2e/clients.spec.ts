@@ -101,7 +101,8 @@ test(
     await page.getByTestId('requests-prefix').fill('');
     await page.getByTestId('requests-method').selectOption('Member');
     await expect(page.getByTestId('requests-none')).toBeVisible();
-    await page.getByTestId('clients-own').check();
+    await page.getByTestId('clients-more').click();
+    await page.getByTestId('menu-own').click();
     await expect(rowsOf(page, '[data-method=MemberList]').first()).toBeVisible();
     await page.getByTestId('clients-record').click();
     await expect(page.getByTestId('clients-say')).toContainText('not being recorded');

@@ -1,5 +1,4 @@
 <script lang="ts">
-import Checkbox from '#components/controls/Checkbox.svelte';
 import type { ClientView } from '#contract/clients/rows.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -10,11 +9,10 @@ import { clientsMessages } from './messages.ts';
 interface Props {
   clients: readonly ClientView[];
   selected: string | undefined;
-  withOwn: boolean;
   onselect: (id: string | undefined) => void;
 }
 
-let { clients, selected, withOwn = $bindable(), onselect }: Props = $props();
+const { clients, selected, onselect }: Props = $props();
 const w = useMessages(clientsMessages);
 const scroll = useScroll('clients');
 
@@ -47,16 +45,15 @@ function rate(perSecond: number): string {
     {#each clients as one (one.id)}
       <button type="button" aria-current={selected === one.id} data-testid="client-row" onclick={() => onselect(one.id)}>
         <span class="line">
-          <span class={['grow ell', one.isConnected ? 'med' : 'dim']}>{displayText(one.name)}</span>
+          <span class={['grow name', one.isConnected ? 'med' : 'dim']}>{displayText(one.name)}</span>
           {#if one.perSecond !== null && one.isConnected}
-            <span class="dim">{w('perSecond', { n: rate(one.perSecond) })}</span>
+            <span class="num dim">{w('perSecond', { n: rate(one.perSecond) })}</span>
           {/if}
         </span>
-        <span class="xs faint ell">{summary(one)}</span>
+        <span class="xs faint name">{summary(one)}</span>
       </button>
     {/each}
   </div>
-  <div class="own sm"><Checkbox bind:checked={withOwn} testid="clients-own">{w('showOwn')}</Checkbox></div>
 </nav>
 
 <style>
@@ -91,12 +88,12 @@ function rate(perSecond: number): string {
     background: var(--accent-soft);
     box-shadow: inset 2px 0 0 var(--accent);
   }
+  .name {
+    overflow-wrap: anywhere;
+  }
   .line {
     display: flex;
     gap: var(--s-2);
     min-width: 0;
-  }
-  .own {
-    padding: var(--s-2) var(--s-2) var(--s-2) var(--gutter);
   }
 </style>

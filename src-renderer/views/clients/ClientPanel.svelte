@@ -1,8 +1,8 @@
 <!-- The selected client, with its watches, leases and locks. -->
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import ExactText from '#components/ExactText.svelte';
 import FactStrip from '#components/FactStrip.svelte';
+import KeyName from '#components/KeyName.svelte';
 import type { ClientLease, ClientView, ClientWatch } from '#contract/clients/rows.ts';
 import { spanText } from '#contract/clients/wording.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
@@ -50,16 +50,14 @@ function watchText({ events, isEmpty }: ClientWatch): string {
   return events > 0 ? w('events', { n: events }) : w(isEmpty ? 'noEventsNoKeys' : 'noEvents');
 }
 
-function leaseText({ ttl, sinceMs, isRenewed, keys: [first], keyCount }: ClientLease): string {
+function leaseText({ ttl, sinceMs, isRenewed }: ClientLease): string {
   const ago = formatDuration(Math.max(0, app.nowMs - sinceMs), app.i18n.language);
-  const state = w(isRenewed ? 'renewedAgo' : 'grantedAgo', { ttl, ago });
-  if (first === undefined) return state;
-  return `${state} · ${displayBytes(first)} ${keyCount > 1 ? w('moreKeys', { n: keyCount - 1 }) : ''}`;
+  return w(isRenewed ? 'renewedAgo' : 'grantedAgo', { ttl, ago });
 }
 </script>
 
 {#snippet link(label: string, params: Record<string, string>)}
-  <button type="button" class="link mono ell" onclick={() => app.navigate('leases', params)}>{label}</button>
+  <button type="button" class="link" title={label} onclick={() => app.navigate('leases', params)}><KeyName shown={label} /></button>
 {/snippet}
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must take the focus) -->
@@ -73,15 +71,19 @@ function leaseText({ ttl, sinceMs, isRenewed, keys: [first], keyCount }: ClientL
       {#each watches as watch, index (index)}
         <li data-testid="client-watch">
           <span class="faint">{w('watch')}</span>
-          <span class="mono ell"><ExactText shown={spanText(watch)} /></span>
-          <span class={['ell', watch.isEmpty ? 't-warn' : 'dim']}>{watchText(watch)}</span>
+          <span class="name" title={spanText(watch)}><KeyName shown={spanText(watch)} /></span>
+          <span class={watch.isEmpty ? 't-warn' : 'dim'}>{watchText(watch)}</span>
         </li>
       {/each}
       {#each leases as lease (lease.id)}
+        {@const [key] = lease.keys}
         <li data-testid="client-lease">
           <span class="faint">{w('lease')}</span>
-          {@render link(formatLeaseId(lease.id), { id: lease.id })}
-          <span class="ell dim" title={leaseText(lease)}>{leaseText(lease)}</span>
+          <span class="name">
+            {@render link(key === undefined ? formatLeaseId(lease.id) : displayBytes(key), { id: lease.id })}
+            {#if lease.keyCount > 1}<span class="faint nowrap">{w('moreKeys', { n: lease.keyCount - 1 })}</span>{/if}
+          </span>
+          <span class="dim">{leaseText(lease)}</span>
         </li>
       {/each}
       {#each locks as { name, isHolder }, index (index)}
@@ -112,7 +114,7 @@ function leaseText({ ttl, sinceMs, isRenewed, keys: [first], keyCount }: ClientL
   }
   ul {
     display: grid;
-    grid-template-columns: auto fit-content(45%) minmax(0, 1fr);
+    grid-template-columns: auto minmax(0, max-content) minmax(30%, 1fr);
     column-gap: var(--s-4);
   }
   li {
@@ -121,5 +123,13 @@ function leaseText({ ttl, sinceMs, isRenewed, keys: [first], keyCount }: ClientL
     grid-template-columns: subgrid;
     align-items: center;
     min-height: 24px;
+  }
+  .name {
+    display: flex;
+    gap: var(--s-2);
+  }
+  .name,
+  .link {
+    min-width: 0;
   }
 </style>

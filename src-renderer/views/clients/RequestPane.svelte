@@ -1,23 +1,27 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import CommandButton from '#components/commands/CommandButton.svelte';
+import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
+import SearchField from '#components/controls/SearchField.svelte';
 import Select from '#components/controls/Select.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import StreamFoot from '#components/lists/StreamFoot.svelte';
 import StreamList from '#components/lists/StreamList.svelte';
 import Notice from '#components/Notice.svelte';
 import type { ClientList } from '#contract/clients/rows.ts';
+import { spanText } from '#contract/clients/wording.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
+import { widestName } from '#lib/text/key-folders.ts';
+import { namePx } from '#lib/text/key-width.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { clientsMessages } from './messages.ts';
 import RequestCells from './RequestCells.svelte';
 import RequestDetail from './RequestDetail.svelte';
+import { requestColumns } from './request-columns.ts';
 import { MAX_ROWS, type RequestList } from './request-list.svelte.ts';
 import {
   DURATIONS_MS,
@@ -38,12 +42,40 @@ const { requests, list, search, client, cluster }: Props = $props();
 const w = useMessages(clientsMessages);
 const scroll = useScroll('requests');
 
+/** The width of a lease's ID, which takes the place of a key, in characters. */
+const MIN_KEY_CELLS = 22;
+const NUMERIC_COLUMNS = ['revision', 'size', 'duration'];
+
 let rows: StreamList | undefined = $state();
+let listPx = $state(0);
+let firstRow = $state(0);
+let rowCount = $state(0);
+let keyCells = MIN_KEY_CELLS;
 
 const clusterId = $derived(cluster.id);
 const { filter, isFiltered } = $derived(search);
 const count = $derived(requests.rows.length);
 const heldCount = $derived(requests.held?.length ?? 0);
+/** The keys of the rendered rows. A live list reports its range only after it has rendered, but is always at its end. */
+const visible = $derived.by(() => {
+  const from = requests.held === null ? Math.max(0, count - rowCount) : firstRow;
+  return requests.rows
+    .slice(from, from + rowCount)
+    .flatMap(({ span }) => (span ? spanText(span) : []));
+});
+/** The key column never shrinks, so that the other columns hold still while requests pass. */
+const keyPx = $derived.by(() => {
+  keyCells = Math.max(keyCells, widestName(visible));
+  return namePx(keyCells);
+});
+const { shown: columns, tracks } = $derived(
+  requestColumns({
+    listPx,
+    keyPx,
+    hasOneClient: search.client !== undefined,
+    hasMinDuration: search.minMs !== '',
+  }),
+);
 
 $effect(() => requests.follow(client, clusterId, filter));
 
@@ -53,27 +85,20 @@ function resume(): void {
 }
 </script>
 
-<section class="pane" class:single={search.client !== undefined}>
+<section class="pane" bind:clientWidth={listPx} style:--tracks={tracks}>
   <div class="bar">
-    <div class="prefix">
-      <TextField
-        bind:value={search.prefix}
-        label={w('prefixLabel')}
-        placeholder={w('prefixLabel')}
-        hideLabel
-        icon="search"
-        mono
-        size="sm"
-        width="100%"
-        maxlength={MAX_PREFIX_CHARS}
-        testid="requests-prefix"
-      />
-    </div>
+    <SearchField
+      bind:value={search.prefix}
+      label={w('prefixLabel')}
+      placeholder={w('prefixLabel')}
+      width="clamp(160px, 100cqw - 390px, 420px)"
+      maxlength={MAX_PREFIX_CHARS}
+      testid="requests-prefix"
+    />
     <Select
       bind:value={search.method}
-      label={w('methodLabel')}
+      label={w('method')}
       hideLabel
-      size="sm"
       options={[{ value: '', label: w('allMethods') }, ...METHODS.map((value) => ({ value, label: value }))]}
       testid="requests-method"
     />
@@ -81,7 +106,6 @@ function resume(): void {
       bind:value={search.minMs}
       label={w('durationLabel')}
       hideLabel
-      size="sm"
       options={[
         { value: '', label: w('anyDuration') },
         ...DURATIONS_MS.map((ms) => ({ value: `${ms}`, label: w('atLeast', { ms }) })),
@@ -102,24 +126,20 @@ function resume(): void {
     listShare={0.45}
     testid="requests-list"
     onselect={(index) => requests.select(requests.rows[index]?.seq ?? null)}
+    onrange={(from, to) => ([firstRow, rowCount] = [from, to - from])}
     onscrolled={(atEnd) => requests.scrolled(atEnd)}
     onescape={resume}
   >
     {#snippet heads()}
       <div class="heads request-columns" role="row">
-        <div class="time"><ColumnHead label={w('time')} /></div>
-        <div class="who"><ColumnHead label={w('client')} /></div>
-        <ColumnHead label={w('methodLabel')} />
-        <ColumnHead label={w('key')} />
-        <ColumnHead label={w('result')} />
-        <div class="more"><ColumnHead label={w('revision')} numeric /></div>
-        <div class="more"><ColumnHead label={w('size')} numeric /></div>
-        <div class="took"><ColumnHead label={w('duration')} numeric /></div>
+        {#each columns as column (column)}
+          <ColumnHead label={w(column)} numeric={NUMERIC_COLUMNS.includes(column)} />
+        {/each}
       </div>
     {/snippet}
     {#snippet row(index)}
       {@const one = requests.rows[index]}
-      {#if one}<RequestCells row={one} />{/if}
+      {#if one}<RequestCells row={one} {columns} {visible} />{/if}
     {/snippet}
     {#snippet empty()}
       {#if requests.isLoaded && list !== null}
@@ -129,7 +149,7 @@ function resume(): void {
           <EmptyState title={w('noneMatch')} testid="requests-none" />
         {:else}
           <EmptyState title={w('waitingTitle')} text={w('waitingText')} testid="requests-waiting">
-            <CommandButton label={w('example')} command={etcdctl(cluster, 'put', '/example', 'hello')} />
+            <CommandLine command={etcdctl(cluster, 'put', '/example', 'hello')} />
           </EmptyState>
         {/if}
       {/if}
@@ -170,14 +190,10 @@ function resume(): void {
     min-height: var(--h-bar);
     padding-block: var(--s-1);
   }
-  .prefix {
-    flex: 1 1 120px;
-    max-width: 420px;
-  }
   .pane :global(.request-columns) {
     display: grid;
     align-items: center;
-    grid-template-columns: 84px minmax(0, 1fr) 104px minmax(0, 2fr) 116px 60px 60px 56px;
+    grid-template-columns: var(--tracks);
     column-gap: var(--s-3);
     padding: 0 var(--gutter);
   }
@@ -185,45 +201,5 @@ function resume(): void {
     flex: none;
     height: 26px;
     border-bottom: 1px solid var(--line-1);
-  }
-  .heads > div {
-    display: grid;
-  }
-  /* A narrow list omits the columns that the request details include. */
-  @container stream-list (max-width: 820px) {
-    .pane :global(.request-columns) {
-      grid-template-columns: 84px minmax(0, 1fr) 104px minmax(0, 1.6fr) 116px 56px;
-    }
-    .pane :global(.request-columns .more) {
-      display: none;
-    }
-  }
-  @container stream-list (max-width: 680px) {
-    .pane :global(.request-columns) {
-      grid-template-columns: minmax(0, 1fr) 100px minmax(0, 1.4fr) 112px;
-    }
-    .pane :global(.request-columns :is(.time, .took)) {
-      display: none;
-    }
-  }
-  /* With one client selected, the time is more useful than its name. */
-  @container stream-list (480px < width <= 680px) {
-    .single :global(.request-columns) {
-      grid-template-columns: 84px 100px minmax(0, 1fr) 112px;
-    }
-    .single :global(.request-columns .time) {
-      display: grid;
-    }
-    .single :global(.request-columns .who) {
-      display: none;
-    }
-  }
-  @container stream-list (max-width: 480px) {
-    .pane :global(.request-columns) {
-      grid-template-columns: 100px minmax(0, 1fr) 112px;
-    }
-    .pane :global(.request-columns .who) {
-      display: none;
-    }
   }
 </style>

@@ -4,8 +4,10 @@ import { Call } from '#api/call.svelte.ts';
 import { ContractCallError, errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import Button from '#components/controls/Button.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -44,6 +46,7 @@ const following = new Task<'clients.follow'>();
 const failure = $derived(following.error);
 const list = $derived(failure === null ? following.latest : null);
 const only = $derived(search.client);
+const hasRequests = $derived(requests.rows.length > 0);
 const isStopped = $derived(cluster.health === 'stopped');
 const clients = $derived(
   list?.clients.filter(({ id, isOwn }) => search.withOwn || !isOwn || id === only) ?? [],
@@ -76,10 +79,31 @@ $effect(() =>
       label: () => w(recording.isOn ? 'stop' : 'start'),
       run: () => recording.toggle(),
     },
+    ...menuItems()
+      .filter(({ refusal }) => !refusal)
+      .map(({ id, label, run }) => ({ id: `clients.${id}`, label: () => label, run })),
   ]),
 );
 
 const clearing = new Call();
+
+function menuItems(): MenuItem[] {
+  return [
+    {
+      id: 'own',
+      label: w(search.withOwn ? 'hideOwn' : 'showOwn'),
+      icon: 'user',
+      run: () => (search.withOwn = !search.withOwn),
+    },
+    {
+      id: 'clear',
+      label: w('clear'),
+      icon: 'trash',
+      refusal: hasRequests ? null : w('nothingToClear'),
+      run: clear,
+    },
+  ];
+}
 
 async function clear(): Promise<void> {
   const result = await clearing.write({ action: 'clients.clear', clusterId }, () =>
@@ -94,7 +118,6 @@ async function clear(): Promise<void> {
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="clients-say">{sentence}</p>
     <div class="acts">
-      {#if requests.rows.length > 0}<Button testid="clients-clear" onclick={clear}>{w('clear')}</Button>{/if}
       {#if recording.isOn || !(isStopped || isUnavailable)}
         <Button
           variant={recording.isOn ? 'default' : 'primary'}
@@ -103,25 +126,21 @@ async function clear(): Promise<void> {
           onclick={() => recording.toggle()}
         >{w(recording.isOn ? 'stop' : 'start')}</Button>
       {/if}
+      <MoreButton label={w('more')} items={menuItems} testid="clients-more" />
     </div>
   </header>
   <!-- Recorded requests stay readable after the nodes are gone. -->
-  {#if isStopped && requests.rows.length === 0}
+  {#if isStopped && !hasRequests}
     <EmptyState title={w('stoppedTitle')} text={w('stoppedText')} testid="clients-stopped">
       <Button onclick={() => app.navigate('overview')}>{w('openOverview')}</Button>
     </EmptyState>
-  {:else if isUnavailable && requests.rows.length === 0}
+  {:else if isUnavailable && !hasRequests}
     <EmptyState title={w('unavailableTitle')} text={joinSentences(...problems)} testid="clients-unavailable" />
   {:else}
     {#each problems as problem (problem)}<Notice tone="warn" testid="clients-problem">{problem}</Notice>{/each}
     {#if list?.isPartial}<Notice>{w('partial')}</Notice>{/if}
     <div class="desk">
-      <ClientNav
-        {clients}
-        selected={only}
-        bind:withOwn={search.withOwn}
-        onselect={(id) => (search.client = id)}
-      />
+      <ClientNav {clients} selected={only} onselect={(id) => (search.client = id)} />
       <div class="main">
         {#if selected}<ClientPanel view={selected} {client} {clusterId} />{/if}
         <RequestPane {requests} {list} {search} {client} {cluster} />

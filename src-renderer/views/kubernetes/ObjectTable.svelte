@@ -36,7 +36,6 @@ const ranked = $derived(model.tab === 'largest' ? inventory.largest : inventory.
 const objects = $derived(isUndecoded ? inventory.undecoded : ranked);
 const keyOf = ({ key }: Listed) => displayBytes(key);
 const matches = (object: Listed) => model.matches(keyOf(object));
-const names = $derived(objects.filter(matches).map(keyOf));
 const unlisted = $derived(isUndecoded ? inventory.undecodedCount - objects.length : 0);
 
 function open(key: string): void {
@@ -48,10 +47,10 @@ const rowAttributes = (object: Listed) => ({
   'data-key': keyOf(object),
 });
 const problemColumns: Columns<UndecodedObject> = $derived([
-  { label: w('object'), kind: 'inline', width: grow(0, 3), cell: keyCell },
+  { label: w('object'), kind: 'inline', width: 'minmax(0, max-content)', cell: keyCell },
   {
     label: w('problem'),
-    width: grow(0, 2),
+    width: grow(240),
     class: 'dim',
     value: ({ reason, detail }) => w(reason, { detail: displayText(detail) }),
   },
@@ -71,10 +70,10 @@ const columns: Columns<InventoryObject> = $derived([
 ]);
 </script>
 
-{#snippet keyCell(object: Listed, index: number)}
+{#snippet keyCell(object: Listed)}
   {@const shown = keyOf(object)}
-  <button type="button" class="link mono grow" title={shown} onclick={() => open(shown)}>
-    <KeyName {shown} prefix={displayText(store)} above={names[index - 1]} below={names[index + 1]} />
+  <button type="button" class="link" title={shown} onclick={() => open(shown)}>
+    <KeyName {shown} prefix={displayText(store)} />
   </button>
   {#if 'count' in object && object.count === 0}<Badge>{w('deleted')}</Badge>{/if}
 {/snippet}
@@ -83,7 +82,7 @@ const columns: Columns<InventoryObject> = $derived([
   <IconButton icon="download" size="sm" label={w('exportRow', { name: keyOf(object) })} testid="kubernetes-export-row" onclick={() => onexport(object)} />
 {/snippet}
 
-{#if names.length === 0}
+{#if !objects.some(matches)}
   <EmptyState title={objects.length === 0 ? w(`none_${model.tab}`) : w('noMatch')} />
 {:else if isUndecoded}
   <Table label={w(model.tab)} columns={problemColumns} rows={inventory.undecoded.filter(matches)} {rowAttributes} head="sticky" />
@@ -93,6 +92,9 @@ const columns: Columns<InventoryObject> = $derived([
 {/if}
 
 <style>
+  .link {
+    min-width: 0;
+  }
   .more {
     padding: var(--s-2) var(--gutter);
   }

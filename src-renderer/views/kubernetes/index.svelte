@@ -2,9 +2,10 @@
 import { untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import SearchField from '#components/controls/SearchField.svelte';
 import Select from '#components/controls/Select.svelte';
 import Tabs from '#components/controls/Tabs.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ManifestsDialog from '#components/kubernetes/ManifestsDialog.svelte';
 import Meter from '#components/Meter.svelte';
@@ -116,10 +117,10 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
           testid="kubernetes-store"
         />
       {/if}
+      <Button variant={inventory === null ? 'default' : 'primary'} icon="download" haspopup="dialog" testid="kubernetes-export" onclick={recover}>{w('export')}</Button>
       {#if inventory !== null}
-        <Button icon="refresh" disabled={progress !== null} testid="kubernetes-rescan" onclick={() => model.scan(store)}>{w('rescan')}</Button>
+        <IconButton icon="refresh" label={w('rescan')} disabled={progress !== null} testid="kubernetes-rescan" onclick={() => model.scan(store)} />
       {/if}
-      <Button icon="download" haspopup="dialog" testid="kubernetes-export" onclick={recover}>{w('export')}</Button>
     </div>
   </header>
 
@@ -146,7 +147,7 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
       onchange={() => model.open(null)}
     >
       {#snippet end()}
-        <TextField bind:value={model.filter} label={w('filter')} hideLabel placeholder={w('filter')} icon="filter" size="sm" width="180px" testid="kubernetes-filter" />
+        <SearchField bind:value={model.filter} label={w('filter')} placeholder={w('filter')} width="220px" testid="kubernetes-filter" />
       {/snippet}
     </Tabs>
     {#if within !== null}

@@ -2,6 +2,7 @@ import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { Inventory } from '#contract/kubernetes/inventory.ts';
 import type { ScanProgress } from '#contract/storage/usage.ts';
+import { typedWords } from '#lib/text/search-words.ts';
 import type { ViewParams } from '#lib/view.ts';
 import type { Slice, SortColumn } from './groups.ts';
 
@@ -27,6 +28,7 @@ export class InventoryModel {
   /** The kind or namespace that the user has opened. */
   within = $state.raw<Slice | null>(null);
   filter = $state('');
+  readonly #words = $derived(typedWords(this.filter.toLowerCase()));
   sortBy = $state<SortColumn>('bytes');
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -89,8 +91,8 @@ export class InventoryModel {
   }
 
   matches(...texts: readonly string[]): boolean {
-    const wanted = this.filter.trim().toLowerCase();
-    return texts.some((text) => text.toLowerCase().includes(wanted));
+    const text = texts.join('\n').toLowerCase();
+    return this.#words.every((word) => text.includes(word));
   }
 
   cancel(): void {

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { requestColumns } from './request-columns.ts';
+
+it.each([
+  [1480, 600, {}, 'time client method key result revision size duration'],
+  [880, 160, {}, 'time client method key result revision duration'],
+  [880, 600, {}, 'time client method key result'],
+  [880, 600, { hasOneClient: true }, 'time method key result duration'],
+  [880, 600, { hasMinDuration: true }, 'client method key result duration'],
+  [600, 600, {}, 'client method key result'],
+  [400, 600, {}, 'method key result'],
+])('at %i px, with a key of %i px and %j, shows %s', (listPx, keyPx, filters, columns) => {
+  const needs = { listPx, keyPx, hasOneClient: false, hasMinDuration: false, ...filters };
+  const { shown, tracks } = requestColumns(needs);
+  expect(shown.join(' ')).toBe(columns);
+  expect(tracks.match(/px/g)).toHaveLength(shown.length);
+});

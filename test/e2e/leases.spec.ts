@@ -108,6 +108,7 @@ test(
     await screenshots(page, 'leases-expired');
     // Its row stays while it is open or the pointer is over the list.
     await page.getByTestId('lease-drawer').getByRole('button', { name: 'Close' }).click();
+    await page.getByTestId('leases-search').hover();
     await expect(rows).toHaveCount(2);
     await page.getByRole('button', { name: 'TTL', exact: true }).click();
     const granted = async () => (await rows.allTextContents()).map((text) => /15 min/.test(text));
@@ -153,12 +154,13 @@ test('a lease is labelled by its keys, and more keys can be attached from its dr
   await page.getByTestId('create-attach').click();
   await expect(page.getByTestId('value-pane')).toContainText('as it was');
   await goTo(page, 'leases');
-  await expect(page.getByTestId('lease-row')).toContainText(/\/made\s+\+1 key/);
+  // The oldest key labels the lease.
+  await expect(page.getByTestId('lease-row')).toContainText(/\/there\s+\+1 key/);
   // A search for any attached key finds the lease and shows that key.
   await client.grant(600);
   await expect(page.getByTestId('lease-row')).toHaveCount(2);
-  await page.getByTestId('leases-search').fill('THER');
-  await expect(page.getByTestId('lease-row')).toHaveText([/\/there\s+\+1 key/]);
+  await page.getByTestId('leases-search').fill('MAD');
+  await expect(page.getByTestId('lease-row')).toHaveText([/\/made\s+\+1 key/]);
   // Any other lease can be entered by ID.
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();

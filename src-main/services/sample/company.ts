@@ -179,7 +179,8 @@ class Generator {
         const zone = `${HOME.region}${values.pick(random, ['a', 'b', 'c'])}`;
         const value = JSON.stringify({ address: values.address(random), zone, version: '4.2.0' });
         const registration = { key: `/services/${name}/instances/${instance}`, value };
-        const job = `/jobs/claimed/${name}/batch-${100_000 + random.below(900_000)}`;
+        // Leases lists a lease under its first key, so the job sorts after the registration.
+        const job = `/tasks/claimed/${name}/batch-${100_000 + random.below(900_000)}`;
         return claimsJob ? [registration, { key: job, value: instance }] : [registration];
       };
       this.#company.holders.push({ kind: 'instance', keysOn });

@@ -36,12 +36,6 @@ export function revisionsPerSecond(
   return Math.max(0, sample.revision - before.revision) / ((sample.atMs - before.atMs) / 1_000);
 }
 
-/** Returns the latest revision rate. */
-export function rateNow(samples: readonly ClusterSample[]): number {
-  const [before, last] = samples.slice(-2);
-  return last === undefined ? 0 : (revisionsPerSecond(last, before) ?? 0);
-}
-
 export function formatRate(value: number): string {
   return value < 10 && !Number.isInteger(value) ? value.toFixed(1) : formatInteger(value);
 }

@@ -25,7 +25,7 @@ export interface ActivityOptions {
   clock: Clock;
   random: Random;
   ttlSeconds: number;
-  /** Whether instances stop renewing and the lock changes hands without being told to. */
+  /** Whether instances stop renewing and the lock changes hands automatically. */
   hasIncidents: boolean;
 }
 

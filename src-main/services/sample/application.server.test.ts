@@ -25,7 +25,7 @@ let server: TestMember;
 let etcd: EtcdConnection;
 let clock: FakeClock;
 let sample: SampleApplication;
-/** What the application is told about its cluster. It asks whether the cluster is read-only once in each round. */
+/** The state that the cluster reports. The application checks whether the cluster is read-only once in each round. */
 let facts: { isReadOnly: boolean; isNearlyFull: boolean; isRunning: boolean; rounds: number };
 
 /** Replaces the application without stopping it, as a killed and restarted app does. */

@@ -1,4 +1,4 @@
-/** Writes and deletes the company's keys. Every write is conditional, so it never changes a key of anybody else. */
+/** Writes and deletes the company's keys. Every write is conditional, so it never changes another client's key. */
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type Compare,
@@ -79,7 +79,7 @@ export class CompanyKeys {
     });
   }
 
-  /** Writes the next version of a key, unless somebody else has created, edited or deleted the key. */
+  /** Writes the next version of a key, unless another client has created, edited or deleted the key. */
   async advance(entry: CompanyKey): Promise<void> {
     const found = await readKey(this.#etcd, entry.key);
     if (found === undefined || !this.#isUnedited(entry, found)) return;

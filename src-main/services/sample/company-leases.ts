@@ -50,7 +50,7 @@ export class CompanyLeases {
 
   /**
    * Deletes the holder's keys and returns their number. The lease is revoked only if that leaves it empty. Otherwise
-   * somebody has edited or attached a key, and the lease is left to expire.
+   * another client has edited or attached a key, and the lease is left to expire.
    */
   async release(lease: HeldLease): Promise<number> {
     const found = await Promise.all(this.keysOf(lease).map(({ key }) => readKey(this.#etcd, key)));

@@ -6,7 +6,7 @@ import * as values from './values.ts';
 
 export type CompanySize = 'small' | 'large';
 
-/** A key without a lease. Its value follows from its version, so any value that somebody else wrote can be recognised. */
+/** A key without a lease. Its value follows from its version, so any value that another client wrote can be recognised. */
 export interface CompanyKey {
   key: string;
   /** The number of versions that are written at the start; at least 1. */

@@ -6,7 +6,7 @@ import { checkOrphans } from './lease-orphans.ts';
 import { LeaseRegister } from './lease-register.ts';
 
 const KEYS = new Map([
-  [1n, ['held']],
+  [1n, [Buffer.from('held')]],
   [2n, []],
   [3n, []],
 ]);

@@ -57,7 +57,8 @@ async function* findOrphans(
   yield* queryEachLease(register, signal);
 }
 
-async function areKeysQuicker(
+/** Returns whether scanning all keys is cheaper than querying this many leases. */
+export async function areKeysQuicker(
   etcd: EtcdConnection,
   leases: number,
   signal: AbortSignal,

@@ -8,7 +8,7 @@ import { LeaseSearcher } from './lease-search.ts';
 type Key = string | Buffer;
 
 /** A lease with null has keys that the user may not read. */
-function searching(leases: Map<bigint, Key[] | null>, maxKeys?: number) {
+function searching(leases: Map<bigint, Key[] | null>, maxKeys?: number, otherKeys = 0) {
   const clock = new FakeClock();
   const reads: bigint[] = [];
   const etcd = {
@@ -19,12 +19,17 @@ function searching(leases: Map<bigint, Key[] | null>, maxKeys?: number) {
       reads.push(id);
       return { TTL: 60, grantedTTL: 60, keys: (keys ?? []).map((key) => Buffer.from(key)) };
     },
-    range: async ({ key: prefix }: { key: Buffer }) => {
+    range: async ({ key: prefix, countOnly }: { key: Buffer; countOnly?: boolean }) => {
       const kvs = [...leases]
         .flatMap(([lease, keys]) => (keys ?? []).map((key) => ({ key: Buffer.from(key), lease })))
-        .filter(({ key }) => key.indexOf(prefix) === 0)
+        .filter(({ key }) => prefix[0] === 0 || key.indexOf(prefix) === 0)
         .map((kv) => ({ ...kv, value: Buffer.alloc(0) }));
-      return { header: { revision: 2 }, kvs, count: kvs.length, more: false };
+      return {
+        header: { revision: 2 },
+        kvs,
+        count: kvs.length + (countOnly ? otherKeys : 0),
+        more: false,
+      };
     },
   } as unknown as EtcdConnection;
   const searcher = new LeaseSearcher(etcd, clock, maxKeys);
@@ -89,9 +94,16 @@ it('reads no lease again for the next word, and follows a replaced key', async (
   expect(found(await changed)).toEqual(['1 /jobs/42']);
 });
 
-it('finds a key by its prefix before it has read all of many leases', async () => {
-  const ids = Array.from({ length: 600 }, (_, i) => BigInt(i + 1));
-  const next = searching(new Map(ids.map((id) => [id, [`/pod/${id}/`]]))).search('/pod/600/');
+const MANY = new Map(Array.from({ length: 600 }, (_, i) => [BigInt(i + 1), [`/pod/${i + 1}/`]]));
+
+it('searches many leases with one scan if the cluster has few keys', async () => {
+  const { search, reads } = searching(MANY);
+  const result = await search('600')();
+  expect([found(result), result?.searched, reads]).toEqual([['258 /pod/600/'], 600, []]);
+});
+
+it('finds a key by its prefix before it has read many leases, if a scan is expensive', async () => {
+  const next = searching(MANY, undefined, 1_000_000).search('/pod/600/');
   for (const searched of [500, 600]) {
     const result = await next();
     expect([found(result), result?.searched]).toEqual([['258 /pod/600/'], searched]);

@@ -7,7 +7,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
-import { leasedKeys } from './lease-orphans.ts';
+import { areKeysQuicker, leasedKeys } from './lease-orphans.ts';
 import { LeaseReader } from './lease-reader.ts';
 
 const CONCURRENCY = 32;
@@ -64,8 +64,8 @@ export class LeaseSearcher {
   ): AsyncGenerator<LeaseSearch, undefined> {
     const match = matcherOf(words);
     const results = new Map<bigint, { entry: Entry; found: LeaseMatch | null }>();
-    const isLong = (listIds()?.length ?? 0) - this.#entries.size > PAGE;
-    const early = isLong ? await this.#findByPrefix(words, match, signal) : null;
+    const unread = (listIds() ?? []).filter((id) => !this.#entries.has(id));
+    const early = unread.length > PAGE ? await this.#shortcut(unread, words, match, signal) : null;
     let sent = '';
     while (!signal.aborted) {
       const ids = listIds();
@@ -114,12 +114,18 @@ export class LeaseSearcher {
     // The cache was cleared during the request, perhaps for another user.
     if (reader !== this.#reader) return;
     // The reader throttles long lists of keys, so the previous list stays.
-    let keys = this.#entries.get(id)?.keys ?? null;
+    if (hasKeys) this.#take(id, response.keys);
+    else this.#set(id, this.#entries.get(id)?.keys ?? null);
+  }
+
+  #take(id: bigint, keys: readonly Uint8Array[]): void {
     this.#delete(id);
-    if (hasKeys) {
-      const fits = this.#keyCount + response.keys.length <= this.#maxKeys;
-      keys = fits ? response.keys.map((key) => ({ key, folded: fold(key) })) : null;
-    }
+    const fits = this.#keyCount + keys.length <= this.#maxKeys;
+    this.#set(id, fits ? keys.map((key) => ({ key, folded: fold(key) })) : null);
+  }
+
+  #set(id: bigint, keys: Entry['keys']): void {
+    this.#delete(id);
     this.#keyCount += keys?.length ?? 0;
     this.#entries.set(id, { keys, readAtMs: this.#clock.nowMs() });
   }
@@ -129,24 +135,46 @@ export class LeaseSearcher {
     this.#entries.delete(id);
   }
 
-  /** Finds the keys that start with the first word, which takes a few requests however many leases there are. */
-  async #findByPrefix(
+  /** Avoids waiting for a request per lease. It fills the cache from a scan if that is cheaper, or returns early matches. */
+  async #shortcut(
+    ids: readonly bigint[],
     [prefix = new Uint8Array()]: readonly Uint8Array[],
+    match: Matcher,
+    signal: AbortSignal,
+  ): Promise<Map<bigint, LeaseMatch> | null> {
+    try {
+      const isCheaper = await areKeysQuicker(this.#etcd, ids.length, signal);
+      if (!isCheaper) return await this.#findByPrefix(prefix, match, signal);
+      await this.#scan(ids, signal);
+    } catch (error) {
+      // A user who may not read these ranges may still list the keys of a lease.
+      if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
+    }
+    return null;
+  }
+
+  async #scan(ids: readonly bigint[], signal: AbortSignal): Promise<void> {
+    const reader = this.#reader;
+    const found = new Map(ids.map((id): [bigint, Uint8Array[]] => [id, []]));
+    for await (const { rows } of leasedKeys(this.#etcd, new Uint8Array(), signal)) {
+      // The key is copied, because a slice would keep the whole response in memory.
+      for (const { key, lease } of rows) found.get(lease)?.push(new Uint8Array(key));
+    }
+    if (reader === this.#reader) for (const [id, keys] of found) this.#take(id, keys);
+  }
+
+  async #findByPrefix(
+    prefix: Uint8Array,
     match: Matcher,
     signal: AbortSignal,
   ): Promise<Map<bigint, LeaseMatch>> {
     const found = new Map<bigint, LeaseMatch>();
-    try {
-      for await (const { rows, looked } of leasedKeys(this.#etcd, prefix, signal)) {
-        for (const { key, lease } of rows) {
-          const one = match(lease, [{ key: new Uint8Array(key), folded: fold(key) }]);
-          if (one !== null && !found.has(lease)) found.set(lease, one);
-        }
-        if (looked >= MAX_PREFIX_KEYS) break;
+    for await (const { rows, looked } of leasedKeys(this.#etcd, prefix, signal)) {
+      for (const { key, lease } of rows) {
+        const one = match(lease, [{ key: new Uint8Array(key), folded: fold(key) }]);
+        if (one !== null && !found.has(lease)) found.set(lease, one);
       }
-    } catch (error) {
-      // A user who may not read this range may still list the keys of a lease.
-      if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
+      if (looked >= MAX_PREFIX_KEYS) break;
     }
     return found;
   }

@@ -58,6 +58,16 @@ describe('keys with the same ending', () => {
     ]);
   });
 
+  test('shorten the folder in which they differ before they get a second cut', () => {
+    const keys = ['118f5049-40f0-4a5b-1143c3e6dd10', '11b4a353-6e90-f869-e1e7e503f84d'].map(
+      (tenant) => `${tenant}/entitlements/checkout/limits.json`,
+    );
+    expect(drawAll(keys, 38)).toEqual([
+      '118f5049-40f0-4a5b-…/limits.json',
+      '11b4a353-6e90-f869-…/limits.json',
+    ]);
+  });
+
   test('get a second cut if they differ only in the middle of 1 KB', () => {
     const keys = ['A', 'B'].map((middle) => `${'x'.repeat(512)}${middle}${'y'.repeat(511)}`);
     for (const text of drawAll(keys, 40)) expect(text).toMatch(/^x+…[AB]y+…y+$/);

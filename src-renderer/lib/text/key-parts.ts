@@ -150,12 +150,23 @@ function stagesOf(
   const gapFolders = gap.filter(isFolder);
   const isFree = (unit: Unit) => !unit.some(({ isKept }) => isKept);
   const singleWords = units.flat().map((word) => [word]);
+  const folderWords = singleWords.filter(isFolder);
+  const untilKept = (words: Unit[]) => {
+    const kept = words.findIndex((word) => !isFree(word));
+    return kept < 0 ? words : words.slice(0, kept);
+  };
+  const beforeGap = folderWords.filter((word) => endOf(word) <= endOf(units[from - 1]));
+  const afterGap = folderWords.filter(
+    (word) => startOf(word) >= startOf(units[Math.max(from, to)]),
+  );
   return [
     // The first folder goes last, so that the left edge stays the same for as long as possible.
     from === 0 ? [...gapFolders.slice(1), ...gapFolders.slice(0, 1)] : gapFolders,
     gap,
+    // The gap grows into its neighbours before a second one opens.
+    [...untilKept(beforeGap.toReversed()), ...untilKept(afterGap)],
     units.filter(isFolder),
-    singleWords.filter(isFolder),
+    folderWords,
     singleWords,
   ].map((stage) => stage.filter(isFree));
 }

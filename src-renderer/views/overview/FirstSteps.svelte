@@ -15,9 +15,7 @@ interface Props {
   steps: FirstSteps;
 }
 
-type Link = 'keys' | 'watch' | 'program' | 'fail' | 'app';
-
-const COLUMNS = 4;
+type Link = 'keys' | 'watch' | 'fail' | 'app';
 
 const { cluster, steps }: Props = $props();
 const app = useApp();
@@ -32,15 +30,12 @@ const sentence = $derived(
 const links = $derived.by((): Link[] => {
   const forSample: Link[] = canStart ? [] : ['keys', 'watch'];
   const canElect = can(cluster, 'raft') && cluster.nodeCount > 1;
-  const rest: Link[] = canElect ? ['fail', 'app'] : ['app'];
-  const hasSpace = forSample.length + rest.length < COLUMNS;
-  return hasSpace ? [...forSample, 'program', ...rest] : [...forSample, ...rest];
+  return canElect ? [...forSample, 'fail', 'app'] : [...forSample, 'app'];
 });
 
 const OPEN: Record<Link, () => void> = {
   keys: () => app.navigate('keys'),
   watch: () => app.navigate('watch', { key: '/', prefix: '1' }),
-  program: () => app.connectClient(),
   fail: () => app.navigate('raft', { lab: 'scenarios' }),
   app: () => steps.connectApp(),
 };

@@ -113,6 +113,40 @@ test('the review names a change of only the line endings', async () => {
   expect((await find('[data-testid=change-endings]')).textContent).toContain('every line ending');
 });
 
+/** Opens the review of changes to /a and /b. */
+async function reviewingTwo() {
+  const keys = await opened('/a');
+  keys.begin('1');
+  await keys.show('/b');
+  keys.begin('2');
+  keys.press('mod+s');
+  const texts = () => keys.model.browser.editor.changed.map(({ text }) => text).sort();
+  return { ...keys, texts };
+}
+
+test('a discard in the review can be undone, also after the last one has closed the review', async () => {
+  const { app, model, click, texts } = await reviewingTwo();
+  await click('change-discard');
+  expect(texts()).toEqual(['2']);
+  await click('changes-restore');
+  expect(texts()).toEqual(['1', '2']);
+  await click('change-discard');
+  flushSync();
+  await click('change-discard');
+  expect([model.dialog, texts()]).toEqual([null, []]);
+  app.toasts.current?.action?.run();
+  expect(texts()).toEqual(['1', '2']);
+});
+
+test('a double click in the review does not act on the change that moves under the pointer', async () => {
+  const { find, texts } = await reviewingTwo();
+  for (const detail of [1, 2]) {
+    const button = await find('[data-testid=change-discard]');
+    flushSync(() => button.dispatchEvent(new MouseEvent('click', { bubbles: true, detail })));
+  }
+  expect(texts()).toEqual(['2']);
+});
+
 test('moving a folder warns about the unsaved edits inside it, and only those', async () => {
   const { model, view, begin } = await opened('/app/port');
   begin('9090');

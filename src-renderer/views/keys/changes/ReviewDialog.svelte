@@ -16,12 +16,13 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { commandChoice } from '../detail/command-choice.ts';
-import type { Draft } from '../detail/drafts/draft.svelte.ts';
+import type { Draft, DraftRecord } from '../detail/drafts/draft.svelte.ts';
 import type { Preferences } from '../detail/preferences.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import ChangeItem from './ChangeItem.svelte';
 import { type ChangeReview, MAX_SAVE_BYTES, transactionOf } from './change-review.svelte.ts';
+import { discardedText, reportDiscarded } from './discard.ts';
 import { keyChangesMessages } from './messages.ts';
 import { saveAndReport } from './save-and-report.ts';
 
@@ -45,6 +46,8 @@ const { editor } = review;
 const { changed } = $derived(editor);
 const { stop, error, savedKeys } = $derived(review);
 const revealed = new SvelteSet<Draft>();
+/** The changes that were discarded here. The dialog offers their Undo itself, because it covers the toasts. */
+let discarded = $state.raw<readonly DraftRecord[]>([]);
 const obstacle = $derived(props.refusal ?? (review.isBlocked ? w('blocked') : null));
 const isDisabled = $derived(obstacle !== null || stop?.kind === 'overLimit');
 const hasDeletions = $derived(changed.some(({ change }) => change === 'delete'));
@@ -79,6 +82,12 @@ function confirmByShortcut(inside: HTMLElement): () => void {
   });
 }
 
+/** The first click of a double click can remove its row, which moves another change's button under the pointer. */
+function ignoreDoubleClicks(list: HTMLElement): () => void {
+  const ignore = (event: MouseEvent) => event.detail > 1 && event.stopPropagation();
+  return on(list, 'click', ignore, { capture: true });
+}
+
 /** Waits a frame, because the dialog has no layout until it has opened. */
 function showFirstConflict(list: HTMLElement): void {
   requestAnimationFrame(() => {
@@ -91,6 +100,17 @@ function open(draft: Draft): void {
   draft.startMerge();
   model.leave();
   model.tabs.keep(draft.key);
+}
+
+function discard(draft: Draft): void {
+  discarded = [...discarded, draft.record()];
+  resolve(() => editor.discard(draft));
+  if (editor.changed.length === 0) reportDiscarded(app, editor, discarded);
+}
+
+function restoreDiscarded(): void {
+  editor.restore(discarded);
+  discarded = [];
 }
 
 /** Changes a draft, which outdates the last error unless other conflicts remain. */
@@ -147,7 +167,7 @@ function resolve(action: () => void): void {
   {#if deleted.error !== undefined}
     <Notice tone="warn">{w('previewFailed', { error: errorText(deleted.error) })}</Notice>
   {/if}
-  <ul {@attach review.call.shown} {@attach confirmByShortcut} {@attach showFirstConflict}>
+  <ul {@attach review.call.shown} {@attach confirmByShortcut} {@attach ignoreDoubleClicks} {@attach showFirstConflict}>
     {#each changed as draft (draft)}
       <ChangeItem
         {draft}
@@ -158,11 +178,21 @@ function resolve(action: () => void): void {
         onreveal={(isOn) => (isOn ? revealed.add(draft) : revealed.delete(draft))}
         onsave={() => void save([draft])}
         onopen={() => open(draft)}
-        ondiscard={() => resolve(() => editor.discard(draft))}
+        ondiscard={() => discard(draft)}
         onrebase={() => resolve(() => draft.rebase())}
       />
     {/each}
   </ul>
+  {#if discarded.length > 0}
+    <Notice testid="changes-discarded">
+      {discardedText(app, discarded)}
+      {#snippet action()}
+        <Button size="sm" disabled={review.call.isRunning} testid="changes-restore" onclick={restoreDiscarded}>
+          {w('restoreDiscarded')}
+        </Button>
+      {/snippet}
+    </Notice>
+  {/if}
   {#snippet footer()}
     {#if hasCommand}
       <CommandButton choices={[commandChoice(viewMessages('save'), transactionOf(changed), cluster)]} testid="changes-code" />

@@ -13,10 +13,12 @@ interface Props {
   label: string;
   /** Grows to fit its lines and scrolls with its parent. */
   isInline?: boolean;
+  /** Shows much more of a long changed line, because the user is about to write it. */
+  isReview?: boolean;
   testid: string;
 }
 
-const { rows, label, isInline = false, testid }: Props = $props();
+const { rows, label, isInline = false, isReview = false, testid }: Props = $props();
 const t = useT();
 
 /** The maximum number of rendered rows. */
@@ -25,12 +27,17 @@ const MAX_ROWS = 2_000;
 const WIDE: MarkLimits = { wholeUpTo: 2_000, around: 200, changed: 2_000 };
 /** A narrow pane shows less context around a change. */
 const NARROW: MarkLimits = { wholeUpTo: 0, around: 60, changed: 2_000 };
+/** The limit on a line's new text in a review. Laying out a megabyte would block the window for about a second. */
+const MAX_REVIEWED_CHARS = 100_000;
 
 const shown = $derived(rows.slice(0, MAX_ROWS));
 
-function parts(row: DiffRow): MarkedLine {
+function parts({ text, partner }: DiffRow): MarkedLine {
   // A line without a counterpart has no changed part to shorten around.
-  return markLine(row.text, row.partner, isInline && row.partner !== null ? NARROW : WIDE);
+  if (partner === null)
+    return markLine(text, null, isReview ? { ...WIDE, around: MAX_REVIEWED_CHARS } : WIDE);
+  const limits = isInline ? NARROW : WIDE;
+  return markLine(text, partner, isReview ? { ...limits, changed: MAX_REVIEWED_CHARS } : limits);
 }
 </script>
 

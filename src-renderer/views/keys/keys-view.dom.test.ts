@@ -113,6 +113,18 @@ test('the review names a change of only the line endings', async () => {
   expect((await find('[data-testid=change-endings]')).textContent).toContain('every line ending');
 });
 
+test.each([
+  ['the last of two distant edits in a line', (line: string) => `first${line}last`],
+  ['the end of a long new line', (line: string) => `${line}\n${line}last`],
+])('the review shows %s', async (_, edit) => {
+  const { stored, begin, show, find, press } = await opened('/port');
+  stored.value = 'host,'.repeat(600);
+  await show('/hosts');
+  begin(edit(stored.value));
+  press('mod+s');
+  expect((await find('[data-testid=change-diff]')).textContent).toContain('last');
+});
+
 /** Opens the review of changes to /a and /b. */
 async function reviewingTwo() {
   const keys = await opened('/a');

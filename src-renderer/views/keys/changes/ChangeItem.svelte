@@ -144,7 +144,7 @@ const rows = $derived.by(() => {
       </p>
     {/if}
     <div class:long={rows.length > MAX_INLINE_ROWS}>
-      <DiffView {rows} label={name} isInline={rows.length <= MAX_INLINE_ROWS} testid="change-diff" />
+      <DiffView {rows} label={name} isInline={rows.length <= MAX_INLINE_ROWS} isReview testid="change-diff" />
     </div>
   {:else if kind === 'delete'}
     <p class="deleted dim ell" data-testid="change-deleted">

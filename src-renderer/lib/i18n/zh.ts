@@ -71,7 +71,7 @@ export const zh: Translation<typeof en> = {
   'nav.users': '用户与角色',
   'nav.logs': '日志',
   'nav.notes': 'ZooKeeper、Consul',
-  'nav.clusterGroup': '集群',
+  'nav.clusterGroup': '当前集群',
 
   'cluster.kindLocal': '本地，{n} 个节点',
   'cluster.kindRemote': '远程，{n} 个成员',

@@ -2,13 +2,13 @@
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { readsInShell } from '#lib/code/reads.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
-import MoreButton from './MoreButton.svelte';
 import { keysListMessages } from './messages.ts';
 import { useScopeItems } from './scope-items.ts';
 

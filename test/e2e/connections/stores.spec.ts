@@ -21,7 +21,7 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
     await addRemote(page, server.url, 'legacy');
     await page.getByTestId('folder-count').click();
     await expect(page.getByTestId('keys-view')).toContainText('secret');
-    await expect(page.locator('[data-testid^=nav-]')).toHaveCount(3);
+    await expect(page.locator('[data-testid^=nav-]')).toHaveText([/Keys/, /ZooKeeper, Consul/]);
     await screenshots(page, 'zookeeper-tree');
     await page.getByTestId('keys-search').fill('leader');
     await page.getByTestId('key-row').click();

@@ -67,8 +67,9 @@ afterLastRow(
   () => search?.focus(),
 );
 
+/** Focuses the list, or the search field if there are no rows. */
 export function focus(): void {
-  list?.focus();
+  (list ?? search)?.focus();
 }
 
 function problemText(problem: unknown): string {

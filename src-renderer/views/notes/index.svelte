@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
-import IconButton from '#components/controls/IconButton.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
 import SearchField from '#components/controls/SearchField.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
@@ -42,8 +42,6 @@ const scroll = useScroll('matrix');
 let search: HTMLInputElement | undefined = $state();
 let matrix: Matrix | undefined = $state();
 let detail: RowDetail | undefined = $state();
-let menuButton: HTMLButtonElement | undefined = $state();
-let isMenuOpen = $state(false);
 
 const language = $derived(app.i18n.language);
 const groups = $derived(model.groups(language));
@@ -198,23 +196,7 @@ async function showRow(key: string): Promise<void> {
           { value: 'fit' as const, label: fitText('ui.title') },
         ]}
       />
-      <IconButton
-        bind:element={menuButton}
-        icon="more"
-        label={w('more')}
-        haspopup="menu"
-        expanded={isMenuOpen}
-        testid="notes-more"
-        onclick={() => (isMenuOpen = !isMenuOpen)}
-      />
-      <Menu
-        open={isMenuOpen}
-        anchor={menuButton}
-        align="end"
-        label={w('more')}
-        items={systemItems}
-        onclose={() => (isMenuOpen = false)}
-      />
+      <MoreButton label={w('more')} items={() => systemItems} testid="notes-more" />
     </div>
   </header>
   {#if model.loading.error !== null}

@@ -1,8 +1,8 @@
 <!-- The header's Reclaim button and its menu. The palette offers the same actions. -->
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
-import IconButton from '#components/controls/IconButton.svelte';
-import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { storageMessages } from './messages.ts';
@@ -23,8 +23,6 @@ const w = useMessages(storageMessages);
 /** The button names no smaller amount, because it would change with every write. */
 const MIN_NAMED_BYTES = 1024 * 1024;
 
-let anchor: HTMLButtonElement | undefined = $state();
-let isOpen = $state(false);
 const [reclaim, ...others] = $derived(actions);
 const label = $derived.by(() => {
   if (isReclaiming) return w('reclaiming');
@@ -55,6 +53,5 @@ $effect(() =>
     testid="storage-reclaim"
     onclick={reclaim.run}
   >{label}</Button>
-  <IconButton bind:element={anchor} icon="more" label={w('more')} haspopup="menu" expanded={isOpen} testid="storage-more" onclick={() => (isOpen = !isOpen)} />
-  <Menu open={isOpen} {anchor} label={w('more')} items={others} align="end" testid="storage-menu" onclose={() => (isOpen = false)} />
+  <MoreButton label={w('more')} items={() => others} testid="storage-more" />
 </div>

@@ -11,17 +11,16 @@ import StreamFoot from '#components/lists/StreamFoot.svelte';
 import StreamList from '#components/lists/StreamList.svelte';
 import Notice from '#components/Notice.svelte';
 import type { ClientList } from '#contract/clients/rows.ts';
-import { spanText } from '#contract/clients/wording.ts';
+import { resultText, spanText } from '#contract/clients/wording.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
-import { useMessages } from '#lib/context.ts';
-import { widestName } from '#lib/text/key-folders.ts';
-import { namePx } from '#lib/text/key-width.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { inLanguage } from '#lib/i18n/main-messages.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { clientsMessages } from './messages.ts';
 import RequestCells from './RequestCells.svelte';
 import RequestDetail from './RequestDetail.svelte';
-import { requestColumns } from './request-columns.ts';
+import { type ContentWidths, requestColumns } from './request-columns.ts';
 import { MAX_ROWS, type RequestList } from './request-list.svelte.ts';
 import {
   DURATIONS_MS,
@@ -29,6 +28,7 @@ import {
   METHODS,
   type RequestSearch,
 } from './request-search.svelte.ts';
+import { widened } from './request-widths.ts';
 
 interface Props {
   requests: RequestList;
@@ -39,39 +39,40 @@ interface Props {
 }
 
 const { requests, list, search, client, cluster }: Props = $props();
+const app = useApp();
 const w = useMessages(clientsMessages);
 const scroll = useScroll('requests');
 
-/** The width of a lease's ID, which takes the place of a key, in characters. */
-const MIN_KEY_CELLS = 22;
 const NUMERIC_COLUMNS = ['revision', 'size', 'duration'];
 
 let rows: StreamList | undefined = $state();
 let listPx = $state(0);
 let firstRow = $state(0);
 let rowCount = $state(0);
-let keyCells = MIN_KEY_CELLS;
+let widths: ContentWidths | null = null;
 
 const clusterId = $derived(cluster.id);
 const { filter, isFiltered } = $derived(search);
 const count = $derived(requests.rows.length);
 const heldCount = $derived(requests.held?.length ?? 0);
-/** The keys of the rendered rows. A live list reports its range only after it has rendered, but is always at its end. */
-const visible = $derived.by(() => {
+/** A live list reports its range only after it has rendered, but is always at its end. */
+const rendered = $derived.by(() => {
   const from = requests.held === null ? Math.max(0, count - rowCount) : firstRow;
-  return requests.rows
-    .slice(from, from + rowCount)
-    .flatMap(({ span }) => (span ? spanText(span) : []));
+  return requests.rows.slice(from, from + rowCount);
 });
-/** The key column never shrinks, so that the other columns hold still while requests pass. */
-const keyPx = $derived.by(() => {
-  keyCells = Math.max(keyCells, widestName(visible));
-  return namePx(keyCells);
+const visible = $derived(rendered.flatMap(({ span }) => (span ? spanText(span) : [])));
+const content = $derived.by(() => {
+  widths = widened(widths, {
+    keys: visible,
+    methods: rendered.map(({ method }) => method),
+    results: rendered.map(({ result }) => inLanguage(resultText(result), app.i18n.language)),
+  });
+  return widths;
 });
 const { shown: columns, tracks } = $derived(
   requestColumns({
     listPx,
-    keyPx,
+    content,
     hasOneClient: search.client !== undefined,
     hasMinDuration: search.minMs !== '',
   }),

@@ -7,10 +7,11 @@ it.each([
   [880, 600, {}, 'time client method key result'],
   [880, 600, { hasOneClient: true }, 'time method key result duration'],
   [880, 600, { hasMinDuration: true }, 'client method key result duration'],
-  [600, 600, {}, 'client method key result'],
-  [400, 600, {}, 'method key result'],
+  [660, 600, {}, 'client method key result'],
+  [600, 600, {}, 'method key result'],
 ])('at %i px, with a key of %i px and %j, shows %s', (listPx, keyPx, filters, columns) => {
-  const needs = { listPx, keyPx, hasOneClient: false, hasMinDuration: false, ...filters };
+  const content = { method: 104, result: 116, key: keyPx, cutKey: 350 };
+  const needs = { listPx, content, hasOneClient: false, hasMinDuration: false, ...filters };
   const { shown, tracks } = requestColumns(needs);
   expect(shown.join(' ')).toBe(columns);
   expect(tracks.match(/px/g)).toHaveLength(shown.length);

@@ -10,6 +10,7 @@ import { useMessages, useT } from '#lib/context.ts';
 import { clusterTone, kindText, statusDetails } from '#lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterGroups } from './cluster-groups.ts';
+import { splitName } from './cluster-name.ts';
 import { guardMessages } from './guard-messages.ts';
 
 const { app }: { app: AppState } = $props();
@@ -18,6 +19,7 @@ const guardText = useMessages(guardMessages);
 
 const currentId = $derived(app.cluster?.id ?? null);
 const groups = $derived(clusterGroups(app.clusters.list));
+const names = $derived(app.clusters.list.map(({ name }) => name));
 /** The states are unknown while the main process is disconnected. */
 const isStale = $derived(app.lostSinceMs !== null);
 
@@ -34,12 +36,6 @@ function describe(cluster: ClusterSummary): string {
     .join(', ');
 }
 
-/** Separates the end of a name, which stays visible because similar names usually differ there. */
-function splitName(name: string): [start: string, end: string] {
-  const [, start = name, end = ''] = /^(.+\S)([\w.-]{6})$/.exec(name) ?? [];
-  return [start, end];
-}
-
 /** Scrolls to a cluster that was selected elsewhere, such as in the palette. */
 function reveal(entry: HTMLElement): void {
   entry.scrollIntoView({ block: 'nearest' });
@@ -49,7 +45,7 @@ function reveal(entry: HTMLElement): void {
 {#snippet entry(cluster: ClusterSummary)}
   {@const tone = isStale ? 'plain' : clusterTone(cluster)}
   {@const isCurrent = cluster.id === currentId}
-  {@const [start, end] = splitName(cluster.name)}
+  {@const [start, end] = splitName(cluster.name, names)}
   <li {@attach isCurrent ? reveal : undefined}>
     <button
       type="button"
@@ -69,7 +65,7 @@ function reveal(entry: HTMLElement): void {
         {:else if can(cluster, 'snapshot')}<Icon name="file" size={14} />
         {:else}<span class="dot"></span>{/if}
       </span>
-      <span class="name"><span class="ell"><ExactText shown={displayText(start)} /></span><span>{end}</span></span>
+      <span class="name"><span class="ell"><ExactText shown={displayText(start)} /></span><span class="end ell">{end}</span></span>
       {#if app.unsaved.has(cluster)}<UnsavedDot testid="sidebar-unsaved" />{/if}
       <span class="protections">
         {#if cluster.skipsTlsVerification}<Icon name="shieldOff" size={13} />{/if}
@@ -175,6 +171,10 @@ function reveal(entry: HTMLElement): void {
     flex: 1;
     min-width: 0;
     white-space: nowrap;
+  }
+  .end {
+    flex: none;
+    max-width: 75%;
   }
   @media (max-width: 800px) {
     .name {

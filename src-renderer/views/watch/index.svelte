@@ -8,6 +8,7 @@ import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import ReadableRanges from '#components/ReadableRanges.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { copyText } from '#lib/clipboard.ts';
 import type { KeyAction } from '#lib/code/actions.ts';
@@ -35,6 +36,7 @@ const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
+const access = useAccess();
 // The view is remounted when the cluster changes.
 const host = untrack(() => keepWatchHost(app, client, cluster));
 const { board } = host;
@@ -49,6 +51,7 @@ let pane: WatchPane | undefined = $state();
 const isStopped = $derived(cluster.health === 'stopped');
 const active = $derived(board.active);
 const isEmpty = $derived(board.sessions.length === 0);
+const canWatchAll = $derived(access.canReadPrefix(new Uint8Array()));
 const refusal = $derived.by(() => {
   if (isStopped) return w('clusterStopped');
   return board.isFull ? w('tooMany', { max: MAX_SESSIONS }) : null;
@@ -210,7 +213,7 @@ async function exportEvents(session: WatchSession): Promise<void> {
     <div class="acts">
       <Button
         bind:element={newButton}
-        variant={isEmpty || formBar.isOpen ? 'default' : 'primary'}
+        variant={(isEmpty && canWatchAll) || formBar.isOpen ? 'default' : 'primary'}
         icon="plus"
         kbd="W"
         disabled={refusal !== null}
@@ -242,9 +245,11 @@ async function exportEvents(session: WatchSession): Promise<void> {
     </EmptyState>
   {:else}
     <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="watch-empty">
-      <Button variant={formBar.isOpen ? 'default' : 'primary'} icon="activity" testid="watch-all" onclick={watchAll}>
-        {w('watchAll')}
-      </Button>
+      {#if canWatchAll}
+        <Button variant={formBar.isOpen ? 'default' : 'primary'} icon="activity" testid="watch-all" onclick={watchAll}>
+          {w('watchAll')}
+        </Button>
+      {/if}
       {#if cluster.user !== undefined}{@render readable()}{/if}
     </EmptyState>
   {/if}

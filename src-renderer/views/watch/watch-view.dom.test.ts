@@ -1,12 +1,16 @@
-import { flushSync } from 'svelte';
+import { type Component, flushSync } from 'svelte';
 import { expect, test } from 'vitest';
 import { summaryOf } from '#contract/values/summary.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
+import { setAccess } from '#lib/access.svelte.ts';
+import type { ViewProps } from '#lib/view.ts';
+import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { secret } from '#services/values/testing/secrets.ts';
 import { ValueDecoder } from '#services/values/value-decoder.ts';
 import { fakeApp, renderInApp, until } from '#testing/app.ts';
-import { FakeClient } from '#testing/fake-client.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import EventCells from './events/EventCells.svelte';
+import WatchView from './index.svelte';
 import { watchMessages } from './messages.ts';
 import PaneBar from './PaneBar.svelte';
 import { sentenceOf } from './status.ts';
@@ -116,4 +120,22 @@ test('the pause button counts the buffered events and shows them', async () => {
   expect(textOf(button)).toBe('Show 12 new events');
   await bar.click('watch-pause');
   expect([textOf(button), textOf(await bar.find('watch-count'))]).toEqual(['Pause', '12 events']);
+});
+
+test('Watch all keys is not offered to a user who cannot read all keys', async () => {
+  const fake = new FakeClient();
+  const cluster = summary({ user: 'app' });
+  const withAccess: Component<ViewProps> = (anchor, props) => {
+    setAccess(() => props);
+    setViewScope({ params: {}, setPlace: () => {}, keep: (_, make) => make() });
+    return WatchView(anchor, props);
+  };
+  const props = { cluster, overview: null, client: fake.client, params: {} };
+  const { view, find } = renderInApp(withAccess, props, fakeApp({ cluster }));
+  await find('watch-all');
+  fake
+    .lastCall('users.current')
+    .resolve({ name: 'app', roles: [], isRoot: false, permissions: [] });
+  await until(() => view.querySelector('[data-testid=watch-all]') === null);
+  expect((await find('watch-new')).classList).toContain('primary');
 });

@@ -1,20 +1,22 @@
 import { expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { UsageReport } from '#contract/storage/usage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { fakeApp, renderInApp, settled } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import ClusterStorage from './ClusterStorage.svelte';
-import { member, NOSPACE, view } from './testing/states.ts';
+import { member, NOSPACE, REPORT, view } from './testing/states.ts';
 
 async function shown(
   state: Partial<StorageView>,
   revisions = 49,
   change: Partial<ClusterSummary> = {},
+  report: UsageReport | null = null,
 ) {
   const fake = new FakeClient();
   const plan = { keys: 3, revisions, maxBytes: 100, bytesPerSecond: null, isHeavy: false };
-  fake.answer('storage.usage', () => null);
+  fake.answer('storage.usage', () => report);
   fake.answer('storage.usagePlan', () => plan);
   const cluster = summary(change);
   const props = { cluster, client: fake.client, overview: null, params: {} };
@@ -40,6 +42,14 @@ test('scans a read-only cluster automatically, but offers no reclaim', async () 
   const reclaim = await find('storage-reclaim');
   expect([scans(), reclaim.getAttribute('aria-disabled')]).toEqual([1, 'true']);
   expect(reclaim.title).toContain('read-only');
+});
+
+test('marks the scan as outdated once the database has outgrown it', async () => {
+  const { fake, find } = await shown({ members: [member('a', 1_100)] }, 20_001, {}, REPORT);
+  expect((await find('space-note')).textContent).toContain('Scanned');
+  fake.lastStream('storage.follow').push(view({ members: [member('a', 1_900)] }));
+  await settled();
+  expect((await find('space-note')).textContent).toContain('Outdated: 900 B were added');
 });
 
 test('does not repeat a failed automatic scan', async () => {

@@ -75,7 +75,9 @@ describe('the reclaimable figure', () => {
   test('is a lower bound without a complete and current scan', () => {
     expect(read(1, { members })).toBe('at least 10 B; Free pages; scan to measure the history');
     expect(read(1, { members, compactRevision: 40 }, scan)).toMatch(/^at least 10 B/);
-    expect(read(1, { members: [member('a', 200, 190)] }, scan)).toMatch(/^at least 70 B/);
+    expect(read(1, { members: [member('a', 200, 190)] }, scan)).toBe(
+      'at least 70 B; At least 60 B of history, 10 B free',
+    );
     expect(read(1, { members }, { ...scan, prefix: Uint8Array.of(47) })).toMatch(/^at least 70 B/);
     expect(read(1, { members, isInUseStale: true }, scan)).toMatch(/^at least 60 B/);
   });

@@ -115,14 +115,15 @@ function reclaimableAmount({ bytes, isLowerBound }: Reclaimable, w: Lookup): Con
 }
 
 function reclaimableNote(
-  { bytes, historyBytes, freeBytes }: Reclaimable,
+  { bytes, isLowerBound, historyBytes, freeBytes }: Reclaimable,
   isOnDatabase: boolean,
   w: Lookup,
 ): string {
   if (historyBytes === null) return w(bytes === null ? 'unscanned' : 'freeOnly');
   if (isOnDatabase) return w('historyDatabase');
   if (freeBytes === null) return w(bytes === null ? 'unreported' : 'historyOnly');
-  return w('parts', { history: formatBytes(historyBytes), free: formatBytes(freeBytes) });
+  const parts = isLowerBound ? 'partsAtLeast' : 'parts';
+  return w(parts, { history: formatBytes(historyBytes), free: formatBytes(freeBytes) });
 }
 
 function untilFull(view: StorageView, w: Lookup): Content {

@@ -142,7 +142,7 @@ function start(): void {
 
 <WriteDialog open title={w('title')} intro={w('intro')} width="640px" locked={task.isRunning} testid="reclaim-dialog" {onclose}>
   {#if plan !== null}
-    {#if isIdle}<ReclaimLoss {run} {plan} {timeline} {summary} />{/if}
+    {#if isIdle}<ReclaimLoss {run} {plan} {timeline} {summary} {view} />{/if}
     {#if run.steps.length > 0}
       <section aria-labelledby="reclaim-steps-title">
         <h3 id="reclaim-steps-title" class="strong">{w('steps')}</h3>

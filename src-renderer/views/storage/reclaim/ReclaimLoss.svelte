@@ -5,9 +5,11 @@ import KeyName from '#components/KeyName.svelte';
 import type { ReclaimPlan } from '#contract/storage/reclaim.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
 import type { UsageReport } from '#contract/storage/usage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatWhen, joinSentences } from '#lib/format.ts';
+import { unscannedBytes } from '../usage/outlook.ts';
 import { culpritsOf } from './culprits.ts';
 import { reclaimMessages } from './messages.ts';
 import type { ReclaimRun } from './reclaim-run.svelte.ts';
@@ -19,9 +21,10 @@ interface Props {
   timeline: readonly RevisionAt[];
   /** The last scan, if there is one. */
   summary: UsageReport | null;
+  view: StorageView;
 }
 
-const { run, plan, timeline, summary }: Props = $props();
+const { run, plan, timeline, summary, view }: Props = $props();
 const app = useApp();
 const w = useMessages(reclaimMessages);
 
@@ -30,6 +33,7 @@ const oldest = $derived(Math.max(1, plan.compactRevision ?? 1));
 const culprits = $derived(
   summary?.scan.compactRevision === plan.compactRevision ? culpritsOf(summary) : null,
 );
+const grownBytes = $derived(summary && unscannedBytes(summary.scan, view));
 
 function lossText(revision: number): string {
   if (plan.compactRevision === null) return w('lossUncounted', { revision });
@@ -63,6 +67,8 @@ function periodText(revision: number): string {
       <p class="sm dim">{joinSentences(periodText(compactTo), w('lossWatches'))}</p>
       {#if culprits === null}
         <p class="sm dim" data-testid="reclaim-unscanned">{w('unscanned')}</p>
+      {:else if grownBytes !== null}
+        <p class="sm dim" data-testid="reclaim-unscanned">{w('grown', { size: formatBytes(grownBytes) })}</p>
       {:else if culprits.length > 0}
         <ul class="sm" aria-label={w('culprits')} data-testid="reclaim-culprits">
           {#each culprits as { key, historyBytes }, i (i)}

@@ -34,7 +34,7 @@ async function opened(change: Partial<ReclaimPlan> = {}) {
     run,
     cluster: summary(),
     // The cluster has moved on since the plan was read.
-    view: view({ members, revision: 70 }),
+    view: view({ members: change.members ?? members, revision: 70 }),
     reach: summary(),
     defragCommands: [],
     timeline: [20, 45, 60].map((revision) => ({ revision, atMs: revision * 1_000 })),
@@ -67,6 +67,12 @@ test('shows the history that is lost, repeats it on the button, and deletes exac
     insist: false,
     requiresAll: true,
   });
+});
+
+test('names no keys from a scan that lacks most of the database', async () => {
+  const { text, view: dialog } = await opened({ members: [member('a', 1_900)] });
+  expect(await text('reclaim-unscanned')).toContain('grown by 900 B since the last scan');
+  expect(dialog.textContent).not.toContain('/r/a/x/hot');
 });
 
 test('does not count the lost revisions if the last compaction is unknown', async () => {

@@ -9,10 +9,11 @@ import type { StorageView } from '#contract/storage/view.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatDuration } from '#lib/format.ts';
+import { formatBytes, formatDuration } from '#lib/format.ts';
 import { autoScanLimits } from './auto-scan.ts';
 import FileParts from './FileParts.svelte';
 import { usageMessages } from './messages.ts';
+import { unscannedBytes } from './outlook.ts';
 import ScanStatus from './ScanStatus.svelte';
 import Treemap from './Treemap.svelte';
 import type { UsageModel } from './usage-model.svelte.ts';
@@ -36,11 +37,13 @@ let trail: HTMLElement | undefined = $state();
 const { report, order } = $derived(model);
 const isRunning = $derived(model.state === 'running');
 const scopes = $derived(access.readable.filter(({ isPrefix }) => isPrefix).map(({ key }) => key));
+const grownBytes = $derived(report && view && unscannedBytes(report.scan, view));
 const note = $derived.by(() => {
   if (report === null) return '';
   const { revision, atMs, compactRevision } = report.scan;
   if (view === null) return w('noteRevision', { revision });
   if ((view.compactRevision ?? 0) > compactRevision) return w('noteCompacted');
+  if (grownBytes !== null) return w('noteGrown', { size: formatBytes(grownBytes) });
   const minutes = Math.floor((app.nowMs - atMs) / MINUTE_MS);
   if (minutes < 1) return w('noteNow');
   return w('note', { time: formatDuration(minutes * MINUTE_MS, app.i18n.language) });
@@ -72,7 +75,8 @@ const toggle = $derived({
 <section aria-labelledby="storage-space" data-testid="storage-space" data-state={model.state}>
   <div class="section-head">
     <h2 id="storage-space">{w('title')}</h2>
-    <span class="note ell" title={view === null ? undefined : autoScanLimits(w)} data-testid="space-note">{note}</span>
+    <span class="note ell" title={view === null ? undefined : autoScanLimits(w)} data-testid="space-note"
+      ><span class:t-warn={grownBytes !== null}>{note}</span></span>
     <span class="acts">
       {#if scopes.length > 0}
         <Select

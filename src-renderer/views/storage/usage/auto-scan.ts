@@ -40,8 +40,13 @@ export function isScanDue(plan: UsagePlan, view: StorageView, last: LastScan): b
   if (!isCheap(plan, view)) return false;
   if (scan === null || isInvalidated) return true;
   if (isCurrent(scan, view, isOwnScan)) return false;
+  // The pause pays for the last scan, so a database that has grown since does not wait longer.
+  const bytes = Math.min(
+    scannedBytes(plan, view),
+    scan.file?.totalBytes ?? Number.POSITIVE_INFINITY,
+  );
   // During an alarm the user needs current figures, and the database cannot grow.
-  const mib = view.alarms.length > 0 ? 1 : Math.max(1, scannedBytes(plan, view) / MIB);
+  const mib = view.alarms.length > 0 ? 1 : Math.max(1, bytes / MIB);
   return view.atMs - scan.atMs >= PAUSE_MS_PER_MIB * mib;
 }
 

@@ -7,6 +7,7 @@ const en = {
   noteNow: 'Scanned just now',
   noteRevision: 'At revision {revision}',
   noteCompacted: 'Scanned before the last compaction',
+  noteGrown: 'Outdated: {size} were added since the scan',
   autoLimit: 'Raftdeck scans automatically up to {size}, {keys} keys and {revisions} revisions.',
   tooSlow:
     'The automatic scan was stopped after {seconds} seconds, because the connection or the cluster is slow.',
@@ -95,6 +96,7 @@ const zh: Translation<typeof en> = {
   noteNow: '刚刚扫描',
   noteRevision: '修订版本 {revision}',
   noteCompacted: '扫描于上次压缩之前',
+  noteGrown: '已过时：扫描后又增加了 {size}',
   autoLimit: '不超过 {size}、{keys} 个键和 {revisions} 个修订版本时，Raftdeck 会自动扫描。',
   tooSlow: '连接或集群较慢，自动扫描已在 {seconds} 秒后停止。',
   keys: '键',

@@ -7,6 +7,8 @@ import { fullest, gauges, largestBytes } from '../quota.ts';
 
 /** A file that has changed by more than this fraction since a scan needs a new scan. */
 const DRIFT_SHARE = 0.05;
+/** The view warns if a scan lacks more than this fraction of the file. */
+const UNSCANNED_SHARE = 0.2;
 
 /** What a reclaim would free on the fullest member. Each size is null if it is unknown. */
 export interface Reclaimable {
@@ -23,6 +25,13 @@ export function isCurrent(scan: UsageScan, view: StorageView, isOwnScan: boolean
   const sizeBytes = largestBytes(view);
   const driftBytes = Math.abs(sizeBytes - (scan.file?.totalBytes ?? sizeBytes));
   return driftBytes <= DRIFT_SHARE * sizeBytes && (isOwnScan || scan.revision >= view.revision);
+}
+
+/** Returns the growth since the scan if the scan may therefore lack the largest keys, and null otherwise. */
+export function unscannedBytes(scan: UsageScan, view: StorageView): number | null {
+  const sizeBytes = largestBytes(view);
+  const grownBytes = sizeBytes - (scan.file?.totalBytes ?? sizeBytes);
+  return grownBytes > UNSCANNED_SHARE * sizeBytes ? grownBytes : null;
 }
 
 export function reclaimableOf(view: StorageView, scan: UsageScan | null): Reclaimable {

@@ -112,7 +112,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
           onclick={() => onopen(entry)}
           onfocus={() => (focused = tile)}
           onkeydown={(event) => onkeydown(event, tile)}
-        >{@render label(tile, displayBytes(entry.key.subarray(tile.prefixBytes)))}</button>
+        >{@render label(tile, displayBytes(tile.name))}</button>
       {/if}
     </div>
   {/each}

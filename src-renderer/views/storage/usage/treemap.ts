@@ -13,12 +13,14 @@ const GAP_PX = 2;
 const MIN_AREA_PX = 1_200;
 /** A folder shows its own entries if it has this much area. */
 const NESTING_AREA_PX = 16_000;
+const SLASH = 0x2f;
+const NO_NAME = new Uint8Array();
 
 export interface Tile {
   /** null for the merged remainder of a folder. */
   entry: UsageEntry | null;
-  /** The length of the prefix that the tile's surroundings already show. */
-  prefixBytes: number;
+  /** The part of the key that the tile's surroundings do not show. Empty for a remainder. */
+  name: Uint8Array;
   value: number;
   /** The tile is a frame around the tiles of its entries. */
   isGroup: boolean;
@@ -28,7 +30,7 @@ export interface Tile {
   height: number;
 }
 
-interface Item extends Pick<Tile, 'entry' | 'prefixBytes' | 'value'> {
+interface Item extends Pick<Tile, 'entry' | 'name' | 'value'> {
   children?: Item[];
 }
 
@@ -51,15 +53,17 @@ export function layoutTiles(
       const value = rankedValue(entry, order);
       if (areaOf(value) < MIN_AREA_PX) return [];
       const parts = areaOf(value) < NESTING_AREA_PX ? [] : (entry.parts ?? []);
-      const children = itemsOf(parts, value, entry.key.length);
-      const isGroup = children.some((child) => child.entry !== null);
-      return [{ entry, prefixBytes, value, ...(isGroup ? { children } : {}) }];
+      const folder = folderOf(entry, parts);
+      const children = itemsOf(parts, value, folder.length);
+      return children.some((child) => child.entry !== null)
+        ? [{ entry, name: folder.subarray(prefixBytes), value, children }]
+        : [{ entry, name: entry.key.subarray(prefixBytes), value }];
     });
     const rest = items.reduce((left, { value }) => left - value, whole);
-    return rest > 0 ? [...items, { entry: null, prefixBytes, value: rest }] : items;
+    return rest > 0 ? [...items, { entry: null, name: NO_NAME, value: rest }] : items;
   };
   const children = itemsOf(level.children, total, level.prefix.length);
-  const root = hierarchy<Item>({ entry: null, prefixBytes: 0, value: total, children });
+  const root = hierarchy<Item>({ entry: null, name: NO_NAME, value: total, children });
   root.sum((item) => (item.children === undefined ? item.value : 0));
   const layout = treemap<Item>()
     .size([width, height])
@@ -73,6 +77,13 @@ export function layoutTiles(
     if (node.depth > 0 && node.x1 > node.x0 && node.y1 > node.y0) tiles.push(tileOf(node));
   });
   return tiles;
+}
+
+/** Returns the folder that contains an entry's parts. It is deeper than the entry if that has only one subfolder. */
+function folderOf(entry: UsageEntry, [first]: readonly UsageEntry[]): Uint8Array {
+  if (first === undefined) return entry.key;
+  const length = first.key.lastIndexOf(SLASH, -2) + 1;
+  return length > entry.key.length ? first.key.subarray(0, length) : entry.key;
 }
 
 function tileOf({ data, x0, y0, x1, y1 }: HierarchyRectangularNode<Item>): Tile {

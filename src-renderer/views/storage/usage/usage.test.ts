@@ -3,7 +3,7 @@ import type { UsagePlan } from '#contract/storage/usage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { member, NOSPACE, REPORT, scanOf, view } from '../testing/states.ts';
+import { entry, member, NOSPACE, REPORT, scanOf, view } from '../testing/states.ts';
 import { AUTO_SCAN_TIMEOUT_MS, isScanDue, type LastScan } from './auto-scan.ts';
 import { futileBytes } from './outlook.ts';
 import { layoutTiles } from './treemap.ts';
@@ -19,6 +19,13 @@ test('the treemap nests large folders, merges tiny entries, and keeps the propor
   expect(tiles.filter((tile) => tile.entry !== null)).toHaveLength(5);
   expect(((tiles[0]?.width ?? 0) * (tiles[0]?.height ?? 0)) / 200_000).toBeCloseTo(0.7, 1);
   expect(layoutTiles(REPORT, 'writes', 1_000, 200)).toEqual([]);
+});
+
+test('the treemap writes the folder that all tiles of a group share in its title', () => {
+  const parts = [entry('/r/a/pods/x/', 600), entry('/r/a/pods/y', 400)];
+  const level = { ...REPORT, children: [entry('/r/a/', 1_000, 0, parts)] };
+  const names = layoutTiles(level, 'bytes', 1_000, 200).map(({ name }) => displayBytes(name));
+  expect(names).toEqual(['a/pods/', 'x/', 'y']);
 });
 
 describe('a reclaim', () => {
@@ -69,9 +76,11 @@ describe('an automatic scan', () => {
   });
 
   test('is repeated only for a changed database, after a pause that grows with its size', () => {
-    const scan = scanOf(30, 70);
-    const later = { revision: 51, atMs: 60_000 };
-    expect(isDue({}, { atMs: 3_600_000 }, { scan })).toBe(false);
+    const scan = scanOf(14 * MIB, 50 * MIB);
+    const members = [member('a', 64 * MIB)];
+    const later = { members, revision: 51, atMs: 60_000 };
+    expect(isDue({}, { members, atMs: 3_600_000 }, { scan })).toBe(false);
+    expect(isDue({}, later, { scan: scanOf(MIB, MIB), isOwnScan: true })).toBe(true);
     expect(isDue({}, later, { scan })).toBe(false);
     expect(isDue({}, { ...later, atMs: 320_000 }, { scan })).toBe(true);
     expect(isDue({ maxBytes: MIB }, later, { scan })).toBe(true);

@@ -4,6 +4,8 @@ import type { Locator } from '@playwright/test';
 export interface DrawnName {
   /** The complete key. */
   key: string;
+  /** The start of the key that a heading shows instead. */
+  folder: string;
   /** The visible text, with an ellipsis for each cut, and without the folder that a heading shows. */
   text: string;
   isCut: boolean;
@@ -18,6 +20,7 @@ export function readKeyNames(within: Locator): Promise<DrawnName[]> {
       const parts = [...line.children].filter((part) => getComputedStyle(part).fontSize !== '0px');
       return {
         key: name.textContent ?? '',
+        folder: name.querySelector('[data-omitted]')?.textContent ?? '',
         text: parts.map((part) => (part.matches('[data-gap]') ? '…' : part.textContent)).join(''),
         isCut: parts.some((part) => part.matches('[data-gap]')),
         isClipped: line.scrollWidth > line.clientWidth + 1,

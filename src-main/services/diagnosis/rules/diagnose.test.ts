@@ -47,6 +47,17 @@ describe('diagnose with recordings of real etcd', () => {
     expect(finding?.symptoms.map(({ id }) => id)).toEqual(['peer-disconnected']);
   });
 
+  it('names the member with the NOSPACE alarm before those that are nearly full', () => {
+    for (const index of [0, 1, 2]) {
+      const seen = changed('a full database');
+      const { id, name } = seen.members[index] as MemberObservations;
+      seen.alarms = seen.alarms.slice(0, 1).map((alarm) => ({ ...alarm, memberId: id }));
+      const { findings } = diagnose(seen).diagnosis;
+      expect(findings.map(({ evidence }) => evidence.threshold)).toEqual([100, 80, 80]);
+      expect(findings[0]?.member).toBe(name);
+    }
+  });
+
   it('does not mistake slow disks for a lost quorum when its own reads time out', () => {
     const seen = changed('slow disks', (now) => {
       now.availability = 'noQuorum';

@@ -15,13 +15,16 @@ const COMPACTS_WITHIN_MS = 2 * 3_600_000;
 export const quota: Rule = (seen) => {
   if (seen.isOnDatabase) return [];
   const alarms = seen.alarms.filter(({ type }) => type === 'NOSPACE');
-  const verdicts = seen.members.map((member) =>
-    alarms.some(({ memberId }) => memberId === member.id) ? full(member) : quotaOf(member),
-  );
+  const isFull = ({ id }: MemberObservations) => alarms.some(({ memberId }) => memberId === id);
   const isOfNoMember = alarms.some(
     ({ memberId }) => !seen.members.some(({ id }) => id === memberId),
   );
-  if (isOfNoMember) verdicts.push(full(null));
+  // Alarms come first, because the first finding summarises the cluster's health.
+  const verdicts = [
+    ...seen.members.filter(isFull).map(full),
+    ...(isOfNoMember ? [full(null)] : []),
+    ...seen.members.filter((member) => !isFull(member)).map(quotaOf),
+  ];
   const { fullInMinutes } = seen;
   if (fullInMinutes === null || verdicts.some(({ finding }) => finding)) return verdicts;
   const forecast = failed('quota', {

@@ -187,6 +187,8 @@ $effect(() => {
           testid="primary-start-node"
           onclick={() => void actions.run(action, node)}
         >{w(action === 'start' ? 'doStart' : 'doResume', { node })}</Button>
+      {:else if isUnreachable && cluster.kind === 'remote'}
+        <Button testid="edit-connection" onclick={() => app.editConnection(cluster.id)}>{w('editConnection')}</Button>
       {:else if can(cluster, 'etcd')}
         <Button testid="connect-client" onclick={() => app.connectClient()}>{w('connectClient')}</Button>
       {/if}

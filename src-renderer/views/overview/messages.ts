@@ -25,6 +25,7 @@ const en = {
   leadLearner: 'Only a learner is reachable.',
   summaryLearner:
     'A learner rejects writes and linearizable reads. Add the endpoint of a voting member.',
+  summaryFull: 'The cluster rejects writes.',
   sparesNone: 'One more node failure will take the cluster down.',
   spares: {
     one: 'The cluster can tolerate 1 node failure.',
@@ -50,6 +51,7 @@ const en = {
 
   startCluster: 'Start cluster',
   connectClient: 'Connect a client…',
+  editConnection: 'Edit connection…',
   more: 'More actions',
   simulate: 'Simulate a failure…',
   openLogs: 'Open logs',
@@ -219,6 +221,7 @@ const zh = {
   leadLogin: '需要登录。',
   leadLearner: '只能连接到学习者。',
   summaryLearner: '学习者不接受写入和线性一致读。请添加投票成员的端点。',
+  summaryFull: '集群正在拒绝写入。',
   sparesNone: '再有节点故障，集群就会中断服务。',
   spares: '集群可容忍 {n} 个节点故障。',
   sparesSingle: '这是唯一的节点：它一旦故障，集群就会中断服务。',
@@ -240,6 +243,7 @@ const zh = {
 
   startCluster: '启动集群',
   connectClient: '连接客户端…',
+  editConnection: '编辑连接…',
   more: '更多操作',
   simulate: '模拟故障…',
   openLogs: '打开日志',

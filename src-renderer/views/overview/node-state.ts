@@ -91,10 +91,10 @@ export function detailText(node: NodeView, w: OverviewLookup): string {
 }
 
 export function isBad(node: NodeView): boolean {
-  const { process, warnings } = node;
+  const { process } = node;
   const hasEnded = process?.state === 'crashed' || process?.state === 'backoff';
   const isFailing = node.isWorking === false && (process === null || process.state === 'running');
-  return hasEnded || warnings.length > 0 || isSilent(node) || isFailing;
+  return hasEnded || isSilent(node) || isFailing;
 }
 
 /** Returns the action that brings a local node back online, or null if it is running or remote. */

@@ -192,3 +192,10 @@ describe('the summary of the members', () => {
     expect(membersSummary(o, 0, i18n)).toContain('no permission to see the leader');
   });
 });
+
+it('reports rejected writes instead of the failure tolerance during a NOSPACE alarm', () => {
+  const full = found(three, [finding('quota', 'n2', { severity: 'critical' })]);
+  expect(render({ health: 'degraded', alarms: ['NOSPACE'] }, full)).toBe(
+    '1 problem needs attention. The cluster rejects writes.',
+  );
+});

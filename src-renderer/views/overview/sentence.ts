@@ -110,7 +110,7 @@ function defragmenting({ overview, w }: SentenceContext): string {
   return node === undefined ? '' : w('summaryDefragmenting', { node });
 }
 
-/** Describes how long the cluster has not served requests, or else how many failures it can tolerate. */
+/** Describes which requests the cluster does not serve, or else how many failures it can tolerate. */
 function service(context: SentenceContext): string {
   const { cluster, overview, w, nowMs, language } = context;
   const sinceMs = overview.noLeaderSinceMs;
@@ -119,6 +119,8 @@ function service(context: SentenceContext): string {
     return joinSentences(w('summaryReadsFailing', since), visibility(context));
   }
   if (cluster.health !== 'healthy' && cluster.health !== 'degraded') return visibility(context);
+  if (cluster.alarms.includes('NOSPACE'))
+    return joinSentences(w('summaryFull'), visibility(context));
   if (!can(cluster, 'database')) return visibility(context) || tolerance(overview, w);
   const { up, unseen } = overview.voting;
   if (cluster.health === 'degraded') return up > 0 ? w('dbOnline') : '';

@@ -97,7 +97,7 @@ const columns: Columns<Row> = $derived([
       class={['wraps', isBad(node) ? 't-danger' : isLagging(node, overview) ? 't-warn' : 'dim']}
       title={node.reach === 'unseen' && node.isWorking !== false ? w('unseenTitle') : undefined}
     >{syncText(node, overview, view, app)}</div>
-    {#if detail !== ''}<div class="second ell" title={detail}>{detail}</div>{/if}
+    {#if detail !== ''}<div class="second ell" title={detail}><span class:t-danger={node.warnings.length > 0}>{detail}</span></div>{/if}
   {/if}
 {/snippet}
 

@@ -102,6 +102,14 @@ export const remoteMessage = defineMessages('remote', {
     en: 'the root user and its root role cannot be removed while authentication is enabled',
     zh: '启用身份认证时，不能移除 root 用户及其 root 角色',
   },
+  defragmentDiskFull: {
+    en: '{endpoint} was not defragmented, because its disk has no space for a second copy of the database',
+    zh: '{endpoint} 的磁盘容纳不下数据库的第二份副本，因此未进行碎片整理',
+  },
+  defragmentDiskFullHint: {
+    en: 'free some space on that disk, and try again',
+    zh: '请在该磁盘上释放一些空间，然后重试',
+  },
   leaseExists: { en: 'this lease already exists', zh: '该租约已存在' },
   leaseExistsHint: {
     en: 'Choose another ID, or let the server choose one.',

@@ -194,6 +194,13 @@ describe('toRemoteError', () => {
     expect(error.hint).toContain('Storage view');
   });
 
+  it('reports that a defragmentation on a full disk changed nothing', () => {
+    const details = 'write /data/member/snap/db.tmp.3529409769: no space left on device';
+    const error = toRemoteError(serviceError(GrpcStatus.UNKNOWN, details), context);
+    expect(error.outcome).toBe('refused');
+    expect(error.message).toContain('10.0.0.1:2379 was not defragmented');
+  });
+
   it('reports that a write without a response may have been applied', () => {
     const lost = toRemoteError(serviceError(GrpcStatus.UNAVAILABLE, 'Connection dropped'), context);
     expect(withUnknownOutcome(lost).message).toMatch(/may or may not have been applied$/);

@@ -199,6 +199,14 @@ const RULES: readonly Rule[] = [
     message: () => remoteMessage('corrupt'),
     hint: remoteMessage('corruptHint'),
   },
+  {
+    // Only a defragmentation writes this file, and it leaves the database unchanged if that fails.
+    details: /db\.tmp\S*: no space left on device/,
+    code: 'FailedPrecondition',
+    outcome: 'refused',
+    message: ({ endpoint }) => remoteMessage('defragmentDiskFull', { endpoint }),
+    hint: remoteMessage('defragmentDiskFullHint'),
+  },
   { details: /requested lease not found/, code: 'NotFound', outcome: 'refused' },
   {
     details: /lease already exists/,

@@ -286,7 +286,7 @@ async function disarm(requiresAll: boolean): Promise<void> {
         <UsageTable model={usage} report={usage.report} onopen={(entry) => map?.open(entry)} />
       {/if}
     </div>
-    <BackupsSection {cluster} {client} {snapshot} command={saveCommand} onrestore={() => open('restore')} />
+    <BackupsSection {cluster} {client} {snapshot} command={saveCommand} refusal={rootReason} onrestore={() => open('restore')} />
     <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {reach} {reclaim} {hashes} />
   {:else if model.problem !== null}
     <EmptyState title={w('failedTitle')} text={errorText(model.problem)} testid="storage-failed">

@@ -30,11 +30,13 @@ interface Props {
   snapshot: SnapshotRun;
   /** Saves a snapshot with etcdctl. */
   command: ShellText;
+  /** The reason why this user cannot make a backup, or empty. */
+  refusal: string;
   /** Opens the dialog that restores a backup as a new local cluster. */
   onrestore: () => void;
 }
 
-const { cluster, client, snapshot, command, onrestore }: Props = $props();
+const { cluster, client, snapshot, command, refusal, onrestore }: Props = $props();
 const app = useApp();
 const w = useMessages(backupMessages);
 
@@ -130,8 +132,8 @@ $effect(() =>
   </div>
   <div class="acts">
     <Button
-      disabled={status === null}
-      title={w('nowTitle', { folder })}
+      disabled={status === null || refusal !== ''}
+      title={refusal || w('nowTitle', { folder })}
       busy={run.isRunning}
       busyLabel={w('running')}
       testid="backup-now"

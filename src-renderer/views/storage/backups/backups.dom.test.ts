@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { AppInfo } from '#contract/app/app.ts';
-import { fakeApp, renderInApp } from '#testing/app.ts';
+import { fakeApp, renderInApp, settled } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { SnapshotRun } from '../snapshot-run.svelte.ts';
 import BackupsSection from './BackupsSection.svelte';
 
-function show(isProgramStable: boolean) {
+function show(isProgramStable: boolean, refusal = '') {
   const fake = new FakeClient();
   const state = { last: null, failure: null, isMissing: false, folder: '/backups' };
   fake.answer('backups.status', () => ({
@@ -18,6 +18,7 @@ function show(isProgramStable: boolean) {
     client: fake.client,
     snapshot: new SnapshotRun(fake.client, 'c1'),
     command: () => null,
+    refusal,
     onrestore: () => {},
   };
   const info = { platform: 'linux', dataDir: '/data' } as AppInfo;
@@ -47,4 +48,14 @@ it('backs up to the folder of the schedule, and shows why that failed', async ()
   expect(fake.lastCall('backups.run').input).toMatchObject({ folder: '/mnt/safe' });
   fake.lastCall('backups.run').reject(new Error('disk full'));
   expect((await find('backup-error')).textContent).toContain('disk full');
+});
+
+it('makes no backup for a user who may not save a snapshot', async () => {
+  const { find } = show(true, 'Only root can do this.');
+  await settled();
+  const button = await find('backup-now');
+  expect([button.getAttribute('aria-disabled'), button.title]).toEqual([
+    'true',
+    'Only root can do this.',
+  ]);
 });

@@ -58,7 +58,7 @@ const en = {
   paused: 'Lease expiry is paused, so the holder stays even if it has stopped.',
   ifExpires: 'If the holder’s lease expires',
   stoppedText: 'The lease has not been renewed for {time}.',
-  during: 'for {time}',
+  during: 'for another {time}',
   during_lock: 'the lock stays taken',
   during_election: 'it stays the leader',
   afterwards: 'then',

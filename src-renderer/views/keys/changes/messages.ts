@@ -43,7 +43,7 @@ const en = {
   recreates: 'Your change would recreate it without a lease.',
   conflict:
     'The last transaction wrote nothing, because another client changed {keys}. Your changes are kept.',
-  failed: 'The last transaction wrote nothing: {error}',
+  failed: 'The last transaction wrote nothing. {error}',
   unknown:
     'It is unknown whether the marked changes were saved. Save again to find out; nothing is written twice.',
   mayBeSaved: 'Outcome unknown',
@@ -106,7 +106,7 @@ const zh: Translation<typeof en> = {
   removed: '该键已被删除，或其租约已过期。',
   recreates: '你的更改将重新创建该键，且不带租约。',
   conflict: '该事务未写入任何内容，因为其他客户端修改了 {keys}。你的更改已保留。',
-  failed: '该事务未写入任何内容：{error}',
+  failed: '该事务未写入任何内容。{error}',
   unknown: '无法确定标记的更改是否已保存。再次保存即可确认，不会重复写入。',
   mayBeSaved: '结果未知',
   limit_operations: '未写入任何内容，因为操作数超过了服务器的事务上限（--max-txn-ops）。',

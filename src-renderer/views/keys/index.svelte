@@ -57,6 +57,8 @@ let list: ListPane | undefined = $state();
 let pane: KeyPane | undefined = $state();
 
 const refusal = $derived(textOf(model.refusal));
+/** The shell shows the notice for a required login. */
+const shownOutage = $derived(outage !== 'login' && pages.loaded ? outage : null);
 const isKeyDenied = $derived(opened.key !== null && !access.canWrite(opened.key));
 
 function textOf(why: Refusal | null): string | null {
@@ -193,13 +195,12 @@ function leave(): void {
   {ondrop}
 >
   <KeysHead {model} {cluster} {actions} {refusal} />
-  <!-- The shell shows the notice for a required login. -->
-  {#if outage !== null && outage !== 'login' && pages.loaded}
+  {#if shownOutage !== null}
     <Notice
-      tone={outage === 'stopped' ? 'plain' : 'warn'}
-      testid="keys-{outage}"
-      action={outage === 'stale' ? toOverview : undefined}
-    >{w(outage)}</Notice>
+      tone={shownOutage === 'stopped' ? 'plain' : 'warn'}
+      testid="keys-{shownOutage}"
+      action={shownOutage === 'stale' ? toOverview : undefined}
+    >{w(shownOutage)}</Notice>
   {/if}
   {#if cluster.unreadable !== undefined}
     {@const { count, sample } = cluster.unreadable}
@@ -235,6 +236,7 @@ function leave(): void {
           isWritable={model.isWritable && !isKeyDenied}
           refusal={isKeyDenied ? textOf('denied') : refusal}
           restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
+          isOutageShown={shownOutage !== null}
           onedit={(key) => model.tabs.keep(key)}
           ondelete={(row) => model.delete(row)}
           onback={focusList}

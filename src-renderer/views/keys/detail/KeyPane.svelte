@@ -58,6 +58,8 @@ interface Props {
   refusal: string | null;
   /** The reason that restoring a past value is disabled, or null. */
   restoreRefusal: string | null;
+  /** Whether the view already warns that all its data may be outdated. */
+  isOutageShown: boolean;
   /** Called when the user starts to edit a key. */
   onedit: (key: Uint8Array) => void;
   ondelete: (detail: KeyDetail) => void;
@@ -76,6 +78,7 @@ const {
   isWritable,
   refusal,
   restoreRefusal,
+  isOutageShown,
   onedit,
   ondelete,
   onback,
@@ -335,7 +338,7 @@ function choose(next: ViewKind | 'auto'): void {
         {/snippet}
       </Notice>
     {/if}
-    {#if live.isOutdated && (detail !== null || isGone)}
+    {#if live.isOutdated && !isOutageShown && (detail !== null || isGone)}
       <Notice tone="warn" testid="key-outdated">{w('outdated')}</Notice>
     {/if}
     {#if detail !== null || isGone}

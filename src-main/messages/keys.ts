@@ -2,6 +2,11 @@
 import { defineMessages } from '#base/message.ts';
 
 export const keysMessage = defineMessages('keys', {
+  // services/keys/key-edit.ts
+  ttlWithLease: {
+    en: 'a key can have either a TTL or an existing lease, but not both',
+    zh: '键只能指定 TTL 或现有租约之一，不能同时指定',
+  },
   // services/keys/bulk
   alreadyUndone: { en: 'this operation has already been undone', zh: '此操作已经撤销' },
   nothingToResume: {

@@ -1,5 +1,6 @@
 /** Writes or deletes one key and records its previous state, so that the change can be undone. */
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
+import { keysMessage } from '#messages/keys.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
@@ -46,7 +47,7 @@ async function editWithNewLease(
   input: CallParsed<'keys.put'>,
   ttl: number,
 ): Promise<CallOutput<'keys.put'>> {
-  if (input.lease !== undefined) throw failure('InvalidArgument', 'ttl cannot be used with lease');
+  if (input.lease !== undefined) throw failure('InvalidArgument', keysMessage('ttlWithLease'));
   const { etcd } = cluster;
   const granted = await untracked(() => etcd.leaseGrant({ TTL: ttl, ID: 0n }));
   if (granted.error !== '') throw failure('FailedPrecondition', granted.error);

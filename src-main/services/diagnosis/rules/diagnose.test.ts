@@ -51,7 +51,7 @@ describe('diagnose with recordings of real etcd', () => {
     for (const index of [0, 1, 2]) {
       const seen = changed('a full database');
       const { id, name } = seen.members[index] as MemberObservations;
-      seen.alarms = seen.alarms.slice(0, 1).map((alarm) => ({ ...alarm, memberId: id }));
+      seen.alarms = [{ type: 'NOSPACE', memberId: id ?? '' }];
       const { findings } = diagnose(seen).diagnosis;
       expect(findings.map(({ evidence }) => evidence.threshold)).toEqual([100, 80, 80]);
       expect(findings[0]?.member).toBe(name);

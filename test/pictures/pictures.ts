@@ -43,13 +43,23 @@ test('keys and key-history', ownApp, async ({ page, company: _ }) => {
   await page.getByTestId('keys-search').fill('production logging');
   await page.getByTestId('keys-search').press('Enter');
   const row = (text: string) => page.getByTestId('key-row').filter({ hasText: text });
-  await row('eu-west-1/checkout/logging.yaml').dblclick();
   await row(KEYS.yaml).click();
-  await expect(page.getByTestId('key-value')).toContainText('discovery');
-  await take(page, 'keys', 720);
   await page.getByRole('tab', { name: 'History' }).click();
   await page.getByTestId('history-diff').waitFor();
   await take(page, 'key-history', 720);
+  for (const service of ['checkout', 'inventory', 'recommendation-engine']) {
+    const key = `/config/production/eu-west-1/${service}/logging.yaml`;
+    await row(key).click();
+    await expect(page.getByTestId('key-name')).toHaveText(key);
+    await page.getByRole('tab', { name: 'Value' }).click();
+    await page.getByTestId('key-edit').click();
+    await expect(page.getByTestId('draft-input')).toBeFocused();
+    await page.keyboard.press('Control+Home');
+    await page.keyboard.press('Shift+End');
+    await page.keyboard.insertText('level: trace');
+  }
+  await expect(page.getByTestId('changes-bar')).toContainText('3 unsaved changes');
+  await take(page, 'keys', 720);
 });
 
 test('watch', ownApp, async ({ page, company: _ }) => {

@@ -82,9 +82,9 @@ export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
     const walk = { stops: [] as Stop[], isRound: false };
     Object.assign(window, { walk });
     const seen = new Set<Element>();
-    const marks = (element: Element | null) => {
+    const marks = (element: Element | null, pseudo?: string) => {
       if (element === null) return false;
-      const { outlineStyle, outlineWidth, outlineColor } = getComputedStyle(element);
+      const { outlineStyle, outlineWidth, outlineColor } = getComputedStyle(element, pseudo);
       const isClear = /, 0\)$|transparent/.test(outlineColor);
       return outlineStyle !== 'none' && Number.parseFloat(outlineWidth) >= 1 && !isClear;
     };
@@ -106,9 +106,8 @@ export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
           (isField ? at.labels?.[0]?.textContent : undefined) ??
           at.textContent?.trim().slice(0, 40) ??
           '',
-        isMarked: marks(at) || marks(at.parentElement) || marks(row),
-        region:
-          at.closest('.title, .cluster-list, .nav, .main, .status')?.className.split(' ')[0] ?? '',
+        isMarked: marks(at) || marks(at, '::after') || marks(at.parentElement) || marks(row),
+        region: at.closest('.title, .cluster-list, .nav, .main')?.className.split(' ')[0] ?? '',
       });
     };
     document.addEventListener('focusin', note);

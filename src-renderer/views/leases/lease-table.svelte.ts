@@ -43,6 +43,8 @@ export class LeaseTable {
   /** The number of leases in the cluster. It exceeds the length of `items` if the list was truncated. */
   total = $state(0);
   loaded = $state(false);
+  /** Whether every lease has been read at some time, which ends the first load. */
+  hasReadAll = $state(false);
   query = $state('');
   readonly words = $derived(typedWords(this.query));
   /** The leases that the search of all keys has found, each with its matching key or ''. */
@@ -105,7 +107,8 @@ export class LeaseTable {
     this.loaded = true;
     this.clock.tick(nowMs);
     if (differs) this.#publish();
-    const { keysRead, living } = this.counts;
+    const { read, keysRead, living } = this.counts;
+    if (read === living) this.hasReadAll = true;
     // The keys arrive in batches, and even a held list must start in order.
     if (nowMs < this.#loadsUntilMs && keysRead > keysReadBefore) this.#releases += 1;
     if (keysRead === living || !this.withKeys) this.#loadsUntilMs = 0;

@@ -12,6 +12,9 @@ export interface Sentence {
 
 type Words = MessageLookup<typeof leasesMessages.en>;
 
+/** After the first load, fewer unread leases than this are read too quickly to show their progress. */
+const MIN_SHOWN_BACKLOG = 50;
+
 export function keysText(count: number, w: Words): string {
   return count === 0 ? w('keyNone') : w('keyCount', { n: count });
 }
@@ -33,7 +36,8 @@ export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
   if (table.clock.isPaused) return [...sentences, { text: w('statusPaused'), tone: 'warn' }];
   if (table.isPart) return [...sentences, { text: w('statusPart') }];
   if (stopped > 0) sentences.push({ text: w('statusStopped', { n: stopped }), tone: 'warn' });
-  if (read < living) sentences.push({ text: w('statusReading', { count: read, total: living }) });
+  const isLoading = living - read >= (table.hasReadAll ? MIN_SHOWN_BACKLOG : 1);
+  if (isLoading) sentences.push({ text: w('statusReading', { count: read, total: living }) });
   else if (renewing + kept === n) sentences.push({ text: w('statusRenewing', { n }) });
   return sentences;
 }

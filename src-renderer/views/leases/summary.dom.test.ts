@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { fakeApp } from '#testing/app.ts';
+import { LeaseTable } from './lease-table.svelte.ts';
+import { leasesMessages } from './messages.ts';
+import { leasesSummary } from './summary.ts';
+import { leaseChange, leaseRow } from './testing/rows.ts';
+
+test('shows the progress of the first load and of a large backlog, but not of one new lease', () => {
+  const w = fakeApp().i18n.messages(leasesMessages);
+  const table = new LeaseTable();
+  const progressAfter = (change: Parameters<typeof leaseChange>[0]) => {
+    table.take([leaseChange(change)], 0);
+    return leasesSummary(table, w).find(({ text }) => text.startsWith('Loading'))?.text;
+  };
+  const first = { reset: true, added: 'a b', rows: [leaseRow('a', 60)], total: 2 };
+  expect(progressAfter(first)).toBe('Loading: 1 of 2.');
+  expect(progressAfter({ rows: [leaseRow('b', 60)], total: 2 })).toBeUndefined();
+  expect(progressAfter({ added: 'c', total: 3 })).toBeUndefined();
+  const added = Array.from({ length: 60 }, (_, i) => `f${i}`).join(' ');
+  expect(progressAfter({ added, total: 63 })).toBe('Loading: 2 of 63.');
+});

@@ -325,3 +325,31 @@ test('a draft that was begun while its key was loading follows its text after th
   draft.type('6500');
   expect(draft.bytes).toEqual({ ok: true, bytes: utf8Encode('6500') });
 });
+
+/** Opens a key whose draft conflicts with another client's write. */
+async function conflicting() {
+  const keys = await opened('/port');
+  const draft = keys.begin('9090');
+  Object.assign(keys.stored, { value: '7070', modRevision: 8 });
+  await keys.model.browser.opened.update();
+  await until(() => draft.conflict);
+  return { ...keys, draft };
+}
+
+test.each(['change-rebase', 'merge-keep', 'conflict-discard'])(
+  'Undo brings back the unfinished merge that %s has discarded',
+  async (testid) => {
+    const { app, model, draft, click } = await conflicting();
+    const isInReview = testid === 'change-rebase';
+    const current = () => model.browser.editor.changed[0];
+    draft.startMerge();
+    flushSync(() => draft.merge?.model?.edit('9091', [{ from: 3, to: 4, insert: '1' }]));
+    if (isInReview) model.reviewChanges();
+    await click(testid);
+    expect(current()?.merge ?? null).toBeNull();
+    if (isInReview) await click('merges-restore');
+    else app.toasts.current?.action?.run();
+    expect([current()?.merge?.model?.text, current()?.baseModRevision]).toEqual(['9091', 7]);
+    expect(current()?.conflict?.theirs?.modRevision).toBe(8);
+  },
+);

@@ -48,6 +48,9 @@ const { stop, error, savedKeys } = $derived(review);
 const revealed = new SvelteSet<Draft>();
 /** The changes that were discarded here. The dialog offers their Undo itself, because it covers the toasts. */
 let discarded = $state.raw<readonly DraftRecord[]>([]);
+/** The drafts whose unfinished merge was discarded here, each with its earlier state. */
+let unmerged = $state.raw<readonly { draft: Draft; before: DraftRecord }[]>([]);
+const restorableMerges = $derived(unmerged.filter(({ draft }) => changed.includes(draft)));
 const obstacle = $derived(props.refusal ?? (review.isBlocked ? w('blocked') : null));
 const isDisabled = $derived(obstacle !== null || stop?.kind === 'overLimit');
 const hasDeletions = $derived(changed.some(({ change }) => change === 'delete'));
@@ -103,7 +106,7 @@ function open(draft: Draft): void {
 }
 
 function discard(draft: Draft): void {
-  discarded = [...discarded, draft.record()];
+  discarded = [...discarded, draft.undoRecord()];
   resolve(() => editor.discard(draft));
   if (editor.changed.length === 0) reportDiscarded(app, editor, discarded);
 }
@@ -111,6 +114,18 @@ function discard(draft: Draft): void {
 function restoreDiscarded(): void {
   editor.restore(discarded);
   discarded = [];
+}
+
+function keepMine(draft: Draft): void {
+  const before = draft.undoRecord();
+  if (before.merging !== undefined) unmerged = [...unmerged, { draft, before }];
+  resolve(() => draft.rebase());
+}
+
+function restoreMerges(): void {
+  const merges = restorableMerges;
+  for (const { draft } of merges) editor.discard(draft);
+  editor.restore(merges.map(({ before }) => before));
 }
 
 /** Changes a draft, which outdates the last error unless other conflicts remain. */
@@ -179,7 +194,7 @@ function resolve(action: () => void): void {
         onsave={() => void save([draft])}
         onopen={() => open(draft)}
         ondiscard={() => discard(draft)}
-        onrebase={() => resolve(() => draft.rebase())}
+        onrebase={() => keepMine(draft)}
       />
     {/each}
   </ul>
@@ -188,6 +203,16 @@ function resolve(action: () => void): void {
       {discardedText(app, discarded)}
       {#snippet action()}
         <Button size="sm" disabled={review.call.isRunning} testid="changes-restore" onclick={restoreDiscarded}>
+          {w('restoreDiscarded')}
+        </Button>
+      {/snippet}
+    </Notice>
+  {/if}
+  {#if restorableMerges.length > 0}
+    <Notice>
+      {w('mergeDiscarded', { n: restorableMerges.length })}
+      {#snippet action()}
+        <Button size="sm" disabled={review.call.isRunning} testid="merges-restore" onclick={restoreMerges}>
           {w('restoreDiscarded')}
         </Button>
       {/snippet}

@@ -5,9 +5,21 @@ import { keyChangesMessages } from './messages.ts';
 
 /** Discards drafts, and offers to bring back those that had changes. */
 export function discardWithUndo(app: AppContext, editor: Editor, drafts: readonly Draft[]): void {
-  const records = drafts.filter(({ isChanged }) => isChanged).map((draft) => draft.record());
+  const records = drafts.filter(({ isChanged }) => isChanged).map((draft) => draft.undoRecord());
   for (const draft of drafts) editor.discard(draft);
   if (records.length > 0) reportDiscarded(app, editor, records);
+}
+
+/** Closes a draft's merge without its result, and offers to bring it back if the user has worked on it. */
+export function discardMerge(app: AppContext, draft: Draft): void {
+  const { merge } = draft;
+  draft.merge = null;
+  if (!merge?.model?.hasWork) return;
+  const w = app.i18n.messages(keyChangesMessages);
+  const run = () => {
+    draft.merge = merge;
+  };
+  app.toasts.done(w('mergeDiscarded', { n: 1 }), { label: w('restoreDiscarded'), run });
 }
 
 /** Shows a toast whose Undo restores the discarded drafts. */

@@ -13,6 +13,10 @@ const en = {
   discardAll: 'Discard all',
   discarded: { one: 'Discarded 1 change.', other: 'Discarded {n} changes.' },
   discardedUnknown: 'Discarded the drafts. The cluster may already have some of their changes.',
+  mergeDiscarded: {
+    one: 'Discarded the unfinished merge.',
+    other: 'Discarded {n} unfinished merges.',
+  },
   restoreDiscarded: 'Undo',
   intro: {
     one: 'It is saved only if no other client has changed the key.',
@@ -84,6 +88,7 @@ const zh: Translation<typeof en> = {
   discardAll: '全部放弃',
   discarded: '已放弃 {n} 项更改。',
   discardedUnknown: '已放弃草稿。集群可能已包含其中的部分更改。',
+  mergeDiscarded: '已放弃 {n} 个未完成的合并。',
   restoreDiscarded: '撤销',
   intro: '更改在一个事务中保存，且仅当其他客户端未修改相关的键时才会写入。',
   saveOnly: '仅保存此项',

@@ -17,7 +17,7 @@ import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { type PaletteAction, registerAll, useApp, useMessages } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
-import { discardWithUndo } from '../changes/discard.ts';
+import { discardMerge, discardWithUndo } from '../changes/discard.ts';
 import { keyChangesMessages } from '../changes/messages.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
@@ -233,7 +233,7 @@ export function finishMerge(): boolean {
 /** Returns from a merge to the editor, with or without its result. */
 function leaveMerge(of: Draft, takesResult: boolean): void {
   if (takesResult) of.finishMerge();
-  else of.merge = null;
+  else discardMerge(app, of);
   focusEditor();
 }
 

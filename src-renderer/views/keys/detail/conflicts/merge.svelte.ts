@@ -21,6 +21,8 @@ export interface Decision {
 export class MergeModel {
   text = $state('');
   decisions = $state.raw<readonly Decision[]>([]);
+  /** Whether the user has chosen a side or edited the result. */
+  hasWork = false;
   /** Whether the result has zero lines. As a string, that is indistinguishable from one empty line. */
   #isEmpty = false;
 
@@ -49,6 +51,7 @@ export class MergeModel {
   choose(index: number, choice: Choice): void {
     const chosen = this.decisions[index];
     if (chosen === undefined) return;
+    this.hasWork = true;
     const lines = block(linesOf(chosen.chunk, choice));
     const shift = lines.length - (chosen.to - chosen.from);
     const whole = this.#isEmpty ? '' : `${this.text}\n`;
@@ -62,6 +65,7 @@ export class MergeModel {
 
   /** Applies manual edits to the result: shifts the offsets and marks each touched chunk as resolved. */
   edit(text: string, edits: readonly Edit[]): void {
+    this.hasWork = true;
     this.text = text;
     this.#isEmpty = false;
     this.decisions = this.decisions.map((decision) => {

@@ -63,6 +63,8 @@ export interface DraftRecord {
   lease?: string | undefined;
   deleteAt?: number | undefined;
   mayBeSaved?: true;
+  /** The unfinished merge. Only `undoRecord` includes it, so it is never stored. */
+  merging?: { merge: Merge; latest: Version | null };
 }
 
 /** Shorter single-line JSON is edited without indenting it. */
@@ -157,6 +159,8 @@ export class Draft {
     draft.oneLine = record.oneLine;
     draft.canBeOneLine ||= record.oneLine;
     draft.text = record.text;
+    draft.merge = record.merging?.merge ?? null;
+    draft.latest = record.merging?.latest ?? null;
     return draft;
   }
 
@@ -280,6 +284,12 @@ export class Draft {
     // A window that closes during a save never learns its outcome.
     if (this.mayBeSaved || this.save.kind === 'saving') record.mayBeSaved = true;
     return message === null ? record : { ...record, message };
+  }
+
+  /** Returns the record for an Undo, which also has the open merge if the user has worked on it. */
+  undoRecord(): DraftRecord {
+    const { merge, latest } = this;
+    return merge?.model?.hasWork ? { ...this.record(), merging: { merge, latest } } : this.record();
   }
 
   /** Resolves a conflict without saving: the next save replaces this version. */

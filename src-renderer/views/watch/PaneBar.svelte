@@ -85,7 +85,8 @@ function onkeydown(event: KeyboardEvent): void {
   />
   <span class="count num sm faint" data-testid="watch-count">{count}</span>
   <div class="hold sm" data-testid={isHeld ? 'watch-held' : undefined}>
-    <span class="t-{status.tone}" title={statusTitle} data-testid="watch-status">{status.text}</span>
+    <!-- A notice explains an interruption. -->
+    <span class="t-{status.tone}" class:sr-only={session.isInterrupted} title={statusTitle} data-testid="watch-status">{status.text}</span>
     {#if session.isOpen || isHeld}
       <Button
         icon={isHeld ? 'play' : 'pause'}

@@ -48,9 +48,11 @@ const w = useMessages(watchMessages);
       </Button>
     {/snippet}
   </Notice>
+{:else if session.isDenied}
+  <Notice tone="danger" testid="watch-failed">{w('denied')}</Notice>
 {:else if session.status === 'failed'}
   <Notice tone="danger" testid="watch-failed">
-    {session.isDenied ? w('denied') : w('failed', { error: localize(session.error) })}
+    {w('failed', { error: localize(session.error) })}
     {#snippet action()}
       <Button size="sm" onclick={() => session.restart()}>{w('restart')}</Button>
     {/snippet}

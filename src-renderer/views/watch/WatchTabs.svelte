@@ -57,7 +57,9 @@ function lastEventOf({ rate }: WatchSession): string[] {
     {/if}
     {#if status !== null}
       <span class="status t-{status.tone}" data-testid="watch-tab-status">
-        {#if isAlert(status)}<Icon name="alert" size={12} />{/if}{status.text}
+        {#if isAlert(status)}<Icon name="alert" size={12} />{/if}
+        <!-- The active watch explains an interruption in a notice. -->
+        <span class:sr-only={session.isInterrupted && session === board.active}>{status.text}</span>
       </span>
     {/if}
   {/snippet}

@@ -13,6 +13,7 @@ import EventCells from './events/EventCells.svelte';
 import WatchView from './index.svelte';
 import { watchMessages } from './messages.ts';
 import PaneBar from './PaneBar.svelte';
+import PaneNotices from './PaneNotices.svelte';
 import { sentenceOf } from './status.ts';
 import { Bench, event, events, opened, target, utf8 } from './testing/bench.ts';
 import WatchTabs from './WatchTabs.svelte';
@@ -138,4 +139,25 @@ test('Watch all keys is not offered to a user who cannot read all keys', async (
     .resolve({ name: 'app', roles: [], isRoot: false, permissions: [] });
   await until(() => view.querySelector('[data-testid=watch-all]') === null);
   expect((await find('watch-new')).classList).toContain('primary');
+});
+
+test('only the notice shows the failure of the active watch, and a denied one offers no resume', () => {
+  const bench = new Bench();
+  const board = bench.board();
+  const session = board.start(target('/a/'));
+  if (!session) throw new Error('The watch did not start.');
+  const tabs = renderInApp(WatchTabs, { board }).view;
+  const bar = renderInApp(PaneBar, { session, onlist: () => {} }).view;
+  const notices = renderInApp(PaneNotices, { session }).view;
+  const spokenInTab = () => textOf(tabs.querySelector('[data-testid=watch-tab-status] .sr-only'));
+  flushSync(() => bench.send({ kind: 'failed', error: 'reset' }));
+  expect(spokenInTab()).toBe('Failed');
+  expect(textOf(bar.querySelector('[data-testid=watch-status].sr-only'))).toBe('Failed');
+  expect(textOf(notices)).toBe('The watch failed: reset Resume the stream');
+  session.restart();
+  bench.send({ kind: 'failed', error: 'permission denied' });
+  expect(textOf(notices)).toBe(watchMessages.en.denied);
+  flushSync(() => board.start(target('/b/')));
+  expect(spokenInTab()).toBeUndefined();
+  expect(textOf(tabs)).toContain('Failed');
 });

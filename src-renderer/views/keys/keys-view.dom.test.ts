@@ -353,3 +353,13 @@ test.each(['change-rebase', 'merge-keep', 'conflict-discard'])(
     expect(current()?.conflict?.theirs?.modRevision).toBe(8);
   },
 );
+
+test('Merge… in the review focuses the first conflict, not the field that had the focus', async () => {
+  const { model, find, click } = await conflicting();
+  (await find('input')).focus();
+  flushSync(() => model.reviewChanges());
+  await click('change-open');
+  const block = await find('[data-testid=merge-block]');
+  await settled();
+  expect(block.contains(document.activeElement)).toBe(true);
+});

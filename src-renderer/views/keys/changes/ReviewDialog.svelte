@@ -101,6 +101,7 @@ function showFirstConflict(list: HTMLElement): void {
 function open(draft: Draft): void {
   onclose();
   draft.startMerge();
+  draft.isMergeFocusDue = draft.merge !== null;
   model.leave();
   model.tabs.keep(draft.key);
 }

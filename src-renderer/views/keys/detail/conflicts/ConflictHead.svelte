@@ -1,12 +1,35 @@
 <script lang="ts">
-import type { Snippet } from 'svelte';
+import { type Snippet, tick } from 'svelte';
+import { focusPart } from '#lib/lost-focus.ts';
+import type { Draft } from '../drafts/draft.svelte.ts';
 
-/** Names the conflict that is being resolved. The children are the buttons that leave it. */
-const { text, children }: { text: string; children: Snippet } = $props();
+interface Props {
+  draft: Draft;
+  /** Names the conflict that is being resolved. */
+  text: string;
+  /** Called once the heading has taken the focus, to move it on to a control. */
+  onenter?: (() => void) | undefined;
+  /** The buttons that leave the conflict. */
+  children: Snippet;
+}
+
+const { draft, text, onenter, children }: Props = $props();
+let heading: HTMLElement | undefined = $state();
+
+$effect(() => {
+  if (!draft.isMergeFocusDue) return;
+  draft.isMergeFocusDue = false;
+  // The dialog that has just closed first returns the focus to its opener.
+  void tick().then(() => {
+    if (!heading) return;
+    focusPart(heading);
+    onenter?.();
+  });
+});
 </script>
 
 <div class="head sm">
-  <h3 class="med"><span role="alert">{text}</span></h3>
+  <h3 bind:this={heading} class="med"><span role="alert">{text}</span></h3>
   <div class="buttons">{@render children()}</div>
 </div>
 

@@ -33,6 +33,7 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
 
 <div class="conflict" data-testid="key-conflict">
   <ConflictHead
+    {draft}
     text={theirs === null
       ? viewMessages('conflictGoneText')
       : viewMessages('conflictText', { revision: theirs.modRevision })}

@@ -100,7 +100,7 @@ function choose(index: number, choice: Choice): void {
 {/snippet}
 
 <div class="merge" data-testid="key-conflict">
-  <ConflictHead text={w('mergeText', { revision: theirs.modRevision })}>
+  <ConflictHead {draft} text={w('mergeText', { revision: theirs.modRevision })} onenter={nextConflict}>
     <Button size="sm" variant="quiet" testid="conflict-discard" onclick={ondiscard}>{viewMessages('takeTheirs')}</Button>
     <!-- It comes last, where a double click on the button that opened this pane ends. -->
     <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>

@@ -92,6 +92,8 @@ export class Draft {
   latest = $state.raw<Version | null>(null);
   /** The merge that the user has opened. It stays with its version even if the key changes again. */
   merge = $state.raw<Merge | null>(null);
+  /** Whether the merge takes the focus as soon as it is shown. */
+  isMergeFocusDue = $state(false);
   /** Null unless a protobuf message is edited as JSON. */
   message = $state.raw<DraftMessage | null>(null);
   mode = $state<DraftMode>('text');

@@ -143,14 +143,20 @@ export class SampleApplication implements Disposable {
   /** The marker is deleted together with the keys, so an interrupted removal can be repeated. */
   async #remove(): Promise<SampleRemoval> {
     const { etcd } = this.#cluster;
-    const leased = await new CompanyLeases(etcd, this.#company.holders).releaseAll();
+    const leases = new CompanyLeases(etcd, this.#company.holders);
+    const { edited: kept, expiring } = await leases.countEdited();
+    const leased = { removed: await leases.releaseAll(), kept, ...(expiring > 0 && { expiring }) };
     const { marker } = await readMarker(etcd);
-    if (marker === null) return { removed: leased, kept: 0 };
+    if (marker === null) return leased;
     const keys = new CompanyKeys(etcd, [marker.createRevision]);
     const { unedited, edited } = await keys.list(this.#company.keys);
     const deletions = [...unedited, marker].map(deleteUnchangedOp);
     const deleted = countDeleted((await etcd.txn({ success: grouped(deletions) })).responses);
-    return { removed: leased + deleted, kept: edited.length + deletions.length - deleted };
+    return {
+      ...leased,
+      removed: leased.removed + deleted,
+      kept: leased.kept + edited.length + deletions.length - deleted,
+    };
   }
 
   async #round(): Promise<void> {

@@ -66,6 +66,16 @@ export class CompanyLeases {
     return countDeleted(responses);
   }
 
+  /** Counts the holders' keys that another client has edited, and those of them that are still on the holder's lease. */
+  async countEdited(): Promise<{ edited: number; expiring: number }> {
+    const leases = await this.list();
+    const names = new Set(leases.flatMap((lease) => this.keysOf(lease).map(({ key }) => key)));
+    const found = await Promise.all([...names].map((name) => readKey(this.#etcd, name)));
+    const edited = found.filter((kv) => kv !== undefined && kv.version > 1);
+    const expiring = edited.filter((kv) => leases.some(({ id }) => id === kv?.lease));
+    return { edited: edited.length, expiring: expiring.length };
+  }
+
   /** Releases all of the company's leases, and returns the number of deleted keys. */
   async releaseAll(): Promise<number> {
     const counts = await Promise.all((await this.list()).map((lease) => this.release(lease)));

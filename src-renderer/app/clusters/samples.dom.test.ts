@@ -59,6 +59,17 @@ test('stopping reports the edited keys that were kept', async () => {
   expect(app.toasts.current?.text).toContain('kept 1 key that you changed');
 });
 
+test('stopping says how many of the kept keys expire with their lease', async () => {
+  const { app, fake, report, click } = setUp();
+  report({ state: 'running' });
+  fake.answer('sample.stop', () => ({ removed: 190, kept: 3, expiring: 1 }));
+  await click('sample-stop');
+  await settled();
+  expect(app.toasts.current?.text).toContain(
+    'kept 3 keys that you changed. 1 changed key is deleted when its lease expires.',
+  );
+});
+
 test('a failed start is reported, but a declined confirmation is not', async () => {
   const { app, fake, report, click } = setUp();
   report({ state: 'stopped' });

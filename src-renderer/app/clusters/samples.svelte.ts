@@ -9,6 +9,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SampleStatus } from '#contract/sample/sample.ts';
 import type { AppContext, Samples } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 
 type Host = Pick<AppContext, 'i18n' | 'toasts' | 'goTo'>;
@@ -51,10 +52,11 @@ export class SampleControls implements Samples {
   async stop(clusterId: string): Promise<void> {
     const removal = await this.#write('sample.stop', clusterId);
     if (removal === null) return;
-    const { removed, kept } = removal;
+    const { removed, kept, expiring = 0 } = removal;
     const w = this.#words;
+    const text = kept > 0 ? w('removedExcept', { n: kept }) : w('removed', { n: removed });
     this.#host.toasts.done(
-      kept > 0 ? w('removedExcept', { n: kept }) : w('removed', { n: removed }),
+      expiring > 0 ? joinSentences(text, w('expiring', { n: expiring })) : text,
     );
   }
 

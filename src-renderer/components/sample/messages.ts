@@ -14,6 +14,10 @@ const en = {
     one: 'Removed the sample application, and kept {n} key that you changed.',
     other: 'Removed the sample application, and kept {n} keys that you changed.',
   },
+  expiring: {
+    one: '{n} changed key is deleted when its lease expires.',
+    other: '{n} changed keys are deleted when their leases expire.',
+  },
   openStorage: 'Open Storage',
   paused_unavailable: 'The sample application is waiting for the cluster.',
   paused_readOnly: 'The sample application is paused, because the cluster is read-only.',
@@ -33,6 +37,7 @@ const zh: Translation<typeof en> = {
   remove: '删除示例应用的键',
   removed: '已删除示例应用的 {n} 个键。',
   removedExcept: '已移除示例应用，并保留了你改动过的 {n} 个键。',
+  expiring: '其中 {n} 个键会在租约过期时被删除。',
   openStorage: '打开“存储”',
   paused_unavailable: '示例应用正在等待集群恢复。',
   paused_readOnly: '集群为只读，示例应用已暂停。',

@@ -128,6 +128,7 @@ function sortable(column: SortColumn) {
 
 <div
   class="leases"
+  class:selecting={table.marked.size > 0}
   role="presentation"
   style:--lease-tracks={columns.tracks}
   bind:clientWidth={listPx}
@@ -218,6 +219,19 @@ function sortable(column: SortColumn) {
     align-items: center;
     column-gap: 12px;
     padding: 0 var(--gutter);
+  }
+  .leases :global(.lease-columns > .select) {
+    opacity: 0;
+  }
+  .selecting :global(.lease-columns > .select),
+  .leases :global(.lease-columns:hover > .select),
+  .leases :global(:focus-visible .active .select) {
+    opacity: 1;
+  }
+  @media (hover: none) {
+    .leases :global(.lease-columns > .select) {
+      opacity: 1;
+    }
   }
   .heads {
     height: 26px;

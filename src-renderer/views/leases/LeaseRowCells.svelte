@@ -44,7 +44,7 @@ const isGone = $derived(state === 'gone');
 </script>
 
 <div class="cells lease-columns" class:gone={isGone} class:apart={followsGroup} data-testid="lease-row" data-id={id}>
-  <span role="gridcell" class="check">
+  <span role="gridcell" class="select">
     <Checkbox
       checked={marked}
       disabled={isGone}
@@ -85,7 +85,7 @@ const isGone = $derived(state === 'gone');
   .apart {
     box-shadow: inset 0 1px var(--line-2);
   }
-  .check {
+  .select {
     display: flex;
   }
   .keys {

@@ -151,3 +151,11 @@ test('reports that a key attached after the preview stopped the revocation, afte
   await settled();
   expect(document.body.textContent).toMatch(/Revoking the lease.*More keys were attached/s);
 });
+
+test('the list enters its selecting state, which shows every checkbox, once a lease is selected', async () => {
+  const { page } = open({});
+  const list = await page.find('leases-list');
+  expect(list.closest('.selecting')).toBeNull();
+  flushSync(() => list.querySelector<HTMLElement>('input[type=checkbox]')?.click());
+  expect(list.closest('.selecting')).not.toBeNull();
+});

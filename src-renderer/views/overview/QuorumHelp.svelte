@@ -66,12 +66,14 @@ const columns: Columns<(typeof works)[number]> = [
           </h2></div>
           <ol class="steps">
             {#each steps as step, index (step.title)}
+              <!-- The view's primary action already starts a single node. -->
+              {@const startsSeveral = step.start.length > 1}
               <li class:now={index === 0}>
                 <h3>{step.title}</h3>
                 <p>{step.text}</p>
-                {#if step.start.length > 0 || step.logs}
+                {#if startsSeveral || step.logs}
                   <div class="do">
-                    {#if step.start.length > 0}
+                    {#if startsSeveral}
                       <Button
                         size="sm"
                         busy={step.start.some((node) => actions.running.has(node))}

@@ -30,8 +30,8 @@ test(
     ];
     await Promise.all(Array.from({ length: 40 }, (_, i) => add(i)).flat());
     await page.setViewportSize({ width: 1280, height: 600 });
-    // A new view must be added to the list.
-    await expect(page.getByTestId(/^nav-/)).toHaveCount(Object.keys(VIEW_STATES).length);
+    // A new view must be added to the list. Compare is in the sidebar only while it is open.
+    await expect(page.getByTestId(/^nav-/)).toHaveCount(Object.keys(VIEW_STATES).length - 1);
 
     const visits: { view: string; routed: Check[]; kept: Check[]; url: string }[] = [];
     for (const [view, state] of Object.entries(VIEW_STATES)) {

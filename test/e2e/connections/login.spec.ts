@@ -43,7 +43,7 @@ test(
     await expect(page.getByTestId('key-row')).toHaveText(/new.*typed/s);
 
     // A changed password opens the dialog without a click.
-    await page.getByTestId('keys-view').click({ position: { x: 5, y: 5 } });
+    await page.getByRole('heading', { name: 'Keys', exact: true }).click();
     await page.keyboard.press('x');
     await page.getByTestId('txn-value').fill('unfinished');
     asRoot('user', 'delete', 'somebody');

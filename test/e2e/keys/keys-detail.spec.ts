@@ -428,8 +428,12 @@ test(
     await expect(input).toBeFocused();
     await page.keyboard.press('ControlOrMeta+End');
     await page.keyboard.type('!');
-    const lastLine = input.getByText('line299');
-    await expect(lastLine).toBeInViewport();
+    await expect(input.getByText('line299')).toBeInViewport();
+    // Far from the cursor, and from the end, where the position depends on the pane's height.
+    const middleLine = input.getByText('line200');
+    await input.getByText('line290').hover();
+    await page.mouse.wheel(0, -1_750);
+    await expect(middleLine).toBeInViewport();
 
     // N would open New key, and O would leave the view.
     await page.getByTestId('keys-search').fill('/t/');
@@ -439,7 +443,7 @@ test(
     await goTo(page, 'overview');
     await goTo(page, 'keys');
     await page.getByTestId('key-tab').filter({ hasText: 'long' }).click();
-    await expect(lastLine).toBeInViewport();
+    await expect(middleLine).toBeInViewport();
     await page.keyboard.press('e');
     await page.keyboard.press('ControlOrMeta+z');
     await expect(page.getByTestId('changes-bar')).toContainText('1 unsaved change');

@@ -1,5 +1,6 @@
 <script lang="ts">
 import {
+  endingOf,
   foldersOf,
   type KeyRun,
   lastSegmentStart,
@@ -36,17 +37,20 @@ const UNBROKEN_CHARS = 28;
 
 const omitted = $derived(omittedLength(shown, prefix));
 const name = $derived(shown.slice(omitted));
-const runs = $derived.by(() => {
+const separator = $derived(separatorOf(shown));
+// A live list passes new arrays whenever a value changes. As strings they compare equal, so the name is not drawn again.
+const rivalsJson = $derived.by(() => {
   const folder = shown.slice(0, omitted);
-  const given = [...(visible ?? []), above ?? '', below ?? ''].map((key) =>
-    omitted > 0 && key.startsWith(folder) ? key.slice(omitted) : key,
-  );
-  return layoutKey(name, {
-    others: visible === undefined ? [...given, ...namesLike(name)] : given,
-    marks: marks.map(([from, to]) => [from - omitted, to - omitted]),
-    separator: separatorOf(shown),
-  });
+  const ending = endingOf(name);
+  const given = [...(visible ?? []), above ?? '', below ?? '']
+    .filter((key) => key.endsWith(ending))
+    .map((key) => (omitted > 0 && key.startsWith(folder) ? key.slice(omitted) : key));
+  return JSON.stringify(visible === undefined ? [...given, ...namesLike(name)] : given);
 });
+const marksJson = $derived(JSON.stringify(marks.map((span) => span.map((at) => at - omitted))));
+const runs = $derived(
+  layoutKey(name, { others: JSON.parse(rivalsJson), marks: JSON.parse(marksJson), separator }),
+);
 /** Most keys have nothing to mark, and a list renders thousands of them a second. */
 const isPlain = $derived(!/[\\ \u3000]/.test(shown));
 

@@ -197,11 +197,17 @@ test('storage and incident-quota', ownApp, async ({ page }) => {
     await addRemote(page, etcd.address, 'prod-eu-west-1');
     await goTo(page, 'storage');
     await collectSamples(page, 15);
-    // A faulty job rewrites its report in a loop.
+    // Faulty jobs rewrite their results in a loop.
+    const results = [
+      ...Array<string>(5).fill(KEYS.large),
+      ...Array<string>(2).fill('/orders/eu-west-1/indexes/open-orders-by-warehouse.json'),
+      '/routing/snapshots/eu-west-1/compiled-route-table.json',
+      '/tenants/usage/current-billing-period/totals-by-plan.json',
+    ];
     const report = (await etcd.client.get(KEYS.large)).kvs[0]?.value.toString() ?? '';
     const fillTo = async (share: number, pauseMs: number) => {
-      while ((await etcd.client.status()).dbSize < share * QUOTA_BYTES) {
-        await etcd.client.put(KEYS.large, report);
+      for (let i = 0; (await etcd.client.status()).dbSize < share * QUOTA_BYTES; i++) {
+        await etcd.client.put(results[i % results.length] ?? KEYS.large, report);
         await page.waitForTimeout(pauseMs);
       }
     };

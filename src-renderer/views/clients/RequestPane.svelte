@@ -50,7 +50,7 @@ let listPx = $state(0);
 let firstRow = $state(0);
 let rowCount = $state(0);
 let widths: ContentWidths | null = null;
-let widthsFilter: unknown;
+let widthsGeneration = 0;
 
 const clusterId = $derived(cluster.id);
 const { filter, isFiltered } = $derived(search);
@@ -64,7 +64,8 @@ const rendered = $derived.by(() => {
 const visible = $derived(rendered.flatMap(({ span }) => (span ? spanText(span) : [])));
 const content = $derived.by(() => {
   // Another filter shows other keys, so the columns start again.
-  if (filter !== widthsFilter) [widths, widthsFilter] = [null, filter];
+  if (requests.generation !== widthsGeneration) widths = null;
+  widthsGeneration = requests.generation;
   widths = widened(widths, {
     keys: visible,
     methods: rendered.map(({ method }) => method),

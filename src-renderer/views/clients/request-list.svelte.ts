@@ -17,6 +17,8 @@ export class RequestList {
   held = $state.raw<readonly RequestRow[] | null>(null);
   /** False until the first batch for the current filter has arrived. */
   isLoaded = $state(false);
+  /** Increases whenever all rows are replaced, as for a new filter. */
+  generation = $state(0);
 
   /** Returns a function that stops following. */
   follow(client: ContractClient, clusterId: string, filter: RequestFilter): () => void {
@@ -71,6 +73,7 @@ export class RequestList {
   /** Takes the recorded rows that every stream starts with. The first stream returns to the place of the last visit. */
   #replace(rows: readonly RequestRow[]): void {
     this.rows = rows.slice(-MAX_ROWS);
+    this.generation++;
     if (this.selected === null) this.selectedSeq = null;
     if (this.isLoaded || rows.length === 0) this.isScrolled = false;
     this.held = this.isScrolled || this.selected !== null ? [] : null;

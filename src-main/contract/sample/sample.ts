@@ -23,7 +23,7 @@ export type SampleStatus =
 
 export interface SampleRemoval {
   removed: number;
-  /** The number of its keys that were kept, because somebody else had edited or re-created them. */
+  /** The number of its keys that were kept, because another client had edited or re-created them. */
   kept: number;
   /** How many of the kept keys are still on one of its leases, and expire with it. Absent if there are none. */
   expiring?: number;

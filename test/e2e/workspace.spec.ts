@@ -25,6 +25,8 @@ test(
     await expect(page.getByTestId('clients-say')).toContainText('Requests are being recorded');
     const add = (i: number) => [
       client.put(`/app/item-${i}`, 'x'),
+      // Storage needs enough prefixes to scroll.
+      client.put(`/team-${i}/owner`, 'x'),
       client.grant(3_600),
       etcd3.role(`role-${i}`).create(),
     ];

@@ -16,6 +16,8 @@ export const MAX_BACKOFF_MS = 500;
  * below the usual 4 MiB limit of etcd clients.
  */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
+/** The HTTP/2 receive window. The default of 64 KiB limits a transfer to 64 KiB per round trip. */
+const WINDOW_BYTES = 16 * 1024 * 1024;
 
 export class Transport {
   readonly client: Client;
@@ -64,6 +66,7 @@ export class Transport {
         'grpc.max_reconnect_backoff_ms': MAX_BACKOFF_MS,
         'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
         'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
+        'grpc-node.flow_control_window': WINDOW_BYTES,
         // A private pool makes closing this client close its sockets.
         'grpc.use_local_subchannel_pool': 1,
         'grpc.service_config_disable_resolution': 1,

@@ -103,7 +103,7 @@ test.each([true, false])(
     task.run(fake.client, 'keys.goOn', { clusterId: 'c1', id: 'b1' }, { write: WRITE });
     if (isClosed) {
       close();
-      task.leave();
+      task.cancelUnlessWriting();
     }
     fake.lastStream('keys.goOn').end(failure());
     await settled();

@@ -102,7 +102,7 @@ export class Task<Name extends StreamName = StreamName> {
   }
 
   /** Call it when the task's dialog or view closes. It cancels a read, but a write continues and reports its failure. */
-  leave(): void {
+  cancelUnlessWriting(): void {
     if (!this.#isWrite) this.cancel();
   }
 

@@ -88,8 +88,8 @@ $effect(() => {
 });
 // The overview and fault streams follow the route.
 $effect(() => {
-  app.overview.follow(cluster?.id ?? null);
-  app.injected.follow(cluster);
+  app.overview.followCluster(cluster?.id ?? null);
+  app.injected.followCluster(cluster);
 });
 // The home route redirects as soon as the cluster list has loaded.
 $effect(() => app.redirectFromHome());
@@ -295,7 +295,7 @@ onMount(() => {
               {cluster}
               {view}
               overview={app.overview.current}
-              params={route.kind === 'cluster' ? route.params : app.router.placeOf(NO_CLUSTER, view)}
+              params={route.kind === 'cluster' ? route.params : app.router.paramsOf(NO_CLUSTER, view)}
             />
           {/key}
         {/if}

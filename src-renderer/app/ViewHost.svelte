@@ -36,7 +36,7 @@ setViewScope({
   get params() {
     return params;
   },
-  setPlace: (place, isStep) => app.setPlace(mounted.clusterId, mounted.view, place, isStep),
+  setRouteParams: (place, isStep) => app.setRouteParams(mounted.clusterId, mounted.view, place, isStep),
   keep: (name, make) => app.keep(mounted.clusterId, `${mounted.view}/${name}`, make),
 });
 

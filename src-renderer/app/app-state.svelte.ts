@@ -261,15 +261,15 @@ export class AppState implements AppContext {
     if (!isViewName(view)) return;
     const { route } = this.router;
     if (route.kind === 'cluster') this.router.toView(route.clusterId, view, params);
-    else if (view === 'notes') this.router.go({ kind: 'notes' });
+    else if (view === 'notes') this.router.navigate({ kind: 'notes' });
   }
 
   goTo(clusterId: string, view: string, params?: ViewParams): void {
     if (isViewName(view)) this.router.toView(clusterId, view, params);
   }
 
-  setPlace(clusterId: string, view: string, params: ViewParams, isStep: boolean): void {
-    if (isViewName(view)) this.router.setPlace(clusterId, view, params, isStep);
+  setRouteParams(clusterId: string, view: string, params: ViewParams, isStep: boolean): void {
+    if (isViewName(view)) this.router.setRouteParams(clusterId, view, params, isStep);
   }
 
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T {
@@ -335,8 +335,8 @@ export class AppState implements AppContext {
     const known = last === null ? null : this.clusters.byId(last.clusterId);
     if (last !== null && known === null && this.snapshotRestorer.mayOpen(last.clusterId)) return;
     const first = this.clusters.locals[0] ?? this.clusters.remotes[0] ?? this.clusters.list[0];
-    if (last !== null && known !== null) this.router.go(last);
-    else if (first === undefined) this.router.go({ kind: 'add' });
+    if (last !== null && known !== null) this.router.navigate(last);
+    else if (first === undefined) this.router.navigate({ kind: 'add' });
     else this.router.toView(first.id, 'overview');
   }
 
@@ -352,7 +352,7 @@ export class AppState implements AppContext {
   /** Opens the connection form with an address or other pasted text. */
   connectTo(text: string, name = ''): void {
     this.#address = { text, name };
-    this.router.go({ kind: 'connect', clusterId: null });
+    this.router.navigate({ kind: 'connect', clusterId: null });
   }
 
   /** Returns the text from `connectTo` and clears it. It may contain a password, so it is not passed in the URL. */
@@ -364,7 +364,7 @@ export class AppState implements AppContext {
 
   editConnection(clusterId: string, field?: 'metrics'): void {
     this.#field = field ?? null;
-    this.router.go({ kind: 'connect', clusterId });
+    this.router.navigate({ kind: 'connect', clusterId });
   }
 
   /** Returns the field from `editConnection` and clears it. */
@@ -406,7 +406,7 @@ export class AppState implements AppContext {
   closeSnapshot(clusterId: string): void {
     if (this.cluster?.id === clusterId) {
       const next = this.clusters.list.find(({ id }) => id !== clusterId);
-      if (next === undefined) this.router.go({ kind: 'add' });
+      if (next === undefined) this.router.navigate({ kind: 'add' });
       else this.goTo(next.id, 'overview');
     }
     void new Call().write({ action: 'snapshots.close', clusterId }, () =>
@@ -446,7 +446,7 @@ export class AppState implements AppContext {
     if (command.name === 'cluster' || command.name === 'stopCluster') {
       this.switchTo(command.clusterId);
       if (command.name === 'stopCluster') this.requestStop();
-    } else if (command.name === 'addCluster') this.router.go({ kind: 'add' });
+    } else if (command.name === 'addCluster') this.router.navigate({ kind: 'add' });
     else if (command.name === 'showSnapshot') this.goTo(command.clusterId, 'overview');
     else if (command.name === 'openSnapshot') this.openSnapshot();
     else if (command.name === 'find') this.find();

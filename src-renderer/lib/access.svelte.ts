@@ -4,8 +4,8 @@ import {
   contains,
   intersect,
   overlaps,
-  type ReadablePlace,
-  readablePlaces,
+  type ReadableRange,
+  readableRanges,
   spanOf,
   spansWith,
 } from '#contract/users/spans.ts';
@@ -36,8 +36,8 @@ export class UserAccess {
   );
 
   /** The prefixes, then the single keys, that the user can read. Empty if the user can read all keys, or none. */
-  readonly readable: readonly ReadablePlace[] = $derived(
-    this.canReadPrefix(ALL_KEYS) ? [] : readablePlaces(this.user?.permissions ?? []),
+  readonly readable: readonly ReadableRange[] = $derived(
+    this.canReadPrefix(ALL_KEYS) ? [] : readableRanges(this.user?.permissions ?? []),
   );
 
   canRead(key: Uint8Array): boolean {

@@ -34,29 +34,29 @@ export interface ConnectionText {
   notes: ConnectionNote[];
 }
 
-export function connectionText(form: ConnectionForm, reach: ClientSettings): ConnectionText {
-  const { tls, user } = reach;
+export function connectionText(form: ConnectionForm, settings: ClientSettings): ConnectionText {
+  const { tls, user } = settings;
   const isShell = form === 'etcdctl' || form === 'env';
   const notes: ConnectionNote[] = [];
   if ([tls?.ca, tls?.cert, tls?.key].some((pem) => pem != null && pem.kind !== 'file'))
     notes.push('pasted');
   if (tls?.serverName && isShell) notes.push('serverName');
   if (tls?.skipVerify && !isShell && form !== 'go') notes.push('verifies');
-  if (form === 'python' && reach.endpoints.length > 1) notes.push('oneEndpoint');
+  if (form === 'python' && settings.endpoints.length > 1) notes.push('oneEndpoint');
   if (user !== undefined) notes.push(isShell ? 'passwordAsked' : 'passwordVariable');
-  return { text: WRITERS[form](reach), notes };
+  return { text: WRITERS[form](settings), notes };
 }
 
-const WRITERS: Readonly<Record<ConnectionForm, (reach: ClientSettings) => string | ShellText>> = {
-  etcdctl: (reach) => inShell({ words: ['etcdctl', ...accessFlags(reach), 'endpoint', 'status'] }),
-  env: (reach) =>
+const WRITERS: Readonly<Record<ConnectionForm, (settings: ClientSettings) => string | ShellText>> = {
+  etcdctl: (settings) => inShell({ words: ['etcdctl', ...accessFlags(settings), 'endpoint', 'status'] }),
+  env: (settings) =>
     linesOf(
-      accessSettings(reach).map(([name, value]) => {
+      accessSettings(settings).map(([name, value]) => {
         const variable = `ETCDCTL_${name.toUpperCase().replaceAll('-', '_')}`;
         return (shell) => settingFor(shell, variable, value);
       }),
     ),
-  typescript: (reach) => program(['console.log(await client.maintenance.status());'], reach),
+  typescript: (settings) => program(['console.log(await client.maintenance.status());'], settings),
   go: toGo,
   python: toPython,
   java: toJava,

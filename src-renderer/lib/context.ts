@@ -81,8 +81,8 @@ export interface AppContext {
   navigate(view: string, params?: Readonly<Record<string, string>>): void;
   /** Goes to a view of any cluster. */
   goTo(clusterId: string, view: string, params?: Readonly<Record<string, string>>): void;
-  /** Puts the place within a view into the route, where it is kept for the next visit. `isStep` adds a history entry. */
-  setPlace(
+  /** Puts a view's search and selection into the route, where they are kept for the next visit. `isStep` adds a history entry. */
+  setRouteParams(
     clusterId: string,
     view: string,
     params: Readonly<Record<string, string>>,

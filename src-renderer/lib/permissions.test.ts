@@ -15,8 +15,8 @@ import {
 } from './permissions.ts';
 
 const none = new Uint8Array();
-const one = (right: Right, reach: RangeKind, key = '', end = ''): Permission =>
-  permissionFor(reach, utf8Encode(key), utf8Encode(end), right);
+const one = (right: Right, rangeKind: RangeKind, key = '', end = ''): Permission =>
+  permissionFor(rangeKind, utf8Encode(key), utf8Encode(end), right);
 
 const table: UserTable = {
   enabled: true,
@@ -45,8 +45,8 @@ const table: UserTable = {
 describe('permissions', () => {
   it.each(['one', 'prefix', 'from', 'range', 'all'] as const)(
     'of the kind "%s" are classified as that kind again',
-    (reach) => {
-      expect(rangeKindOf(one('read', reach, '/a', '/k'))).toBe(reach);
+    (rangeKind) => {
+      expect(rangeKindOf(one('read', rangeKind, '/a', '/k'))).toBe(rangeKind);
     },
   );
 

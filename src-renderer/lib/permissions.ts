@@ -3,8 +3,8 @@ import { type Right, ROOT } from '#contract/users/rights.ts';
 import {
   contains,
   overlaps,
-  type ReadablePlace,
-  readablePlaces,
+  type ReadableRange,
+  readableRanges,
   spanOf,
   spansWith,
   toSpan,
@@ -28,16 +28,16 @@ export function rangeKindOf({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEn
 
 /** Builds a permission from the form's values. This is the inverse of `rangeKindOf`. */
 export function permissionFor(
-  reach: RangeKind,
+  rangeKind: RangeKind,
   key: Uint8Array,
   end: Uint8Array,
   right: Right,
 ): Permission {
   const zero = Uint8Array.of(0);
-  if (reach === 'all') return { right, key: zero, rangeEnd: zero };
-  if (reach === 'from') return { right, key, rangeEnd: zero };
-  if (reach === 'prefix') return { right, key, rangeEnd: prefixRangeEnd(key) };
-  return { right, key, rangeEnd: reach === 'range' ? end : new Uint8Array() };
+  if (rangeKind === 'all') return { right, key: zero, rangeEnd: zero };
+  if (rangeKind === 'from') return { right, key, rangeEnd: zero };
+  if (rangeKind === 'prefix') return { right, key, rangeEnd: prefixRangeEnd(key) };
+  return { right, key, rangeEnd: rangeKind === 'range' ? end : new Uint8Array() };
 }
 
 export interface Granted {
@@ -57,9 +57,9 @@ export function grantedTo(name: string, { users, roles }: UserTable): Granted[] 
 }
 
 /** Returns the places that a user can read. The list is empty if the user can read every key. */
-export function readableBy(name: string, table: UserTable): ReadablePlace[] {
+export function readableBy(name: string, table: UserTable): ReadableRange[] {
   if (isRoot(name, table)) return [];
-  return readablePlaces(grantedTo(name, table).map(({ permission }) => permission));
+  return readableRanges(grantedTo(name, table).map(({ permission }) => permission));
 }
 
 /** Returns whether a user has the root role. */

@@ -19,7 +19,7 @@ export class FaultsStore {
   }
 
   /** Switches to another cluster. One without fault injection opens no stream. */
-  follow(cluster: ClusterSummary | null): void {
+  followCluster(cluster: ClusterSummary | null): void {
     const clusterId = cluster !== null && can(cluster, 'faults') ? cluster.id : null;
     if (clusterId === this.#clusterId) return;
     this.#task.reset();

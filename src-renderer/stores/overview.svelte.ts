@@ -30,7 +30,7 @@ export class OverviewStore {
   }
 
   /** Switches to another cluster. Null stops following. */
-  follow(clusterId: string | null): void {
+  followCluster(clusterId: string | null): void {
     if (clusterId === this.#clusterId) return;
     this.dispose();
     this.#clusterId = clusterId;

@@ -86,11 +86,11 @@ export interface RouterHost {
   removeEventListener(type: 'hashchange', listener: () => void): void;
 }
 
-/** Keeps the route in the URL's hash, and stores the last place for the next start. */
+/** Keeps the route in the URL's hash, and stores the last route for the next start. */
 export class Router {
   route = $state.raw<Route>({ kind: 'home' });
   /** The parameters that each view last reported, by cluster and view. */
-  readonly #places = new SvelteMap<string, ViewParams>();
+  readonly #viewParams = new SvelteMap<string, ViewParams>();
   readonly #host: RouterHost;
   readonly #storage: Pick<Storage, 'getItem' | 'setItem'>;
   readonly #onHashChange = () => this.#read();
@@ -102,13 +102,13 @@ export class Router {
     host.addEventListener('hashchange', this.#onHashChange);
   }
 
-  /** The last visited place, if any. */
+  /** The last visited route, if any. */
   get last(): Extract<Route, { kind: 'cluster' }> | null {
     const route = parseRoute(this.#storage.getItem(LAST_KEY) ?? '');
     return route.kind === 'cluster' ? route : null;
   }
 
-  go(route: Route): void {
+  navigate(route: Route): void {
     this.#host.location.hash = formatRoute(route);
     // hashchange fires asynchronously, but a click must take effect immediately.
     this.#read();
@@ -116,26 +116,26 @@ export class Router {
 
   /** Without parameters, the view opens where the user left it. */
   toView(clusterId: string, view: ViewName, params?: ViewParams): void {
-    this.go(this.routeTo(clusterId, view, params));
+    this.navigate(this.routeTo(clusterId, view, params));
   }
 
   routeTo(clusterId: string, view: ViewName, params?: ViewParams): Route {
     const { route } = this;
     const isShown =
       route.kind === 'cluster' && route.clusterId === clusterId && route.view === view;
-    // A view that is still loading has not reported its place yet.
-    const isLoading = isShown && !this.#places.has(`${clusterId}/${view}`);
-    const place = params ?? (isLoading ? route.params : this.placeOf(clusterId, view));
-    return { kind: 'cluster', clusterId, view, params: place };
+    // A view that is still loading has not reported its parameters yet.
+    const isLoading = isShown && !this.#viewParams.has(`${clusterId}/${view}`);
+    const target = params ?? (isLoading ? route.params : this.paramsOf(clusterId, view));
+    return { kind: 'cluster', clusterId, view, params: target };
   }
 
-  placeOf(clusterId: string, view: ViewName): ViewParams {
-    return this.#places.get(`${clusterId}/${view}`) ?? {};
+  paramsOf(clusterId: string, view: ViewName): ViewParams {
+    return this.#viewParams.get(`${clusterId}/${view}`) ?? {};
   }
 
-  /** Records the place within a view. With `isStep`, Back returns to the previous place. */
-  setPlace(clusterId: string, view: ViewName, params: ViewParams, isStep: boolean): void {
-    this.#places.set(`${clusterId}/${view}`, params);
+  /** Records a view's parameters. With `isStep`, Back returns to the previous ones. */
+  setRouteParams(clusterId: string, view: ViewName, params: ViewParams, isStep: boolean): void {
+    this.#viewParams.set(`${clusterId}/${view}`, params);
     const { route } = this;
     if (route.kind !== 'cluster' || route.clusterId !== clusterId) return;
     // The user may have navigated away, even if hashchange has not fired yet.
@@ -147,9 +147,9 @@ export class Router {
     this.#read();
   }
 
-  /** Forgets the places in a removed cluster, because a new cluster may get its id. */
+  /** Forgets the parameters of the views of a removed cluster, because a new cluster may get its id. */
   forget(clusterId: string): void {
-    for (const view of VIEWS) this.#places.delete(`${clusterId}/${view}`);
+    for (const view of VIEWS) this.#viewParams.delete(`${clusterId}/${view}`);
   }
 
   dispose(): void {
@@ -160,8 +160,8 @@ export class Router {
     const route = parseRoute(this.#host.location.hash);
     if (formatRoute(route) !== formatRoute(this.route)) this.route = route;
     if (route.kind !== 'cluster') return;
-    // The reported place is stored instead of the route, because a link may also start an action.
-    const params = untrack(() => storable(route.view, this.placeOf(route.clusterId, route.view)));
+    // The reported parameters are stored instead of the route, because a link may also start an action.
+    const params = untrack(() => storable(route.view, this.paramsOf(route.clusterId, route.view)));
     this.#storage.setItem(LAST_KEY, formatRoute({ ...route, params }));
   }
 }

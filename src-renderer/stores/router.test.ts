@@ -80,7 +80,7 @@ describe('Router', () => {
     const memory = new Memory();
     const router = new Router(new Host(), memory);
     router.toView('dev', view);
-    router.setPlace('dev', view, place, false);
+    router.setRouteParams('dev', view, place, false);
     expect(new Router(new Host(), memory).last?.params).toEqual(stored);
   });
 
@@ -88,8 +88,8 @@ describe('Router', () => {
     const host = new Host();
     const router = new Router(host, new Memory());
     router.toView('dev', 'keys');
-    router.setPlace('dev', 'keys', { search: 'a' }, false);
-    router.setPlace('dev', 'keys', { search: 'a', key: 'ab' }, true);
+    router.setRouteParams('dev', 'keys', { search: 'a' }, false);
+    router.setRouteParams('dev', 'keys', { search: 'a', key: 'ab' }, true);
     expect(host.replaced).toEqual(['#/c/dev/keys?search=a']);
     router.toView('prod', 'keys');
     expect(host.location.hash).toBe('#/c/prod/keys');
@@ -109,7 +109,7 @@ describe('Router', () => {
     const router = new Router(host, new Memory());
     router.toView('dev', 'keys');
     host.location.hash = '#/c/dev/watch';
-    router.setPlace('dev', 'keys', { search: 'late' }, false);
+    router.setRouteParams('dev', 'keys', { search: 'late' }, false);
     expect(host.location.hash).toBe('#/c/dev/watch');
   });
 });

@@ -49,23 +49,23 @@ describe('OverviewStore', () => {
   it('follows one cluster at a time', () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
-    store.follow('c1');
-    store.follow('c1');
+    store.followCluster('c1');
+    store.followCluster('c1');
     expect(fake.streams).toHaveLength(1);
     fake.lastStream('cluster.overview').push(led());
     expect(store.current?.leader).toBe('n1');
     const first = fake.streams[0];
-    store.follow('c2');
+    store.followCluster('c2');
     expect(first?.closed).toBe(true);
     expect(store.current).toBeNull();
-    store.follow(null);
+    store.followCluster(null);
     expect(fake.streams.every((stream) => stream.closed)).toBe(true);
   });
 
   it('counts keys immediately, then only after a new revision and throttled', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
-    store.follow('c1');
+    store.followCluster('c1');
     const stream = fake.lastStream('cluster.overview');
     stream.push(led());
     await vi.advanceTimersByTimeAsync(0);
@@ -85,7 +85,7 @@ describe('OverviewStore', () => {
   it('discards the counts when the user changes', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
-    store.follow('c1');
+    store.followCluster('c1');
     const stream = fake.lastStream('cluster.overview');
     stream.push(led());
     await vi.advanceTimersByTimeAsync(0);
@@ -105,7 +105,7 @@ describe('OverviewStore', () => {
   it('spends at most 2% of the time on slow counts, and counts again after the revision decreases', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
-    store.follow('c1');
+    store.followCluster('c1');
     const stream = fake.lastStream('cluster.overview');
     stream.push(led());
     await vi.advanceTimersByTimeAsync(200);
@@ -126,14 +126,14 @@ describe('OverviewStore', () => {
   it('does not count without a leader, and discards a late count of the previous cluster', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
-    store.follow('c1');
+    store.followCluster('c1');
     fake.lastStream('cluster.overview').push({ ...led(), leader: null });
     await vi.advanceTimersByTimeAsync(COUNT_KEYS_MS);
     expect(fake.calls).toEqual([]);
     fake.lastStream('cluster.overview').push(led());
     await vi.advanceTimersByTimeAsync(COUNT_KEYS_MS);
     const call = fake.lastCall('keys.count');
-    store.follow('c2');
+    store.followCluster('c2');
     expect(call.signal?.aborted).toBe(true);
     call.resolve({ count: 9, revision: 48 });
     await vi.advanceTimersByTimeAsync(0);
@@ -144,7 +144,7 @@ describe('OverviewStore', () => {
   it('counts again after a failed count', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
-    store.follow('c1');
+    store.followCluster('c1');
     const stream = fake.lastStream('cluster.overview');
     stream.push(led());
     await vi.advanceTimersByTimeAsync(0);
@@ -159,7 +159,7 @@ describe('OverviewStore', () => {
   it('reopens its stream after an error, but not for a removed cluster', () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
-    store.follow('c1');
+    store.followCluster('c1');
     fake.lastStream('cluster.overview').end(new ContractCallError('Internal', 'broke'));
     vi.advanceTimersByTime(5_000);
     expect(fake.streams).toHaveLength(2);

@@ -42,7 +42,7 @@ export function fakeApp(change: Partial<AppContext> = {}): AppContext {
     },
     navigate: ignore,
     goTo: ignore,
-    setPlace: ignore,
+    setRouteParams: ignore,
     connectClient: ignore,
     secureCluster: ignore,
     logIn: ignore,

@@ -10,7 +10,7 @@ export interface SimulatedKey {
   shiftKey: boolean;
 }
 
-type Place = Pick<SimulatedKey, 'key' | 'code' | 'keyCode'> & {
+type PhysicalKey = Pick<SimulatedKey, 'key' | 'code' | 'keyCode'> & {
   needs?: 'shift' | 'altGr';
 };
 
@@ -20,8 +20,8 @@ export interface Layout {
   /** What the keys 1 to 9 type without Shift. */
   digits: string;
   /** How to enter punctuation: by default, and on macOS where that differs. */
-  punctuation: Readonly<Record<string, Place>>;
-  onMac?: Readonly<Record<string, Place>>;
+  punctuation: Readonly<Record<string, PhysicalKey>>;
+  onMac?: Readonly<Record<string, PhysicalKey>>;
 }
 
 /** The three rows of letters, and `;` `,` `.` `/`, which are letters on other layouts. */
@@ -35,7 +35,7 @@ const CODES: Readonly<Record<string, string>> = {
 /** What Option and Shift type with these letters. It varies by layout, but is never ASCII. */
 const WITH_OPTION: Readonly<Record<string, string>> = { f: 'Ï', m: 'Â' };
 
-const at = (key: string, code: string, keyCode: number, needs?: Place['needs']): Place => ({
+const at = (key: string, code: string, keyCode: number, needs?: PhysicalKey['needs']): PhysicalKey => ({
   key,
   code,
   keyCode,
@@ -105,11 +105,11 @@ export const LAYOUTS = {
 export function keyEventFor(layout: Layout, keys: string, isMac: boolean): SimulatedKey {
   const parts = keys.split('+');
   const name = parts.pop() ?? '';
-  const { needs, ...place } = (isMac ? layout.onMac?.[name] : undefined) ?? placeOf(layout, name);
+  const { needs, ...physical } = (isMac ? layout.onMac?.[name] : undefined) ?? physicalKeyOf(layout, name);
   const [mod, alt, shift] = [parts.includes('mod'), parts.includes('alt'), parts.includes('shift')];
-  const cased = shift && name.length === 1 ? place.key.toUpperCase() : place.key;
+  const cased = shift && name.length === 1 ? physical.key.toUpperCase() : physical.key;
   return {
-    ...place,
+    ...physical,
     key: (isMac && alt ? WITH_OPTION[name] : undefined) ?? cased,
     ctrlKey: !isMac && (mod || needs === 'altGr'),
     metaKey: isMac && mod,
@@ -118,7 +118,7 @@ export function keyEventFor(layout: Layout, keys: string, isMac: boolean): Simul
   };
 }
 
-function placeOf({ letters, digits, punctuation }: Layout, name: string): Place {
+function physicalKeyOf({ letters, digits, punctuation }: Layout, name: string): PhysicalKey {
   const keyCode = name.toUpperCase().charCodeAt(0);
   if (/^\d$/.test(name)) return at(digits.charAt(Number(name) - 1), `Digit${name}`, keyCode);
   if (/^[a-z]$/.test(name)) {

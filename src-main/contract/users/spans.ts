@@ -4,13 +4,13 @@ import { compareBytes, equalBytes, prefixRangeEnd } from '../bytes.ts';
 import type { Permission } from './users.ts';
 
 /** A single key, or all keys that start with `key`. */
-export interface KeyPlace {
+export interface KeyOrPrefix {
   key: Uint8Array;
   isPrefix: boolean;
 }
 
 /** `rangeEnd` is set for a permission on a range, of which `key` is only the start. */
-export interface ReadablePlace extends KeyPlace {
+export interface ReadableRange extends KeyOrPrefix {
   rangeEnd?: Uint8Array;
 }
 
@@ -32,7 +32,7 @@ export function toSpan(key: Uint8Array, rangeEnd: Uint8Array): Span {
   return { start, end };
 }
 
-export function spanOf({ key, isPrefix }: KeyPlace): Span {
+export function spanOf({ key, isPrefix }: KeyOrPrefix): Span {
   return toSpan(key, isPrefix ? prefixRangeEnd(key) : new Uint8Array());
 }
 
@@ -82,19 +82,19 @@ export function overlaps(spans: readonly Span[], wanted: Span): boolean {
 }
 
 /** Returns places that can be read in full: one for each permission, prefixes first, without nested ones. Empty if all keys can be read. */
-export function readablePlaces(permissions: readonly Permission[]): ReadablePlace[] {
+export function readableRanges(permissions: readonly Permission[]): ReadableRange[] {
   const spans = spansWith(permissions, 'read');
   if (contains(spans, { start: FIRST_KEY, end: null })) return [];
-  const places = permissions
+  const ranges = permissions
     .filter(({ right }) => right !== 'write')
-    .map(({ key, rangeEnd }): ReadablePlace => {
+    .map(({ key, rangeEnd }): ReadableRange => {
       const isPrefix = contains(spans, spanOf({ key, isPrefix: true }));
       const isRange = rangeEnd.length > 0 && !equalBytes(rangeEnd, prefixRangeEnd(key));
       return { key, isPrefix, ...(isRange && { rangeEnd }) };
     })
     .sort((a, b) => Number(b.isPrefix) - Number(a.isPrefix) || compareBytes(a.key, b.key));
-  return places.filter((place, i) => {
-    const span = place.rangeEnd ? toSpan(place.key, place.rangeEnd) : spanOf(place);
-    return !contains(places.slice(0, i).map(spanOf), span) && place.key.length > 0;
+  return ranges.filter((range, i) => {
+    const span = range.rangeEnd ? toSpan(range.key, range.rangeEnd) : spanOf(range);
+    return !contains(ranges.slice(0, i).map(spanOf), span) && range.key.length > 0;
   });
 }

@@ -16,7 +16,7 @@ const first = $derived(app.clusters.locals[0] ?? app.clusters.remotes[0] ?? null
       {t('palette.switch', { name: clusterLabel(first, app.i18n) })}
     </Button>
   {:else}
-    <Button variant="primary" icon="plus" onclick={() => app.router.go({ kind: 'add' })}>
+    <Button variant="primary" icon="plus" onclick={() => app.router.navigate({ kind: 'add' })}>
       {t('app.addCluster')}
     </Button>
   {/if}

@@ -84,7 +84,7 @@ function reveal(entry: HTMLElement): void {
       size="sm"
       label={t('app.addCluster')}
       testid="add-cluster"
-      onclick={() => app.router.go({ kind: 'add' })}
+      onclick={() => app.router.navigate({ kind: 'add' })}
     />
   </div>
   <ul>

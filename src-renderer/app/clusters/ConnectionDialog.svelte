@@ -31,7 +31,7 @@ let user = $state('');
 let files = $state.raw<Readonly<Record<string, string>>>({});
 
 const open = $derived(app.dialog === 'connect');
-const reach = $derived.by(() => {
+const clientSettings = $derived.by(() => {
   const { certificates } = cluster;
   if (users.length === 0) return cluster;
   const client = files[user];
@@ -47,7 +47,7 @@ const forms = $derived([
 ]);
 /** The tab that was chosen for another cluster may not exist for this one. */
 const form = $derived(forms.includes(chosen) ? chosen : 'etcdctl');
-const copied = $derived(form === 'compose' ? null : connectionText(form, reach));
+const copied = $derived(form === 'compose' ? null : connectionText(form, clientSettings));
 
 // This dialog opens after a change of the client host, to show the settings for a container.
 $effect(() => {
@@ -123,7 +123,7 @@ async function certify(isWanted: boolean): Promise<void> {
     {/if}
     {#if copied === null}
       <ComposePanel
-        cluster={reach}
+        cluster={clientSettings}
         hasAuthentication={users.length > 0}
         onchange={() => {
           app.dialog = 'clientHost';
@@ -134,7 +134,7 @@ async function certify(isWanted: boolean): Promise<void> {
     {:else}
       <CommandLine command={copied.text} label={w('copySettings')} testid="connection-code" />
     {/if}
-    {#if reach.via !== undefined}<p class="xs faint">{t(`common.via_${reach.via}`)}</p>{/if}
+    {#if clientSettings.via !== undefined}<p class="xs faint">{t(`common.via_${clientSettings.via}`)}</p>{/if}
     {#each copied?.notes ?? [] as note (note)}<p class="xs faint">{w(`note_${note}`)}</p>{/each}
   </div>
   {#snippet footer()}

@@ -69,7 +69,7 @@ async function remove(): Promise<void> {
   // The home route could redirect to the removed cluster, which may still be in the list.
   const { locals, remotes } = app.clusters;
   const next = [...locals, ...remotes].find((other) => other.id !== id);
-  if (next === undefined) app.router.go({ kind: 'add' });
+  if (next === undefined) app.router.navigate({ kind: 'add' });
   else app.router.toView(next.id, 'overview');
 }
 </script>

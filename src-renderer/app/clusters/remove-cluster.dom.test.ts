@@ -47,13 +47,13 @@ test('the dialog does not report "none" for what it cannot count', async () => {
 test('a cluster that replaces one with the same id in one update inherits no state', () => {
   const { fake, app, list } = openWindow();
   const old = app.keep('dev', 'keys', () => ({ dispose: vi.fn() }));
-  app.setPlace('dev', 'leases', { id: '1f' }, false);
+  app.setRouteParams('dev', 'leases', { id: '1f' }, false);
   app.browserData.setFolder('dev', '/a');
   const next = { ...cluster, storageId: 'dev@02' };
   fake.lastStream('clusters.follow').push([next]);
   expect(app.keptOf('dev', 'keys')).toBeUndefined();
   list(next);
   expect(old.dispose).toHaveBeenCalledOnce();
-  expect([app.router.placeOf('dev', 'leases'), app.dialog]).toEqual([{}, null]);
+  expect([app.router.paramsOf('dev', 'leases'), app.dialog]).toEqual([{}, null]);
   expect(app.workspace.of(next).getItem('raftdeck.folder.dev')).toBeNull();
 });

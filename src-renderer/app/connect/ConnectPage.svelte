@@ -108,7 +108,7 @@ async function load(id: string): Promise<void> {
 }
 
 function leave(): void {
-  if (clusterId === null) app.router.go({ kind: 'add' });
+  if (clusterId === null) app.router.navigate({ kind: 'add' });
   else app.router.toView(clusterId, 'overview');
 }
 

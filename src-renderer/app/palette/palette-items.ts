@@ -172,7 +172,7 @@ function clusterItems(app: AppState): PaletteItem[] {
       label: app.i18n.t('app.addCluster'),
       icon: 'plus',
       detail: '',
-      run: () => app.router.go({ kind: 'add' }),
+      run: () => app.router.navigate({ kind: 'add' }),
     },
     {
       id: 'open-snapshot',

@@ -73,8 +73,8 @@ export interface WriteDialogCase {
 const cluster = summary();
 const clusterId = cluster.id;
 const ignore = (): void => {};
-const common = { clusterId, reach: cluster, ondone: ignore, onclose: ignore };
-const place = { cluster, dataDir: null };
+const common = { clusterId, clientSettings: cluster, ondone: ignore, onclose: ignore };
+const commandTarget = { cluster, dataDir: null };
 const key = utf8Encode('/a');
 const DETAIL: KeyDetail = {
   key,
@@ -168,7 +168,7 @@ function createDialog(fake: FakeClient, lease = ''): Rendered {
   const form = new CreateForm(fake.client, clusterId, '/a', lease);
   const editor = new Editor(fake.client, clusterId);
   const handlers = { oncollected: ignore, oncreated: ignore, onopen: ignore };
-  return renderInApp(CreateDialog, { ...common, ...handlers, form, editor, place });
+  return renderInApp(CreateDialog, { ...common, ...handlers, form, editor, commandTarget });
 }
 
 const KEY_DIALOGS: readonly WriteDialogCase[] = [
@@ -232,7 +232,7 @@ const KEY_DIALOGS: readonly WriteDialogCase[] = [
     submit(fake) {
       const scope = { kind: 'keys' as const, keys: [key] };
       const model = new BulkModel(fake.client, clusterId, { scope, kind: 'delete', from: '/' });
-      const dialog = renderInApp(BulkDialog, { ...common, model, place });
+      const dialog = renderInApp(BulkDialog, { ...common, model, commandTarget });
       preview(fake, 'keys.bulkCheck', {
         changes: 1,
         replaces: 0,
@@ -253,7 +253,7 @@ const KEY_DIALOGS: readonly WriteDialogCase[] = [
       await run.take(new File([], 'keys.json'));
       const counts = { adds: 1, changes: 0, conflicts: 0, same: 0, kept: 0, faultCount: 0 };
       preview(fake, 'keys.importCheck', { ...counts, file: null, read: 1, faults: [] });
-      return submitted(renderInApp(ImportDialog, { ...common, run, place }), 'import-run');
+      return submitted(renderInApp(ImportDialog, { ...common, run, commandTarget }), 'import-run');
     },
   },
   {

@@ -2,7 +2,7 @@
 <script lang="ts">
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { storePrefixOf, touchedPrefix } from '#contract/kubernetes/store.ts';
-import type { KeyPlace } from '#contract/users/spans.ts';
+import type { KeyOrPrefix } from '#contract/users/spans.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import Notice from '../Notice.svelte';
@@ -11,7 +11,7 @@ import { kubernetesMessages } from './kubernetes-messages.ts';
 interface Props {
   /** Defaults to the view's cluster. */
   cluster?: ClusterSummary | null | undefined;
-  places: readonly KeyPlace[];
+  places: readonly KeyOrPrefix[];
 }
 
 const { cluster: target, places }: Props = $props();

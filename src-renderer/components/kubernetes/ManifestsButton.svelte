@@ -4,7 +4,7 @@ import { type ContractClient, errorText } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import { touchedPrefix } from '#contract/kubernetes/store.ts';
-import type { KeyPlace } from '#contract/users/spans.ts';
+import type { KeyOrPrefix } from '#contract/users/spans.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import Button from '../controls/Button.svelte';
 import { kubernetesMessages } from './kubernetes-messages.ts';
@@ -14,21 +14,21 @@ interface Props {
   client: ContractClient;
   /** Defaults to the view's cluster. */
   cluster?: ClusterSummary | undefined;
-  place: KeyPlace;
+  target: KeyOrPrefix;
   revision: number;
   /** Returns the keys to export if they are only a part of `place`, or null if there are too many to list. */
   keys?: (() => Promise<Uint8Array[] | null>) | undefined;
   size?: 'md' | 'sm' | undefined;
 }
 
-const { client, cluster, place, revision, keys, size }: Props = $props();
+const { client, cluster, target, revision, keys, size }: Props = $props();
 const app = useApp();
 const w = useMessages(kubernetesMessages);
 
 /** Fixed on click, so that the dialog keeps its subject while the view changes. */
 let opened = $state.raw<{ scope: ManifestScope; revision?: number } | null>(null);
 const source = $derived(cluster ?? app.cluster);
-const affected = $derived(place.isPrefix ? { prefix: place.key } : { keys: [place.key] });
+const affected = $derived(target.isPrefix ? { prefix: target.key } : { keys: [target.key] });
 
 async function open(): Promise<void> {
   try {
@@ -39,7 +39,7 @@ async function open(): Promise<void> {
     }
     opened =
       listed === undefined
-        ? { scope: { kind: 'prefix', prefix: place.key }, revision }
+        ? { scope: { kind: 'prefix', prefix: target.key }, revision }
         : { scope: { kind: 'keys', keys: listed.map((key) => ({ key, revision })) } };
   } catch (error) {
     app.toasts.failed(errorText(error));
@@ -49,7 +49,7 @@ async function open(): Promise<void> {
 
 {#if source !== null && touchedPrefix(source, affected) !== null}
   <Button variant="primary" {size} haspopup="dialog" testid="manifests-open" onclick={() => void open()}>
-    {w(place.isPrefix ? 'open' : 'openOne')}
+    {w(target.isPrefix ? 'open' : 'openOne')}
   </Button>
   {#if opened !== null}
     <div><ManifestsDialog {client} cluster={source} {...opened} onclose={() => (opened = null)} /></div>

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { onDestroy, type Snippet } from 'svelte';
 import { errorText } from '#api/client.ts';
-import type { KeyPlace } from '#contract/users/spans.ts';
+import type { KeyOrPrefix } from '#contract/users/spans.ts';
 import type { ShellText } from '#lib/code/command.ts';
-import { type CommandPlace, undoCommand } from '#lib/code/raftdeck.ts';
+import { type CommandTarget, undoCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import CommandButton from '../commands/CommandButton.svelte';
@@ -26,9 +26,9 @@ interface Props {
   checkFailed: (error: string) => string;
   /** If true, Enter also runs the change after its preview. */
   isSmall?: boolean;
-  place: CommandPlace;
+  commandTarget: CommandTarget;
   /** The keys and prefixes that the change writes. */
-  places: readonly KeyPlace[];
+  places: readonly KeyOrPrefix[];
   verb: OutcomeVerb;
   onclose: () => void;
   /** The form and the preview. */
@@ -47,7 +47,7 @@ const {
   progressText,
   checkFailed,
   isSmall = false,
-  place,
+  commandTarget,
   places,
   verb,
   onclose,
@@ -108,7 +108,7 @@ function submit(event: SubmitEvent): void {
     {:else if isOver}
       {#if run.undoAction === 'undo' && run.progress !== null}
         <div class="grow">
-          <CommandButton command={undoCommand(place, run.progress.id)} label={w('undoAsCode')} testid="{name}-undo-code" />
+          <CommandButton command={undoCommand(commandTarget, run.progress.id)} label={w('undoAsCode')} testid="{name}-undo-code" />
         </div>
       {/if}
       {#if run.undoAction !== null}

@@ -169,7 +169,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
 
   /** Cancels the preview. A running change is followed to its end, so that its failure is reported. */
   dispose(): void {
-    this.task.leave();
+    this.task.cancelUnlessWriting();
   }
 
   /** Closes the current stream, discards the preview and enters `phase`. */

@@ -118,7 +118,7 @@ export class OperationsModel {
 
   dispose(): void {
     this.#list.cancel();
-    this.#resumed.leave();
+    this.#resumed.cancelUnlessWriting();
   }
 
   async #call(action: 'keys.bulkCancel' | 'keys.putAway', id: string): Promise<void> {

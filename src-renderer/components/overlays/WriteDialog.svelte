@@ -2,7 +2,7 @@
 // A dialog that changes a cluster. It names the cluster, so that nobody writes to production by mistake.
 import type { ComponentProps } from 'svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { KeyPlace } from '#contract/users/spans.ts';
+import type { KeyOrPrefix } from '#contract/users/spans.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import ExactText from '../ExactText.svelte';
@@ -17,7 +17,7 @@ interface Props extends Omit<ComponentProps<typeof Dialog>, 'subject'> {
   /** The cluster that is changed, if it is not the view's. */
   cluster?: ClusterSummary | undefined;
   /** The keys and prefixes that are changed. An empty prefix means that they can be anywhere. */
-  places?: readonly KeyPlace[] | undefined;
+  places?: readonly KeyOrPrefix[] | undefined;
 }
 
 const { cluster, places = [], children, ...dialog }: Props = $props();

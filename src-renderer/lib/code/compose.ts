@@ -11,9 +11,9 @@ import { pemFiles } from './pem-files.ts';
 
 const CERTIFICATES = '/run/etcd';
 
-export function toCompose(reach: ClientSettings, host: ClientHost): string {
-  const endpoints = reach.endpoints.map((url) => advertisedUrl(host, url)).join();
-  const { ca, cert } = pemFiles(reach);
+export function toCompose(settings: ClientSettings, host: ClientHost): string {
+  const endpoints = settings.endpoints.map((url) => advertisedUrl(host, url)).join();
+  const { ca, cert } = pemFiles(settings);
   // The client certificate of a local or test cluster has its key in the same file.
   const files = [
     { source: ca, target: `${CERTIFICATES}/ca.pem`, names: ['CACERT'] },
@@ -22,7 +22,7 @@ export function toCompose(reach: ClientSettings, host: ClientHost): string {
   const environment = [
     `ETCD_ENDPOINTS: ${quoted(endpoints)}`,
     ...files.flatMap(({ target, names }) => names.map((name) => `ETCD_${name}: ${target}`)),
-    ...(reach.user === undefined ? [] : [`ETCD_USER: ${quoted(reach.user)}`]),
+    ...(settings.user === undefined ? [] : [`ETCD_USER: ${quoted(settings.user)}`]),
   ];
   const volumes = files.flatMap(({ source, target }) => [
     '- type: bind',

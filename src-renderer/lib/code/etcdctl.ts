@@ -18,27 +18,27 @@ interface TxnInput {
 }
 
 /** Returns an etcdctl command with text arguments, such as `lease grant 60`. */
-export function etcdctl(reach: ClientSettings, ...words: readonly string[]): ShellText {
-  return inShell({ words: [...program(reach), ...words] });
+export function etcdctl(settings: ClientSettings, ...words: readonly string[]): ShellText {
+  return inShell({ words: [...program(settings), ...words] });
 }
 
 /** Returns an etcdctl command on one lease. A negative ID follows `--`, because it would be read as a flag. */
 export function leaseCommand(
-  reach: ClientSettings,
+  settings: ClientSettings,
   id: string,
   ...words: readonly string[]
 ): ShellText {
-  return etcdctl(reach, 'lease', ...words, ...operands(formatLeaseId(id)));
+  return etcdctl(settings, 'lease', ...words, ...operands(formatLeaseId(id)));
 }
 
 /** Returns the program and its connection flags. http:// is omitted because it is the default. */
-function program(reach: ClientSettings): string[] {
-  const endpoints = reach.endpoints.map((endpoint) => endpoint.replace(/^http:\/\//, ''));
-  return ['etcdctl', ...accessFlags({ ...reach, endpoints })];
+function program(settings: ClientSettings): string[] {
+  const endpoints = settings.endpoints.map((endpoint) => endpoint.replace(/^http:\/\//, ''));
+  return ['etcdctl', ...accessFlags({ ...settings, endpoints })];
 }
 
-export function accessFlags(reach: ClientSettings): string[] {
-  return accessSettings(reach).map(([name, value]) =>
+export function accessFlags(settings: ClientSettings): string[] {
+  return accessSettings(settings).map(([name, value]) =>
     value === 'true' ? `--${name}` : `--${name}=${value}`,
   );
 }
@@ -46,17 +46,17 @@ export function accessFlags(reach: ClientSettings): string[] {
 /**
  * Returns the connection settings, whose names are the same for flags and variables. etcdctl prompts for the password.
  */
-export function accessSettings(reach: ClientSettings): [name: string, value: string][] {
-  const { ca, cert, key } = pemFiles(reach);
-  const settings: [string, string | undefined][] = [
-    ['endpoints', reach.endpoints.join(',')],
+export function accessSettings(settings: ClientSettings): [name: string, value: string][] {
+  const { ca, cert, key } = pemFiles(settings);
+  const entries: [string, string | undefined][] = [
+    ['endpoints', settings.endpoints.join(',')],
     ['cacert', ca],
     ['cert', cert],
     ['key', key],
-    ['insecure-skip-tls-verify', reach.tls?.skipVerify ? 'true' : undefined],
-    ['user', reach.user],
+    ['insecure-skip-tls-verify', settings.tls?.skipVerify ? 'true' : undefined],
+    ['user', settings.user],
   ];
-  return settings.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
+  return entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
 }
 
 /** Prepends `--` if an operand could be mistaken for a flag. */
@@ -66,49 +66,49 @@ export function operands(...words: readonly string[]): string[] {
 
 /** Returns the command that compacts the history below a revision. `isPhysical` waits until it is removed from disk. */
 export function compactCommand(
-  reach: ClientSettings,
+  settings: ClientSettings,
   revision: number,
   isPhysical: boolean,
 ): ShellText {
-  return etcdctl(reach, 'compact', ...(isPhysical ? ['--physical'] : []), `${revision}`);
+  return etcdctl(settings, 'compact', ...(isPhysical ? ['--physical'] : []), `${revision}`);
 }
 
 /**
  * Returns the etcdctl command for an action. Keys and values that cannot be arguments go through standard input, where
  * strings can hold any byte.
  */
-export function toEtcdctl(action: KeyAction, reach: ClientSettings): ShellText {
-  if (action.kind === 'watch') return watchCommand(invocationOf(action), reach);
-  if (action.kind !== 'txn') return invocationCommand(invocationOf(action), reach);
+export function toEtcdctl(action: KeyAction, settings: ClientSettings): ShellText {
+  if (action.kind === 'watch') return watchCommand(invocationOf(action), settings);
+  if (action.kind !== 'txn') return invocationCommand(invocationOf(action), settings);
   const { compare, success, failure } = action;
   return txnCommand(
     { compare, success: success.map(invocationOf), failure: failure.map(invocationOf) },
-    reach,
+    settings,
   );
 }
 
-export function invocationCommand(invocation: Invocation, reach: ClientSettings): ShellText {
+export function invocationCommand(invocation: Invocation, settings: ClientSettings): ShellText {
   const { words, args } = invocation;
   const dashes = args.some(startsWithDash) ? ['--'] : [];
-  const plain = { words: [...program(reach), ...words, ...dashes, ...args] };
-  if (!['get', 'put', 'del'].includes(words[0] ?? '')) return firstPossible([plain], reach);
-  const asTxn = txnVariant({ compare: [], success: [invocation], failure: [] }, reach);
-  return firstPossible([plain, asTxn], reach);
+  const plain = { words: [...program(settings), ...words, ...dashes, ...args] };
+  if (!['get', 'put', 'del'].includes(words[0] ?? '')) return firstPossible([plain], settings);
+  const asTxn = txnVariant({ compare: [], success: [invocation], failure: [] }, settings);
+  return firstPossible([plain, asTxn], settings);
 }
 
-export function txnCommand(txn: TxnInput, reach: ClientSettings): ShellText {
-  return firstPossible([txnVariant(txn, reach)], reach);
+export function txnCommand(txn: TxnInput, settings: ClientSettings): ShellText {
+  return firstPossible([txnVariant(txn, settings)], settings);
 }
 
 /** `etcdctl watch` runs the words after `--` as a program, so `--` cannot protect a key that starts with a dash. */
-export function watchCommand({ words, args }: Invocation, reach: ClientSettings): ShellText {
-  const begin = program(reach);
+export function watchCommand({ words, args }: Invocation, settings: ClientSettings): ShellText {
+  const begin = program(settings);
   if (args.some(startsWithDash)) {
     const [key = '', rangeEnd] = args;
     const end = rangeEnd && { ETCDCTL_WATCH_RANGE_END: rangeEnd };
     return firstPossible(
       [{ words: [...begin, ...words], env: { ETCDCTL_WATCH_KEY: key, ...end } }],
-      reach,
+      settings,
     );
   }
   const line = [...words, ...args.map(goQuote)].join(' ');
@@ -116,11 +116,11 @@ export function watchCommand({ words, args }: Invocation, reach: ClientSettings)
     { words: [...begin, ...words, ...args] },
     { words: [...begin, 'watch', '-i'], input: [line], readsOn: true },
   ];
-  return firstPossible(variants, reach);
+  return firstPossible(variants, settings);
 }
 
-function firstPossible(variants: readonly Command[], reach: ClientSettings): ShellText {
-  const password = reach.user === undefined ? undefined : 'ETCDCTL_PASSWORD';
+function firstPossible(variants: readonly Command[], settings: ClientSettings): ShellText {
+  const password = settings.user === undefined ? undefined : 'ETCDCTL_PASSWORD';
   return (shell) => {
     for (const variant of variants) {
       const text = commandFor(shell, { ...variant, needs: variant.input && password });
@@ -130,8 +130,8 @@ function firstPossible(variants: readonly Command[], reach: ClientSettings): She
   };
 }
 
-function txnVariant(txn: TxnInput, reach: ClientSettings): Command {
-  return { words: [...program(reach), 'txn'], input: txnLines(txn) };
+function txnVariant(txn: TxnInput, settings: ClientSettings): Command {
+  return { words: [...program(settings), 'txn'], input: txnLines(txn) };
 }
 
 function invocationOf(action: Exclude<KeyAction, Transaction>): Invocation {

@@ -9,9 +9,9 @@ function quoted(text: string): string {
 }
 
 /** For etcd's own client, go.etcd.io/etcd/client/v3. */
-export function toGo(reach: ClientSettings): string {
-  const { endpoints, tls, user } = reach;
-  const { ca, cert, key } = pemFiles(reach);
+export function toGo(settings: ClientSettings): string {
+  const { endpoints, tls, user } = settings;
+  const { ca, cert, key } = pemFiles(settings);
   const isTls = tls !== undefined || endpoints.some(hasTlsScheme);
   const info: [string, string][] = [];
   if (ca !== undefined) info.push(['TrustedCAFile', quoted(ca)]);
@@ -58,9 +58,9 @@ function fieldsOfGo(fields: readonly [name: string, value: string][]): string {
 }
 
 /** For python-etcd3. */
-export function toPython(reach: ClientSettings): string {
-  const { endpoints, tls, user } = reach;
-  const { ca, cert, key } = pemFiles(reach);
+export function toPython(settings: ClientSettings): string {
+  const { endpoints, tls, user } = settings;
+  const { ca, cert, key } = pemFiles(settings);
   const { hostname, port } = new URL(withScheme(endpoints[0] ?? ''));
   const lines = [
     `    host=${quoted(hostname.replace(/^\[|\]$/g, ''))},`,
@@ -89,10 +89,10 @@ function withScheme(endpoint: string): string {
 }
 
 /** For jetcd-core, io.etcd. */
-export function toJava(reach: ClientSettings): string {
-  const { ca, cert, key } = pemFiles(reach);
-  const { tls, user } = reach;
-  const endpoints = reach.endpoints.map((endpoint) => quoted(withScheme(endpoint)));
+export function toJava(settings: ClientSettings): string {
+  const { ca, cert, key } = pemFiles(settings);
+  const { tls, user } = settings;
+  const endpoints = settings.endpoints.map((endpoint) => quoted(withScheme(endpoint)));
   const options = [`.endpoints(${endpoints.join(', ')})`];
   const isTls = tls !== undefined || endpoints.some((endpoint) => endpoint.startsWith('"https:'));
   const file = (path: string) => `new File(${quoted(path)})`;

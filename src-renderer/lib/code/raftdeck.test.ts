@@ -10,7 +10,7 @@ import { toHex, utf8Encode } from '../bytes.ts';
 import type { ShellText } from './command.ts';
 import { changeCommand, exportCommand, importCommand, undoCommand } from './raftdeck.ts';
 
-const place = { cluster: { id: 'dev', kind: 'local' as const, name: 'Dev 1' }, dataDir: null };
+const target = { cluster: { id: 'dev', kind: 'local' as const, name: 'Dev 1' }, dataDir: null };
 const folder = { kind: 'prefix' as const, prefix: utf8Encode("/it's/") };
 
 /** Returns the arguments that the shell passes when the line is pasted. */
@@ -69,7 +69,7 @@ it('a copied move command preserves random scopes and key names through bash and
   for (let i = 0; i < 90; i++) {
     const scope = (scopes[i % 3] as () => BulkScope)();
     const action = { kind: 'move', from: some(), to: some(), replace: i % 2 === 0 } as const;
-    const { operands, flags } = await read(changeCommand(place, scope, action));
+    const { operands, flags } = await read(changeCommand(target, scope, action));
     expect(partsOf(scopeOf(operands, flags))).toEqual(partsOf(scope));
     expect(toHex(parseArgument(flags.to ?? '', flags))).toBe(toHex(action.to));
     if (flags.from !== undefined)
@@ -81,16 +81,16 @@ it('a copied move command preserves random scopes and key names through bash and
 it('copied delete, undo, export and import commands contain only the necessary flags', () => {
   const lines: [ShellText, string][] = [
     [
-      changeCommand(place, folder, { kind: 'delete' }),
+      changeCommand(target, folder, { kind: 'delete' }),
       `delete --cluster dev --prefix '/it'\\''s/'`,
     ],
-    [undoCommand(place, 'b12'), 'undo --cluster dev b12'],
+    [undoCommand(target, 'b12'), 'undo --cluster dev b12'],
     [
-      exportCommand(place, { kind: 'prefix', prefix: new Uint8Array() }, 'keys.yaml', 7),
+      exportCommand(target, { kind: 'prefix', prefix: new Uint8Array() }, 'keys.yaml', 7),
       'export --cluster dev --all --rev 7 --output keys.yaml',
     ],
     [
-      importCommand(place, 'a.jsonl', {
+      importCommand(target, 'a.jsonl', {
         overwrite: true,
         except: [utf8Encode('/ü')],
         format: 'etcdctl',

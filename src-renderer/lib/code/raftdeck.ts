@@ -10,7 +10,7 @@ import { operands } from './etcdctl.ts';
 import { rangesOf } from './reads.ts';
 
 /** The cluster and data folder that a command runs against. */
-export interface CommandPlace {
+export interface CommandTarget {
   cluster: { id: string; kind: ClusterKind; name: string; snapshot?: { path: string } | undefined };
   /** Null for the default data folder. */
   dataDir: string | null;
@@ -33,43 +33,43 @@ export interface ImportRule {
 type KeysWord = string | Uint8Array;
 
 export function changeCommand(
-  place: CommandPlace,
+  target: CommandTarget,
   scope: BulkScope,
   action: BulkAction,
 ): ShellText {
   const lease = action.kind === 'lease' ? [action.lease ?? 'none'] : [];
   const options = [...scopeWords(scope), ...renameWords(scope, action)];
-  return keysCommand(place, action.kind, options, [...lease, ...keysOf(scope)]);
+  return keysCommand(target, action.kind, options, [...lease, ...keysOf(scope)]);
 }
 
 /** Returns the command that creates a key on a new lease, and never overwrites one. */
 export function createCommand(
-  place: CommandPlace,
+  target: CommandTarget,
   key: Uint8Array,
   value: Uint8Array,
   ttlSeconds: number,
 ): ShellText {
-  return keysCommand(place, 'put', ['--ttl', `${ttlSeconds}`, '--if-rev', '0'], [key, value]);
+  return keysCommand(target, 'put', ['--ttl', `${ttlSeconds}`, '--if-rev', '0'], [key, value]);
 }
 
-export function undoCommand(place: CommandPlace, id: string): ShellText {
-  return keysCommand(place, 'undo', [], [id]);
+export function undoCommand(target: CommandTarget, id: string): ShellText {
+  return keysCommand(target, 'undo', [], [id]);
 }
 
 /** Returns the export command. A null `revision` exports the current state. */
 export function exportCommand(
-  place: CommandPlace,
+  target: CommandTarget,
   scope: BulkScope,
   file: string,
   revision: number | null,
 ): ShellText {
   const at = revision === null ? [] : ['--rev', `${revision}`];
   const options = [...scopeWords(scope), ...at, '--output', file];
-  return keysCommand(place, 'export', options, keysOf(scope));
+  return keysCommand(target, 'export', options, keysOf(scope));
 }
 
 export function importCommand(
-  place: CommandPlace,
+  target: CommandTarget,
   file: string,
   { overwrite, except, format, encoding, to, skipFaults }: ImportRule,
 ): ShellText {
@@ -81,11 +81,11 @@ export function importCommand(
     ...(overwrite ? ['--overwrite'] : []),
     ...except.flatMap((key) => ['--except', key]),
   ];
-  return keysCommand(place, 'import', options, [file]);
+  return keysCommand(target, 'import', options, [file]);
 }
 
 function keysCommand(
-  { cluster, dataDir }: CommandPlace,
+  { cluster, dataDir }: CommandTarget,
   verb: string,
   options: readonly KeysWord[],
   rest: readonly KeysWord[],

@@ -9,10 +9,10 @@ export function rangesOf(scope: BulkScope): readonly BulkRange[] {
 }
 
 /** Returns the etcdctl commands that read all keys of a scope. */
-export function readsInShell(scope: BulkScope, reach: ClientSettings): ShellText {
+export function readsInShell(scope: BulkScope, settings: ClientSettings): ShellText {
   const ranges = rangesOf(scope).map(({ prefix: key, rangeEnd }) =>
-    toEtcdctl({ kind: 'get', key, prefix: rangeEnd === undefined, rangeEnd }, reach),
+    toEtcdctl({ kind: 'get', key, prefix: rangeEnd === undefined, rangeEnd }, settings),
   );
   const keys = scope.kind === 'prefix' ? [] : scope.keys;
-  return linesOf([...ranges, ...keys.map((key) => toEtcdctl({ kind: 'get', key }, reach))]);
+  return linesOf([...ranges, ...keys.map((key) => toEtcdctl({ kind: 'get', key }, settings))]);
 }

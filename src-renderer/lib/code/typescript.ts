@@ -8,18 +8,18 @@ const TARGETS = { mod: 'Mod', create: 'Create', version: 'Version', value: 'Valu
 const OPERATORS = { '=': '==', '!=': '!=', '<': '<', '>': '>' } as const;
 
 /** Returns a runnable program that performs the action with the npm package etcd3. */
-export function toTypeScript(action: KeyAction, reach: ClientSettings): string {
+export function toTypeScript(action: KeyAction, settings: ClientSettings): string {
   // A watch runs until the user stops the program.
-  return program(body(action), reach, { closes: action.kind !== 'watch' });
+  return program(body(action), settings, { closes: action.kind !== 'watch' });
 }
 
 /** Wraps lines that use `client` in the imports and client setup. */
 export function program(
   lines: readonly string[],
-  reach: ClientSettings,
+  settings: ClientSettings,
   { closes = true, imports = [] }: { closes?: boolean; imports?: readonly string[] } = {},
 ): string {
-  const options = optionsOf(reach);
+  const options = optionsOf(settings);
   const head = [
     ...imports,
     ...(options.some((line) => line.includes('readFileSync('))
@@ -34,9 +34,9 @@ export function program(
   return [...head, ...lines, ...(closes ? ['client.close();'] : []), ''].join('\n');
 }
 
-function optionsOf(reach: ClientSettings): string[] {
-  const { ca, cert, key } = pemFiles(reach);
-  const { tls, user, endpoints } = reach;
+function optionsOf(settings: ClientSettings): string[] {
+  const { ca, cert, key } = pemFiles(settings);
+  const { tls, user, endpoints } = settings;
   const hosts = endpoints.map((endpoint) => quoted(withScheme(endpoint))).join(', ');
   const files = { rootCertificate: ca, privateKey: key, certChain: cert };
   const credentials = Object.entries(files).flatMap(([name, path]) =>

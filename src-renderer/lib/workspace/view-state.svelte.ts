@@ -8,7 +8,7 @@ import { ScrollPosition } from './scroll-position.ts';
 /** The view that a component is part of. */
 interface ViewScope {
   readonly params: ViewParams;
-  setPlace(params: ViewParams, isStep: boolean): void;
+  setRouteParams(params: ViewParams, isStep: boolean): void;
   keep<T extends RetainedState>(name: string, make: () => T): T;
 }
 
@@ -49,43 +49,43 @@ export function useScroll(name: string): ScrollPosition {
   return useKept(`scroll ${name}`, () => new ScrollPosition());
 }
 
-type Place = Readonly<Record<string, string | null | undefined>>;
+type RouteState = Readonly<Record<string, string | null | undefined>>;
 
-interface PlaceBinding {
+interface RouteBinding {
   /** Returns the current search and selection. Empty values are left out of the route. */
-  read(): Place;
-  /** Shows a place. It is called immediately, and then for Back, Forward and links. */
-  go(params: ViewParams): void;
+  read(): RouteState;
+  /** Shows the search and selection of a route. It is called immediately, and then for Back, Forward and links. */
+  apply(params: ViewParams): void;
   /** A change to one of these parameters adds a history entry, so only the user may cause it. */
   steps?: readonly string[];
 }
 
 /** Keeps a view's search and selection in the route. A view calls it once. */
-export function usePlace({ read, go, steps = [] }: PlaceBinding): void {
+export function useRouteParams({ read, apply, steps = [] }: RouteBinding): void {
   const scope = getContext<ViewScope>(SCOPE);
   let route = untrack(() => scope.params);
   /** Null after the route has moved the view, which must not add a history entry. */
   let reported: ViewParams | null = null;
-  untrack(() => go(route));
+  untrack(() => apply(route));
 
   $effect(() => {
     const { params } = scope;
     if (params !== route && !isSame(params, reported)) {
       reported = null;
-      untrack(() => go(params));
+      untrack(() => apply(params));
     }
     route = params;
-    const place = withoutEmpty(read());
-    if (isSame(place, reported)) return;
-    const isStep = steps.some((name) => reported !== null && place[name] !== reported[name]);
-    reported = place;
-    untrack(() => scope.setPlace(place, isStep));
+    const current = withoutEmpty(read());
+    if (isSame(current, reported)) return;
+    const isStep = steps.some((name) => reported !== null && current[name] !== reported[name]);
+    reported = current;
+    untrack(() => scope.setRouteParams(current, isStep));
   });
 }
 
-function withoutEmpty(place: Place): ViewParams {
+function withoutEmpty(state: RouteState): ViewParams {
   const params: Record<string, string> = {};
-  for (const [name, value] of Object.entries(place)) if (value) params[name] = value;
+  for (const [name, value] of Object.entries(state)) if (value) params[name] = value;
   return params;
 }
 

@@ -35,11 +35,11 @@ interface Props {
   prefix: Uint8Array | undefined;
   client: ContractClient;
   clusterId: string;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   onclose: () => void;
 }
 
-const { row, prefix, client, clusterId, reach, onclose }: Props = $props();
+const { row, prefix, client, clusterId, clientSettings, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(clientsMessages);
 
@@ -47,7 +47,7 @@ const loaded = new Latest(() => client.call('clients.messages', { clusterId, seq
 const messages = $derived(loaded.value);
 const request = $derived(messages?.request ?? null);
 const command = $derived(
-  request && !messages?.isRequestCut ? requestCommand(row.method, request, reach) : null,
+  request && !messages?.isRequestCut ? requestCommand(row.method, request, clientSettings) : null,
 );
 let revealed = $state.raw<RequestRow | null>(null);
 

@@ -94,7 +94,7 @@ const { shown: columns, tracks } = $derived(
   }),
 );
 
-$effect(() => requests.follow(client, clusterId, filter, search.foldsRenewals));
+$effect(() => requests.followRequests(client, clusterId, filter, search.foldsRenewals));
 
 /** The button disappears, so the list takes the focus. */
 function show(one: Hidden): void {
@@ -190,7 +190,7 @@ function resume(): void {
     {/snippet}
     {#snippet detail()}
       {#if requests.selected}
-        <RequestDetail row={requests.selected} prefix={filter.prefix} {client} {clusterId} reach={cluster} onclose={resume} />
+        <RequestDetail row={requests.selected} prefix={filter.prefix} {client} {clusterId} clientSettings={cluster} onclose={resume} />
       {/if}
     {/snippet}
   </StreamList>

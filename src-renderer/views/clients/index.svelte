@@ -11,7 +11,7 @@ import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { keepFields, usePlace } from '#lib/workspace/view-state.svelte.ts';
+import { keepFields, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import ClientNav from './ClientNav.svelte';
 import ClientPanel from './ClientPanel.svelte';
 import { sharedNames } from './client-names.ts';
@@ -35,10 +35,10 @@ const requests = new RequestList();
 const search = new RequestSearch();
 keepFields('requests', requests, ['isScrolled']);
 keepFields('search', search, ['hidden', 'foldsRenewals']);
-usePlace({
+useRouteParams({
   read: () => ({ ...search.params, request: requests.selectedSeq?.toString() }),
-  go: (params) => {
-    search.go(params);
+  apply: (params) => {
+    search.applyParams(params);
     requests.select(params.request === undefined ? null : Number(params.request));
   },
   steps: ['client'],

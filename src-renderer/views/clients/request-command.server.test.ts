@@ -60,19 +60,19 @@ describe.skipIf(!has('etcdctl'))('the command of a request', () => {
   });
 
   it('names a negative lease as the Leases view does', async () => {
-    const reach = { endpoints: [member.clientUrl] };
+    const settings = { endpoints: [member.clientUrl] };
     const id = 'fffffffffffff544';
-    const sent = await sentBy(leaseCommand(reach, id, 'revoke')('bash') ?? 'false');
+    const sent = await sentBy(leaseCommand(settings, id, 'revoke')('bash') ?? 'false');
     expect(sent).toEqual({ method: 'LeaseRevoke', request: { ID: id } });
   });
 
   it('is absent if etcdctl would send something else', () => {
     const key = Uint8Array.of(97);
-    const reach = { endpoints: [] };
-    expect(requestCommand('Txn', { compare: [{ key, range_end: key }] }, reach)).toBeNull();
-    expect(requestCommand('Txn', { success: [{ request_txn: {} }] }, reach)).toBeNull();
+    const settings = { endpoints: [] };
+    expect(requestCommand('Txn', { compare: [{ key, range_end: key }] }, settings)).toBeNull();
+    expect(requestCommand('Txn', { success: [{ request_txn: {} }] }, settings)).toBeNull();
     expect(
-      requestCommand('Watch', { create_request: { key, filters: ['NOPUT'] } }, reach),
+      requestCommand('Watch', { create_request: { key, filters: ['NOPUT'] } }, settings),
     ).toBeNull();
   });
 });

@@ -73,17 +73,17 @@ const SUBCOMMANDS: Readonly<Record<string, readonly [words: string, ...fields: s
 export function requestCommand(
   method: string,
   request: Fields,
-  reach: ClientSettings,
+  settings: ClientSettings,
 ): ShellText | null {
-  if (method === 'Txn') return txnOf(request, reach);
+  if (method === 'Txn') return txnOf(request, settings);
   if (method === 'Watch') {
     const create = fieldsIn(request, 'create_request');
     // These two affect only how the events are transported.
     const watch = create && onRange('watch', create, WATCH_FLAGS, ['watch_id', 'fragment']);
-    return watch && watchCommand(watch, reach);
+    return watch && watchCommand(watch, settings);
   }
   const invocation = keyInvocation(method, request) ?? otherInvocation(method, request);
-  return invocation && invocationCommand(invocation, reach);
+  return invocation && invocationCommand(invocation, settings);
 }
 
 function keyInvocation(method: string, request: Fields): Invocation | null {
@@ -158,7 +158,7 @@ const OPERATIONS = {
   request_delete_range: 'DeleteRange',
 };
 
-function txnOf(request: Fields, reach: ClientSettings): ShellText | null {
+function txnOf(request: Fields, settings: ClientSettings): ShellText | null {
   const branch = (name: string) =>
     listIn(request, name).map((op) => {
       const [kind = '', fields] = Object.entries(op)[0] ?? [];
@@ -170,7 +170,7 @@ function txnOf(request: Fields, reach: ClientSettings): ShellText | null {
   const compare = listIn(request, 'compare').map(comparisonOf);
   const [success, failure] = [branch('success'), branch('failure')];
   if (!isComplete(compare) || !isComplete(success) || !isComplete(failure)) return null;
-  return txnCommand({ compare, success, failure }, reach);
+  return txnCommand({ compare, success, failure }, settings);
 }
 
 function isComplete<T>(items: (T | null)[]): items is T[] {

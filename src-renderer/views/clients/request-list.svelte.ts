@@ -23,7 +23,7 @@ export class RequestList {
   generation = $state(0);
 
   /** Returns a function that stops following. */
-  follow(
+  followRequests(
     client: ContractClient,
     clusterId: string,
     filter: RequestFilter,

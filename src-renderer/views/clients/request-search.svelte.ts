@@ -65,7 +65,7 @@ export class RequestSearch {
     };
   }
 
-  go({ client, search = '', method = '', minMs = '', failures, own }: ViewParams): void {
+  applyParams({ client, search = '', method = '', minMs = '', failures, own }: ViewParams): void {
     this.client = client;
     this.prefix = search.slice(0, MAX_PREFIX_CHARS);
     this.method = METHODS.includes(method) ? method : '';

@@ -31,7 +31,7 @@ export class DatabaseModel {
     return this.call.isRunning ? this.#doing : null;
   }
 
-  follow(): void {
+  followDatabase(): void {
     const input = { clusterId: this.#clusterId };
     this.#task.follow(this.#client, 'database.follow', input, {
       onLatest: () => void this.#readSamples(),

@@ -13,7 +13,7 @@ import { isServed } from '#contract/overview/served.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { holdFocus } from '#lib/hold-focus.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import { useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { DatabaseModel } from './database-model.svelte.ts';
 import { databaseMessages } from './messages.ts';
 import NodesSection from './NodesSection.svelte';
@@ -30,7 +30,7 @@ const model = untrack(() => new DatabaseModel(client, cluster.id));
 
 /** The name of the plotted node, or empty for all nodes. */
 let shown = $state('');
-usePlace({ read: () => ({ node: shown }), go: ({ node = '' }) => (shown = node) });
+useRouteParams({ read: () => ({ node: shown }), apply: ({ node = '' }) => (shown = node) });
 
 const view = $derived(model.view);
 const names = $derived(view?.nodes.map(({ name }) => name) ?? []);
@@ -61,7 +61,7 @@ const sentence = $derived.by(() => {
 });
 
 onMount(() => {
-  model.follow();
+  model.followDatabase();
   return () => model.dispose();
 });
 </script>
@@ -124,7 +124,7 @@ onMount(() => {
     </div>
   {:else if model.problem !== null}
     <EmptyState title={w('failed')} text={errorText(model.problem)}>
-      <Button onclick={() => model.follow()}>{t('common.retry')}</Button>
+      <Button onclick={() => model.followDatabase()}>{t('common.retry')}</Button>
     </EmptyState>
   {:else}
     <Skeleton rows={6} columns={['120px', '30%', '64px', '64px']} label={w('loading')} />

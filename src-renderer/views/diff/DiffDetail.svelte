@@ -76,7 +76,7 @@ function openKey(side: SideName): void {
           <ManifestsButton
             {client}
             cluster={wording.clusters.left}
-            place={{ key: result.keyOf('left', entry.name), isPrefix: false }}
+            target={{ key: result.keyOf('left', entry.name), isPrefix: false }}
             revision={result.progress.revisions.left}
           />
         {/if}

@@ -49,7 +49,7 @@ const count = $derived(
       <ManifestsButton
         client={result.client}
         cluster={wording.clusters.left}
-        place={{ key: result.sides.left.prefix, isPrefix: !result.sides.isKey }}
+        target={{ key: result.sides.left.prefix, isPrefix: !result.sides.isKey }}
         revision={result.progress.revisions.left}
         keys={() => result.selectedKeys()}
       />

@@ -47,7 +47,7 @@ export class DiffModel {
   }
 
   /** Keeps the result only if the user has a place in it. Otherwise the next visit compares again. */
-  leave(): void {
+  deactivateView(): void {
     if (this.result?.hasPlace) this.isKept = true;
     else this.dispose();
   }

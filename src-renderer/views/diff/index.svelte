@@ -39,12 +39,12 @@ const compared = app.keep(clusterId, 'diff', () => new DiffModel(client));
 const copied = untrack(() => new DiffModel(client));
 const model = $derived(params.copy ? copied : compared);
 $effect(() => () => {
-  compared.leave();
+  compared.deactivateView();
   copied.dispose();
 });
 $effect(() => {
-  const place = params;
-  if (!place.copy) untrack(() => app.setPlace(clusterId, 'diff', place, false));
+  const shown = params;
+  if (!shown.copy) untrack(() => app.setRouteParams(clusterId, 'diff', shown, false));
 });
 
 const clusterList = new Task<'clusters.follow'>();
@@ -99,14 +99,14 @@ function withPermission(direction: Direction): Direction {
   return { ...direction, refusal: w('notAllowed', { name: named.clusters[to]?.name ?? '' }) };
 }
 
-function go(next: ViewParams): void {
+function showParams(next: ViewParams): void {
   const before = requestText;
   app.navigate('diff', next);
   if (requestText === before) model.refresh();
 }
 
 function compare(left: SideForm, right: SideForm, more: ViewParams = {}): void {
-  go({ ...paramsOf(left, right, request.isKey), ...more });
+  showParams({ ...paramsOf(left, right, request.isKey), ...more });
 }
 
 function startApply({ to }: Direction, entry?: DiffEntry): void {

@@ -7,7 +7,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { historyMessages } from './messages.ts';
 import type { HistoryQuery } from './query.ts';
-import { keepsPlace, prefixToApply } from './search.ts';
+import { keepsPrefix, prefixToApply } from './search.ts';
 
 interface Props {
   cluster: ClusterSummary;
@@ -69,7 +69,7 @@ function setPrefix(prefix: string): void {
 
 function type(typed: string): void {
   ontype(typed);
-  if (!keepsPlace(typed, query)) setPrefix('');
+  if (!keepsPrefix(typed, query)) setPrefix('');
 }
 
 function onkeydown(event: KeyboardEvent): void {

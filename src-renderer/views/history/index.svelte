@@ -10,7 +10,7 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatWhen } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { useKept, usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import { useKept, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import EntryDetail from './detail/EntryDetail.svelte';
 import FilterBar from './FilterBar.svelte';
 import { HistoryModel } from './history-model.svelte.ts';
@@ -18,7 +18,7 @@ import EntryList from './list/EntryList.svelte';
 import ListFoot from './list/ListFoot.svelte';
 import ListState from './list/ListState.svelte';
 import { historyMessages } from './messages.ts';
-import { compareParams, type HistoryQuery, placeOf, queryOf } from './query.ts';
+import { compareParams, type HistoryQuery, prefixParams, queryOf } from './query.ts';
 import RevertDialog from './revert/RevertDialog.svelte';
 import type { RevertTarget } from './revert/revert-run.svelte.ts';
 import { matchingRows, searchWords } from './search.ts';
@@ -47,15 +47,15 @@ let list: EntryList | undefined = $state();
 let model = $state.raw<HistoryModel | null>(null);
 let reverted = $state.raw<RevertTarget | null>(null);
 
-usePlace({
+useRouteParams({
   read: () => ({
-    ...placeOf(wanted),
+    ...prefixParams(wanted),
     only: wanted.only === 'all' ? '' : wanted.only,
     since: wanted.since,
     search: text === wanted.prefix ? '' : text,
     entry: selectedId,
   }),
-  go: (params) => {
+  apply: (params) => {
     wanted = queryOf(params);
     text = params.search?.startsWith(wanted.prefix) ? params.search : wanted.prefix;
     selectedId = params.entry ?? '';
@@ -157,7 +157,7 @@ function type(typed: string): void {
 }
 
 function compare(): void {
-  const unchosen = { ...placeOf(query), mode: 'compare' };
+  const unchosen = { ...prefixParams(query), mode: 'compare' };
   app.navigate(
     'diff',
     comparable === null ? unchosen : compareParams(query, cluster.id, comparable),

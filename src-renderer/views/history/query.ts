@@ -24,7 +24,7 @@ export function queryOf({ prefix = '', key, only, since = '' }: ViewParams): His
 }
 
 /** Returns the parameter that limits this or another view to the same keys. */
-export function placeOf({ prefix, isKey }: HistoryQuery): ViewParams {
+export function prefixParams({ prefix, isKey }: HistoryQuery): ViewParams {
   return { [isKey ? 'key' : 'prefix']: prefix };
 }
 
@@ -41,5 +41,5 @@ export function compareParams(
 ): ViewParams {
   const only = query.only === 'deletions' ? 'left' : 'all';
   const [rev, toRev] = [String(Math.max(1, from)), String(to ?? '')];
-  return { ...placeOf(query), mode: 'compare', to: clusterId, rev, toRev, only };
+  return { ...prefixParams(query), mode: 'compare', to: clusterId, rev, toRev, only };
 }

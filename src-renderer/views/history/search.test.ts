@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { HistoryEntry } from '#contract/history/history.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { eventRow, kindOf } from './list/rows.ts';
-import { keepsPlace, matchingRows, prefixToApply, searchWords } from './search.ts';
+import { keepsPrefix, matchingRows, prefixToApply, searchWords } from './search.ts';
 
 const under = (prefix: string) => ({ prefix, isKey: false });
 
@@ -24,8 +24,8 @@ it.each([
 it('drops a prefix or key that would hide matches of the edited text', () => {
   const key = { prefix: '/a/b', isKey: true };
   const texts = ['/a/b', '/a/b debug', '/a/bc', '/a/', ''];
-  expect(texts.map((text) => keepsPlace(text, key))).toEqual([true, true, false, false, false]);
-  expect(texts.map((text) => keepsPlace(text, under('/a/b')))).toEqual([
+  expect(texts.map((text) => keepsPrefix(text, key))).toEqual([true, true, false, false, false]);
+  expect(texts.map((text) => keepsPrefix(text, under('/a/b')))).toEqual([
     true,
     true,
     true,

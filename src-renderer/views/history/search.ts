@@ -7,28 +7,28 @@ import { typedWords } from '#lib/text/search-words.ts';
 import type { HistoryRow } from './list/rows.ts';
 import type { HistoryQuery } from './query.ts';
 
-type Place = Pick<HistoryQuery, 'prefix' | 'isKey'>;
+type AppliedPrefix = Pick<HistoryQuery, 'prefix' | 'isKey'>;
 
 /** Returns the text after the applied prefix, or null if the text does not have that prefix as a word of its own. */
-function restOf(text: string, { prefix }: Place): string | null {
+function restOf(text: string, { prefix }: AppliedPrefix): string | null {
   const rest = text.slice(prefix.length);
   return prefix !== '' && text.startsWith(prefix) && /^(\s|$)/.test(rest) ? rest : null;
 }
 
 /** Returns whether the applied prefix or key is still valid for an edited text. */
-export function keepsPlace(text: string, place: Place): boolean {
-  return place.isKey ? restOf(text, place) !== null : text.startsWith(place.prefix);
+export function keepsPrefix(text: string, applied: AppliedPrefix): boolean {
+  return applied.isKey ? restOf(text, applied) !== null : text.startsWith(applied.prefix);
 }
 
 /** Returns the prefix that Enter applies: a first word that starts or ends with a slash. Null if there is none to apply. */
-export function prefixToApply(text: string, place: Place): string | null {
+export function prefixToApply(text: string, applied: AppliedPrefix): string | null {
   const [first = ''] = text.split(/\s/, 1);
   const isPath = first.startsWith('/') || first.endsWith('/');
-  return isPath && restOf(text, place) === null && first.startsWith(place.prefix) ? first : null;
+  return isPath && restOf(text, applied) === null && first.startsWith(applied.prefix) ? first : null;
 }
 
-export function searchWords(text: string, place: Place): string[] {
-  return typedWords((restOf(text, place) ?? text).toLowerCase());
+export function searchWords(text: string, applied: AppliedPrefix): string[] {
+  return typedWords((restOf(text, applied) ?? text).toLowerCase());
 }
 
 /** Returns the rows that have every word in their named keys or in their summary. */

@@ -12,7 +12,7 @@ import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { hasTypedBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
-import { type CommandPlace, createCommand } from '#lib/code/raftdeck.ts';
+import { type CommandTarget, createCommand } from '#lib/code/raftdeck.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatTtl } from '#lib/format.ts';
 import type { CreateForm } from './create-form.svelte.ts';
@@ -24,8 +24,8 @@ import ValueInput from './ValueInput.svelte';
 
 interface Props {
   form: CreateForm;
-  reach: ClientSettings;
-  place: CommandPlace;
+  clientSettings: ClientSettings;
+  commandTarget: CommandTarget;
   editor: Editor;
   oncollected: (key: Uint8Array) => void;
   oncreated: (key: Uint8Array) => void;
@@ -34,7 +34,7 @@ interface Props {
   onclose: () => void;
 }
 
-const { form, reach, place, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
+const { form, clientSettings, commandTarget, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
@@ -72,9 +72,9 @@ const choice = $derived.by(() => {
   const { keyBytes, valueBytes, leaseHex: lease, ttlSeconds } = form;
   const label = w('createSubmit');
   if (ttlSeconds !== undefined) {
-    return { label, command: createCommand(place, keyBytes, valueBytes, ttlSeconds) };
+    return { label, command: createCommand(commandTarget, keyBytes, valueBytes, ttlSeconds) };
   }
-  return commandChoice(label, putIf(keyBytes, valueBytes, 0, lease === '' ? {} : { lease }), reach);
+  return commandChoice(label, putIf(keyBytes, valueBytes, 0, lease === '' ? {} : { lease }), clientSettings);
 });
 
 async function submit(event: SubmitEvent): Promise<void> {

@@ -18,7 +18,7 @@ import { keysMessages } from './messages.ts';
 
 interface Props {
   plan: DeletePlan;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   /** Receives the revision of the deletion. */
   ondone: (revision: number) => void;
   /** Reloads the key after a conflict. */
@@ -30,7 +30,7 @@ interface Props {
   children?: Snippet;
 }
 
-const { plan, reach, ondone, onreload, onlater, onclose, children }: Props = $props();
+const { plan, clientSettings, ondone, onreload, onlater, onclose, children }: Props = $props();
 const w = useMessages(keysMessages);
 
 const row = $derived(plan.row);
@@ -73,7 +73,7 @@ async function run(): Promise<void> {
     {/snippet}
   </CallError>
   {#snippet footer()}
-    <div class="grow"><CommandButton command={toEtcdctl(action, reach)} typescript={toTypeScript(action, reach)} /></div>
+    <div class="grow"><CommandButton command={toEtcdctl(action, clientSettings)} typescript={toTypeScript(action, clientSettings)} /></div>
     <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
     <Button disabled={isConflict || plan.call.isRunning} title={w('laterHint')} testid="delete-later" onclick={onlater}>
       {w('deleteLater')}

@@ -41,7 +41,7 @@ const app = useApp();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
 const named = (key: Uint8Array) => ({ key: displayShort(key, 80), cluster: ownCluster.name });
-const place = $derived({
+const commandTarget = $derived({
   cluster,
   dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null,
 });
@@ -122,8 +122,8 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
 {#if dialog.kind === 'create'}
   <CreateDialog
     form={dialog.form}
-    reach={cluster}
-    {place}
+    clientSettings={cluster}
+    {commandTarget}
     editor={browser.editor}
     oncollected={collected}
     oncreated={(key) => void created(dialog.form, key)}
@@ -135,7 +135,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
 {:else if dialog.kind === 'delete'}
   <DeleteDialog
     plan={dialog.plan}
-    reach={cluster}
+    clientSettings={cluster}
     ondone={(revision) => void deleted(dialog.plan, revision)}
     onlater={() => deleteLater(dialog.plan)}
     onreload={refresh}
@@ -146,7 +146,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
 {:else if dialog.kind === 'restore'}
   <RestoreDialog
     plan={dialog.plan}
-    reach={cluster}
+    clientSettings={cluster}
     ondone={() => restored(dialog.plan)}
     {onclose}
   />
@@ -155,15 +155,15 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     run={dialog.run}
     scope={dialog.scope}
     past={browser.past}
-    {place}
+    {commandTarget}
     {onclose}
   />
 {:else if dialog.kind === 'import'}
   {@const { run } = dialog}
-  <ImportDialog {run} {place} onclose={() => void changed(run.hasWritten)} />
+  <ImportDialog {run} {commandTarget} onclose={() => void changed(run.hasWritten)} />
 {:else}
   {@const run = dialog.model}
-  <BulkDialog model={run} {place} onclose={() => void changed(run.hasWritten, run.renamedTo)}>
+  <BulkDialog model={run} {commandTarget} onclose={() => void changed(run.hasWritten, run.renamedTo)}>
     {#snippet warning()}
       {#if run.kind === 'move' || run.kind === 'delete'}
         <UnsavedWarning {model} scope={run.scope} kind={run.kind} />

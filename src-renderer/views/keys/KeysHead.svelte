@@ -26,18 +26,18 @@ const storeMessages = useMessages(keysStoreMessages);
 const txnMessages = useMessages(keysTxnMessages);
 const listStatus = useListStatus();
 
-const { browser, place } = $derived(model);
-const statusText = $derived(place === 'txn' ? txnMessages('status') : listStatus(browser));
+const { browser, panel } = $derived(model);
+const statusText = $derived(panel === 'txn' ? txnMessages('status') : listStatus(browser));
 /** The transaction editor, a past revision and the save bar each have their own primary button. */
 const isCreatePrimary = $derived(
-  place === 'list' && model.past === null && browser.editor.changed.length === 0,
+  panel === 'list' && model.past === null && browser.editor.changed.length === 0,
 );
 </script>
 
 <header class="view-head">
   <h1>{w('title')}</h1>
   <p class="say ell" role="status" title={statusText} data-testid="keys-say" data-scan={browser.results.scan.state}>{statusText}</p>
-  {#if place === 'list' && browser.past === null && can(cluster, 'live')}
+  {#if panel === 'list' && browser.past === null && can(cluster, 'live')}
     <LiveStatus live={model.isLive ? browser.live : null} onrefresh={actions.refresh} />
   {/if}
   <div class="acts">
@@ -55,7 +55,7 @@ const isCreatePrimary = $derived(
         onclick={actions.create}
       >{w('newKey')}</Button>
     {/if}
-    {#if place === 'list'}
+    {#if panel === 'list'}
       <KeysMenu {model} {actions} {refusal} hasTransactions={can(cluster, 'transactions')} />
     {/if}
   </div>

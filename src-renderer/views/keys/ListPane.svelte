@@ -114,7 +114,7 @@ useLiveList(
   {
     tree: () => (isTree && results.count > 0 ? tree : null),
     viewport: () => (results.count > 0 ? viewport : { from: 0, to: 0 }),
-    isVisible: () => model.place === 'list' && visibility === 'visible',
+    isVisible: () => model.panel === 'list' && visibility === 'visible',
     showsValues: () => columns.value || columns.size,
     isHeld: () =>
       menu !== null ||
@@ -173,7 +173,7 @@ $effect(() => {
   if (isWanted && isScanWanted && scan.state === 'waiting') {
     // The focus stays in the box, where Esc cancels the scan and typing refines it.
     untrack(() => void results.runScan());
-  } else if (isWanted) untrack(() => list?.enter());
+  } else if (isWanted) untrack(() => list?.focusCursorRow());
   entering = null;
 });
 
@@ -220,7 +220,7 @@ const commands: RowCommands = {
   <ListHeads {isTree} countsChildren={model.readsLevels} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
 {/snippet}
 
-<div class="browser" hidden={model.place !== 'list'}>
+<div class="browser" hidden={model.panel !== 'list'}>
   <ListToolbar bind:this={toolbar} {model} onenter={enter} onleave={focus} />
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />

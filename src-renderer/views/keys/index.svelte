@@ -52,7 +52,7 @@ $effect.pre(() => {
 const { browser, mode } = model;
 const { pages, opened } = browser;
 const preferences = new Preferences(app.workspace.shared);
-const { place, outage } = $derived(model);
+const { panel, outage } = $derived(model);
 let list: ListPane | undefined = $state();
 let pane: KeyPane | undefined = $state();
 
@@ -74,34 +74,34 @@ function textOf(why: Refusal | null): string | null {
 
 // Request the keys now, so that the cluster works while the view is being mounted.
 let shown = untrack(() => params);
-void untrack(() => model.enter(shown));
+void untrack(() => model.activateView(shown));
 // The route can change while the view is mounted.
 $effect(() => {
-  if (params !== shown) untrack(() => void model.go(params));
+  if (params !== shown) untrack(() => void model.applyParams(params));
   shown = params;
 });
 $effect(() => {
   const now = model.params;
-  untrack(() => app.setPlace(clusterId, 'keys', now, model.isStepFrom(params)));
+  untrack(() => app.setRouteParams(clusterId, 'keys', now, model.isStepFrom(params)));
 });
 $effect(() => {
   const now = outage;
-  untrack(() => model.follow(now));
+  untrack(() => model.reloadOnRecovery(now));
 });
 $effect(() => {
-  if (access.readable.length > 0) untrack(() => model.land());
+  if (access.readable.length > 0) untrack(() => model.listReadableKeys());
 });
 $effect(() => {
   const { detail } = opened;
   if (detail !== null) untrack(() => browser.results.scan.renew(detail));
 });
 $effect(() => model.retryLater());
-onDestroy(() => model.exit());
+onDestroy(() => model.deactivateView());
 
 const actions: KeysActions = {
   focusSearch: () => {
-    if (place === 'list') return list?.focusSearch();
-    model.leave();
+    if (panel === 'list') return list?.focusSearch();
+    model.returnToList();
     // The box can take the focus only after the list is shown again.
     void tick().then(() => list?.focusSearch());
   },
@@ -111,10 +111,10 @@ const actions: KeysActions = {
     const isDone = opened.key === null || model.bookmarks.toggleStar(opened.key);
     if (!isDone) app.toasts.failed(listMessages('starLimit'));
   },
-  past: () => (model.past === null ? model.openPast() : leave()),
+  past: () => (model.past === null ? model.openPast() : returnToList()),
   trash: () => openHistory({ only: 'deletions', prefix: displayBytes(browser.results.prefix) }),
   operations: () => openHistory({ only: 'own' }),
-  txn: () => (place === 'txn' ? leave() : model.openTxn()),
+  txn: () => (panel === 'txn' ? returnToList() : model.openTxn()),
   kind: () => {
     model.setKind(mode.kind === 'flat' ? 'tree' : 'flat');
     // Switching the mode replaces the list component, which loses the focus.
@@ -132,15 +132,15 @@ const actions: KeysActions = {
   copyTo: () => withScope((scope) => app.navigate('diff', copyParams(scope))),
 };
 const { shortcuts, palette } = useKeysActions(actions);
-const isAway = $derived(place !== 'list' || model.past !== null);
+const isAway = $derived(panel !== 'list' || model.past !== null);
 /** Esc returns to the current key list from anywhere in the view. */
 const back = {
   keys: 'escape',
-  label: () => (place === 'list' ? pastMessages('back') : txnMessages('close')),
+  label: () => (panel === 'list' ? pastMessages('back') : txnMessages('close')),
   group: () => w('title'),
   inFields: true,
   when: () => isAway,
-  run: leave,
+  run: returnToList,
 };
 $effect(() => registerAll(app.shortcuts, [...shortcuts, back]));
 const offered = $derived(
@@ -176,8 +176,8 @@ function focusList(): void {
   list?.focus();
 }
 
-function leave(): void {
-  model.leave();
+function returnToList(): void {
+  model.returnToList();
   void tick().then(() => list?.focus());
 }
 </script>
@@ -208,24 +208,24 @@ function leave(): void {
     <Notice testid="keys-unreadable">{storeMessages('unreadable', { n: count, keys: keys.join(', ') })}</Notice>
   {/if}
   <OperationsNotice model={model.operations} onshow={actions.operations} />
-  {#if model.past !== null && place === 'list'}
+  {#if model.past !== null && panel === 'list'}
     <PastBar model={model.past} {browser} onback={actions.past} />
   {/if}
-  {#if place === 'txn'}
+  {#if panel === 'txn'}
     <TxnView
       {client}
       clusterId={cluster.id}
       recent={model.recentTxns}
       draft={model.txnDraft}
-      reach={cluster}
+      clientSettings={cluster}
       {refusal}
-      onclose={leave}
+      onclose={returnToList}
     />
   {/if}
   <ListPane bind:this={list} {model} {cluster} {refusal}>
     <TabbedPane {model} {client} {clusterId} onback={focusList}>
       <!-- Its shortcuts and palette actions must not act on a key that is hidden. -->
-      {#if place === 'list'}
+      {#if panel === 'list'}
         <KeyPane
           bind:this={pane}
           {browser}

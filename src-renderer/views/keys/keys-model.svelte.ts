@@ -70,7 +70,7 @@ export class KeysModel {
   readonly recentTxns: RecentTxns;
   dialog = $state.raw<KeysDialog | null>(null);
   /** The visible panel. */
-  place = $state<'list' | 'txn'>('list');
+  panel = $state<'list' | 'txn'>('list');
   /** The revision picker, or null while the latest revision is shown. */
   past = $state.raw<PastModel | null>(null);
   /** The first constructor arguments of every model created here. */
@@ -80,7 +80,7 @@ export class KeysModel {
   /** The key that the user chose last, in display form. */
   #chosen: string | undefined;
   #hasListed = false;
-  /** The value from the previous call to `follow`. */
+  /** The value from the previous call to `reloadOnRecovery`. */
   #outage: KeysModel['outage'] | undefined;
 
   constructor(
@@ -197,7 +197,7 @@ export class KeysModel {
     if (text !== '' && inValues) params.values = '1';
     if (opened.key !== null) params.key = displayBytes(opened.key);
     if (this.tabs.compared !== null) params.compare = displayBytes(this.tabs.compared);
-    if (this.place !== 'list') params.panel = this.place;
+    if (this.panel !== 'list') params.panel = this.panel;
     return params;
   }
 
@@ -209,9 +209,9 @@ export class KeysModel {
   }
 
   /** Shows the view. Rows from an earlier visit stay until they have been read again. */
-  async enter(params: ViewParams): Promise<void> {
+  async activateView(params: ViewParams): Promise<void> {
     const refreshed = this.#hasListed ? this.browser.refresh() : undefined;
-    await Promise.all([refreshed, this.go(params)]);
+    await Promise.all([refreshed, this.applyParams(params)]);
   }
 
   /** Takes over the unfinished forms of the model that this one replaces after a login, but nothing that it has read. */
@@ -227,7 +227,7 @@ export class KeysModel {
   }
 
   /** Stops what must not outlast the view. The search, the selection and unfinished forms stay. */
-  exit(): void {
+  deactivateView(): void {
     this.browser.flushSearch();
     this.#leavePast();
     this.browser.results.scan.cancel();
@@ -237,10 +237,10 @@ export class KeysModel {
   }
 
   /**
-   * Moves to the place of a route, and changes only what differs. Besides `params`, a link may list a `prefix`, `find` a
+   * Shows the search, key and panel of a route, and changes only what differs. Besides `params`, a link may list a `prefix`, `find` a
    * text even in a large cluster, create a key on a `lease`, or show the past revision `rev`.
    */
-  async go(params: ViewParams): Promise<void> {
+  async applyParams(params: ViewParams): Promise<void> {
     const { browser } = this;
     const { search, prefix, find, panel, lease, rev } = params;
     const now = this.params;
@@ -251,11 +251,11 @@ export class KeysModel {
       this.#hasListed = true;
       browser.options = { isRegex: params.regex === '1', inValues: params.values === '1' };
       browser.results.order = null;
-      listing = browser.start(search ?? find ?? prefix ?? this.#landing, find !== undefined);
+      listing = browser.start(search ?? find ?? prefix ?? this.#firstReadableRange, find !== undefined);
     }
     this.#openKeys(params);
-    if (panel === 'txn' && this.place !== 'txn') this.openTxn();
-    else if (panel !== 'txn' && this.place !== 'list') this.leave();
+    if (panel === 'txn' && this.panel !== 'txn') this.openTxn();
+    else if (panel !== 'txn' && this.panel !== 'list') this.returnToList();
     await listing;
     if (listing !== undefined) browser.locate();
     if (lease !== undefined) this.create(lease);
@@ -273,14 +273,14 @@ export class KeysModel {
   }
 
   /** Shows a restricted user the keys that they can read, once their permissions are known. */
-  land(): void {
+  listReadableKeys(): void {
     const { browser } = this;
-    if (this.#landing !== '' && !browser.pages.loaded) {
-      void browser.start(browser.text || this.#landing);
+    if (this.#firstReadableRange !== '' && !browser.pages.loaded) {
+      void browser.start(browser.text || this.#firstReadableRange);
     }
   }
 
-  get #landing(): string {
+  get #firstReadableRange(): string {
     const [first] = this.access.readable;
     return first === undefined ? '' : listedText({ prefix: first.key, rangeEnd: first.rangeEnd });
   }
@@ -305,7 +305,7 @@ export class KeysModel {
   }
 
   /** Reloads when the cluster recovers, or when an empty view can at least get stale data from one member. */
-  follow(outage: KeysModel['outage']): void {
+  reloadOnRecovery(outage: KeysModel['outage']): void {
     const isChanged = this.#outage !== undefined && this.#outage !== outage;
     const isReadable = outage === null || (outage === 'stale' && !this.browser.pages.loaded);
     if (isChanged && isReadable) void this.browser.refresh();
@@ -394,7 +394,7 @@ export class KeysModel {
   openTxn(): void {
     if (!can(this.#cluster(), 'transactions')) return;
     this.#leavePast();
-    this.place = 'txn';
+    this.panel = 'txn';
     if (this.txnDraft.isEmpty) this.txnDraft.preset(this.browser.opened.detail);
   }
 
@@ -402,7 +402,7 @@ export class KeysModel {
   openPast(at = this.browser.pages.revision): void {
     const { pages, results } = this.browser;
     if (!this.hasRevisions || !pages.loaded || pages.revision === 0) return;
-    this.place = 'list';
+    this.panel = 'list';
     const showRevision = (revision: number) => void this.browser.showRevision(revision);
     this.past = new PastModel(...this.#source, () => results.prefix, showRevision);
     void this.past.begin(at);
@@ -410,8 +410,8 @@ export class KeysModel {
   }
 
   /** Returns to the key list at the latest revision. */
-  leave(): void {
-    this.place = 'list';
+  returnToList(): void {
+    this.panel = 'list';
     if (this.past === null) void this.browser.refresh();
     else this.#leavePast();
   }

@@ -32,18 +32,18 @@ afterEach(() => void vi.useRealTimers());
 
 test('a route lists a prefix, opens a key, or both', async () => {
   const { model, listed } = setup();
-  await model.go({});
+  await model.applyParams({});
   expect(listed()).toMatchObject([{ prefix: utf8Encode('') }]);
-  await model.go({ key: '/a/1' });
+  await model.applyParams({ key: '/a/1' });
   expect([model.browser.opened.key, listed().length]).toEqual([utf8Encode('/a/1'), 1]);
-  await model.go({ prefix: '/b/', key: '/b/\\x00' });
+  await model.applyParams({ prefix: '/b/', key: '/b/\\x00' });
   expect(listed()[1]).toMatchObject({ prefix: utf8Encode('/b/') });
   expect(model.browser.opened.key).toEqual(utf8Encode('/b/\0'));
 });
 
 test('a bulk action uses the prefix that was just typed, not the one still listed', async () => {
   const { model } = setup();
-  await model.go({});
+  await model.applyParams({});
   model.browser.type('/old/');
   expect(model.currentScope).toEqual({ kind: 'prefix', prefix: utf8Encode('/old/') });
 });
@@ -72,7 +72,7 @@ test.each([
 
 test('deleting one key opens the delete dialog, and several open the bulk dialog with their folder', async () => {
   const { model } = setup();
-  await model.go({});
+  await model.applyParams({});
   const [first, second] = [row('/a/1').key, row('/a/2').key];
   model.change('delete', { kind: 'keys', keys: [first] });
   expect(model.dialog).toMatchObject({ kind: 'delete', plan: { row: { key: first } } });
@@ -82,41 +82,41 @@ test('deleting one key opens the delete dialog, and several open the bulk dialog
 
 test('the past revision and transaction modes replace each other', async () => {
   const { model, listed } = setup();
-  await model.go({});
+  await model.applyParams({});
   model.openPast();
   expect([model.browser.past, model.refusal]).toEqual([10, 'past']);
   model.openTxn();
   expect([model.past, model.browser.past]).toEqual([null, null]);
-  expect([model.place, model.txnDraft.compare.length]).toEqual(['txn', 1]);
+  expect([model.panel, model.txnDraft.compare.length]).toEqual(['txn', 1]);
   const before = listed().length;
-  model.leave();
-  expect([model.place, listed().length]).toEqual(['list', before + 1]);
+  model.returnToList();
+  expect([model.panel, listed().length]).toEqual(['list', before + 1]);
   model.openPast();
-  model.leave();
+  model.returnToList();
   expect([model.past, model.browser.past]).toEqual([null, null]);
 });
 
 test('a list that failed with NoLeader is reloaded as soon as the quorum is reported lost', async () => {
   const { fake, model, listed } = setup();
-  await model.go({});
-  model.follow(null);
-  model.follow('stale');
+  await model.applyParams({});
+  model.reloadOnRecovery(null);
+  model.reloadOnRecovery('stale');
   expect(listed()).toHaveLength(1);
-  model.follow(null);
+  model.reloadOnRecovery(null);
   fake.answer('keys.list', () => Promise.reject(new ContractCallError('NoLeader', 'no leader')));
-  await model.go({ prefix: '/other' });
+  await model.applyParams({ prefix: '/other' });
   const asked = listed().length;
-  model.follow('stale');
+  model.reloadOnRecovery('stale');
   expect(listed()).toHaveLength(asked + 1);
 });
 
 test('a list is reloaded when the cluster recovers and after a transient error', async () => {
   const { fake, model, listed } = setup();
-  await model.go({});
-  model.follow(null);
-  model.follow('gone');
+  await model.applyParams({});
+  model.reloadOnRecovery(null);
+  model.reloadOnRecovery('gone');
   expect(listed()).toHaveLength(1);
-  model.follow(null);
+  model.reloadOnRecovery(null);
   expect(listed()).toHaveLength(2);
   for (const [code, isPassing] of [
     ['NoLeader', true],
@@ -134,7 +134,7 @@ test('a list is reloaded when the cluster recovers and after a transient error',
 
 test('an open key that failed to load is retried', async () => {
   const { fake, model } = setup();
-  await model.go({});
+  await model.applyParams({});
   expect(model.retryLater()).toBeUndefined();
   fake.answer('keys.get', () => Promise.reject(new ContractCallError('Unavailable', 'refused')));
   model.browser.openKey(utf8Encode('/a/1'));
@@ -147,17 +147,17 @@ test('an open key that failed to load is retried', async () => {
 });
 
 test('the route parameters lead back to the search, the key and the panel', async () => {
-  const place = { search: 'a.*', regex: '1', values: '1', key: '/a/\\x00', panel: 'txn' };
+  const params = { search: 'a.*', regex: '1', values: '1', key: '/a/\\x00', panel: 'txn' };
   const { model } = setup();
-  await model.go(place);
-  expect(model.params).toEqual(place);
-  await model.go({});
+  await model.applyParams(params);
+  expect(model.params).toEqual(params);
+  await model.applyParams({});
   expect(model.params).toEqual({});
 });
 
 test('a chosen key is a step in the history, but a key from the route or the cursor is not', async () => {
   const { model } = setup();
-  await model.go({ key: '/a/2' });
+  await model.applyParams({ key: '/a/2' });
   expect(model.isStepFrom({})).toBe(false);
   model.browser.moveTo(0);
   await vi.runAllTimersAsync();
@@ -168,9 +168,9 @@ test('a chosen key is a step in the history, but a key from the route or the cur
 
 test('returning to the view reads the keys again, and keeps the selection', async () => {
   const { model, listed } = setup();
-  await model.enter({ prefix: '/a/' });
+  await model.activateView({ prefix: '/a/' });
   model.browser.toggleMark(1);
-  model.exit();
-  await model.enter(model.params);
+  model.deactivateView();
+  await model.activateView(model.params);
   expect([listed().length, model.browser.markedCount]).toEqual([2, 1]);
 });

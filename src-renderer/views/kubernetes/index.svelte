@@ -18,7 +18,7 @@ import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import { useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import GroupTable from './GroupTable.svelte';
 import { kindOf, type Slice } from './groups.ts';
 import { InventoryModel, TABS } from './inventory-model.svelte.ts';
@@ -38,9 +38,9 @@ const MAX_UNASKED_BYTES = 64 * 1024 * 1024;
 const model = untrack(() =>
   app.keep(cluster.id, 'kubernetes', () => new InventoryModel(client, cluster.id)),
 );
-usePlace({
+useRouteParams({
   read: () => model.params,
-  go: (params) => model.go(params),
+  apply: (params) => model.applyParams(params),
   steps: ['tab', 'resource', 'namespace'],
 });
 let recovering = $state.raw<Slice | null>(null);

@@ -49,7 +49,7 @@ export class InventoryModel {
     };
   }
 
-  go({ tab, search = '', resource, namespace }: ViewParams): void {
+  applyParams({ tab, search = '', resource, namespace }: ViewParams): void {
     const slice: Slice = {};
     if (resource) slice.resource = fromParam(resource);
     if (namespace) slice.namespace = namespace === OTHERS ? null : fromParam(namespace);

@@ -16,13 +16,13 @@ import { leasesMessages } from './messages.ts';
 
 interface Props {
   clusterId: string;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   grant: (ttl: number, id: string) => Promise<{ id: string; ttl: number }>;
   ondone: (id: string, ttl: number) => void;
   onclose: () => void;
 }
 
-const { clusterId, reach, grant, ondone, onclose }: Props = $props();
+const { clusterId, clientSettings, grant, ondone, onclose }: Props = $props();
 const w = useMessages(leasesMessages);
 const form = new GrantForm();
 let element: HTMLFormElement | undefined = $state();
@@ -80,7 +80,7 @@ async function submit(event: SubmitEvent): Promise<void> {
   </form>
   {#snippet footer()}
     {#if form.isValid && form.idHex === ''}
-      <div class="grow"><CommandButton command={etcdctl(reach, 'lease', 'grant', String(form.ttlSeconds))} /></div>
+      <div class="grow"><CommandButton command={etcdctl(clientSettings, 'lease', 'grant', String(form.ttlSeconds))} /></div>
     {/if}
     <CancelButton running={call.isRunning} {onclose} />
     <Button

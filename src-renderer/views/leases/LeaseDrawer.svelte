@@ -24,7 +24,7 @@ import { leasesMessages } from './messages.ts';
 interface Props {
   model: LeasesModel;
   detail: LeaseDetail;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   /** The reason that writes are disabled, or empty. */
   refusal: string;
   /** False for a snapshot and a read-only cluster. */
@@ -34,7 +34,7 @@ interface Props {
   onclose: () => void;
 }
 
-const { model, detail, reach, refusal, isWritable, role, onrevoke, onclose }: Props = $props();
+const { model, detail, clientSettings, refusal, isWritable, role, onrevoke, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const l = useMessages(locksMessages);
@@ -89,7 +89,7 @@ async function keepAlive(): Promise<void> {
   {#snippet header()}
     <span class="sm grow ell"><span class="faint">{w('colId')}</span> <span class="mono">{shownId}</span></span>
     <CopyButton text={shownId} label={w('copyId')} />
-    {#if shown !== 'frozen'}<CommandButton command={leaseCommand(reach, id, 'timetolive', '--keys')} />{/if}
+    {#if shown !== 'frozen'}<CommandButton command={leaseCommand(clientSettings, id, 'timetolive', '--keys')} />{/if}
   {/snippet}
   <div class="content">
     <div class="part">

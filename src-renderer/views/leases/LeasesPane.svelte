@@ -102,7 +102,7 @@ function problemText(problem: unknown): string {
             {w('failedWayOut')}
           </Button>
         {/if}
-        <Button onclick={() => model.follow()}>{w('retry')}</Button>
+        <Button onclick={() => model.followLeases()}>{w('retry')}</Button>
       </EmptyState>
     {:else if !table.loaded}
       <Skeleton rows={10} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
@@ -135,7 +135,7 @@ function problemText(problem: unknown): string {
     <LeaseDrawer
       {model}
       detail={model.detail}
-      reach={cluster}
+      clientSettings={cluster}
       {refusal}
       {isWritable}
       role={roles.get(id)}
@@ -151,7 +151,7 @@ function problemText(problem: unknown): string {
   <Notice tone="warn" testid="leases-stale">
     {w('staleNotice', { error: errorText(model.problem) })}
     {#snippet action()}
-      <Button size="sm" onclick={() => model.follow()}>{w('retry')}</Button>
+      <Button size="sm" onclick={() => model.followLeases()}>{w('retry')}</Button>
     {/snippet}
   </Notice>
 {/if}

@@ -22,12 +22,12 @@ import { keysText } from './summary.ts';
 
 interface Props {
   plan: RevokePlan;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   ondone: (ids: readonly string[], keys: number) => void;
   onclose: () => void;
 }
 
-const { plan, reach, ondone, onclose }: Props = $props();
+const { plan, clientSettings, ondone, onclose }: Props = $props();
 const w = useMessages(leasesMessages);
 const close = whileMounted(() => onclose());
 
@@ -39,7 +39,7 @@ const title = $derived(w('revokeTitle', { n, id: formatLeaseId(plan.ids[0] ?? '0
 const keys = $derived(keysText(plan.keyCount, w));
 const isChecked = $derived(plan.phase === 'ready' || plan.isRevoking);
 const commands = $derived(
-  linesOf(plan.ids.slice(0, MAX_COMMANDS).map((id) => leaseCommand(reach, id, 'revoke'))),
+  linesOf(plan.ids.slice(0, MAX_COMMANDS).map((id) => leaseCommand(clientSettings, id, 'revoke'))),
 );
 
 async function run(): Promise<void> {

@@ -8,7 +8,7 @@ import { useAccess } from '#lib/access.svelte.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { formatClock, formatTtl, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { keepFields, usePlace } from '#lib/workspace/view-state.svelte.ts';
+import { keepFields, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import GrantDialog from './GrantDialog.svelte';
 import LeasesPane from './LeasesPane.svelte';
 import { LeasesModel } from './leases-model.svelte.ts';
@@ -81,7 +81,7 @@ const sentences = $derived.by((): Sentence[] => {
 $effect(() => {
   // Reopen the stream when the sort order or the filter needs leases that are off screen.
   void [table.read, table.withKeys];
-  untrack(() => model.follow());
+  untrack(() => model.followLeases());
 });
 
 $effect(() => {
@@ -91,7 +91,7 @@ $effect(() => {
 
 $effect(() => {
   if (!followsLocks) return;
-  untrack(() => locks.follow());
+  untrack(() => locks.followLocks());
   return () => locks.stop();
 });
 
@@ -117,13 +117,13 @@ onMount(() => {
 // The route has only the place within the shown tab.
 keepFields('leases', table, ['query', 'filter', 'chosenSort', 'descending', 'marked']);
 keepFields('locks', locks, ['query', 'chosenId']);
-usePlace({
+useRouteParams({
   read: () => {
     if (tab === 'locks') return { tab, search: locks.query, lock: locks.chosenId };
     const { query, filter, openId } = table;
     return { search: query, filter: filter === 'all' ? null : filter, id: openId };
   },
-  go: (params) => {
+  apply: (params) => {
     const { search = '', filter, id, lock } = params;
     tab = params.tab === 'locks' || lock !== undefined ? 'locks' : 'leases';
     if (tab === 'locks') {
@@ -240,7 +240,7 @@ function revoke(ids: readonly string[]): void {
 {#if granting}
   <GrantDialog
     clusterId={cluster.id}
-    reach={cluster}
+    clientSettings={cluster}
     grant={(ttl, id) => model.grant(ttl, id)}
     ondone={(id, ttl) => {
       // Open the new lease, so that the user can copy its ID.
@@ -252,7 +252,7 @@ function revoke(ids: readonly string[]): void {
 {:else if revoking !== null}
   <RevokeDialog
     plan={revoking}
-    reach={cluster}
+    clientSettings={cluster}
     ondone={(ids, keys) => {
       table.clearMarks();
       table.removeRevoked(ids);

@@ -46,7 +46,7 @@ export class LeasesModel {
   }
 
   /** Streams updates until `dispose`. Call it again after an error, or when the table needs other details. */
-  follow(): void {
+  followLeases(): void {
     const before = this.#task;
     this.#task = new Task();
     const { read, withKeys, clock } = this.table;

@@ -23,7 +23,7 @@ const list = (...rows: LeaseRow[]) => leaseList(rows);
 function following(): { fake: FakeClient; model: LeasesModel } {
   const fake = new FakeClient();
   const model = new LeasesModel(fake.client, 'c1', () => Date.now());
-  model.follow();
+  model.followLeases();
   return { fake, model };
 }
 

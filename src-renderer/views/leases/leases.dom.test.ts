@@ -27,7 +27,7 @@ function open(params: ViewParams, row: LeaseRow = ROW, cluster: Partial<ClusterS
     intervalMs: 10_200,
   }));
   const routed: Component<ViewProps> = (anchor, props) => {
-    setViewScope({ params, setPlace: () => {}, keep: (_, make) => make() });
+    setViewScope({ params, setRouteParams: () => {}, keep: (_, make) => make() });
     return LeasesView(anchor, props);
   };
   const page = renderInApp(routed, {

@@ -18,7 +18,7 @@ import { displayText } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, formatClockMs } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { keepFields, usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import { keepFields, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import LineDrawer from './LineDrawer.svelte';
 import { fieldsText, LogBuffer, lineId, lineJson, type MinLevel } from './log-buffer.svelte.ts';
 import { LogStream } from './log-stream.svelte.ts';
@@ -62,14 +62,14 @@ onMount(() => {
 });
 
 keepFields('buffer', buffer, ['paused']);
-usePlace({
+useRouteParams({
   read: () => ({
     search: buffer.query,
     node: buffer.node,
     level: buffer.minLevel === 'debug' ? null : buffer.minLevel,
     line: openId,
   }),
-  go: ({ search = '', node = '', level, line = null }) => {
+  apply: ({ search = '', node = '', level, line = null }) => {
     buffer.query = search;
     buffer.node = node;
     buffer.minLevel = level === 'info' || level === 'warn' || level === 'error' ? level : 'debug';

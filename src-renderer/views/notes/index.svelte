@@ -15,7 +15,7 @@ import {
   keepFields,
   useKept,
   useKeptState,
-  usePlace,
+  useRouteParams,
   useScroll,
 } from '#lib/workspace/view-state.svelte.ts';
 import { ExperimentRunner } from './experiment-runner.svelte.ts';
@@ -70,10 +70,10 @@ onMount(() => {
 });
 
 keepFields('runner', runner, ['chosenId']);
-usePlace({
-  read: () => model.place(),
-  go: (params) => {
-    model.go(params);
+useRouteParams({
+  read: () => model.routeState(),
+  apply: (params) => {
+    model.applyParams(params);
     if (params.row !== undefined) scroll.topPx = 0;
   },
   steps: ['page', 'open'],
@@ -103,7 +103,7 @@ $effect(() =>
       id: `note-${topic.id}`,
       label: () => `${w('comparison')}: ${topic.title[language]}`,
       icon: 'book',
-      run: () => model.go({ page: 'table', topic: topic.id }),
+      run: () => model.applyParams({ page: 'table', topic: topic.id }),
     })),
     ...systemItems.map(({ id, label, run }) => ({ id, label: () => label, icon: 'filter', run })),
   ]),
@@ -128,7 +128,7 @@ async function openCurrent(): Promise<void> {
 }
 
 async function showRow(key: string): Promise<void> {
-  model.go({ open: key });
+  model.applyParams({ open: key });
   scroll.topPx = 0;
   await tick();
   matrix?.focusRow();

@@ -81,7 +81,7 @@ export class NotesModel {
   }
 
   /** Returns the route's parameters. The key differences have no `page`, and `page=table` means all rows. */
-  place(): Record<string, string | null> {
+  routeState(): Record<string, string | null> {
     if (this.page === 'fit') return { page: 'fit' };
     return {
       page: this.#chosenScope === 'key' ? null : 'table',
@@ -93,8 +93,8 @@ export class NotesModel {
     };
   }
 
-  /** Shows the place that a route names. */
-  go({ page, search = '', topic = '', system, show, row, open }: ViewParams): void {
+  /** Shows the page, search and row that a route names. */
+  applyParams({ page, search = '', topic = '', system, show, row, open }: ViewParams): void {
     this.page = page === 'fit' ? 'fit' : 'table';
     this.query = search;
     this.topicId = topic;

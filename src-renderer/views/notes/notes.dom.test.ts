@@ -30,7 +30,7 @@ const TOPIC: NoteTopic = {
 function open(params: ViewParams) {
   const fake = new FakeClient();
   const routed: Component<ComponentProps<typeof NotesView>> = (anchor, props) => {
-    setViewScope({ params, setPlace: () => {}, keep: (_, make) => make() });
+    setViewScope({ params, setRouteParams: () => {}, keep: (_, make) => make() });
     return NotesView(anchor, props);
   };
   const page = renderInApp(routed, { cluster: null, overview: null, client: fake.client, params });

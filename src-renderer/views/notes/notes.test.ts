@@ -154,7 +154,7 @@ describe('NotesModel', () => {
 describe('the key differences', () => {
   it('are at most 20 rows, which the view opens on', async () => {
     const { model, keys } = await loaded(shippedTopics());
-    model.go({});
+    model.applyParams({});
     expect([model.page, model.scope, model.openKey]).toEqual(['table', 'key', null]);
     expect(keys()).toEqual([...new Set(KEY_ROWS)]);
     expect(keys().length).toBeLessThanOrEqual(20);
@@ -200,20 +200,20 @@ describe('the routes of the comparison', () => {
     [{ open: 'watch/missed' }, KEY_ROWS.length, 'watch/missed'],
   ])('%j shows %i rows and opens %s, also after a reload', async (params, count, openKey) => {
     const { model, keys } = await loaded(shippedTopics());
-    model.go(params);
+    model.applyParams(params);
     expect([keys().length, model.openKey]).toEqual([count, openKey]);
 
-    const place = Object.entries(model.place()).flatMap(([name, value]) =>
+    const reported = Object.entries(model.routeState()).flatMap(([name, value]) =>
       value ? [[name, value]] : [],
     );
     const again = await loaded(shippedTopics());
-    again.model.go(Object.fromEntries(place));
+    again.model.applyParams(Object.fromEntries(reported));
     expect([again.keys(), again.model.openKey]).toEqual([keys(), openKey]);
   });
 
   it('names the questionnaire', async () => {
     const { model } = await loaded();
-    model.go({ page: 'fit' });
-    expect([model.page, model.place()]).toEqual(['fit', { page: 'fit' }]);
+    model.applyParams({ page: 'fit' });
+    expect([model.page, model.routeState()]).toEqual(['fit', { page: 'fit' }]);
   });
 });

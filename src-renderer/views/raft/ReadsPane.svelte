@@ -30,7 +30,7 @@ const verdict = $derived(view === null ? null : findInconsistentNodes(view));
 const names = (list: readonly string[]) => list.join(', ');
 
 onMount(() => {
-  model.follow();
+  model.followReads();
   return () => model.dispose();
 });
 

@@ -68,7 +68,7 @@ const stateOf = (i: number) => model.progress?.steps[i] ?? { state: 'waiting', t
       {#if model.isPlaying}
         <Button size="sm" testid="scenario-stop" onclick={() => model.stop()}>{w('stop')}</Button>
       {:else}
-        <Button size="sm" testid="scenario-back" onclick={() => model.leave()}>{w('back')}</Button>
+        <Button size="sm" testid="scenario-back" onclick={() => model.returnToList()}>{w('back')}</Button>
       {/if}
     </div>
     <p class="sm dim">{textOf(model.chosen.summary, language, {})}</p>

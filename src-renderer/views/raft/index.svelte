@@ -9,7 +9,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { keepFields, usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import { keepFields, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import FaultLab from './FaultLab.svelte';
 import FollowerTable from './FollowerTable.svelte';
 import { activeFaults } from './fault-plan.ts';
@@ -42,9 +42,9 @@ keepFields('reads', reads, ['key']);
 
 let tab = $state<LabTab>('faults');
 let isLabOpen = $state(false);
-usePlace({
+useRouteParams({
   read: () => ({ lab: isLabOpen ? tab : null }),
-  go: ({ lab }) => {
+  apply: ({ lab }) => {
     isLabOpen = lab !== undefined || scenarios.isPlaying;
     tab = LAB_TABS.find((name) => name === lab) ?? (scenarios.isPlaying ? 'scenarios' : 'faults');
   },
@@ -73,7 +73,7 @@ const hasFollowers = $derived(view?.members.some(({ followers }) => followers.le
 const hasDetails = $derived(view?.members.some(({ source }) => source === 'inspect') ?? false);
 
 onMount(() => {
-  model.follow();
+  model.followRaft();
   return () => {
     model.dispose();
     reads.dispose();

@@ -45,7 +45,7 @@ export class RaftModel {
     this.#clusterId = clusterId;
   }
 
-  follow(): void {
+  followRaft(): void {
     const input = { clusterId: this.#clusterId };
     this.#task.follow(this.#client, 'raft.follow', input, { onLatest: (view) => this.take(view) });
   }

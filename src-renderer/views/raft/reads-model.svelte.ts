@@ -29,7 +29,7 @@ export class ReadsModel {
     this.#clusterId = clusterId;
   }
 
-  follow(): void {
+  followReads(): void {
     this.#task.reset();
     if (this.key === '') return;
     const input = { clusterId: this.#clusterId, key: utf8Encode(this.key) };
@@ -39,7 +39,7 @@ export class ReadsModel {
   choose(key: string): void {
     this.key = key;
     this.isNotNumber = false;
-    this.follow();
+    this.followReads();
   }
 
   /** Increments the key. The user can choose any key, so other values are never overwritten. */

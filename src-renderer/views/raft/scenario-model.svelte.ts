@@ -46,7 +46,7 @@ export class ScenarioModel {
   }
 
   /** Stops the scenario and returns to the list. */
-  leave(): void {
+  returnToList(): void {
     this.#task.reset();
     this.chosen = null;
   }

@@ -69,14 +69,14 @@ const view = $derived(model.view);
 const nodes = $derived(overview?.nodes ?? []);
 const online = $derived(nodes.filter((node) => node.reach === 'answers'));
 /** Prefers the URLs of online members, because the configured endpoints may belong to removed members. */
-const reach = $derived.by((): ClientSettings => {
+const clientSettings = $derived.by((): ClientSettings => {
   const urls = [...new Set(online.map(({ clientUrl }) => clientUrl))];
   return urls.length > 0 ? { ...cluster, endpoints: urls } : cluster;
 });
 // `etcdctl snapshot save` accepts only one endpoint.
 const saveCommand = $derived.by(() => {
-  const url = online.find(({ role }) => role === 'follower')?.clientUrl ?? reach.endpoints[0] ?? '';
-  return etcdctl({ ...reach, endpoints: [url] }, 'snapshot', 'save', 'snapshot.db');
+  const url = online.find(({ role }) => role === 'follower')?.clientUrl ?? clientSettings.endpoints[0] ?? '';
+  return etcdctl({ ...clientSettings, endpoints: [url] }, 'snapshot', 'save', 'snapshot.db');
 });
 
 const isStopped = $derived(cluster.health === 'stopped');
@@ -204,7 +204,7 @@ $effect(() =>
 );
 
 onMount(() => {
-  model.follow();
+  model.followStorage();
   void usage.load();
   return () => {
     model.dispose();
@@ -281,7 +281,7 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
     <Notice tone="warn" testid="storage-stale">
       {w('staleNotice', { error: errorText(model.problem), time: formatClock(model.readAtMs) })}
       {#snippet action()}
-        <Button size="sm" onclick={() => model.follow()}>{w('retry')}</Button>
+        <Button size="sm" onclick={() => model.followStorage()}>{w('retry')}</Button>
       {/snippet}
     </Notice>
   {/if}
@@ -332,10 +332,10 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
       {/if}
     </div>
     <BackupsSection {cluster} {client} {snapshot} command={saveCommand} refusal={rootReason} onrestore={() => open('restore')} />
-    <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {reach} {reclaim} {hashes} />
+    <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {clientSettings} {reclaim} {hashes} />
   {:else if model.problem !== null}
     <EmptyState title={w('failedTitle')} text={errorText(model.problem)} testid="storage-failed">
-      <Button onclick={() => model.follow()}>{w('retry')}</Button>
+      <Button onclick={() => model.followStorage()}>{w('retry')}</Button>
     </EmptyState>
   {:else}
     <Skeleton rows={6} columns={['30%', '20%']} label={w('summaryLoading')} />

@@ -17,12 +17,12 @@ import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   hashes: HashCheck;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   revision: number;
   onclose: () => void;
 }
 
-const { hashes, reach, revision, onclose }: Props = $props();
+const { hashes, clientSettings, revision, onclose }: Props = $props();
 const t = useT();
 const w = useMessages(storageToolMessages);
 
@@ -81,7 +81,7 @@ const columns: Columns<MemberHash> = $derived([
   {/if}
   {#snippet footer()}
     <div class="grow">
-      <CommandButton command={etcdctl(reach, 'endpoint', 'hashkv', `--rev=${result?.revision ?? revision}`)} />
+      <CommandButton command={etcdctl(clientSettings, 'endpoint', 'hashkv', `--rev=${result?.revision ?? revision}`)} />
     </div>
     <span data-autofocus><Button kbd="Esc" onclick={onclose}>{t('common.close')}</Button></span>
     <Button variant="primary" testid="hashes-start" busy={call.isRunning} busyLabel={w('hashesRunning')} onclick={() => void hashes.run()}>

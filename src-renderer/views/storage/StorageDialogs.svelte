@@ -39,12 +39,12 @@ interface Props {
   model: StorageModel;
   view: StorageView;
   nodes: readonly NodeView[];
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   reclaim: ReclaimRun;
   hashes: HashCheck;
 }
 
-let { dialog = $bindable(), cluster, client, model, view, nodes, reach, reclaim, hashes }: Props = $props();
+let { dialog = $bindable(), cluster, client, model, view, nodes, clientSettings, reclaim, hashes }: Props = $props();
 const app = useApp();
 const w = useMessages(storageMessages);
 const tools = useMessages(storageToolMessages);
@@ -52,7 +52,7 @@ const tools = useMessages(storageToolMessages);
 const defragCommands = $derived(
   defragOrder(view.members).map((member) => {
     const url = nodes.find((node) => node.name === member.name)?.clientUrl;
-    return etcdctl(url ? { ...reach, endpoints: [url] } : reach, 'defrag');
+    return etcdctl(url ? { ...clientSettings, endpoints: [url] } : clientSettings, 'defrag');
   }),
 );
 const invalidateScan = whileMounted(() => model.usage.invalidate());
@@ -72,7 +72,7 @@ function onreclaimed(result: string | null): void {
     run={reclaim}
     {cluster}
     {view}
-    {reach}
+    {clientSettings}
     {defragCommands}
     timeline={model.timeline}
     summary={model.usage.summary}
@@ -84,7 +84,7 @@ function onreclaimed(result: string | null): void {
     clusterId={cluster.id}
     isRecovery={alarmsOf(view, 'NOSPACE').length > 0}
     {view}
-    {reach}
+    {clientSettings}
     compact={(revision, physical) => model.compact(revision, physical)}
     timeline={model.timeline}
     countEffect={(revision, signal) => model.compactionEffect(revision, signal)}
@@ -119,7 +119,7 @@ function onreclaimed(result: string | null): void {
     {onclose}
   />
 {:else if dialog === 'hashes'}
-  <HashDialog {hashes} {reach} revision={view.revision} {onclose} />
+  <HashDialog {hashes} {clientSettings} revision={view.revision} {onclose} />
 {:else if dialog === 'restore'}
   <RestoreDialog
     {client}

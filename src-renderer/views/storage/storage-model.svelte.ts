@@ -45,7 +45,7 @@ export class StorageModel {
   }
 
   /** Subscribes to updates until `dispose`. Call it again to retry after a failure. */
-  follow(): void {
+  followStorage(): void {
     const input = { clusterId: this.#clusterId };
     this.#task.follow(this.#client, 'storage.follow', input, {
       onLatest: (view) => {

@@ -21,7 +21,7 @@ const alarms = [
 function following(): { fake: FakeClient; model: StorageModel } {
   const fake = new FakeClient();
   const model = new StorageModel(fake.client, 'c1', () => 1_000);
-  model.follow();
+  model.followStorage();
   fake.lastStream('storage.follow').push(view({ alarms }));
   return { fake, model };
 }

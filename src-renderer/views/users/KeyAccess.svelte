@@ -33,9 +33,9 @@ const others = $derived(table.users.length - matches.length);
           <span>{w(`may_${right}`)}</span>
           <span class="faint">
             {#if by !== null}
-              {@const reach = rangeKindOf(by.permission)}
-              {w('ofRole', { name: by.role })}: {w(`reach_${reach}`)}
-              {#if reach !== 'all'}
+              {@const rangeKind = rangeKindOf(by.permission)}
+              {w('ofRole', { name: by.role })}: {w(`rangeKind_${rangeKind}`)}
+              {#if rangeKind !== 'all'}
                 <span class="mono"><ExactText shown={displayBytes(by.permission.key)} /></span>
               {/if}
             {/if}

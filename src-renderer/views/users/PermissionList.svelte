@@ -18,16 +18,16 @@ const w = useMessages(usersMessages);
 <ul data-testid="permissions">
   {#each granted as { permission, role }, index (index)}
     <!-- etcd lists the root role as an open-ended range that starts at the empty key. -->
-    {@const reach = permission.key.length === 0 && rangeKindOf(permission) === 'from' ? 'all' : rangeKindOf(permission)}
+    {@const rangeKind = permission.key.length === 0 && rangeKindOf(permission) === 'from' ? 'all' : rangeKindOf(permission)}
     <li>
       <span class={['mark', permission.right]} aria-hidden="true"></span>
       <span class="nowrap">{w(`right_${permission.right}`)}</span>
       <span class="keys">
-        {w(`reach_${reach}`)}
-        {#if reach !== 'all'}
+        {w(`rangeKind_${rangeKind}`)}
+        {#if rangeKind !== 'all'}
           <span class="mono"><ExactText shown={displayBytes(permission.key)} /></span>
         {/if}
-        {#if reach === 'range'}
+        {#if rangeKind === 'range'}
           – <span class="mono"><ExactText shown={displayBytes(permission.rangeEnd)} /></span>
         {/if}
       </span>

@@ -39,12 +39,12 @@ const before = untrack(() => roles.find(({ name }) => name === role)?.permission
 interface Row {
   id: number;
   right: Right;
-  reach: RangeKind;
+  rangeKind: RangeKind;
   key: string;
   end: string;
 }
 let nextId = 0;
-const newRow = (): Row => ({ id: nextId++, right: 'read', reach: 'prefix', key: '', end: '' });
+const newRow = (): Row => ({ id: nextId++, right: 'read', rangeKind: 'prefix', key: '', end: '' });
 
 let name = $state('');
 let rows = $state<Row[]>(
@@ -53,7 +53,7 @@ let rows = $state<Row[]>(
     : before.map((permission) => {
         const { right, key, rangeEnd } = permission;
         const [from, end] = [displayBytes(key), displayBytes(rangeEnd)];
-        return { id: nextId++, right, reach: rangeKindOf(permission), key: from, end };
+        return { id: nextId++, right, rangeKind: rangeKindOf(permission), key: from, end };
       }),
 );
 const written = () => JSON.stringify(rows.map(({ id: _, ...row }) => row));
@@ -62,14 +62,14 @@ const isSame = $derived(role !== null && written() === first);
 let touched = $state(false);
 const isTaken = $derived(roles.some((other) => other.name === name.trim()));
 const nameError = $derived(name.trim() === '' ? w('errName') : isTaken ? w('errNameTaken') : null);
-const isEndWrong = ({ reach, key, end }: Row) =>
-  reach === 'range' && compareBytes(typedBytes(key), typedBytes(end)) >= 0;
+const isEndWrong = ({ rangeKind, key, end }: Row) =>
+  rangeKind === 'range' && compareBytes(typedBytes(key), typedBytes(end)) >= 0;
 const isComplete = $derived(
-  rows.every((row) => (row.reach === 'all' || row.key !== '') && !isEndWrong(row)),
+  rows.every((row) => (row.rangeKind === 'all' || row.key !== '') && !isEndWrong(row)),
 );
 const permissions = $derived(
-  rows.map(({ right, reach, key, end }) =>
-    permissionFor(reach, typedBytes(key), typedBytes(end), right),
+  rows.map(({ right, rangeKind, key, end }) =>
+    permissionFor(rangeKind, typedBytes(key), typedBytes(end), right),
   ),
 );
 const lost = $derived(
@@ -124,10 +124,10 @@ async function run(): Promise<void> {
           options={RIGHTS.map((value) => ({ value, label: w(`right_${value}`) }))}
         />
         <Select
-          bind:value={row.reach}
-          label={w('reach')}
+          bind:value={row.rangeKind}
+          label={w('rangeKind')}
           hideLabel
-          options={RANGE_KINDS.map((value) => ({ value, label: w(`reach_${value}`) }))}
+          options={RANGE_KINDS.map((value) => ({ value, label: w(`rangeKind_${value}`) }))}
           testid="role-reach"
         />
         <TextField
@@ -136,9 +136,9 @@ async function run(): Promise<void> {
           hideLabel
           placeholder={w('key')}
           mono
-          disabled={row.reach === 'all'}
-          error={touched && row.reach !== 'all' && row.key === '' ? w('errKey') : null}
-          hint={row.reach !== 'all' && row.key.endsWith('*') ? w('noWildcard') : undefined}
+          disabled={row.rangeKind === 'all'}
+          error={touched && row.rangeKind !== 'all' && row.key === '' ? w('errKey') : null}
+          hint={row.rangeKind !== 'all' && row.key.endsWith('*') ? w('noWildcard') : undefined}
           testid="role-key"
         />
         <IconButton
@@ -146,7 +146,7 @@ async function run(): Promise<void> {
           label={w('dropPermission')}
           onclick={() => (rows = rows.filter((other) => other !== row))}
         />
-        {#if row.reach === 'range'}
+        {#if row.rangeKind === 'range'}
           <div class="end">
             <TextField
               bind:value={row.end}

@@ -12,7 +12,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
-import { usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import { useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import AuthToggleDialog from './AuthToggleDialog.svelte';
 import ChangeForm from './ChangeForm.svelte';
 import KeyAccess from './KeyAccess.svelte';
@@ -61,9 +61,9 @@ const others = $derived(
 /** Falls back to the first entry if nothing is selected or the selection was deleted. */
 const chosen = $derived(all.find((one) => isSame(one, selection)) ?? all[0] ?? null);
 
-usePlace({
+useRouteParams({
   read: () => ({ key: checkedKey, ...(selection && { [selection.kind]: selection.name }) }),
-  go: ({ user, role, key = '' }) => {
+  apply: ({ user, role, key = '' }) => {
     checkedKey = key;
     if (user !== undefined) selection = { kind: 'user', name: user };
     else selection = role === undefined ? null : { kind: 'role', name: role };
@@ -73,12 +73,12 @@ usePlace({
 
 $effect(() => {
   const now = cluster;
-  untrack(() => model.follow(now) && void map.read());
+  untrack(() => model.reloadIfChanged(now) && void map.read());
 });
 
 $effect(() => {
   const revision = overview?.revision ?? 0;
-  if (table !== null) untrack(() => map.follow(revision));
+  if (table !== null) untrack(() => map.refreshForRevision(revision));
 });
 onDestroy(() => {
   map.dispose();

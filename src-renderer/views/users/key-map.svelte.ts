@@ -40,7 +40,7 @@ export class KeyMap {
   }
 
   /** Schedules a read if the revision has changed since the last one. */
-  follow(revision: number): void {
+  refreshForRevision(revision: number): void {
     this.#revision = revision;
     if (!this.#isThrottled && revision !== this.#readRevision) void this.read();
   }
@@ -60,7 +60,7 @@ export class KeyMap {
     const delayMs = Math.max(READ_MS, total * READ_MS_PER_KEY, byTimeMs);
     this.#timer = setTimeout(() => {
       this.#isThrottled = false;
-      this.follow(this.#revision);
+      this.refreshForRevision(this.#revision);
     }, delayMs);
   }
 

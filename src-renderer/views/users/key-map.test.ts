@@ -21,12 +21,12 @@ test('the folder map follows revision changes, throttled', async () => {
   fake.answer('keys.countFolders', ({ prefixes }) => ({ counts: prefixes.map(() => 1) }));
   const map = new KeyMap(fake.client, 'c1');
   const shown = () => map.folders.map(({ prefix }) => utf8Decode(prefix));
-  map.follow(5);
+  map.refreshForRevision(5);
   await vi.advanceTimersByTimeAsync(0);
   expect(shown()).toEqual(['/a/', '/b/']);
 
   folders = ['/a/', '/b/', '/zzz/'];
-  for (const revision of [6, 7, 8]) map.follow(revision);
+  for (const revision of [6, 7, 8]) map.refreshForRevision(revision);
   await vi.advanceTimersByTimeAsync(READ_MS);
   expect([shown(), reads]).toEqual([['/a/', '/b/', '/zzz/'], 2]);
 
@@ -34,7 +34,7 @@ test('the folder map follows revision changes, throttled', async () => {
   await vi.advanceTimersByTimeAsync(10 * READ_MS);
   expect(reads).toBe(2);
   folders = [];
-  map.follow(9);
+  map.refreshForRevision(9);
   await vi.advanceTimersByTimeAsync(0);
   expect(shown()).toEqual([]);
   map.dispose();
@@ -75,12 +75,12 @@ test('delays the next read by the number of keys, not by the response time', asy
   });
   fake.answer('keys.countFolders', ({ prefixes }) => ({ counts: prefixes.map(() => count) }));
   const map = new KeyMap(fake.client, 'c1');
-  map.follow(1);
-  map.follow(2);
+  map.refreshForRevision(1);
+  map.refreshForRevision(2);
   await vi.advanceTimersByTimeAsync(1_500 + READ_MS);
   expect(reads).toBe(2);
   count = 1_000_000;
-  map.follow(3);
+  map.refreshForRevision(3);
   await vi.advanceTimersByTimeAsync(590_000);
   expect(reads).toBe(2);
   await vi.advanceTimersByTimeAsync(15_000);
@@ -102,8 +102,8 @@ test('delays the next read by the response time if some folders are not counted'
   });
   fake.answer('keys.countFolders', ({ prefixes }) => ({ counts: prefixes.map(() => 1) }));
   const map = new KeyMap(fake.client, 'c1');
-  map.follow(1);
-  map.follow(2);
+  map.refreshForRevision(1);
+  map.refreshForRevision(2);
   await vi.advanceTimersByTimeAsync(100_000);
   expect(reads).toBe(1);
   await vi.advanceTimersByTimeAsync(1_000);

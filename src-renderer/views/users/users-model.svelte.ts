@@ -56,7 +56,7 @@ export class UsersModel {
   }
 
   /** Reloads if the cluster's health or the app's credentials have changed. Returns whether a reload started. */
-  follow({ health, certificates, securing, user, refusedUser }: ClusterSummary): boolean {
+  reloadIfChanged({ health, certificates, securing, user, refusedUser }: ClusterSummary): boolean {
     const state = JSON.stringify([health, certificates, securing, user, refusedUser]);
     if (state === this.#state) return false;
     this.#state = state;

@@ -22,16 +22,16 @@ test('users are reloaded when securing finishes, and not requested while the clu
   const fake = new FakeClient();
   const table = { me: null, isPartial: false, users: [], roles: [] };
   const model = new UsersModel(fake.client, 'c1');
-  model.follow(summary({ securing: 'on' }));
+  model.reloadIfChanged(summary({ securing: 'on' }));
   const early = fake.lastCall('users.table');
-  expect(model.follow(summary({ securing: 'on' }))).toBe(false);
-  expect(model.follow(summary())).toBe(true);
+  expect(model.reloadIfChanged(summary({ securing: 'on' }))).toBe(false);
+  expect(model.reloadIfChanged(summary())).toBe(true);
   expect(fake.calls).toHaveLength(2);
   fake.lastCall('users.table').resolve({ ...table, enabled: true });
   early.resolve({ ...table, enabled: false });
   await expect.poll(() => model.table?.enabled).toBe(true);
 
-  expect(model.follow(summary({ health: 'stopped' }))).toBe(false);
+  expect(model.reloadIfChanged(summary({ health: 'stopped' }))).toBe(false);
   expect(model).toMatchObject({ isStopped: true, table: null, problem: null });
   expect(fake.calls).toHaveLength(2);
 });

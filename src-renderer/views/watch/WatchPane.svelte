@@ -58,8 +58,8 @@ $effect(() => {
   if (hasRows && document.activeElement === panel) table?.focus();
 });
 onMount(() => {
-  session.enter();
-  return () => session.leave();
+  session.markVisible();
+  return () => session.markHidden();
 });
 
 export function focus(): void {
@@ -82,7 +82,7 @@ export function focusSearch(): void {
   <PaneBar bind:this={bar} {session} onlist={focus} />
   <PaneNotices {session} />
   <WatchAnnouncer {session} />
-  <EventTable bind:this={table} {session} {client} clusterId={cluster.id} reach={cluster}>
+  <EventTable bind:this={table} {session} {client} clusterId={cluster.id} clientSettings={cluster}>
     {#snippet empty()}
       {#if events.kept > 0}
         <EmptyState

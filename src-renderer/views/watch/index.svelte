@@ -17,7 +17,7 @@ import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
-import { useKept, useKeptState, usePlace } from '#lib/workspace/view-state.svelte.ts';
+import { useKept, useKeptState, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import { saveEvents } from './events/event-export.ts';
 import { watchMessages } from './messages.ts';
 import RulesDialog from './notifications/RulesDialog.svelte';
@@ -62,13 +62,13 @@ $effect(() => {
   if (overview?.revision != null) board.seen.observe(Date.now(), overview.revision);
 });
 
-usePlace({
+useRouteParams({
   read: () => ({
     watch: active && routeName(active),
     search: active?.events.searchText,
     type: active?.events.shownType === 'all' ? null : active?.events.shownType,
   }),
-  go: (params) => {
+  apply: (params) => {
     if (params.key === undefined) showPlace(params);
     else watchKey(typedBytes(params.key), params.prefix === '1' ? 'prefix' : 'key');
   },

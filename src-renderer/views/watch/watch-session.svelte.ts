@@ -146,12 +146,12 @@ export class WatchSession {
     if (this.hold.reason === 'reading' && this.#atEnd) this.resume();
   }
 
-  enter(): void {
+  markVisible(): void {
     this.#isHidden = false;
   }
 
   /** Called when the list is hidden. It keeps the reader's place until the hold is full. */
-  leave(): void {
+  markHidden(): void {
     this.#isHidden = true;
     if (this.hold.isFull) this.#onHoldFull();
   }

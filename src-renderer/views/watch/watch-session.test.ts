@@ -101,7 +101,7 @@ describe('a watch', () => {
     const session = bench.session();
     bench.send(opened, events(11, 12));
     session.select(1);
-    session.leave();
+    session.markHidden();
     bench.send(events(13, 13));
     expect(session.selected?.modRevision).toBe(11);
     bench.send(events(14, 13 + MAX_HELD_EVENTS));

@@ -128,7 +128,7 @@ test('Watch all keys is not offered to a user who cannot read all keys', async (
   const cluster = summary({ user: 'app' });
   const withAccess: Component<ViewProps> = (anchor, props) => {
     setAccess(() => props);
-    setViewScope({ params: {}, setPlace: () => {}, keep: (_, make) => make() });
+    setViewScope({ params: {}, setRouteParams: () => {}, keep: (_, make) => make() });
     return WatchView(anchor, props);
   };
   const props = { cluster, overview: null, client: fake.client, params: {} };

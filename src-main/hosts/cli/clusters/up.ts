@@ -96,14 +96,14 @@ async function superviseUntilStopped(
       const tookMs = performance.now() - startedAtMs;
       const certificates = localCertificates(supervisor);
       const started = summary(supervisor.snapshot().nodes);
-      const reach = { ...started, certificates, clientHost: supervisor.definition.clientHost };
-      warnIfExposed(reach, output);
+      const exposure = { ...started, certificates, clientHost: supervisor.definition.clientHost };
+      warnIfExposed(exposure, output);
       if (isLeaseExpiryPaused(leasePauseFile(supervisor.clusterDir))) {
         output.err(pauseNotice(UP_CLUSTER, supervisor.clusterDir));
       }
       await output.write(
         options.json
-          ? `${JSON.stringify({ ...started, certificates, ...clientHostJson(reach) })}\n`
+          ? `${JSON.stringify({ ...started, certificates, ...clientHostJson(exposure) })}\n`
           : readyText(supervisor, overview, tookMs, options.throwAway === true),
       );
       await Promise.race([shutdown.requested, supervisor.waitFor(failIfAllCrashed)]);

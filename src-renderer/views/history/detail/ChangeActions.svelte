@@ -34,7 +34,7 @@ const { key, kind, revision } = $derived(change);
 </script>
 
 {#if kind !== 'created' && isInHistory}
-  <ManifestsButton {client} place={{ key, isPrefix: false }} revision={revision - 1} {size} />
+  <ManifestsButton {client} target={{ key, isPrefix: false }} revision={revision - 1} {size} />
 {/if}
 <!-- The command contains the stored bytes. -->
 {#if kind === 'deleted' && before && can(cluster, 'write') && !isSensitive(key, before)}

@@ -27,7 +27,7 @@ import ChangeCounts from '../list/ChangeCounts.svelte';
 import { labelOf, TITLE_CHARS } from '../list/row-label.ts';
 import { type HistoryRow, keyCount, revisionOf } from '../list/rows.ts';
 import { historyMessages } from '../messages.ts';
-import { compareParams, placeOf } from '../query.ts';
+import { compareParams, prefixParams } from '../query.ts';
 import type { RevertTarget } from '../revert/revert-run.svelte.ts';
 import ChangeActions from './ChangeActions.svelte';
 import ChangeValues from './ChangeValues.svelte';
@@ -113,7 +113,7 @@ function revertKey({ key, revision }: KeyChange): void {
 
 function browse(): void {
   const key = change && change.kind !== 'deleted' ? { key: displayBytes(change.key) } : {};
-  app.navigate('keys', { ...placeOf(model.query), ...key, rev: String(revision) });
+  app.navigate('keys', { ...prefixParams(model.query), ...key, rev: String(revision) });
 }
 
 function compare(to?: number): void {

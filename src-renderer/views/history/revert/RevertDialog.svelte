@@ -66,7 +66,7 @@ const progressText = $derived.by(() => {
   intro={'operation' in target ? target.title : w(isFiltered ? 'revertFiltered' : 'revertIntro')}
   {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
-  place={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}
+  commandTarget={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}
   {places}
   verb={'operation' in target ? undoVerb : 'change'}
   onclose={() => onclose(run.progress?.id ?? null)}

@@ -7,7 +7,7 @@ import KeyName from '#components/KeyName.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { displayBytes } from '#lib/bytes.ts';
-import { type CommandPlace, changeCommand } from '#lib/code/raftdeck.ts';
+import { type CommandTarget, changeCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import LeaseField from '../LeaseField.svelte';
@@ -17,13 +17,13 @@ import type { BulkModel } from './bulk-model.svelte.ts';
 
 interface Props {
   model: BulkModel;
-  place: CommandPlace;
+  commandTarget: CommandTarget;
   onclose: () => void;
   /** Shown above the form, until the change starts. */
   warning?: Snippet;
 }
 
-const { model, place, onclose, warning }: Props = $props();
+const { model, commandTarget, onclose, warning }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
 const { phase, check, isOver, isWriting } = $derived(model);
@@ -81,7 +81,7 @@ $effect(() => {
 </script>
 
 <ChangeDialog
-  command={phase === 'checked' ? changeCommand(place, model.scope, model.action) : null}
+  command={phase === 'checked' ? changeCommand(commandTarget, model.scope, model.action) : null}
   run={model}
   name="bulk"
   {title}
@@ -89,7 +89,7 @@ $effect(() => {
   {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
   isSmall={model.only !== undefined && model.kind !== 'delete'}
-  {place}
+  {commandTarget}
   places={model.places}
   verb={model.kind === 'lease' ? 'change' : model.kind}
   {onclose}

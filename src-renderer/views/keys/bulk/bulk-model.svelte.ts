@@ -2,7 +2,7 @@ import type { ContractClient, StreamHandlers } from '#api/client.ts';
 import { ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
-import type { KeyPlace } from '#contract/users/spans.ts';
+import type { KeyOrPrefix } from '#contract/users/spans.ts';
 import { typedBytes } from '#lib/bytes.ts';
 
 export type BulkKind = BulkAction['kind'];
@@ -39,7 +39,7 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   }
 
   /** The keys and prefixes that are written. A copy only reads its source. */
-  get places(): KeyPlace[] {
+  get places(): KeyOrPrefix[] {
     const { scope, kind } = this;
     const ranges = scope.kind === 'several' ? scope.ranges : scope.kind === 'prefix' ? [scope] : [];
     const source = [

@@ -44,7 +44,7 @@ const isSaving = $derived(changed.some(({ save }) => save.kind === 'saving'));
 /** The review can be turned off only for a single edit that the user is looking at. */
 const skipsReview = $derived.by(() => {
   if (preferences.reviewFirst || only?.change !== 'edit' || only.hasSecrets) return false;
-  const isShown = model.place === 'list' && model.tabs.compared === null;
+  const isShown = model.panel === 'list' && model.tabs.compared === null;
   const isOpen = opened.key !== null && equalBytes(opened.key, only.key);
   return isShown && isOpen && model.refusal === null && canSave(only);
 });

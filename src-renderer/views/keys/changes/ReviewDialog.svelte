@@ -102,7 +102,7 @@ function open(draft: Draft): void {
   onclose();
   draft.startMerge();
   draft.isMergeFocusDue = draft.merge !== null;
-  model.leave();
+  model.returnToList();
   model.tabs.keep(draft.key);
 }
 

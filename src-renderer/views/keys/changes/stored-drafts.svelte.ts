@@ -51,6 +51,6 @@ export class StoredDrafts {
 
   /** Stores the drafts immediately, and lets other windows restore them. */
   dispose(): void {
-    this.#persister.leave();
+    this.#persister.saveOnUnload();
   }
 }

@@ -336,7 +336,7 @@ function onkey(event: KeyboardEvent): void {
           onclick={askRestore}
         >{w('restore')}</Button>
       {/if}
-      <ManifestsButton {client} place={{ key, isPrefix: false }} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
+      <ManifestsButton {client} target={{ key, isPrefix: false }} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
     {/if}
   </div>
 {/if}

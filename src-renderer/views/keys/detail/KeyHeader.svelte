@@ -116,7 +116,7 @@ function scrollToEnd(name: HTMLElement): void {
   <div class="line">
     <h2 class="grow" data-testid="key-name" {@attach scrollToEnd}><KeyName shown={text} wrap /></h2>
     {#if detail !== null && (isPast || isSnapshot)}
-      <ManifestsButton {client} place={{ key, isPrefix: false }} revision={detail.modRevision} size="sm" />
+      <ManifestsButton {client} target={{ key, isPrefix: false }} revision={detail.modRevision} size="sm" />
     {/if}
     <CopyButton text={plainText(key)} label={viewMessages('copyKey')} />
     <!-- No other client can connect to a snapshot. -->

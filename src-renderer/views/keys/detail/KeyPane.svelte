@@ -119,7 +119,7 @@ const isFollowed = $derived(
 $effect(() => {
   const followed = isFollowed && !opened.isDenied ? key : null;
   if (followed === null) return undefined;
-  return untrack(() => live.follow(followed, () => opened.update()));
+  return untrack(() => live.followKey(followed, () => opened.update()));
 });
 
 const modRevision = $derived(detail?.modRevision ?? 0);

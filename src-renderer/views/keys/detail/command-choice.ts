@@ -8,7 +8,7 @@ import { toTypeScript } from '#lib/code/typescript.ts';
 export function commandChoice(
   label: string,
   action: KeyAction,
-  reach: ClientSettings,
+  settings: ClientSettings,
 ): CommandChoice {
-  return { label, command: toEtcdctl(action, reach), typescript: toTypeScript(action, reach) };
+  return { label, command: toEtcdctl(action, settings), typescript: toTypeScript(action, settings) };
 }

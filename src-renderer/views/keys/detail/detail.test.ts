@@ -135,7 +135,7 @@ describe('persisted drafts', () => {
     const leaving = new DraftPersister(stuck, journal(texts), 'c');
     await leaving.load();
     leaving.sync([record('a', 'late')]);
-    leaving.leave();
+    leaving.saveOnUnload();
     const next = new DraftPersister(store, journal(texts), 'c');
     expect(await next.load()).toEqual([record('a', 'late')]);
     next.sync([record('a', 'late')]);
@@ -153,7 +153,7 @@ describe('persisted drafts', () => {
     await first.flush();
     second.sync([record('a', 'theirs')]);
     await second.flush();
-    first.leave();
+    first.saveOnUnload();
     const reloaded = new DraftPersister(store, journal(all), 'c', journal(tab));
     expect(await reloaded.load()).toEqual([record('a', 'mine')]);
   });
@@ -193,7 +193,7 @@ describe('persisted drafts', () => {
     await keeper.flush();
     draft.mayBeSaved = true;
     keeper.sync([draft.record()]);
-    keeper.leave();
+    keeper.saveOnUnload();
     const restored = await new DraftPersister(store, journal(texts), 'c').load();
     expect(restored.map(Draft.restore)).toMatchObject([{ mayBeSaved: true }]);
   });

@@ -22,7 +22,7 @@ export class LiveKey {
   }
 
   /** Follows the key until the returned function is called. */
-  follow(key: Uint8Array, reread: () => Promise<void>): () => void {
+  followKey(key: Uint8Array, reread: () => Promise<void>): () => void {
     const watch = new Task<'watch.open'>();
     let timer: ReturnType<typeof setTimeout> | undefined;
     let reading = Promise.resolve();

@@ -15,7 +15,7 @@ function setup(read = () => Promise.resolve()) {
   const fake = new FakeClient();
   const live = new LiveKey(fake.client, 'dev');
   const reread = vi.fn(read);
-  const stop = live.follow(new Uint8Array([1]), reread);
+  const stop = live.followKey(new Uint8Array([1]), reread);
   const watch = () => fake.lastStream('watch.open');
   watch().push(OPENED);
   return { fake, live, reread, stop, watch };

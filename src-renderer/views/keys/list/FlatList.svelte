@@ -91,7 +91,7 @@ export function focus(): void {
 }
 
 /** Moves the focus from the search box to the cursor row, or to the first row. */
-export function enter(): void {
+export function focusCursorRow(): void {
   focus();
   browser.moveTo(Math.max(0, browser.cursor), true);
 }

@@ -10,7 +10,7 @@ const { browser, access } = $derived(model);
 const t = useT();
 
 function show(name: string, isKey: boolean): void {
-  void model.go(isKey ? { prefix: name, key: name } : { prefix: name });
+  void model.applyParams(isKey ? { prefix: name, key: name } : { prefix: name });
 }
 </script>
 

@@ -61,7 +61,7 @@ export function focus(): void {
 }
 
 /** Moves the focus from the search box to the cursor row, or to the first row. */
-export function enter(): void {
+export function focusCursorRow(): void {
   focus();
   tree.cursor = Math.max(0, tree.cursor);
   const row = tree.rows[tree.cursor];

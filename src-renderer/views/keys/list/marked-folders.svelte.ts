@@ -98,22 +98,22 @@ export function isWithin(key: Uint8Array, folder: Uint8Array): boolean {
   return key.length >= folder.length && folder.every((byte, i) => byte === key[i]);
 }
 
-type Place = Pick<Mark, 'at' | 'isFolder'>;
+type MarkTarget = Pick<Mark, 'at' | 'isFolder'>;
 
-function isInside(marks: readonly Mark[], place: Place): boolean {
-  return (marks.find((mark) => isSame(mark, place)) ?? around(marks, place))?.isIn ?? false;
+function isInside(marks: readonly Mark[], target: MarkTarget): boolean {
+  return (marks.find((mark) => isSame(mark, target)) ?? around(marks, target))?.isIn ?? false;
 }
 
 /** Returns the mark of the innermost enclosing folder that has one. */
-function around(marks: readonly Mark[], place: Place): Mark | undefined {
+function around(marks: readonly Mark[], target: MarkTarget): Mark | undefined {
   let found: Mark | undefined;
   for (const mark of marks) {
-    if (!mark.isFolder || isSame(mark, place) || !isWithin(place.at, mark.at)) continue;
+    if (!mark.isFolder || isSame(mark, target) || !isWithin(target.at, mark.at)) continue;
     if (mark.at.length > (found?.at.length ?? -1)) found = mark;
   }
   return found;
 }
 
-function isSame(a: Place, b: Place): boolean {
+function isSame(a: MarkTarget, b: MarkTarget): boolean {
   return a.isFolder === b.isFolder && equalBytes(a.at, b.at);
 }

@@ -59,10 +59,10 @@ onDestroy(() => model.dispose());
       data-testid="past-revision"
       oninput={(event) => {
         const typed = event.currentTarget.valueAsNumber;
-        if (typed >= model.oldest && typed <= model.newest) model.go(typed, TYPE_MS);
+        if (typed >= model.oldest && typed <= model.newest) model.selectRevision(typed, TYPE_MS);
       }}
       onchange={(event) => {
-        model.go(event.currentTarget.valueAsNumber, 0);
+        model.selectRevision(event.currentTarget.valueAsNumber, 0);
         event.currentTarget.value = String(model.wanted);
       }}
     />
@@ -76,7 +76,7 @@ onDestroy(() => model.dispose());
     aria-label={w('slider')}
     title={w('range', { oldest: formatInteger(model.oldest), newest: formatInteger(model.newest) })}
     data-testid="past-slider"
-    oninput={(event) => model.go(event.currentTarget.valueAsNumber, DRAG_MS)}
+    oninput={(event) => model.selectRevision(event.currentTarget.valueAsNumber, DRAG_MS)}
   />
   <span class="sm when ell" data-testid="past-when">
     {when === null
@@ -99,7 +99,7 @@ onDestroy(() => model.dispose());
       ]}
       testid="past-ago"
       onchange={(revision) => {
-        if (revision !== '') model.go(Number(revision), 0);
+        if (revision !== '') model.selectRevision(Number(revision), 0);
       }}
     />
   {/if}
@@ -112,7 +112,7 @@ onDestroy(() => model.dispose());
       oldest: formatInteger(model.oldest),
     })}
     {#snippet action()}
-      <Button size="sm" testid="past-earliest" onclick={() => model.go(model.oldest, 0)}>
+      <Button size="sm" testid="past-earliest" onclick={() => model.selectRevision(model.oldest, 0)}>
         {w('earliest', { oldest: formatInteger(model.oldest) })}
       </Button>
     {/snippet}

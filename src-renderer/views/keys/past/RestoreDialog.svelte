@@ -24,12 +24,12 @@ import type { RestorePlan } from './restore-plan.svelte.ts';
 
 interface Props {
   plan: RestorePlan;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   ondone: () => void;
   onclose: () => void;
 }
 
-const { plan, reach, ondone, onclose }: Props = $props();
+const { plan, clientSettings, ondone, onclose }: Props = $props();
 const w = useMessages(keysPastMessages);
 
 const { present } = $derived(plan);
@@ -85,7 +85,7 @@ async function run(): Promise<void> {
     <!-- The command contains the stored bytes. -->
     {#if present.kind !== 'failed' && present.kind !== 'reading' && !plan.isSame && !isSensitive(plan.old.key, plan.old.value)}
       <div class="grow">
-        <CommandButton command={toEtcdctl(action, reach)} typescript={toTypeScript(action, reach)} testid="past-code" />
+        <CommandButton command={toEtcdctl(action, clientSettings)} typescript={toTypeScript(action, clientSettings)} testid="past-code" />
       </div>
     {/if}
     <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>

@@ -54,7 +54,7 @@ export class PastModel {
   }
 
   /** Shows a revision after `pauseMs`, clamped to the readable range. */
-  go(revision: number, pauseMs: number): void {
+  selectRevision(revision: number, pauseMs: number): void {
     if (!Number.isFinite(revision)) return;
     const within = Math.max(this.oldest, Math.min(this.newest, Math.trunc(revision)));
     this.wanted = within;

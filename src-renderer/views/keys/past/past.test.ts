@@ -35,13 +35,13 @@ describe('PastModel', () => {
     const { model, went } = setup(async () => ({ compactedAt: 30, newest: 70 }));
     await model.begin(65);
     expect([model.oldest, model.newest, model.wanted]).toEqual([30, 70, 65]);
-    model.go(50, 100);
-    model.go(3, 100);
+    model.selectRevision(50, 100);
+    model.selectRevision(3, 100);
     expect(model.wanted).toBe(30);
-    model.go(Number.NaN, 0);
+    model.selectRevision(Number.NaN, 0);
     vi.advanceTimersByTime(100);
     expect(went).toEqual([30]);
-    model.go(99, 0);
+    model.selectRevision(99, 0);
     expect(model.wanted).toBe(70);
   });
 

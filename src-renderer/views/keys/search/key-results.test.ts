@@ -156,7 +156,7 @@ test('a read-only user starts at a readable prefix, searches only readable keys,
   }));
   access.user = { name: 'reader', isRoot: false, roles: ['reader'], permissions };
   const { model, scans, type, names } = setup(3, access);
-  await model.go({});
+  await model.applyParams({});
   expect(names()).toEqual(['/app/a', '/app/pay']);
   expect([model.isWritable, model.offers('delete', model.currentScope)]).toEqual([false, false]);
   await type('ay');

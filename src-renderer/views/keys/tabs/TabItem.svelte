@@ -29,7 +29,7 @@ const isActive = $derived(tabs.active === tab);
 const isPreview = $derived(tabs.preview === tab);
 const change = $derived(browser.editor.changeOf(tab.key));
 
-const isFollowed = $derived(!isActive && browser.past === null && model.place === 'list');
+const isFollowed = $derived(!isActive && browser.past === null && model.panel === 'list');
 const target = () => ({ key: isFollowed ? tab.key : null, revision: null });
 const background = untrack(() => new FollowedKey(client, clusterId, target, BACKGROUND_REREAD_MS));
 const opened = $derived(isActive ? browser.opened : background.opened);

@@ -73,7 +73,7 @@ function command(
     keys,
     label: () => w(id),
     group: () => w('label'),
-    when: () => active !== null && model.place === 'list',
+    when: () => active !== null && model.panel === 'list',
     run: () => void change(action),
   };
 }

@@ -42,7 +42,7 @@ test('the workspace restores binary names, the preview and the active tab', asyn
   first.tabs.keep(Uint8Array.of(0xff));
   first.browser.openKey(bytes('b'));
   const { model, tabs, names } = setup(first.entries);
-  await model.go({});
+  await model.applyParams({});
   expect([names(), tabs.preview?.name, model.params.key]).toEqual([['\\xff', 'b'], 'b', 'b']);
 });
 
@@ -55,7 +55,7 @@ test('the limit closes the oldest tab that has no unsaved change', () => {
 
 test('a comparison is in the route, and ends when one of its tabs is closed', async () => {
   const { model, tabs } = setup();
-  await model.go({ key: 'a', compare: 'b' });
+  await model.applyParams({ key: 'a', compare: 'b' });
   expect(model.params).toEqual({ key: 'a', compare: 'b' });
   tabs.closeOthers();
   expect(model.params).toEqual({ key: 'a' });
@@ -63,7 +63,7 @@ test('a comparison is in the route, and ends when one of its tabs is closed', as
 
 test('a link opens a key at a past revision', async () => {
   const { model, browser } = setup();
-  await model.go({ key: 'a', rev: '7' });
+  await model.applyParams({ key: 'a', rev: '7' });
   expect([browser.opened.pinned, model.past?.wanted]).toEqual([7, 7]);
 });
 

@@ -11,7 +11,7 @@ import Dialog from '#components/overlays/Dialog.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { type ExportFormat, extensionOf } from '#contract/keys/file-formats.ts';
-import { type CommandPlace, exportCommand } from '#lib/code/raftdeck.ts';
+import { type CommandTarget, exportCommand } from '#lib/code/raftdeck.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatInteger } from '#lib/format.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
@@ -24,11 +24,11 @@ interface Props {
   scope: BulkScope;
   /** The revision to export, or null for the latest. */
   past: number | null;
-  place: CommandPlace;
+  commandTarget: CommandTarget;
   onclose: () => void;
 }
 
-const { run, scope, past, place, onclose }: Props = $props();
+const { run, scope, past, commandTarget, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(keysTransferMessages);
 const storeMessages = useMessages(keysStoreMessages);
@@ -47,7 +47,7 @@ const folder = $derived(scope.kind === 'prefix' ? listedText(scope, 40) : 'marke
 onDestroy(() => run.cancel());
 
 function start(): void {
-  run.start(scope, past, [place.cluster.name, folder], app.nowMs);
+  run.start(scope, past, [commandTarget.cluster.name, folder], app.nowMs);
 }
 </script>
 
@@ -101,7 +101,7 @@ function start(): void {
   </div>
   {#snippet footer()}
     <div class="grow">
-      <CommandButton command={exportCommand(place, scope, `keys.${extensionOf(run.format)}`, past)} testid="export-code" />
+      <CommandButton command={exportCommand(commandTarget, scope, `keys.${extensionOf(run.format)}`, past)} testid="export-code" />
     </div>
     <Button onclick={onclose} kbd="Esc">{run.state === 'done' ? w('close') : w('cancel')}</Button>
     <span data-autofocus>

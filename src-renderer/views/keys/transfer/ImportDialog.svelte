@@ -2,7 +2,7 @@
 import Button from '#components/controls/Button.svelte';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { typedBytes } from '#lib/bytes.ts';
-import { type CommandPlace, importCommand } from '#lib/code/raftdeck.ts';
+import { type CommandTarget, importCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import ImportChoices from './ImportChoices.svelte';
@@ -12,11 +12,11 @@ import { keysTransferMessages } from './messages.ts';
 
 interface Props {
   run: ImportRun;
-  place: CommandPlace;
+  commandTarget: CommandTarget;
   onclose: () => void;
 }
 
-const { run, place, onclose }: Props = $props();
+const { run, commandTarget, onclose }: Props = $props();
 const w = useMessages(keysTransferMessages);
 
 let input: HTMLInputElement | undefined = $state();
@@ -51,7 +51,7 @@ const intro = $derived.by(() => {
 
 <ChangeDialog
   command={phase === 'checked' && !run.isAmbiguous && run.canRun
-    ? importCommand(place, run.fileName, {
+    ? importCommand(commandTarget, run.fileName, {
         overwrite: run.overwrite,
         except: run.except,
         format: run.format,
@@ -66,7 +66,7 @@ const intro = $derived.by(() => {
   {intro}
   {progressText}
   checkFailed={(error) => w('unreadable', { error })}
-  {place}
+  {commandTarget}
   places={[{ key: typedBytes(run.prefix), isPrefix: true }]}
   verb="write"
   {onclose}

@@ -22,13 +22,13 @@ interface Props {
   clusterId: string;
   recent: RecentTxns;
   draft: TxnDraft;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onclose: () => void;
 }
 
-const { client, clusterId, recent, draft, reach, refusal, onclose }: Props = $props();
+const { client, clusterId, recent, draft, clientSettings, refusal, onclose }: Props = $props();
 const w = useMessages(keysTxnMessages);
 // svelte-ignore state_referenced_locally (these props never change)
 const run = new TxnRun(client, clusterId, recent);
@@ -102,7 +102,7 @@ function onkeydown(event: KeyboardEvent): void {
       <Button variant="quiet" testid="txn-close" kbd="Esc" onclick={onclose}>{w('close')}</Button>
       <span class="gap"></span>
       {#if draft.transaction !== null}
-        <CommandButton choices={[commandChoice(w('run'), draft.transaction, reach)]} testid="txn-code" />
+        <CommandButton choices={[commandChoice(w('run'), draft.transaction, clientSettings)]} testid="txn-code" />
       {/if}
       <Button disabled={draft.isEmpty} testid="txn-clear" onclick={() => draft.clear()}>{w('clear')}</Button>
       <Button

@@ -32,7 +32,7 @@ const { list } = $derived(model);
 
 {#if list === null && model.problem !== null}
   <EmptyState title={w('failed')} text={errorText(model.problem)} testid="locks-failed">
-    <Button onclick={() => model.follow()}>{t('common.retry')}</Button>
+    <Button onclick={() => model.followLocks()}>{t('common.retry')}</Button>
   </EmptyState>
 {:else if list === null || (model.items.length === 0 && list.checked < list.leases)}
   <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('loading')} />

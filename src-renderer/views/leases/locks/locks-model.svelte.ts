@@ -68,7 +68,7 @@ export class LocksModel {
   });
 
   /** Streams updates until `stop`. Call it again after an error. */
-  follow(): void {
+  followLocks(): void {
     const input = { clusterId: this.#clusterId };
     this.#task.follow(this.#client, 'leases.locks', input, {
       onLatest: (list) => this.#take(list),

@@ -28,7 +28,7 @@ function modelWith(isLive: boolean) {
   const fake = new FakeClient();
   const clock = Object.assign(new LeaseClock(), { isFrozen: !isLive });
   const model = new LocksModel(fake.client, 'c1', clock, () => 0);
-  model.follow();
+  model.followLocks();
   const send = (...locks: Lock[]) =>
     fake.lastStream('leases.locks').push({ locks, checked: 2, leases: 2, isPartial: false });
   send(lock('/a', 40, 'a1', 'b2'), lock('/b', 20, 'b2', 'c3'));

@@ -27,7 +27,7 @@ interface Props {
   divergence?: Divergence;
   verification: Verification;
   managesNodes: boolean;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   run: (input: ChangeInput) => Promise<void>;
   ondone: () => void;
   onclose: () => void;
@@ -41,7 +41,7 @@ const {
   divergence,
   verification,
   managesNodes,
-  reach,
+  clientSettings,
   run,
   ondone,
   onclose,
@@ -226,7 +226,7 @@ async function submit(): Promise<void> {
   </div>
   {#snippet footer()}
     {#if urls !== null && !(kind === 'add' && managesNodes)}
-      <div class="grow"><CommandButton command={changeCommand(reach, table, { kind, member, name, urls })} /></div>
+      <div class="grow"><CommandButton command={changeCommand(clientSettings, table, { kind, member, name, urls })} /></div>
     {/if}
     <span data-autofocus><Button onclick={onclose} kbd={running ? undefined : 'Esc'} testid="member-cancel">
       {running ? w('leave') : w('cancel')}

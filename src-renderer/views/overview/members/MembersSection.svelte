@@ -117,7 +117,7 @@ function doneWith(proposal: Proposal): () => void {
     divergence={divergenceOf(overview.diagnosis)}
     verification={model.verification}
     managesNodes={can(cluster, 'processes')}
-    reach={cluster}
+    clientSettings={cluster}
     run={(input) => model.change(kind, member, input)}
     ondone={doneWith(model.proposal)}
     onclose={() => (model.proposal = null)}

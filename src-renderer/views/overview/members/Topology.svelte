@@ -44,7 +44,7 @@ const hasNamesInside = $derived(
   nodes.every(({ name }) => name.replace(/[^ -~]/g, '..').length <= insideChars),
 );
 /** A node keeps its place when the leader changes. One or two nodes stand in a row. */
-const places = $derived(
+const positions = $derived(
   nodes.map((node, index) => {
     const start = nodes.length > 2 ? -Math.PI / 2 : Math.PI;
     const angle = start + (2 * Math.PI * index) / nodes.length;
@@ -54,30 +54,30 @@ const places = $derived(
 );
 const box = $derived.by(() => {
   const margin = radius + 6 + (hasNamesInside ? 0 : NAME_PX);
-  const top = Math.min(0, ...places.map(({ y }) => y)) - margin;
-  return { top, height: Math.max(0, ...places.map(({ y }) => y)) + margin - top };
+  const top = Math.min(0, ...positions.map(({ y }) => y)) - margin;
+  return { top, height: Math.max(0, ...positions.map(({ y }) => y)) + margin - top };
 });
-const leader = $derived(places.find((place) => place.node.role === 'leader') ?? null);
+const leader = $derived(positions.find((position) => position.node.role === 'leader') ?? null);
 const links = $derived.by((): DrawnLink[] => {
   if (isOnDatabase) {
-    return places.map((from) => {
+    return positions.map((from) => {
       const kind = from.node.role === 'serving' && !isStuck(from.node) ? 'live' : 'idle';
       return { from, to: HUB, kind, labels: [], description: '' };
     });
   }
-  return places.flatMap((a, i) =>
+  return positions.flatMap((a, i) =>
     places
       .slice(i + 1)
       .flatMap((b) => (b === leader ? linkBetween(b, a) : linkBetween(a, b)) ?? []),
   );
 });
 
-interface Place extends LinkEnd {
+interface NodePosition extends LinkEnd {
   node: NodeView;
 }
 
 /** Returns null for a link that carries no replication and has no fault. If there is a leader, it is `from`. */
-function linkBetween(from: Place, to: Place): DrawnLink | null {
+function linkBetween(from: NodePosition, to: NodePosition): DrawnLink | null {
   const { cut, delayMs, lossPerMille } = linkFaults(from.node, to.node, app.faults);
   const [a, b] = [from.node.name, to.node.name];
   const labels = [
@@ -153,7 +153,7 @@ const label = $derived.by(() => {
         <path d={ICONS.database} transform="scale({HUB.scale}) translate(-12 -12)" />
       </g>
     {/if}
-    {#each places as { node, x, y } (node.name)}
+    {#each positions as { node, x, y } (node.name)}
       <g class={isStopped ? 'off' : isStuck(node) ? 'stuck' : [node.role, `t-${node.role}`]} transform="translate({x} {y})">
         <title>{describe(node)}</title>
         <circle r={radius} />

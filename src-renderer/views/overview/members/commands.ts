@@ -16,7 +16,7 @@ export interface Change {
 }
 
 export function changeCommand(
-  reach: ClientSettings & Pick<ClusterTraits, 'clientHost'>,
+  settings: ClientSettings & Pick<ClusterTraits, 'clientHost'>,
   table: MemberTable,
   change: Change,
 ): ShellText {
@@ -24,22 +24,22 @@ export function changeCommand(
   const urls = `--peer-urls=${change.urls.join(',')}`;
   switch (change.kind) {
     case 'add':
-      return etcdctl(reach, 'member', 'add', '--learner', urls, ...operands(change.name));
+      return etcdctl(settings, 'member', 'add', '--learner', urls, ...operands(change.name));
     case 'promote':
-      return etcdctl(reach, 'member', 'promote', id);
+      return etcdctl(settings, 'member', 'promote', id);
     case 'update':
-      return etcdctl(reach, 'member', 'update', id, urls);
+      return etcdctl(settings, 'member', 'update', id, urls);
     case 'remove':
-      return etcdctl(reach, 'member', 'remove', id);
+      return etcdctl(settings, 'member', 'remove', id);
     case 'move': {
       // Only the leader accepts this request.
       const leader = table.members.find((member) => member.id === table.leaderId);
-      const advertised = leader?.clientUrls.length ? leader.clientUrls : reach.endpoints;
+      const advertised = leader?.clientUrls.length ? leader.clientUrls : settings.endpoints;
       // This machine may be unable to resolve the name that is advertised for containers.
       const endpoints = advertised.map(
-        (url) => reach.endpoints.find((own) => advertisedUrl(reach.clientHost, own) === url) ?? url,
+        (url) => settings.endpoints.find((own) => advertisedUrl(settings.clientHost, own) === url) ?? url,
       );
-      return etcdctl({ ...reach, endpoints }, 'move-leader', id);
+      return etcdctl({ ...settings, endpoints }, 'move-leader', id);
     }
   }
 }

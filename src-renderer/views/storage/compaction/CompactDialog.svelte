@@ -27,7 +27,7 @@ interface Props {
   /** Starts at the current revision, because a full database needs all the space. */
   isRecovery: boolean;
   view: StorageView;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   timeline: readonly RevisionAt[];
   countEffect: (revision: number, signal: AbortSignal) => Promise<CompactionEffect>;
   compact: (revision: number, physical: boolean) => Promise<void>;
@@ -39,7 +39,7 @@ const {
   clusterId,
   isRecovery,
   view,
-  reach,
+  clientSettings,
   timeline,
   countEffect,
   compact,
@@ -205,7 +205,7 @@ async function submit(): Promise<void> {
   </div>
   <CallError call={form.call} testid="compact-error" text={(error) => w('compactFailed', { error })} />
   {#snippet footer()}
-    {#if plan.ok}<CommandButton command={compactCommand(reach, plan.revision, form.physical)} />{/if}
+    {#if plan.ok}<CommandButton command={compactCommand(clientSettings, plan.revision, form.physical)} />{/if}
     <span class="left"><Checkbox bind:checked={form.physical}>{w('compactPhysical')}</Checkbox></span>
     <CancelButton running={form.call.isRunning} {onclose} />
     <Button

@@ -28,7 +28,7 @@ interface Props {
   run: ReclaimRun;
   cluster: ClusterSummary;
   view: StorageView;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   defragCommands: readonly ShellText[];
   timeline: readonly RevisionAt[];
   summary: UsageReport | null;
@@ -37,7 +37,7 @@ interface Props {
   onclose: () => void;
 }
 
-const { run, cluster, view, reach, defragCommands, timeline, summary, onend, onclose }: Props =
+const { run, cluster, view, clientSettings, defragCommands, timeline, summary, onend, onclose }: Props =
   $props();
 const app = useApp();
 const t = useT();
@@ -83,14 +83,14 @@ function resultText({ events, plan: done }: ReclaimRun): string {
 }
 
 function commandsOf(shown: ReclaimPlan) {
-  const place = {
+  const target = {
     cluster,
     dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null,
   };
   const isForced = run.isOutageAccepted || run.isDoneElsewhere;
   return [
-    { label: 'raftdeck', command: reclaimCommand(place, run.keepRevisions ?? 0, isForced) },
-    { label: 'etcdctl', command: reclaimScript(reach, shown, compactTo, defragCommands) },
+    { label: 'raftdeck', command: reclaimCommand(target, run.keepRevisions ?? 0, isForced) },
+    { label: 'etcdctl', command: reclaimScript(clientSettings, shown, compactTo, defragCommands) },
   ];
 }
 

@@ -2,10 +2,10 @@ import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { ReclaimPlan } from '#contract/storage/reclaim.ts';
 import { inShell, linesOf, type ShellText } from '#lib/code/command.ts';
 import { compactCommand, etcdctl } from '#lib/code/etcdctl.ts';
-import type { CommandPlace } from '#lib/code/raftdeck.ts';
+import type { CommandTarget } from '#lib/code/raftdeck.ts';
 
 export function reclaimCommand(
-  { cluster, dataDir }: CommandPlace,
+  { cluster, dataDir }: CommandTarget,
   keepRevisions: number,
   isForced: boolean,
 ): ShellText {
@@ -21,15 +21,15 @@ export function reclaimCommand(
 
 /** Returns the same steps for etcdctl. `defragCommands` has one command for each member, in order. */
 export function reclaimScript(
-  reach: ClientSettings,
+  settings: ClientSettings,
   { isFull, isCorrupt, members }: ReclaimPlan,
   compactTo: number | null,
   defragCommands: readonly ShellText[],
 ): ShellText {
   return linesOf([
-    ...(compactTo === null ? [] : [compactCommand(reach, compactTo, true)]),
+    ...(compactTo === null ? [] : [compactCommand(settings, compactTo, true)]),
     ...(members.length === 0 ? [] : defragCommands),
     // `alarm disarm` clears all alarms, which would re-enable writes on a corrupt cluster.
-    ...(isFull && !isCorrupt ? [etcdctl(reach, 'alarm', 'disarm')] : []),
+    ...(isFull && !isCorrupt ? [etcdctl(settings, 'alarm', 'disarm')] : []),
   ]);
 }

@@ -35,7 +35,7 @@ async function opened(change: Partial<ReclaimPlan> = {}) {
     cluster: summary(),
     // The cluster has moved on since the plan was read.
     view: view({ members: change.members ?? members, revision: 70 }),
-    reach: summary(),
+    clientSettings: summary(),
     defragCommands: [],
     timeline: [20, 45, 60].map((revision) => ({ revision, atMs: revision * 1_000 })),
     summary: REPORT,

@@ -23,11 +23,11 @@ interface Props {
   event: LogEvent;
   client: ContractClient;
   clusterId: string;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   onclose: () => void;
 }
 
-const { event, client, clusterId, reach, onclose }: Props = $props();
+const { event, client, clusterId, clientSettings, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(watchMessages);
 
@@ -67,7 +67,7 @@ const read = $derived({
       {w('openKey')}
     </Button>
     <CopyButton text={plainText(key)} label={w('copyKey')} size="md" />
-    <CommandButton command={toEtcdctl(read, reach)} typescript={toTypeScript(read, reach)} />
+    <CommandButton command={toEtcdctl(read, clientSettings)} typescript={toTypeScript(read, clientSettings)} />
   {/snippet}
   {#if value !== null && prevValue !== null && !equalBytes(value, prevValue)}
     <ValueDiff

@@ -21,11 +21,11 @@ interface Props {
   session: WatchSession;
   client: ContractClient;
   clusterId: string;
-  reach: ClientSettings;
+  clientSettings: ClientSettings;
   empty: Snippet;
 }
 
-const { session, client, clusterId, reach, empty }: Props = $props();
+const { session, client, clusterId, clientSettings, empty }: Props = $props();
 const w = useMessages(watchMessages);
 
 /** The least widths of the columns that follow their content, in characters. */
@@ -107,7 +107,7 @@ function closeDetail(): void {
       {/if}
     {/snippet}
     {#snippet detail()}
-      {#if selected}<EventDetail event={selected} {client} {clusterId} {reach} onclose={closeDetail} />{/if}
+      {#if selected}<EventDetail event={selected} {client} {clusterId} {clientSettings} onclose={closeDetail} />{/if}
     {/snippet}
   </StreamList>
 </div>

@@ -76,7 +76,7 @@ export class EventFilter {
   }
 
   /** Drops evicted events and scans new ones while the time budget lasts. Returns whether the scan is complete. */
-  follow(log: EventLog, hasTimeLeft: () => boolean): boolean {
+  scanNewEvents(log: EventLog, hasTimeLeft: () => boolean): boolean {
     this.#drop(log.firstSeq);
     this.isWaiting = false;
     let seq = Math.max(this.#scannedTo + 1, log.firstSeq);
@@ -99,7 +99,7 @@ export class EventFilter {
     return this.#scannedTo >= log.lastSeq || log.length === 0;
   }
 
-  /** Searches the decoded values of the next events, so that `follow` can continue. */
+  /** Searches the decoded values of the next events, so that `scanNewEvents` can continue. */
   async decodeNext(log: EventLog): Promise<void> {
     const from = Math.max(this.#scannedTo + 1, log.firstSeq);
     const pending = new Map<number, StoredValue>();

@@ -123,7 +123,7 @@ export class EventList {
   async *rows(): AsyncGenerator<LogEvent> {
     const log = this.#log.copy();
     const filter = new EventFilter(this.shownType, this.searchText, this.#decoder);
-    while (!filter.follow(log, () => true)) await filter.decodeNext(log);
+    while (!filter.scanNewEvents(log, () => true)) await filter.decodeNext(log);
     for (let index = 0; index < filter.length; index++) {
       const event = log.read(filter.seqAt(index));
       if (event !== undefined) yield event;
@@ -166,7 +166,7 @@ export class EventList {
     this.#cancelSearch = null;
     const untilMs = performance.now() + SEARCH_SLICE_MS;
     this.isSearching =
-      !this.#filter.isOff && !this.#filter.follow(this.#log, () => performance.now() < untilMs);
+      !this.#filter.isOff && !this.#filter.scanNewEvents(this.#log, () => performance.now() < untilMs);
     this.#version++;
     if (this.#filter.isWaiting) void this.#decodeNext(this.#filter);
     else if (this.isSearching) this.#cancelSearch = this.#schedule(() => this.#search());

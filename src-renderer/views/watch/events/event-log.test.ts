@@ -97,10 +97,10 @@ describe('EventFilter', () => {
     const log = new EventLog(3);
     const filter = new EventFilter('all', 'x');
     log.push(batchOf(event(1, { name: 'x' }), event(2, { value: utf8('ax') }), event(3)));
-    expect(filter.follow(log, always)).toBe(true);
+    expect(filter.scanNewEvents(log, always)).toBe(true);
     expect(rows(filter)).toEqual([1, 2]);
     log.push(batchOf(event(4, { name: 'xx' }), event(5)));
-    filter.follow(log, always);
+    filter.scanNewEvents(log, always);
     expect(rows(filter)).toEqual([4]);
     expect([filter.indexOf(4), filter.indexOf(5), filter.indexOf(1)]).toEqual([0, -1, -1]);
     expect([filter.seqAt(-1), filter.seqAt(1)]).toEqual([0, 0]);
@@ -111,10 +111,10 @@ describe('EventFilter', () => {
     log.push(batchOf(...Array.from({ length: 1_000 }, (_, i) => event(i + 1))));
     const filter = new EventFilter('put', 'k1');
     let turns = 0;
-    while (!filter.follow(log, () => false)) turns++;
+    while (!filter.scanNewEvents(log, () => false)) turns++;
     expect(turns).toBeGreaterThan(5);
     const all = new EventFilter('put', 'k1');
-    all.follow(log, always);
+    all.scanNewEvents(log, always);
     expect(rows(filter)).toEqual(rows(all));
     expect(filter.length).toBe(112);
   });

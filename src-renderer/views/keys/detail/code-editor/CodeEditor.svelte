@@ -107,7 +107,7 @@ onMount(() => {
     });
   return () => {
     isGone = true;
-    if (view !== null && lastMemory) lastMemory.left = view.leave();
+    if (view !== null && lastMemory) lastMemory.left = view.captureState();
     view?.dispose();
   };
 });

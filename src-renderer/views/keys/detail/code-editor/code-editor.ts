@@ -264,7 +264,7 @@ export class CodeEditorView {
   }
 
   /** Returns what the next editor of this value needs to continue here. */
-  leave(): EditorMemory['left'] {
+  captureState(): EditorMemory['left'] {
     const { state } = this.#view;
     const { readOnly, notation } = this.#current;
     const undo = readOnly ? null : { notation, state: state.toJSON(KEPT_FIELDS) };

@@ -109,7 +109,7 @@ export class DraftPersister {
   }
 
   /** Handles unloading: journals the pending changes synchronously, then starts a write that may not finish. */
-  leave(): void {
+  saveOnUnload(): void {
     if (!this.#isLoaded) return;
     this.#own.write(new Map(this.#wanted.map((record) => [toHex(record.key), record])));
     const changes = this.#changes();

@@ -67,7 +67,7 @@ export class LiveRows {
   }
 
   /** Follows the spans until the returned function is called. */
-  follow(shown: readonly ShownSpan[]): () => void {
+  followSpans(shown: readonly ShownSpan[]): () => void {
     const spans = shown.map(({ from, until, limit }) => ({ from, until, limit }));
     const input = { clusterId: this.#clusterId, spans };
     const timer = setTimeout(() => {

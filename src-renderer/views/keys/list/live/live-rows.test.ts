@@ -17,7 +17,7 @@ function setup() {
   onTestFinished(() => void vi.useRealTimers());
   const fake = new FakeClient();
   const live = new LiveRows(fake.client, 'dev');
-  live.follow([{ from: A.key, until: typedBytes('z'), limit: 2, rows: [A, C] }]);
+  live.followSpans([{ from: A.key, until: typedBytes('z'), limit: 2, rows: [A, C] }]);
   vi.advanceTimersByTime(FOLLOW_DELAY_MS);
   const stream = () => fake.lastStream('keys.follow');
   const send = (rows: KeyRow[], revision: number, count = rows.length) =>

@@ -36,7 +36,7 @@ export function useLiveList(model: KeysModel, list: List): void {
 
   $effect(() => {
     if (!isFollowing || identity === '') return;
-    return untrack(() => live.follow(spans));
+    return untrack(() => live.followSpans(spans));
   });
 
   $effect(() => {

@@ -2,30 +2,38 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as after } from 'node:timers/promises';
 
+/** The link reads these fields for every packet, so they may be changed while connections are open. */
 export interface LinkSpeed {
-  /** The round-trip time. */
   roundTripMs: number;
-  bitsPerSecond: number;
+  /** The bandwidth of each direction. The default is unlimited. */
+  bitsPerSecond?: number | undefined;
 }
 
-const PACKET_BYTES = 1_400;
-/** The queue limit per direction, as in a router. */
-const MAX_QUEUE_BYTES = 64 * 1024;
+const MIN_PACKET_BYTES = 1_400;
+/** A fast link carries larger packets, because each one costs a timer. */
+const PACKET_MS = 4;
+/** The bottleneck queues this much per direction, as a router does. The sender then has to wait. */
+const MAX_QUEUE_MS = 100;
+
+type Direction = 'there' | 'back';
 
 /** Forwards a local port over a simulated slow network, whose bandwidth all connections share. */
 export class SlowLink {
   /** The number of connections that have been opened. */
   accepted = 0;
+  /** The bytes that have been delivered to the target (`there`) and to its clients (`back`). */
+  readonly deliveredBytes = { there: 0, back: 0 };
   readonly #server: Server;
   readonly #speed: LinkSpeed;
   readonly #sockets = new Set<Socket>();
   /** When the last queued byte of each direction will have been sent, by performance.now(). */
-  readonly #freeAtMs = { there: 0, back: 0 };
+  readonly #freeAtMs: Record<Direction, number>;
   #targetPort = 0;
   #forgotten: ReadonlySet<Socket> = new Set();
 
-  private constructor(speed: LinkSpeed) {
+  private constructor(speed: LinkSpeed, freeAtMs = { there: 0, back: 0 }) {
     this.#speed = speed;
+    this.#freeAtMs = freeAtMs;
     this.#server = createServer({ noDelay: true }, (near) => {
       this.accepted += 1;
       const far = connect({ host: '127.0.0.1', port: this.#targetPort, noDelay: true });
@@ -35,11 +43,13 @@ export class SlowLink {
     });
   }
 
-  static async open(speed: LinkSpeed): Promise<SlowLink> {
-    const link = new SlowLink(speed);
-    link.#server.listen(0, '127.0.0.1');
-    await once(link.#server, 'listening');
-    return link;
+  static open(speed: LinkSpeed): Promise<SlowLink> {
+    return new SlowLink(speed).#listen();
+  }
+
+  /** Opens another port with the same speed and the same bottleneck, such as for another member. */
+  branch(): Promise<SlowLink> {
+    return new SlowLink(this.#speed, this.#freeAtMs).#listen();
   }
 
   get url(): string {
@@ -69,36 +79,52 @@ export class SlowLink {
     this.cut();
   }
 
-  async #carry(from: Socket, to: Socket, direction: 'there' | 'back'): Promise<void> {
-    let last = Promise.resolve();
+  async #listen(): Promise<SlowLink> {
+    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
+    return this;
+  }
+
+  async #carry(from: Socket, to: Socket, direction: Direction): Promise<void> {
+    let delivered = Promise.resolve();
+    const deliver = async (packet: Buffer, arrivalMs: number): Promise<void> => {
+      const waitMs = arrivalMs - performance.now();
+      if (waitMs > 0) await after(waitMs);
+      if (this.#forgotten.has(to)) return;
+      to.write(packet);
+      this.deliveredBytes[direction] += packet.length;
+    };
     try {
       for await (const chunk of from as AsyncIterable<Buffer>) {
-        for (let at = 0; at < chunk.length; at += PACKET_BYTES) {
-          const packet = chunk.subarray(at, at + PACKET_BYTES);
-          const arrival = after(this.#send(packet.length, direction) + this.#speed.roundTripMs / 2);
-          last = Promise.all([last, arrival]).then(() => {
-            if (!this.#forgotten.has(to)) to.write(packet);
-          });
+        for (const packet of this.#packetsOf(chunk)) {
+          const sentAtMs = this.#enqueue(packet.length, direction);
+          const arrivalMs = sentAtMs + this.#speed.roundTripMs / 2;
+          delivered = delivered.then(() => deliver(packet, arrivalMs));
+          const excessMs = sentAtMs - performance.now() - MAX_QUEUE_MS;
+          if (excessMs > 0) await after(excessMs);
         }
-        const waitingMs = this.#send(0, direction) - this.#msOf(MAX_QUEUE_BYTES);
-        if (waitingMs > 0) await after(waitingMs);
+        if (to.writableNeedDrain) await drained(to);
       }
     } catch {
-      // It was cut.
+      // The connection was cut.
     }
-    await last;
-    to.destroy();
+    await delivered;
+    to.destroySoon();
   }
 
-  /** Queues `bytes`, and returns the time until the queue is empty. */
-  #send(bytes: number, direction: 'there' | 'back'): number {
-    const now = performance.now();
-    this.#freeAtMs[direction] = Math.max(now, this.#freeAtMs[direction]) + this.#msOf(bytes);
-    return this.#freeAtMs[direction] - now;
+  *#packetsOf(chunk: Buffer): Generator<Buffer> {
+    const size = Math.max(MIN_PACKET_BYTES, Math.floor(PACKET_MS * this.#bytesPerMs));
+    for (let at = 0; at < chunk.length; at += size) yield chunk.subarray(at, at + size);
   }
 
-  #msOf(bytes: number): number {
-    return (8_000 * bytes) / this.#speed.bitsPerSecond;
+  /** Returns the time at which the bytes will have passed the bottleneck. */
+  #enqueue(bytes: number, direction: Direction): number {
+    const startMs = Math.max(performance.now(), this.#freeAtMs[direction]);
+    this.#freeAtMs[direction] = startMs + bytes / this.#bytesPerMs;
+    return this.#freeAtMs[direction];
+  }
+
+  get #bytesPerMs(): number {
+    return (this.#speed.bitsPerSecond ?? Number.POSITIVE_INFINITY) / 8_000;
   }
 
   #track(socket: Socket): void {
@@ -106,4 +132,15 @@ export class SlowLink {
     socket.on('error', () => {});
     socket.once('close', () => this.#sockets.delete(socket));
   }
+}
+
+/** Resolves once the socket accepts more data or has closed. */
+function drained(socket: Socket): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      socket.off('drain', done).off('close', done);
+      resolve();
+    };
+    socket.on('drain', done).on('close', done);
+  });
 }

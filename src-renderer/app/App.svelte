@@ -49,6 +49,7 @@ import LostSnapshots from './snapshots/LostSnapshots.svelte';
 import OpenSnapshotDialog from './snapshots/OpenSnapshotDialog.svelte';
 import TitleBar from './TitleBar.svelte';
 import ViewHost from './ViewHost.svelte';
+import { viewLabel } from './view-registry.ts';
 
 const { app }: { app: AppState } = $props();
 // The state lives as long as the window. It is a prop so that tests can supply their own.
@@ -82,7 +83,7 @@ $effect(() => {
   document.documentElement.lang = app.language === 'zh' ? 'zh-CN' : 'en';
 });
 $effect(() => {
-  const shown = view === null ? [] : [app.i18n.t(`nav.${view}`)];
+  const shown = view === null ? [] : [viewLabel(app.i18n, view)];
   const named = cluster === null ? [] : [clusterLabel(cluster, app.i18n)];
   document.title = [...shown, ...named, 'Raftdeck'].join(' – ');
 });
@@ -190,7 +191,7 @@ $effect(() => {
     },
     ...sections.map((section, index) => ({
       keys: `mod+${index + 1}`,
-      label: () => app.i18n.t('shortcuts.view', { view: app.i18n.t(`nav.${section}`) }),
+      label: () => app.i18n.t('shortcuts.view', { view: viewLabel(app.i18n, section) }),
       group,
       run: () => {
         app.navigate(section);
@@ -266,7 +267,7 @@ onMount(() => {
   <TitleBar {app} onjump={() => openPalette('')} />
   <Sidebar {app} />
   <aside class="resize" aria-label={app.i18n.t('app.sidebarWidth')}><SidebarDivider {app} /></aside>
-  <main class="main" tabindex="-1" aria-label={view === null ? undefined : app.i18n.t(`nav.${view}`)} aria-busy={app.connection.state !== 'open'}>
+  <main class="main" tabindex="-1" aria-label={view === null ? undefined : viewLabel(app.i18n, view)} aria-busy={app.connection.state !== 'open'}>
     {#if app.connection.lostSinceMs !== null}
       <ConnectionNotice {app} />
     {/if}

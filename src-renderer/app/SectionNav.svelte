@@ -3,24 +3,19 @@ import { MediaQuery } from 'svelte/reactivity';
 import Icon from '#components/Icon.svelte';
 import UnsavedDot from '#components/UnsavedDot.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { CheckId, FindingSummary } from '#contract/diagnosis/findings.ts';
+import type { FindingSummary } from '#contract/diagnosis/findings.ts';
 import { quotaUse } from '#contract/storage/quota-warning.ts';
 import { useT } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import { findingsTone, findingTexts } from '#lib/health.ts';
-import { formatRoute, type ViewName } from '#stores/router.svelte.ts';
+import { formatRoute } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
-import { groupSections, SECTION_ICONS, viewOf } from './sections.ts';
+import { groupSections, viewOf } from './sections.ts';
+import { viewEntry, viewLabel } from './view-registry.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
 const id = $props.id();
-
-/** The findings that a view helps to resolve. The overview lists all of them. */
-const CHECKS: Partial<Record<ViewName, readonly CheckId[]>> = {
-  storage: ['diverged', 'quota', 'no-compaction', 'fragmented'],
-  leases: ['lease-leak'],
-};
 
 /** At 200% zoom there is space for the icons but not for the labels. */
 const isNarrow = new MediaQuery('max-width: 800px');
@@ -32,12 +27,16 @@ const usedPercent = $derived(
   (cluster.quotaWarning ?? quotaUse(app.overview.current?.nodes ?? []))?.percent,
 );
 
-function findingsOf(section: ViewName): FindingSummary[] {
+/** An unlisted view has a link only while it is open, below Keys. */
+const isUnlisted = (section: string) => viewEntry(section).group === 'unlisted';
+
+/** Returns the findings that a view helps to resolve. The overview lists all of them. */
+function findingsOf(section: string): FindingSummary[] {
   const { findings = [] } = cluster;
-  return findings.filter(({ id }) => section === 'overview' || CHECKS[section]?.includes(id));
+  return findings.filter(({ id }) => section === 'overview' || viewEntry(section).resolves?.includes(id));
 }
 
-function count(section: ViewName): string {
+function count(section: string): string {
   // The counts of a stopped or unreachable cluster are out of date.
   if (cluster.health === 'stopped' || cluster.health === 'unreachable') return '';
   switch (section) {
@@ -47,23 +46,20 @@ function count(section: ViewName): string {
       return app.overview.keyCount === null ? '' : formatInteger(app.overview.keyCount);
     case 'leases':
       return app.overview.leaseCount === null ? '' : formatInteger(app.overview.leaseCount);
-    case 'watch':
-    case 'clients':
-      return app.keptOf(cluster.id, section)?.navCount ?? '';
     case 'storage':
       if (cluster.alarms.includes('NOSPACE')) return t('nav.full');
       return usedPercent ? `${usedPercent}%` : '';
     default:
-      return '';
+      return app.keptOf(cluster.id, section)?.navCount ?? '';
   }
 }
 </script>
 
-{#snippet link(section: ViewName)}
-  {@const name = t(`nav.${section}`)}
+{#snippet link(section: string)}
+  {@const name = viewLabel(app.i18n, section)}
   {@const n = isNarrow.current ? '' : count(section)}
   {@const findings = findingsOf(section)}
-  <li class:nested={section === 'diff'}>
+  <li class:nested={isUnlisted(section)}>
     <a
       href={formatRoute(app.router.routeTo(cluster.id, section))}
       class="sidebar-item"
@@ -72,7 +68,7 @@ function count(section: ViewName): string {
       aria-label={isNarrow.current ? name : undefined}
       data-testid="nav-{section}"
     >
-      <Icon name={SECTION_ICONS[section]} size={16} />
+      <Icon name={viewEntry(section).icon} size={16} />
       {#if !isNarrow.current}<span class="ell">{name}</span>{/if}
       {#if section === 'keys' && !isNarrow.current && app.unsaved.has(cluster)}
         <UnsavedDot label={t('cluster.unsaved')} testid="sidebar-unsaved" />
@@ -87,7 +83,7 @@ function count(section: ViewName): string {
 <ul class="views">
   {#each groupSections(cluster, 'data') as section (section)}
     {@render link(section)}
-    {#if section === 'keys' && current === 'diff'}{@render link('diff')}{/if}
+    {#if section === 'keys' && current !== null && isUnlisted(current)}{@render link(current)}{/if}
   {/each}
 </ul>
 {#if clusterSections.length > 0}
@@ -96,7 +92,9 @@ function count(section: ViewName): string {
     {#each clusterSections as section (section)}{@render link(section)}{/each}
   </ul>
 {/if}
-<ul class="bottom">{@render link('notes')}</ul>
+<ul class="bottom">
+  {#each groupSections(cluster, 'bottom') as section (section)}{@render link(section)}{/each}
+</ul>
 
 <style>
   .group {

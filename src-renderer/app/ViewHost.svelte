@@ -5,21 +5,22 @@ import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import type { ViewEntry } from '#components/view-entry.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { setAccess } from '#lib/access.svelte.ts';
 import { setVia, useMessages, useT } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
-import type { ViewName } from '#stores/router.svelte.ts';
 import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
 import { aboutAppMessages } from './settings/messages.ts';
+import { viewEntry } from './view-registry.ts';
 
 interface Props {
   app: AppState;
   /** Null for the store comparison, which needs no cluster. */
   cluster: ClusterSummary | null;
-  view: ViewName;
+  view: string;
   overview: ClusterOverview | null;
   params: ViewParams;
 }
@@ -36,7 +37,7 @@ setViewScope({
   get params() {
     return params;
   },
-  setRouteParams: (place, isStep) => app.setRouteParams(mounted.clusterId, mounted.view, place, isStep),
+  setRouteParams: (reported, isStep) => app.setRouteParams(mounted.clusterId, mounted.view, reported, isStep),
   keep: (name, make) => app.keep(mounted.clusterId, `${mounted.view}/${name}`, make),
 });
 
@@ -60,8 +61,8 @@ function report(error: unknown): void {
   app.client.call('app.viewBroke', { view, message, stack }).catch(() => {});
 }
 
+/** Only the store comparison is mounted without a cluster, and it accepts null. */
 type ViewComponent = Component<Omit<ViewProps, 'cluster'> & { cluster: ClusterSummary | null }>;
-const modules = import.meta.glob<{ default: ViewComponent }>('../views/*/index.svelte');
 
 /** The most used views are preloaded while the renderer is idle. */
 const LIKELY_NEXT = ['keys', 'watch'] as const;
@@ -69,7 +70,7 @@ const LIKELY_NEXT = ['keys', 'watch'] as const;
 onMount(() => {
   const fetchAll = () => {
     // A load error is shown when the view is opened.
-    for (const next of LIKELY_NEXT) modules[`../views/${next}/index.svelte`]?.().catch(() => {});
+    for (const next of LIKELY_NEXT) viewEntry(next).load().catch(() => {});
   };
   const id = requestIdleCallback(fetchAll);
   return () => cancelIdleCallback(id);
@@ -87,51 +88,50 @@ $effect(() => {
 /** Keys has one model per user, so it is remounted after a login as another user. */
 const reader = $derived(view === 'keys' ? cluster?.user : undefined);
 
+const loadSnapshot: ViewEntry['load'] = () => import('#views/snapshot/index.svelte');
 /** A snapshot has no nodes, so its overview describes the file. */
-const folder = $derived(view === 'overview' && cluster?.snapshot !== undefined ? 'snapshot' : view);
+const loader = $derived(
+  view === 'overview' && cluster?.snapshot !== undefined ? loadSnapshot : viewEntry(mounted.view).load,
+);
 let attempt = $state(0);
 /** Svelte reruns an await block when an effect changes the route. With a promise, that would remount the view. */
 let loaded = $state.raw<{ default: ViewComponent }>();
 const load = $derived.by(() => {
   void attempt;
-  return modules[`../views/${folder}/index.svelte`]?.().then((module) => (loaded = module));
+  return loader().then((module) => (loaded = module as { default: ViewComponent }));
 });
 </script>
 
-{#if load === undefined}
-  <EmptyState title={t('app.viewMissing')} />
-{:else}
-  {#await loaded ?? load}
-    <div class="view" aria-busy="true">
-      <div class="view-head"></div>
-      <Skeleton label={t('app.loadingView')} />
-    </div>
-  {:then { default: View }}
-    <svelte:boundary onerror={report}>
-      {#key `${switches} ${reader}`}<View {cluster} {overview} client={app.client} {params} />{/key}
-      {#snippet failed(error, reset)}
-        <EmptyState title={t('app.viewBroke')} text={w('brokeText')} testid="view-broke">
-          <pre class="broke">{errorText(error)}</pre>
-          <div class="ways">
-            <Button variant="primary" testid="view-reload" onclick={reset}>{w('reloadView')}</Button>
-            <CopyButton
-              text={() => detailsOf(error)}
-              label={w('copyDetails')}
-              withLabel
-              variant="default"
-              size="md"
-              testid="view-details"
-            />
-          </div>
-        </EmptyState>
-      {/snippet}
-    </svelte:boundary>
-  {:catch error}
-    <EmptyState title={t('app.viewFailed')} text={app.lostSinceMs === null ? errorText(error) : t('lost.title')}>
-      <Button onclick={() => attempt++}>{t('common.retry')}</Button>
-    </EmptyState>
-  {/await}
-{/if}
+{#await loaded ?? load}
+  <div class="view" aria-busy="true">
+    <div class="view-head"></div>
+    <Skeleton label={t('app.loadingView')} />
+  </div>
+{:then { default: View }}
+  <svelte:boundary onerror={report}>
+    {#key `${switches} ${reader}`}<View {cluster} {overview} client={app.client} {params} />{/key}
+    {#snippet failed(error, reset)}
+      <EmptyState title={t('app.viewBroke')} text={w('brokeText')} testid="view-broke">
+        <pre class="broke">{errorText(error)}</pre>
+        <div class="ways">
+          <Button variant="primary" testid="view-reload" onclick={reset}>{w('reloadView')}</Button>
+          <CopyButton
+            text={() => detailsOf(error)}
+            label={w('copyDetails')}
+            withLabel
+            variant="default"
+            size="md"
+            testid="view-details"
+          />
+        </div>
+      </EmptyState>
+    {/snippet}
+  </svelte:boundary>
+{:catch error}
+  <EmptyState title={t('app.viewFailed')} text={app.lostSinceMs === null ? errorText(error) : t('lost.title')}>
+    <Button onclick={() => attempt++}>{t('common.retry')}</Button>
+  </EmptyState>
+{/await}
 
 <style>
   .broke {

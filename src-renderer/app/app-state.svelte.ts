@@ -18,7 +18,7 @@ import { ClustersStore } from '#stores/clusters.svelte.ts';
 import { ConnectionStore } from '#stores/connection.svelte.ts';
 import { FaultsStore } from '#stores/faults.svelte.ts';
 import { OverviewStore } from '#stores/overview.svelte.ts';
-import { isViewName, Router, type RouterHost, type ViewName } from '#stores/router.svelte.ts';
+import { Router, type RouterHost } from '#stores/router.svelte.ts';
 import { SettingsStore } from '#stores/settings.svelte.ts';
 import { WorkspaceStore } from '#stores/workspace.svelte.ts';
 import { BrowserDraftStore } from '#views/keys/detail/drafts/draft-store.ts';
@@ -33,6 +33,7 @@ import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
 import { SnapshotRestorer } from './snapshots/snapshot-restorer.svelte.ts';
 import { TroubleNotifier } from './trouble-notifier.ts';
 import { troubleMessages } from './trouble-texts.ts';
+import { VIEW_NAMES } from './view-registry.ts';
 
 /** Stands for the cluster ID in the state of a view that is shown without a cluster. */
 export const NO_CLUSTER = '';
@@ -156,7 +157,7 @@ export class AppState implements AppContext {
     this.workspace = new WorkspaceStore(client, host.localStorage, (error) =>
       this.toasts.failed(errorText(error)),
     );
-    this.router = new Router(host, this.workspace.shared);
+    this.router = new Router(host, this.workspace.shared, VIEW_NAMES);
     this.snapshotRestorer = new SnapshotRestorer(client, (error) =>
       this.toasts.failed(errorText(error)),
     );
@@ -252,24 +253,24 @@ export class AppState implements AppContext {
   }
 
   /** Opens a view, and runs one of its palette actions once the view has offered it. */
-  runInView(view: ViewName, actionId: string): void {
+  runInView(view: string, actionId: string): void {
     this.#pendingAction = actionId;
     this.navigate(view);
   }
 
   navigate(view: string, params?: ViewParams): void {
-    if (!isViewName(view)) return;
+    if (!VIEW_NAMES.includes(view)) return;
     const { route } = this.router;
     if (route.kind === 'cluster') this.router.toView(route.clusterId, view, params);
     else if (view === 'notes') this.router.navigate({ kind: 'notes' });
   }
 
   goTo(clusterId: string, view: string, params?: ViewParams): void {
-    if (isViewName(view)) this.router.toView(clusterId, view, params);
+    if (VIEW_NAMES.includes(view)) this.router.toView(clusterId, view, params);
   }
 
   setRouteParams(clusterId: string, view: string, params: ViewParams, isStep: boolean): void {
-    if (isViewName(view)) this.router.setRouteParams(clusterId, view, params, isStep);
+    if (VIEW_NAMES.includes(view)) this.router.setRouteParams(clusterId, view, params, isStep);
   }
 
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T {
@@ -377,7 +378,7 @@ export class AppState implements AppContext {
   /** Switches to another cluster and keeps the current view. */
   switchTo(clusterId: string): void {
     const { route } = this.router;
-    const view: ViewName = route.kind === 'cluster' ? route.view : 'overview';
+    const view = route.kind === 'cluster' ? route.view : 'overview';
     this.router.toView(clusterId, viewOf(this.clusters.byId(clusterId), view));
   }
 

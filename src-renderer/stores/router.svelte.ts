@@ -2,26 +2,8 @@ import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import type { ViewParams } from '#lib/view.ts';
 
-export const VIEWS = [
-  'overview',
-  'keys',
-  'history',
-  'diff',
-  'kubernetes',
-  'watch',
-  'clients',
-  'leases',
-  'storage',
-  'raft',
-  'database',
-  'users',
-  'logs',
-  'notes',
-] as const;
-export type ViewName = (typeof VIEWS)[number];
-
 export type Route =
-  | { kind: 'cluster'; clusterId: string; view: ViewName; params: ViewParams }
+  | { kind: 'cluster'; clusterId: string; view: string; params: ViewParams }
   | { kind: 'add' }
   /** The connection form. `clusterId` is null for a new connection. */
   | { kind: 'connect'; clusterId: string | null }
@@ -33,27 +15,24 @@ const CLUSTER_ROUTE = /^#\/c\/([A-Za-z0-9_-]{1,64})(?:\/([a-z]+))?(?:\?(.*))?$/;
 const CONNECT_ROUTE = /^#\/connect(?:\/([A-Za-z0-9_-]{1,64}))?$/;
 const LAST_KEY = 'raftdeck.last';
 
-export function isViewName(text: string | undefined): text is ViewName {
-  return (VIEWS as readonly string[]).includes(text ?? '');
-}
-
-export function parseRoute(hash: string): Route {
+/** `views` lists the names of the views that exist. */
+export function parseRoute(hash: string, views: readonly string[]): Route {
   if (hash === '#/add') return { kind: 'add' };
   if (hash === '#/notes') return { kind: 'notes' };
   const connect = CONNECT_ROUTE.exec(hash);
   if (connect !== null) return { kind: 'connect', clusterId: connect[1] ?? null };
   const match = CLUSTER_ROUTE.exec(hash);
-  const [, clusterId, view, query] = match ?? [];
+  const [, clusterId, view = '', query] = match ?? [];
   if (clusterId === undefined) return { kind: 'home' };
   const params = Object.fromEntries(new URLSearchParams(query ?? ''));
   const moved = historyParams(view, params);
   if (moved !== null) return { kind: 'cluster', clusterId, view: 'history', params: moved };
   // Other names lead to the overview. That includes `members`, which saved links may still use.
-  return { kind: 'cluster', clusterId, view: isViewName(view) ? view : 'overview', params };
+  return { kind: 'cluster', clusterId, view: views.includes(view) ? view : 'overview', params };
 }
 
 /** Translates a saved link to Changes, Deleted keys or Operations. Returns null for other routes. */
-function historyParams(view: string | undefined, params: ViewParams): ViewParams | null {
+function historyParams(view: string, params: ViewParams): ViewParams | null {
   const { panel, mode, only, ...rest } = params;
   if (view === 'keys' && panel === 'operations') return { only: 'own' };
   if (view === 'keys' && panel === 'trash') {
@@ -73,7 +52,7 @@ export function formatRoute(route: Route): string {
 }
 
 /** Leaves out a search unless it is a key path, because the user may have searched for a secret value. */
-function storable(view: ViewName, params: ViewParams): ViewParams {
+function storable(view: string, params: ViewParams): ViewParams {
   const { search, ...rest } = params;
   return view === 'keys' && search?.startsWith('/') && params.values === undefined ? params : rest;
 }
@@ -93,18 +72,20 @@ export class Router {
   readonly #viewParams = new SvelteMap<string, ViewParams>();
   readonly #host: RouterHost;
   readonly #storage: Pick<Storage, 'getItem' | 'setItem'>;
+  readonly #views: readonly string[];
   readonly #onHashChange = () => this.#read();
 
-  constructor(host: RouterHost, storage: Pick<Storage, 'getItem' | 'setItem'>) {
+  constructor(host: RouterHost, storage: Pick<Storage, 'getItem' | 'setItem'>, views: readonly string[]) {
     this.#host = host;
     this.#storage = storage;
+    this.#views = views;
     this.#read();
     host.addEventListener('hashchange', this.#onHashChange);
   }
 
   /** The last visited route, if any. */
   get last(): Extract<Route, { kind: 'cluster' }> | null {
-    const route = parseRoute(this.#storage.getItem(LAST_KEY) ?? '');
+    const route = parseRoute(this.#storage.getItem(LAST_KEY) ?? '', this.#views);
     return route.kind === 'cluster' ? route : null;
   }
 
@@ -115,11 +96,11 @@ export class Router {
   }
 
   /** Without parameters, the view opens where the user left it. */
-  toView(clusterId: string, view: ViewName, params?: ViewParams): void {
+  toView(clusterId: string, view: string, params?: ViewParams): void {
     this.navigate(this.routeTo(clusterId, view, params));
   }
 
-  routeTo(clusterId: string, view: ViewName, params?: ViewParams): Route {
+  routeTo(clusterId: string, view: string, params?: ViewParams): Route {
     const { route } = this;
     const isShown =
       route.kind === 'cluster' && route.clusterId === clusterId && route.view === view;
@@ -129,17 +110,17 @@ export class Router {
     return { kind: 'cluster', clusterId, view, params: target };
   }
 
-  paramsOf(clusterId: string, view: ViewName): ViewParams {
+  paramsOf(clusterId: string, view: string): ViewParams {
     return this.#viewParams.get(`${clusterId}/${view}`) ?? {};
   }
 
   /** Records a view's parameters. With `isStep`, Back returns to the previous ones. */
-  setRouteParams(clusterId: string, view: ViewName, params: ViewParams, isStep: boolean): void {
+  setRouteParams(clusterId: string, view: string, params: ViewParams, isStep: boolean): void {
     this.#viewParams.set(`${clusterId}/${view}`, params);
     const { route } = this;
     if (route.kind !== 'cluster' || route.clusterId !== clusterId) return;
     // The user may have navigated away, even if hashchange has not fired yet.
-    const isShown = formatRoute(parseRoute(this.#host.location.hash)) === formatRoute(route);
+    const isShown = formatRoute(parseRoute(this.#host.location.hash, this.#views)) === formatRoute(route);
     if (route.view !== view || !isShown) return;
     const next = this.routeTo(clusterId, view);
     if (isStep) this.#host.location.hash = formatRoute(next);
@@ -149,7 +130,7 @@ export class Router {
 
   /** Forgets the parameters of the views of a removed cluster, because a new cluster may get its id. */
   forget(clusterId: string): void {
-    for (const view of VIEWS) this.#viewParams.delete(`${clusterId}/${view}`);
+    for (const view of this.#views) this.#viewParams.delete(`${clusterId}/${view}`);
   }
 
   dispose(): void {
@@ -157,7 +138,7 @@ export class Router {
   }
 
   #read(): void {
-    const route = parseRoute(this.#host.location.hash);
+    const route = parseRoute(this.#host.location.hash, this.#views);
     if (formatRoute(route) !== formatRoute(this.route)) this.route = route;
     if (route.kind !== 'cluster') return;
     // The reported parameters are stored instead of the route, because a link may also start an action.

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { formatRoute, parseRoute, Router } from './router.svelte.ts';
 
+const VIEWS = ['overview', 'keys', 'watch', 'history', 'diff'];
+
 class Host {
   location = { hash: '' };
   readonly replaced: string[] = [];
@@ -42,16 +44,16 @@ describe('routes', () => {
       { kind: 'cluster', clusterId: 'dev', view: 'watch', params: { key: '/a b?', prefix: '1' } },
     ],
   ] as const)('parse and format %s', (hash, route) => {
-    expect(parseRoute(hash)).toEqual(route);
-    expect(formatRoute(parseRoute(hash))).toBe(hash);
+    expect(parseRoute(hash, VIEWS)).toEqual(route);
+    expect(formatRoute(parseRoute(hash, VIEWS))).toBe(hash);
   });
 
   it('fall back to the overview for an unknown view, and to home for an invalid hash', () => {
-    expect(parseRoute('#/c/dev/nope')).toMatchObject({ view: 'overview' });
-    expect(parseRoute('#/c/dev/members')).toMatchObject({ clusterId: 'dev', view: 'overview' });
-    expect(parseRoute('#/c/dev')).toMatchObject({ view: 'overview' });
-    expect(parseRoute('#/c/<script>/keys')).toEqual({ kind: 'home' });
-    expect(parseRoute('')).toEqual({ kind: 'home' });
+    expect(parseRoute('#/c/dev/nope', VIEWS)).toMatchObject({ view: 'overview' });
+    expect(parseRoute('#/c/dev/members', VIEWS)).toMatchObject({ clusterId: 'dev', view: 'overview' });
+    expect(parseRoute('#/c/dev', VIEWS)).toMatchObject({ view: 'overview' });
+    expect(parseRoute('#/c/<script>/keys', VIEWS)).toEqual({ kind: 'home' });
+    expect(parseRoute('', VIEWS)).toEqual({ kind: 'home' });
   });
 });
 
@@ -59,14 +61,14 @@ describe('Router', () => {
   it('follows the URL hash, and remembers the last cluster and view without the parameters of a link', () => {
     const host = new Host();
     const memory = new Memory();
-    const router = new Router(host, memory);
+    const router = new Router(host, memory, VIEWS);
     router.toView('dev', 'keys', { prefix: '/a' });
     expect(host.location.hash).toBe('#/c/dev/keys?prefix=%2Fa');
     expect(router.route).toMatchObject({ view: 'keys', params: { prefix: '/a' } });
     host.location.hash = '#/add';
     host.listener();
     expect(router.route).toEqual({ kind: 'add' });
-    const next = new Router(new Host(), memory);
+    const next = new Router(new Host(), memory, VIEWS);
     expect(next.route).toEqual({ kind: 'home' });
     expect(next.last).toEqual({ kind: 'cluster', clusterId: 'dev', view: 'keys', params: {} });
   });
@@ -76,17 +78,17 @@ describe('Router', () => {
     ['keys', { search: '/secret', values: '1' }, { values: '1' }],
     ['keys', { search: 'secret', key: 'a' }, { key: 'a' }],
     ['watch', { search: '/secret', watch: '*' }, { watch: '*' }],
-  ] as const)('stores the place %s %j without a search for a value', (view, place, stored) => {
+  ] as const)('stores the parameters %s %j without a search for a value', (view, params, stored) => {
     const memory = new Memory();
-    const router = new Router(new Host(), memory);
+    const router = new Router(new Host(), memory, VIEWS);
     router.toView('dev', view);
-    router.setRouteParams('dev', view, place, false);
-    expect(new Router(new Host(), memory).last?.params).toEqual(stored);
+    router.setRouteParams('dev', view, params, false);
+    expect(new Router(new Host(), memory, VIEWS).last?.params).toEqual(stored);
   });
 
-  it('reopens a view at its reported place, per cluster, and adds a history entry only for a step', () => {
+  it('reopens a view with its reported parameters, per cluster, and adds a history entry only for a step', () => {
     const host = new Host();
-    const router = new Router(host, new Memory());
+    const router = new Router(host, new Memory(), VIEWS);
     router.toView('dev', 'keys');
     router.setRouteParams('dev', 'keys', { search: 'a' }, false);
     router.setRouteParams('dev', 'keys', { search: 'a', key: 'ab' }, true);
@@ -97,16 +99,16 @@ describe('Router', () => {
     expect(host.location.hash).toBe('#/c/dev/keys?search=a&key=ab');
   });
 
-  it('keeps the place when the current view is chosen again before it has loaded', () => {
+  it('keeps the parameters when the current view is chosen again before it has loaded', () => {
     const host = new Host();
     host.location.hash = '#/c/dev/keys?search=a';
-    new Router(host, new Memory()).toView('dev', 'keys');
+    new Router(host, new Memory(), VIEWS).toView('dev', 'keys');
     expect(host.location.hash).toBe('#/c/dev/keys?search=a');
   });
 
   it('does not overwrite an address that has changed before hashchange fires', () => {
     const host = new Host();
-    const router = new Router(host, new Memory());
+    const router = new Router(host, new Memory(), VIEWS);
     router.toView('dev', 'keys');
     host.location.hash = '#/c/dev/watch';
     router.setRouteParams('dev', 'keys', { search: 'late' }, false);
@@ -122,5 +124,5 @@ it.each([
   ['diff?mode=compare&prefix=a', 'diff?mode=compare&prefix=a'],
   ['keys?panel=txn', 'keys?panel=txn'],
 ])('opens the saved link %s as %s', (saved, current) => {
-  expect(formatRoute(parseRoute(`#/c/dev/${saved}`))).toBe(`#/c/dev/${current}`);
+  expect(formatRoute(parseRoute(`#/c/dev/${saved}`, VIEWS))).toBe(`#/c/dev/${current}`);
 });

@@ -2,18 +2,7 @@ import type { Page } from '@playwright/test';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { cutOff, expectAccessible, outOfReach, stumbles, tabWalk } from './a11y.ts';
-import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
-
-const VIEWS = [
-  'overview',
-  'keys',
-  'watch',
-  'clients',
-  'leases',
-  'storage',
-  'logs',
-  'notes',
-] as const;
+import { endpoints, expect, goTo, screenshots, sidebarViews, test } from './fixtures.ts';
 
 const focused = (page: Page) =>
   page.evaluate(() => {
@@ -177,7 +166,7 @@ test(
   'every Tab stop has a name and a focus indicator, and F6 moves between regions',
   inFull,
   async ({ page }) => {
-    for (const view of [...VIEWS, 'raft', 'users']) {
+    for (const view of await sidebarViews(page)) {
       await goTo(page, view);
       await expect(page.locator('.view h1')).toBeVisible();
       expect(await stumbles(page), view).toEqual([]);
@@ -264,7 +253,7 @@ test(
         expect(await cutOff(page), `${where}, ${width} pixels wide`).toEqual([]);
       }
     };
-    for (const view of [...VIEWS, 'raft', 'users']) {
+    for (const view of await sidebarViews(page)) {
       await goTo(page, view);
       await expect(page.locator('.view h1')).toBeVisible();
       await check(view);

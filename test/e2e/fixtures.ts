@@ -170,6 +170,14 @@ export async function goTo(page: Page, view: string): Promise<void> {
   await page.locator(`body${isThere}`).waitFor();
 }
 
+/** Returns the names of the views in the sidebar of a cluster with Raft, so that a test also covers a new view. */
+export async function sidebarViews(page: Page): Promise<string[]> {
+  await page.getByTestId('nav-raft').waitFor();
+  return page
+    .getByTestId(/^nav-/)
+    .evaluateAll((links) => links.map((link) => link.dataset.testid?.slice('nav-'.length) ?? ''));
+}
+
 /** etcd allows 128 operations per transaction. */
 const PUTS_PER_TXN = 125;
 const WRITERS = 16;

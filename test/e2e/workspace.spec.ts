@@ -7,7 +7,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
-import { expect, goTo, healthy, ownApp, putMany, screenshots, test } from './fixtures.ts';
+import { expect, goTo, healthy, ownApp, putMany, screenshots, sidebarViews, test } from './fixtures.ts';
 import { type Check, VIEW_STATES } from './view-states.ts';
 
 test(
@@ -32,11 +32,12 @@ test(
     ];
     await Promise.all(Array.from({ length: 40 }, (_, i) => add(i)).flat());
     await page.setViewportSize({ width: 1280, height: 600 });
-    // A new view must be added to the list. Compare is in the sidebar only while it is open.
-    await expect(page.getByTestId(/^nav-/)).toHaveCount(Object.keys(VIEW_STATES).length - 1);
+    // A view without steps is still visited, which checks its route.
+    const views = new Set([...Object.keys(VIEW_STATES), ...(await sidebarViews(page))]);
 
     const visits: { view: string; routed: Check[]; kept: Check[]; url: string }[] = [];
-    for (const [view, state] of Object.entries(VIEW_STATES)) {
+    for (const view of views) {
+      const state = VIEW_STATES[view] ?? {};
       await goTo(page, view);
       const routed: Check[] = [];
       const kept: Check[] = [];

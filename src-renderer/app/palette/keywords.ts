@@ -1,16 +1,16 @@
 // Synonyms for the palette's search. English and Chinese both match, whatever the UI language.
+import { VIEWS } from '../view-registry.ts';
 
 const BACKUP = 'backup snapshot dump 备份 快照';
 const RESTORE = 'restore recover 恢复 还原';
 const UNDO = 'undo revert rollback resume 撤销 回滚';
 const DELETE = 'delete remove 删除 移除';
 const TUNNEL = 'ssh kubernetes k8s kubectl tunnel proxy tls 隧道 代理';
-const COMPACT = 'compact compaction 压缩';
 const DIAGNOSE = 'diagnose doctor health findings 诊断 健康';
-const DEFRAGMENT = 'defragment 碎片整理';
 
 /** By item id. A view also has the keywords of its actions, because those are offered only while it is open. */
-const KEYWORDS: Readonly<Record<string, string>> = {
+const KEYWORDS: Readonly<Record<string, string | undefined>> = {
+  ...Object.fromEntries(VIEWS.map(({ name, keywords }) => [`view-${name}`, keywords])),
   undo: UNDO,
   'cluster-sample-start': 'demo example data try 演示 示例 数据',
   'action-overview.checks': DIAGNOSE,
@@ -33,9 +33,9 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'action-storage.backups': 'backup schedule cron 备份 定时',
   'action-storage.snapshot': BACKUP,
   'action-storage.restore': `${RESTORE} ${BACKUP}`,
-  'action-storage.compact': COMPACT,
+  'action-storage.compact': 'compact compaction 压缩',
   'action-storage.space': 'usage size largest quota treemap measure 用量 大小 占用 配额',
-  'action-storage.defragment': DEFRAGMENT,
+  'action-storage.defragment': 'defragment 碎片整理',
   'action-kubernetes.export': `${RESTORE} k8s kubectl yaml namespace 清单 命名空间`,
 
   'cluster-remove': DELETE,
@@ -45,21 +45,6 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'cluster-guard': 'confirmation protect guard 确认 保护',
   'cluster-read-only': 'read-only readonly 只读',
   'cluster-beside': 'split pane 分屏 并排',
-
-  'view-overview': `overview status dashboard members learner leader metrics 概览 状态 成员 学习者 领导者 指标 ${DIAGNOSE}`,
-  'view-keys': 'keys values delete import export transaction 键 值 删除 导入 导出 事务',
-  'view-history': 'changes deleted operations revert 变更 已删除 操作 还原',
-  'view-diff': 'diff compare sync 差异 比较 对比 同步',
-  'view-watch': 'watch subscribe 监听 订阅',
-  'view-clients':
-    'clients requests watchers connections inspector record debug 客户端 请求 连接 记录 调试',
-  'view-leases': 'leases ttl revoke renew locks mutex elections holder 锁 选举 租约 续约 撤销租约',
-  'view-storage': `storage quota alarm nospace 存储 配额 告警 ${BACKUP} ${RESTORE} ${COMPACT} ${DEFRAGMENT}`,
-  'view-raft': 'election partition chaos fault 选举 分区 故障',
-  'view-database': 'database postgresql sql 数据库',
-  'view-users': 'users roles authentication permissions rbac login 用户 角色 身份认证 权限 登录',
-  'view-logs': 'logs 日志',
-  'view-notes': 'choose compare stores etcd zookeeper consul 选型 对比',
 
   connect: `${TUNNEL} connect remote 连接 远程`,
   'open-snapshot': `${RESTORE} dump archive 归档`,

@@ -7,8 +7,9 @@ import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { KeyBookmarks } from '#views/keys/list/key-bookmarks.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
-import { numberedSections, SECTION_ICONS, sectionsOf } from '../sections.ts';
+import { numberedSections, sectionsOf } from '../sections.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
+import { viewEntry, viewLabel } from '../view-registry.ts';
 import type { KeySearch, PaletteItem } from './palette.svelte.ts';
 
 const MAX_RECENT_KEYS = 5;
@@ -125,10 +126,10 @@ function viewItems(app: AppState): PaletteItem[] {
   return sectionsOf(app.cluster).map((section) => ({
     id: `view-${section}`,
     group: 'views',
-    label: app.i18n.t('palette.goTo', { view: app.i18n.t(`nav.${section}`) }),
-    icon: SECTION_ICONS[section],
+    label: app.i18n.t('palette.goTo', { view: viewLabel(app.i18n, section) }),
+    icon: viewEntry(section).icon,
     // A view offers its actions only while it is open, so the detail lists them for the search.
-    detail: app.i18n.t(`palette.at.${section}`),
+    detail: viewEntry(section).text[app.i18n.language].detail,
     byDetail: true,
     ...(app.cluster === null || !numbered.includes(section)
       ? {}

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { ViewEntry } from '#components/view-entry.ts';
 import { fill, type Message } from './catalogue.ts';
 import { en } from './en.ts';
 import { I18n, resolveLanguage } from './i18n.svelte.ts';
@@ -13,6 +14,8 @@ const catalogues: [string, AnyCatalogue, AnyCatalogue][] = [['app', en, zh]];
 for (const [path, module] of Object.entries(modules)) {
   for (const words of Object.values(module)) catalogues.push([path, words.en, words.zh]);
 }
+const views = import.meta.glob<ViewEntry>('../../views/*/view.ts', { eager: true, import: 'default' });
+for (const [path, { text }] of Object.entries(views)) catalogues.push([path, text.en, text.zh]);
 
 function texts(message: Message): string[] {
   return typeof message === 'string' ? [message] : [message.one, message.other];
@@ -65,9 +68,9 @@ describe('fill', () => {
 describe('I18n', () => {
   it('translates into the current language', () => {
     const i18n = new I18n('en');
-    expect(i18n.t('nav.keys')).toBe('Keys');
+    expect(i18n.t('settings.title')).toBe('Settings');
     i18n.language = 'zh';
-    expect(i18n.t('nav.keys')).toBe('键');
+    expect(i18n.t('settings.title')).toBe('设置');
     const w = i18n.messages({ en: { a: '{n} of {b}' }, zh: { a: '{b}: {n}' } } as const);
     expect(w('a', { n: 1_000, b: 'x' })).toBe('x: 1,000');
   });

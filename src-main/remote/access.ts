@@ -4,6 +4,7 @@ import { OWN_USER_AGENT } from '#base/etcd-release.ts';
 import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback, isSocketPath } from './endpoint.ts';
+import { Deadline, RoundTrip } from './round-trip.ts';
 import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls/tls-material.ts';
 import { tunnelThrough } from './tunnels/fallback-tunnel.ts';
 import { PortForwarder } from './tunnels/port-forwarder.ts';
@@ -35,6 +36,7 @@ export class Access implements Disposable {
   /** Shared by all connections that use this access. If null, each connection identifies the cluster on its own. */
   identity: ClusterIdentity | null = null;
   readonly clock: Clock;
+  readonly roundTrip: RoundTrip;
   #settings: AccessSettings = {};
   #tokens: TokenKeeper | null = null;
   /** Forwards to every member if the user configured a tunnel. */
@@ -45,6 +47,7 @@ export class Access implements Disposable {
 
   constructor(settings: AccessSettings = {}, clock: Clock = systemClock) {
     this.clock = clock;
+    this.roundTrip = new RoundTrip(clock);
     this.replace(settings);
   }
 
@@ -91,9 +94,18 @@ export class Access implements Disposable {
     return access;
   }
 
-  /** The factor that scales every timeout, because a slow link slows all calls. */
+  /**
+   * The factor that scales every timeout, because a slow link slows all calls. It follows the round trip, unless the
+   * user has lowered the timeout.
+   */
   get timeoutFactor(): number {
-    return (this.#settings.timeoutMs ?? DEFAULT_TIMEOUT_MS) / DEFAULT_TIMEOUT_MS;
+    const configured = (this.#settings.timeoutMs ?? DEFAULT_TIMEOUT_MS) / DEFAULT_TIMEOUT_MS;
+    return configured < 1 ? configured : Math.max(configured, this.roundTrip.factor);
+  }
+
+  /** Starts a time limit of `baseMs` times the timeout factor. */
+  deadline(baseMs: number): Deadline {
+    return new Deadline(baseMs, () => this.timeoutFactor, this.clock);
   }
 
   /** Replaces the settings for future connections. */
@@ -105,6 +117,7 @@ export class Access implements Disposable {
       user === undefined ? null : new TokenKeeper(user.name, user.password, this.clock);
     this.#forwarder = tunnel === undefined ? null : new PortForwarder(tunnel);
     this.#tls = null;
+    this.roundTrip.reset();
   }
 
   /** Lets the tunnel fetch what a connection needs. Returns undefined if there is nothing to wait for. */

@@ -107,23 +107,25 @@ export class EndpointChannel implements Disposable {
     const { clock } = this.#access;
     const context = contextOf(this.endpoint, method);
     if (limits.signal?.aborted) throw neverSent(context);
+    const baseMs = limits.timeoutMs / this.#access.timeoutFactor;
     await this.#link.prepare();
-    const connectedBy = clock.nowMs() + limits.timeoutMs;
+    const connecting = this.#access.deadline(baseMs);
     await this.#link.nextAttempt(limits.timeoutMs);
-    await this.#link.verified(timeLeft(limits, connectedBy, clock));
+    await this.#link.verified(timeLeft(limits, connecting.atMs, clock));
     // The check may have waited for other addresses. That must not leave a write too little time to be confirmed.
-    const deadline = clock.nowMs() + limits.timeoutMs;
+    const deadline = this.#access.deadline(baseMs);
     const send = (token: string | null) =>
-      trackWrite(method, request, () =>
-        this.#liveness.send({ method, request, limits: timeLeft(limits, deadline, clock), token }),
-      );
+      trackWrite(method, request, () => {
+        const remaining = timeLeft(limits, deadline.atMs, clock);
+        return this.#liveness.send({ method, request, limits: remaining, token });
+      });
     // Authenticate needs no token, and may be for another user because the current one is rejected.
     const tokens = method.path === AuthService.authenticate.path ? null : this.#tokens;
     if (tokens === null) return send(null);
     const signIn = () => this.#signIn(tokens, limits.hasOthers);
     const login = tokens.token(signIn, 'call');
     const isStatus = method.path === MaintenanceService.status.path;
-    const token = await (isStatus ? tokenOrNull(login, limits.timeoutMs / 2, clock) : login);
+    const token = await (isStatus ? tokenOrNull(login, deadline.totalMs / 2, clock) : login);
     try {
       return await send(token);
     } catch (error) {
@@ -186,8 +188,9 @@ export class EndpointChannel implements Disposable {
   /** Returns a token, or null if authentication is disabled, as etcd's own client does. Throws RemoteError. */
   async #signIn(tokens: TokenKeeper, hasOthers = false): Promise<string | null> {
     const request = AuthenticateRequest.create(tokens.credentials());
+    const timeoutMs = SIGN_IN_TIMEOUT_MS * this.#access.roundTrip.factor;
     // A login needs a leader, and the member would otherwise wait for one.
-    const limits = { timeoutMs: SIGN_IN_TIMEOUT_MS, requireLeader: true, hasOthers };
+    const limits = { timeoutMs, requireLeader: true, hasOthers };
     await this.#liveness.checkIfIdle(limits, null);
     try {
       const method = AuthService.authenticate;

@@ -12,6 +12,7 @@ import { ElectionWait } from './election-wait.ts';
 import { parseEndpoint } from './endpoint.ts';
 import { RemoteError, toRemoteError, WrongClusterError, withUnknownOutcome } from './errors.ts';
 import { KINE_CLUSTER_ID } from './kine/kine.ts';
+import { Deadline } from './round-trip.ts';
 import { surveyAddresses } from './survey.ts';
 
 export interface ConnectionOptions {
@@ -51,13 +52,14 @@ interface Slot {
 /** The endpoint order for related calls. The member that last responded comes first. */
 export interface Route {
   channels: EndpointChannel[];
-  /** The deadline for all of the calls, on the injected clock. */
-  deadline: number;
+  /** The time limit for all of the calls. */
+  deadline: Deadline;
 }
 
 interface Plan {
   options: CallOptions;
   route: Route;
+  /** Before it is scaled by the timeout factor. */
   attemptTimeoutMs: number;
   /** Returns whether to try the next member after this error. */
   again: (error: RemoteError) => boolean;
@@ -101,6 +103,11 @@ export class FailOver implements Disposable {
   /** Whether the server that was last identified is kine. */
   get isKine(): boolean {
     return this.#identity.clusterId === KINE_CLUSTER_ID;
+  }
+
+  /** The shortest recent round trip to a member; null until one has responded. */
+  get roundTripMs(): number | null {
+    return this.#options.access?.roundTrip.ms ?? null;
   }
 
   /** Identifies the server, unless it fails to respond promptly. The next call reports such a failure. */
@@ -192,13 +199,13 @@ export class FailOver implements Disposable {
     return this.#options.access?.timeoutFactor ?? 1;
   }
 
-  #timeoutMs({ timeoutMs }: CallOptions): number {
-    return (timeoutMs ?? this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS) * this.#timeoutFactor;
+  #deadline({ timeoutMs }: CallOptions): Deadline {
+    const baseMs = timeoutMs ?? this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+    return new Deadline(baseMs, () => this.#timeoutFactor, this.clock);
   }
 
   protected route(options: CallOptions): Route {
-    const deadline = this.clock.nowMs() + this.#timeoutMs(options);
-    return { deadline, channels: this.candidates() };
+    return { deadline: this.#deadline(options), channels: this.candidates() };
   }
 
   #newSlot(url: string): Slot {
@@ -220,7 +227,7 @@ export class FailOver implements Disposable {
     try {
       const response = await channel.unary(method, request, {
         ...options,
-        timeoutMs: this.#timeoutMs(options),
+        timeoutMs: this.#deadline(options).totalMs,
       });
       this.report(channel, true);
       return response;
@@ -243,8 +250,7 @@ export class FailOver implements Disposable {
       again = isElsewhere,
     }: Partial<Pick<Plan, 'route' | 'again'>> = {},
   ): Promise<Response> {
-    const { attemptTimeoutMs: wantedMs = DEFAULT_ATTEMPT_TIMEOUT_MS } = this.#options;
-    const attemptTimeoutMs = wantedMs * this.#timeoutFactor;
+    const { attemptTimeoutMs = DEFAULT_ATTEMPT_TIMEOUT_MS } = this.#options;
     return this.#call(method, request, { options, route, attemptTimeoutMs, again });
   }
 
@@ -280,7 +286,7 @@ export class FailOver implements Disposable {
       return this.#attempts(method, request, plan);
     };
     if (options.requireLeader === false) return once(false);
-    return this.#election.around(once, route.deadline, again);
+    return this.#election.around(once, route.deadline.atMs, again);
   }
 
   async #attempts<Request, Response>(
@@ -292,11 +298,11 @@ export class FailOver implements Disposable {
     const channels = await this.#connectedFirst(route.channels.slice(0, MAX_ATTEMPTS));
     let first: RemoteError | undefined;
     for (const [i, channel] of channels.entries()) {
-      const leftMs = route.deadline - this.clock.nowMs();
+      const { leftMs } = route.deadline;
       if (leftMs <= 0) break;
       const isLast = i === channels.length - 1;
       const limits = {
-        timeoutMs: isLast ? leftMs : Math.min(leftMs, plan.attemptTimeoutMs),
+        timeoutMs: isLast ? leftMs : Math.min(leftMs, plan.attemptTimeoutMs * this.#timeoutFactor),
         requireLeader: options.requireLeader ?? true,
         hasOthers: !isLast,
         ...(options.signal === undefined ? {} : { signal: options.signal }),
@@ -327,7 +333,8 @@ export class FailOver implements Disposable {
     if (channels.length < 2 || channels[0]?.isReady) return channels;
     const timeoutMs = DEFAULT_ATTEMPT_TIMEOUT_MS * this.#timeoutFactor;
     const isReady = async (channel: EndpointChannel) => {
-      if (await channel.ready(timeoutMs)) return;
+      // Later calls take the endpoints in turn, and each would otherwise wait for its own identification.
+      if (await channel.ready(timeoutMs)) return channel.connect();
       this.report(channel, false);
       throw new Error('not connected');
     };

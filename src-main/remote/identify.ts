@@ -19,6 +19,8 @@ export interface IdentifyOptions {
   status: () => Promise<WithHeader>;
   /** Sends an anonymous transaction without operations on `client`. */
   emptyTxn: () => Promise<WithHeader>;
+  /** The server probably rejects an anonymous Status, so the watch is sent at the same time to save a round trip. */
+  expectsLogin: boolean;
   /** The deadline on `clock`. */
   deadline: number;
   clock: Clock;
@@ -32,12 +34,29 @@ export interface IdentifyOptions {
  * RemoteError with the outcome "unsent".
  */
 export async function identify(options: IdentifyOptions): Promise<ResponseHeader> {
-  const { client, status, emptyTxn, deadline, clock, endpoint } = options;
-  // A gRPC proxy hides the header of a rejected watch, but passes on an empty transaction, which needs no permission.
-  for (const request of [status, () => rejectedWatch(client, deadline - clock.nowMs()), emptyTxn]) {
+  const { client, status, emptyTxn, expectsLogin, deadline, clock, endpoint } = options;
+  const done = new AbortController();
+  const watch = () => rejectedWatch(client, deadline - clock.nowMs(), done.signal);
+  const early = expectsLogin ? watch() : null;
+  // Its result is not needed if Status succeeds.
+  early?.catch(() => {});
+  try {
+    // A gRPC proxy hides the header of a rejected watch, but passes on an empty transaction, which needs no permission.
+    return await firstHeader([status, () => early ?? watch(), emptyTxn], endpoint);
+  } finally {
+    done.abort();
+  }
+}
+
+/** Tries the requests in order. A response to the first one is final, even without a cluster ID. */
+async function firstHeader(
+  requests: readonly (() => Promise<WithHeader>)[],
+  endpoint: string,
+): Promise<ResponseHeader> {
+  for (const [i, request] of requests.entries()) {
     try {
       const { header } = await request();
-      if (header?.clusterId || request === status) return header ?? ResponseHeader.create();
+      if (header?.clusterId || i === 0) return header ?? ResponseHeader.create();
     } catch (thrown) {
       const error = toRemoteError(thrown, { endpoint, method: 'Status' });
       const isLearner = error.code === 'FailedPrecondition';
@@ -56,7 +75,7 @@ function needsLogin({ code }: RemoteError): boolean {
  * With auth enabled, recent etcd versions reject anonymous calls with a bare status. A watch is the exception: it is
  * rejected inside its stream, with a full header, even without a quorum.
  */
-function rejectedWatch(client: Client, timeoutMs: number): Promise<WithHeader> {
+function rejectedWatch(client: Client, timeoutMs: number, done: AbortSignal): Promise<WithHeader> {
   const { path, requestSerialize, responseDeserialize } = WatchService.watch;
   return new Promise((resolve, reject) => {
     const stream = client.makeBidiStreamRequest(
@@ -66,10 +85,8 @@ function rejectedWatch(client: Client, timeoutMs: number): Promise<WithHeader> {
       leaderMetadata(false),
       { deadline: Date.now() + timeoutMs },
     );
-    stream.on('data', (response: WatchResponse) => {
-      resolve(response);
-      stream.cancel();
-    });
+    done.addEventListener('abort', () => stream.cancel());
+    stream.on('data', (response: WatchResponse) => resolve(response));
     stream.on('error', reject);
     stream.on('status', () => resolve({ header: undefined }));
     const value = { ...WatchCreateRequest.create(), key: Buffer.from([0]) };

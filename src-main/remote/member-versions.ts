@@ -36,6 +36,8 @@ export class MemberVersions {
   readonly #source: VersionSource;
   readonly #clock: Clock;
   readonly #known = new Map<string, Known>();
+  /** The version that each endpoint last reported. */
+  readonly #reported = new Map<string, string>();
 
   constructor(source: VersionSource, clock: Clock) {
     this.#clock = clock;
@@ -63,26 +65,37 @@ export class MemberVersions {
     return known.possible;
   }
 
-  /** Returns true for a Raftdeck server, which has none of etcd's quirks. Rejects if the server lacks the call. */
-  async #isOwn(url: string, version: string): Promise<boolean> {
+  /** Returns true for a Raftdeck server, which has none of etcd's quirks. */
+  #isOwn(url: string, version: string): Promise<boolean> {
     const limits = { timeoutMs: TIMEOUT_MS };
-    if (version === ETCD_RELEASE) await this.#source.checkOwnServer(url, limits);
-    else if (version === FIRST_RELEASE) await this.#source.inspectRaft(url, 0, limits);
-    else return false;
-    return true;
+    if (version === ETCD_RELEASE) return succeeds(this.#source.checkOwnServer(url, limits));
+    if (version === FIRST_RELEASE) return succeeds(this.#source.inspectRaft(url, 0, limits));
+    return Promise.resolve(false);
   }
 
   async #fetch(url: string): Promise<Possible> {
     const limits = { timeoutMs: TIMEOUT_MS };
+    // Checking for the likely version at the same time saves a round trip.
+    const likely = this.#reported.get(url) ?? ETCD_RELEASE;
+    const early = this.#isOwn(url, likely);
     try {
       const { version } = await this.#source.status(url, limits);
+      this.#reported.set(url, version);
       if (this.#source.isKine) return [];
       if (version === '') return ANY;
-      return (await this.#isOwn(url, version).catch(() => false)) ? [] : [[version, version]];
+      const isOwn = await (version === likely ? early : this.#isOwn(url, version));
+      return isOwn ? [] : [[version, version]];
     } catch (error) {
       if (!(error instanceof RemoteError)) return null;
       if (error.code === 'PermissionDenied') return ETCD_FACTS.statusForRootOnly.versions;
       return error.elsewhere ? null : ANY;
     }
   }
+}
+
+function succeeds(call: Promise<unknown>): Promise<boolean> {
+  return call.then(
+    () => true,
+    () => false,
+  );
 }

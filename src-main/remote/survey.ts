@@ -1,5 +1,4 @@
 /** Finds out which cluster each address of a list belongs to. */
-import type { Clock } from '#base/clock.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import type { ResponseHeader } from '#proto/etcd/rpc.ts';
 import { Access } from './access.ts';
@@ -20,17 +19,16 @@ interface Report {
 export async function surveyAddresses(
   urls: readonly string[],
   access: Access = new Access(),
-  baseTimeoutMs: number = TIMEOUT_MS,
+  timeoutMs: number = TIMEOUT_MS,
 ): Promise<Survey> {
-  const timeoutMs = baseTimeoutMs * access.timeoutFactor;
   const channels = urls.map((url) => new EndpointChannel(parseEndpoint(url), access));
   try {
-    const reports = await identifyAll(channels, timeoutMs, access.clock);
+    const reports = await identifyAll(channels, timeoutMs, access);
     const clusterIds = new Map(reports.map((r) => [r.channel.endpoint.url, r.header.clusterId]));
     const named = reports.filter(({ header }) => header.clusterId !== 0n);
     const pair =
       findPair(named, named, (a, b) => a.clusterId !== b.clusterId) ??
-      (await findTwins(named, timeoutMs, access.clock));
+      (await findTwins(named, timeoutMs, access));
     return { clusterIds, conflict: pair && conflictOf(...pair) };
   } finally {
     for (const channel of channels) channel.dispose();
@@ -40,18 +38,19 @@ export async function surveyAddresses(
 async function identifyAll(
   channels: EndpointChannel[],
   timeoutMs: number,
-  clock: Clock,
+  access: Access,
 ): Promise<Report[]> {
   // The signal also bounds what the call's timeout does not cover, such as an SSH login.
   const controller = new AbortController();
   const { signal } = controller;
-  const cancelTimer = clock.setTimer(timeoutMs, () => controller.abort());
+  const deadline = access.deadline(timeoutMs);
+  const cancelTimer = deadline.setTimer(() => controller.abort());
   const late = new Promise<Report[]>((resolve) => {
     signal.addEventListener('abort', () => resolve([]));
   });
   const reports = channels.map(async (channel): Promise<Report[]> => {
     try {
-      return [{ channel, header: await channel.identify({ timeoutMs, signal }) }];
+      return [{ channel, header: await channel.identify({ timeoutMs: deadline.totalMs, signal }) }];
     } catch {
       return [];
     }
@@ -68,7 +67,7 @@ async function identifyAll(
 async function findTwins(
   reports: Report[],
   timeoutMs: number,
-  clock: Clock,
+  access: Access,
 ): Promise<[Report, Report] | null> {
   const isSameMember = (a: ResponseHeader, b: ResponseHeader) => a.memberId === b.memberId;
   const doubles = reports.filter((report) => findPair([report], reports, isSameMember) !== null);
@@ -76,7 +75,7 @@ async function findTwins(
   const later = await identifyAll(
     doubles.map(({ channel }) => channel),
     timeoutMs,
-    clock,
+    access,
   );
   return findPair(doubles, later, (a, b) => isSameMember(a, b) && a.revision > b.revision);
 }

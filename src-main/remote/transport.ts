@@ -37,9 +37,14 @@ export class Transport {
   kine: Kine | null = null;
   /** The shortest time in which a call has had a response; null before the first one. */
   roundTripMs: number | null = null;
+  /** When the last step of the handshake ended. A call that was started earlier has waited for it. */
+  connectedAtMs: number;
+  readonly #access: Access;
 
   constructor(endpoint: Endpoint, access: Access) {
+    this.#access = access;
     this.createdAtMs = access.clock.nowMs();
+    this.connectedAtMs = this.createdAtMs;
     let inner = credentials.createInsecure();
     this.tlsStamp = endpoint.secure ? access.tlsStamp : '';
     if (endpoint.secure) {
@@ -55,7 +60,10 @@ export class Transport {
     const authority = isSocketPath(endpoint.address) ? 'localhost' : endpoint.address;
     this.client = new Client(
       socket === null ? endpoint.address : `unix:${socket}`,
-      new GuardedCredentials(inner, () => this.clusterId === undefined),
+      new GuardedCredentials(inner, {
+        mayConnect: () => this.clusterId === undefined,
+        onStep: (step) => this.#timeHandshake(step),
+      }),
       {
         'grpc.primary_user_agent': access.userAgent,
         'grpc.keepalive_time_ms': access.keepAliveMs,
@@ -96,22 +104,42 @@ export class Transport {
   get isSpent(): boolean {
     return this.clusterId !== undefined && !this.isReady;
   }
+
+  /** Each step takes one round trip, so the distance is known long before the first call has a response. */
+  #timeHandshake(step: HandshakeStep | 'ready'): void {
+    const { clock, roundTrip } = this.#access;
+    const nowMs = clock.nowMs();
+    if (step !== 'dialling') roundTrip.observeHandshake(nowMs - this.connectedAtMs);
+    this.connectedAtMs = nowMs;
+    const { state } = this;
+    if (step !== 'secured' || state === connectivityState.SHUTDOWN) return;
+    this.client.getChannel().watchConnectivityState(state, Number.POSITIVE_INFINITY, () => {
+      if (this.isReady) this.#timeHandshake('ready');
+    });
+  }
+}
+
+type HandshakeStep = 'dialling' | 'connected' | 'secured';
+
+interface ConnectionHooks {
+  mayConnect(): boolean;
+  onStep(step: HandshakeStep): void;
 }
 
 type Connector = ChannelCredentials['_createSecureConnector'];
 
 /**
- * Lets the owner veto new connections. grpc-js reconnects and resends queued calls automatically, and its
+ * Lets the owner veto and time new connections. grpc-js reconnects and resends queued calls automatically, and its
  * credentials are the only hook that runs for every connection.
  */
 class GuardedCredentials extends ChannelCredentials {
   readonly #inner: ChannelCredentials;
-  readonly #mayConnect: () => boolean;
+  readonly #hooks: ConnectionHooks;
 
-  constructor(inner: ChannelCredentials, mayConnect: () => boolean) {
+  constructor(inner: ChannelCredentials, hooks: ConnectionHooks) {
     super();
     this.#inner = inner;
-    this.#mayConnect = mayConnect;
+    this.#hooks = hooks;
   }
 
   override _isSecure(): boolean {
@@ -128,11 +156,20 @@ class GuardedCredentials extends ChannelCredentials {
     return {
       connect: async (socket) => {
         newest = socket;
-        if (this.#mayConnect()) return connector.connect(socket);
-        socket.destroy();
-        throw new Error('the connection was closed');
+        if (!this.#hooks.mayConnect()) {
+          socket.destroy();
+          throw new Error('the connection was closed');
+        }
+        this.#hooks.onStep('connected');
+        const secured = await connector.connect(socket);
+        this.#hooks.onStep('secured');
+        return secured;
       },
-      waitForReady: () => connector.waitForReady(),
+      // grpc-js calls this before it dials.
+      waitForReady: () => {
+        this.#hooks.onStep('dialling');
+        return connector.waitForReady();
+      },
       getCallCredentials: () => connector.getCallCredentials(),
       destroy: () => {
         // A graceful close would wait for a server that has never responded.

@@ -18,7 +18,7 @@ import {
   type CallContext,
   clusterReplaced,
   isAbandoned,
-  type RemoteError,
+  RemoteError,
   toRemoteError,
 } from './errors.ts';
 import { identify } from './identify.ts';
@@ -116,7 +116,23 @@ export class VerifiedLink implements Disposable {
     return this.#identify(this.#transport, limits);
   }
 
-  #identify(transport: Transport, { timeoutMs, signal }: CallLimits): Promise<ResponseHeader> {
+  /** Repeats a request that timed out only because the handshake had not yet shown how far away the server is. */
+  async #identify(transport: Transport, limits: CallLimits): Promise<ResponseHeader> {
+    const factor = this.#access.timeoutFactor;
+    const deadline = this.#access.deadline(limits.timeoutMs / factor);
+    try {
+      const header = await this.#requestHeader(transport, limits);
+      this.#lastResponseAtMs = this.#access.clock.nowMs();
+      return header;
+    } catch (error) {
+      const isTimeout = error instanceof RemoteError && error.code === 'Timeout';
+      const hasGrown = this.#access.timeoutFactor > factor && deadline.leftMs > 0;
+      if (!isTimeout || !hasGrown || transport !== this.#transport) throw error;
+      return this.#identify(transport, { ...limits, timeoutMs: deadline.leftMs });
+    }
+  }
+
+  #requestHeader(transport: Transport, { timeoutMs, signal }: CallLimits): Promise<ResponseHeader> {
     const limits = signal === undefined ? { timeoutMs } : { timeoutMs, signal };
     const send = this.#anonymously(transport, limits);
     return identify({
@@ -126,6 +142,7 @@ export class VerifiedLink implements Disposable {
         return { header: header?.clusterId ? header : ((await identifyKine(send)) ?? header) };
       },
       emptyTxn: () => send(KVService.txn, TxnRequest.create()),
+      expectsLogin: this.#access.tokens !== null,
       deadline: this.#access.clock.nowMs() + timeoutMs,
       clock: this.#access.clock,
       endpoint: this.#endpoint.address,
@@ -187,9 +204,11 @@ export class VerifiedLink implements Disposable {
    */
   replaceIfSilent(startedAtMs: number): void {
     const now = this.#access.clock.nowMs();
-    const { createdAtMs, isReady, roundTripMs } = this.#transport;
-    const limitMs = Math.max(SILENT_MS, SILENT_ROUND_TRIPS * (roundTripMs ?? 0));
-    const isSilent = this.#lastResponseAtMs < startedAtMs && now - startedAtMs > limitMs;
+    const { createdAtMs, connectedAtMs, isReady } = this.#transport;
+    const roundTripMs = this.#transport.roundTripMs ?? this.#access.roundTrip.ms ?? 0;
+    const limitMs = Math.max(SILENT_MS, SILENT_ROUND_TRIPS * roundTripMs);
+    const silentMs = now - Math.max(startedAtMs, connectedAtMs);
+    const isSilent = this.#lastResponseAtMs < startedAtMs && silentMs > limitMs;
     if (this.#isDisposed || !isSilent || !isReady || now - createdAtMs < MIN_AGE_MS) return;
     this.#replaceTransport();
     this.streams.interruptAll();
@@ -254,14 +273,22 @@ export class VerifiedLink implements Disposable {
     const context = contextOf(this.#endpoint, call.method);
     if (call.limits.signal?.aborted) throw neverSent(context);
     const startedAtMs = clock.nowMs();
+    const measure = (): void => {
+      if (call.method.path !== MaintenanceService.status.path) return;
+      const sentAtMs = Math.max(startedAtMs, transport.connectedAtMs);
+      this.#access.roundTrip.observe(clock.nowMs() - sentAtMs);
+    };
     try {
-      return await sendUnary(transport.client, call, clock, () => {
+      const response = await sendUnary(transport.client, call, clock, () => {
         this.#lastResponseAtMs = clock.nowMs();
         const tookMs = this.#lastResponseAtMs - startedAtMs;
         transport.roundTripMs = Math.min(transport.roundTripMs ?? tookMs, tookMs);
       });
+      measure();
+      return response;
     } catch (error) {
       const failure = this.#failure(error, context);
+      if (failure.outcome === 'refused') measure();
       if (failure.code === 'Timeout' && isAbandoned(failure)) this.replaceIfSilent(startedAtMs);
       throw failure;
     }

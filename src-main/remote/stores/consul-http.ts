@@ -4,14 +4,14 @@ import { Agent, type ClientRequest, type IncomingHttpHeaders, request } from 'no
 import type { Duplex } from 'node:stream';
 import { type Clock, sleep } from '#base/clock.ts';
 import { CodedError, systemErrorCode } from '#base/errors.ts';
+import { untilAborted } from '#base/until-aborted.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
+import { failure } from '../failure.ts';
 import type { ConsulOptions } from './key-store.ts';
 import {
   Failover,
-  failure,
   MAX_RESPONSE_BYTES,
   type StoreLink,
-  untilAborted,
 } from './store-link.ts';
 
 /** An agent accepts 200 connections per client address by default, and the user's applications may share them. */

@@ -5,6 +5,7 @@ import { batches } from '#base/batches.ts';
 import { startsWith } from '#base/bytes.ts';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
+import { failure } from '../failure.ts';
 import {
   ConsulHttp,
   type ConsulRequest,
@@ -21,7 +22,6 @@ import type {
   StoreEntry,
   StoreInfo,
 } from './key-store.ts';
-import { failure, groupsOf } from './store-link.ts';
 
 /** A transaction takes 64 operations (128 since Consul 1.14) and 512 KiB. JSON may need six bytes for one of a key. */
 const TXN_KEYS = 64;
@@ -104,7 +104,8 @@ export class ConsulStore implements KeyStore {
     const names = [...new Set(keys.map(nameOf))].filter((name) => name !== '');
     const weight = (name: string) => Math.max(Buffer.byteLength(name), TXN_KEY_BYTES / TXN_KEYS);
     const results = new Map<string, ReadResult>();
-    for (const group of groupsOf(batches(names, weight, TXN_KEY_BYTES), MAX_CONNECTIONS)) {
+    const txns = batches(names, weight, TXN_KEY_BYTES);
+    for (const group of batches(txns, () => 1, MAX_CONNECTIONS)) {
       await Promise.all(group.map((batch) => this.#readBatch(batch, results, signal)));
     }
     return keys.map((key) => results.get(nameOf(key)) ?? 'missing');

@@ -4,9 +4,9 @@ import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import type { Text } from '#base/message.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { untilAborted } from '#base/until-aborted.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
+import { failure } from '../failure.ts';
 import { tlsErrorKind } from '../tls/tls-errors.ts';
 import type { StoreOptions, StoreServer } from './key-store.ts';
 
@@ -14,10 +14,6 @@ import type { StoreOptions, StoreServer } from './key-store.ts';
 export const MAX_RESPONSE_BYTES = 256 * 2 ** 20;
 
 const LOST_CODES = ['ECONNRESET', 'EPIPE', 'ERR_STREAM_DESTROYED'];
-
-export function failure(code: ContractErrorCode, message: Text, hint?: Text): CodedError {
-  return new CodedError<ContractErrorCode>(code, message, { hint });
-}
 
 /** Returns whether another server, or a new connection, may succeed. */
 export function isTransient(error: unknown): boolean {
@@ -169,22 +165,4 @@ export class Failover {
     }
     throw errors[0];
   }
-}
-
-/** Settles like `work`, or rejects with a signal's reason as soon as it is aborted. */
-export function untilAborted<T>(work: Promise<T>, ...signals: AbortSignal[]): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signals.find(({ aborted }) => aborted)?.reason);
-    for (const signal of signals) signal.addEventListener('abort', abort);
-    if (signals.some(({ aborted }) => aborted)) abort();
-    work.then(resolve, reject).finally(() => {
-      for (const signal of signals) signal.removeEventListener('abort', abort);
-    });
-  });
-}
-
-/** Splits a list into groups of at most `size` items. */
-export function groupsOf<T>(list: readonly T[], size: number): T[][] {
-  const count = Math.ceil(list.length / size);
-  return Array.from({ length: count }, (_, i) => list.slice(i * size, (i + 1) * size));
 }

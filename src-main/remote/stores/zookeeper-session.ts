@@ -8,8 +8,9 @@
 import type { Duplex } from 'node:stream';
 import zookeeper, { type Client, type Stat } from 'node-zookeeper-client';
 import { driverMessage } from '#messages/store-drivers.ts';
+import { failure } from '../failure.ts';
 import type { ZooKeeperOptions } from './key-store.ts';
-import { failure, MAX_RESPONSE_BYTES, type StoreLink, type Watchdog } from './store-link.ts';
+import { MAX_RESPONSE_BYTES, type StoreLink, type Watchdog } from './store-link.ts';
 
 /** The parts of the library's ConnectionManager that its own socket would drive. */
 interface ConnectionManager {

@@ -1,8 +1,11 @@
 /** Reads the nodes of a ZooKeeper ensemble as keys. */
 import { isUtf8 } from 'node:buffer';
 import type { Stat } from 'node-zookeeper-client';
+import { batches } from '#base/batches.ts';
 import type { ZooKeeperAcl, ZooKeeperMetadata } from '#contract/keys/metadata.ts';
+import { untilAborted } from '#base/until-aborted.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
+import { failure } from '../failure.ts';
 import type {
   ChildCount,
   KeyBatch,
@@ -14,11 +17,8 @@ import type {
 } from './key-store.ts';
 import {
   Failover,
-  failure,
-  groupsOf,
   isTransient,
   type StoreLink,
-  untilAborted,
 } from './store-link.ts';
 import { type AclEntry, ZooKeeperSession } from './zookeeper-session.ts';
 
@@ -168,7 +168,7 @@ export class ZooKeeperStore implements TreeStore {
     read: (session: ZooKeeperSession, key: Buffer) => Promise<T>,
   ): Promise<T[]> {
     const results: T[] = [];
-    for (const group of groupsOf(keys, PIPELINE_NODES)) {
+    for (const group of batches(keys, () => 1, PIPELINE_NODES)) {
       const readAll = (session: ZooKeeperSession) =>
         Promise.all(group.map((key) => read(session, key)));
       results.push(...(await this.#run(signal, readAll)));

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { Disposable } from '#base/disposable.ts';
 import type { Logger } from '#base/logger.ts';
+import { untilAborted } from '#base/until-aborted.ts';
 import { CALLS, type CallName, type CallOutput, type CallParsed } from '#contract/calls.ts';
 import type { ContractError } from '#contract/errors.ts';
 import { STREAMS, type StreamItem, type StreamName, type StreamParsed } from '#contract/streams.ts';
@@ -180,7 +181,10 @@ export class Session implements Disposable {
         distinctFrom: frame.distinctFrom,
       };
       const work = outcome.track(() => handler(input, context));
-      const output = await untilAborted(work, controller.signal);
+      // A handler that cannot be stopped must not keep the client waiting.
+      const output = await untilAborted(Promise.resolve(work), controller.signal).catch((error: unknown) => {
+        throw controller.signal.aborted ? failure('Cancelled', clustersMessage('cancelled')) : error;
+      });
       this.#send({ t: 'result', id: frame.id, output });
     } catch (error) {
       const explained = this.#toError(this.#explained(error, frame.input));
@@ -272,14 +276,4 @@ export class Session implements Disposable {
       this.#logger.error('cannot send a frame', { t: frame.t, error: String(error) });
     }
   }
-}
-
-/** Rejects as soon as the signal aborts, so that a handler that cannot be stopped does not keep the client waiting. */
-function untilAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(failure('Cancelled', clustersMessage('cancelled')));
-    if (signal.aborted) abort();
-    signal.addEventListener('abort', abort, { once: true });
-    Promise.resolve(work).then(resolve, reject);
-  });
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
-import { Message, type Text } from '#base/message.ts';
+import { Message } from '#base/message.ts';
 import {
   CONTRACT_ERROR_CODES,
   type ContractError,
@@ -9,6 +9,8 @@ import {
 } from '#contract/errors.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
+
+export { failure } from '#remote/failure.ts';
 
 /** Maps the supervisor's error codes to those of the contract. */
 const FROM_SUPERVISOR: Record<SupervisorErrorCode, ContractErrorCode> = {
@@ -38,15 +40,6 @@ const FROM_SUPERVISOR: Record<SupervisorErrorCode, ContractErrorCode> = {
 };
 
 const CONTRACT_CODES: ReadonlySet<string> = new Set(CONTRACT_ERROR_CODES);
-
-/** Creates an error for a service to throw. */
-export function failure(
-  code: ContractErrorCode,
-  message: Text,
-  hint?: Text,
-): CodedError<ContractErrorCode> {
-  return new CodedError(code, message, { hint });
-}
 
 /**
  * Converts any thrown value into the error that clients receive. Unexpected errors become Internal and are logged with

@@ -2,13 +2,13 @@
 import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import MoreButton from '#components/controls/MoreButton.svelte';
-import SearchField from '#components/controls/SearchField.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
+import ListSearch from './ListSearch.svelte';
 import type { SortColumn } from './lease-item.ts';
 import type { Filter } from './lease-table.svelte.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
@@ -71,19 +71,7 @@ function togglePause(): void {
 </script>
 
 <div class="bar">
-  <SearchField
-    bind:value={table.query}
-    bind:element={search}
-    label={w('searchLabel')}
-    placeholder={w('searchLabel')}
-    kbd="/"
-    width="320px"
-    testid="leases-search"
-    onkeydown={(event) => {
-      if (event.key === 'Escape') table.query = '';
-      else if (event.key === 'ArrowDown' || event.key === 'Enter') onenter();
-    }}
-  />
+  <ListSearch bind:value={table.query} bind:element={search} label={w('searchLabel')} testid="leases-search" {onenter} />
   <Segments
     value={table.filter}
     label={w('filterLabel')}

@@ -2,13 +2,13 @@
 import { errorText } from '#api/client.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
-import SearchField from '#components/controls/SearchField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useMessages, useT } from '#lib/context.ts';
+import ListSearch from '../ListSearch.svelte';
 import LockDetail from './LockDetail.svelte';
 import LockList from './LockList.svelte';
 import type { LocksModel } from './locks-model.svelte.ts';
@@ -47,19 +47,7 @@ const { list } = $derived(model);
   </EmptyState>
 {:else}
   <div class="bar">
-    <SearchField
-      bind:value={model.query}
-      bind:element={search}
-      label={w('search')}
-      placeholder={w('search')}
-      kbd="/"
-      width="320px"
-      testid="locks-search"
-      onkeydown={(event) => {
-        if (event.key === 'Escape') model.query = '';
-        else if (event.key === 'ArrowDown' || event.key === 'Enter') rows?.focus();
-      }}
-    />
+    <ListSearch bind:value={model.query} bind:element={search} label={w('search')} testid="locks-search" onenter={() => rows?.focus()} />
   </div>
   <div class="split beside">
     <div class="pane">

@@ -27,7 +27,9 @@ import { Guard } from './clusters/guard.svelte.ts';
 import { Leftovers } from './clusters/leftovers.svelte.ts';
 import { SampleControls } from './clusters/samples.svelte.ts';
 import { UnsavedChanges } from './clusters/unsaved-changes.svelte.ts';
+import { OfferedActions } from './palette/offered-actions.svelte.ts';
 import { removeRecent } from './palette/recents.ts';
+import { RetainedStates } from './retained-states.svelte.ts';
 import { viewOf } from './sections.ts';
 import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
 import { SnapshotRestorer } from './snapshots/snapshot-restorer.svelte.ts';
@@ -98,7 +100,8 @@ export class AppState implements AppContext {
 
   #address = { text: '', name: '' };
   #field: 'metrics' | null = null;
-  #pendingAction: string | null = null;
+  readonly #retained = new RetainedStates();
+  readonly #actions = new OfferedActions();
   /** The ids of the clusters at the last `releaseRemoved`, by storage id. */
   #listed: ReadonlyMap<string, string> = new Map();
 
@@ -121,11 +124,6 @@ export class AppState implements AppContext {
   readonly #powerCalls = new Map<string, Call>();
   /** The local time, updated once a second. */
   clockMs = $state(Date.now());
-  /** View state that outlives its view, by view and cluster. */
-  #kept = $state.raw<
-    ReadonlyMap<string, { storageId: string; kept: RetainedState; end: () => void }>
-  >(new Map());
-  #offers = $state.raw<readonly (() => readonly PaletteAction[])[]>([]);
 
   readonly language = $derived.by(() =>
     resolveLanguage(this.settings.current.language, this.#systemLanguages),
@@ -233,28 +231,16 @@ export class AppState implements AppContext {
   }
 
   get offered(): readonly PaletteAction[] {
-    return this.#offers.flatMap((actions) => actions());
+    return this.#actions.list;
   }
 
   offer(actions: () => readonly PaletteAction[]): () => void {
-    // Effects call this. Without `untrack`, each of them would rerun whenever another adds its actions.
-    untrack(() => {
-      this.#offers = [...this.#offers, actions];
-      const pending = actions().find(({ id }) => id === this.#pendingAction);
-      if (pending === undefined) return;
-      this.#pendingAction = null;
-      queueMicrotask(pending.run);
-    });
-    return () => {
-      untrack(() => {
-        this.#offers = this.#offers.filter((other) => other !== actions);
-      });
-    };
+    return this.#actions.add(actions);
   }
 
   /** Opens a view, and runs one of its palette actions once the view has offered it. */
   runInView(view: string, actionId: string): void {
-    this.#pendingAction = actionId;
+    this.#actions.runWhenAdded(actionId);
     this.navigate(view);
   }
 
@@ -275,29 +261,12 @@ export class AppState implements AppContext {
 
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T {
     const storageId = untrack(() => this.#storageIdOf(clusterId));
-    const key = `${view} ${storageId}`;
-    const there = untrack(() => this.#kept.get(key));
-    // Each view uses its own key, so the cast is safe.
-    if (there !== undefined) return there.kept as T;
-    let kept: T | undefined;
-    // A separate root keeps the derived state alive after the view is destroyed.
-    const endRoot = $effect.root(() => {
-      kept = untrack(make);
-    });
-    const made = kept as unknown as T;
-    const end = () => {
-      made.dispose();
-      endRoot();
-    };
-    untrack(() => {
-      this.#kept = new Map(this.#kept).set(key, { storageId, kept: made, end });
-    });
-    return made;
+    return this.#retained.getOrCreate(storageId, view, make);
   }
 
   /** Returns a view's retained state, or undefined if the view has not been opened. */
   keptOf(clusterId: string, view: string): RetainedState | undefined {
-    return this.#kept.get(`${view} ${this.#storageIdOf(clusterId)}`)?.kept;
+    return this.#retained.get(this.#storageIdOf(clusterId), view);
   }
 
   #storageIdOf(clusterId: string): string {
@@ -308,13 +277,7 @@ export class AppState implements AppContext {
   releaseRemoved(): void {
     if (!this.clusters.loaded) return;
     const listed = new Map(this.clusters.list.map((one) => [storageIdOf(one), one.id]));
-    for (const [key, { storageId, end }] of this.#kept) {
-      if (storageId === NO_CLUSTER || listed.has(storageId)) continue;
-      end();
-      const rest = new Map(this.#kept);
-      rest.delete(key);
-      this.#kept = rest;
-    }
+    this.#retained.release((storageId) => storageId !== NO_CLUSTER && !listed.has(storageId));
     for (const [storageId, id] of this.#listed) if (!listed.has(storageId)) this.#forget(id);
     this.#listed = listed;
   }
@@ -489,8 +452,7 @@ export class AppState implements AppContext {
 
   dispose(): void {
     this.snapshotOpener.cancel();
-    for (const { end } of this.#kept.values()) end();
-    this.#kept = new Map();
+    this.#retained.dispose();
     this.router.dispose();
     this.workspace.dispose();
     this.clusters.dispose();

@@ -4,6 +4,7 @@ import { OWN_USER_AGENT } from '#base/etcd-release.ts';
 import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback, isSocketPath } from './endpoint.ts';
+import { Traffic } from './flow/traffic.ts';
 import { Deadline, RoundTrip } from './round-trip.ts';
 import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls/tls-material.ts';
 import { tunnelThrough } from './tunnels/fallback-tunnel.ts';
@@ -37,6 +38,7 @@ export class Access implements Disposable {
   identity: ClusterIdentity | null = null;
   readonly clock: Clock;
   readonly roundTrip: RoundTrip;
+  readonly traffic: Traffic;
   #settings: AccessSettings = {};
   #tokens: TokenKeeper | null = null;
   /** Forwards to every member if the user configured a tunnel. */
@@ -48,6 +50,7 @@ export class Access implements Disposable {
   constructor(settings: AccessSettings = {}, clock: Clock = systemClock) {
     this.clock = clock;
     this.roundTrip = new RoundTrip(clock);
+    this.traffic = new Traffic(clock);
     this.replace(settings);
   }
 

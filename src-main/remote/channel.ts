@@ -34,6 +34,8 @@ export type { CallLimits, Method };
 
 /** A login is slow: etcd hashes the password with bcrypt and commits the token through Raft. */
 const SIGN_IN_TIMEOUT_MS = 5_000;
+/** A transfer counts as ongoing for this long after its last progress. */
+const TRANSFER_GAP_MS = 1_000;
 
 /** Makes authenticated calls and streams to one endpoint. Calls fail with RemoteError. */
 export class EndpointChannel implements Disposable {
@@ -169,6 +171,20 @@ export class EndpointChannel implements Disposable {
       new Metadata(),
       { interceptors: this.#interceptors('download') },
     );
+  }
+
+  /**
+   * Times the next message of a stream, and returns a function that cancels the timer. The time does not run while
+   * the message may be on its way, or queued behind another transfer.
+   */
+  setDeadline(timeoutMs: number, onLate: () => void): () => void {
+    const { transport } = this.#link;
+    return this.#access.traffic.setDeadline(timeoutMs, onLate, () => transport.transferAtMs);
+  }
+
+  /** Whether a large message is crossing this channel's connection. A stream reports only complete messages. */
+  get isTransferring(): boolean {
+    return this.#access.clock.nowMs() - this.#link.transport.transferAtMs < TRANSFER_GAP_MS;
   }
 
   /** Disposes of the channel and interrupts its streams, which on a dead connection would look open for a long time. */

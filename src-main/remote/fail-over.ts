@@ -52,7 +52,7 @@ interface Slot {
 /** The endpoint order for related calls. The member that last responded comes first. */
 export interface Route {
   channels: EndpointChannel[];
-  /** The time limit for all of the calls. */
+  /** The time limit for the next response, including all attempts. */
   deadline: Deadline;
 }
 
@@ -108,6 +108,11 @@ export class FailOver implements Disposable {
   /** The shortest recent round trip to a member; null until one has responded. */
   get roundTripMs(): number | null {
     return this.#options.access?.roundTrip.ms ?? null;
+  }
+
+  /** Scales the timeout of a stream's response by the round trip, as the timeouts of calls are. */
+  allowingForDistance(timeoutMs: number): number {
+    return timeoutMs * (this.#options.access?.roundTrip.factor ?? 1);
   }
 
   /** Identifies the server, unless it fails to respond promptly. The next call reports such a failure. */
@@ -311,6 +316,8 @@ export class FailOver implements Disposable {
       try {
         const response = await channel.unary(method, request, limits);
         this.report(channel, true);
+        // A long transfer must not use up the time of the calls that follow it.
+        route.deadline = this.#deadline(options);
         if (i > 0) route.channels = [channel, ...route.channels.filter((one) => one !== channel)];
         const { header } = response as { header?: ResponseHeader | undefined };
         if (header !== undefined) this.#options.onRevision?.(header.revision);

@@ -9,6 +9,7 @@ import {
   type LeaseKeepAliveResponse,
   LeaseService,
 } from '#proto/etcd/rpc.ts';
+import type { EndpointChannel } from './channel.ts';
 import type { EtcdConnection } from './connection.ts';
 import { toRemoteError } from './errors.ts';
 
@@ -46,12 +47,8 @@ export async function renewOnce(
     const stream = channel.duplex(LeaseService.leaseKeepAlive, { requireLeader: true });
     const isLast = i === attempts.length - 1;
     try {
-      const { TTL } = await renew(
-        stream,
-        id,
-        isLast ? timeoutMs : RESPONSE_TIMEOUT_MS,
-        connection.clock,
-      );
+      const attemptMs = connection.allowingForDistance(isLast ? timeoutMs : RESPONSE_TIMEOUT_MS);
+      const { TTL } = await renew(channel, stream, id, attemptMs);
       if (TTL > 0) return TTL;
       throw new CodedError<ContractErrorCode>('NotFound', remoteMessage('leaseGone'));
     } catch (error) {
@@ -66,11 +63,11 @@ export async function renewOnce(
   throw last;
 }
 
-function renew(stream: KeepAliveStream, id: bigint, timeoutMs: number, clock: Clock) {
+function renew(channel: EndpointChannel, stream: KeepAliveStream, id: bigint, timeoutMs: number) {
   return new Promise<LeaseKeepAliveResponse>((resolve, reject) => {
     const late = () =>
       reject(new CodedError<ContractErrorCode>('Timeout', remoteMessage('renewalTimeout')));
-    const cancelTimer = clock.setTimer(timeoutMs, late);
+    const cancelTimer = channel.setDeadline(timeoutMs, late);
     const settle = (end: () => void) => {
       cancelTimer();
       end();
@@ -136,10 +133,11 @@ export class LeaseKeeper implements Disposable {
     this.#cancelTimer?.();
     this.#cancelTimer = null;
     if (this.#disposed || this.#kept.size === 0) return;
+    const timeoutMs = this.#connection.allowingForDistance(RESPONSE_TIMEOUT_MS);
     let nextAtMs = Number.POSITIVE_INFINITY;
     for (const kept of this.#kept.values()) {
       const dueAtMs =
-        kept.waitingSinceMs === null ? kept.nextAtMs : kept.waitingSinceMs + RESPONSE_TIMEOUT_MS;
+        kept.waitingSinceMs === null ? kept.nextAtMs : kept.waitingSinceMs + timeoutMs;
       nextAtMs = Math.min(nextAtMs, dueAtMs);
     }
     const delayMs = Math.max(0, nextAtMs - this.#clock.nowMs());
@@ -148,8 +146,9 @@ export class LeaseKeeper implements Disposable {
 
   #renewDue(): void {
     const now = this.#clock.nowMs();
+    const timeoutMs = this.#connection.allowingForDistance(RESPONSE_TIMEOUT_MS);
     const lost = [...this.#kept.values()].some(
-      (kept) => kept.waitingSinceMs !== null && now - kept.waitingSinceMs >= RESPONSE_TIMEOUT_MS,
+      (kept) => kept.waitingSinceMs !== null && now - kept.waitingSinceMs >= timeoutMs,
     );
     if (lost) this.#restart(0);
     const stream = this.#stream ?? this.#open();

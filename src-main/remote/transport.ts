@@ -4,10 +4,14 @@ import type { Socket } from 'node:net';
 import { ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
 import type { Access } from './access.ts';
 import { certificateName, type Endpoint, isSocketPath } from './endpoint.ts';
+import { INITIAL_WINDOW_BYTES } from './flow/receive-window.ts';
+import { controlSession } from './flow/session-flow.ts';
+import type { Flow } from './flow/traffic.ts';
 import type { Kine } from './kine/kine.ts';
 import { TlsCredentials } from './tls/tls-credentials.ts';
 
-const KEEPALIVE_TIMEOUT_MS = 5_000;
+/** Disables grpc-js's own limit, which ignores incoming data. flow/session-flow.ts times the pings instead. */
+const KEEPALIVE_TIMEOUT_MS = 3_600_000;
 /** With these delays the client reconnects to a restarted node within half a second. */
 const INITIAL_BACKOFF_MS = 100;
 export const MAX_BACKOFF_MS = 500;
@@ -16,8 +20,6 @@ export const MAX_BACKOFF_MS = 500;
  * below the usual 4 MiB limit of etcd clients.
  */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
-/** The HTTP/2 receive window. The default of 64 KiB limits a transfer to 64 KiB per round trip. */
-const WINDOW_BYTES = 16 * 1024 * 1024;
 
 export class Transport {
   readonly client: Client;
@@ -39,6 +41,7 @@ export class Transport {
   roundTripMs: number | null = null;
   /** When the last step of the handshake ended. A call that was started earlier has waited for it. */
   connectedAtMs: number;
+  #flow: Flow | null = null;
   readonly #access: Access;
 
   constructor(endpoint: Endpoint, access: Access) {
@@ -63,6 +66,9 @@ export class Transport {
       new GuardedCredentials(inner, {
         mayConnect: () => this.clusterId === undefined,
         onStep: (step) => this.#timeHandshake(step),
+        onSession: (secured) => {
+          this.#flow = controlSession(secured, access.traffic);
+        },
       }),
       {
         'grpc.primary_user_agent': access.userAgent,
@@ -74,7 +80,7 @@ export class Transport {
         'grpc.max_reconnect_backoff_ms': MAX_BACKOFF_MS,
         'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
         'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
-        'grpc-node.flow_control_window': WINDOW_BYTES,
+        'grpc-node.flow_control_window': INITIAL_WINDOW_BYTES,
         // A private pool makes closing this client close its sockets.
         'grpc.use_local_subchannel_pool': 1,
         'grpc.service_config_disable_resolution': 1,
@@ -98,6 +104,12 @@ export class Transport {
 
   get isReady(): boolean {
     return this.state === connectivityState.READY;
+  }
+
+  /** When a large request or response last made progress on this connection. */
+  get transferAtMs(): number {
+    this.#flow?.poll();
+    return this.#flow?.transferAtMs ?? Number.NEGATIVE_INFINITY;
   }
 
   /** Whether the identified connection has closed, so that a new transport is needed. */
@@ -124,6 +136,8 @@ type HandshakeStep = 'dialling' | 'connected' | 'secured';
 interface ConnectionHooks {
   mayConnect(): boolean;
   onStep(step: HandshakeStep): void;
+  /** Called once grpc-js has created its HTTP/2 session on the socket, and before the session reads from it. */
+  onSession(socket: Socket): void;
 }
 
 type Connector = ChannelCredentials['_createSecureConnector'];
@@ -163,6 +177,8 @@ class GuardedCredentials extends ChannelCredentials {
         this.#hooks.onStep('connected');
         const secured = await connector.connect(socket);
         this.#hooks.onStep('secured');
+        // grpc-js creates the session in a promise callback, and all of those run before the next tick.
+        process.nextTick(() => this.#hooks.onSession(secured.socket));
         return secured;
       },
       // grpc-js calls this before it dials.

@@ -2,18 +2,17 @@
 import { setMaxListeners } from 'node:events';
 import {
   type Client,
-  type ClientUnaryCall,
+  connectivityState,
   status as GrpcStatus,
   type ServiceError,
 } from '@grpc/grpc-js';
-import type { Clock } from '#base/clock.ts';
-import { KVService } from '#proto/etcd/rpc.ts';
 import { type CallLimits, leaderMetadata, type Method, TOKEN_KEY } from './call-parts.ts';
+import type { CallProgress, Traffic } from './flow/traffic.ts';
 
-/** The timeout grows with the size of a request, assuming a link this slow. */
+/** The timeout grows with the size of a request, because some servers acknowledge an upload only in large steps. */
 const MIN_BYTES_PER_MS = 32;
-/** How long a range response may take after its headers have arrived. The headers come first, whatever its size. */
-const MAX_TRANSFER_MS = 10 * 60_000;
+/** How long a response that has started may pause. A keepalive ping detects a dead connection sooner. */
+export const MAX_PAUSE_MS = 30_000;
 
 export interface UnaryCall<Request, Response> {
   method: Method<Request, Response>;
@@ -22,67 +21,73 @@ export interface UnaryCall<Request, Response> {
   token: string | null;
 }
 
-/** Calls `onData` when the headers or the response arrive. Rejects with gRPC's own errors. */
-export function sendUnary<Request, Response>(
+/**
+ * Calls `onData` when the headers or the response arrive. Rejects with gRPC's own errors. The call has no gRPC
+ * deadline, because the server would enforce that in the middle of a transfer.
+ */
+export async function sendUnary<Request, Response>(
   client: Client,
   { method, request, limits, token }: UnaryCall<Request, Response>,
-  clock: Clock,
+  traffic: Traffic,
   onData: () => void,
 ): Promise<Response> {
   const { signal, requireLeader = false } = limits;
   const metadata = leaderMetadata(requireLeader);
   if (token !== null) metadata.set(TOKEN_KEY, token);
+  const message = method.requestSerialize(request);
+  const wasReady = client.getChannel().getConnectivityState(false) === connectivityState.READY;
+  const progress = traffic.track(metadata, message.length);
   // A closed client throws instead of calling back, which also rejects this promise.
   return new Promise<Response>((resolve, reject) => {
-    const message = method.requestSerialize(request);
-    const timeoutMs = limits.timeoutMs + message.length / MIN_BYTES_PER_MS;
-    const transferMs = method.path === KVService.range.path ? MAX_TRANSFER_MS : 0;
+    let isLate = false;
     const call = client.makeUnaryRequest(
       method.path,
       (bytes: Buffer) => bytes,
       method.responseDeserialize,
       message,
       metadata,
-      { deadline: Date.now() + timeoutMs + transferMs },
       (error, response) => {
         signal?.removeEventListener('abort', abort);
+        cancelDeadline();
         if (error !== null) {
-          reject(isLate?.() ? asTimeout(error) : error);
+          const isTimeout = isLate && error.code === GrpcStatus.CANCELLED;
+          reject(isTimeout ? asTimeout(error, wasReady || progress.flow !== null) : error);
           return;
         }
         onData();
         resolve(response as Response);
       },
     );
-    const isLate = transferMs === 0 ? null : cancelUnlessStarted(call, timeoutMs, clock);
-    call.once('metadata', onData);
+    const onLate = (): void => {
+      isLate = true;
+      call.cancel();
+    };
+    const timeoutMs = limits.timeoutMs + message.length / MIN_BYTES_PER_MS;
+    let cancelDeadline = traffic.setDeadline(timeoutMs, onLate, () => progress.progressAtMs);
+    call.once('metadata', () => {
+      cancelDeadline();
+      const pauseMs = Math.max(MAX_PAUSE_MS, timeoutMs);
+      cancelDeadline = traffic.setDeadline(pauseMs, onLate, () => responseProgressAtMs(progress));
+      onData();
+    });
     limits.onCall?.(call);
     const abort = () => call.cancel();
     if (signal === undefined) return;
     // One signal may cancel any number of calls, and Node warns about more than ten listeners.
     setMaxListeners(0, signal);
     signal.addEventListener('abort', abort, { once: true });
-  });
+  }).finally(() => traffic.forget(progress));
 }
 
-/** Cancels a call whose response has not started in time. The result reports whether that happened. */
-function cancelUnlessStarted(
-  call: ClientUnaryCall,
-  timeoutMs: number,
-  clock: Clock,
-): () => boolean {
-  let isLate = false;
-  const cancelTimer = clock.setTimer(timeoutMs, () => {
-    isLate = true;
-    call.cancel();
-  });
-  for (const event of ['metadata', 'status']) call.once(event, () => cancelTimer());
-  return () => isLate;
+/** Other responses count too, because some servers complete one response before they continue with the next. */
+function responseProgressAtMs({ progressAtMs, flow }: CallProgress): number {
+  return Math.max(progressAtMs, flow?.transferAtMs ?? progressAtMs);
 }
 
-function asTimeout(error: ServiceError): ServiceError {
+/** errors.ts recognizes grpc-js's text for a call that never had a connection. */
+function asTimeout(error: ServiceError, wasSent: boolean): ServiceError {
   return Object.assign(error, {
     code: GrpcStatus.DEADLINE_EXCEEDED,
-    details: 'no response in time',
+    details: wasSent ? 'no response in time' : 'Deadline exceeded after waiting for a connection',
   });
 }

@@ -279,7 +279,7 @@ export class VerifiedLink implements Disposable {
       this.#access.roundTrip.observe(clock.nowMs() - sentAtMs);
     };
     try {
-      const response = await sendUnary(transport.client, call, clock, () => {
+      const response = await sendUnary(transport.client, call, this.#access.traffic, () => {
         this.#lastResponseAtMs = clock.nowMs();
         const tookMs = this.#lastResponseAtMs - startedAtMs;
         transport.roundTripMs = Math.min(transport.roundTripMs ?? tookMs, tookMs);

@@ -78,6 +78,8 @@ export class WatchSubscription implements Disposable {
   /** The number of events that the resumed stream repeats and that must be dropped. */
   #toSkip = 0;
   #stream: ClientDuplexStream<WatchRequest, WatchResponse> | null = null;
+  /** The channel of the current or the last stream. */
+  #channel: EndpointChannel | null = null;
   /** Null until the current stream has opened. */
   #progress: ProgressRequests | null = null;
   #failures = 0;
@@ -103,6 +105,11 @@ export class WatchSubscription implements Disposable {
     this.#onReport = onReport;
     this.#clock = clock;
     this.#open();
+  }
+
+  /** Whether a large response may be on its way. */
+  get isTransferring(): boolean {
+    return this.#channel?.isTransferring ?? false;
   }
 
   /** Stops reading from the socket, so that flow control makes the server hold events back. */
@@ -141,6 +148,7 @@ export class WatchSubscription implements Disposable {
     }
     if (channel === undefined) return;
     const used = channel;
+    this.#channel = used;
     this.#toSkip = this.#deliveredOfNext;
     const stream = used.duplex(WatchService.watch, { requireLeader: true });
     this.#stream = stream;
@@ -162,7 +170,9 @@ export class WatchSubscription implements Disposable {
     create.filters = filtersFor(this.#options.only);
     stream.write({ requestUnion: { $case: 'createRequest', value: create } });
     // The create response is awaited even while the watch is paused.
-    this.#setTimer(CREATE_TIMEOUT_MS, () =>
+    this.#clearTimer();
+    const timeoutMs = this.#connection.allowingForDistance(CREATE_TIMEOUT_MS);
+    this.#cancelTimer = used.setDeadline(timeoutMs, () =>
       broken(new Error(String(remoteMessage('watchTimeout', { endpoint: used.endpoint.address })))),
     );
   }

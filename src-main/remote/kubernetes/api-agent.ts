@@ -36,7 +36,8 @@ export async function apiAgent(
     rejectUnauthorized: !cluster['insecure-skip-tls-verify'],
   };
   const dial = async (): Promise<Duplex> => {
-    const socket = await (proxy?.open(host, port) ?? ready(connect({ host, port }), 'connect'));
+    const direct = () => ready(connect({ host, port, noDelay: true }), 'connect');
+    const socket = await (proxy?.open(host, port) ?? direct());
     return isSecure ? ready(connectTls({ ...tls, socket }), 'secureConnect') : socket;
   };
   return Object.assign(new Agent({ keepAlive: true }), {

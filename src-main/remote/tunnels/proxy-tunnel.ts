@@ -92,6 +92,8 @@ export class ProxyTunnel implements Tunnel {
             : { userId: percentDecode(username), password: percentDecode(password) }),
         },
         destination: { host, port },
+        // Nagle's algorithm would hold a request back until the previous one has been acknowledged.
+        set_tcp_nodelay: true,
         timeout: TIMEOUT_MS,
       });
       return socket;

@@ -48,7 +48,11 @@ export async function replayHistory(etcd: EtcdConnection, replay: Replay): Promi
 
   const awaitEvents = () => {
     for (const watch of watches.values()) watch.resume();
-    cancelTimer = clock.setTimer(STALL_TIMEOUT_MS, () => reject(stalled()));
+    cancelTimer = clock.setTimer(STALL_TIMEOUT_MS, () => {
+      // The watches share the link, so on a thin one even the first response can take longer than this.
+      if ([...watches.values()].some((watch) => watch.isTransferring)) awaitEvents();
+      else reject(stalled());
+    });
   };
   const onEvents = (segment: Segment, events: readonly Event[], isFragment: boolean) => {
     const newest = events.at(-1)?.kv?.modRevision ?? 0;

@@ -8,6 +8,7 @@ import ToastHost from '#components/overlays/ToastHost.svelte';
 import type { AppCommand } from '#contract/app/app.ts';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import { can } from '#contract/clusters/capabilities.ts';
+import { setAccess } from '#lib/access.svelte.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { registerAll, setAppContext } from '#lib/context.ts';
 import { acceptFiles, refuseFiles } from '#lib/file-drop.ts';
@@ -60,6 +61,8 @@ const cluster = $derived(app.cluster);
 const view = $derived(
   route.kind === 'cluster' ? viewOf(cluster, route.view) : route.kind === 'notes' ? 'notes' : null,
 );
+// The permissions outlast each view, so that the next one does not wait for them.
+setAccess(() => ({ client: app.client, cluster, view }));
 
 // Theme, density, language and title are attributes of the document, outside any component.
 $effect(() => {

@@ -4,7 +4,7 @@
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { followAccess } from '#lib/access.svelte.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
@@ -12,7 +12,7 @@ import { userMessages } from './user-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(userMessages);
-const access = followAccess(() => ({ client: app.client, cluster }));
+const access = useAccess();
 
 const isLoggedIn = $derived(cluster.refusedUser === undefined && !cluster.needsLogin);
 const name = $derived(isLoggedIn ? access.user?.name : undefined);

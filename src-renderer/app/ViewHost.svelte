@@ -8,7 +8,6 @@ import Skeleton from '#components/Skeleton.svelte';
 import type { ViewEntry } from '#components/view-entry.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
-import { setAccess } from '#lib/access.svelte.ts';
 import { setVia, useMessages, useT } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
@@ -29,7 +28,6 @@ const { app, cluster, view, overview, params }: Props = $props();
 const t = useT();
 const w = useMessages(aboutAppMessages);
 setVia(() => cluster?.via);
-setAccess(() => ({ client: app.client, cluster }));
 
 // The props already name the next view while this one is being destroyed.
 const mounted = untrack(() => ({ clusterId: cluster?.id ?? NO_CLUSTER, view }));

@@ -65,7 +65,12 @@ export class UserAccess {
   }
 }
 
-type Source = () => { client: ViewProps['client']; cluster: ClusterSummary | null };
+type Source = () => {
+  client: ViewProps['client'];
+  cluster: ClusterSummary | null;
+  /** The permissions are read again whenever this changes. */
+  view?: string | null;
+};
 
 /** Returns an access object that follows the cluster's login. Must be called during component initialisation. */
 export function followAccess(source: Source): UserAccess {
@@ -79,6 +84,7 @@ export function followAccess(source: Source): UserAccess {
   });
   const health = $derived(source().cluster?.health);
   const client = $derived(source().client);
+  const view = $derived(source().view);
 
   $effect.pre(() => {
     void clusterId;
@@ -88,7 +94,7 @@ export function followAccess(source: Source): UserAccess {
   $effect(() => {
     if (clusterId === undefined || login === null) return;
     // Retries as soon as an unreachable cluster is back.
-    void health;
+    void [health, view];
     const abort = new AbortController();
     const load = async () => {
       // After a failure the last known permissions stay, and calls report their own errors.
@@ -112,7 +118,7 @@ export function followAccess(source: Source): UserAccess {
 
 const ACCESS = Symbol('access');
 
-/** Provides the access of a view's cluster to its components. */
+/** Provides the access to the selected cluster to all child components. */
 export function setAccess(source: Source): void {
   setContext(ACCESS, followAccess(source));
 }

@@ -158,9 +158,11 @@ export class EndpointChannel implements Disposable {
     );
   }
 
+  /** A `download` cannot be repeated, so it logs in first. A `call` uses the current token. */
   serverStream<Request, Response>(
     method: Method<Request, Response>,
     request: Request,
+    purpose: 'call' | 'download' = 'download',
   ): ClientReadableStream<Response> {
     this.#link.renew();
     return this.#link.transport.client.makeServerStreamRequest(
@@ -169,7 +171,7 @@ export class EndpointChannel implements Disposable {
       method.responseDeserialize,
       request,
       new Metadata(),
-      { interceptors: this.#interceptors('download') },
+      { interceptors: this.#interceptors(purpose) },
     );
   }
 
@@ -219,7 +221,7 @@ export class EndpointChannel implements Disposable {
   }
 
   /** A stream is returned immediately, and starts once its cluster is admitted and its token is available. */
-  #interceptors(purpose: 'watch' | 'download'): Interceptor[] {
+  #interceptors(purpose: 'call' | 'watch' | 'download'): Interceptor[] {
     const tokens = this.#tokens;
     const { transport } = this.#link;
     if (transport.isAdmitted && tokens === null) return [];

@@ -1,4 +1,5 @@
 import { OWN_HEALTH_SERVICE } from '#base/etcd-release.ts';
+import { remoteMessage } from '#messages/remote.ts';
 import {
   AlarmRequest,
   type AlarmResponse,
@@ -59,10 +60,15 @@ import type { EtcdFact } from './etcd-facts.ts';
 import { type CallOptions, FailOver, type Route } from './fail-over.ts';
 import { MemberVersions } from './member-versions.ts';
 import { RANGE } from './range-response.ts';
+import { streamRange } from './range-stream.ts';
 import { isReadOnly, namesKeys, readTxn } from './read-txn.ts';
 
 /** A physical compaction waits for the disk, and a defragmentation rewrites the entire database file. */
 const MAINTENANCE_TIMEOUT_MS = 120_000;
+/** How long a silent RangeStream waits for its member if other members can be tried. */
+const STREAM_FAIL_OVER_MS = 3_000;
+
+type PinnedMember = 'range' | 'rangeStream' | 'txn' | 'leaseTimeToLive' | 'mayBe' | 'roundTripMs';
 
 /** A client for one cluster. It offers etcd's calls and the additional calls of Raftdeck's nodes. */
 export class EtcdConnection extends FailOver {
@@ -75,8 +81,13 @@ export class EtcdConnection extends FailOver {
   }
 
   /** Returns key calls for an operation with several steps; they fail once the cluster no longer has this ID. */
-  pinnedTo(clusterId: bigint): Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive' | 'mayBe'> {
+  pinnedTo(clusterId: bigint): Pick<EtcdConnection, PinnedMember> {
+    const roundTripMs = () => this.roundTripMs;
     return {
+      get roundTripMs() {
+        return roundTripMs();
+      },
+      rangeStream: (request, options) => this.rangeStream(request, { ...options, clusterId }),
       range: (request, options) => this.range(request, { ...options, clusterId }),
       txn: (request, options) => this.txn(request, { ...options, clusterId }),
       leaseTimeToLive: (id, keys, options) =>
@@ -88,6 +99,26 @@ export class EtcdConnection extends FailOver {
   async range(request: Partial<RangeRequest>, options: CallOptions = {}): Promise<RangeResponse> {
     const full = { ...RangeRequest.create(), ...request };
     return this.#range(full, options, this.route(options));
+  }
+
+  /**
+   * Yields a range in parts, from one member and without failover. Continue with `range` after any failure. Throws
+   * Unsupported before etcd 3.7, and for a proxy or kine.
+   */
+  rangeStream(
+    request: Partial<RangeRequest>,
+    options: CallOptions = {},
+  ): AsyncGenerator<RangeResponse, undefined> {
+    const { channels, deadline } = this.route(options);
+    const channel = channels.find(({ isReady }) => isReady) ?? channels[0];
+    if (channel === undefined || this.isKine) {
+      const rule = { code: 'Unsupported', outcome: 'unsent', elsewhere: false } as const;
+      const where = { endpoint: channel?.endpoint.address ?? '', method: 'RangeStream' };
+      throw new RemoteError({ ...rule, ...where }, remoteMessage('unsupported', where));
+    }
+    const failOverMs = channels.length > 1 ? this.allowingForDistance(STREAM_FAIL_OVER_MS) : null;
+    const timeoutMs = Math.min(deadline.totalMs, failOverMs ?? deadline.totalMs);
+    return streamRange(channel, { ...RangeRequest.create(), ...request }, { ...options, timeoutMs });
   }
 
   put(request: Partial<PutRequest>, options?: CallOptions): Promise<PutResponse> {

@@ -16,6 +16,7 @@ const HEADER = 0x0a;
 const KVS = 0x12;
 const MORE = 0x18;
 const COUNT = 0x20;
+const PART = 0x0a;
 const KEY = 0x0a;
 const CREATE_REVISION = 0x10;
 const MOD_REVISION = 0x18;
@@ -36,6 +37,25 @@ export const RANGE: Method<RangeRequest, RangeResponse> = {
     return response;
   },
 };
+
+/** The RangeStream method with this decoder. Each message wraps one part of the response. */
+export const RANGE_STREAM: Method<RangeRequest, RangeResponse> = {
+  ...KVService.rangeStream,
+  responseDeserialize: (bytes) => RANGE.responseDeserialize(new Decoder(bytes).part()),
+};
+
+/** Returns some rows of a response, for which `responseBytesOf` then returns only their own bytes. */
+export function sliceRows(kvs: readonly KeyValue[], from: number, to: number): readonly KeyValue[] {
+  if (from === 0 && to === kvs.length) return kvs;
+  const rows = kvs.slice(from, to);
+  const bytes = buffers.get(kvs);
+  const [first, next] = [kvs[from]?.key, kvs[to]?.key];
+  if (bytes === undefined || first?.buffer !== bytes.buffer) return rows;
+  // The key is the first field of a row.
+  const end = next?.buffer === bytes.buffer ? next.byteOffset - bytes.byteOffset : bytes.length;
+  buffers.set(rows, bytes.subarray(first.byteOffset - bytes.byteOffset, end));
+  return rows;
+}
 
 /**
  * Returns the buffer that these keys were decoded from, so that all of them can be searched in one pass. Returns
@@ -64,6 +84,17 @@ class Decoder {
       else this.#skip(tag);
     }
     return response;
+  }
+
+  /** Returns the encoded RangeResponse of a RangeStreamResponse. */
+  part(): Buffer {
+    let part: Buffer = EMPTY;
+    while (this.#at < this.#bytes.length) {
+      const tag = this.#number();
+      if (tag === PART) part = this.#piece();
+      else this.#skip(tag);
+    }
+    return part;
   }
 
   #keyValue(end: number): KeyValue {

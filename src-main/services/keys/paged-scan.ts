@@ -1,27 +1,28 @@
 /**
- * Reads all keys below a prefix page by page at one revision. Each page's row limit is derived from the largest row of
- * the previous page, to keep responses below the gRPC client limit (4 MiB by default).
+ * Reads all keys of a range page by page, in order and at one revision. A nearby cluster gets one request per page. A
+ * distant one streams everything after the first page if it can, and otherwise gets requests for many pages each.
  */
+import { setImmediate } from 'node:timers/promises';
+import { systemClock } from '#base/clock.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { RangeRequest } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
-import type { LeaseReader } from './key-leases.ts';
+import { sliceRows } from '#remote/range-response.ts';
+import { isDistant } from '../shared/distance.ts';
+import { mapAhead } from '../shared/read-ahead.ts';
+import { type LeaseReader, withLeases } from './key-leases.ts';
 import { listedRange } from './key-list.ts';
+import { PAGE_BYTES, PAGE_ROWS, PageSizer, rowBytes } from './page-sizer.ts';
 import { RangeCursor } from './range-cursor.ts';
 
 /** The part of a connection that a scan needs. */
-export type RangeReader = LeaseReader<{ signal: AbortSignal; timeoutMs: number }>;
+export type RangeReader = LeaseReader<{ signal: AbortSignal; timeoutMs: number }> &
+  Partial<Pick<EtcdConnection, 'roundTripMs' | 'rangeStream' | 'clock'>>;
 
-/** The target size of a response. */
-const PAGE_BYTES = 1024 * 1024;
-const FIRST_PAGE_KEYS = 2;
-const MAX_PAGE_KEYS = 2_000;
-/** Rows without values are small and similar in size. */
-const FIRST_PAGE_NAMES = 500;
-const MAX_PAGE_NAMES = 5_000;
-/** Approximate size of a row, excluding its key and value. */
-const ROW_OVERHEAD_BYTES = 32;
 export const PAGE_TIMEOUT_MS = 15_000;
+/** On a distant link, this many further pages wait for their leases at a time. */
+const LEASE_PAGES_AHEAD = 16;
 
 export interface ScanOptions {
   /** The key prefix, or the first key if `rangeEnd` is set. */
@@ -29,6 +30,8 @@ export interface ScanOptions {
   rangeEnd?: Uint8Array | undefined;
   /** Omits values, and on some servers leases too (see key-leases.ts). */
   keysOnly: boolean;
+  /** With `keysOnly`, reads the leases that the server omits. */
+  withLeases?: boolean;
   /** 0 uses the revision of the first response. */
   revision: number;
   /**
@@ -47,57 +50,162 @@ export interface ScanPage {
   isLast: boolean;
 }
 
-/** Yields pages up to and including the one with `isLast`. Throws RemoteError. */
+/** Yields pages up to and including the one with `isLast`, which may be empty. Throws RemoteError. */
 export async function* scanPages(
   etcd: RangeReader,
   options: ScanOptions,
   signal: AbortSignal,
 ): AsyncGenerator<ScanPage, undefined> {
-  const { keysOnly } = options;
-  const { key, end } = listedRange(options);
-  const read = (request: Partial<RangeRequest>) => {
-    // Finding the current revision needs a linearizable read. A given revision is the same on every member that has it.
-    const serializable = (request.revision ?? 0) > 0;
-    const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
-    return etcd.range({ ...request, keysOnly, serializable }, limits);
-  };
-  const cursor = new RangeCursor(read, { key, end, revision: options.revision });
-  let limit = keysOnly ? FIRST_PAGE_NAMES : FIRST_PAGE_KEYS;
-  let isMixed = false;
-  let scanned = 0;
-  while (!cursor.hasEnded) {
-    let rows: readonly KeyValue[];
+  const ended = new AbortController();
+  const limits = { signal: AbortSignal.any([signal, ended.signal]), timeoutMs: PAGE_TIMEOUT_MS };
+  const responses = new Scan(etcd, options, limits).responses();
+  const prefetched = mapAhead(responses, () => (isDistant(etcd) ? 1 : 0), (response) => response);
+  const pages = inPages(prefetched, PAGE_ROWS[kindOf(options)].most);
+  try {
+    if (!options.keysOnly || options.withLeases !== true) return yield* pages;
+    // The server's version is requested together with the first page.
+    etcd.mayBe?.('keysOnlyWithoutLease').catch(() => {});
+    return yield* mapAhead(pages, leasePagesAhead(etcd), async (page) => {
+      const at = { revision: page.revision, serializable: true };
+      return { ...page, rows: await withLeases(etcd, page.rows, at, limits) };
+    });
+  } finally {
+    ended.abort();
+  }
+}
+
+/** Returns the limit of `mapAhead` for pages that each need a request for their leases. */
+export function leasePagesAhead(etcd: RangeReader): () => number {
+  return () => (isDistant(etcd) ? LEASE_PAGES_AHEAD : 0);
+}
+
+function kindOf({ keysOnly }: ScanOptions): keyof typeof PAGE_ROWS {
+  return keysOnly ? 'names' : 'values';
+}
+
+/** Divides large responses, so that a consumer's memory and its longest step do not depend on the link or the data. */
+async function* inPages(
+  responses: AsyncGenerator<ScanPage>,
+  mostRows: number,
+): AsyncGenerator<ScanPage, undefined> {
+  for await (const response of responses) {
+    const { rows, remaining, isLast } = response;
+    for (let from = 0, to = pageEnd(rows, 0, mostRows); ; ) {
+      const page = { rows: sliceRows(rows, from, to), remaining: remaining - from };
+      yield { ...response, ...page, isLast: isLast && to === rows.length };
+      if (to === rows.length) break;
+      [from, to] = [to, pageEnd(rows, to, mostRows)];
+      // The next response is received meanwhile, and other calls are served.
+      await setImmediate();
+    }
+  }
+}
+
+function pageEnd(rows: readonly KeyValue[], from: number, mostRows: number): number {
+  const end = Math.min(rows.length, from + mostRows);
+  for (let at = from, bytes = 0; at < end; at++) {
+    bytes += rowBytes(rows[at] as KeyValue);
+    if (bytes > PAGE_BYTES && at > from) return at;
+  }
+  return end;
+}
+
+type Limits = Parameters<RangeReader['range']>[1];
+
+class Scan {
+  readonly #etcd: RangeReader;
+  readonly #options: ScanOptions;
+  readonly #limits: Limits;
+  readonly #sizer: PageSizer;
+  readonly #cursor: RangeCursor;
+  #scanned = 0;
+  #isMixed = false;
+  /** Each revision gets one attempt. */
+  #mayStream = true;
+
+  constructor(etcd: RangeReader, options: ScanOptions, limits: Limits) {
+    this.#etcd = etcd;
+    this.#options = options;
+    this.#limits = limits;
+    this.#sizer = new PageSizer(etcd, kindOf(options));
+    this.#cursor = new RangeCursor((request) => etcd.range(this.#completed(request), limits), {
+      ...listedRange(options),
+      revision: options.revision,
+      countableKeys: () => this.#sizer.countableKeys,
+    });
+  }
+
+  async *responses(): AsyncGenerator<ScanPage, undefined> {
+    const cursor = this.#cursor;
+    while (!cursor.hasEnded) {
+      const rows = await this.#read();
+      if (rows === null) continue;
+      yield this.#pageOf(rows);
+      const isOneRequest = (cursor.count ?? 0) - this.#scanned <= this.#sizer.limit;
+      if (cursor.hasEnded || isOneRequest || !this.#mayStream || !isDistant(this.#etcd)) continue;
+      yield* this.#streamed();
+    }
+  }
+
+  /** Returns null if the request must be repeated. */
+  async #read(): Promise<readonly KeyValue[] | null> {
+    const { clock = systemClock } = this.#etcd;
+    const { limit } = this.#sizer;
+    const startedAtMs = clock.nowMs();
     try {
-      rows = await cursor.read(limit);
+      const rows = await this.#cursor.read(limit);
+      this.#sizer.learn(rows, clock.nowMs() - startedAtMs);
+      return rows;
     } catch (error) {
       if (!(error instanceof RemoteError)) throw error;
-      if (error.code === 'Compacted' && cursor.revision > 0 && options.mayMix) {
-        cursor.revision = 0;
-        isMixed = true;
+      if (error.code === 'Compacted' && this.#cursor.revision > 0 && this.#options.mayMix) {
+        this.#cursor.revision = 0;
+        this.#isMixed = true;
+        this.#mayStream = true;
       } else if (error.code === 'TooLarge' && limit > 1) {
-        limit = Math.ceil(limit / 4);
+        this.#sizer.split(limit);
       } else {
         throw error;
       }
-      continue;
-    }
-    // After a compaction there may be more keys than were counted at first.
-    const remaining = Math.max(rows.length, (cursor.count ?? 0) - scanned);
-    scanned += rows.length;
-    yield { rows, revision: cursor.revision, remaining, isMixed, isLast: cursor.hasEnded };
-    if (rows.length > 0) {
-      limit = nextLimit(rows, limit, keysOnly ? MAX_PAGE_NAMES : MAX_PAGE_KEYS);
+      return null;
     }
   }
-  return undefined;
-}
 
-/**
- * Returns the next row limit. It grows by at most a factor of four, because later rows may be larger. A page that was
- * short because a folder ended does not lower the limit.
- */
-function nextLimit(rows: readonly KeyValue[], limit: number, most: number): number {
-  const largest = rows.reduce((max, row) => Math.max(max, row.key.length + row.value.length), 1);
-  const fit = Math.max(1, Math.floor(PAGE_BYTES / (largest + ROW_OVERHEAD_BYTES)));
-  return Math.min(fit, rows.length === limit ? 4 * limit : limit, most);
+  /**
+   * Yields what the server streams. A stream that fails just ends, because the requests that continue the scan can log
+   * in again and try other members, and report an error that persists.
+   */
+  async *#streamed(): AsyncGenerator<ScanPage, undefined> {
+    this.#mayStream = false;
+    const open = this.#etcd.rangeStream?.bind(this.#etcd);
+    if (open === undefined) return;
+    const parts = this.#cursor.stream((request, clusterId) =>
+      open(this.#completed(request), { ...this.#limits, clusterId }),
+    );
+    let partRows = this.#sizer.limit;
+    try {
+      for await (const rows of parts) {
+        partRows = rows.length;
+        yield this.#pageOf(rows);
+      }
+    } catch (error) {
+      if (!(error instanceof RemoteError)) throw error;
+      // etcd makes a part at most twice as long as the previous one.
+      if (error.code === 'TooLarge') this.#sizer.split(2 * partRows);
+    }
+  }
+
+  #completed(request: Partial<RangeRequest>): Partial<RangeRequest> {
+    // Finding the current revision needs a linearizable read. A given revision is the same on every member that has it.
+    const serializable = (request.revision ?? 0) > 0;
+    return { ...request, keysOnly: this.#options.keysOnly, serializable };
+  }
+
+  #pageOf(rows: readonly KeyValue[]): ScanPage {
+    const { count, revision, hasEnded } = this.#cursor;
+    // After a compaction there may be more keys than were counted at first.
+    const remaining = Math.max(rows.length, (count ?? 0) - this.#scanned);
+    this.#scanned += rows.length;
+    return { rows, revision, remaining, isMixed: this.#isMixed, isLast: hasEnded };
+  }
 }

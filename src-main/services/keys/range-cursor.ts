@@ -35,9 +35,16 @@ export interface CursorStart {
   suffixBytes?: number | undefined;
   /** With `suffixBytes`, an end for the first request that is known to cover few keys. */
   firstUntil?: Buffer | undefined;
+  /** Returns how many keys the server may count for one request. Beyond that, the next request is narrowed. */
+  countableKeys?: () => number;
 }
 
 export type ReadRange = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
+/** Streams the parts of a response from the cluster with this ID. It ends without an error only after the last part. */
+export type StreamRange = (
+  request: Partial<RangeRequest>,
+  clusterId: bigint,
+) => AsyncIterable<Pick<RangeResponse, 'kvs'>>;
 
 export class RangeCursor {
   /** The revision being read. If none was given, it is 0 until the first response. */
@@ -47,6 +54,7 @@ export class RangeCursor {
   hasEnded = false;
   readonly #readRange: ReadRange;
   readonly #end: Buffer;
+  readonly #countableKeys: () => number;
   #key: Buffer;
   /** A request covers the keys that share this many bytes with its first key. 0 covers the rest of the range. */
   #shared: number;
@@ -63,6 +71,7 @@ export class RangeCursor {
   constructor(readRange: ReadRange, start: CursorStart) {
     this.#readRange = readRange;
     this.#end = start.end;
+    this.#countableKeys = () => Math.max(FEW_KEYS, start.countableKeys?.() ?? 0);
     this.#key = start.key;
     this.revision = start.revision;
     const { key, suffixBytes } = start;
@@ -106,10 +115,27 @@ export class RangeCursor {
       else this.#goPast(bound, page.kvs.length / limit);
       if (last === undefined) continue;
       // The server had to count too many keys, so narrow the next request.
-      if (page.count > FEW_KEYS) this.#shared = narrowedBytes(page.kvs, last);
+      if (page.count > this.#countableKeys()) this.#shared = narrowedBytes(page.kvs, last);
       return page.kvs;
     }
     return [];
+  }
+
+  /**
+   * Yields the rest of the range from one stream; the last list may be empty. Call it after a `read`, which fixes the
+   * revision and the cluster. If the stream fails, `read` continues after the last yielded key.
+   */
+  async *stream(open: StreamRange): AsyncGenerator<readonly KeyValue[], undefined> {
+    const request = { key: this.#key, rangeEnd: this.#end, revision: this.revision };
+    for await (const { kvs } of open(request, this.#clusterId)) {
+      const last = kvs.at(-1)?.key;
+      if (last === undefined) continue;
+      this.skipTo(successor(last));
+      yield kvs;
+      if (this.hasEnded) return;
+    }
+    this.hasEnded = true;
+    yield [];
   }
 
   /** Skips to a key. NO_END skips the rest of the range. */

@@ -3,7 +3,8 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 
 /** The part of a connection that is needed to browse keys. */
-export type KeyReader = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive' | 'mayBe'>;
+export type KeyReader = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive' | 'mayBe'> &
+  Partial<Pick<EtcdConnection, 'rangeStream' | 'roundTripMs'>>;
 
 /** An etcd cluster, or a store whose keys are served in the same form. */
 export type KeySource =
@@ -20,8 +21,10 @@ export function readerOf(cluster: KeySource): KeyReader {
   return monitor.availability() === 'noQuorum' ? staleReader(etcd) : etcd;
 }
 
-function staleReader(etcd: KeyReader): KeyReader {
+function staleReader(etcd: EtcdConnection): KeyReader {
   return {
+    roundTripMs: etcd.roundTripMs,
+    rangeStream: (request, options) => etcd.rangeStream({ ...request, serializable: true }, options),
     range: (request, options) =>
       etcd.range({ ...request, serializable: true }, { ...options, requireLeader: false }),
     txn: ({ success = [], ...rest }, options) =>

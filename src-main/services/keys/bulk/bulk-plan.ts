@@ -36,7 +36,7 @@ import {
 const CONCURRENT_READS = 8;
 
 export type PlanEtcd = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive'> &
-  Partial<Pick<EtcdConnection, 'mayBe'>>;
+  Partial<Pick<EtcdConnection, 'mayBe' | 'rangeStream' | 'roundTripMs'>>;
 
 /** A key in the scope and the action planned for it. */
 export interface PlannedKey {

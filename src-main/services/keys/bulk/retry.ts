@@ -63,5 +63,10 @@ export function retryingReader(etcd: PlanEtcd, retry: RetryOptions): PlanEtcd {
     txn: (...request) => withRetries(() => etcd.txn(...request), retry),
     leaseTimeToLive: (...request) => withRetries(() => etcd.leaseTimeToLive(...request), retry),
     ...(etcd.mayBe === undefined ? {} : { mayBe: etcd.mayBe.bind(etcd) }),
+    // A scan continues a failed stream with `range`.
+    ...(etcd.rangeStream === undefined ? {} : { rangeStream: etcd.rangeStream.bind(etcd) }),
+    get roundTripMs() {
+      return etcd.roundTripMs ?? null;
+    },
   };
 }

@@ -38,6 +38,19 @@ const order = z.object({ by: z.enum(['modRevision', 'size']), isDescending: z.bo
 export type KeyOrder = z.output<typeof order>;
 
 export const KEY_SEARCH_STREAMS = {
+  /** Returns the keys of a range in order and at one revision, page by page. */
+  'keys.scan': {
+    input: inCluster({
+      ...range,
+      /** With `names`, the `lease` of a key may be null although it has one. `values` includes the leases. */
+      detail: z.enum(['names', 'leases', 'values']),
+      /** Defaults to the current revision. */
+      revision: revision.optional(),
+      limit: z.number().int().positive().optional(),
+    }),
+    output: gives<ScannedKeys>(),
+    effect: 'read',
+  },
   /** Searches the keys below a prefix, page by page. Closing the stream cancels the search. */
   'keys.search': {
     input: inCluster({
@@ -47,6 +60,8 @@ export const KEY_SEARCH_STREAMS = {
       beginsFirst: z.boolean().default(false),
       /** Skips the keys with this prefix, because the caller lists them. */
       exceptPrefix: keyBytes.optional(),
+      /** Allows a `lease` of null for a key that has one, which saves requests on some servers. */
+      mayOmitLeases: z.boolean().optional(),
     }),
     output: gives<SearchProgress>(),
     effect: 'read',
@@ -73,6 +88,13 @@ export const KEY_PREVIEW_CALLS = {
     effect: 'read',
   },
 } as const satisfies Calls;
+
+export interface ScannedKeys {
+  /** A `value` is empty unless the values were requested. */
+  rows: (KeyRow & { value: Uint8Array })[];
+  /** ZooKeeper or Consul denied access to some keys of the range. */
+  isPartial?: true;
+}
 
 export interface KeyPreview {
   valueBytes: number;

@@ -18,6 +18,7 @@ import { type EditCluster, editKey, removeKeys } from './key-edit.ts';
 import { countFolders, keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
 import { previewKeys } from './key-previews.ts';
+import { openScan, sizeOfScan } from './key-scan.ts';
 import { runTxn } from './key-txn.ts';
 import { countKeys, deleteKeyRange, getKey } from './keys.ts';
 import { KeyFollower } from './live/key-follower.ts';
@@ -109,6 +110,11 @@ export function keyHandlers(
       'keys.follow': {
         mode: 'latest',
         open: (input, sink) => new KeyFollower(etcd(input), input.spans, sink, clock(input)),
+      },
+      'keys.scan': {
+        mode: 'queue',
+        sizeOf: sizeOfScan,
+        open: (input, sink) => openScan(connection(input), input, sink),
       },
       'keys.search': {
         mode: 'queue',

@@ -1,6 +1,5 @@
 /** Implements `raftdeck keys get PREFIX --prefix`. */
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
-import { readPages } from './decode.ts';
 import { formatBytes, parseArgument, valueLine } from './escaping.ts';
 import { exportKeys } from './export.ts';
 import type { GetFlags } from './read.ts';
@@ -12,15 +11,18 @@ export function getPrefix(prefix: string, flags: GetFlags, output: Output): Prom
     const selection = prefix === '' ? [] : [prefix];
     return exportKeys([], { ...flags, prefix: selection }, output);
   }
-  const scope = { kind: 'prefix', prefix: parseArgument(prefix, flags) } as const;
+  const range = { prefix: parseArgument(prefix, flags), revision: flags.rev ?? 0 };
   return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
-    const { isPartial } = await readPages(target, { scope, revision: flags.rev ?? 0 }, (rows) => {
+    const input = { clusterId: target.clusterId, ...range, detail: 'values' } as const;
+    let code = EXIT_OK;
+    await target.client.follow('keys.scan', input, async ({ rows, isPartial }) => {
+      if (isPartial) code = EXIT_FAILURE;
       const lines = rows.flatMap(({ key, value }) => [
         Buffer.from(`${formatBytes(key, flags)}\n`),
         valueLine(value, flags),
       ]);
-      return output.write(Buffer.concat(lines));
+      return !(await output.write(Buffer.concat(lines)));
     });
-    return isPartial ? EXIT_FAILURE : EXIT_OK;
+    return code;
   });
 }

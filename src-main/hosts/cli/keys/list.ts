@@ -1,5 +1,4 @@
 /** Implements `raftdeck keys list`. */
-import { MAX_PAGE_ROWS } from '#contract/keys/keys.ts';
 import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '#contract/keys/level.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { asText } from '#services/keys/files/as-text.ts';
@@ -28,26 +27,14 @@ export function listKeys(
   return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
     if (flags.deleted === true) return listDeleted(target, range.prefix, flags, output);
     if (flags.oneLevel === true) return listLevel(target, range.prefix, flags, output);
-    let left = flags.limit ?? Number.POSITIVE_INFINITY;
-    let revision = flags.rev ?? 0;
+    const { rev: revision, limit } = flags;
+    const detail = flags.json === true ? 'leases' : 'names';
+    const input = { clusterId: target.clusterId, ...range, detail, revision, limit } as const;
     let code = EXIT_OK;
-    let after: Uint8Array | null | undefined;
-    while (after !== null && left > 0) {
-      const page = await target.client.call('keys.list', {
-        clusterId: target.clusterId,
-        ...range,
-        revision,
-        limit: Math.min(left, MAX_PAGE_ROWS),
-        mayCountLater: true,
-        mayOmitLeases: flags.json !== true,
-        ...(after === undefined ? {} : { after }),
-      });
-      if (!(await output.write(page.rows.map((row) => rowLine(row, flags)).join('')))) break;
-      left -= page.rows.length;
-      revision = page.revision;
-      after = page.next;
-      if (page.isPartial) code = EXIT_FAILURE;
-    }
+    await target.client.follow('keys.scan', input, async ({ rows, isPartial }) => {
+      if (isPartial) code = EXIT_FAILURE;
+      return !(await output.write(rows.map((row) => rowLine(row, flags)).join('')));
+    });
     return endListing(code, flags, output);
   });
 }

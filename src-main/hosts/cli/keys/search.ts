@@ -46,6 +46,7 @@ export function searchKeys(
     mode: flags.regex === true ? ('regex' as const) : ('contains' as const),
     foldCase: flags.ignoreCase === true,
     inValues: flags.values === true,
+    mayOmitLeases: flags.json !== true,
     ...(flags.rev ? { revision: flags.rev } : {}),
   };
   return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {

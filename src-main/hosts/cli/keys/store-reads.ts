@@ -68,7 +68,7 @@ function namesIn(name: CallName | StreamName, input: unknown): Name[] {
   switch (name) {
     case 'keys.get':
       return [{ bytes: (input as { key: Uint8Array }).key, isPrefix: false }];
-    case 'keys.list':
+    case 'keys.scan':
     case 'keys.level':
     case 'keys.search':
       return prefixesOf([input as Range]);

@@ -1,16 +1,14 @@
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { ExportItem } from '#contract/keys/transfer.ts';
 import type { StreamParsed } from '#contract/streams.ts';
-import { exportsMessage } from '#messages/exports.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { ItemSize, StreamSink, StreamSource } from '../../session/stream.ts';
-import { failure } from '../../shared/errors.ts';
 import { ValueDecoder } from '../../values/value-decoder.ts';
 import { DECODED_HEAD, decodedEntry } from '../files/write-decoded.ts';
 import { keyWriter } from '../files/write-keys.ts';
 import { nameOf } from '../key-lookup.ts';
+import { explainedCompaction } from '../key-scan.ts';
 import { type KeySource, readerOf } from '../stale-reads.ts';
 import { markPartial } from '../unreadable-keys.ts';
 import { namedKeys, type PlanEtcd, rangesOf, scopeRows } from './bulk-plan.ts';
@@ -43,15 +41,11 @@ export async function* exportKeys(
       const text = (isFirst ? writer.head : '') + (await writer.write(page.rows));
       isFirst = false;
       keys += page.rows.length;
-      for (const { key } of page.rows) unseen.delete(nameOf(key));
+      if (unseen.size > 0) for (const { key } of page.rows) unseen.delete(nameOf(key));
       if (text !== '') yield { kind: 'chunk', text, keys };
     }
   } catch (error) {
-    // The usual advice, to read the current revision, does not help a user who chose none.
-    if (options.revision > 0 || !(error instanceof RemoteError && error.code === 'Compacted')) {
-      throw error;
-    }
-    throw failure('Compacted', exportsMessage('compacted'), exportsMessage('compactedHint'));
+    throw explainedCompaction(error, options.revision);
   }
   const rest = (isFirst ? writer.head : '') + (writer.tail ?? '');
   if (rest !== '') yield { kind: 'chunk', text: rest, keys };

@@ -65,3 +65,14 @@ describe('.env exports', () => {
     expect(() => writer.write(kv('/c', Buffer.from([0xff])))).toThrow(/not text/);
   });
 });
+
+it('writes each JSON line as JSON.stringify would, with base64 for other bytes than UTF-8', () => {
+  const { write } = keyWriter('jsonl', Buffer.alloc(0));
+  const revisions = { createRevision: 2, modRevision: 2, version: 1 };
+  for (const text of [...TEXTS, '\ufeff\u0000\u2028']) {
+    const line = JSON.stringify({ key: `/${text}`, value: text, ...revisions });
+    expect(write(kv(`/${text}`, text))).toBe(`${line}\n`);
+  }
+  const binary = { ...kv('', Buffer.of(0xff)), key: Buffer.of(0xfe), lease: -1n, modRevision: 0 };
+  expect(write(binary)).toBe('{"keyBase64":"/g==","valueBase64":"/w==","lease":"ffffffffffffffff"}\n');
+});

@@ -24,11 +24,10 @@ interface KeyWriter {
 export function keyWriter(format: Exclude<ExportFormat, 'decoded'>, folder: Buffer): KeyWriter {
   switch (format) {
     case 'jsonl':
-      return { head: '', write: (kv) => `${JSON.stringify(fieldsOf(kv))}\n` };
+      return { head: '', write: (kv) => `${toJson(kv)}\n` };
     case 'json': {
       let count = 0;
-      const write = (kv: KeyValue) =>
-        `${count++ === 0 ? '' : ','}\n${JSON.stringify(fieldsOf(kv))}`;
+      const write = (kv: KeyValue) => `${count++ === 0 ? '' : ','}\n${toJson(kv)}`;
       return { head: '[', write, tail: '\n]\n' };
     }
     case 'yaml':
@@ -51,6 +50,21 @@ function fieldsOf(kv: KeyValue): Record<string, string | number> {
     // Keys of ZooKeeper and Consul have no revisions.
     ...(modRevision === 0 ? {} : { createRevision, modRevision, version }),
   };
+}
+
+/** Returns the JSON of `fieldsOf`. Building that object for every key would take most of the time of an export. */
+function toJson({ key, value, lease, createRevision, modRevision, version }: KeyValue): string {
+  const leased = lease === 0n ? '' : `,"lease":"${leaseToHex(lease)}"`;
+  const revisions =
+    modRevision === 0
+      ? ''
+      : `,"createRevision":${createRevision},"modRevision":${modRevision},"version":${version}`;
+  return `{${jsonField('key', key)},${jsonField('value', value)}${leased}${revisions}}`;
+}
+
+function jsonField(name: string, bytes: Buffer): string {
+  if (isUtf8(bytes)) return `"${name}":${JSON.stringify(bytes.toString())}`;
+  return `"${name}Base64":"${bytes.toString('base64')}"`;
 }
 
 /**

@@ -5,12 +5,18 @@ import { MAX_SEARCH_HITS, type SearchHit, type SearchProgress } from '#contract/
 import type { StreamParsed } from '#contract/streams.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { ItemSize, StreamSink, StreamSource } from '../../session/stream.ts';
-import { readAhead } from '../../shared/read-ahead.ts';
+import { mapAhead, readAhead } from '../../shared/read-ahead.ts';
 import { withLeases } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
 import { isBefore } from '../key-seek.ts';
 import { toRow } from '../keys.ts';
-import { PAGE_TIMEOUT_MS, type RangeReader, type ScanPage, scanPages } from '../paged-scan.ts';
+import {
+  leasePagesAhead,
+  PAGE_TIMEOUT_MS,
+  type RangeReader,
+  type ScanPage,
+  scanPages,
+} from '../paged-scan.ts';
 import type { KeySource } from '../stale-reads.ts';
 import { markPartial } from '../unreadable-keys.ts';
 import { KeyRanking } from './key-ranking.ts';
@@ -42,15 +48,20 @@ export async function* searchKeys(
   values?: SearchableValues,
 ): AsyncGenerator<SearchProgress, undefined> {
   const hasValues = search.inValues;
+  const reading = { hasValues, needsLeases: !hasValues && !search.mayOmitLeases, signal, values };
   let found = 0;
-  for await (const page of matchedPages(etcd, search, { hasValues, signal, values })) {
+  const pages = matchedPages(etcd, search, reading);
+  const reports = mapAhead(pages, pagesAhead(etcd, reading), async (page) => {
     const { matches, isLast, ...progress } = page;
     const reported = matches.slice(0, MAX_SEARCH_HITS - found);
     found += reported.length;
     const isCapped = reported.length < matches.length;
-    const hits = await toHits(etcd, reported, page.revision, { hasValues, signal });
-    yield { ...progress, hits, isCapped, isDone: isLast || isCapped };
-    if (isCapped) return;
+    const hits = await toHits(etcd, reported, page.revision, reading);
+    return { ...progress, hits, isCapped, isDone: isLast || isCapped };
+  });
+  for await (const report of reports) {
+    yield report;
+    if (report.isCapped) return;
   }
 }
 
@@ -63,12 +74,17 @@ export async function* sortKeys(
 ): AsyncGenerator<SearchProgress, undefined> {
   const hasValues = sort.inValues || sort.order.by === 'size';
   const ranking = new KeyRanking(sort.order, MAX_SEARCH_HITS);
+  const reading = { hasValues, needsLeases: !hasValues, signal, values };
   let found = 0;
-  for await (const page of matchedPages(etcd, sort, { hasValues, signal, values })) {
-    const { matches, isLast, ...progress } = page;
-    found += matches.length;
-    const contenders = matches.filter(({ kv }) => ranking.admits(kv.modRevision, kv.value.length));
-    ranking.add(await toHits(etcd, contenders, page.revision, { hasValues, signal }));
+  const pages = matchedPages(etcd, sort, reading);
+  const ranked = mapAhead(pages, pagesAhead(etcd, reading), async ({ matches, ...page }) => {
+    const admitted = matches.filter(({ kv }) => ranking.admits(kv.modRevision, kv.value.length));
+    const contenders = await toHits(etcd, admitted, page.revision, reading);
+    return { ...page, contenders, matched: matches.length };
+  });
+  for await (const { contenders, matched, isLast, ...progress } of ranked) {
+    found += matched;
+    ranking.add(contenders);
     const isCapped = found > MAX_SEARCH_HITS;
     const sorted = isLast ? ranking.sorted() : [];
     do {
@@ -80,8 +96,14 @@ export async function* sortKeys(
 
 interface Reading {
   hasValues: boolean;
+  /** The leases of the matches take another request per page. */
+  needsLeases: boolean;
   signal: AbortSignal;
   values?: SearchableValues | undefined;
+}
+
+function pagesAhead(etcd: RangeReader, { needsLeases }: Reading): () => number {
+  return needsLeases ? leasePagesAhead(etcd) : () => 0;
 }
 
 async function* matchedPages(
@@ -91,6 +113,8 @@ async function* matchedPages(
 ): AsyncGenerator<MatchedPage, undefined> {
   const matcher = new RowMatcher(scan, reading.values);
   let scanned = 0;
+  // The server's version is requested together with the first page.
+  if (reading.needsLeases) etcd.mayBe?.('keysOnlyWithoutLease').catch(() => {});
   try {
     for await (const page of readAhead(pagesOf(etcd, scan, reading))) {
       const { rows, revision, isMixed, isLast } = page;
@@ -169,12 +193,12 @@ async function toHits(
   etcd: RangeReader,
   matches: readonly Match[],
   revision: number,
-  { hasValues, signal }: Reading,
+  { hasValues, needsLeases, signal }: Reading,
 ): Promise<SearchHit[]> {
   const found = matches.map(({ kv }) => kv);
   const at = { revision, serializable: true };
   const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
-  const kvs = hasValues ? found : await withLeases(etcd, found, at, limits);
+  const kvs = needsLeases ? await withLeases(etcd, found, at, limits) : found;
   return matches.map(({ kv, ...match }, i) => {
     return { row: toRow(kvs[i] ?? kv, hasValues ? kv.value.length : null), ...match };
   });

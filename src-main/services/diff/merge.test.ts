@@ -71,7 +71,9 @@ it('recognises one store by its id and by interleaving revisions', async () => {
       etcdId: side === 'left' ? 'a' : rightId,
       revision: revisions.shift() ?? 0,
     }));
-  expect(await locate('a', 5, 6, 8)).toMatchObject({ isSameStore: true, left: { revision: 6 } });
-  expect(await locate('a', 5, 3, 5)).toMatchObject({ isSameStore: false, left: { revision: 5 } });
+  expect(await locate('a', 5, 6, 8, 7)).toMatchObject({ isSameStore: true, left: { revision: 6 } });
+  const behind = { isSameStore: false, left: { revision: 5 }, right: { revision: 3 } };
+  expect(await locate('a', 5, 3, 5, 3)).toMatchObject(behind);
+  expect((await locate('a', 3, 5, 4, 9)).isSameStore).toBe(false);
   expect((await locate('b', 5, 5, 5)).isSameStore).toBe(false);
 });

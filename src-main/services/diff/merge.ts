@@ -137,16 +137,19 @@ class Reader<R extends Row> {
 
 /**
  * Returns the current revision of each side, and whether they are one store. The cluster ID is not enough, because a
- * restored or identically configured cluster has the same one, so the revisions must also interleave. Sides of one
- * store get the same revision.
+ * restored or identically configured cluster has the same one. So both are read twice, and neither may then be behind
+ * the other's first revision. Sides of one store get the same revision.
  */
 export async function locateSides(
   locate: (side: SideName) => Promise<StorePosition>,
 ): Promise<Record<SideName, StorePosition> & { isSameStore: boolean }> {
-  const first = await locate('left');
-  const right = await locate('right');
-  if (first.etcdId !== right.etcdId) return { left: first, right, isSameStore: false };
-  const left = await locate('left');
-  const isSameStore = first.revision <= right.revision && right.revision <= left.revision;
-  return { left: isSameStore ? right : left, right, isSameStore };
+  const locateBoth = () => Promise.all([locate('left'), locate('right')]);
+  const first = await locateBoth();
+  if (first[0].etcdId !== first[1].etcdId) {
+    return { left: first[0], right: first[1], isSameStore: false };
+  }
+  const newer = first[0].revision > first[1].revision ? first[0] : first[1];
+  const [left, right] = await locateBoth();
+  const isSameStore = newer.revision <= Math.min(left.revision, right.revision);
+  return isSameStore ? { left: newer, right: newer, isSameStore } : { left, right, isSameStore };
 }

@@ -41,14 +41,17 @@ export function keyUsage(
   const { sort: order = 'bytes', limit = DEFAULT_ENTRIES } = flags;
   return withCluster({ ...flags, isScan: true }, output, async (target) => {
     const { client, clusterId } = target;
-    const plan = await client.call('storage.usagePlan', { clusterId, prefix });
+    const planning = client.call('storage.usagePlan', { clusterId, prefix });
     if (flags.dryRun === true) {
+      const plan = await planning;
       output.out(flags.json === true ? jsonLine(plan) : planText(plan));
       return EXIT_OK;
     }
-    if (order === 'rate') await observeWrites(target, output);
-    output.err(planText(plan));
-    await client.follow('storage.scanUsage', { clusterId, prefix }, () => false);
+    if (order === 'rate') await planning.then(() => observeWrites(target, output));
+    await Promise.all([
+      planning.then((plan) => output.err(planText(plan))),
+      client.follow('storage.scanUsage', { clusterId, prefix }, () => false),
+    ]);
     const report = await client.call('storage.usage', { clusterId, prefix, order, limit });
     if (report === null) {
       output.err('The login changed during the scan. Run the command again.\n');

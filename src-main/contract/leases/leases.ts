@@ -85,12 +85,12 @@ export const LEASE_CALLS = {
 export const LEASE_STREAMS = {
   /**
    * Sends the IDs of all leases, then the changes, and the details of each lease as they are read. With `seen`, a
-   * cluster with many leases has details read only for those passed to `leases.look`. With `withKeys`, the details
-   * include the keys however many leases there are.
+   * cluster with many leases has details read only for those passed to `leases.look`, and with `none`, so has any
+   * cluster. With `withKeys`, the details include the keys however many leases there are.
    */
   'leases.follow': {
     input: inCluster({
-      read: z.enum(['all', 'seen']).default('all'),
+      read: z.enum(['all', 'seen', 'none']).default('all'),
       withKeys: z.boolean().optional(),
     }),
     output: gives<LeaseChange>(),

@@ -13,7 +13,8 @@ import { type ClusterFlags, type Target, withCluster } from './keys/target/clust
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 import { table } from './output/table.ts';
 
-const CONCURRENCY = 16;
+/** Enough to hide the round trips to a distant cluster, and half of what the app accepts from one client. */
+const CONCURRENCY = 256;
 const OVERDUE_NOTE =
   'An overdue lease keeps its keys and locks until the server revokes it. If it stays overdue, check the cluster for alarms.\n';
 
@@ -38,9 +39,8 @@ interface Claim {
 export function listLeases(flags: LeasesFlags, output: Output): Promise<number> {
   const prefix = flags.prefix === undefined ? null : parseArgument(flags.prefix, flags);
   return withCluster({ ...flags, isLong: true }, output, async (target) => {
-    const { ids, total } = await readIds(target);
-    const [all, { locks, isPartial }] = await Promise.all([
-      readLeases(target, ids),
+    const [{ ids, total, all }, { locks, isPartial }] = await Promise.all([
+      readIds(target).then(async (list) => ({ ...list, all: await readLeases(target, list.ids) })),
       readLocks(target),
     ]);
     const leases = all.filter(
@@ -67,7 +67,7 @@ export function listLeases(flags: LeasesFlags, output: Output): Promise<number> 
 
 async function readIds({ client, clusterId }: Target): Promise<{ ids: string[]; total: number }> {
   let found = { ids: [] as string[], total: 0 };
-  await client.follow('leases.follow', { clusterId, read: 'seen' }, ({ added, total }) => {
+  await client.follow('leases.follow', { clusterId, read: 'none' }, ({ added, total }) => {
     found = { ids: added.split(' ').filter(Boolean), total };
     return true;
   });

@@ -1,4 +1,5 @@
 import { type LeaseChange, type LeaseRow, MANY_LEASES } from '#contract/leases/leases.ts';
+import type { StreamParsed } from '#contract/streams.ts';
 import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import type { LeaseRegister, RegisterChange } from './lease-register.ts';
@@ -8,6 +9,8 @@ const ROWS_PER_ITEM = 500;
 /** Approximate wire sizes of an id and of a row without its key. */
 const ID_BYTES = 18;
 const ROW_BYTES = 120;
+
+export type LeasesRead = StreamParsed<'leases.follow'>['read'];
 
 export function sizeOfLeaseChange(change: LeaseChange): ItemSize {
   const keys = change.rows.reduce(
@@ -30,7 +33,7 @@ export class LeaseFeed implements StreamSource {
   readonly #register: LeaseRegister;
   readonly #sink: StreamSink<LeaseChange>;
   readonly #onDispose: () => void;
-  readonly #read: 'all' | 'seen';
+  readonly #read: LeasesRead;
   readonly #withKeys: boolean;
   /**
    * Whether there were many leases at the start. It is fixed then, so that small changes do not switch the read mode.
@@ -46,7 +49,7 @@ export class LeaseFeed implements StreamSource {
   constructor(
     register: LeaseRegister,
     sink: StreamSink<LeaseChange>,
-    { read, withKeys }: { read: 'all' | 'seen'; withKeys: boolean },
+    { read, withKeys }: { read: LeasesRead; withKeys: boolean },
     onDispose: () => void,
   ) {
     this.#register = register;
@@ -58,6 +61,7 @@ export class LeaseFeed implements StreamSource {
 
   /** Whether leases that are not visible should be read too. */
   get readsAll(): boolean {
+    if (this.#read === 'none') return false;
     return this.#started && (this.#read === 'all' || !this.#areMany);
   }
 

@@ -4,8 +4,7 @@ import type { OrphanCheck } from '#contract/leases/leases.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
-import { withLeases } from '../keys/key-leases.ts';
-import { PAGE_TIMEOUT_MS, scanPages } from '../keys/paged-scan.ts';
+import { scanPages } from '../keys/paged-scan.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import type { LeaseKeys, LeaseRegister } from './lease-register.ts';
@@ -74,14 +73,12 @@ export async function* leasedKeys(
   prefix: Uint8Array,
   signal: AbortSignal,
 ): AsyncGenerator<{ rows: KeyValue[]; looked: number; total: number }, undefined> {
-  const scan = { prefix, keysOnly: true, revision: 0, mayMix: true };
-  const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
+  const scan = { prefix, keysOnly: true, withLeases: true, revision: 0, mayMix: true };
   let looked = 0;
-  for await (const { rows, revision, remaining } of scanPages(etcd, scan, signal)) {
+  for await (const { rows, remaining } of scanPages(etcd, scan, signal)) {
     const total = looked + remaining;
     looked += rows.length;
-    const page = await withLeases(etcd, rows, { revision }, limits);
-    yield { rows: page.filter(({ lease }) => lease !== 0n), looked, total };
+    yield { rows: rows.filter(({ lease }) => lease !== 0n), looked, total };
   }
 }
 

@@ -4,6 +4,7 @@ import type { LeaseState } from '#contract/leases/lease-state.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
 import { isLockKey } from '#contract/leases/lock-keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { concurrencyFor } from '../shared/distance.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import {
   type LeaseReading,
@@ -15,7 +16,7 @@ import { inParallel } from '../shared/parallel.ts';
 import { LeaseObserver } from './lease-observer.ts';
 import { LeaseReader, oldestKey } from './lease-reader.ts';
 
-/** Concurrent LeaseTimeToLive calls. */
+/** Concurrent LeaseTimeToLive calls to a nearby cluster. */
 const CONCURRENCY = 32;
 /** The maximum number of listed leases. Leases without keys may extend the list to twice this number. */
 const MAX_LEASES = 50_000;
@@ -247,7 +248,7 @@ export class LeaseRegister {
       const lacksKeys = keys === 'always' && known.keyCount === null;
       return isFirst || lacksKeys || now - known.readAtMs >= FRESH_MS;
     });
-    await inParallel(due, CONCURRENCY, (id) =>
+    await inParallel(due, this.#concurrency, (id) =>
       this.#readOne(id, this.#wantsKeys(this.#known.get(id), keys)),
     );
     return due.length;
@@ -259,7 +260,14 @@ export class LeaseRegister {
    */
   async readFirstTimes(ids: readonly bigint[]): Promise<void> {
     const unread = ids.filter((id) => this.#unread.has(id));
-    await inParallel(unread, CONCURRENCY, (id) => this.#readOne(id, false));
+    await inParallel(unread, this.#concurrency, (id) => this.#readOne(id, false));
+  }
+
+  /** Like `read`, for only those leases that have never been read and whose keys are wanted. */
+  readFirstKeys(ids: readonly bigint[], keys: WithKeys): Promise<number> {
+    const isFirst = (id: bigint) =>
+      this.#unread.has(id) && this.#wantsKeys(this.#known.get(id), keys);
+    return this.read(ids.filter(isFirst), keys);
   }
 
   row(id: bigint): LeaseRow | null {
@@ -286,6 +294,10 @@ export class LeaseRegister {
     this.#removed = new Set();
     this.#rows = new Set();
     return change;
+  }
+
+  get #concurrency(): number {
+    return concurrencyFor(this.#etcd, CONCURRENCY);
   }
 
   #find(max: number, isWanted: (lease: CachedLease) => boolean): bigint[] {

@@ -5,6 +5,7 @@ import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { LeaseMatch, LeaseSearch } from '#contract/leases/leases.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
+import { concurrencyFor } from '../shared/distance.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { areKeysQuicker, leasedKeys } from './lease-orphans.ts';
@@ -102,7 +103,8 @@ export class LeaseSearcher {
     const stale = [...this.#entries]
       .slice(0, unread.length > PAGE ? 0 : REFRESHED_PER_ROUND)
       .flatMap(([id, { readAtMs }]) => (readAtMs <= staleAtMs ? [id] : []));
-    await inParallel([...unread.slice(0, PAGE), ...stale], CONCURRENCY, async (id) => {
+    const concurrency = concurrencyFor(this.#etcd, CONCURRENCY);
+    await inParallel([...unread.slice(0, PAGE), ...stale], concurrency, async (id) => {
       if (!signal.aborted) await this.#read(id);
     });
     return unread.length > PAGE;

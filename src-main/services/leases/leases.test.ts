@@ -205,3 +205,37 @@ it('LeaseInspector labels a lease with its oldest key until that is deleted', as
   await pass(6);
   expect(row()?.steadyKey).toBeUndefined();
 });
+
+it.each([
+  [1, 32],
+  [100, 600],
+])('at a round trip of %i ms, the first reading of 300 leases has %i requests in flight', async (roundTripMs, inFlight) => {
+  const ids = Array.from({ length: 300 }, (_, i) => ({ ID: BigInt(i + 1) }));
+  let requests = 0;
+  const etcd = {
+    roundTripMs,
+    leases: async () => ({ leases: ids }),
+    leaseTimeToLive: () => {
+      requests += 1;
+      return new Promise(() => {});
+    },
+  } as unknown as EtcdConnection;
+  const leases = new LeaseInspector(etcd, systemClock);
+  onTestFinished(() => leases.dispose());
+  leases.follow({ push: () => {}, end: () => {} }, 'seen');
+  await expect.poll(() => requests).toBe(inFlight);
+});
+
+it('sends the IDs without reading any lease if the subscriber wants no details', async () => {
+  const asked: bigint[] = [];
+  const etcd = {
+    leases: async () => ({ leases: [{ ID: 1n }] }),
+    leaseTimeToLive: async (id: bigint) => asked.push(id),
+  } as unknown as EtcdConnection;
+  const leases = new LeaseInspector(etcd, systemClock);
+  onTestFinished(() => leases.dispose());
+  const changes: LeaseChange[] = [];
+  leases.follow({ push: (change) => void changes.push(change), end: () => {} }, 'none');
+  await expect.poll(() => changes).toMatchObject([{ added: '1' }]);
+  expect(asked).toEqual([]);
+});

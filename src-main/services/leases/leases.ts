@@ -11,13 +11,14 @@ import { RemoteError } from '#remote/errors.ts';
 import { LeaseKeeper, renewOnce } from '#remote/lease-keeper.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
+import { isDistant } from '../shared/distance.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf, rejectOverdue } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
 import { leaseChoices } from './lease-choices.ts';
-import { LeaseFeed } from './lease-feed.ts';
+import { LeaseFeed, type LeasesRead } from './lease-feed.ts';
 import { LeaseObserver } from './lease-observer.ts';
 import { checkOrphans } from './lease-orphans.ts';
 import { inOrder } from './lease-reader.ts';
@@ -80,7 +81,7 @@ export class LeaseInspector implements Disposable {
     this.#poller = new Poller({ read: () => this.#round(), intervalMs, clock });
   }
 
-  follow(sink: StreamSink<LeaseChange>, read: 'all' | 'seen', withKeys = false): StreamSource {
+  follow(sink: StreamSink<LeaseChange>, read: LeasesRead, withKeys = false): StreamSource {
     const feed = new LeaseFeed(this.#register, sink, { read, withKeys }, () => {
       this.#feeds.delete(feed);
       subscription.dispose();
@@ -286,13 +287,22 @@ export class LeaseInspector implements Disposable {
     if (hasMore) this.#poller.runSoon();
   }
 
-  /** Reads leases, and publishes their TTLs before requesting their keys. */
+  /**
+   * Reads leases, and publishes their TTLs before their keys, which may be many. Only a distant cluster gets both
+   * requests together.
+   */
   async #read(ids: readonly bigint[], keys: WithKeys): Promise<number> {
-    const { unreadCount } = this.#register;
-    await this.#register.readFirstTimes(ids);
-    if (this.#register.unreadCount < unreadCount) this.#publish();
-    const read = await this.#register.read(ids, keys);
+    const register = this.#register;
+    const { unreadCount } = register;
+    const [, first] = await Promise.all([
+      register.readFirstTimes(ids).then(() => {
+        if (register.unreadCount < unreadCount) this.#publish();
+      }),
+      isDistant(this.#etcd) ? register.readFirstKeys(ids, keys) : 0,
+    ]);
+    if (first > 0) this.#publish();
+    const read = await register.read(ids, keys);
     this.#publish();
-    return read;
+    return first + read;
   }
 }

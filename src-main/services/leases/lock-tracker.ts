@@ -9,6 +9,7 @@ import { isLockKey, lockNameOf } from '#contract/leases/lock-keys.ts';
 import type { Lock, LockList } from '#contract/leases/locks.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
+import { concurrencyFor, type Distance } from '../shared/distance.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { type LeaseReading, leaseReadingOf, leaseTimeAt } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
@@ -30,7 +31,7 @@ const LISTED_PER_MS = 5;
 const MAX_FAILED_ROUNDS = 5;
 const UNREAD = -1;
 
-type LockEtcd = Pick<EtcdConnection, 'range' | 'leases' | 'leaseTimeToLive'>;
+type LockEtcd = Pick<EtcdConnection, 'range' | 'leases' | 'leaseTimeToLive'> & Distance;
 
 interface Tracked {
   name: Uint8Array;
@@ -92,8 +93,9 @@ export class LockTracker {
     if (this.#clock.nowMs() - this.#listedAtMs >= this.#leases.size / LISTED_PER_MS) {
       await this.#listLeases();
     }
-    await inParallel(this.#dueLeases(), CONCURRENCY, (id) => this.#readLease(id));
-    await inParallel(this.#dueLocks(), CONCURRENCY, (entry) => this.#readLock(...entry));
+    const concurrency = concurrencyFor(this.#etcd, CONCURRENCY);
+    await inParallel(this.#dueLeases(), concurrency, (id) => this.#readLease(id));
+    await inParallel(this.#dueLocks(concurrency), concurrency, (entry) => this.#readLock(...entry));
   }
 
   list(): LockList {
@@ -131,15 +133,19 @@ export class LockTracker {
     return this.#unread > 0 ? unread.slice(0, FIRST_READS) : [...unread, ...stale];
   }
 
-  /** New locks come first, and those whose holder's lease is gone. */
-  #dueLocks(): [string, Tracked][] {
+  /**
+   * New locks come first, and those whose holder's lease is gone. New locks exceed the budget if they can all be read at
+   * the same time.
+   */
+  #dueLocks(concurrency: number): [string, Tracked][] {
     const isUrgent = ({ queue }: Tracked) => {
       const lease = queue?.contenders[0]?.lease;
       return lease === undefined || (lease !== null && !this.#leases.has(hexToLease(lease)));
     };
+    const unread = [...this.#locks.values()].filter(({ queue }) => queue === null).length;
     return [...this.#locks]
       .sort(([, a], [, b]) => Number(isUrgent(b)) - Number(isUrgent(a)))
-      .slice(0, QUEUE_READS);
+      .slice(0, Math.max(QUEUE_READS, Math.min(unread, concurrency)));
   }
 
   async #readLease(id: bigint): Promise<void> {

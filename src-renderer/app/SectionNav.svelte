@@ -33,7 +33,9 @@ const isUnlisted = (section: string) => viewEntry(section).group === 'unlisted';
 /** Returns the findings that a view helps to resolve. The overview lists all of them. */
 function findingsOf(section: string): FindingSummary[] {
   const { findings = [] } = cluster;
-  return findings.filter(({ id }) => section === 'overview' || viewEntry(section).resolves?.includes(id));
+  return findings.filter(
+    ({ id }) => section === 'overview' || viewEntry(section).resolves?.includes(id),
+  );
 }
 
 function count(section: string): string {

@@ -35,7 +35,8 @@ setViewScope({
   get params() {
     return params;
   },
-  setRouteParams: (reported, isStep) => app.setRouteParams(mounted.clusterId, mounted.view, reported, isStep),
+  setRouteParams: (reported, isStep) =>
+    app.setRouteParams(mounted.clusterId, mounted.view, reported, isStep),
   keep: (name, make) => app.keep(mounted.clusterId, `${mounted.view}/${name}`, make),
 });
 
@@ -68,7 +69,10 @@ const LIKELY_NEXT = ['keys', 'watch'] as const;
 onMount(() => {
   const fetchAll = () => {
     // A load error is shown when the view is opened.
-    for (const next of LIKELY_NEXT) viewEntry(next).load().catch(() => {});
+    for (const next of LIKELY_NEXT)
+      viewEntry(next)
+        .load()
+        .catch(() => {});
   };
   const id = requestIdleCallback(fetchAll);
   return () => cancelIdleCallback(id);
@@ -89,7 +93,9 @@ const reader = $derived(view === 'keys' ? cluster?.user : undefined);
 const loadSnapshot: ViewEntry['load'] = () => import('#views/snapshot/index.svelte');
 /** A snapshot has no nodes, so its overview describes the file. */
 const loader = $derived(
-  view === 'overview' && cluster?.snapshot !== undefined ? loadSnapshot : viewEntry(mounted.view).load,
+  view === 'overview' && cluster?.snapshot !== undefined
+    ? loadSnapshot
+    : viewEntry(mounted.view).load,
 );
 let attempt = $state(0);
 /** Svelte reruns an await block when an effect changes the route. With a promise, that would remount the view. */

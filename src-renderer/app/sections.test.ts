@@ -13,8 +13,17 @@ const CLUSTER = ['raft', 'database', 'clients', 'users', 'logs'];
 const among = (views: string[], known: string[]) => views.filter((view) => known.includes(view));
 
 test('a database-backed cluster has a Database view, and no Raft or Logs view', () => {
-  expect(among(groupSections(members, 'cluster'), CLUSTER)).toEqual(['raft', 'clients', 'users', 'logs']);
-  expect(among(groupSections(onDatabase, 'cluster'), CLUSTER)).toEqual(['database', 'clients', 'users']);
+  expect(among(groupSections(members, 'cluster'), CLUSTER)).toEqual([
+    'raft',
+    'clients',
+    'users',
+    'logs',
+  ]);
+  expect(among(groupSections(onDatabase, 'cluster'), CLUSTER)).toEqual([
+    'database',
+    'clients',
+    'users',
+  ]);
   expect(among(groupSections(onDatabase, 'data'), DATA)).toEqual(DATA);
 });
 

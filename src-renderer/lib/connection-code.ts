@@ -47,17 +47,20 @@ export function connectionText(form: ConnectionForm, settings: ClientSettings): 
   return { text: WRITERS[form](settings), notes };
 }
 
-const WRITERS: Readonly<Record<ConnectionForm, (settings: ClientSettings) => string | ShellText>> = {
-  etcdctl: (settings) => inShell({ words: ['etcdctl', ...accessFlags(settings), 'endpoint', 'status'] }),
-  env: (settings) =>
-    linesOf(
-      accessSettings(settings).map(([name, value]) => {
-        const variable = `ETCDCTL_${name.toUpperCase().replaceAll('-', '_')}`;
-        return (shell) => settingFor(shell, variable, value);
-      }),
-    ),
-  typescript: (settings) => program(['console.log(await client.maintenance.status());'], settings),
-  go: toGo,
-  python: toPython,
-  java: toJava,
-};
+const WRITERS: Readonly<Record<ConnectionForm, (settings: ClientSettings) => string | ShellText>> =
+  {
+    etcdctl: (settings) =>
+      inShell({ words: ['etcdctl', ...accessFlags(settings), 'endpoint', 'status'] }),
+    env: (settings) =>
+      linesOf(
+        accessSettings(settings).map(([name, value]) => {
+          const variable = `ETCDCTL_${name.toUpperCase().replaceAll('-', '_')}`;
+          return (shell) => settingFor(shell, variable, value);
+        }),
+      ),
+    typescript: (settings) =>
+      program(['console.log(await client.maintenance.status());'], settings),
+    go: toGo,
+    python: toPython,
+    java: toJava,
+  };

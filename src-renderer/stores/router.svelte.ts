@@ -75,7 +75,11 @@ export class Router {
   readonly #views: readonly string[];
   readonly #onHashChange = () => this.#read();
 
-  constructor(host: RouterHost, storage: Pick<Storage, 'getItem' | 'setItem'>, views: readonly string[]) {
+  constructor(
+    host: RouterHost,
+    storage: Pick<Storage, 'getItem' | 'setItem'>,
+    views: readonly string[],
+  ) {
     this.#host = host;
     this.#storage = storage;
     this.#views = views;
@@ -120,7 +124,8 @@ export class Router {
     const { route } = this;
     if (route.kind !== 'cluster' || route.clusterId !== clusterId) return;
     // The user may have navigated away, even if hashchange has not fired yet.
-    const isShown = formatRoute(parseRoute(this.#host.location.hash, this.#views)) === formatRoute(route);
+    const isShown =
+      formatRoute(parseRoute(this.#host.location.hash, this.#views)) === formatRoute(route);
     if (route.view !== view || !isShown) return;
     const next = this.routeTo(clusterId, view);
     if (isStep) this.#host.location.hash = formatRoute(next);

@@ -50,7 +50,10 @@ describe('routes', () => {
 
   it('fall back to the overview for an unknown view, and to home for an invalid hash', () => {
     expect(parseRoute('#/c/dev/nope', VIEWS)).toMatchObject({ view: 'overview' });
-    expect(parseRoute('#/c/dev/members', VIEWS)).toMatchObject({ clusterId: 'dev', view: 'overview' });
+    expect(parseRoute('#/c/dev/members', VIEWS)).toMatchObject({
+      clusterId: 'dev',
+      view: 'overview',
+    });
     expect(parseRoute('#/c/dev', VIEWS)).toMatchObject({ view: 'overview' });
     expect(parseRoute('#/c/<script>/keys', VIEWS)).toEqual({ kind: 'home' });
     expect(parseRoute('', VIEWS)).toEqual({ kind: 'home' });
@@ -78,13 +81,16 @@ describe('Router', () => {
     ['keys', { search: '/secret', values: '1' }, { values: '1' }],
     ['keys', { search: 'secret', key: 'a' }, { key: 'a' }],
     ['watch', { search: '/secret', watch: '*' }, { watch: '*' }],
-  ] as const)('stores the parameters %s %j without a search for a value', (view, params, stored) => {
-    const memory = new Memory();
-    const router = new Router(new Host(), memory, VIEWS);
-    router.toView('dev', view);
-    router.setRouteParams('dev', view, params, false);
-    expect(new Router(new Host(), memory, VIEWS).last?.params).toEqual(stored);
-  });
+  ] as const)(
+    'stores the parameters %s %j without a search for a value',
+    (view, params, stored) => {
+      const memory = new Memory();
+      const router = new Router(new Host(), memory, VIEWS);
+      router.toView('dev', view);
+      router.setRouteParams('dev', view, params, false);
+      expect(new Router(new Host(), memory, VIEWS).last?.params).toEqual(stored);
+    },
+  );
 
   it('reopens a view with its reported parameters, per cluster, and adds a history entry only for a step', () => {
     const host = new Host();

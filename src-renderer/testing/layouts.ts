@@ -35,7 +35,12 @@ const CODES: Readonly<Record<string, string>> = {
 /** What Option and Shift type with these letters. It varies by layout, but is never ASCII. */
 const WITH_OPTION: Readonly<Record<string, string>> = { f: 'Ï', m: 'Â' };
 
-const at = (key: string, code: string, keyCode: number, needs?: PhysicalKey['needs']): PhysicalKey => ({
+const at = (
+  key: string,
+  code: string,
+  keyCode: number,
+  needs?: PhysicalKey['needs'],
+): PhysicalKey => ({
   key,
   code,
   keyCode,
@@ -105,7 +110,8 @@ export const LAYOUTS = {
 export function keyEventFor(layout: Layout, keys: string, isMac: boolean): SimulatedKey {
   const parts = keys.split('+');
   const name = parts.pop() ?? '';
-  const { needs, ...physical } = (isMac ? layout.onMac?.[name] : undefined) ?? physicalKeyOf(layout, name);
+  const { needs, ...physical } =
+    (isMac ? layout.onMac?.[name] : undefined) ?? physicalKeyOf(layout, name);
   const [mod, alt, shift] = [parts.includes('mod'), parts.includes('alt'), parts.includes('shift')];
   const cased = shift && name.length === 1 ? physical.key.toUpperCase() : physical.key;
   return {

@@ -7,7 +7,16 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
-import { expect, goTo, healthy, ownApp, putMany, screenshots, sidebarViews, test } from './fixtures.ts';
+import {
+  expect,
+  goTo,
+  healthy,
+  ownApp,
+  putMany,
+  screenshots,
+  sidebarViews,
+  test,
+} from './fixtures.ts';
 import { type Check, VIEW_STATES } from './view-states.ts';
 
 test(

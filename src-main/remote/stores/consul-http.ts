@@ -8,11 +8,7 @@ import { untilAborted } from '#base/until-aborted.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
 import { failure } from '../failure.ts';
 import type { ConsulOptions } from './key-store.ts';
-import {
-  Failover,
-  MAX_RESPONSE_BYTES,
-  type StoreLink,
-} from './store-link.ts';
+import { Failover, MAX_RESPONSE_BYTES, type StoreLink } from './store-link.ts';
 
 /** An agent accepts 200 connections per client address by default, and the user's applications may share them. */
 export const MAX_CONNECTIONS = 4;

@@ -2,8 +2,8 @@
 import { isUtf8 } from 'node:buffer';
 import type { Stat } from 'node-zookeeper-client';
 import { batches } from '#base/batches.ts';
-import type { ZooKeeperAcl, ZooKeeperMetadata } from '#contract/keys/metadata.ts';
 import { untilAborted } from '#base/until-aborted.ts';
+import type { ZooKeeperAcl, ZooKeeperMetadata } from '#contract/keys/metadata.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
 import { failure } from '../failure.ts';
 import type {
@@ -15,11 +15,7 @@ import type {
   TreeStore,
   ZooKeeperOptions,
 } from './key-store.ts';
-import {
-  Failover,
-  isTransient,
-  type StoreLink,
-} from './store-link.ts';
+import { Failover, isTransient, type StoreLink } from './store-link.ts';
 import { type AclEntry, ZooKeeperSession } from './zookeeper-session.ts';
 
 /** The nodes that one call requests at a time. A server stops reading at 1,000 outstanding requests by default. */

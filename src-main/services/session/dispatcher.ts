@@ -182,9 +182,13 @@ export class Session implements Disposable {
       };
       const work = outcome.track(() => handler(input, context));
       // A handler that cannot be stopped must not keep the client waiting.
-      const output = await untilAborted(Promise.resolve(work), controller.signal).catch((error: unknown) => {
-        throw controller.signal.aborted ? failure('Cancelled', clustersMessage('cancelled')) : error;
-      });
+      const output = await untilAborted(Promise.resolve(work), controller.signal).catch(
+        (error: unknown) => {
+          throw controller.signal.aborted
+            ? failure('Cancelled', clustersMessage('cancelled'))
+            : error;
+        },
+      );
       this.#send({ t: 'result', id: frame.id, output });
     } catch (error) {
       const explained = this.#toError(this.#explained(error, frame.input));

@@ -20,8 +20,8 @@ it.each([
 it('mounts the certificates, and escapes their paths for YAML and for Compose', () => {
   const files = { ca: 'C:\\$me #1\\ca.pem', client: '/client.pem', program: '/program.pem' };
   const settings = { ...plain, ...clientSettingsFor(files, 'a: "b"') };
-  const { environment, volumes } = parse(toCompose(settings, { name: '::1', address: '::1' })).services
-    .app;
+  const { environment, volumes } = parse(toCompose(settings, { name: '::1', address: '::1' }))
+    .services.app;
   expect(environment.ETCD_USER).toBe('a: "b"');
   expect(volumes).toEqual([
     {

@@ -14,7 +14,10 @@ const catalogues: [string, AnyCatalogue, AnyCatalogue][] = [['app', en, zh]];
 for (const [path, module] of Object.entries(modules)) {
   for (const words of Object.values(module)) catalogues.push([path, words.en, words.zh]);
 }
-const views = import.meta.glob<ViewEntry>('../../views/*/view.ts', { eager: true, import: 'default' });
+const views = import.meta.glob<ViewEntry>('../../views/*/view.ts', {
+  eager: true,
+  import: 'default',
+});
 for (const [path, { text }] of Object.entries(views)) catalogues.push([path, text.en, text.zh]);
 
 function texts(message: Message): string[] {

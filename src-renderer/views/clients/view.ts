@@ -9,6 +9,7 @@ export default {
     en: { label: 'Clients', detail: 'connected applications, watchers, record requests' },
     zh: { label: '客户端', detail: '已连接的应用、监听方、记录请求' },
   },
-  keywords: 'clients requests watchers connections inspector record debug 客户端 请求 连接 记录 调试',
+  keywords:
+    'clients requests watchers connections inspector record debug 客户端 请求 连接 记录 调试',
   load: () => import('./index.svelte'),
 } satisfies ViewEntry;

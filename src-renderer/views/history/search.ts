@@ -24,7 +24,9 @@ export function keepsPrefix(text: string, applied: AppliedPrefix): boolean {
 export function prefixToApply(text: string, applied: AppliedPrefix): string | null {
   const [first = ''] = text.split(/\s/, 1);
   const isPath = first.startsWith('/') || first.endsWith('/');
-  return isPath && restOf(text, applied) === null && first.startsWith(applied.prefix) ? first : null;
+  return isPath && restOf(text, applied) === null && first.startsWith(applied.prefix)
+    ? first
+    : null;
 }
 
 export function searchWords(text: string, applied: AppliedPrefix): string[] {

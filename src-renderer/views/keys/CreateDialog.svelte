@@ -34,7 +34,16 @@ interface Props {
   onclose: () => void;
 }
 
-const { form, clientSettings, commandTarget, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
+const {
+  form,
+  clientSettings,
+  commandTarget,
+  editor,
+  oncollected,
+  oncreated,
+  onopen,
+  onclose,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
@@ -74,7 +83,11 @@ const choice = $derived.by(() => {
   if (ttlSeconds !== undefined) {
     return { label, command: createCommand(commandTarget, keyBytes, valueBytes, ttlSeconds) };
   }
-  return commandChoice(label, putIf(keyBytes, valueBytes, 0, lease === '' ? {} : { lease }), clientSettings);
+  return commandChoice(
+    label,
+    putIf(keyBytes, valueBytes, 0, lease === '' ? {} : { lease }),
+    clientSettings,
+  );
 });
 
 async function submit(event: SubmitEvent): Promise<void> {

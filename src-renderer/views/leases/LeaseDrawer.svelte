@@ -34,7 +34,8 @@ interface Props {
   onclose: () => void;
 }
 
-const { model, detail, clientSettings, refusal, isWritable, role, onrevoke, onclose }: Props = $props();
+const { model, detail, clientSettings, refusal, isWritable, role, onrevoke, onclose }: Props =
+  $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const l = useMessages(locksMessages);

@@ -10,5 +10,9 @@ export function commandChoice(
   action: KeyAction,
   settings: ClientSettings,
 ): CommandChoice {
-  return { label, command: toEtcdctl(action, settings), typescript: toTypeScript(action, settings) };
+  return {
+    label,
+    command: toEtcdctl(action, settings),
+    typescript: toTypeScript(action, settings),
+  };
 }

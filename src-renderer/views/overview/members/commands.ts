@@ -37,7 +37,8 @@ export function changeCommand(
       const advertised = leader?.clientUrls.length ? leader.clientUrls : settings.endpoints;
       // This machine may be unable to resolve the name that is advertised for containers.
       const endpoints = advertised.map(
-        (url) => settings.endpoints.find((own) => advertisedUrl(settings.clientHost, own) === url) ?? url,
+        (url) =>
+          settings.endpoints.find((own) => advertisedUrl(settings.clientHost, own) === url) ?? url,
       );
       return etcdctl({ ...settings, endpoints }, 'move-leader', id);
     }

@@ -37,8 +37,17 @@ interface Props {
   onclose: () => void;
 }
 
-const { run, cluster, view, clientSettings, defragCommands, timeline, summary, onend, onclose }: Props =
-  $props();
+const {
+  run,
+  cluster,
+  view,
+  clientSettings,
+  defragCommands,
+  timeline,
+  summary,
+  onend,
+  onclose,
+}: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(reclaimMessages);

@@ -166,7 +166,8 @@ export class EventList {
     this.#cancelSearch = null;
     const untilMs = performance.now() + SEARCH_SLICE_MS;
     this.isSearching =
-      !this.#filter.isOff && !this.#filter.scanNewEvents(this.#log, () => performance.now() < untilMs);
+      !this.#filter.isOff &&
+      !this.#filter.scanNewEvents(this.#log, () => performance.now() < untilMs);
     this.#version++;
     if (this.#filter.isWaiting) void this.#decodeNext(this.#filter);
     else if (this.isSearching) this.#cancelSearch = this.#schedule(() => this.#search());

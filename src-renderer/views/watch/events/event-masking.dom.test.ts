@@ -23,7 +23,11 @@ test.each([
   const props = { event: logged, client: fake.client, clusterId: 'c1' };
 
   const row = renderInApp(EventCells, { ...props, visible: [] });
-  const detail = renderInApp(EventDetail, { ...props, clientSettings: summary(), onclose: () => {} });
+  const detail = renderInApp(EventDetail, {
+    ...props,
+    clientSettings: summary(),
+    onclose: () => {},
+  });
   await detail.find('value-reveal');
   expect(row.view.innerHTML + detail.view.innerHTML).not.toContain('hunter2');
   await detail.click('value-reveal');

@@ -105,11 +105,15 @@ export interface Served {
   stop(): Promise<number | null>;
 }
 
-/** Runs `raftdeck serve` and waits for the URL it prints. */
-export async function serve(dataDir: string): Promise<Served> {
-  const child = spawn(process.execPath, [RAFTDECK, 'serve', '--no-open', '--data-dir', dataDir], {
+/** Runs `raftdeck serve` and waits for the URL it prints. `command` may be that of another build. */
+export async function serve(
+  dataDir: string,
+  command = RAFTDECK,
+  variables: NodeJS.ProcessEnv = {},
+): Promise<Served> {
+  const child = spawn(process.execPath, [command, 'serve', '--no-open', '--data-dir', dataDir], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: appEnv(),
+    env: { ...appEnv(), ...variables },
   });
   let said = '';
   child.stderr.on('data', (chunk: Buffer) => {
@@ -136,7 +140,7 @@ export async function serve(dataDir: string): Promise<Served> {
 /** One browser for all tests of a worker. */
 let browser: Browser | undefined;
 
-async function openChromium(): Promise<Browser> {
+export async function openChromium(): Promise<Browser> {
   if (browser?.isConnected() === true) return browser;
   const executablePath = programPath('chromium');
   browser = await chromium.launch({ executablePath, args: CHROMIUM_ARGS });

@@ -9,11 +9,6 @@ import { addRemote, expect, goTo, ownApp, putMany, test } from '../fixtures.ts';
 import { hide } from '../hosts.ts';
 
 const LINK = { roundTripMs: 200, bitsPerSecond: 1_000_000 };
-/** These views' requests are counted only on demand, for the manual, because each takes a few seconds. */
-const VIEWS =
-  process.env.FIGURES === undefined
-    ? []
-    : ['overview', 'keys', 'watch', 'leases', 'storage', 'raft', 'users'];
 const STARTED = /^grpc_server_started_total\{.*\} (\S+)$/gm;
 const MINUTE_MS = 60_000;
 
@@ -63,28 +58,16 @@ test.describe('a cluster behind a slow link', () => {
   }, async ({ page }) => {
     await addRemote(page, links.map(({ url }) => url).join(','));
     const key = page.getByTestId('key-row').first();
-    const startedAtMs = performance.now();
     await goTo(page, 'keys');
     await expect(key).toBeVisible();
-    const firstKeysMs = performance.now() - startedAtMs;
     await key.click();
     await expect(page.getByTestId('key-name')).toContainText('/a');
     await expect(page.getByTestId('value-pane')).toContainText('xxx');
-    const counts: Record<string, number> = {};
-    for (const view of VIEWS) {
-      await goTo(page, view);
-      counts[view] = await requestsPerMinute(members, 4_000);
-    }
     await goTo(page, 'overview');
     await hide(page, true);
     // The first checks of a new connection send more requests until they have enough samples.
-    const measureHidden = async () => {
-      counts.hidden = await requestsPerMinute(members, 10_000);
-      return counts.hidden;
-    };
+    const measureHidden = () => requestsPerMinute(members, 10_000);
     // Ten seconds can contain two or three background polls. A visible view makes at least 250 requests per minute.
     await expect.poll(measureHidden, { timeout: 45_000 }).toBeLessThan(150);
-    const said = { 'first keys, ms': Math.round(firstKeysMs), 'requests in a minute': counts };
-    process.stdout.write(`${JSON.stringify(said, null, 2)}\n`);
   });
 });

@@ -66,7 +66,7 @@ const links = $derived.by((): DrawnLink[] => {
     });
   }
   return positions.flatMap((a, i) =>
-    places
+    positions
       .slice(i + 1)
       .flatMap((b) => (b === leader ? linkBetween(b, a) : linkBetween(a, b)) ?? []),
   );

@@ -9,13 +9,17 @@ import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { KeyLookup } from '../keys/key-lookup.ts';
 import { type ScanPage, scanPages } from '../keys/paged-scan.ts';
+import { isDistant } from '../shared/distance.ts';
 import { failure } from '../shared/errors.ts';
-import { readAhead } from '../shared/read-ahead.ts';
+import { mapAhead, readAhead } from '../shared/read-ahead.ts';
 import { type Difference, type MergeBatch, mergeScans } from './merge.ts';
 import { selectionPages } from './selection-pages.ts';
 
 /** Limits the values in memory, because each can be as large as a whole request. */
 const LOOKUP_KEYS = 128;
+/** On a distant link, this many further lookups run while the last one found only small values. */
+const LOOKUPS_AHEAD = 3;
+const SMALL_VALUE_BYTES = 16 * 1024;
 
 export interface ScanSide {
   etcd: PlanEtcd;
@@ -58,16 +62,35 @@ export async function* scanDifferences(
   if (!isHistory) return yield* mergeScans(scans, { isSame: isSameValue, isSameStore });
   const isSame = (left: KeyValue, right: KeyValue) => left.modRevision === right.modRevision;
   let rewritten = 0;
-  for await (const batch of mergeScans(scans, { isSame, isSameStore })) {
+  let areSmall = false;
+  const ahead = () => (areSmall && isDistant(plan.left.etcd) ? LOOKUPS_AHEAD : 0);
+  const lookups = inLookups(mergeScans(scans, { isSame, isSameStore }));
+  const batches = mapAhead(lookups, ahead, async (batch) => {
+    return { ...batch, differences: await withValues(batch.differences, plan, signal) };
+  });
+  for await (const batch of batches) {
+    const found = batch.differences;
+    areSmall = found.every(({ left, right }) => isSmall(left) && isSmall(right));
+    const differences = found.filter(
+      ({ left, right }) => left === null || right === null || !isSameValue(left, right),
+    );
+    rewritten += found.length - differences.length;
+    yield { ...batch, differences, same: batch.same + rewritten };
+  }
+}
+
+async function* inLookups(
+  batches: AsyncGenerator<MergeBatch<KeyValue>>,
+): AsyncGenerator<MergeBatch<KeyValue>, undefined> {
+  for await (const batch of batches) {
     for (let at = 0; at === 0 || at < batch.differences.length; at += LOOKUP_KEYS) {
-      const some = await withValues(batch.differences.slice(at, at + LOOKUP_KEYS), plan, signal);
-      const differences = some.filter(
-        ({ left, right }) => left === null || right === null || !isSameValue(left, right),
-      );
-      rewritten += some.length - differences.length;
-      yield { ...batch, differences, same: batch.same + rewritten };
+      yield { ...batch, differences: batch.differences.slice(at, at + LOOKUP_KEYS) };
     }
   }
+}
+
+function isSmall(row: KeyValue | null): boolean {
+  return row === null || row.value.length <= SMALL_VALUE_BYTES;
 }
 
 function isSameValue(left: KeyValue, right: KeyValue): boolean {

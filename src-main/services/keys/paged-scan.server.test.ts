@@ -79,7 +79,9 @@ for (const [name, options, canStream] of SERVERS) {
       for (const { rows } of pages.filter((page) => page.rows.length > 0)) {
         const [bytes, last] = [responseBytesOf(rows), rows.at(-1)];
         expect(bytes?.includes(rows[0]?.key as Buffer)).toBe(true);
-        expect(bytes?.includes(last?.value as Buffer, bytes.indexOf(last?.key as Buffer))).toBe(true);
+        expect(bytes?.includes(last?.value as Buffer, bytes.indexOf(last?.key as Buffer))).toBe(
+          true,
+        );
         expect(bytes?.length).toBeLessThan(1.1 * 1024 * 1024);
       }
     });

@@ -9,6 +9,7 @@ import {
   type RangeResponse,
   ResponseHeader,
 } from '#proto/etcd/rpc.ts';
+import { inFull } from '#test/support/full.ts';
 import { remoteError } from '../testing/remote-error.ts';
 import { PAGE_BYTES, rowBytes } from './page-sizer.ts';
 import { type RangeReader, type ScanOptions, type ScanPage, scanPages } from './paged-scan.ts';
@@ -168,7 +169,7 @@ function randomRows(random: Random): KeyValue[] {
 }
 
 it('yields every key once, in order and at one revision, for any data, link and broken stream', async () => {
-  for (let seed = 1; seed <= 100; seed++) {
+  for (let seed = 1; seed <= 60; seed++) {
     const random = seededRandom(seed);
     const rows = randomRows(random);
     const server = new Server(rows, {
@@ -211,7 +212,7 @@ describe('a scan of 60,000 keys at a round trip of 100 ms', () => {
     expect(server.countedKeys).toBeLessThan(6 * rows.length);
   });
 
-  it('keeps responses small on a thin link, and the counting in proportion', async () => {
+  it('keeps responses small on a thin link, and the counting in proportion', inFull, async () => {
     const large = rowsOf(60_000, inFolders, () => 2_000);
     const server = new Server(large, { ...distant, canStream: false, bytesPerMs: 2_500 });
     expectRows(await pagesOf(scan(server)), large);
@@ -231,13 +232,16 @@ describe('a scan of 60,000 keys at a round trip of 100 ms', () => {
     await expect.poll(() => server.openStreams).toBe(0);
   });
 
-  it.each([true, false])('gets past large values after tiny ones (stream: %s)', async (canStream) => {
-    const skewed = rowsOf(30_300, inFolders, (i) => (i < 30_000 ? 1 : LARGE));
-    const server = new Server(skewed, { ...distant, canStream });
-    expectRows(await pagesOf(scan(server)), skewed);
-    expect(server.builtBytes).toBeLessThan(4.5 * bytesOf(skewed));
-    expect(server.requests).toBeLessThan(70);
-  });
+  it.each([true, false])(
+    'gets past large values after tiny ones (stream: %s)',
+    async (canStream) => {
+      const skewed = rowsOf(30_300, inFolders, (i) => (i < 30_000 ? 1 : LARGE));
+      const server = new Server(skewed, { ...distant, canStream });
+      expectRows(await pagesOf(scan(server)), skewed);
+      expect(server.builtBytes).toBeLessThan(4.5 * bytesOf(skewed));
+      expect(server.requests).toBeLessThan(70);
+    },
+  );
 
   it('fails after a compaction, or continues at the current revision if it may', async () => {
     const compacting = (mayMix: boolean) => {

@@ -59,7 +59,11 @@ export async function* scanPages(
   const ended = new AbortController();
   const limits = { signal: AbortSignal.any([signal, ended.signal]), timeoutMs: PAGE_TIMEOUT_MS };
   const responses = new Scan(etcd, options, limits).responses();
-  const prefetched = mapAhead(responses, () => (isDistant(etcd) ? 1 : 0), (response) => response);
+  const prefetched = mapAhead(
+    responses,
+    () => (isDistant(etcd) ? 1 : 0),
+    (response) => response,
+  );
   const pages = inPages(prefetched, PAGE_ROWS[kindOf(options)].most);
   try {
     if (!options.keysOnly || options.withLeases !== true) return yield* pages;

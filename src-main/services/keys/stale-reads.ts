@@ -24,7 +24,8 @@ export function readerOf(cluster: KeySource): KeyReader {
 function staleReader(etcd: EtcdConnection): KeyReader {
   return {
     roundTripMs: etcd.roundTripMs,
-    rangeStream: (request, options) => etcd.rangeStream({ ...request, serializable: true }, options),
+    rangeStream: (request, options) =>
+      etcd.rangeStream({ ...request, serializable: true }, options),
     range: (request, options) =>
       etcd.range({ ...request, serializable: true }, { ...options, requireLeader: false }),
     txn: ({ success = [], ...rest }, options) =>

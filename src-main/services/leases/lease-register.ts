@@ -259,7 +259,7 @@ export class LeaseRegister {
    * responses.
    */
   async readFirstTimes(ids: readonly bigint[]): Promise<void> {
-    const unread = ids.filter((id) => this.#unread.has(id));
+    const unread = [...new Set(ids)].filter((id) => this.#unread.has(id));
     await inParallel(unread, this.#concurrency, (id) => this.#readOne(id, false));
   }
 

@@ -209,22 +209,25 @@ it('LeaseInspector labels a lease with its oldest key until that is deleted', as
 it.each([
   [1, 32],
   [100, 600],
-])('at a round trip of %i ms, the first reading of 300 leases has %i requests in flight', async (roundTripMs, inFlight) => {
-  const ids = Array.from({ length: 300 }, (_, i) => ({ ID: BigInt(i + 1) }));
-  let requests = 0;
-  const etcd = {
-    roundTripMs,
-    leases: async () => ({ leases: ids }),
-    leaseTimeToLive: () => {
-      requests += 1;
-      return new Promise(() => {});
-    },
-  } as unknown as EtcdConnection;
-  const leases = new LeaseInspector(etcd, systemClock);
-  onTestFinished(() => leases.dispose());
-  leases.follow({ push: () => {}, end: () => {} }, 'seen');
-  await expect.poll(() => requests).toBe(inFlight);
-});
+])(
+  'at a round trip of %i ms, the first reading of 300 leases has %i requests in flight',
+  async (roundTripMs, inFlight) => {
+    const ids = Array.from({ length: 300 }, (_, i) => ({ ID: BigInt(i + 1) }));
+    let requests = 0;
+    const etcd = {
+      roundTripMs,
+      leases: async () => ({ leases: ids }),
+      leaseTimeToLive: () => {
+        requests += 1;
+        return new Promise(() => {});
+      },
+    } as unknown as EtcdConnection;
+    const leases = new LeaseInspector(etcd, systemClock);
+    onTestFinished(() => leases.dispose());
+    leases.follow({ push: () => {}, end: () => {} }, 'seen');
+    await expect.poll(() => requests).toBe(inFlight);
+  },
+);
 
 it('sends the IDs without reading any lease if the subscriber wants no details', async () => {
   const asked: bigint[] = [];

@@ -8,7 +8,11 @@ async function* numbers(count: number): AsyncGenerator<number> {
 
 it.each([0, 3])('mapAhead starts %i items beyond the one that is consumed', async (ahead) => {
   const started: number[] = [];
-  const results = mapAhead(numbers(10), () => ahead, (i) => started.push(i));
+  const results = mapAhead(
+    numbers(10),
+    () => ahead,
+    (i) => started.push(i),
+  );
   await results.next();
   await setImmediate();
   expect(started).toHaveLength(1 + ahead);

@@ -5,7 +5,7 @@ import type { Clock } from '#base/clock.ts';
  * The timeouts are written for round trips up to this. The shortest, a poll's second, then covers the four steps of a
  * new connection: TCP, TLS, the HTTP/2 settings and the identification.
  */
-const NEAR_MS = 250;
+export const NEAR_MS = 250;
 /** The estimate is the shortest sample of this period, but of at least MIN_SAMPLES and at most MAX_SAMPLES. */
 const WINDOW_MS = 10_000;
 const MIN_SAMPLES = 3;

@@ -10,6 +10,7 @@ import type {
 } from '#contract/clusters/summary.ts';
 import { NO_DIAGNOSIS } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { Deadline, type RoundTrip } from '#remote/round-trip.ts';
 import { Collector } from '../diagnosis/collect/collector.ts';
 import { type Assessment, diagnose } from '../diagnosis/rules/diagnose.ts';
 import type {
@@ -57,6 +58,7 @@ export class ClusterMonitor implements Disposable {
   /** Every service reads the members' metrics through this source. */
   readonly metrics: MetricsSource;
   readonly #clock: Clock;
+  readonly #roundTrip: RoundTrip;
   readonly #sampler: MemberSampler;
   readonly #state: ClusterState;
   readonly #schedule: PollSchedule;
@@ -70,6 +72,7 @@ export class ClusterMonitor implements Disposable {
   readonly #revisionObservers = new Emitter<ClusterOverview>();
   /** The latest response of any member. Only the wall clock is certain to advance while the computer sleeps. */
   #lastResponse = { monotonicMs: 0, wallMs: Number.NEGATIVE_INFINITY };
+  #published: ClusterOverview | null = null;
   #cancelPublish: (() => void) | null = null;
   #disposed = false;
 
@@ -82,6 +85,7 @@ export class ClusterMonitor implements Disposable {
     const state = new ClusterState({ sampler, clock, wallClockMs, isPolled, onChange });
     this.metrics = new MetricsSource(options.access);
     this.#clock = clock;
+    this.#roundTrip = options.access.roundTrip;
     this.#sampler = sampler;
     this.#state = state;
     this.#schedule = new PollSchedule({ sampler, state, clock, wallClockMs, interest, onChange });
@@ -109,6 +113,7 @@ export class ClusterMonitor implements Disposable {
   /** Sends the current overview immediately, then every update. `background` polls less often. */
   follow(listener: (overview: ClusterOverview) => void, interest: Interest = 'full'): Disposable {
     this.#state.discountGap(this.#state.last.members);
+    this.#published = null;
     const subscription = this.#followers[interest].on(listener);
     this.#collector.followersChanged();
     listener(this.overview());
@@ -140,6 +145,7 @@ export class ClusterMonitor implements Disposable {
       sampler: this.#sampler,
       collector: this.#collector,
       clock: this.#clock,
+      roundTrip: this.#roundTrip,
       isSurveyed: () => this.isSurveyed(),
       // kine has nothing to examine beyond whether it responds.
       isDisposed: () => this.#disposed || (this.#sampler.isKine && this.isSurveyed()),
@@ -174,7 +180,10 @@ export class ClusterMonitor implements Disposable {
     this.#collector.recordAuthComparison(result);
   }
 
-  /** Returns the first overview that satisfies `predicate`, or the latest one after the timeout. */
+  /**
+   * Returns the first overview that satisfies `predicate`, or the latest one after the timeout, which grows with the
+   * distance to the cluster.
+   */
   async until(
     predicate: (overview: ClusterOverview) => boolean,
     timeoutMs: number,
@@ -182,7 +191,8 @@ export class ClusterMonitor implements Disposable {
     let cancelTimer = () => {};
     let subscription: Disposable | undefined;
     await new Promise<void>((resolve) => {
-      cancelTimer = this.#clock.setTimer(timeoutMs, resolve);
+      const deadline = new Deadline(timeoutMs, () => this.#roundTrip.factor, this.#clock);
+      cancelTimer = deadline.setTimer(resolve);
       subscription = this.follow((overview) => {
         if (predicate(overview)) resolve();
       });
@@ -249,6 +259,12 @@ export class ClusterMonitor implements Disposable {
     return this.#compose(this.#sampler.facts(), (snapshot) =>
       diagnose(this.#collector.observations(snapshot)),
     );
+  }
+
+  /** Like `overview`, but reuses the published one while it is current. Use it in a poll, because a diagnosis is costly. */
+  latest(): ClusterOverview {
+    const isCurrent = this.#state.isPolled && this.#cancelPublish === null;
+    return (isCurrent ? this.#published : null) ?? this.overview();
   }
 
   summary(): ClusterSummary {
@@ -318,6 +334,7 @@ export class ClusterMonitor implements Disposable {
     // Polling speeds up as soon as the leader is lost.
     if (hadLeader && leader === null) this.#schedule.reschedule();
     const overview = this.#compose(members, (snapshot) => this.#collector.update(snapshot));
+    this.#published = overview;
     this.#publishRevision(overview, members);
     this.#followers.full.emit(overview);
     this.#followers.background.emit(overview);

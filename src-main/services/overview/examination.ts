@@ -1,6 +1,7 @@
 /** Collects fresh evidence on request: for a guard, for `clusters status` and for `doctor`. */
 import { type Clock, settlesWithin, sleep } from '#base/clock.ts';
 import type { Depth } from '#contract/diagnosis/diagnosis.ts';
+import { Deadline, type RoundTrip } from '#remote/round-trip.ts';
 import type { Collector } from '../diagnosis/collect/collector.ts';
 import { type Assessment, diagnose } from '../diagnosis/rules/diagnose.ts';
 import type { Observations } from '../diagnosis/rules/observations.ts';
@@ -11,7 +12,9 @@ const POLL_MS = 50;
 const STATUS_SAMPLE_MS = 600;
 const BETWEEN_SCRAPES_MS = 300;
 const FULL_SAMPLE_MS = 10_000;
-/** The time limit of each depth, which covers the timeouts of a member that hangs. */
+/** On a distant link, a full sample covers the connection set-up and enough probes to judge their timings. */
+const FULL_SAMPLE_ROUND_TRIPS = 35;
+/** The time limit of each depth, which covers the timeouts of a member that hangs and grows with them. */
 const LIMITS_MS: Record<Depth, number> = { progress: 12_000, status: 12_000, full: 60_000 };
 /** How long the progress of a member that is not routable may take to show in the leader's reports. */
 const PROGRESS_MS = 5_000;
@@ -30,6 +33,7 @@ interface Subject {
   sampler: MemberSampler;
   collector: Collector;
   clock: Clock;
+  roundTrip: RoundTrip;
   isSurveyed(): boolean;
   isDisposed(): boolean;
   observations(): Observations;
@@ -37,10 +41,12 @@ interface Subject {
 
 /** Resolves when the evidence is complete or the time is up. The caller must follow the cluster meanwhile. */
 export async function examine(subject: Subject, plan: ExaminationPlan): Promise<void> {
-  const { sampler, collector, clock, observations } = subject;
+  const { sampler, collector, clock, roundTrip, observations } = subject;
   const { depth, withinMs = Number.POSITIVE_INFINITY, signal } = plan;
   const startedAtMs = clock.nowMs();
-  const leftMs = () => startedAtMs + Math.min(withinMs, LIMITS_MS[depth]) - clock.nowMs();
+  const deadlineIn = (ms: number) => new Deadline(ms, () => roundTrip.factor, clock);
+  const deadline = deadlineIn(Math.min(withinMs, LIMITS_MS[depth]));
+  const leftMs = () => deadline.leftMs;
   const waitWhile = async (holds: (assessment: Assessment) => boolean): Promise<void> => {
     while (leftMs() > 0 && !subject.isDisposed() && holds(diagnose(observations()))) {
       signal?.throwIfAborted();
@@ -59,11 +65,12 @@ export async function examine(subject: Subject, plan: ExaminationPlan): Promise<
     await sleep(BETWEEN_SCRAPES_MS, clock);
     await settlesWithin(leftMs(), collector.freshRound(false), clock);
   }
-  const pendingUntilMs = clock.nowMs() + PROGRESS_MS;
-  await waitWhile((now) => now.isProgressPending && !isOver(now) && clock.nowMs() < pendingUntilMs);
+  const pending = deadlineIn(PROGRESS_MS);
+  await waitWhile((now) => now.isProgressPending && !isOver(now) && pending.leftMs > 0);
   if (depth === 'progress') return;
   if (depth === 'full') {
-    await waitWhile((now) => clock.nowMs() - startedAtMs < FULL_SAMPLE_MS && !isOver(now));
+    const sampleMs = Math.max(FULL_SAMPLE_MS, FULL_SAMPLE_ROUND_TRIPS * (roundTrip.ms ?? 0));
+    await waitWhile((now) => clock.nowMs() - startedAtMs < sampleMs && !isOver(now));
     await plan.compare?.(leftMs());
   }
   await waitWhile(({ isSuspect }) => isSuspect);

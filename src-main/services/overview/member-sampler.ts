@@ -42,8 +42,10 @@ export class MemberSampler implements Disposable {
     const { access, clock } = options;
     this.toCluster = new EtcdConnection(options.endpoints(), { access });
     this.toMembers = new EtcdConnection(options.endpoints(), { access });
-    this.#statuses = new MemberStatuses(this.toMembers, () => this.#trustedAddresses(), clock);
-    this.probe = new ServiceProbe(this.toCluster, options.wallClockMs);
+    const { roundTrip } = access;
+    const given = () => this.#trustedAddresses();
+    this.#statuses = new MemberStatuses(this.toMembers, given, { roundTrip, clock });
+    this.probe = new ServiceProbe(this.toCluster, roundTrip, options.wallClockMs);
   }
 
   get hasProcesses(): boolean {

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { ResponseHeader, StatusResponse } from '#proto/etcd/rpc.ts';
 import { RemoteError } from '#remote/errors.ts';
+import { RoundTrip } from '#remote/round-trip.ts';
 import type { MemberAddress } from './member-list.ts';
 import { MemberStatuses } from './member-statuses.ts';
 
@@ -33,7 +34,10 @@ function polling(answers: Record<string, (number | RemoteError)[]>, given = [GIV
     return { ...StatusResponse.create(), header };
   };
   const clock = new FakeClock();
-  const all = new MemberStatuses({ status }, () => given, clock);
+  const all = new MemberStatuses({ status }, () => given, {
+    roundTrip: new RoundTrip(clock),
+    clock,
+  });
   const poll = async (members: MemberAddress[]) => {
     all.poll(members, () => {});
     await new Promise((resolve) => setImmediate(resolve));

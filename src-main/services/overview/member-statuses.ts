@@ -9,14 +9,17 @@ import type { MemberReachability } from '#contract/overview/overview.ts';
 import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type RemoteError, toRemoteError } from '#remote/errors.ts';
+import type { RoundTrip } from '#remote/round-trip.ts';
 import { AdaptiveTimeout } from './adaptive-timeout.ts';
 import type { MemberAddress } from './member-list.ts';
 
 const TIMEOUT_MS = 1_000;
 /** The first request includes connection setup, possibly while many other clusters connect too. */
 const FIRST_TIMEOUT_MS = 3_000;
-/** An advertised address that has not responded within this time is probably not routable. */
+/** An advertised address is probably not routable if it has not responded within this time plus these round trips. */
 const DISCOVERY_MS = 1_000;
+/** TCP, TLS, the HTTP/2 settings, the identification and Status, and one to spare. */
+const DISCOVERY_ROUND_TRIPS = 6;
 /** At an address that alternates between members, each member counts as present for this long. */
 const SHARED_MS = 10_000;
 /** The retry interval for an advertised address at which the member has never responded. */
@@ -78,6 +81,7 @@ export class MemberStatuses {
   readonly #etcd: Pick<EtcdConnection, 'status'>;
   /** Addresses that are known to lead to the cluster. */
   readonly #given: () => readonly string[];
+  readonly #roundTrip: RoundTrip;
   readonly #clock: Clock;
   readonly #addresses = new Map<string, AddressState>();
   /** Incremented whenever the cached responses become stale. */
@@ -86,8 +90,13 @@ export class MemberStatuses {
   /** A quorum has responded at its advertised addresses, so every member is expected to respond at its own. */
   #isRoutable = false;
 
-  constructor(etcd: Pick<EtcdConnection, 'status'>, given: () => readonly string[], clock: Clock) {
+  constructor(
+    etcd: Pick<EtcdConnection, 'status'>,
+    given: () => readonly string[],
+    { roundTrip, clock }: { roundTrip: RoundTrip; clock: Clock },
+  ) {
     this.#etcd = etcd;
+    this.#roundTrip = roundTrip;
     this.#clock = clock;
     this.#given = given;
   }
@@ -114,8 +123,9 @@ export class MemberStatuses {
 
   /** Returns whether the first request to some address has just been sent. */
   isDiscovering(): boolean {
+    const withinMs = DISCOVERY_MS + DISCOVERY_ROUND_TRIPS * (this.#roundTrip.ms ?? 0);
     return [...this.#addresses.values()].some(
-      ({ age, requestedAtMs }) => age < 0 && this.#clock.nowMs() - requestedAtMs < DISCOVERY_MS,
+      ({ age, requestedAtMs }) => age < 0 && this.#clock.nowMs() - requestedAtMs < withinMs,
     );
   }
 
@@ -268,7 +278,9 @@ export class MemberStatuses {
       const timeoutMs = entry.lastId === null ? FIRST_TIMEOUT_MS : entry.timeout.ms;
       const status = await this.#etcd.status(url, { timeoutMs });
       const atMs = this.#clock.nowMs();
-      if (entry.lastId !== null) entry.timeout.observe(atMs - entry.requestedAtMs);
+      // The connection scales the timeout by the distance, which must not count twice.
+      const nearbyMs = (atMs - entry.requestedAtMs) / this.#roundTrip.factor;
+      if (entry.lastId !== null) entry.timeout.observe(nearbyMs);
       entry.lastId = idToHex(status.header?.memberId ?? 0n);
       entry.samples.set(entry.lastId, { status, latencyMs: atMs - entry.requestedAtMs, atMs });
       entry.failure = null;

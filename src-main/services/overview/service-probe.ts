@@ -5,6 +5,7 @@
 import { CodedError } from '#base/errors.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
+import type { RoundTrip } from '#remote/round-trip.ts';
 import { AdaptiveTimeout } from './adaptive-timeout.ts';
 
 /** A read that has been pending for this long counts as failed until it returns. Slow disks extend it to the maximum. */
@@ -20,14 +21,21 @@ export class ServiceProbe {
   /** The last read was rejected for a missing or invalid login. */
   isUnauthenticated = false;
   readonly #etcd: Pick<EtcdConnection, 'range'>;
+  readonly #roundTrip: RoundTrip;
   readonly #wallClockMs: () => number;
   /** The result of the last read; null if it was inconclusive. */
   #isServed: boolean | null = null;
   #startedAtMs: number | null = null;
+  /** Like every timeout, it is for a nearby cluster and is scaled by the distance. */
   readonly #slowRead = new AdaptiveTimeout(SLOW_READ_MS.min, SLOW_READ_MS.max);
 
-  constructor(etcd: Pick<EtcdConnection, 'range'>, wallClockMs: () => number) {
+  constructor(
+    etcd: Pick<EtcdConnection, 'range'>,
+    roundTrip: RoundTrip,
+    wallClockMs: () => number,
+  ) {
     this.#etcd = etcd;
+    this.#roundTrip = roundTrip;
     this.#wallClockMs = wallClockMs;
   }
 
@@ -35,7 +43,7 @@ export class ServiceProbe {
   isServed(nowMs: number): boolean | null {
     if (!this.hasCompleted) return null;
     const waitsMs = this.#startedAtMs === null ? 0 : nowMs - this.#startedAtMs;
-    return waitsMs > this.#slowRead.ms ? false : this.#isServed;
+    return waitsMs > this.#slowRead.ms * this.#roundTrip.factor ? false : this.#isServed;
   }
 
   reset(): void {
@@ -61,8 +69,9 @@ export class ServiceProbe {
     } finally {
       if (this.#isServed) {
         this.servedAtMs = this.#wallClockMs();
+        const tookMs = this.servedAtMs - this.#startedAtMs;
         // The first read includes the connection set-up.
-        if (this.hasCompleted) this.#slowRead.observe(this.servedAtMs - this.#startedAtMs);
+        if (this.hasCompleted) this.#slowRead.observe(tookMs / this.#roundTrip.factor);
       }
       this.#startedAtMs = null;
       this.hasCompleted = true;

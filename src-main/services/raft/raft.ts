@@ -84,7 +84,7 @@ export class RaftInspector implements Disposable {
     });
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
     this.faults = new InjectedFaults({
-      nodes: () => this.#monitor.overview().nodes,
+      nodes: () => this.#monitor.latest().nodes,
       onNodes: (listener) => this.#monitor.follow(listener, 'background'),
       read: (name) => this.#connection.faults(this.#urlOf(name), FAULTS_LIMITS),
       clock,
@@ -211,7 +211,7 @@ export class RaftInspector implements Disposable {
   }
 
   async #round(): Promise<void> {
-    const { nodes } = this.#monitor.overview();
+    const { nodes } = this.#monitor.latest();
     for (const name of this.#reports.keys()) {
       if (nodes.some((node) => node.name === name)) continue;
       this.#reports.delete(name);
@@ -276,7 +276,7 @@ export class RaftInspector implements Disposable {
   }
 
   #view(): RaftView {
-    const { cluster, nodes, leader, term, quorum, events: changes } = this.#monitor.overview();
+    const { cluster, nodes, leader, term, quorum, events: changes } = this.#monitor.latest();
     const names = namesOf(nodes);
     const seen = observedEvents(changes, (name) => this.#reports.get(name)?.reportsSinceMs ?? null);
     const report = withDurations(this.#events, changes).map((event) => ({

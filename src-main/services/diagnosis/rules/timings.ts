@@ -1,5 +1,6 @@
 /** Derives delays from the durations of a member's probes. Each is relative, so the distance to the app cancels out. */
 import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { NEAR_MS } from '#remote/round-trip.ts';
 import { isRunning, notExamined } from './members.ts';
 import type { MemberObservations, Observations } from './observations.ts';
 import { sampling, skipped, type Verdict } from './verdict.ts';
@@ -9,6 +10,8 @@ type Member = MemberObservations;
 export const MIN_PROBES = 6;
 /** If the app lags for more than this share of its probes' time, members on the same machine lag too. */
 const MAX_LAG_SHARE = 0.2;
+/** The round trips of a distant link vary by up to this share of their length. */
+const JITTER_SHARE = 0.5;
 
 /** Returns why a member's probes cannot be used to judge latency, or undefined if they can. */
 export function unusableTimings(seen: Observations, member: Member): Verdict | undefined {
@@ -36,19 +39,27 @@ function fastestStatusMs({ probes }: Member): number {
   return Math.min(...probes.flatMap(({ statusMs }) => statusMs.filter(isNumber)));
 }
 
+/** Returns the delay that the link to a distant member can cause by itself. */
+function jitterMs(member: Member): number {
+  const fastestMs = fastestStatusMs(member);
+  return Number.isFinite(fastestMs) ? JITTER_SHARE * Math.max(0, fastestMs - NEAR_MS) : 0;
+}
+
 /** Returns by at least how much each probe's first Status request exceeded the member's fastest one. */
 export function statusDelaysMs(member: Member): number[] {
-  const fastestMs = fastestStatusMs(member);
+  const usualMs = fastestStatusMs(member) + jitterMs(member);
   return member.probes.flatMap(({ statusMs: [ms], lagMs }) =>
-    ms === null ? [] : ms - fastestMs - lagMs,
+    ms === null ? [] : ms - usualMs - lagMs,
   );
 }
 
 /** Returns by at least how much each linearizable read exceeded a Status request, which is the wait for the peers. */
-export function readDelaysMs({ probes }: Member): number[] {
-  return probes.flatMap(({ read, readMs, statusMs, lagMs }) => {
+export function readDelaysMs(member: Member): number[] {
+  const linkMs = jitterMs(member);
+  return member.probes.flatMap(({ read, readMs, statusMs, lagMs }) => {
     const known = statusMs.filter(isNumber);
-    return read === 'served' && known.length > 0 ? readMs - Math.max(...known) - lagMs : [];
+    if (read !== 'served' || known.length === 0) return [];
+    return readMs - Math.max(...known) - linkMs - lagMs;
   });
 }
 

@@ -1,10 +1,13 @@
 import { once } from 'node:events';
+import { createServer as createHttp2Server, type Http2Session } from 'node:http2';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { connectivityState } from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
+import { until } from '#base/testing/wait.ts';
 import { Access } from './access.ts';
 import { parseEndpoint } from './endpoint.ts';
+import { MAX_WINDOW_BYTES } from './flow/receive-window.ts';
 import { Transport } from './transport.ts';
 import { VerifiedLink } from './verified-link.ts';
 
@@ -46,6 +49,21 @@ it('releases its socket although the server has never responded', async () => {
     return socket.destroyed;
   };
   await expect.poll(hasFailed, { interval: 5 }).toBe(true);
+});
+
+it("controls grpc-js's HTTP/2 session, which it finds through an undocumented property", async () => {
+  const server = createHttp2Server();
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const transport = new Transport(parseEndpoint(`127.0.0.1:${port}`), new Access());
+  onTestFinished(() => transport.close());
+  transport.client.getChannel().getConnectivityState(true);
+  const [session] = (await once(server, 'session')) as [Http2Session];
+  await until(
+    'the stream window has been raised',
+    () => session.remoteSettings.initialWindowSize === MAX_WINDOW_BYTES,
+  );
 });
 
 it('stays closed if it is closed while a caller waits for it to connect', async () => {

@@ -28,12 +28,12 @@ export function controlSession(socket: Socket, traffic: Traffic): Flow | null {
   return flow;
 }
 
-/** grpc-js does not expose its session. Node stores it on the socket, under a symbol whose name depends on the version. */
+/** grpc-js does not expose its session. Node stores it on the socket, under a key that depends on the version. */
 function sessionOn(socket: Socket): ClientHttp2Session | undefined {
   const isSession = (value: unknown): value is ClientHttp2Session =>
     typeof value === 'object' && value !== null && 'setLocalWindowSize' in value;
-  return Object.getOwnPropertySymbols(socket)
-    .map((symbol): unknown => Reflect.get(socket, symbol))
+  return Reflect.ownKeys(socket)
+    .map((key): unknown => Reflect.get(socket, key))
     .find(isSession);
 }
 

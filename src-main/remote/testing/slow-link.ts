@@ -23,6 +23,8 @@ export class SlowLink {
   accepted = 0;
   /** The bytes that have been delivered to the target (`there`) and to its clients (`back`). */
   readonly deliveredBytes = { there: 0, back: 0 };
+  /** The most bytes that one connection has had under way in one direction. It shows the size of a window. */
+  peakBytesInFlight = 0;
   readonly #server: Server;
   readonly #speed: LinkSpeed;
   readonly #sockets = new Set<Socket>();
@@ -86,9 +88,11 @@ export class SlowLink {
 
   async #carry(from: Socket, to: Socket, direction: Direction): Promise<void> {
     let delivered = Promise.resolve();
+    let bytesInFlight = 0;
     const deliver = async (packet: Buffer, arrivalMs: number): Promise<void> => {
       const waitMs = arrivalMs - performance.now();
       if (waitMs > 0) await after(waitMs);
+      bytesInFlight -= packet.length;
       if (this.#forgotten.has(to)) return;
       to.write(packet);
       this.deliveredBytes[direction] += packet.length;
@@ -98,6 +102,8 @@ export class SlowLink {
         for (const packet of this.#packetsOf(chunk)) {
           const sentAtMs = this.#enqueue(packet.length, direction);
           const arrivalMs = sentAtMs + this.#speed.roundTripMs / 2;
+          bytesInFlight += packet.length;
+          this.peakBytesInFlight = Math.max(this.peakBytesInFlight, bytesInFlight);
           delivered = delivered.then(() => deliver(packet, arrivalMs));
           const excessMs = sentAtMs - performance.now() - MAX_QUEUE_MS;
           if (excessMs > 0) await after(excessMs);

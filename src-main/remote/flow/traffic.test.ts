@@ -1,0 +1,65 @@
+import { setImmediate as nextTick } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { Traffic } from './traffic.ts';
+
+const STEP_MS = 250;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+/** Starts a deadline of one second, next to one connection. */
+function start(progressAtMs?: (nowMs: number) => number) {
+  const clock = new FakeClock();
+  const traffic = new Traffic(clock);
+  const flow = { transferAtMs: NEVER, clearedAtMs: NEVER, poll() {} };
+  traffic.flows.add(flow);
+  const startMs = clock.nowMs();
+  let lateAfterMs: number | null = null;
+  const onLate = () => {
+    lateAfterMs = clock.nowMs() - startMs;
+  };
+  const progress = progressAtMs && (() => startMs + progressAtMs(clock.nowMs() - startMs));
+  const cancel = traffic.setDeadline(1_000, onLate, progress);
+  /** Returns when the deadline expired, or null. `onStep` receives the time at the end of each step. */
+  const run = async (ms: number, onStep = (_atMs: number): void => {}) => {
+    for (let passedMs = 0; passedMs < ms; passedMs += STEP_MS) {
+      onStep(clock.nowMs() + STEP_MS);
+      await clock.advance(STEP_MS);
+      for (let tick = 0; tick < 3; tick++) await nextTick();
+    }
+    return lateAfterMs;
+  };
+  const transfer = (atMs: number): void => {
+    flow.transferAtMs = atMs;
+  };
+  return { clock, flow, cancel, run, transfer };
+}
+
+describe('a deadline', () => {
+  it('expires on time on a silent link', async () => {
+    expect(await start().run(2_000)).toBe(1_000);
+  });
+
+  it('runs only once the transfer in front of the response has stopped', async () => {
+    const { run, transfer } = start();
+    expect(await run(60_000, transfer)).toBeNull();
+    expect(await run(2_000)).toBe(61_000);
+  });
+
+  it('ignores a transfer once a later request has had a response', async () => {
+    const { run, transfer, flow, clock } = start();
+    await run(500, transfer);
+    flow.clearedAtMs = clock.nowMs() - 100;
+    expect(await run(3_000, transfer)).toBe(1_500);
+  });
+
+  it("starts again with each of the call's own steps", async () => {
+    expect(await start((nowMs) => Math.min(nowMs, 10_000)).run(12_000)).toBe(11_000);
+  });
+
+  it('lets a response that arrived during an event-loop stall cancel it', async () => {
+    const { run, cancel, clock } = start();
+    await run(750);
+    clock.setTimer(STEP_MS, () => setImmediate(cancel));
+    expect(await run(2_000)).toBeNull();
+  });
+});

@@ -76,6 +76,11 @@ export class MemberClient implements Disposable {
     return channel;
   }
 
+  /** Returns a channel to whichever member is behind the address, without a request. It is valid until `dispose`. */
+  anyMember(): EndpointChannel {
+    return this.#open();
+  }
+
   /** Throws unless every new connection reaches this member, as a client that does not check the headers needs. */
   async requireOwnAddress(): Promise<void> {
     const limits = { timeoutMs: STATUS_TIMEOUT_MS };

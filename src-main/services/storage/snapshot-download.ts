@@ -22,7 +22,7 @@ import { failure } from '../shared/errors.ts';
 import { Spool } from '../shared/spool.ts';
 import { checkPages, nullIfDamaged } from '../snapshots/check.ts';
 import { TrailingDigest } from '../snapshots/checksum.ts';
-import { readOrigin } from './snapshot-origin.ts';
+import { readOrigin, readStartTimes } from './snapshot-origin.ts';
 import type { StorageInspector } from './storage.ts';
 
 /** Longer than an election with etcd's default timing. */
@@ -134,19 +134,22 @@ class SnapshotReceiver {
     signal.addEventListener('abort', stop, { once: true });
     try {
       signal.throwIfAborted();
-      const channel = await line.connect();
-      const memberId = idToHex((await line.status()).header?.memberId ?? 0n);
       const { nodes } = monitor.overview();
+      const [{ channel, memberId, revision }, startTimes] = await Promise.all([
+        prepare(line, from, signal),
+        readStartTimes(nodes, monitor.metrics),
+      ]);
+      signal.throwIfAborted();
       const name = nodes.find((one) => one.memberId === memberId)?.name ?? from.name;
       parts.add(storage.work.begin('snapshot', { memberId, name }));
-      this.readRevision = await confirmedRevision(channel, signal);
-      if (this.readRevision !== null) this.origin = await readOrigin(line, nodes, monitor.metrics);
-      signal.throwIfAborted();
+      this.readRevision = revision;
+      // The term is read after the linearizable read, which a deposed leader cannot serve.
+      const origin = revision === null ? undefined : readOrigin(line, startTimes);
       const call = channel.serverStream(MaintenanceService.snapshot, SnapshotRequest.create());
       // Cancelling the call emits an error after the reader has stopped.
       call.on('error', () => {});
       parts.add({ dispose: () => call.cancel() });
-      await this.#take(call, name);
+      [this.origin] = await Promise.all([origin, this.#take(call, name)]);
       this.#spool.end();
     } catch (error) {
       const context = { endpoint: from.name, method: 'Snapshot' };
@@ -175,6 +178,20 @@ function bestOf(nodes: readonly NodeView[]): NodeView | undefined {
   const up = nodes.filter(({ reach }) => reach === 'answers' || reach === 'refuses');
   const first = (role: NodeRole) => up.find((node) => node.role === role);
   return first('follower') ?? first('leader') ?? first('serving') ?? up[0];
+}
+
+/** Connects, and reads the member's ID and its confirmed revision in one round trip. */
+async function prepare(
+  line: MemberClient,
+  from: MemberAt,
+  signal: AbortSignal,
+): Promise<{ channel: EndpointChannel; memberId: string; revision: number | null }> {
+  const channel = from.memberId === null ? line.anyMember() : await line.connect();
+  const [{ header }, revision] = await Promise.all([
+    line.status(),
+    confirmedRevision(channel, signal),
+  ]);
+  return { channel, memberId: idToHex(header?.memberId ?? 0n), revision };
 }
 
 /** Returns the revision of a linearizable read on the member, or null if it serves none. */

@@ -15,7 +15,7 @@ import { RemoteError } from '#remote/errors.ts';
 import { toRange } from '../keys/keys.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
-import { readOrigin } from '../storage/snapshot-origin.ts';
+import { readOrigin, readStartTimes } from '../storage/snapshot-origin.ts';
 
 /** To find the newest key, the server loads every value of the range. */
 const MAX_SORTED_KEYS = 10_000;
@@ -84,8 +84,11 @@ async function leaderOrigin(
   try {
     // A deposed leader would report an old term, but it cannot serve a linearizable read.
     const request = RangeRequest.create({ key, countOnly: true });
-    await member.read(KVService.range, request, { timeoutMs: LEADER_TIMEOUT_MS });
-    return await readOrigin(member, nodes, monitor.metrics);
+    const [startTimes] = await Promise.all([
+      readStartTimes(nodes, monitor.metrics),
+      member.read(KVService.range, request, { timeoutMs: LEADER_TIMEOUT_MS }),
+    ]);
+    return await readOrigin(member, startTimes);
   } finally {
     member.dispose();
   }

@@ -14,7 +14,7 @@ import { prune } from '#services/backups/prune.ts';
 import { recordWarning } from '#services/backups/series-warning.ts';
 import { compareSnapshots } from '#services/snapshots/check.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
-import { overviewOf, overviewWhere } from '../clusters/cluster-state.ts';
+import { overviewOfMembers, overviewWhere } from '../clusters/cluster-state.ts';
 import { shellQuote } from '../environment.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
@@ -130,7 +130,7 @@ async function findSeries(
   savedId: string | undefined,
   { to, every }: BackupFlags,
 ): Promise<Series> {
-  let overview = await overviewOf(client, clusterId);
+  let overview = await overviewOfMembers(client, clusterId);
   const wasIdentified = overview.clusterIdHex !== null;
   if (!wasIdentified || every !== undefined) {
     // A request fails with the reason, such as a wrong password, or waits for a slow tunnel. It also makes a running

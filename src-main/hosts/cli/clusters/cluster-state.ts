@@ -66,6 +66,23 @@ export function overviewOf(client: ContractClient, clusterId: string): Promise<C
   return overviewWhere(client, clusterId, RESPONSE_TIMEOUT_MS, hasResponded);
 }
 
+/**
+ * Like `overviewOf`, for a caller that needs the cluster's ID and members but not its health. On a new connection they
+ * are known several round trips earlier.
+ */
+export function overviewOfMembers(
+  client: ContractClient,
+  clusterId: string,
+): Promise<ClusterOverview> {
+  let isNew = false;
+  return overviewWhere(client, clusterId, RESPONSE_TIMEOUT_MS, (overview) => {
+    const { cluster, clusterIdHex, nodes } = overview;
+    isNew ||= clusterIdHex === null;
+    const hasAll = cluster.isMemberListKnown && nodes.every(({ term }) => term !== null);
+    return (isNew && clusterIdHex !== null && hasAll) || hasResponded(overview);
+  });
+}
+
 /** Returns the overview after a short examination, so that its health is a verdict and not a passing state. */
 export function examined(
   client: ContractClient,

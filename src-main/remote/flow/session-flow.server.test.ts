@@ -116,7 +116,8 @@ describe.skipIf(!hasEtcd).concurrent('a connection to a distant etcd', inFull, (
       const index = counts.length;
       const options = { ...LARGE, startRevision: 0, prevKv: false };
       const watch = new WatchSubscription(far, options, (report) => {
-        counts[index] = (counts[index] ?? 0) + (report.kind === 'events' ? report.events.length : 0);
+        counts[index] =
+          (counts[index] ?? 0) + (report.kind === 'events' ? report.events.length : 0);
       });
       context.onTestFinished(() => watch.dispose());
       await until('the watch is open', () => counts.length > index);

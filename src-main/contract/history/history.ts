@@ -8,6 +8,7 @@ import type { HistoryBounds } from '../keys/past.ts';
 
 const MAX_TIMES = 1_000;
 export const MAX_CHANGES_NAMED = 50;
+export const MAX_SUMMARIES = 40;
 
 /** With `isKey`, the prefix is a full key. */
 const filter = z
@@ -34,8 +35,23 @@ export const HISTORY_CALLS = {
       upTo: revision.optional(),
       /** The compact revision of an earlier page, which saves the search for it. */
       compactedAt: revision.default(0),
+      /** Leaves every `summary` null, which saves two reads per entry. Use `history.summaries` for them. */
+      omitsSummaries: z.boolean().optional(),
+      /** Lets a slow page end with its first entries, before it is full. */
+      mayEndEarly: z.boolean().optional(),
     }),
     output: gives<HistoryPage>(),
+    effect: 'read',
+    needs: 'history',
+  },
+  /** Describes each change, or returns null for one whose values were compacted. All values are read concurrently. */
+  'history.summaries': {
+    input: inCluster({
+      changes: z
+        .array(z.object({ key: nonEmptyKey, revision: changeRevision }).strict())
+        .max(MAX_SUMMARIES),
+    }),
+    output: gives<(ValueSummary | null)[]>(),
     effect: 'read',
     needs: 'history',
   },
@@ -109,6 +125,8 @@ export interface HistoryEntry {
   changes: KeyChange[];
   /** Describes the first change. Null if its values are unknown. */
   summary: ValueSummary | null;
+  /** With `omitsSummaries`, the size of the value that the first change wrote. It estimates the cost of the summary. */
+  valueBytes?: number;
   atMs: number | null;
 }
 

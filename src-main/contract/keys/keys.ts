@@ -56,6 +56,8 @@ export const KEY_CALLS = {
       revision: revision.optional(),
       /** Succeeds for a compacted revision if the key's version at that revision survived the compaction. */
       mayBeCompacted: z.boolean().optional(),
+      /** Leaves `leaseTtl` null, which saves a round trip for a key with a lease. */
+      omitsLeaseTtl: z.boolean().optional(),
     }),
     output: gives<KeyDetail | null>(),
     effect: 'read',

@@ -22,6 +22,11 @@ export const KEY_LEVEL_CALLS = {
       limit: z.number().int().min(1).max(MAX_LEVEL_ENTRIES),
       /** 0 or absent for the current revision. */
       revision: revision.optional(),
+      /**
+       * Lets the server count the rest of the folder, which is slow in a large one. A distant cluster then needs one
+       * round trip for many small subfolders, instead of several for each.
+       */
+      mayCount: z.boolean().optional(),
     }),
     output: gives<KeyLevel>(),
     effect: 'read',
@@ -51,6 +56,8 @@ export interface KeyLevel {
   revision: number;
   /** The start of the next page; null after the last one. A page may be shorter than the limit, or even empty. */
   next: Uint8Array | null;
+  /** The number of keys from the start of this page to the end of the folder, if `mayCount` was used. */
+  count?: number;
   /** ZooKeeper or Consul denied access to the folder, or to some of its entries. */
   isPartial?: true;
 }

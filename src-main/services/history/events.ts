@@ -28,7 +28,7 @@ interface ChangeCollector {
   /** Discards the changes so far, because a member starts the replay from the beginning. */
   reset(): void;
   /** Receives the changes oldest first. The key is a view into a whole response. */
-  add(change: KeyChange): void;
+  add(change: KeyChange, valueBytes: number): void;
 }
 
 /** Throws Timeout, PermissionDenied and connection errors. */
@@ -40,7 +40,8 @@ export async function replayChanges(
 ): Promise<ReplayEnd> {
   const { key, end: rangeEnd } = listedRange(filter);
   const add = (kv: KeyValue, kind: ChangeKind) => {
-    if (kv.modRevision <= upTo) collector.add({ key: kv.key, kind, revision: kv.modRevision });
+    const { key, value, modRevision: revision } = kv;
+    if (revision <= upTo) collector.add({ key, kind, revision }, value.length);
   };
   const onPut = (kv: KeyValue) =>
     add(kv, kv.createRevision === kv.modRevision ? 'created' : 'changed');

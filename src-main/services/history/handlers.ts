@@ -1,5 +1,4 @@
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
-import { historyBounds } from '../keys/history/history-bounds.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
@@ -9,6 +8,7 @@ import { describeOperation, journaledValues } from './operation-history.ts';
 import { readPage } from './page.ts';
 import { checkRevert, revertChanges } from './revert.ts';
 import type { RevisionTimes } from './revision-times.ts';
+import { readSummaries } from './summaries.ts';
 
 interface HistoryCluster extends HistorySource {
   name: string;
@@ -25,17 +25,16 @@ export function historyHandlers(
   return {
     calls: {
       'history.page': async (input, { signal }) => {
-        const source = cluster(input);
-        const { compactedAt, filter } = input;
-        const bounds = await historyBounds(source.etcd, compactedAt, { signal }, filter.prefix);
         const [page, known] = await Promise.all([
-          readPage(source, input, bounds, signal),
+          readPage(cluster(input), input, signal),
           knownTimes(input),
         ]);
         const times = known.timesOf(page.entries.map(({ revision }) => revision));
         for (const [i, entry] of page.entries.entries()) entry.atMs = times[i] ?? null;
         return page;
       },
+      'history.summaries': (input, { signal }) =>
+        readSummaries(cluster(input), input.changes, input.changes.length, signal),
       'history.operation': (input, { signal }) =>
         cluster(input).bulk.readJournal(input.id, (journal) =>
           describeOperation(cluster(input), journal, input.filter, signal),

@@ -1,59 +1,81 @@
 /** Pages backwards through the history. etcd replays it only forwards, so a page is read in growing windows. */
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryEntry, HistoryPage, KeyChange } from '#contract/history/history.ts';
-import type { HistoryBounds } from '#contract/keys/past.ts';
-import { summaryOf } from '#contract/values/summary.ts';
-import { inParallel } from '../shared/parallel.ts';
-import { addChange, emptyEntry, isCompacted, readValues } from './entry.ts';
+import { requestBounds } from '../keys/history/history-bounds.ts';
+import { addChange, emptyEntry } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
+import { readSummaries } from './summaries.ts';
 
 export const PAGE_ENTRIES = 100;
 /** The number of revisions in each window. A page ends after the last window, even if it is not full. */
 const WINDOWS = [PAGE_ENTRIES, 2_000, 10_000, 40_000];
+/** With `mayEndEarly`, a page that has entries reads no further window after this time. */
+const EARLY_END_MS = 500;
+/** A page's values are not limited in size, so only a few are read at a time. */
 const CONCURRENT_SUMMARIES = 8;
 /** The revision of an empty store, which has no event. */
 const EMPTY_REVISION = 1;
 
 export async function readPage(
   source: HistorySource,
-  { filter, ...wanted }: CallParsed<'history.page'>,
-  bounds: HistoryBounds,
+  input: CallParsed<'history.page'>,
   signal: AbortSignal,
 ): Promise<HistoryPage> {
-  const upTo = Math.min(wanted.upTo ?? bounds.newest, bounds.newest);
-  const page: HistoryPage = { ...bounds, after: upTo, upTo, entries: [], isConfirmed: true };
-  for (const size of WINDOWS) {
+  const bounds = requestBounds(source.etcd, input.compactedAt, { signal }, input.filter.prefix);
+  // A replay reports a compaction itself, so it does not wait for the compact revision.
+  const [read, compactedAt] = await Promise.all([
+    bounds.newest.then((newest) => readWindows(source, input, newest, signal)),
+    bounds.compactedAt,
+  ]);
+  const page = withoutCompacted(read, compactedAt);
+  if (input.omitsSummaries) return page;
+  const changes = page.entries.flatMap((entry) => entry.changes.slice(0, 1));
+  const summaries = await readSummaries(source, changes, CONCURRENT_SUMMARIES, signal);
+  const entries = page.entries.map(({ valueBytes: _, ...entry }, i) => ({
+    ...entry,
+    summary: summaries[i] ?? null,
+  }));
+  return { ...page, entries };
+}
+
+/** A window that starts exactly at the compact revision is replayed without an error. */
+function withoutCompacted(page: HistoryPage, compactedAt: number): HistoryPage {
+  if (compactedAt <= page.compactedAt) return page;
+  const entries = page.entries.filter(({ revision }) => revision > compactedAt);
+  const after = Math.min(page.upTo, Math.max(page.after, compactedAt));
+  return { ...page, compactedAt, after, entries };
+}
+
+async function readWindows(
+  source: HistorySource,
+  { filter, compactedAt, mayEndEarly, ...wanted }: CallParsed<'history.page'>,
+  newest: number,
+  signal: AbortSignal,
+): Promise<HistoryPage> {
+  const { clock } = source.times;
+  const endsAtMs = mayEndEarly ? clock.nowMs() + EARLY_END_MS : Number.POSITIVE_INFINITY;
+  const upTo = Math.min(wanted.upTo ?? newest, newest);
+  const span = { after: upTo, upTo };
+  const page: HistoryPage = { compactedAt, newest, ...span, entries: [], isConfirmed: true };
+  const sizes = [...WINDOWS];
+  for (let size = sizes[0]; size !== undefined; size = sizes[0]) {
     // The events of the compact revision are left out: their previous values are gone, and so may be its deletions.
     const after = Math.max(page.after - size, wanted.after, page.compactedAt, EMPTY_REVISION);
     if (after >= page.after || page.entries.length === PAGE_ENTRIES) break;
-    const newest = new NewestEntries(PAGE_ENTRIES - page.entries.length);
-    const end = await replayChanges(source, { filter, after, upTo: page.after }, newest, signal);
+    if (page.entries.length > 0 && clock.nowMs() > endsAtMs) break;
+    const found = new NewestEntries(PAGE_ENTRIES - page.entries.length);
+    const end = await replayChanges(source, { filter, after, upTo: page.after }, found, signal);
+    // A window that a compaction has shortened is read again.
+    if (end.kind !== 'compacted' || end.revision <= page.compactedAt) sizes.shift();
     if (end.kind === 'compacted') {
       page.compactedAt = end.revision;
       continue;
     }
-    page.entries.push(...newest.entries.reverse());
-    page.after = newest.lastDropped ?? after;
+    page.entries.push(...found.entries.reverse());
+    page.after = found.lastDropped ?? after;
     page.isConfirmed &&= end.kind === 'done';
   }
-  await inParallel(page.entries, CONCURRENT_SUMMARIES, (entry) =>
-    addSummary(source, entry, signal),
-  );
   return page;
-}
-
-async function addSummary(
-  { etcd, values }: HistorySource,
-  entry: HistoryEntry,
-  signal: AbortSignal,
-): Promise<void> {
-  const [first] = entry.changes;
-  if (first === undefined) return;
-  try {
-    entry.summary = await summaryOf(values, first.key, await readValues(etcd, first, signal));
-  } catch (error) {
-    if (!isCompacted(error)) throw error;
-  }
 }
 
 /** Groups changes by revision, and keeps only the newest entries. */
@@ -73,10 +95,10 @@ class NewestEntries {
     this.lastDropped = undefined;
   }
 
-  add(change: KeyChange): void {
+  add(change: KeyChange, valueBytes: number): void {
     let entry = this.entries.at(-1);
     if (entry?.revision !== change.revision) {
-      entry = emptyEntry();
+      entry = { ...emptyEntry(), valueBytes };
       this.entries.push(entry);
     }
     addChange(entry, change);

@@ -5,7 +5,7 @@ import type { KeyPage, KeyRow } from '#contract/keys/rows.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
 import { rowsPerChunk } from './key-chunks.ts';
-import { withLeases } from './key-leases.ts';
+import { type LeaseReader, withLeases } from './key-leases.ts';
 import { seekOffset } from './key-seek.ts';
 import { FIRST_KEY, toRow } from './keys.ts';
 import { PageEnds } from './page-ends.ts';
@@ -15,12 +15,14 @@ import { NO_END, RangeCursor, ROW_REACH_BYTES } from './range-cursor.ts';
 const FIRST_CHUNK_ROWS = 1_000;
 
 export async function listKeys(
-  etcd: Pick<EtcdConnection, 'range' | 'txn'>,
+  etcd: Pick<EtcdConnection, 'range' | 'txn'> & LeaseReader<CallOptions>,
   input: CallParsed<'keys.list'>,
   options: CallOptions,
   ends: PageEnds = new PageEnds(),
 ): Promise<KeyPage> {
   const { skip, limit } = input;
+  // `withLeases` needs the server's version, which is requested now so that it arrives with the first rows.
+  if (!input.mayOmitLeases) etcd.mayBe?.('keysOnlyWithoutLease').catch(() => {});
   const { key: first, end } = listedRange(input);
   const key = input.after === undefined ? first : successor(input.after);
   const revision = input.revision ?? 0;

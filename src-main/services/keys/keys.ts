@@ -73,8 +73,8 @@ export async function getKey(
   const response = await etcd.range({ key, revision: input.revision ?? 0 }, options);
   const kv = response.kvs[0];
   if (kv === undefined) return null;
-  const time =
-    kv.lease === 0n ? null : leaseTimeOf(await etcd.leaseTimeToLive(kv.lease, false, options));
+  const readsTtl = kv.lease !== 0n && !input.omitsLeaseTtl;
+  const time = readsTtl ? leaseTimeOf(await etcd.leaseTimeToLive(kv.lease, false, options)) : null;
   return {
     ...toRow(kv, kv.value.length),
     valueBytes: kv.value.length,

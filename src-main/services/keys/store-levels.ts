@@ -41,7 +41,10 @@ export class StoreLevels {
     const prefix = nameOf(input.prefix);
     const { tick, candidates } = await this.#level(store, prefix, since, signal);
     const revision = since || tick;
-    if (prefix === '') return { entries: rootEntries(candidates), revision, next: null };
+    if (prefix === '') {
+      const isPastRoot = nameOf(input.from ?? input.prefix).charAt(0) > NODE_SEPARATOR;
+      return { entries: isPastRoot ? [] : rootEntries(candidates), revision, next: null };
+    }
     const entries: KeyLevelEntry[] = [];
     const counts = new Map<string, ChildCount | undefined>();
     let at = startOf(candidates, nameOf(input.from ?? input.prefix));

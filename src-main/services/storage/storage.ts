@@ -303,18 +303,17 @@ export class StorageInspector implements Disposable {
     this.#lastRead = { atMs, applied };
     // Without a quorum nothing is written or compacted, and the reads would wait for hung members.
     const isLeaderless = this.#monitor.availability() === 'noQuorum';
-    // Each read may fail independently, and the sizes are still shown.
-    await Promise.all([
-      this.#readVersionFacts().catch(() => {}),
-      isLeaderless ? null : this.#readCount().catch(() => {}),
-    ]);
     for (const { scrapes, status } of this.#monitor.observations().members) {
       const compactRevision = scrapes.at(-1)?.compactRevision ?? null;
       if (status !== null && compactRevision !== null) this.#probe.learned(compactRevision);
     }
-    if (isLeaderless) return;
-    // Another client may have compacted since the metrics were read.
-    await this.#readCompaction(revision ?? 0).catch(() => {});
+    // Each read may fail independently, and the sizes are still shown.
+    await Promise.allSettled([
+      this.#readVersionFacts(),
+      isLeaderless ? null : this.#readCount(),
+      // Another client may have compacted since the metrics were read.
+      isLeaderless ? null : this.#readCompaction(revision ?? 0),
+    ]);
   }
 
   async #readCompaction(revision: number): Promise<void> {

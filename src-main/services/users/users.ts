@@ -10,13 +10,15 @@ import {
 } from '#proto/etcd/auth.ts';
 import { Permission_Type } from '#proto/etcd/authpb.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { concurrencyFor } from '../shared/distance.ts';
+import { inParallel } from '../shared/parallel.ts';
 
 export const PERMISSION_TYPES: Readonly<Record<Right, Permission_Type>> = {
   read: Permission_Type.READ,
   write: Permission_Type.WRITE,
   both: Permission_Type.READWRITE,
 };
-/** Concurrent requests. Each user and role needs its own. */
+/** Concurrent requests to a nearby cluster. Each user and role needs its own. */
 const CONCURRENCY = 16;
 
 export type Role = UserTable['roles'][number];
@@ -29,22 +31,30 @@ export interface Login {
 
 /** Returns the users and roles that the user `me` has permission to see. */
 export async function userTable(etcd: EtcdConnection, me: string | null): Promise<UserTable> {
-  const enabled = await isEnabled(etcd);
-  const table = { enabled, me: enabled ? me : null };
+  const [enabled, visible] = await Promise.all([isEnabled(etcd), visibleEntries(etcd, me)]);
+  return { enabled, me: enabled ? me : null, ...visible };
+}
+
+async function visibleEntries(
+  etcd: EtcdConnection,
+  me: string | null,
+): Promise<Pick<UserTable, 'isPartial' | 'users' | 'roles'>> {
   try {
-    const { users } = await etcd.read(AuthService.userList, AuthUserListRequest.create());
-    const roles = await roleNames(etcd);
-    const found = await Promise.all([
-      inBatches(users, (name) => findUser(etcd, name)),
-      inBatches(roles, (name) => findRole(etcd, name)),
+    const [{ users }, roles] = await Promise.all([
+      etcd.read(AuthService.userList, AuthUserListRequest.create()),
+      roleNames(etcd),
     ]);
-    return { ...table, isPartial: false, users: found[0], roles: found[1] };
+    const found = await Promise.all([
+      findAll(etcd, users, findUser),
+      findAll(etcd, roles, findRole),
+    ]);
+    return { isPartial: false, users: found[0], roles: found[1] };
   } catch (error) {
     if (!isCode(error, 'PermissionDenied') || me === null) throw error;
     const own = await findUser(etcd, me);
     if (own === null) throw error;
-    const roles = await inBatches(own.roles, (name) => findRole(etcd, name));
-    return { ...table, isPartial: true, users: [own], roles };
+    const roles = await findAll(etcd, own.roles, findRole);
+    return { isPartial: true, users: [own], roles };
   }
 }
 
@@ -57,7 +67,7 @@ export async function currentUser(
   const user = await findUser(etcd, name);
   if (user === null) return null;
   const isRoot = user.roles.includes(ROOT);
-  const roles = isRoot ? [] : await inBatches(user.roles, (role) => findRole(etcd, role));
+  const roles = isRoot ? [] : await findAll(etcd, user.roles, findRole);
   return { ...user, isRoot, permissions: roles.flatMap((role) => role.permissions) };
 }
 
@@ -111,15 +121,20 @@ function nullIfMissing(error: unknown): null {
   throw error;
 }
 
-/** Reads the names in batches, and skips those that were deleted after they were listed. */
-async function inBatches<T>(
+/** Reads the names concurrently, and skips those that were deleted after they were listed. */
+async function findAll<T>(
+  etcd: EtcdConnection,
   names: readonly string[],
-  get: (name: string) => Promise<T | null>,
+  find: (etcd: EtcdConnection, name: string) => Promise<T | null>,
 ): Promise<T[]> {
   const found: (T | null)[] = [];
-  for (let at = 0; at < names.length; at += CONCURRENCY) {
-    found.push(...(await Promise.all(names.slice(at, at + CONCURRENCY).map(get))));
-  }
+  await inParallel(
+    [...names.entries()],
+    concurrencyFor(etcd, CONCURRENCY),
+    async ([index, name]) => {
+      found[index] = await find(etcd, name);
+    },
+  );
   return found.filter((one) => one !== null);
 }
 

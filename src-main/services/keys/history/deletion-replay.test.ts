@@ -25,19 +25,20 @@ async function opened(progress: 'early' | 'never') {
     await clock.advance(TICK_MS);
     await setImmediate();
   };
-  let stream = new EventEmitter();
-  const duplex = () => {
-    stream = Object.assign(new EventEmitter(), { write() {}, cancel() {} });
-    return stream;
-  };
+  const newStream = () => Object.assign(new EventEmitter(), { write() {}, cancel() {} });
+  const [probe, stream] = [newStream(), newStream()];
+  const unopened = [probe, stream];
+  const channel = { duplex: () => unopened.shift(), isTransferring: false };
   const header = { revision: NEWEST };
   const respond = (response: object) =>
     stream.emit('data', { events: [], header, watchId: 0, ...response });
-  const etcd = { range: async () => ({ header }), candidates: () => [{ duplex }] };
+  const etcd = { range: async () => ({ header }), candidates: () => [channel] };
   const found: unknown[] = [];
   const replayed = replayDeletions(etcd as never, { key }, (kv) => found.push(kv), {}, stalling);
   await pass(50);
-  respond({ created: progress === 'never' });
+  // The replay does not wait for the probe, which would cost two round trips.
+  expect(unopened).toEqual([]);
+  probe.emit('data', { created: progress === 'never' });
   await pass(progress === 'never' ? 3_001 : 50);
   respond({ created: true });
   if (progress === 'early') respond({ watchId: -1 });
@@ -47,7 +48,7 @@ async function opened(progress: 'early' | 'never') {
     respond({ canceled: true, watchId, compactRevision: -1 });
     await pass(50);
   };
-  return { pass, say: respond, turn, found, replayed };
+  return { channel, pass, say: respond, turn, found, replayed };
 }
 
 const DELETION = { events: [{ kv: { key } }] };
@@ -86,6 +87,16 @@ test('the replay is incomplete if an old etcd stays silent', async () => {
   const { pass, replayed } = await opened('early');
   for (let i = 0; i < 310; i++) await pass(50);
   expect(await replayed).toEqual({ compactedAt: 0, since: NEWEST + 1, isComplete: false });
+});
+
+test('the replay does not time out while a large message is arriving', async () => {
+  const { channel, pass, say, turn, found, replayed } = await opened('early');
+  channel.isTransferring = true;
+  await pass(60_000);
+  channel.isTransferring = false;
+  say(DELETION);
+  for (let id = 2; id < 9; id++) await turn(id);
+  expect([(await replayed).isComplete, found]).toEqual([true, [{ key }]]);
 });
 
 test('a newer etcd that had caught up before the progress request is polled again', async () => {

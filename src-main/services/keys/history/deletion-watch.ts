@@ -29,7 +29,7 @@ export interface Plan {
   range: { key: Buffer; rangeEnd?: Buffer };
   from: number;
   newest: number;
-  /** A time of `clock`. */
+  /** A time of `clock`. It is postponed while data is being transferred. */
   deadline: number;
   clock: Clock;
   /** May receive a deletion twice, if a member fails and the next one repeats the replay. */
@@ -99,18 +99,18 @@ async function listen<T>(
 
 /**
  * Returns whether the server responds to progress requests; etcd's grpc-proxy does not. The probe uses a watch with no
- * history to replay, because a replay of large values can delay the response.
+ * history to replay, and is sent before the replay, because large values can delay the response.
  */
 function supportsProgress(
   channel: EndpointChannel,
   { range, signal, clock }: Plan,
 ): Promise<boolean> {
-  const untilMs = clock.nowMs() + RESPONSE_TIMEOUT_MS;
+  let untilMs = clock.nowMs() + RESPONSE_TIMEOUT_MS;
   let isOpen = false;
   return listen<boolean>(
     channel,
     clock,
-    [createRequest({ ...WatchCreateRequest.create(), key: range.key, filters: NOTHING })],
+    [createRequest({ ...WatchCreateRequest.create(), key: range.key, filters: NOTHING }), PROGRESS],
     ({ created, canceled }) => {
       isOpen ||= created;
       // A rejected watch is rejected again by the replay, which reports the error.
@@ -118,6 +118,7 @@ function supportsProgress(
     },
     (send) => {
       if (signal?.aborted) throw new Error('cancelled');
+      if (channel.isTransferring) untilMs = clock.nowMs() + RESPONSE_TIMEOUT_MS;
       if (clock.nowMs() > untilMs) {
         if (isOpen) return false;
         throw openTimeout(channel);
@@ -161,7 +162,9 @@ const MIN_ROUNDS = 6;
 export class DeletionWatch {
   readonly #channel: EndpointChannel;
   readonly #plan: Plan;
+  /** True until the probe has shown otherwise. */
   #supportsProgress = true;
+  #probeError: unknown = null;
   #progressSeen = false;
   /** Null until the fence is open. */
   #respondsEarly: boolean | null = null;
@@ -175,6 +178,8 @@ export class DeletionWatch {
   /** When to stop waiting for a server that does not respond to progress requests. */
   #quietAtMs = Number.POSITIVE_INFINITY;
   #checkedAtMs = 0;
+  /** For how long large messages have been arriving. */
+  #transferMs = 0;
 
   constructor(channel: EndpointChannel, plan: Plan) {
     this.#channel = channel;
@@ -184,7 +189,15 @@ export class DeletionWatch {
 
   async run(): Promise<ReplayEnd> {
     this.#plan.onStart?.();
-    this.#supportsProgress = await supportsProgress(this.#channel, this.#plan);
+    const probe = new AbortController();
+    supportsProgress(this.#channel, { ...this.#plan, signal: probe.signal }).then(
+      (isSupported) => {
+        this.#supportsProgress = isSupported;
+      },
+      (error: unknown) => {
+        this.#probeError = error;
+      },
+    );
     this.#checkedAtMs = this.#plan.clock.nowMs();
     return listen(
       this.#channel,
@@ -192,10 +205,11 @@ export class DeletionWatch {
       this.#requests(),
       (response, send) => this.#onResponse(response, send),
       (send) => {
-        if (this.#respondsEarly === false) send(PROGRESS);
+        // Polling before the fence has opened saves a round trip. These requests follow the fence on the stream.
+        if (this.#respondsEarly !== true) send(PROGRESS);
         return this.#checkDeadlines();
       },
-    );
+    ).finally(() => probe.abort());
   }
 
   #requests(): WatchRequest[] {
@@ -286,11 +300,16 @@ export class DeletionWatch {
     const { signal, deadline } = this.#plan;
     const now = this.#plan.clock.nowMs();
     if (signal?.aborted) throw new Error('cancelled');
-    // Time during which this process was stalled does not count as server silence.
-    this.#quietAtMs += Math.max(0, now - this.#checkedAtMs - 2 * TICK_MS);
+    if (this.#probeError !== null && this.#ids.length === 0) throw this.#probeError;
+    // Time during which this process was stalled, or a message was arriving, does not count as server silence.
+    const elapsedMs = now - this.#checkedAtMs;
+    const { isTransferring } = this.#channel;
+    this.#quietAtMs += isTransferring ? elapsedMs : Math.max(0, elapsedMs - 2 * TICK_MS);
+    if (isTransferring) this.#transferMs += elapsedMs;
     this.#checkedAtMs = now;
-    if (!this.#supportsProgress && now > this.#quietAtMs) return { kind: 'quiet' };
-    return now > deadline ? { kind: 'late' } : null;
+    const isProxy = !this.#supportsProgress && !this.#progressSeen;
+    if (isProxy && now > this.#quietAtMs) return { kind: 'quiet' };
+    return now > deadline + this.#transferMs ? { kind: 'late' } : null;
   }
 
   #refusal(reason: string): RemoteError {

@@ -118,7 +118,11 @@ export class EtcdConnection extends FailOver {
     }
     const failOverMs = channels.length > 1 ? this.allowingForDistance(STREAM_FAIL_OVER_MS) : null;
     const timeoutMs = Math.min(deadline.totalMs, failOverMs ?? deadline.totalMs);
-    return streamRange(channel, { ...RangeRequest.create(), ...request }, { ...options, timeoutMs });
+    return streamRange(
+      channel,
+      { ...RangeRequest.create(), ...request },
+      { ...options, timeoutMs },
+    );
   }
 
   put(request: Partial<PutRequest>, options?: CallOptions): Promise<PutResponse> {

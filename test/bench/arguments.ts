@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { AbuseScale } from './abuse/run.ts';
 import type { IdleScale } from './idle.ts';
@@ -10,6 +11,10 @@ export interface BenchArguments {
   publish: boolean;
   /** Whether --quick or --seconds replaces the standard durations. */
   hasCustomDuration: boolean;
+  quick: boolean;
+  /** Also runs the combinations that are not published. */
+  all: boolean;
+  remote: boolean;
   start: boolean;
   growth: boolean;
   abuse: boolean;
@@ -31,7 +36,7 @@ export interface BenchArguments {
   json: string | undefined;
   /** The value of --keys. */
   keys: number | undefined;
-  /** Another build of the node, measured as "before". */
+  /** Another built checkout, measured as "before". */
   before: string | undefined;
   /** The URL of a PostgreSQL server for database-backed nodes. If empty, the benchmark starts its own. */
   database: string | undefined;
@@ -58,6 +63,10 @@ export const HELP = `npm run bench -- [options]
   --seconds S       measured duration of each run
   --keys N          number of keys for the restart, app (--growth --only app), database, server cost or live rows benchmark
   --json FILE       write the results and a description of the machine to FILE
+  --remote          time commands against etcdctl behind a slow link, and count the round trips of the views.
+                    --only takes a job, "view", or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
+                    --quick runs the small jobs once at 100 ms
+  --all             with --remote, run every job on all twelve links; with --idle, open more views
   --growth          plot speed against the number of keys, revisions and clients, in test-output/
   --abuse           measure a well-behaved client while another attacks the node; --only selects attacks
   --idle            measure the cost of an idle cluster, the time to replace a lost leader, and the app's cost
@@ -68,7 +77,7 @@ export const HELP = `npm run bench -- [options]
   --server-cost     measure the CPU time and memory that each scan and each open view costs etcd
   --live-rows       measure the UI's tasks while the key list follows 5,000 writes a second
   --recording       compare the node with one that records its requests, instead of with etcd
-  --before FILE     compare with another build of the node, given its main.js
+  --before DIR      compare with another built checkout: its node, or with --remote its commands and views
   --database [URL]  compare the node on PostgreSQL with kine and with a node on its own storage; creates its own
                     databases, and starts a server if URL is omitted. With --keys N, compares N keys with 10,000
   --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH
@@ -95,8 +104,13 @@ const QUICK: Scale = {
   memoryPuts: 10_000,
 };
 
-const WINDOW: WindowScale = { rounds: 3, restMs: 10_000, durationMs: 20_000 };
+/** The duration is a multiple of the app's polling intervals. */
+const WINDOW: WindowScale = { rounds: 1, restMs: 10_000, durationMs: 30_000 };
 const QUICK_WINDOW: WindowScale = { rounds: 1, restMs: 5_000, durationMs: 10_000 };
+
+/** The link dominates these times, so they vary less than a node's. */
+const REMOTE: Scale = { ...FULL, rounds: 3 };
+const QUICK_REMOTE: Scale = { ...QUICK, rounds: 1 };
 
 const FULL_GROWTH = {
   rounds: 3,
@@ -106,7 +120,7 @@ const FULL_GROWTH = {
 };
 const ABUSE: AbuseScale = { warmupMs: 1_000, durationMs: 3_000 };
 const QUICK_ABUSE: AbuseScale = { warmupMs: 300, durationMs: 1_000 };
-const IDLE: IdleScale = { restMs: 20_000, durationMs: 60_000, tries: 20 };
+const IDLE: IdleScale = { restMs: 20_000, durationMs: 30_000, tries: 20 };
 const QUICK_IDLE: IdleScale = { restMs: 5_000, durationMs: 10_000, tries: 3 };
 const QUICK_GROWTH = {
   rounds: 1,
@@ -127,6 +141,8 @@ export function parseArguments(args: string[]): BenchArguments {
       publish: { type: 'boolean', default: false },
       start: { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
+      all: { type: 'boolean', default: false },
+      remote: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
       abuse: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
@@ -149,7 +165,8 @@ export function parseArguments(args: string[]): BenchArguments {
       users: { type: 'boolean', default: false },
     },
   });
-  const base = values.quick ? QUICK : FULL;
+  const [full, quick] = values.remote ? [REMOTE, QUICK_REMOTE] : [FULL, QUICK];
+  const base = values.quick ? quick : full;
   const growth = values.quick ? QUICK_GROWTH : FULL_GROWTH;
   const abuse = values.quick ? QUICK_ABUSE : ABUSE;
   const idle = values.quick ? QUICK_IDLE : IDLE;
@@ -162,6 +179,9 @@ export function parseArguments(args: string[]): BenchArguments {
     help: values.help,
     publish: values.publish,
     hasCustomDuration: values.quick || seconds !== undefined,
+    quick: values.quick,
+    all: values.all,
+    remote: values.remote,
     start: values.start,
     growth: values.growth,
     abuse: values.abuse,
@@ -198,7 +218,7 @@ export function parseArguments(args: string[]): BenchArguments {
     keys,
     only: values.only,
     json: values.json,
-    before: values.before,
+    before: values.before && resolve(values.before),
     database: values.database,
     etcd: values.etcd,
     node: positive('node', values.node) ?? APP_NODE,

@@ -9,8 +9,15 @@ import { StatusRequest, StatusResponse } from '#proto/etcd/rpc.ts';
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
 import { type Address, callOnce } from './client/call.ts';
 import { framed, Path } from './client/messages.ts';
-import type { DelayedNetwork } from './delayed-network.ts';
-import { cpuSeconds, privateMib, proportionalMib, residentMib, wakeUps } from './processes.ts';
+import {
+  cpuSeconds,
+  privateMib,
+  proportionalMib,
+  residentMib,
+  threadCpuSeconds,
+  wakeUps,
+} from './processes.ts';
+import type { Relays } from './relays.ts';
 
 /** A server to measure: its name in the tables and how to start a member. */
 export interface Engine {
@@ -34,15 +41,17 @@ export interface Engine {
   isRecording?: boolean;
 }
 
-const OURS = resolve(import.meta.dirname, '../main/node/main.js');
+/** Relative to the built benchmark in dist/bench. */
+const OUR_CHECKOUT = resolve(import.meta.dirname, '../..');
 const POLL_MS = 5;
 const START_TIMEOUT_MS = 120_000;
 const HOST = '127.0.0.1';
 /** Large enough that no workload reaches it, because both servers would then reject writes. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
 
-/** Returns the built node, configured as the app runs it. */
-export function ourEngine(name = 'raftdeck', main: string = OURS): Engine {
+/** Returns the node of a built checkout, configured as the app runs it. */
+export function ourEngine(name = 'raftdeck', checkout: string = OUR_CHECKOUT): Engine {
+  const main = join(checkout, 'dist/main/node/main.js');
   const env = nodeRuntimeEnvironment(process.env);
   return { name, command: process.execPath, args: [...NODE_EXEC_ARGV, main], env };
 }
@@ -64,8 +73,8 @@ export class Cluster {
   readonly #dir: string;
   readonly #basePort: number;
   readonly #processes: (ChildProcess | undefined)[];
-  /** The advertised peer ports, if they are those of relays. */
-  readonly #relayPorts: number[] = [];
+  /** The port of the relay that a member advertises instead of one of its own ports. */
+  readonly #relayPorts = new Map<number, number>();
 
   private constructor(engine: Engine, nodes: number, basePort: number) {
     this.engine = engine;
@@ -81,13 +90,17 @@ export class Cluster {
     process.on('exit', this.#abandon);
   }
 
-  /** Starts the members and resolves once a leader is serving. With `network`, they reach each other through it. */
-  static async start(engine: Engine, nodes: number, network?: DelayedNetwork): Promise<Cluster> {
+  /** Starts the members and resolves once a leader is serving. They advertise the given relays to clients or peers. */
+  static async start(
+    engine: Engine,
+    nodes: number,
+    { clients, peers }: { clients?: Relays; peers?: Relays } = {},
+  ): Promise<Cluster> {
     const cluster = new Cluster(engine, nodes, await freeBasePort(2 * nodes));
     try {
-      if (network !== undefined) {
-        for (const { port } of cluster.addresses)
-          cluster.#relayPorts.push(await network.relay(port + 1));
+      for (const { port } of cluster.addresses) {
+        if (clients !== undefined) cluster.#relayPorts.set(port, await clients.open(port));
+        if (peers !== undefined) cluster.#relayPorts.set(port + 1, await peers.open(port + 1));
       }
       cluster.launch();
       await cluster.leader();
@@ -98,13 +111,16 @@ export class Cluster {
     }
   }
 
+  /** The addresses that the members advertise to clients. */
+  get clientUrls(): string[] {
+    return this.addresses.map(({ port }) => this.#advertisedUrl(port));
+  }
+
   /** Starts every member that is not running. Stopped members keep their data. */
   launch(): void {
     const { secure = false } = this.engine;
-    const origin = `${secure ? 'https' : 'http'}://${HOST}`;
-    const urlOf = (i: number) => `${origin}:${this.#basePort + i}`;
-    const peerUrlOf = (i: number) =>
-      `${origin}:${this.#relayPorts[i] ?? this.#basePort + 2 * i + 1}`;
+    const urlOf = (i: number) => this.#url(this.#basePort + i);
+    const peerUrlOf = (i: number) => this.#advertisedUrl(this.#basePort + 2 * i + 1);
     const members = this.addresses.map((_, i) => `n${i}=${peerUrlOf(i)}`).join();
     for (const [i, running] of this.#processes.entries()) {
       if (running !== undefined) continue;
@@ -112,7 +128,8 @@ export class Cluster {
       const flags = this.engine.flags?.(`${HOST}:${this.#basePort + 2 * i}`) ?? [
         ...['--name', `n${i}`, '--data-dir', join(this.#dir, `n${i}`)],
         ...['--initial-cluster', members, '--quota-backend-bytes', String(QUOTA_BYTES)],
-        ...['--listen-client-urls', urlOf(2 * i), '--advertise-client-urls', urlOf(2 * i)],
+        ...['--listen-client-urls', urlOf(2 * i)],
+        ...['--advertise-client-urls', this.#advertisedUrl(this.#basePort + 2 * i)],
         ...['--listen-peer-urls', urlOf(2 * i + 1)],
         ...['--initial-advertise-peer-urls', peerUrlOf(i)],
         ...(secure ? ['--auto-tls', '--peer-auto-tls'] : []),
@@ -145,6 +162,11 @@ export class Cluster {
   /** Returns the total CPU seconds of all members, including what other processes spent on their behalf. */
   cpuSeconds(): number {
     return this.#sum(cpuSeconds) + (this.engine.cpuElsewhere?.() ?? 0);
+  }
+
+  /** Like `cpuSeconds`, but precise enough for short jobs. Only for etcd, whose threads do not exit. */
+  threadCpuSeconds(): number {
+    return this.#sum(threadCpuSeconds);
   }
 
   /** Returns the largest resident memory of any member, in MiB. */
@@ -202,6 +224,14 @@ export class Cluster {
     for (const child of this.#processes) child?.kill('SIGKILL');
     rmSync(this.#dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
   };
+
+  #url(port: number): string {
+    return `${this.engine.secure ? 'https' : 'http'}://${HOST}:${port}`;
+  }
+
+  #advertisedUrl(port: number): string {
+    return this.#url(this.#relayPorts.get(port) ?? port);
+  }
 
   #pids(): number[] {
     return this.#processes.flatMap((child) => (child?.pid === undefined ? [] : [child.pid]));

@@ -9,16 +9,6 @@ import { TestPostgres } from '../support/postgres.ts';
 import { FOLDER_KEYS } from './client/messages.ts';
 import { type Engine, ourEngine } from './cluster.ts';
 import { familyCpuSeconds } from './processes.ts';
-import {
-  citusTable,
-  databaseSizeTable,
-  databaseTables,
-  FEW_KEYS,
-  MANY_KEYS,
-  ON_CITUS,
-  ON_POSTGRES,
-} from './report/node-tables.ts';
-import type { PageTable } from './report/publish.ts';
 import { markdownTable } from './report/table.ts';
 import { type Plan, runGroup } from './run.ts';
 import { ON_A_DATABASE, WITH_MANY_KEYS } from './workloads.ts';
@@ -34,39 +24,34 @@ export interface DatabaseTarget {
   url: string;
   /** Compares a store with this many keys against a small store, and skips kine. */
   keys: number | undefined;
-  /** Another build of the node, on the same database server. */
+  /** Another built checkout, whose node runs on the same database server. */
   before: string | undefined;
 }
 
-/** Runs the database workloads and prints the results. Returns the tables to publish. */
+/** Runs the database workloads and prints the results. */
 export async function runDatabase(
   plan: Omit<Plan, 'engines' | 'users'>,
   { url: given, keys, before }: DatabaseTarget,
-): Promise<PageTable[]> {
+): Promise<void> {
   const url = given || (ENGINE_URL ?? '');
   const postgres = url === '' ? await startPostgres() : undefined;
   const databases = new Databases(postgres?.url('postgres') ?? url, postgres?.pid);
-  if (postgres === undefined)
-    plan.say('processor times are those of the nodes, without the database');
+  if (postgres === undefined) plan.say('CPU times are those of the nodes, without the database');
   try {
     const group = keys === undefined ? ON_A_DATABASE : WITH_MANY_KEYS;
     const engines =
       keys === undefined
         ? [
             ...(await databases.sharded()),
-            await databases.ours(ON_POSTGRES),
+            await databases.ours('on PostgreSQL'),
             ...(await databases.kine()),
             ourEngine(),
             ...(before === undefined ? [] : [await databases.ours('before', undefined, before)]),
           ]
-        : [await databases.ours(MANY_KEYS, keys), await databases.ours(FEW_KEYS)];
+        : [await databases.ours('many keys', keys), await databases.ours('few keys')];
     await runGroup({ ...plan, engines, users: false }, group);
     const names = engines.map(({ name }) => name);
     plan.say(`\n${markdownTable(plan.results, names)}`);
-    // The other tables include the database's CPU time, which is unknown for an external server.
-    if (postgres === undefined) return [citusTable(plan.results)];
-    if (keys === undefined) return databaseTables(plan.results);
-    return [databaseSizeTable(plan.results, keys, plan.scale.keys)];
   } finally {
     if (postgres === undefined) await databases.drop();
     else await postgres.dispose();
@@ -94,8 +79,8 @@ class Databases {
     this.#pid = pid;
   }
 
-  async ours(name: string, keys?: number, main?: string): Promise<Engine> {
-    return this.#nodeOn(await this.#create(), name, keys, main);
+  async ours(name: string, keys?: number, checkout?: string): Promise<Engine> {
+    return this.#nodeOn(await this.#create(), name, keys, checkout);
   }
 
   /** Returns an empty list unless the server is a Citus coordinator. The other databases stay on that one server. */
@@ -105,11 +90,11 @@ class Databases {
     });
     if (citus.length === 0) return [];
     this.#sharded = createDatabaseOn(this.#url);
-    return [this.#nodeOn(this.#sharded.url, ON_CITUS)];
+    return [this.#nodeOn(this.#sharded.url, 'on Citus')];
   }
 
-  #nodeOn(url: string, name: string, keys?: number, main?: string): Engine {
-    const engine = ourEngine(name, main);
+  #nodeOn(url: string, name: string, keys?: number, checkout?: string): Engine {
+    const engine = ourEngine(name, checkout);
     return {
       ...engine,
       ...this.#shared(url, FILL_OURS),

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
@@ -29,6 +29,11 @@ async function main(args: string[]): Promise<void> {
     return;
   }
   if (wanted.recording && users) throw new Error('--recording cannot be combined with --users');
+  if (before !== undefined && !existsSync(join(before, 'dist/main'))) {
+    throw new Error(
+      `--before needs the folder of a built checkout, but ${before} has no dist/main`,
+    );
+  }
   if (wanted.publish) checkOptions(wanted);
   if (!process.versions.node.startsWith(`${wanted.node}.`)) {
     const folder = await installFromConda(`node-${wanted.node}`, `nodejs=${wanted.node}`).catch(
@@ -57,7 +62,7 @@ async function main(args: string[]): Promise<void> {
   const say = (line: string) => console.log(line);
   const results = new Results();
   const plan = { engines, scale, results, users, wants, say };
-  const { tables, details } = await runMode(wanted, plan, go.client);
+  const { tables = [], details } = await runMode(wanted, plan, go.client);
   for (const { head, rows } of tables.filter(isComplete)) say(`\n${markdown(head, rows)}`);
   save(json, { machine, scale, samples: results.toJson(), ...details });
 

@@ -1,21 +1,22 @@
 /** Runs the benchmark that the options select, and prints its detailed results. */
+import { join } from 'node:path';
+import { errorMessage } from '#base/errors.ts';
 import { runAbuse } from './abuse/run.ts';
 import type { BenchArguments } from './arguments.ts';
 import { measureCeilings } from './ceiling.ts';
-import { ourEngine } from './cluster.ts';
+import { type Engine, ourEngine } from './cluster.ts';
 import { runDatabase } from './database.ts';
 import { developmentTable, runDevelopment } from './development.ts';
 import { runGrowth } from './growth.ts';
 import { runIdle } from './idle.ts';
 import { LoadGenerator } from './load-generator.ts';
-import { networkTables, runNetwork } from './network.ts';
+import { runNetwork } from './network.ts';
 import { abuseTable } from './report/abuse-table.ts';
-import { appGrowthTable, liveRowsTable, startTable, windowCpuTable } from './report/app-tables.ts';
-import { idleTable, recordingTable, sustainedTables } from './report/node-tables.ts';
+import { idleTable, sustainedTable, windowCpuTable } from './report/node-tables.ts';
 import type { PageTable } from './report/publish.ts';
 import { compact, markdownTable } from './report/table.ts';
 import { type Plan, runPlan } from './run.ts';
-import { runStart } from './start.ts';
+import { runStart, startTable } from './start.ts';
 
 /** The directory for plots, relative to the project root. */
 const OUTPUT_DIR = 'test-output';
@@ -24,7 +25,8 @@ const LIVE_ROWS_KEYS = 1_000_000;
 type BasePlan = Omit<Plan, 'generator'>;
 
 export interface Outcome {
-  tables: PageTable[];
+  /** The tables that can be published. The other benchmarks only print. */
+  tables?: PageTable[];
   /** The fields that --json writes besides the machine and the samples. */
   details?: object;
 }
@@ -35,22 +37,30 @@ export async function runMode(
   goClient: string | undefined,
 ): Promise<Outcome> {
   const etcd = plan.engines.find(({ name }) => name === 'etcd');
+  if (wanted.remote) {
+    if (etcd === undefined) throw new Error('--remote needs etcd');
+    if (wanted.tls || wanted.users)
+      throw new Error('--remote cannot be combined with --tls or --users');
+    return runRemote(wanted, plan, etcd);
+  }
   if (wanted.serverCost) {
     if (etcd === undefined) throw new Error('--server-cost needs etcd');
     const { runServerCost } = await import('./server-cost/run.ts');
     const openMs = wanted.windowScale.durationMs;
-    return { tables: await runServerCost({ ...plan, etcd, keys: wanted.keys, openMs }) };
+    await runServerCost({ ...plan, etcd, keys: wanted.keys, openMs });
+    return {};
   }
   if (wanted.liveRows) {
     if (etcd === undefined) throw new Error('--live-rows needs etcd');
     const { runLiveRows } = await import('./ui/live-rows.ts');
-    const keys = wanted.keys ?? LIVE_ROWS_KEYS;
-    return { tables: [liveRowsTable(await runLiveRows(etcd, keys), keys)] };
+    plan.say(`\n${await runLiveRows(etcd, wanted.keys ?? LIVE_ROWS_KEYS)}`);
+    return {};
   }
   if (wanted.start) {
     if (etcd === undefined) throw new Error('--start needs etcd');
     const times = await runStart(etcd, plan.scale.rounds);
-    return { tables: [startTable(times)], details: { times: Object.fromEntries(times) } };
+    plan.say(`\n${startTable(times)}`);
+    return { details: { times: Object.fromEntries(times) } };
   }
   if (wanted.network) {
     if (goClient === undefined) throw new Error('--network needs Go on PATH');
@@ -58,7 +68,7 @@ export async function runMode(
       throw new Error('--network cannot be combined with --tls or --users');
     await runNetwork(plan, goClient);
     printResults(plan);
-    return { tables: networkTables(plan.results) };
+    return {};
   }
   if (wanted.idle) return runWithoutLoad(wanted, plan);
   const generator = new LoadGenerator();
@@ -69,15 +79,43 @@ export async function runMode(
   }
 }
 
+async function runRemote(wanted: BenchArguments, plan: BasePlan, etcd: Engine): Promise<Outcome> {
+  // Imported lazily, because these modules generate their data and look for programs on import.
+  const { RAFTDECK } = await import('../support/tools.ts');
+  const { select } = await import('./remote/selection.ts');
+  const { runJobs } = await import('./remote/run.ts');
+  const { remoteDetails, remoteTables } = await import('./report/remote-tables.ts');
+  const selection = select(wanted);
+  const builds = new Map([['raftdeck', RAFTDECK]]);
+  if (wanted.before !== undefined) builds.set('before', join(wanted.before, 'bin/raftdeck'));
+  const fail = (line: string) => {
+    console.error(line);
+    process.exitCode = 1;
+  };
+  const remote = { ...plan, etcd, builds, rounds: plan.scale.rounds, fail };
+  await runJobs(remote, selection.runs);
+  if (selection.actions.length > 0) {
+    const { runActions } = await import('./ui/round-trips.ts');
+    // The jobs' results are still reported if the browser cannot run.
+    await runActions(remote, selection.actions).catch((error: unknown) =>
+      fail(`the views failed: ${errorMessage(error)}`),
+    );
+  }
+  for (const table of remoteDetails(plan.results, selection, [...builds.keys()])) {
+    plan.say(`\n${table}`);
+  }
+  return { tables: remoteTables(plan.results) };
+}
+
 async function runWithoutLoad(wanted: BenchArguments, plan: BasePlan): Promise<Outcome> {
   await runIdle({ ...plan, scale: wanted.idleScale });
   printResults(plan);
   // Imported lazily, because most benchmarks need no browser.
-  const { runWindow, WINDOWS, windowTable } = await import('./ui/window.ts');
-  const windows = await runWindow({ ...plan, scale: wanted.windowScale });
+  const { runWindow, windowTable } = await import('./ui/window.ts');
+  const windows = await runWindow({ ...plan, scale: wanted.windowScale, all: wanted.all });
   if (windows.size > 0) plan.say(`\n${windowTable(windows)}`);
   return {
-    tables: [idleTable(plan.results), windowCpuTable(WINDOWS, windows)],
+    tables: [idleTable(plan.results), windowCpuTable(windows)],
     details: { scale: wanted.idleScale, windows: Object.fromEntries(windows) },
   };
 }
@@ -91,14 +129,14 @@ async function runWithLoad(
     const scale = wanted.abuseScale;
     const attacks = await runAbuse({ ...plan, engine: ourEngine(), scale });
     plan.say(`\n${abuseTable(attacks)}`);
-    return { tables: [], details: { scale, attacks } };
+    return { details: { scale, attacks } };
   }
   if (wanted.connections) {
     // Imported lazily, because its server helpers complain on import if a server is not installed.
     const { runConnections } = await import('./connections.ts');
     await runConnections({ ...plan, rounds: plan.scale.rounds });
     printResults(plan);
-    return { tables: [] };
+    return {};
   }
   const ceilings = await measureCeilings(plan.generator, plan.scale);
   for (const { clients, perSecond } of ceilings) {
@@ -106,13 +144,13 @@ async function runWithLoad(
   }
   if (wanted.database !== undefined) {
     const target = { url: wanted.database, keys: wanted.keys, before: wanted.before };
-    return { tables: await runDatabase(plan, target), details: { ceilings } };
+    await runDatabase(plan, target);
+    return { details: { ceilings } };
   }
   if (wanted.growth) {
     const scale = wanted.growthScale;
     const points = await runGrowth({ ...plan, scale }, OUTPUT_DIR);
-    const table = appGrowthTable(points, Math.max(...scale.appKeys));
-    return { tables: [table], details: { scale, ceilings, points } };
+    return { details: { scale, ceilings, points } };
   }
   if (goClient === undefined) console.warn('Go is not on PATH: skipping the Go client');
   else if (!wanted.tls && !wanted.users && !wanted.recording) await runDevelopment(plan, goClient);
@@ -120,7 +158,7 @@ async function runWithLoad(
   printResults(plan);
   const { results } = plan;
   return {
-    tables: [developmentTable(results), ...sustainedTables(results), recordingTable(results)],
+    tables: [developmentTable(results), sustainedTable(results)],
     details: { ceilings },
   };
 }

@@ -2,12 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from './client/call.ts';
 import { Cluster } from './cluster.ts';
-import { DelayedNetwork } from './delayed-network.ts';
 import { applyDevelopmentLoad } from './development.ts';
 import { runGoLoad } from './go-client.ts';
-import { Cells } from './report/cells.ts';
-import type { PageTable } from './report/publish.ts';
-import type { Results } from './report/table.ts';
+import { Relays } from './relays.ts';
 import { inTurn, type Plan, record } from './run.ts';
 import type { Measurement } from './workloads.ts';
 
@@ -31,11 +28,6 @@ const MEMORY_KINDS = ['private', 'resident'] as const;
 
 const FIRST_LIST = rowOf('list-first', 'a first, uncached list of 10,000 keys', 0);
 const ROWS: readonly Row[] = [FIRST_LIST, ...ROUND_TRIPS_MS.flatMap(delayedRows)];
-const MEMORY_ROWS = MEMORY_KINDS.flatMap((kind) => [
-  memoryRow(kind, AFTER_WARM_UP),
-  memoryRow(kind, AT_THE_END),
-]);
-export const NETWORK_ROWS: readonly Measurement[] = [...ROWS, ...MEMORY_ROWS];
 
 function delayedRows(ms: number): Row[] {
   return [
@@ -66,21 +58,21 @@ function rowOf(operation: string, title: string, roundTripMs: number, onFollower
 
 /** Runs the selected rows. The clusters run side by side, but only one is under load at a time. */
 export async function runNetwork(plan: NetworkPlan, client: string): Promise<void> {
-  const network = new DelayedNetwork();
+  const relays = new Relays();
   const clusters: Cluster[] = [];
   try {
     for (const engine of plan.engines) {
-      const cluster = await Cluster.start(engine, NODES, network);
+      const cluster = await Cluster.start(engine, NODES, { peers: relays });
       clusters.push(cluster);
       await applyDevelopmentLoad(client, cluster);
       if (plan.wants('memory')) recordMemory(plan, cluster, AFTER_WARM_UP);
     }
     for (const row of ROWS.filter(({ id }) => plan.wants(id))) {
-      network.roundTripMs = row.roundTripMs;
+      relays.setSpeed({ roundTripMs: row.roundTripMs });
       for (let round = 0; round < plan.scale.rounds; round++) {
         for (const cluster of inTurn(clusters, round)) {
           const load = { ...LOAD, operation: row.operation };
-          const address = await addressFor(row, cluster, network);
+          const address = await addressFor(row, cluster, relays);
           const { value } = await runGoLoad(client, cluster, load, [address]);
           record(plan, row, cluster.engine, round, { value });
         }
@@ -91,15 +83,15 @@ export async function runNetwork(plan: NetworkPlan, client: string): Promise<voi
     for (const cluster of clusters) recordMemory(plan, cluster, AT_THE_END);
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.destroy()));
-    network.close();
+    relays.close();
   }
 }
 
-async function addressFor(row: Row, cluster: Cluster, network: DelayedNetwork): Promise<Address> {
+async function addressFor(row: Row, cluster: Cluster, relays: Relays): Promise<Address> {
   const leader = await cluster.leader();
   const follower = cluster.addresses.find((address) => address !== leader) as Address;
   const member = row.onFollower ? follower : leader;
-  return row.roundTripMs === 0 ? member : { ...member, port: await network.relay(member.port) };
+  return row.roundTripMs === 0 ? member : { ...member, port: await relays.open(member.port) };
 }
 
 function recordMemory(plan: NetworkPlan, cluster: Cluster, when: string): void {
@@ -107,23 +99,4 @@ function recordMemory(plan: NetworkPlan, cluster: Cluster, when: string): void {
   for (const kind of MEMORY_KINDS) {
     record(plan, memoryRow(kind, when), cluster.engine, 0, { value: sizes[kind] });
   }
-}
-
-export function networkTables(results: Results): PageTable[] {
-  const cellOf = ({ id }: Measurement) => new Cells(results, id).comparison();
-  return [
-    {
-      name: 'network',
-      head: ['workload', ...ROUND_TRIPS_MS.map((ms) => `${ms} ms`)],
-      rows: delayedRows(0).map(({ title, operation }) => [
-        title,
-        ...ROWS.filter((row) => row.operation === operation).map(cellOf),
-      ]),
-    },
-    {
-      name: 'no-delay',
-      head: ['without delay', '3 nodes'],
-      rows: [FIRST_LIST, ...MEMORY_ROWS].map((row) => [row.title, cellOf(row)]),
-    },
-  ];
 }

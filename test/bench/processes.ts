@@ -14,6 +14,14 @@ export function cpuSeconds(pid: number): number {
   return secondsOf(pid, [USER_TICKS, SYSTEM_TICKS]);
 }
 
+/** Returns the CPU seconds used by the living threads of a process. Unlike `cpuSeconds`, it is not rounded to ticks. */
+export function threadCpuSeconds(pid: number): number {
+  const nanoseconds = threadsOf(pid).map((thread) =>
+    Number(read(`/proc/${pid}/task/${thread}/schedstat`).split(' ')[0]),
+  );
+  return nanoseconds.reduce((sum, one) => sum + one, 0) / 1e9;
+}
+
 /** Returns the CPU seconds used by a process and its children, including those that have exited. */
 export function familyCpuSeconds(pid: number): number {
   const all = [USER_TICKS, SYSTEM_TICKS, ENDED_USER_TICKS, ENDED_SYSTEM_TICKS];

@@ -8,6 +8,8 @@ import { createInterface } from 'node:readline';
 import type * as Testing from '#hosts/testing/index.ts';
 import { authority } from './client/call.ts';
 import { Cluster, type Engine } from './cluster.ts';
+import { median } from './measure/statistics.ts';
+import { markdown } from './report/table.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const SEED_KEYS = 10_000;
@@ -37,6 +39,15 @@ export async function runStart(etcd: Engine, rounds: number): Promise<Map<string
   }
   const changed = `${CHANGED_KEYS} of ${SEED_KEYS.toLocaleString('en-US')} keys changed`;
   return times.set(`\`reset()\`, ${changed}`, await measureResets(rounds));
+}
+
+export function startTable(times: ReadonlyMap<string, number[]>): string {
+  const rows = [...times].map(([name, all]) => [
+    name,
+    `${median(all).toFixed(0)} ms`,
+    `${Math.min(...all).toFixed(0)}–${Math.max(...all).toFixed(0)} ms`,
+  ]);
+  return markdown(['launch', 'median', 'range'], rows);
 }
 
 async function measureLaunch(launch: () => Promise<Launched>): Promise<number> {

@@ -13,7 +13,14 @@ export function spread(values: readonly number[]): number {
   return width === 0 ? 0 : width / 2 / middle;
 }
 
-/** Returns the median of a[i] / b[i]. Pairing cancels out noise that varies between rounds. */
+export function ratioOfMedians(a: readonly number[], b: readonly number[]): number {
+  return median(a) / median(b);
+}
+
+/**
+ * Returns the median of a[i] / b[i]. Pairing cancels out noise that varies between rounds, but the result can differ
+ * from the ratio of the two medians, so it must not be shown next to both.
+ */
 export function pairedRatio(a: readonly number[], b: readonly number[]): number {
   const pairs = Math.min(a.length, b.length);
   return median(Array.from({ length: pairs }, (_, i) => (a[i] as number) / (b[i] as number)));

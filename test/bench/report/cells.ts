@@ -1,7 +1,7 @@
 /** Formats the cells of the published tables. A cell is undefined if any of its samples are missing. */
-import { median, pairedRatio, spread } from '../measure/statistics.ts';
+import { median, pairedRatio, ratioOfMedians, spread } from '../measure/statistics.ts';
 import type { Cell } from './publish.ts';
-import { type Results, withUnit } from './table.ts';
+import { cpuTimesOf, type Results, withUnit } from './table.ts';
 
 /** The samples of one workload. */
 export class Cells {
@@ -28,35 +28,40 @@ export class Cells {
   }
 
   medianAndSpread(engine: string): Cell {
-    return this.format(
-      engine,
-      (values) => `${this.median(engine)} ±${Math.round(spread(values) * 100)}%`,
+    return this.format(engine, (values) =>
+      values.length === 1
+        ? this.median(engine)
+        : `${this.median(engine)} ±${Math.round(spread(values) * 100)}%`,
     );
   }
 
-  ratio(engine = 'raftdeck', other = 'etcd', decimals = 2): Cell {
-    return this.format(engine, (ours) =>
-      this.format(other, (theirs) => {
-        const ratio = pairedRatio(ours, theirs);
-        return Number.isFinite(ratio) ? `${ratio.toFixed(ratio < 10 ? decimals : 1)}x` : undefined;
-      }),
-    );
+  /** For a row that also shows both medians, which this ratio always agrees with. */
+  ratioOfMedians(engine: string, other: string): Cell {
+    return this.#ratio(engine, other, ratioOfMedians);
+  }
+
+  /** Returns the median of each round's ratio to etcd. It is only for rows that do not show etcd's result. */
+  pairedRatio(): Cell {
+    return this.#ratio('raftdeck', 'etcd', pairedRatio);
   }
 
   /** Returns the ratio to etcd, followed by our own result. */
   comparison(): Cell {
-    const ratio = this.ratio();
+    const ratio = this.pairedRatio();
     return ratio && `${ratio} (${this.median()})`;
   }
 
-  /** Returns each engine's CPU time per request. */
-  cpu(...engines: string[]): Cell {
-    const times = engines.map((engine) =>
-      median(this.#results.of(this.#id, engine).map((one) => one.cpuUsPerOperation ?? Number.NaN)),
+  cpuRatio(engine: string, other: string): Cell {
+    const timesOf = (name: string) => cpuTimesOf(this.#results.of(this.#id, name));
+    return this.#ratio(engine, other, () => ratioOfMedians(timesOf(engine), timesOf(other)));
+  }
+
+  #ratio(engine: string, other: string, divide: (a: number[], b: number[]) => number): Cell {
+    return this.format(engine, (ours) =>
+      this.format(other, (theirs) => {
+        const ratio = divide(ours, theirs);
+        return Number.isFinite(ratio) ? `${ratio.toFixed(ratio < 10 ? 2 : 1)}x` : undefined;
+      }),
     );
-    if (!times.every(Number.isFinite)) return undefined;
-    return times
-      .map((us) => (us < 1000 ? `${us.toFixed(0)} µs` : `${(us / 1000).toFixed(1)} ms`))
-      .join(', ');
   }
 }

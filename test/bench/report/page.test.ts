@@ -3,139 +3,114 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { developmentRows, developmentTable } from '../development.ts';
 import { IDLE_ROWS } from '../idle.ts';
-import { NETWORK_ROWS, networkTables } from '../network.ts';
-import {
-  BIRTH,
-  GROUPS,
-  ON_A_DATABASE,
-  RESTART,
-  RESTART_MEMORY,
-  WITH_MANY_KEYS,
-} from '../workloads.ts';
-import {
-  appGrowthTable,
-  liveRowsTable,
-  type StoreCosts,
-  serverCostTables,
-  startTable,
-  windowCpuTable,
-} from './app-tables.ts';
+import { select } from '../remote/selection.ts';
+import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
-import {
-  citusTable,
-  databaseSizeTable,
-  databaseTables,
-  FEW_KEYS,
-  idleTable,
-  MANY_KEYS,
-  ON_CITUS,
-  ON_POSTGRES,
-  recordingTable,
-  sustainedTables,
-} from './node-tables.ts';
+import { idleTable, PUBLISHED_WINDOWS, sustainedTable, windowCpuTable } from './node-tables.ts';
 import { type Cell, isComplete, PAGE, type PageTable } from './publish.ts';
-import { Results } from './table.ts';
+import {
+  ACTION_DELAYS_MS,
+  actionMeasurement,
+  ETCDCTL,
+  jobMeasurement,
+  remoteTables,
+} from './remote-tables.ts';
+import { markdownTable, Results } from './table.ts';
 
-const ENGINES = [
-  'raftdeck',
-  'etcd',
-  'recording',
-  'kine',
-  ON_POSTGRES,
-  ON_CITUS,
-  MANY_KEYS,
-  FEW_KEYS,
-];
+const REMOTE = select({ only: [], all: false, quick: false });
 const MEASUREMENTS = [
+  ...REMOTE.runs.map(({ job, link }) => jobMeasurement(job, link)),
+  ...REMOTE.actions.flatMap((action) =>
+    ACTION_DELAYS_MS.flatMap((ms) => [
+      actionMeasurement(action, 'first', ms),
+      actionMeasurement(action, 'return', ms),
+    ]),
+  ),
   ...[1, 3].flatMap(developmentRows),
-  ...NETWORK_ROWS,
   ...IDLE_ROWS,
-  ...[...GROUPS, ON_A_DATABASE, WITH_MANY_KEYS].flatMap(({ workloads }) => workloads),
+  ...GROUPS.flatMap(({ workloads }) => workloads),
   ...[RESTART, RESTART_MEMORY].map((row) => ({ ...row, title: `${row.title}, 1,000,000 keys` })),
   BIRTH,
 ];
 
+/** The page's marked blocks. One that has not been measured yet has no head and no rows. */
 const published = [
-  ...readFileSync(PAGE, 'utf8').matchAll(/<!-- bench:(\S+) -->\n\n(.*?)\n\n/gs),
+  ...readFileSync(PAGE, 'utf8').matchAll(/<!-- bench:(\S+) -->(.*?)<!-- \/bench -->/gs),
 ].map(([, name = '', text = '']) => {
-  const [head = [], , ...rows] = text.split('\n').map((line) => line.slice(2, -2).split(' | '));
+  const lines = text.split('\n').filter((line) => line.startsWith('|'));
+  const [head = [], , ...rows] = lines.map((line) => line.slice(2, -2).split(' | '));
   return { name, head, rows };
 });
 const publishedRows = (name: string) => published.find((table) => table.name === name)?.rows ?? [];
-const titlesOf = (name: string) => publishedRows(name).map(([title = '']) => title);
 
-function nodeTables(engines: string[]): PageTable[] {
+/** Returns the tables of a run in which each tool had these results, one per round, in every measurement. */
+function tablesOf(rounds: Record<string, number[]>): PageTable[] {
+  const results = resultsOf(rounds);
+  return [
+    ...remoteTables(results),
+    developmentTable(results),
+    sustainedTable(results),
+    idleTable(results),
+    windowCpuTable(new Map(PUBLISHED_WINDOWS.map((name) => [name, { cpu: { nodes: 1, app: 1 } }]))),
+  ];
+}
+
+function resultsOf(rounds: Record<string, number[]>): Results {
   const results = new Results();
   for (const row of MEASUREMENTS) {
-    for (const engine of engines) results.add(row, engine, { value: 1, cpuUsPerOperation: 1 });
+    for (const [tool, values] of Object.entries(rounds)) {
+      for (const value of values) results.add(row, tool, { value, cpuUsPerOperation: value });
+    }
   }
-  return [
-    developmentTable(results),
-    ...networkTables(results),
-    ...sustainedTables(results),
-    idleTable(results),
-    ...databaseTables(results),
-    databaseSizeTable(results, 5_000_000, 10_000),
-    citusTable(results),
-    recordingTable(results),
-  ];
+  return results;
 }
 
-/** Takes the row titles from the page, because these benchmarks supply them only while they run. */
-function appTables(): PageTable[] {
-  const cost = { cpuSeconds: 1, peakMib: 1, openPercent: 1 };
-  const costs: StoreCosts = { keys: 1, scans: new Map(), views: new Map() };
-  for (const [command = '', reads = ''] of publishedRows('scans')) {
-    costs.scans.set(command.slice(1, -1), { reads: [reads], cost, etcdctl: cost });
-  }
-  for (const [i, view] of titlesOf('views').entries())
-    costs.views.set(view, { ...cost, cpuSeconds: i });
-  const windows = titlesOf('window');
-  const points = ['app-import', 'app-search', 'app-leases']
-    .flatMap((id) => [id, `${id}-cpu`])
-    .map((figure) => ({ figure, engine: 'raftdeck', x: 1, y: 1 }));
-  const liveRows = titlesOf('live-rows').map((title) => ({
-    title,
-    writesPerSecond: 1,
-    updatesPerSecond: 1,
-    outdatedShare: 1,
-    longestTaskMs: 1,
-    longTasks: 1,
-  }));
-  return [
-    liveRowsTable(liveRows, 1),
-    startTable(new Map(titlesOf('start').map((title) => [title, [1]]))),
-    windowCpuTable(windows, new Map(windows.map((name) => [name, { cpu: { nodes: 1, app: 1 } }]))),
-    appGrowthTable(points, 1),
-    ...serverCostTables(costs, costs),
-  ];
-}
+const completeNames = (tables: PageTable[]) => tables.filter(isComplete).map(({ name }) => name);
 
 /** Returns each table's cells, with everything that depends on a number's size replaced. */
 function formsOf(tables: PageTable[]): Record<string, Cell[][]> {
-  const formOf = (cell: Cell) => cell?.replace(/\d+([.,]\d+)*k?/g, 'N').replaceAll('µs', 'ms');
+  const formOf = (cell: Cell) => cell?.replace(/\d+([.,]\d+)*k?/g, 'N');
   return Object.fromEntries(
     tables.map(({ name, head, rows }) => [name, [head, ...rows].map((row) => row.map(formOf))]),
   );
 }
 
-test('the page has the tables, rows, columns and units that the program writes', () => {
-  expect(formsOf(published)).toEqual(formsOf([...nodeTables(ENGINES), ...appTables()]));
+test('the page has the tables, rows, columns and units that the default runs write', () => {
+  const written = tablesOf({ raftdeck: [1], etcd: [1], [ETCDCTL]: [1] });
+  expect(published.map(({ name }) => name)).toEqual(completeNames(written));
+  expect(formsOf(written)).toMatchObject(formsOf(published.filter(isComplete)));
 });
 
-test('a table is incomplete without the server that it compares with', () => {
-  expect(nodeTables(['raftdeck', ON_POSTGRES, MANY_KEYS]).filter(isComplete)).toEqual([]);
+test('a table is incomplete without the program that it compares with', () => {
+  expect(completeNames(tablesOf({ raftdeck: [1] }))).toEqual(['remote-views', 'window']);
 });
 
-test('a table of the app is incomplete if a row was not measured', () => {
-  const skipped = new Map([['Keys', undefined]]);
-  const costs = { keys: 1, scans: skipped, views: skipped };
-  const tables = [
-    windowCpuTable(['keys'], new Map()),
-    appGrowthTable([], 1),
-    ...serverCostTables(costs, costs),
-  ];
-  expect(tables.filter(isComplete)).toEqual([]);
+test('a table is incomplete if a round failed or a row was not measured', () => {
+  const failed = resultsOf({ raftdeck: [1, Number.NaN, 1], [ETCDCTL]: [1, 1, 1] });
+  expect(completeNames([...remoteTables(failed), windowCpuTable(new Map())])).toEqual([]);
+});
+
+test('a ratio next to both results is their quotient, even if the rounds disagree', () => {
+  // The median of the ratios per round is 3, but the ratio of the medians is 2.
+  const results = resultsOf({ raftdeck: [1, 4, 9], [ETCDCTL]: [2, 1, 3] });
+  const [jobs, links] = remoteTables(results);
+  const cells = ['4.00 s', '2.00 s', '2.00x'];
+  expect(jobs?.rows[0]?.slice(1)).toEqual([...cells, '2.00x']);
+  expect(links?.rows[0]?.slice(1)).toEqual([...cells, ...cells]);
+  expect(markdownTable(results, ['raftdeck', ETCDCTL]).split('\n')[2]).toMatch(
+    /\| 4\.00 s .*\| 2\.00 s .*\| 2\.00x, 2\.00x CPU \|$/,
+  );
+});
+
+test("an action's round trips exclude its CPU time", () => {
+  const results = new Results();
+  for (const action of REMOTE.actions) {
+    for (const ms of ACTION_DELAYS_MS) {
+      results.add(actionMeasurement(action, 'first', ms), 'raftdeck', { value: 500 + 3 * ms });
+      results.add(actionMeasurement(action, 'return', ms), 'raftdeck', { value: 500 });
+    }
+  }
+  expect(remoteTables(results).at(-1)?.rows.at(-1)?.slice(1)).toEqual(['3.0', '1100 ms', '0.0']);
 });
 
 test('a comparison has the median of the ratios per round, and our own median', () => {

@@ -42,12 +42,18 @@ describe('publishing', () => {
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 
-  test.each(['--quick', '--seconds=1', '--rounds=2', '--tls', '--users', '--before=main.js'])(
-    'declines a run with %s',
-    (option) => {
-      expect(() => checkOptions(parseArguments([option]))).toThrow('cannot publish');
-    },
-  );
+  test.each([
+    '--quick',
+    '--seconds=1',
+    '--rounds=2',
+    '--tls',
+    '--users',
+    '--before=old',
+    '--network',
+    '--database',
+  ])('declines a run with %s', (option) => {
+    expect(() => checkOptions(parseArguments([option]))).toThrow('cannot publish');
+  });
 
   test.each(['3.4.23', '3.70.0', undefined])('declines etcd version %s', (version) => {
     expect(() => checkEtcd(version)).toThrow('cannot publish');
@@ -59,17 +65,16 @@ describe('publishing', () => {
   });
 
   test('accepts three full rounds against etcd 3.7 on an idle machine', () => {
-    expect(() => checkOptions(parseArguments(['--network', '--rounds=3']))).not.toThrow();
+    expect(() => checkOptions(parseArguments(['--remote', '--rounds=3']))).not.toThrow();
     expect(() => checkEtcd('3.7.4')).not.toThrow();
     expect(() => checkIdle(0.05)).not.toThrow();
   });
 
   test.each([
     ['--publish', ''],
-    ['--database --publish --rounds 7', ' -- --database --rounds 7'],
-    ['--database postgres://me:secret@db/keys', ' -- --database URL'],
-    ['--database=password=secret --etcd /home/me/etcd', ' -- --database URL --etcd FILE'],
-  ])('names the command and machine of "%s", without secrets and paths', (args, shown) => {
+    ['--remote --publish --rounds 7', ' -- --remote --rounds 7'],
+    ['--json=/home/me/out.json --etcd /home/me/etcd', ' -- --json FILE --etcd FILE'],
+  ])('names the command and machine of "%s", without local paths', (args, shown) => {
     const machine = {
       ...describeMachine(undefined),
       cores: 2,

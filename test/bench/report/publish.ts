@@ -21,7 +21,7 @@ export interface PageTable {
   rows: Cell[][];
 }
 
-/** Throws if the options shorten the run, or change the conditions that the page describes. */
+/** Throws if the options shorten the run, change the conditions that the page describes, or select no table of it. */
 export function checkOptions(wanted: BenchArguments): void {
   const rejected = {
     '--quick or --seconds': wanted.hasCustomDuration,
@@ -31,6 +31,13 @@ export function checkOptions(wanted: BenchArguments): void {
     '--before': wanted.before !== undefined,
     '--abuse': wanted.abuse,
     '--connections': wanted.connections,
+    '--database': wanted.database !== undefined,
+    '--growth': wanted.growth,
+    '--live-rows': wanted.liveRows,
+    '--network': wanted.network,
+    '--recording': wanted.recording,
+    '--server-cost': wanted.serverCost,
+    '--start': wanted.start,
   };
   for (const [option, isUsed] of Object.entries(rejected)) {
     if (isUsed) throw new Error(`cannot publish a run with ${option}`);
@@ -52,10 +59,9 @@ export function checkIdle(busyCores: number): void {
   );
 }
 
-/** Returns the line below a table. It omits local paths and the database URL, which may hold a password. */
+/** Returns the line below a table. It omits local paths. */
 export function captionOf(args: readonly string[], machine: Machine): string {
   const placeholders: Record<string, string> = {
-    '--database': 'URL',
     '--etcd': 'FILE',
     '--json': 'FILE',
   };

@@ -1,4 +1,4 @@
-import { median, pairedRatio, spread } from '../measure/statistics.ts';
+import { median, ratioOfMedians, spread } from '../measure/statistics.ts';
 import type { Measurement, Sample } from '../workloads.ts';
 
 /** All samples of a benchmark, by workload and server, with one sample per round. */
@@ -30,7 +30,7 @@ export function markdown(head: string[], rows: (string | undefined)[][]): string
     .join('\n');
 }
 
-/** Returns a Markdown table of our results, the other servers' results, and the ratio of ours to each, paired by round. */
+/** Returns a Markdown table of our results, the other servers' results, and the ratio of our median to each. */
 export function markdownTable(results: Results, engines: readonly string[]): string {
   const [ours = '', ...others] = engines;
   const head = ['workload', ...engines, ...others.map((name) => `${ours} / ${name}`)];
@@ -43,7 +43,7 @@ export function markdownTable(results: Results, engines: readonly string[]): str
       measurement.title,
       ...cells,
       ...ratios.map((ratio, i) => {
-        const cpu = cpuRatio(samples[0] ?? [], samples[i + 1] ?? []);
+        const cpu = ratioOfMedians(cpuTimesOf(samples[0] ?? []), cpuTimesOf(samples[i + 1] ?? []));
         const ofCpu = Number.isFinite(cpu) ? `, ${cpu.toFixed(2)}x CPU` : '';
         return ratio === undefined ? '' : `${ratio.toFixed(2)}x${ofCpu}`;
       }),
@@ -54,13 +54,11 @@ export function markdownTable(results: Results, engines: readonly string[]): str
 
 function ratioOf(ours: Sample[], theirs: Sample[]): number | undefined {
   if (ours.length === 0 || theirs.length === 0) return undefined;
-  return pairedRatio(valuesOf(ours), valuesOf(theirs));
+  return ratioOfMedians(valuesOf(ours), valuesOf(theirs));
 }
 
-function cpuRatio(ours: Sample[], theirs: Sample[]): number {
-  const timesOf = (samples: Sample[]) =>
-    samples.map(({ cpuUsPerOperation }) => cpuUsPerOperation ?? Number.NaN);
-  return pairedRatio(timesOf(ours), timesOf(theirs));
+export function cpuTimesOf(samples: Sample[]): number[] {
+  return samples.map(({ cpuUsPerOperation }) => cpuUsPerOperation ?? Number.NaN);
 }
 
 function valuesOf(samples: Sample[]): number[] {

@@ -1,17 +1,11 @@
 /** Measures the CPU time and peak memory that each scan and each view costs a real etcd, as ratios to etcdctl. */
 import { closeChromium } from '../../e2e/hosts.ts';
 import type { Engine } from '../cluster.ts';
-import { type StoreCosts, serverCostTables } from '../report/app-tables.ts';
-import type { PageTable } from '../report/publish.ts';
 import { type Baseline, runBaseline, runScan, SCANS } from './scans.ts';
 import { type Cost, Store } from './store.ts';
 import { measureView, measureWrites, VIEWS } from './views.ts';
 
 const SIZES = [100_000, 1_000_000];
-const VIEW_TITLES: Record<string, string> = {
-  No: 'none, and no app',
-  Comparison: 'background checks only',
-};
 const HEAD = [
   'reader',
   'etcdctl reads',
@@ -32,18 +26,14 @@ export interface ServerCostPlan {
   say: (line: string) => void;
 }
 
-/** Prints one Markdown table per store size. Returns the tables to publish, which need both default sizes. */
-export async function runServerCost(plan: ServerCostPlan): Promise<PageTable[]> {
-  const sizes: StoreCosts[] = [];
+/** Prints one Markdown table per store size. */
+export async function runServerCost(plan: ServerCostPlan): Promise<void> {
   try {
     for (const keys of plan.keys === undefined ? SIZES : [plan.keys]) {
-      const costs: StoreCosts = { keys, scans: new Map(), views: new Map() };
-      sizes.push(costs);
       const store = await Store.start(plan.etcd, keys);
       plan.say(`\n${keys.toLocaleString('en-US')} keys:\n`);
       try {
-        for await (const cells of measureRows(store, plan, costs))
-          plan.say(`| ${cells.join(' | ')} |`);
+        for await (const cells of measureRows(store, plan)) plan.say(`| ${cells.join(' | ')} |`);
       } finally {
         await store.destroy();
       }
@@ -51,15 +41,12 @@ export async function runServerCost(plan: ServerCostPlan): Promise<PageTable[]> 
   } finally {
     await closeChromium();
   }
-  const [small, large] = sizes;
-  return small === undefined || large === undefined ? [] : serverCostTables(small, large);
 }
 
-/** Yields each row as soon as it is measured, and adds it to `costs`. */
+/** Yields each row as soon as it is measured. */
 async function* measureRows(
   store: Store,
   { wants, openMs }: ServerCostPlan,
-  costs: StoreCosts,
 ): AsyncGenerator<string[]> {
   const measureCommand = async (run: () => Promise<void>): Promise<Cost> => {
     await store.restart();
@@ -91,21 +78,16 @@ async function* measureRows(
   yield HEAD;
   yield HEAD.map(() => '---');
   for (const [name, [args, ...data]] of Object.entries(SCANS)) {
-    costs.scans.set(name, undefined);
     if (!wants(name)) continue;
     const cost = await measureCommand(() => runScan(args, store.url, store.revision));
-    costs.scans.set(name, { reads: data, cost, etcdctl: await baselineOf(data) });
     yield [`\`${name}\``, ...(await cellsOf(cost, data)), ''];
   }
   for (const [name, [route, ...data]] of Object.entries({ No: [null] as [null], ...VIEWS })) {
-    const title = VIEW_TITLES[name] ?? name;
-    costs.views.set(title, undefined);
     if (!wants(`${name} view`)) continue;
     await store.restart();
     const cost = await (route === null
       ? measureWrites(store, openMs)
       : measureView(store, route, openMs));
-    costs.views.set(title, cost);
     yield [`${name} view`, ...(await cellsOf(cost, data)), `${cost.openPercent.toFixed(1)}%`];
   }
 }

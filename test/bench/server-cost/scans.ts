@@ -1,10 +1,7 @@
 /** The commands that scan a store, and the etcdctl commands that read the same data. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { programPath } from '../../support/programs/find.mjs';
 import { RAFTDECK, removeDir, tempDir } from '../../support/tools.ts';
+import { runCommand } from '../command.ts';
 import { keyOf, LAST_VALUE, PREFIX } from './store.ts';
 
 export const BASELINES = {
@@ -36,27 +33,16 @@ export const SCANS: Record<string, [args: string, ...data: Baseline[]]> = {
 
 export function runBaseline(name: Baseline, url: string): Promise<void> {
   const args = [...BASELINES[name].split(' '), '--endpoints', url, '--command-timeout=10m'];
-  return run(programPath('etcdctl'), args, name === 'history' ? LAST_VALUE : undefined);
+  return run([programPath('etcdctl')], args, name === 'history' ? LAST_VALUE : undefined);
 }
 
 export function runScan(args: string, url: string, revision: number): Promise<void> {
   const own = args.replace('REVISION', String(revision)).split(' ');
-  return run(process.execPath, [RAFTDECK, ...own, '--endpoints', url]);
+  return run([process.execPath, RAFTDECK], [...own, '--endpoints', url]);
 }
 
 /** Runs a command in an empty folder until it succeeds or prints `lastText`. Throws if it fails. */
-async function run(command: string, args: string[], lastText?: string): Promise<void> {
-  const cwd = tempDir();
-  const env = { ...process.env, RAFTDECK_DATA_DIR: join(cwd, 'data') };
-  const child = spawn(command, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
-  let tail = '';
-  child.stdout.on('data', (chunk: Buffer) => {
-    if (lastText === undefined) return;
-    tail = tail.slice(-lastText.length) + chunk.toString('latin1');
-    if (tail.includes(lastText)) child.kill();
-  });
-  const [errors, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
-  removeDir(cwd);
-  if (code !== 0 && !child.killed)
-    throw new Error(`${args.join(' ')} exited with ${code}: ${errors}`);
+async function run(program: string[], args: string[], lastText?: string): Promise<void> {
+  const dir = tempDir();
+  await runCommand(program, { args, lastText }, dir).finally(() => removeDir(dir));
 }

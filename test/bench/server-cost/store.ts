@@ -1,17 +1,15 @@
 /** An etcd with many small keys, on which the cost of a reader is measured. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PutRequest } from '#proto/etcd/rpc.ts';
 import { EtcdConnection } from '#remote/connection.ts';
-import { inParallel } from '#services/shared/parallel.ts';
 import { Cluster, type Engine } from '../cluster.ts';
+import { putPairs } from '../put-pairs.ts';
 
 export const PREFIX = '/registry/';
 /** Real objects, which make the app recognize a Kubernetes store. */
 const SAMPLES = 'src-main/services/kubernetes-codec/testing/objects.jsonl';
 /** The value of the newest revision, which marks the end of a replay. */
 export const LAST_VALUE = 'end-of-history';
-const KEYS_PER_TXN = 125;
 const LEASES = 100;
 const LEASE_TTL_SECONDS = 86_400;
 const SAMPLE_MS = 20;
@@ -35,7 +33,7 @@ export class Store {
 
   private constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.url = cluster.addresses.map(({ host, port }) => `http://${host}:${port}`).join();
+    this.url = cluster.clientUrls.join();
   }
 
   static async start(engine: Engine, keys: number): Promise<Store> {
@@ -79,24 +77,15 @@ export class Store {
 
 /** Returns the revision of the last write. */
 async function fill(etcd: EtcdConnection, keys: number): Promise<number> {
-  const value = Buffer.alloc(100, 'v');
-  const batches = Array.from({ length: Math.ceil(keys / KEYS_PER_TXN) }, (_, i) => i);
-  await inParallel(batches, 8, async (batch) => {
-    const success = Array.from({ length: KEYS_PER_TXN }, (_, i) => {
-      const key = Buffer.from(keyOf(batch * KEYS_PER_TXN + i));
-      return {
-        request: { $case: 'requestPut' as const, value: { ...PutRequest.create(), key, value } },
-      };
-    });
-    await etcd.txn({ success });
-  });
+  const value = 'v'.repeat(100);
+  await putPairs(etcd, keys, (i) => [keyOf(i), value]);
   for (const line of readFileSync(SAMPLES, 'utf8').trim().split('\n')) {
     const sample: { key: string; value: string } = JSON.parse(line);
     await etcd.put({ key: Buffer.from(sample.key), value: Buffer.from(sample.value, 'base64') });
   }
   for (let i = 0; i < LEASES; i++) {
     const { ID: lease } = await etcd.leaseGrant({ TTL: LEASE_TTL_SECONDS, ID: 0n });
-    await etcd.put({ key: Buffer.from(keyOf(i)), value, lease });
+    await etcd.put({ key: Buffer.from(keyOf(i)), value: Buffer.from(value), lease });
   }
   const { header } = await etcd.put({ key: Buffer.from(keyOf(0)), value: Buffer.from(LAST_VALUE) });
   return header?.revision ?? 0;

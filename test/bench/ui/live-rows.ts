@@ -12,25 +12,35 @@ import {
 } from '../../e2e/keys/live-writes.ts';
 import { MAX_BLOCK_MS, traceTasks } from '../../e2e/page-tasks.ts';
 import { Cluster, type Engine } from '../cluster.ts';
-import type { LiveRowsResult } from '../report/app-tables.ts';
+import { markdown } from '../report/table.ts';
 import { openView, withNewApp } from './new-app.ts';
 
 const SECONDS = 10;
 const SAMPLE_MS = 100;
 
-export async function runLiveRows(engine: Engine, keys: number): Promise<LiveRowsResult[]> {
+const HEAD = [
+  'writes',
+  'rate',
+  'updates of the first row',
+  'marked as outdated',
+  'longest UI task',
+  `tasks over ${MAX_BLOCK_MS} ms`,
+];
+
+/** Returns a Markdown table with one row per workload. */
+export async function runLiveRows(engine: Engine, keys: number): Promise<string> {
   const cluster = await Cluster.start(engine, 1);
-  const url = cluster.addresses.map(({ host, port }) => `http://${host}:${port}`).join();
+  const url = cluster.clientUrls.join();
   const etcd = new EtcdConnection([url], { timeoutMs: 60_000 });
   try {
     await fill(etcd, keys);
     return await withNewApp(async (app) => {
       await openView(app, url, 'keys');
-      const results: LiveRowsResult[] = [];
+      const rows: string[][] = [];
       for (const workload of liveWorkloads(keys)) {
-        results.push(await measure(app.page, etcd, workload));
+        rows.push(await measure(app.page, etcd, workload));
       }
-      return results;
+      return markdown(HEAD, rows);
     });
   } finally {
     etcd.dispose();
@@ -43,7 +53,7 @@ async function measure(
   page: Page,
   etcd: EtcdConnection,
   workload: LiveWorkload,
-): Promise<LiveRowsResult> {
+): Promise<string[]> {
   await startWorkload(page, workload);
   let [writesPerSecond, samples]: [number, Sample[]] = [0, []];
   const tasks = await traceTasks(page, async () => {
@@ -55,14 +65,16 @@ async function measure(
   await expectCaughtUp(page, etcd, workload);
   if (tasks.length === 0) throw new Error('the trace has no tasks of the renderer');
   const durationsMs = tasks.map(({ wallMs }) => wallMs);
-  return {
-    title: workload.title,
-    writesPerSecond,
-    updatesPerSecond: (new Set(samples.map(({ value }) => value)).size - 1) / SECONDS,
-    outdatedShare: samples.filter(({ isOutdated }) => isOutdated).length / samples.length,
-    longestTaskMs: durationsMs.reduce((longest, ms) => Math.max(longest, ms)),
-    longTasks: durationsMs.filter((ms) => ms > MAX_BLOCK_MS).length,
-  };
+  const updates = new Set(samples.map(({ value }) => value)).size - 1;
+  const outdated = samples.filter(({ isOutdated }) => isOutdated).length;
+  return [
+    workload.title,
+    `${writesPerSecond}/s`,
+    `${(updates / SECONDS).toFixed(1)}/s`,
+    `${Math.round((100 * outdated) / samples.length)}%`,
+    `${Math.round(durationsMs.reduce((longest, ms) => Math.max(longest, ms)))} ms`,
+    String(durationsMs.filter((ms) => ms > MAX_BLOCK_MS).length),
+  ];
 }
 
 interface Sample {

@@ -4,6 +4,7 @@ import { connectToApp } from '#hosts/control/client.ts';
 import { closeChromium, hide, openInBrowser, type Served, serve } from '../../e2e/hosts.ts';
 import { removeDir, tempDir } from '../../support/tools.ts';
 import { childrenOf, cpuSeconds, familyOf, wakeUps } from '../processes.ts';
+import { PUBLISHED_WINDOWS } from '../report/node-tables.ts';
 import { markdown } from '../report/table.ts';
 
 export interface WindowScale {
@@ -15,6 +16,8 @@ export interface WindowScale {
 
 export interface WindowPlan {
   scale: WindowScale;
+  /** Also measures the views that are not published. */
+  all: boolean;
   wants: (id: string) => boolean;
   say: (line: string) => void;
 }
@@ -36,12 +39,13 @@ interface Cost {
 const CLUSTER = { clusterId: 'dev' };
 const CLOSED = 'closed';
 const HIDDEN = 'hidden';
-export const WINDOWS = [CLOSED, 'overview', 'keys', 'watch', 'raft', 'storage', HIDDEN] as const;
+const WINDOWS = [...PUBLISHED_WINDOWS, 'watch', 'storage'] as const;
 
 /** Returns each view's cheapest round, because other load on the machine can only add to the cost. */
-export async function runWindow({ scale, wants, say }: WindowPlan): Promise<Map<string, Cost>> {
+export async function runWindow(plan: WindowPlan): Promise<Map<string, Cost>> {
+  const { scale, all, wants, say } = plan;
   const costs = new Map<string, Cost>();
-  const windows = WINDOWS.filter((name) => wants(`window-${name}`));
+  const windows = (all ? WINDOWS : PUBLISHED_WINDOWS).filter((name) => wants(`window-${name}`));
   if (windows.length === 0) return costs;
   const dataDir = tempDir();
   const served = await serve(dataDir);

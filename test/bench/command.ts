@@ -1,0 +1,65 @@
+/** Runs and times one command of Raftdeck or etcdctl. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+
+/** The file in the command's folder that receives its standard output. */
+export const STDOUT_FILE = 'stdout';
+const TIMEOUT_MS = 15 * 60_000;
+
+export interface Invocation {
+  args: string[];
+  /** The expected exit code. The default is 0. */
+  exitCode?: number;
+  /** For a watch, which never exits: the text that completes its output. */
+  lastText?: string | undefined;
+}
+
+/**
+ * Runs a program in `dir`, which also holds Raftdeck's data folder. Returns the seconds until it exits or prints
+ * `lastText`, and throws if it fails. It inherits no credentials, proxies or other settings from the environment.
+ */
+export async function runCommand(
+  [program = '', ...leading]: readonly string[],
+  { args, exitCode = 0, lastText }: Invocation,
+  dir: string,
+  variables: NodeJS.ProcessEnv = {},
+): Promise<number> {
+  const { PATH, HOME, TMPDIR } = process.env;
+  const env = { PATH, HOME, TMPDIR, RAFTDECK_DATA_DIR: join(dir, 'data'), ...variables };
+  const output = openSync(join(dir, STDOUT_FILE), 'w');
+  const startedMs = performance.now();
+  const child = spawn(program, [...leading, ...args], {
+    cwd: dir,
+    env,
+    stdio: ['ignore', lastText === undefined ? output : 'pipe', 'pipe'],
+    timeout: TIMEOUT_MS,
+  });
+  const stop = () => child.kill();
+  process.once('exit', stop);
+  let completedMs: number | undefined;
+  let tail = '';
+  child.stdout?.on('data', (chunk: Buffer) => {
+    writeFileSync(output, chunk);
+    if (lastText === undefined || completedMs !== undefined) return;
+    tail = tail.slice(-lastText.length) + chunk.toString('latin1');
+    if (!tail.includes(lastText)) return;
+    completedMs = performance.now();
+    stop();
+  });
+  try {
+    const [errors, [code, signal]] = await Promise.all([
+      text(child.stderr as Readable),
+      once(child, 'close'),
+    ]);
+    if (lastText === undefined && code === exitCode) completedMs = performance.now();
+    if (completedMs !== undefined) return (completedMs - startedMs) / 1_000;
+    throw new Error(`${args.join(' ')} exited with ${code ?? signal}: ${errors.trim()}`);
+  } finally {
+    process.off('exit', stop);
+    closeSync(output);
+  }
+}

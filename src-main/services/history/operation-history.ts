@@ -32,7 +32,7 @@ export async function describeOperation(
       addChange(entry, change);
     }
   }
-  entry.atMs = journal.begun.startedAtMs;
+  entry.atMs = journal.header.startedAtMs;
   return { entry, spans: (await isInHistory(source, journal)) ? spans : [] };
 }
 

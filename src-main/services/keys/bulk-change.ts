@@ -44,9 +44,9 @@ export type Cursor = Buffer | number | { entry: number; step: number };
 /** Changes that are applied atomically, in one transaction. There are at most MAX_BULK_OPS. */
 export interface BulkStep {
   changes: readonly BulkChange[];
-  at: Cursor;
+  cursor: Cursor;
   /** Number of keys that the source has not read yet. */
-  behind?: number;
+  unread?: number | undefined;
 }
 
 /** Returns the number of keys that a step changes. */

@@ -22,9 +22,9 @@ export interface RecordedEdit {
 
 export interface UndoPlan {
   /** The revision at which the undo of a later edit returned the key to the state that this undo expects. */
-  restoredAt?: number;
+  restoredAt?: number | undefined;
   /** The key's former lease has expired, so it is restored without one. */
-  dropsLease?: boolean;
+  dropsLease?: boolean | undefined;
 }
 
 /**

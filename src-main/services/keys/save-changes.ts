@@ -6,6 +6,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { hexToLease } from '../shared/ids.ts';
+import { inParallel } from '../shared/parallel.ts';
 import { type BulkChange, toReads, toTxn } from './bulk-change.ts';
 import type { AppliedEdit, EditCluster } from './key-edit.ts';
 import { nameOf } from './key-lookup.ts';
@@ -56,10 +57,9 @@ class Save {
   async run(changes: readonly KeyChange[]): Promise<SaveStop | null> {
     const checked: CheckedChange[] = [];
     try {
-      for (let at = 0; at < changes.length; at += MAX_PARALLEL_READS) {
-        const batch = changes.slice(at, at + MAX_PARALLEL_READS);
-        checked.push(...(await Promise.all(batch.map((change) => this.#check(change)))));
-      }
+      await inParallel([...changes.entries()], MAX_PARALLEL_READS, async ([i, change]) => {
+        checked[i] = await this.#check(change);
+      });
     } catch (error) {
       return { kind: 'failed', error: toContractError(error) };
     }

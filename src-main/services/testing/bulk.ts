@@ -29,9 +29,9 @@ export function creations(
   keys: readonly (string | Buffer)[],
   value: (i: number) => string | Buffer = () => 'v',
 ): BulkStep[] {
-  return keys.map((key, at) => {
-    const put: BulkPut = { value: Buffer.from(value(at) as string), lease: 0n };
+  return keys.map((key, index) => {
+    const put: BulkPut = { value: Buffer.from(value(index) as string), lease: 0n };
     const change = { key: Buffer.from(key as string), expectModRevision: 0, put, old: null };
-    return { changes: [change], at };
+    return { changes: [change], cursor: index };
   });
 }

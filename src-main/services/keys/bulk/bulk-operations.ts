@@ -22,12 +22,14 @@ import { failure } from '../../shared/errors.ts';
 import type { BulkChange } from '../bulk-change.ts';
 import type { AppliedEdit } from '../key-edit.ts';
 import { checkBulk, type PlanEtcd } from './bulk-plan.ts';
-import { type RunProgress, runBulk } from './bulk-runner.ts';
-import { checkCreateOnly, checkReading, firstKey, readAndCheck } from './import-check.ts';
+import type { RunProgress } from './bulk-progress.ts';
+import { runBulk } from './bulk-runner.ts';
+import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import type { ImportChoice } from './key-import.ts';
-import { editOf, isRevert, type OperationFile, type Work } from './operation-file.ts';
+import type { OperationFile } from './operation-file.ts';
 import { OperationFolder, type StoredOperation } from './operation-folder.ts';
+import { type ApplyWork, editOf, isRevert, type Work } from './operation-header.ts';
 import {
   canResume,
   placesOf,
@@ -40,7 +42,7 @@ import {
 import { remainingUndo, resolveAttempt, stepsOf } from './operation-work.ts';
 import { type RetryOptions, retryingReader } from './retry.ts';
 import { checkSameCluster } from './same-cluster.ts';
-import { type ApplyWork, stageChanges } from './staged-changes.ts';
+import { stageChanges } from './staged-changes.ts';
 import { checkUndo, countDeleted } from './undo-check.ts';
 
 /** A short retry deadline, so that the user soon learns whether an operation can start. */
@@ -105,8 +107,8 @@ export class BulkOperations implements Disposable {
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
     return this.#start(sink, stays, () => {
-      const [place = { key: new Uint8Array() }] = placesOf(request.scope);
-      return this.#create({ kind: 'bulk', ...request }, place.key);
+      const [first = { key: new Uint8Array() }] = placesOf(request.scope);
+      return this.#create({ kind: 'bulk', ...request }, first.key);
     });
   }
 
@@ -121,7 +123,7 @@ export class BulkOperations implements Disposable {
         await checkCreateOnly(this.#etcd, file, choice);
         const { path, count, isNew } = file;
         const work: Work = { kind: 'import', format: 'jsonl', count, isNew, ...choice };
-        return this.#create(work, await firstKey(path), path);
+        return this.#create(work, await firstStagedKey(path), path);
       }),
     );
   }
@@ -148,11 +150,11 @@ export class BulkOperations implements Disposable {
       const before = await this.#unfinishedUndo(id);
       if (before !== undefined) return this.#reopen(before);
       await this.#settle(id);
-      const { place, work } = undone.begun;
+      const { firstKey, work } = undone.header;
       const edit = await this.#folder.planEditUndo(this.#startupReader, undone);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
       if (isRevert(work)) undo.isOfRevert = true;
-      return this.#create(undo, place);
+      return this.#create(undo, firstKey);
     });
   }
 
@@ -165,9 +167,12 @@ export class BulkOperations implements Disposable {
     await (await this.#open(id)).journal.close();
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, retry: { ...this.#retry, signal } };
-    const steps = remainingUndo(source, { of: id, edit }, before?.now.at ?? null);
+    const steps = remainingUndo(source, { of: id, edit }, before?.progress.cursor ?? null);
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
-    return checkUndo(etcd, steps, (before ?? undone).now.uncertain, { signal, rejectsConflicts });
+    return checkUndo(etcd, steps, (before ?? undone).progress.uncertain, {
+      signal,
+      rejectsConflicts,
+    });
   }
 
   /** Records the edits of one save, even while an operation is running, and returns the id that undoes it. */
@@ -205,11 +210,11 @@ export class BulkOperations implements Disposable {
     const all = await this.#folder.all();
     const stored = all.find((one) => one.id === id);
     const undoing = all.find((one) => undoneOf(one) === id);
-    if (stored !== undefined && undoing !== undefined && undoing.now.ended !== 'done') {
+    if (stored !== undefined && undoing !== undefined && undoing.progress.ended !== 'done') {
       const hint = keysMessage('finishUndoFirst');
       throw failure('FailedPrecondition', keysMessage('partlyUndone'), hint);
     }
-    const undone = stored?.now.ended === 'done' ? undoneOf(stored) : null;
+    const undone = stored?.progress.ended === 'done' ? undoneOf(stored) : null;
     await this.imports.closeFor(id);
     await this.#folder.remove(id);
     if (undone !== null) return this.dismiss(undone);
@@ -220,10 +225,10 @@ export class BulkOperations implements Disposable {
   follow(sink: StreamSink<KeyOperation[]>): StreamSource {
     const publish = async () => {
       const listed = await this.#folder.list();
-      const all = listed.filter((one) => 'begun' in one);
+      const all = listed.filter((one) => 'header' in one);
       sink.push(
         listed.map((one) =>
-          'begun' in one ? toView(one, all, this.#running?.id === one.id) : unreadableView(one),
+          'header' in one ? toView(one, all, this.#running?.id === one.id) : unreadableView(one),
         ),
       );
     };
@@ -243,7 +248,7 @@ export class BulkOperations implements Disposable {
     return pausable(sink, async function* () {
       const journal = await folder.open(id);
       try {
-        for await (const keys of journal.left()) yield [...keys];
+        for await (const keys of journal.skippedKeys()) yield [...keys];
       } finally {
         await journal.close();
       }
@@ -268,7 +273,7 @@ export class BulkOperations implements Disposable {
   /** Throws NotFound if the operation has been undone completely. */
   async #unfinishedUndo(id: string): Promise<StoredOperation | undefined> {
     const undo = (await this.#folder.all()).find((one) => undoneOf(one) === id);
-    if (undo?.now.ended === 'done') throw failure('NotFound', keysMessage('alreadyUndone'));
+    if (undo?.progress.ended === 'done') throw failure('NotFound', keysMessage('alreadyUndone'));
     return undo;
   }
 
@@ -302,21 +307,21 @@ export class BulkOperations implements Disposable {
     const folder = this.#folder;
     const all = await folder.all();
     let deleted = 0;
-    const publish = (now: RunProgress) => {
-      void folder.setProgress(id, now);
-      const progress = toProgress({ id, begun: journal.begun, now }, all);
-      sink.push(deleted === 0 ? progress : { ...progress, deleted });
+    const publish = (progress: RunProgress) => {
+      void folder.setProgress(id, progress);
+      const item = toProgress({ id, header: journal.header, progress }, all);
+      sink.push(deleted === 0 ? item : { ...item, deleted });
       this.#changes.emit();
     };
     // Reporting the id now lets the caller cancel before the first transaction.
-    publish({ ...journal.now, ended: null, error: null });
+    publish({ ...journal.progress, ended: null, error: null });
     const retry = { ...this.#retry, signal };
-    const pinned = this.#etcd.pinnedTo(journal.begun.etcdId);
+    const pinned = this.#etcd.pinnedTo(journal.header.etcdId);
     const etcd = retryingReader(pinned, retry);
     const steps = stepsOf({ etcd, connection: this.#etcd, folder, id, journal, retry });
-    const { now: resumeFrom, inFlight } = journal;
+    const { progress: resumeFrom, inFlight } = journal;
     const options = { ...retry, journal, resumeFrom, inFlight, onProgress: publish };
-    const rejectsConflicts = editOf(journal.begun.work)?.keys !== undefined;
+    const rejectsConflicts = editOf(journal.header.work)?.keys !== undefined;
     const { thrown, ...end } = await runBulk(pinned, steps, { ...options, rejectsConflicts });
     const isRejected =
       rejectsConflicts && thrown instanceof CodedError && thrown.code === 'Conflict';
@@ -325,8 +330,8 @@ export class BulkOperations implements Disposable {
     try {
       try {
         // This write fails if the disk is full.
-        await journal.stands(end);
-        if (journal.begun.work.kind === 'undo') deleted = await countDeleted(journal);
+        await journal.recordStop(end);
+        if (journal.header.work.kind === 'undo') deleted = await countDeleted(journal);
       } finally {
         await journal.close();
       }
@@ -345,11 +350,16 @@ export class BulkOperations implements Disposable {
     return retryingReader(this.#etcd, { retryForMs: START_RETRY_FOR_MS, ...this.#retry });
   }
 
-  async #create(work: Work, place: Uint8Array, file?: string): Promise<Opened> {
-    const key = Buffer.from(place.length === 0 ? [0] : place);
-    const { header } = await this.#startupReader.range({ key, countOnly: true }, {});
-    const begun = { startedAtMs: Date.now(), etcdId: header?.clusterId ?? 0n, place: key, work };
-    return this.#folder.create(begun, file);
+  async #create(work: Work, firstKey: Uint8Array, file?: string): Promise<Opened> {
+    const key = Buffer.from(firstKey.length === 0 ? [0] : firstKey);
+    const probe = await this.#startupReader.range({ key, countOnly: true }, {});
+    const header = {
+      startedAtMs: Date.now(),
+      etcdId: probe.header?.clusterId ?? 0n,
+      firstKey: key,
+      work,
+    };
+    return this.#folder.create(header, file);
   }
 
   /** An undo that has changed nothing yet cannot identify its cluster, but the operation that it undoes can. */

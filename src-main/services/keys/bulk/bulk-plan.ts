@@ -167,8 +167,8 @@ export async function* bulkSteps(
       const { row, verdict, present } = planned;
       if (row.createRevision > revision || verdict === 'leased') continue;
       if (!needsStep(verdict, present, revision)) continue;
-      const behind = page.remaining - i - 1;
-      yield { changes: changesOf(planned, action, revision), at: row.key, behind };
+      const unread = page.remaining - i - 1;
+      yield { changes: changesOf(planned, action, revision), cursor: row.key, unread };
     }
   }
 }
@@ -337,16 +337,16 @@ async function* severalRows(
   const [{ from }] = pieces as [Piece, ...Piece[]];
   const revision = options.revision || (await revisionNow(etcd, from, { signal }));
   const counts = await countAll(etcd, pieces, revision, { signal });
-  let behind = counts.reduce((sum, count) => sum + count, keys.length);
+  let unread = counts.reduce((sum, count) => sum + count, keys.length);
   const parts = pieces.map(({ from, until }): BulkScope => {
     return { kind: 'prefix', prefix: new Uint8Array(from), rangeEnd: new Uint8Array(until) };
   });
   if (keys.length > 0) parts.push({ kind: 'keys', keys });
   for (const [i, part] of parts.entries()) {
-    behind -= counts[i] ?? keys.length;
+    unread -= counts[i] ?? keys.length;
     for await (const page of scopeRows(etcd, part, { ...options, revision }, signal)) {
       const isLast = page.isLast && i === parts.length - 1;
-      yield { ...page, remaining: page.remaining + behind, isLast };
+      yield { ...page, remaining: page.remaining + unread, isLast };
     }
   }
 }

@@ -7,13 +7,8 @@ import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { remoteError } from '../../testing/remote-error.ts';
 import { type BulkChange, type BulkStep, MAX_BULK_BYTES, MAX_BULK_OPS } from '../bulk-change.ts';
-import {
-  type BulkOptions,
-  MAX_CONFLICTS_NAMED,
-  NOTHING_DONE,
-  type RunProgress,
-  runBulk,
-} from './bulk-runner.ts';
+import { MAX_CONFLICTS_NAMED, NOTHING_DONE, type RunProgress } from './bulk-progress.ts';
+import { type BulkOptions, runBulk } from './bulk-runner.ts';
 import { undoSteps } from './bulk-undo.ts';
 import { OperationFile } from './operation-file.ts';
 
@@ -30,7 +25,7 @@ const put = async (key: string, value: string, lease = 0n) =>
   (await etcd.put({ key: Buffer.from(key), value: Buffer.from(value), lease })).header?.revision ??
   0;
 const old = (value: string, lease = 0n) => ({ value: Buffer.from(value), lease });
-const step = (...changes: BulkChange[]): BulkStep => ({ changes, at: 0 });
+const step = (...changes: BulkChange[]): BulkStep => ({ changes, cursor: 0 });
 const deletion = (key: string, revision: number, value: string): BulkChange => ({
   key: Buffer.from(key),
   expectModRevision: revision,
@@ -62,11 +57,11 @@ describe('runBulk', () => {
   });
   beforeEach(async () => {
     await etcd.deleteRange(ALL);
-    const place = Buffer.from('k');
+    const firstKey = Buffer.from('k');
     const work = { kind: 'undo', of: 'b1', writesPerKey: 1 } as const;
-    const begun = { startedAtMs: 0, etcdId: 0n, place, work };
+    const header = { startedAtMs: 0, etcdId: 0n, firstKey, work };
     path = join(newFolder(), 'journal');
-    journal = await OperationFile.create(path, begun);
+    journal = await OperationFile.create(path, header);
     return () => journal.close();
   });
 
@@ -104,9 +99,9 @@ describe('runBulk', () => {
     const done = await run(creations(names(40)));
     expect(done).toMatchObject({ changed: 0, conflicts: 40, transactions: 0 });
     expect(done.conflictSample).toHaveLength(MAX_CONFLICTS_NAMED);
-    const left = [];
-    for await (const keys of journal.left()) left.push(...keys);
-    expect(left.map(({ key }) => String(key))).toEqual(names(40));
+    const skipped = [];
+    for await (const keys of journal.skippedKeys()) skipped.push(...keys);
+    expect(skipped.map(({ key }) => String(key))).toEqual(names(40));
   });
 
   it('writes every unmodified key while another client keeps changing others', async () => {

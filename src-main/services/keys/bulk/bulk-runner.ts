@@ -5,7 +5,6 @@
  */
 
 import { errorMessage } from '#base/errors.ts';
-import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { LeftKey } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { TxnResponse } from '#proto/etcd/rpc.ts';
@@ -16,79 +15,37 @@ import { leaseTimeOf } from '../../shared/lease-time.ts';
 import {
   type BulkChange,
   type BulkStep,
-  type Cursor,
   StepBatcher,
   sizeOf,
   toReads,
   toTxn,
 } from '../bulk-change.ts';
 import { blockedBy } from '../edit-undo.ts';
+import {
+  type Attempt,
+  NOTHING_DONE,
+  positionAfter,
+  progressAfter,
+  type RunProgress,
+  sizeOfAll,
+} from './bulk-progress.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { resend } from './txn-outcome.ts';
 
-/** Conflicts that are reported by name. All conflicts are counted and journaled. */
-export const MAX_CONFLICTS_NAMED = 20;
 /** Oversized keys that the error lists by name. */
 const MAX_TOO_LARGE_NAMED = 5;
 
 export type BulkEtcd = Pick<EtcdConnection, 'txn' | 'range' | 'leaseTimeToLive'>;
 
-/** The progress of an operation, as stored in its journal. */
-export interface RunProgress extends Omit<BulkProgress, 'id' | 'canUndo' | 'left'> {
-  /** Null before the first step. */
-  at: Cursor | null;
-  /** Number of keys processed, including skipped keys. */
-  passed: number;
-  /** Number of keys, out of `total`, that the source has not read yet. */
-  behind: number;
-  total: number;
-  /** The message of the error that stopped the operation. */
-  error: string | null;
-}
-
-export const NOTHING_DONE: RunProgress = {
-  at: null,
-  passed: 0,
-  behind: 0,
-  total: 0,
-  error: null,
-  changed: 0,
-  conflicts: 0,
-  conflictSample: [],
-  transactions: 0,
-  revision: 0,
-  ended: null,
-  uncertain: 0,
-  leaseEnded: 0,
-};
-
-/** Steps that were skipped because a condition failed. */
-export interface SkippedSteps {
-  keys: readonly LeftKey[];
-  /** Number of keys that the steps would have changed. */
-  size: number;
-}
-
-/** The position of the source after a batch, whether its steps were applied or skipped. */
-interface SourcePosition {
-  at: Cursor;
-  /** Number of unread keys after the batch; `total` is the number before it. */
-  behind: number;
-  total: number;
-}
-
-/** The steps of one transaction, and the steps that were removed from it as skipped. */
-export interface Attempt {
-  steps: readonly BulkStep[];
-  left: SkippedSteps;
-  reach: SourcePosition;
-}
-
-/** The durable record of an operation. A transaction is sent only after `tried` has resolved. */
+/** The durable record of an operation. A transaction is sent only after `recordAttempt` has resolved. */
 export interface BulkJournal {
-  tried(attempt: Attempt): Promise<void>;
+  recordAttempt(attempt: Attempt): Promise<void>;
   /** Records the outcome of the last attempt. `revision` is null if none of its steps was applied. */
-  answered(revision: number | null, left: readonly LeftKey[], now: RunProgress): Promise<void>;
+  recordOutcome(
+    revision: number | null,
+    skipped: readonly LeftKey[],
+    progress: RunProgress,
+  ): Promise<void>;
 }
 
 export interface BulkOptions extends RetryOptions {
@@ -99,7 +56,7 @@ export interface BulkOptions extends RetryOptions {
   inFlight?: Attempt | null;
   /** Fails with Conflict instead of skipping a step, as long as nothing has been written. */
   rejectsConflicts?: boolean;
-  onProgress?: (now: Readonly<RunProgress>) => void;
+  onProgress?: (progress: Readonly<RunProgress>) => void;
 }
 
 /** Runs the steps and returns the final progress. Never throws: a failure is returned in `thrown`. */
@@ -117,12 +74,17 @@ class BulkRun {
   readonly #batcher = new StepBatcher();
   /** Keys that were skipped because their step exceeds the server's request limit. */
   readonly #tooLarge: Buffer[] = [];
-  #now: RunProgress;
+  #progress: RunProgress;
 
   constructor(etcd: BulkEtcd, options: BulkOptions) {
     this.#etcd = etcd;
     this.#options = options;
-    this.#now = { ...(options.resumeFrom ?? NOTHING_DONE), ended: null, error: null, uncertain: 0 };
+    this.#progress = {
+      ...(options.resumeFrom ?? NOTHING_DONE),
+      ended: null,
+      error: null,
+      uncertain: 0,
+    };
   }
 
   async run(
@@ -133,13 +95,14 @@ class BulkRun {
       if (inFlight) await this.#attempt(inFlight, true);
       await this.#writeAll(steps);
       if (!this.#isCancelled() && this.#tooLarge.length > 0) throw tooLargeError(this.#tooLarge);
-      if (this.#isCancelled()) return { ...this.#now, ended: 'cancelled' };
-      return { ...this.#now, behind: 0, ended: 'done' };
+      if (this.#isCancelled()) return { ...this.#progress, ended: 'cancelled' };
+      return { ...this.#progress, unread: 0, ended: 'done' };
     } catch (thrown) {
-      const now = this.#now;
+      const progress = this.#progress;
       // Cancellation also aborts the source of the steps, which then throws.
-      if (this.#isCancelled() && now.uncertain === 0) return { ...now, ended: 'cancelled' };
-      return { ...now, ended: 'failed', error: errorMessage(thrown), thrown };
+      if (this.#isCancelled() && progress.uncertain === 0)
+        return { ...progress, ended: 'cancelled' };
+      return { ...progress, ended: 'failed', error: errorMessage(thrown), thrown };
     }
   }
 
@@ -175,8 +138,8 @@ class BulkRun {
     try {
       await this.#attempt({
         steps: batch,
-        left: { keys: [], size: 0 },
-        reach: positionAfter(batch),
+        skipped: { keys: [], size: 0 },
+        position: positionAfter(batch),
       });
     } catch (error) {
       if (!isOverLimit(error)) throw error;
@@ -185,8 +148,8 @@ class BulkRun {
         // For a move, report the source key, which holds the value.
         const big = first.changes.find(({ put }) => put === null) ?? first.changes[0];
         if (big !== undefined) this.#tooLarge.push(big.key);
-        const left = { keys: keysOf(first, 'tooLarge'), size: sizeOf(first) };
-        await this.#settle({ steps: [], left, reach: positionAfter(batch) }, null);
+        const skipped = { keys: keysOf(first, 'tooLarge'), size: sizeOf(first) };
+        await this.#settle({ steps: [], skipped, position: positionAfter(batch) }, null);
       } else {
         this.#batcher.shrink(batch.flatMap(({ changes }) => changes).length);
         const middle = Math.ceil(batch.length / 2);
@@ -198,31 +161,35 @@ class BulkRun {
 
   /** Sends one transaction, and retries it without the steps whose conditions failed. */
   async #attempt(first: Attempt, wasInFlight = false): Promise<void> {
-    const { reach } = first;
-    let { steps, left } = first;
+    const { position } = first;
+    let { steps, skipped } = first;
     let isUnsure = wasInFlight;
     while (steps.length > 0) {
-      await this.#options.journal?.tried({ steps, left, reach });
+      await this.#options.journal?.recordAttempt({ steps, skipped, position });
       const response = await this.#send(steps, isUnsure);
       isUnsure = false;
       if (response !== 'leaseEnded' && response.succeeded) {
-        await this.#settle({ steps, left, reach }, response.header?.revision ?? 0);
+        await this.#settle({ steps, skipped, position }, response.header?.revision ?? 0);
         return;
       }
       const out =
         response === 'leaseEnded'
           ? await this.#withEndedLeases(steps)
           : conflicting(steps, response);
-      const skipped = [...out.values()].flat();
-      if (this.#options.rejectsConflicts && this.#now.changed === 0 && skipped[0] !== undefined) {
-        await this.#options.journal?.answered(null, [], this.#now);
-        throw blockedBy(skipped[0].key);
+      const failed = [...out.values()].flat();
+      if (
+        this.#options.rejectsConflicts &&
+        this.#progress.changed === 0 &&
+        failed[0] !== undefined
+      ) {
+        await this.#options.journal?.recordOutcome(null, [], this.#progress);
+        throw blockedBy(failed[0].key);
       }
       steps = steps.filter((step) => !out.has(step));
-      const size = left.size + sizeOfAll([...out.keys()]);
-      left = { keys: [...left.keys, ...skipped], size };
+      const size = skipped.size + sizeOfAll([...out.keys()]);
+      skipped = { keys: [...skipped.keys, ...failed], size };
     }
-    await this.#settle({ steps, left, reach }, null);
+    await this.#settle({ steps, skipped, position }, null);
   }
 
   /** Sends a transaction, and retries safely if its response is lost. */
@@ -247,9 +214,9 @@ class BulkRun {
     try {
       return await withRetries(send, this.#options);
     } catch (error) {
-      if (isUnsure) this.#now = { ...this.#now, uncertain: sizeOfAll(steps) };
+      if (isUnsure) this.#progress = { ...this.#progress, uncertain: sizeOfAll(steps) };
       // A rejected transaction was certainly not applied, so journal that before the keys change again.
-      else await this.#options.journal?.answered(null, [], this.#now);
+      else await this.#options.journal?.recordOutcome(null, [], this.#progress);
       throw error;
     }
   }
@@ -257,16 +224,16 @@ class BulkRun {
   /** A cluster that is restored with the same flags keeps its ID, so only its lower revision reveals the restore. */
   readonly #txn: BulkEtcd['txn'] = async (request, options = {}) => {
     const response = await this.#etcd.txn(request, options);
-    if (!response.header || response.header.revision >= this.#now.revision) return response;
+    if (!response.header || response.header.revision >= this.#progress.revision) return response;
     // This is not a RemoteError, so that the transaction counts as uncertain and is not sent again.
     const { code, text, hintText } = clusterReplaced();
     throw failure(code, text, hintText);
   };
 
   async #settle(attempt: Attempt, revision: number | null): Promise<void> {
-    this.#now = progressAfter(this.#now, attempt, revision);
-    await this.#options.journal?.answered(revision, attempt.left.keys, this.#now);
-    this.#options.onProgress?.(this.#now);
+    this.#progress = progressAfter(this.#progress, attempt, revision);
+    await this.#options.journal?.recordOutcome(revision, attempt.skipped.keys, this.#progress);
+    this.#options.onProgress?.(this.#progress);
   }
 
   async #withEndedLeases(steps: readonly BulkStep[]): Promise<ReadonlyMap<BulkStep, LeftKey[]>> {
@@ -282,42 +249,6 @@ class BulkRun {
   }
 }
 
-/**
- * Returns the progress after an attempt. Applied and skipped steps are counted in one update, because the operation can
- * be interrupted at any moment.
- */
-export function progressAfter(
-  now: RunProgress,
-  { steps, left, reach: { at, behind, total } }: Attempt,
-  revision: number | null,
-): RunProgress {
-  const changed = sizeOfAll(steps);
-  const conflicts = left.keys.filter(({ why }) => why === 'changed');
-  const isDone = revision !== null;
-  return {
-    ...now,
-    at,
-    behind,
-    total: Math.max(now.total, total),
-    passed: now.passed + changed + left.size,
-    changed: now.changed + changed,
-    transactions: now.transactions + (isDone ? 1 : 0),
-    revision: isDone ? revision : now.revision,
-    conflicts: now.conflicts + conflicts.length,
-    conflictSample: [...now.conflictSample, ...conflicts].slice(0, MAX_CONFLICTS_NAMED),
-    leaseEnded: now.leaseEnded + left.keys.filter(({ why }) => why === 'leaseEnded').length,
-  };
-}
-
-function positionAfter(batch: readonly BulkStep[]): SourcePosition {
-  const { at, behind = 0 } = batch.at(-1) as BulkStep;
-  return { at, behind, total: (batch[0]?.behind ?? behind) + 1 };
-}
-
-function sizeOfAll(steps: readonly BulkStep[]): number {
-  return steps.reduce((sum, step) => sum + sizeOf(step), 0);
-}
-
 /** Maps each step with a failed condition to its conflicting keys. */
 function conflicting(
   steps: readonly BulkStep[],
@@ -331,8 +262,8 @@ function conflicting(
   for (const step of steps) {
     const keys = step.changes.flatMap(({ key, expectModRevision }) => {
       const modRevision = found[at++] ?? 0;
-      const left = { key, why: 'changed' as const, expectModRevision, modRevision };
-      return modRevision === expectModRevision ? [] : [left];
+      const conflict = { key, why: 'changed' as const, expectModRevision, modRevision };
+      return modRevision === expectModRevision ? [] : [conflict];
     });
     if (keys.length > 0) out.set(step, keys);
   }

@@ -22,8 +22,8 @@ export async function* undoSteps(
   for await (const { entry, steps, revision } of undone.done(first)) {
     for (const [step, { changes }] of steps.entries()) {
       if (entry === first && step < firstStep) continue;
-      const at = { entry, step: step + 1 };
-      yield { changes: changes.flatMap((change) => inverse(change, revision, since)), at };
+      const cursor = { entry, step: step + 1 };
+      yield { changes: changes.flatMap((change) => inverse(change, revision, since)), cursor };
     }
   }
 }

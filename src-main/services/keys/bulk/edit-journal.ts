@@ -1,29 +1,32 @@
 /** Converts the edits of one save to the entries of a journal, with one step for each key. */
 import type { AppliedEdit } from '../key-edit.ts';
-import { type Attempt, NOTHING_DONE, progressAfter, type RunProgress } from './bulk-runner.ts';
-import type { EditInfo, OperationHeader } from './operation-file.ts';
+import { type Attempt, NOTHING_DONE, progressAfter, type RunProgress } from './bulk-progress.ts';
+import type { EditInfo, OperationHeader } from './operation-header.ts';
 
 export interface EditJournal {
-  begun: OperationHeader;
+  header: OperationHeader;
   /** Each transaction, with the progress after it. */
-  transactions: { attempt: Attempt; now: RunProgress }[];
-  now: RunProgress;
+  transactions: { attempt: Attempt; progress: RunProgress }[];
+  progress: RunProgress;
 }
 
 export function journalOf(edits: readonly [AppliedEdit, ...AppliedEdit[]]): EditJournal {
   const total = edits.length;
   const transactions: EditJournal['transactions'] = [];
-  let now = NOTHING_DONE;
+  let progress = NOTHING_DONE;
   for (const revision of new Set(edits.map((edit) => edit.revision))) {
     const written = edits.filter((edit) => edit.revision === revision);
-    const behind = total - now.changed - written.length;
+    const unread = total - progress.changed - written.length;
     const attempt: Attempt = {
       steps: written.map(toStep),
-      left: { keys: [], size: 0 },
-      reach: { at: 0, behind, total },
+      skipped: { keys: [], size: 0 },
+      position: { cursor: 0, unread, total },
     };
-    now = { ...progressAfter(now, attempt, revision), ended: behind === 0 ? 'done' : null };
-    transactions.push({ attempt, now });
+    progress = {
+      ...progressAfter(progress, attempt, revision),
+      ended: unread === 0 ? 'done' : null,
+    };
+    transactions.push({ attempt, progress });
   }
   const [{ etcdId, key, before, after }] = edits;
   const verb = before === null ? 'create' : after === null ? 'delete' : 'save';
@@ -34,14 +37,18 @@ export function journalOf(edits: readonly [AppliedEdit, ...AppliedEdit[]]): Edit
   };
   if (total > 1) edit.keys = edits.map((one) => ({ key: one.key }));
   const work = { kind: 'edit', revision: before?.modRevision ?? 0, edit } as const;
-  return { begun: { startedAtMs: Date.now(), etcdId, place: key, work }, transactions, now };
+  return {
+    header: { startedAtMs: Date.now(), etcdId, firstKey: key, work },
+    transactions,
+    progress,
+  };
 }
 
 function toStep({ key, before, after }: AppliedEdit): Attempt['steps'][number] {
   const old = before && { value: before.value, lease: before.lease };
   return {
     changes: [{ key, expectModRevision: before?.modRevision ?? 0, put: after, old }],
-    at: 0,
+    cursor: 0,
   };
 }
 

@@ -53,11 +53,11 @@ export function checkReading({ choices, faults, faultCount }: StagedKeys, skipFa
   }
   const [first] = faults;
   if (first === undefined || skipFaults) return;
-  const place = { line: first.line, cause: first.message };
+  const location = { line: first.line, cause: first.message };
   const message =
     faultCount > 1
-      ? keysMessage('fileErrors', { ...place, n: faultCount })
-      : keysMessage('fileError', { ...place });
+      ? keysMessage('fileErrors', { ...location, n: faultCount })
+      : keysMessage('fileError', { ...location });
   throw failure('InvalidArgument', message, keysMessage('fixOrSkip'));
 }
 
@@ -80,7 +80,7 @@ export async function checkCreateOnly(
 }
 
 /** Returns the first key of a staged file, or an empty buffer if it has none. */
-export async function firstKey(path: string): Promise<Buffer> {
+export async function firstStagedKey(path: string): Promise<Buffer> {
   for await (const { entries } of readStaged(path)) return (entries[0] as FileEntry).key;
   return Buffer.alloc(0);
 }

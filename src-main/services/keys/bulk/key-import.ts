@@ -155,8 +155,8 @@ export async function* importSteps(
       const next = at + i + 1;
       yield {
         changes: [copyChange(entry, found.present, revision, rules)],
-        at: next,
-        behind: count - next,
+        cursor: next,
+        unread: count - next,
       };
     }
   }

@@ -213,10 +213,10 @@ describe('key export and import', () => {
     const file = join(path, 'file');
     writeFileSync(file, text);
     const { header } = await etcd.put({ key: Buffer.from('b'), value: Buffer.from('1') });
-    const begun = {
+    const operation = {
       startedAtMs: 0,
       etcdId: header?.clusterId ?? 0n,
-      place: Buffer.from('a'),
+      firstKey: Buffer.from('a'),
       work: {
         kind: 'import' as const,
         format,
@@ -226,7 +226,7 @@ describe('key export and import', () => {
         revision: header?.revision ?? 0,
       },
     };
-    const { id, journal } = await new OperationFolder(path).create(begun, file);
+    const { id, journal } = await new OperationFolder(path).create(operation, file);
     await journal.close();
     bulk = new BulkOperations(etcd, path);
     const done = await lastItem<BulkProgress>((sink) => bulk.resume({ id }, sink));

@@ -22,7 +22,7 @@ it('never prunes an unreadable journal, and retries one that it cannot delete', 
     const { journal } = await folder.create({
       startedAtMs,
       etcdId: 1n,
-      place: Buffer.from('a'),
+      firstKey: Buffer.from('a'),
       work,
     });
     await journal.close();
@@ -49,7 +49,7 @@ it('removes only the incomplete journal if an edit cannot be recorded', async ()
   const folder = new OperationFolder(dir);
   const id = await folder.addEdit(EDIT);
   const write = vi
-    .spyOn(OperationFile.prototype, 'answered')
+    .spyOn(OperationFile.prototype, 'recordOutcome')
     .mockRejectedValue(new Error('ENOSPC'));
   onTestFinished(() => write.mockRestore());
   await expect(folder.addEdit(EDIT)).rejects.toThrow('ENOSPC');
@@ -63,7 +63,7 @@ it('keeps an imported file but not its copy if the journal cannot be created', a
   writeFileSync(file, 'a=1');
   const create = vi.spyOn(OperationFile, 'create').mockRejectedValue(new Error('ENOSPC'));
   onTestFinished(() => create.mockRestore());
-  const { begun } = journalOf([EDIT]);
-  await expect(new OperationFolder(dir).create(begun, file)).rejects.toThrow('ENOSPC');
+  const { header } = journalOf([EDIT]);
+  await expect(new OperationFolder(dir).create(header, file)).rejects.toThrow('ENOSPC');
   expect(readdirSync(dir)).toEqual(['keys']);
 });

@@ -1,7 +1,7 @@
 /**
  * Stores the operations of one cluster on disk:
  *
- *     b3.journal   the operation, see operation-file.ts
+ *     b3.journal   the operation, see journal-format.ts
  *     b3.import    the keys of an unfinished import
  *     b3.removed   an empty file that keeps the highest id from being used again
  */
@@ -21,21 +21,21 @@ import { planUndo, planUndoOfAll, type RecordedEdit } from '../edit-undo.ts';
 import type { AppliedEdit } from '../key-edit.ts';
 import { nameOf } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import type { RunProgress } from './bulk-runner.ts';
+import type { RunProgress } from './bulk-progress.ts';
 import { type EditJournal, journalOf } from './edit-journal.ts';
+import { OperationFile } from './operation-file.ts';
 import {
   type EditInfo,
   editedKeys,
   editOf,
   isRevert,
-  OperationFile,
   type OperationHeader,
-} from './operation-file.ts';
+} from './operation-header.ts';
 
 export interface StoredOperation {
   id: string;
-  begun: OperationHeader;
-  now: RunProgress;
+  header: OperationHeader;
+  progress: RunProgress;
 }
 
 /** An operation whose journal is damaged or was written by a later version. It can only be removed. */
@@ -66,7 +66,7 @@ export class OperationFolder {
 
   /** Returns the readable operations, newest first. */
   async all(): Promise<StoredOperation[]> {
-    return (await this.list()).filter((one) => 'begun' in one);
+    return (await this.list()).filter((one) => 'header' in one);
   }
 
   /** Throws NotFound, or DataDir if its journal is unreadable. */
@@ -80,11 +80,11 @@ export class OperationFolder {
   }
 
   /** Creates a journal. `file` holds the keys of an import; it is hard-linked, so it must not change afterwards. */
-  create(begun: OperationHeader, file?: string): Promise<{ id: string; journal: OperationFile }> {
+  create(header: OperationHeader, file?: string): Promise<{ id: string; journal: OperationFile }> {
     return this.#creations.take(async () => {
       const stored = await this.#all();
-      const { id, journal } = await this.#createJournal(begun, file);
-      stored.set(id, { id, begun, now: journal.now });
+      const { id, journal } = await this.#createJournal(header, file);
+      stored.set(id, { id, header, progress: journal.progress });
       return { id, journal };
     });
   }
@@ -98,7 +98,7 @@ export class OperationFolder {
 
   /** Returns the fields that the undo of an edit adds to its work; none for a bulk operation. Throws Conflict. */
   async planEditUndo(etcd: PlanEtcd, undone: StoredOperation): Promise<{ edit?: EditInfo }> {
-    const info = editOf(undone.begun.work);
+    const info = editOf(undone.header.work);
     if (info === null) return {};
     const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
     const recorded = await this.#recordedEdits(undone.id);
@@ -111,10 +111,10 @@ export class OperationFolder {
 
   async #recordedEdits(id: string): Promise<RecordedEdit[]> {
     const undoneAt = new Map<string, number>();
-    for (const { begun, now } of await this.all()) {
-      if (begun.work.kind !== 'undo') continue;
-      for (const name of editedKeys(begun).map(nameOf)) {
-        undoneAt.set(name, Math.max(undoneAt.get(name) ?? 0, now.revision));
+    for (const { header, progress } of await this.all()) {
+      if (header.work.kind !== 'undo') continue;
+      for (const name of editedKeys(header).map(nameOf)) {
+        undoneAt.set(name, Math.max(undoneAt.get(name) ?? 0, progress.revision));
       }
     }
     const edits: RecordedEdit[] = [];
@@ -138,14 +138,14 @@ export class OperationFolder {
     return edits;
   }
 
-  #addFinished({ begun, transactions, now }: EditJournal): Promise<string> {
+  #addFinished({ header, transactions, progress }: EditJournal): Promise<string> {
     return this.#creations.take(async () => {
       const stored = await this.#all();
-      const { id, journal } = await this.#createJournal(begun);
+      const { id, journal } = await this.#createJournal(header);
       try {
-        for (const { attempt, now: progress } of transactions) {
-          await journal.tried(attempt);
-          await journal.answered(progress.revision, [], progress);
+        for (const { attempt, progress: after } of transactions) {
+          await journal.recordAttempt(attempt);
+          await journal.recordOutcome(after.revision, [], after);
         }
       } catch (error) {
         await journal.close();
@@ -153,13 +153,13 @@ export class OperationFolder {
         throw error;
       }
       await journal.close();
-      stored.set(id, { id, begun, now });
+      stored.set(id, { id, header, progress });
       return id;
     });
   }
 
   async #createJournal(
-    begun: OperationHeader,
+    header: OperationHeader,
     file?: string,
   ): Promise<{ id: string; journal: OperationFile }> {
     await mkdir(this.#path, { recursive: true, mode: 0o700 });
@@ -170,7 +170,7 @@ export class OperationFolder {
         // Some file systems do not support hard links.
         await link(file, path).catch(() => copyFile(file, path));
       }
-      return { id, journal: await OperationFile.create(this.#journalPath(id), begun) };
+      return { id, journal: await OperationFile.create(this.#journalPath(id), header) };
     } catch (error) {
       await this.removeImport(id);
       throw error;
@@ -201,9 +201,9 @@ export class OperationFolder {
     for (const file of [path, `${path}.lines`]) await cleanUp(file);
   }
 
-  async setProgress(id: string, now: RunProgress): Promise<void> {
+  async setProgress(id: string, progress: RunProgress): Promise<void> {
     const stored = (await this.#all()).get(id);
-    if (stored !== undefined && 'now' in stored) stored.now = now;
+    if (stored !== undefined && 'progress' in stored) stored.progress = progress;
   }
 
   async remove(id: string): Promise<void> {
@@ -220,10 +220,12 @@ export class OperationFolder {
   /** Deletes completed operations beyond the limits, except those that an unfinished undo needs. */
   async prune(): Promise<void> {
     const all = await this.all();
-    const isOpen = ({ begun, now }: StoredOperation) =>
-      now.ended !== 'done' && begun.work.kind !== 'edit';
+    const isOpen = ({ header, progress }: StoredOperation) =>
+      progress.ended !== 'done' && header.work.kind !== 'edit';
     const needed = new Set(
-      all.filter(isOpen).flatMap(({ begun }) => (begun.work.kind === 'undo' ? begun.work.of : [])),
+      all
+        .filter(isOpen)
+        .flatMap(({ header }) => (header.work.kind === 'undo' ? header.work.of : [])),
     );
     const old = beyondLimits(all).filter((one) => !isOpen(one) && !needed.has(one.id));
     for (const { id } of old) {
@@ -259,7 +261,7 @@ export class OperationFolder {
     for (const id of ids.sort((a, b) => numberOf(a) - numberOf(b))) {
       try {
         const journal = await OperationFile.open(this.#journalPath(id));
-        stored.set(id, { id, begun: journal.begun, now: journal.now });
+        stored.set(id, { id, header: journal.header, progress: journal.progress });
         await journal.close();
       } catch (cause) {
         stored.set(id, await this.#unreadable(id, cause));
@@ -287,9 +289,9 @@ export class OperationFolder {
 /** Takes the operations newest first. Edits, reverts and bulk operations are counted separately. */
 function beyondLimits(all: readonly StoredOperation[]): StoredOperation[] {
   let [bulks, reverts, edits, bytes] = [0, 0, 0, 0];
-  return all.filter(({ begun }) => {
-    const edit = editOf(begun.work);
-    if (isRevert(begun.work)) return ++reverts > MAX_OPERATIONS_KEPT;
+  return all.filter(({ header }) => {
+    const edit = editOf(header.work);
+    if (isRevert(header.work)) return ++reverts > MAX_OPERATIONS_KEPT;
     if (edit === null) return ++bulks > MAX_OPERATIONS_KEPT;
     bytes += edit.bytes;
     return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);

@@ -1,14 +1,14 @@
 /** Converts a stored bulk operation to the contract's list and progress types. */
 import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
-import { NOTHING_DONE } from './bulk-runner.ts';
-import { editedKeys, editOf, type Work } from './operation-file.ts';
+import { NOTHING_DONE } from './bulk-progress.ts';
 import type { StoredOperation, UnreadableOperation } from './operation-folder.ts';
+import { editedKeys, editOf, type Work } from './operation-header.ts';
 
 type All = readonly StoredOperation[];
 
 /** Returns the id of the operation that this one undoes, or null if it is not an undo. */
-export function undoneOf({ begun: { work } }: StoredOperation): string | null {
+export function undoneOf({ header: { work } }: StoredOperation): string | null {
   return work.kind === 'undo' ? work.of : null;
 }
 
@@ -22,7 +22,7 @@ function isUndone({ id }: StoredOperation, all: All): boolean {
 }
 
 function isRedo(stored: StoredOperation, all: All): boolean {
-  const { work } = stored.begun;
+  const { work } = stored.header;
   if (work.kind !== 'undo') return false;
   if (work.edit !== undefined) return !work.edit.isReverted;
   const undone = all.find(({ id }) => id === work.of);
@@ -31,54 +31,56 @@ function isRedo(stored: StoredOperation, all: All): boolean {
 
 /** An unfinished operation can be resumed unless an undo of it has started. */
 export function canResume(stored: StoredOperation, all: All): boolean {
-  return stored.begun.work.kind !== 'edit' && stored.now.ended !== 'done' && !isUndone(stored, all);
+  return (
+    stored.header.work.kind !== 'edit' && stored.progress.ended !== 'done' && !isUndone(stored, all)
+  );
 }
 
 export function toProgress(stored: StoredOperation, all: All): BulkProgress {
-  const { at, behind, total, passed, error, ...progress } = stored.now;
-  const { changed, uncertain } = progress;
+  const { cursor, unread, total, processed, error, ...counts } = stored.progress;
+  const { changed, uncertain } = counts;
   const undone = all.find(({ id }) => id === undoneOf(stored));
-  const left = undone === undefined ? {} : { left: undone.now.changed - passed };
-  const lease = editOf(stored.begun.work)?.dropsLease ? { isLeaseDropped: true } : {};
-  return { ...progress, ...left, ...lease, id: stored.id, canUndo: changed + uncertain > 0 };
+  const remaining = undone === undefined ? {} : { left: undone.progress.changed - processed };
+  const lease = editOf(stored.header.work)?.dropsLease ? { isLeaseDropped: true } : {};
+  return { ...counts, ...remaining, ...lease, id: stored.id, canUndo: changed + uncertain > 0 };
 }
 
 export function toView(stored: StoredOperation, all: All, isRunning: boolean): KeyOperation {
-  const { id, begun, now } = stored;
-  const { work, startedAtMs } = begun;
+  const { id, header, progress } = stored;
+  const { work, startedAtMs } = header;
   const edit = editOf(work);
   const edited =
-    work.kind === 'edit' ? editedKeys(begun).map((key) => ({ key, isPrefix: false })) : [];
+    work.kind === 'edit' ? editedKeys(header).map((key) => ({ key, isPrefix: false })) : [];
   const count = edit?.keys && { count: edit.keys.length };
   const places = work.kind === 'bulk' ? placesOf(work.scope) : edited;
   const undone = all.find((one) => one.id === undoneOf(stored));
-  const total = undone?.now.changed ?? now.total;
-  const progress = toProgress(stored, all);
+  const total = undone?.progress.changed ?? progress.total;
+  const shown = toProgress(stored, all);
   return {
     id,
     kind: work.kind === 'bulk' ? work.action.kind : work.kind,
     action: work.kind === 'bulk' ? work.action : null,
     places: places.slice(0, MAX_BULK_SAMPLE),
     placeCount: places.length,
-    ...(edit === null ? {} : { edit: { verb: edit.verb, key: begun.place, ...count } }),
+    ...(edit === null ? {} : { edit: { verb: edit.verb, key: header.firstKey, ...count } }),
     ...(work.kind === 'import' && work.fileName ? { file: work.fileName } : {}),
     ...(isRedo(stored, all) ? { isRedo: true } : {}),
     ...(work.kind === 'apply' ? { applied: { prefix: work.prefix, source: work.source } } : {}),
     ...(work.kind === 'apply' && work.reverts ? { reverts: work.reverts } : {}),
     undoes: undoneOf(stored),
     startedAtMs,
-    looked: undone === undefined ? total - now.behind : now.passed,
+    looked: undone === undefined ? total - progress.unread : progress.processed,
     total,
-    progress: { ...progress, canUndo: progress.canUndo && !isUndone(stored, all) },
+    progress: { ...shown, canUndo: shown.canUndo && !isUndone(stored, all) },
     writesPerKey: writesPerKey(work),
     isRunning,
     canGoOn: !isRunning && canResume(stored, all),
-    error: now.error,
+    error: progress.error,
   };
 }
 
 export function unreadableView({ id, modifiedAtMs, error }: UnreadableOperation): KeyOperation {
-  const { at, behind, total, passed, error: _, ...progress } = NOTHING_DONE;
+  const { cursor, unread, total, processed, error: _, ...progress } = NOTHING_DONE;
   return {
     id,
     kind: 'unreadable',

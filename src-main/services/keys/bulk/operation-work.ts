@@ -6,12 +6,13 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import type { BulkStep, Cursor } from '../bulk-change.ts';
 import { readInThread } from '../files/file-reader.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
-import { type Attempt, progressAfter, type RunProgress } from './bulk-runner.ts';
+import { type Attempt, progressAfter, type RunProgress } from './bulk-progress.ts';
 import { undoSteps } from './bulk-undo.ts';
 import { deletedSince } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
-import { adjustUndo, type EditInfo, type OperationFile } from './operation-file.ts';
+import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
+import { adjustUndo, type EditInfo } from './operation-header.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
 import { findRevision } from './txn-outcome.ts';
@@ -28,33 +29,33 @@ interface Source {
 export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
   const { etcd, folder, id, journal, retry } = source;
   const { signal } = retry;
-  const { begun, now, inFlight } = journal;
-  const { work } = begun;
+  const { header, progress, inFlight } = journal;
+  const { work } = header;
   // The runner resolves an ambiguous attempt first, so the steps start after it.
-  const at = inFlight?.reach.at ?? now.at;
+  const cursor = inFlight?.position.cursor ?? progress.cursor;
   if (work.kind === 'bulk') {
-    const after = at === null ? {} : { after: at as Buffer };
+    const after = cursor === null ? {} : { after: cursor as Buffer };
     yield* bulkSteps(etcd, { ...work, ...after }, signal);
   } else if (work.kind === 'apply') {
-    yield* stagedSteps(folder.importPath(id), { ...work, done: (at as number | null) ?? 0 });
+    yield* stagedSteps(folder.importPath(id), { ...work, done: (cursor as number | null) ?? 0 });
   } else if (work.kind === 'import') {
     const path = folder.importPath(id);
     if (work.isNew === undefined) await convertLegacyImport(path, work.format, signal);
-    yield* importSteps(etcd, path, { ...work, done: (at as number | null) ?? 0 }, signal);
+    yield* importSteps(etcd, path, { ...work, done: (cursor as number | null) ?? 0 }, signal);
   } else if (work.kind === 'undo') {
-    yield* remainingUndo(source, work, at);
+    yield* remainingUndo(source, work, cursor);
   }
 }
 
-/** Yields the steps of an undo that follow the position `at`. */
+/** Yields the steps of an undo that follow the position `cursor`. */
 export async function* remainingUndo(
   { connection, folder, retry }: Pick<Source, 'connection' | 'folder' | 'retry'>,
   { of, edit }: { of: string; edit?: EditInfo | undefined },
-  at: Cursor | null,
+  cursor: Cursor | null,
 ): AsyncGenerator<BulkStep, undefined> {
   const undone = await folder.open(of);
   try {
-    const from = (at as { entry: number; step: number } | null) ?? undefined;
+    const from = (cursor as { entry: number; step: number } | null) ?? undefined;
     const findDeletions = () => deletedSince(connection, undone, retry.signal, retry.clock);
     yield* adjustUndo(undoSteps(undone, from, await withRetries(findDeletions, retry)), edit);
   } finally {
@@ -83,8 +84,8 @@ export async function resolveAttempt(
   const changes = attempt.steps.flatMap((step) => step.changes);
   const revision = await findRevision(etcd, changes);
   const isDone = revision !== null;
-  const before = { ...journal.now, uncertain: 0 };
-  const now = isDone ? progressAfter(before, attempt, revision) : before;
-  await journal.answered(revision, isDone ? attempt.left.keys : [], now);
-  return now;
+  const before = { ...journal.progress, uncertain: 0 };
+  const after = isDone ? progressAfter(before, attempt, revision) : before;
+  await journal.recordOutcome(revision, isDone ? attempt.skipped.keys : [], after);
+  return after;
 }

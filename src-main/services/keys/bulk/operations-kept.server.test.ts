@@ -113,11 +113,11 @@ describe('a bulk operation interrupted by a restart', () => {
       await etcd.put({ key: Buffer.from(`k/${i}`), value: Buffer.from('of others') });
     }
     expect(await resume(id)).toMatchObject({ changed: KEYS - 50, conflicts: 50, ended: 'done' });
-    const left: LeftKey[] = [];
+    const skipped: LeftKey[] = [];
     await lastItem<LeftKey[]>((sink) =>
-      bulk.skippedKeys(id, { ...sink, push: (page) => left.push(...page) }),
+      bulk.skippedKeys(id, { ...sink, push: (page) => skipped.push(...page) }),
     );
-    expect(left.map(({ key, why }) => [`${key}`, why])).toEqual(
+    expect(skipped.map(({ key, why }) => [`${key}`, why])).toEqual(
       Array.from({ length: 50 }, (_, i) => [`k/${600 + i}`, 'changed']),
     );
   });
@@ -182,7 +182,7 @@ describe('a bulk operation interrupted by a restart', () => {
     const { revision } = (await etcd.range(ALL)).header ?? { revision: 0 };
     const run = { scope: SCOPE, action: { kind: 'delete' } as const, revision };
     const full = vi
-      .spyOn(OperationFile.prototype, 'stands')
+      .spyOn(OperationFile.prototype, 'recordStop')
       .mockRejectedValueOnce(new Error('full'));
     const done = await lastItem<BulkProgress>((sink) => bulk.run(run, sink));
     expect(done).toMatchObject({ ended: 'done', changed: KEYS });

@@ -12,14 +12,14 @@ import type { AppliedTxn, OperationFile } from './operation-file.ts';
  * The id is not enough: etcd derives it from the token and the peer URLs, so a re-created cluster has the same one.
  */
 export async function checkSameCluster(etcd: PlanEtcd, journal: OperationFile): Promise<void> {
-  const { etcdId, place, work } = journal.begun;
-  const { header } = await etcd.range({ key: place, countOnly: true }, {});
+  const { etcdId, firstKey, work } = journal.header;
+  const { header } = await etcd.range({ key: firstKey, countOnly: true }, {});
   const hint = keysMessage('dismissForeign');
   if (header?.clusterId !== etcdId) {
     throw failure('FailedPrecondition', keysMessage('otherCluster'), hint);
   }
   const checkedAt = work.kind === 'undo' ? 0 : work.revision;
-  if (header.revision < Math.max(journal.now.revision, checkedAt)) {
+  if (header.revision < Math.max(journal.progress.revision, checkedAt)) {
     throw failure('FailedPrecondition', keysMessage('clusterOlder'), hint);
   }
   const last = await journal.lastDone();

@@ -25,8 +25,8 @@ it('resumes after the changes that are done, and rejects an incomplete file', as
     return steps;
   };
   expect(await rest()).toEqual([
-    { changes: [changeOf(299)], at: 299, behind: 1 },
-    { changes: [changeOf(300)], at: 300, behind: 0 },
+    { changes: [changeOf(299)], cursor: 299, unread: 1 },
+    { changes: [changeOf(300)], cursor: 300, unread: 0 },
   ]);
   await truncate(path, (await stat(path)).size - 1);
   await expect(rest()).rejects.toThrow('256 of 300');

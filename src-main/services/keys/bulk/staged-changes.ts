@@ -1,34 +1,22 @@
 /** Stores changes that were planned in advance, so that their operation can be resumed without its source. */
 import { RecordFile } from '../../shared/record-file.ts';
 import { type BulkChange, type BulkStep, StepBatcher } from '../bulk-change.ts';
-
-/** An operation that applies the differences of a comparison. It is part of the journal's format. */
-export interface ApplyWork {
-  kind: 'apply';
-  /** The prefix that is written, and the revision at which it was compared. */
-  prefix: Uint8Array;
-  revision: number;
-  /** The name of the source's cluster. Revision 0 was the current one. */
-  source: { name: string; prefix: Uint8Array; revision: number };
-  /** The revision that is reverted, if the changes come from the history instead of a comparison. */
-  reverts?: number;
-  count: number;
-}
+import { fromStoredChange, type StoredChange, toStoredChange } from './journal-format.ts';
 
 /** Writes the changes to a new RecordFile, one transaction's worth per record. Returns their number. */
 export async function stageChanges(
   path: string,
   changes: AsyncIterable<BulkChange>,
 ): Promise<number> {
-  const file = await RecordFile.create<BulkChange[]>(path);
+  const file = await RecordFile.create<StoredChange[]>(path);
   const batcher = new StepBatcher();
   const write = async (steps: readonly BulkStep[] | null) => {
-    if (steps !== null) await file.add(steps.flatMap((step) => step.changes));
+    if (steps !== null) await file.add(steps.flatMap((step) => step.changes).map(toStoredChange));
   };
   let count = 0;
   try {
     for await (const change of changes)
-      await write(batcher.add({ changes: [change], at: ++count }));
+      await write(batcher.add({ changes: [change], cursor: ++count }));
     await write(batcher.take());
     return count;
   } finally {
@@ -41,12 +29,12 @@ export async function* stagedSteps(
   path: string,
   { count, done }: { count: number; done: number },
 ): AsyncGenerator<BulkStep, undefined> {
-  const file = await RecordFile.open<BulkChange[]>(path);
+  const file = await RecordFile.open<StoredChange[]>(path);
   try {
     let at = 0;
     for (let record = 0; record < file.length; record++) {
-      for (const change of await file.at(record)) {
-        if (++at > done) yield { changes: [change], at, behind: count - at };
+      for (const change of (await file.at(record)).map(fromStoredChange)) {
+        if (++at > done) yield { changes: [change], cursor: at, unread: count - at };
       }
     }
     if (at !== count) throw new Error(`${path} has ${at} of ${count} changes`);

@@ -1,0 +1,95 @@
+/** The progress of a bulk operation, and how each transaction advances it. */
+
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { LeftKey } from '#contract/keys/operations.ts';
+import { type BulkStep, type Cursor, sizeOf } from '../bulk-change.ts';
+
+/** Conflicts that are reported by name. All conflicts are counted and journaled. */
+export const MAX_CONFLICTS_NAMED = 20;
+
+export interface RunProgress
+  extends Omit<BulkProgress, 'id' | 'canUndo' | 'left' | 'deleted' | 'isLeaseDropped'> {
+  /** Null before the first step. */
+  cursor: Cursor | null;
+  /** Number of keys processed, including skipped keys. */
+  processed: number;
+  /** Number of keys, out of `total`, that the source has not read yet. */
+  unread: number;
+  total: number;
+  /** The message of the error that stopped the operation. */
+  error: string | null;
+}
+
+export const NOTHING_DONE: RunProgress = {
+  cursor: null,
+  processed: 0,
+  unread: 0,
+  total: 0,
+  error: null,
+  changed: 0,
+  conflicts: 0,
+  conflictSample: [],
+  transactions: 0,
+  revision: 0,
+  ended: null,
+  uncertain: 0,
+  leaseEnded: 0,
+};
+
+/** Steps that were skipped because a condition failed. */
+export interface SkippedSteps {
+  keys: readonly LeftKey[];
+  /** Number of keys that the steps would have changed. */
+  size: number;
+}
+
+/** The position of the source after a batch, whether its steps were applied or skipped. */
+export interface SourcePosition {
+  cursor: Cursor;
+  /** Number of unread keys after the batch; `total` is the number before it. */
+  unread: number;
+  total: number;
+}
+
+/** The steps of one transaction, and the steps that were removed from it as skipped. */
+export interface Attempt {
+  steps: readonly BulkStep[];
+  skipped: SkippedSteps;
+  position: SourcePosition;
+}
+
+/**
+ * Returns the progress after an attempt. Applied and skipped steps are counted in one update, because the operation can
+ * be interrupted at any moment.
+ */
+export function progressAfter(
+  progress: RunProgress,
+  { steps, skipped, position: { cursor, unread, total } }: Attempt,
+  revision: number | null,
+): RunProgress {
+  const changed = sizeOfAll(steps);
+  const conflicts = skipped.keys.filter(({ why }) => why === 'changed');
+  const isDone = revision !== null;
+  return {
+    ...progress,
+    cursor,
+    unread,
+    total: Math.max(progress.total, total),
+    processed: progress.processed + changed + skipped.size,
+    changed: progress.changed + changed,
+    transactions: progress.transactions + (isDone ? 1 : 0),
+    revision: isDone ? revision : progress.revision,
+    conflicts: progress.conflicts + conflicts.length,
+    conflictSample: [...progress.conflictSample, ...conflicts].slice(0, MAX_CONFLICTS_NAMED),
+    leaseEnded: progress.leaseEnded + skipped.keys.filter(({ why }) => why === 'leaseEnded').length,
+  };
+}
+
+export function positionAfter(batch: readonly BulkStep[]): SourcePosition {
+  const { cursor, unread = 0 } = batch.at(-1) as BulkStep;
+  return { cursor, unread, total: (batch[0]?.unread ?? unread) + 1 };
+}
+
+export function sizeOfAll(steps: readonly BulkStep[]): number {
+  return steps.reduce((sum, step) => sum + sizeOf(step), 0);
+}

@@ -1,0 +1,102 @@
+/** Describes what an operation does, which is enough to resume it and to list it. */
+import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
+import type { EditVerb } from '#contract/keys/operations.ts';
+import type { BulkChange, BulkStep } from '../bulk-change.ts';
+import type { UndoPlan } from '../edit-undo.ts';
+
+/** An operation that applies the differences of a comparison. */
+export interface ApplyWork {
+  kind: 'apply';
+  /** The prefix that is written, and the revision at which it was compared. */
+  prefix: Uint8Array;
+  revision: number;
+  /** The name of the source's cluster. Revision 0 was the current one. */
+  source: { name: string; prefix: Uint8Array; revision: number };
+  /** The revision that is reverted, if the changes come from the history instead of a comparison. */
+  reverts?: number | undefined;
+  count: number;
+}
+
+/** Describes a change to the header's `firstKey`, or to several `keys`. Its undos and redos carry a copy. */
+export interface EditInfo extends UndoPlan {
+  verb: EditVerb;
+  /** The size of the key and of both values. */
+  bytes: number;
+  /** True for an undo; false for the edit itself and for a redo. */
+  isReverted: boolean;
+  /** The keys that were saved together. In an undo, each has its own plan. */
+  keys?: ({ key: Buffer } & UndoPlan)[] | undefined;
+}
+
+export type Work =
+  /** `revision` is the key's mod revision before the edit. */
+  | { kind: 'edit'; revision: number; edit: EditInfo }
+  | { kind: 'bulk'; scope: BulkScope; action: BulkAction; revision: number }
+  | ApplyWork
+  | {
+      kind: 'import';
+      /** The format of the stored copy of the file. */
+      format: 'jsonl' | 'yaml';
+      overwrite: boolean;
+      keepsLeases?: boolean | undefined;
+      except: readonly Uint8Array[];
+      revision: number;
+      fileName?: string | undefined;
+      /** Number of entries in the file. */
+      count: number;
+      /** A bitmap of the entries whose keys did not exist at the time of the preview. */
+      isNew?: Uint8Array | undefined;
+    }
+  | {
+      kind: 'undo';
+      of: string;
+      writesPerKey: 1 | 2;
+      edit?: EditInfo | undefined;
+      isOfRevert?: true | undefined;
+    };
+
+/** Returns true for the revert of a revision, and for its undos and redos. */
+export function isRevert(work: Work): boolean {
+  if (work.kind === 'undo') return work.isOfRevert === true;
+  return work.kind === 'apply' && work.reverts !== undefined;
+}
+
+/** Returns null for bulk operations and their undos. */
+export function editOf(work: Work): EditInfo | null {
+  return work.kind === 'edit' || work.kind === 'undo' ? (work.edit ?? null) : null;
+}
+
+/** Returns the keys of an edit or of its undo, and none for other operations. */
+export function editedKeys({ work, firstKey }: OperationHeader): Buffer[] {
+  const edit = editOf(work);
+  return edit === null ? [] : (edit.keys?.map(({ key }) => key) ?? [firstKey]);
+}
+
+/** Applies the plan of an edit's undo to the inverse steps. Those of a bulk operation pass unchanged. */
+export async function* adjustUndo(
+  steps: AsyncIterable<BulkStep>,
+  plan: EditInfo | undefined,
+): AsyncGenerator<BulkStep> {
+  for await (const step of steps) {
+    yield plan ? { ...step, changes: step.changes.map((change) => adjusted(change, plan)) } : step;
+  }
+}
+
+function adjusted(change: BulkChange, edit: EditInfo): BulkChange {
+  const { restoredAt, dropsLease } = edit.keys?.find(({ key }) => change.key.equals(key)) ?? edit;
+  let { expectModRevision, put } = change;
+  if (change.old !== null) expectModRevision = restoredAt ?? expectModRevision;
+  // The later deletion was the user's own undo.
+  else if (expectModRevision === restoredAt) expectModRevision = 0;
+  if (dropsLease && put !== null && put !== 'stays') put = { ...put, lease: 0n };
+  return { ...change, expectModRevision, put };
+}
+
+export interface OperationHeader {
+  startedAtMs: number;
+  /** etcd's cluster ID, because the same address may later belong to another cluster. */
+  etcdId: bigint;
+  /** The first key or prefix. It is used to probe the cluster, because the user may lack permission for other keys. */
+  firstKey: Buffer;
+  work: Work;
+}

@@ -84,6 +84,8 @@ export class Transport {
         // A private pool makes closing this client close its sockets.
         'grpc.use_local_subchannel_pool': 1,
         'grpc.service_config_disable_resolution': 1,
+        // Nothing reads these statistics.
+        'grpc.enable_channelz': 0,
         // Proxies are reached through a port forwarder, which reports why a connection failed.
         'grpc.enable_http_proxy': 0,
         ...(socket === null ? {} : { 'grpc.default_authority': authority }),

@@ -20,12 +20,12 @@ export async function describeOperation(
   signal: AbortSignal,
 ): Promise<OperationHistory> {
   const entry = emptyEntry();
-  const spans: RevisionSpan[] = [];
+  const revisions = new Set<number>();
   for await (const txn of journal.done()) {
     signal.throwIfAborted();
     const changes = changesOf(txn);
     // A transaction that writes nothing reports the revision of an earlier write.
-    if (changes.length > 0) addRevision(spans, txn.revision);
+    if (changes.length > 0) revisions.add(txn.revision);
     for (const change of changes.filter((one) => passes(one, filter))) {
       if (entry.changes.length === 0)
         entry.summary = await summaryOf(source.values, change.key, change);
@@ -33,7 +33,7 @@ export async function describeOperation(
     }
   }
   entry.atMs = journal.header.startedAtMs;
-  return { entry, spans: (await isInHistory(source, journal)) ? spans : [] };
+  return { entry, spans: (await isInHistory(source, journal)) ? spansOf(revisions) : [] };
 }
 
 export async function journaledValues(
@@ -59,10 +59,15 @@ function changesOf({ steps, revision }: AppliedTxn): (KeyChange & ChangedValues)
   });
 }
 
-function addRevision(spans: RevisionSpan[], revision: number): void {
-  const last = spans.at(-1);
-  if (last?.upTo === revision - 1) last.upTo = revision;
-  else spans.push({ after: revision - 1, upTo: revision });
+/** A resumed operation may have journaled a transaction after later ones. */
+function spansOf(revisions: ReadonlySet<number>): RevisionSpan[] {
+  const spans: RevisionSpan[] = [];
+  for (const revision of [...revisions].sort((a, b) => a - b)) {
+    const last = spans.at(-1);
+    if (last?.upTo === revision - 1) last.upTo = revision;
+    else spans.push({ after: revision - 1, upTo: revision });
+  }
+  return spans;
 }
 
 /** After a restore, the operation's revision numbers belong to other changes. */

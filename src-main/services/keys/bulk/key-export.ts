@@ -53,10 +53,7 @@ export async function* exportKeys(
 }
 
 function pageWriter({ format, scope }: KeyExport, values: Decoder): PageWriter {
-  if (format !== 'decoded') {
-    const writer = keyWriter(format, folderOf(scope));
-    return { ...writer, write: (rows) => rows.map(writer.write).join('') };
-  }
+  if (format !== 'decoded') return keyWriter(format, folderOf(scope));
   return {
     head: DECODED_HEAD,
     async write(rows) {

@@ -42,7 +42,7 @@ const NASTY = [
 ];
 
 /** Encodes an entry as JSON Lines. */
-const lineOf = (one: (typeof NASTY)[number]) => keyWriter('jsonl', Buffer.alloc(0)).write(one);
+const lineOf = (one: (typeof NASTY)[number]) => keyWriter('jsonl', Buffer.alloc(0)).write([one]);
 
 it('ImportStaging discards a file when the next one is opened', async () => {
   const staging = new ImportStaging(newFolder());

@@ -186,7 +186,7 @@ it.each(['jsonl', 'json', 'yaml', 'csv', 'env'] as const)(
       const writer = keyWriter(format, Buffer.alloc(0));
       let text = '';
       try {
-        text = writer.head + kvs.map(writer.write).join('') + (writer.tail ?? '');
+        text = writer.head + writer.write(kvs) + (writer.tail ?? '');
       } catch (error) {
         expect([format, error]).toEqual([
           'env',

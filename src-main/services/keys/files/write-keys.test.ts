@@ -27,6 +27,7 @@ const TEXTS = [
   ],
   ...['it\'s $HOME `id` \\ "x"', '#no comment', '键', '=1+1', "'=1+1", '-1+2', '-12.5', '@a', '+1'],
 ];
+const ASCII = String.fromCharCode(...Array(128).keys());
 const PYTHON = findProgram('python3');
 const READ =
   'import csv, io, json, sys; print(json.dumps(list(csv.reader(io.StringIO(sys.stdin.buffer.read().decode("utf-8-sig"), newline="")))))';
@@ -36,7 +37,8 @@ describe('a CSV export', () => {
     "is readable by Python's csv module, and contains no formulas",
     () => {
       const writer = keyWriter('csv', Buffer.alloc(0));
-      const input = writer.head + TEXTS.map((text, i) => writer.write(kv(`/${i}`, text))).join('');
+      const input =
+        writer.head + TEXTS.map((text, i) => writer.write([kv(`/${i}`, text)])).join('');
       const { stdout } = spawnSync(PYTHON ?? '', ['-c', READ], { input, encoding: 'utf8' });
       const [head, ...rows] = JSON.parse(stdout) as string[][];
       expect(head).toEqual(['key', 'value', 'base64']);
@@ -50,7 +52,7 @@ describe('a CSV export', () => {
 describe('.env exports', () => {
   it.skipIf(process.platform === 'win32')('give a shell the original values', () => {
     const writer = keyWriter('env', Buffer.from('/app/'));
-    const lines = TEXTS.map((text, i) => writer.write(kv(`/app/a-${i}`, text)));
+    const lines = TEXTS.map((text, i) => writer.write([kv(`/app/a-${i}`, text)]));
     const print = `printf '%s|' ${TEXTS.map((_, i) => `"$a_${i}"`).join(' ')}`;
     const { stdout } = spawnSync('sh', ['-c', lines.join('') + print], { encoding: 'utf8' });
     expect(stdout).toBe(TEXTS.map((text) => `${text}|`).join(''));
@@ -60,21 +62,29 @@ describe('.env exports', () => {
 
   it('are rejected for colliding names and binary values', () => {
     const writer = keyWriter('env', Buffer.alloc(0));
-    writer.write(kv('/a/b', 'x'));
-    expect(() => writer.write(kv('/a_b', 'x'))).toThrow(/another key also maps to a_b/);
-    expect(() => writer.write(kv('/c', Buffer.from([0xff])))).toThrow(/not text/);
+    writer.write([kv('/a/b', 'x')]);
+    expect(() => writer.write([kv('/a_b', 'x')])).toThrow(/another key also maps to a_b/);
+    expect(() => writer.write([kv('/c', Buffer.from([0xff]))])).toThrow(/not text/);
   });
 });
 
 it('writes each JSON line as JSON.stringify would, with base64 for other bytes than UTF-8', () => {
   const { write } = keyWriter('jsonl', Buffer.alloc(0));
   const revisions = { createRevision: 2, modRevision: 2, version: 1 };
-  for (const text of [...TEXTS, '\ufeff\u0000\u2028']) {
+  for (const text of [...TEXTS, '\ufeff\u2028😀', ASCII, '\0'.repeat(1_000)]) {
     const line = JSON.stringify({ key: `/${text}`, value: text, ...revisions });
-    expect(write(kv(`/${text}`, text))).toBe(`${line}\n`);
+    expect(write([kv(`/${text}`, text)])).toBe(`${line}\n`);
   }
   const binary = { ...kv('', Buffer.of(0xff)), key: Buffer.of(0xfe), lease: -1n, modRevision: 0 };
-  expect(write(binary)).toBe(
+  expect(write([binary])).toBe(
     '{"keyBase64":"/g==","valueBase64":"/w==","lease":"ffffffffffffffff"}\n',
   );
+});
+
+it('writes one JSON array from pages of any size', () => {
+  const { head, write, tail } = keyWriter('json', Buffer.alloc(0));
+  const rows = TEXTS.map((text, i) => kv(`/${i}`, text.repeat(i * i)));
+  const pages = [[], rows.slice(0, 1), [], rows.slice(1), []];
+  const parsed: { value: string }[] = JSON.parse(head + pages.map(write).join('') + tail);
+  expect(parsed.map(({ value }) => value)).toEqual(rows.map(({ value }) => value.toString()));
 });

@@ -9,13 +9,14 @@ import type { KeyValue } from '#proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { asText } from './as-text.ts';
+import { JsonRows } from './json-rows.ts';
 import { toYaml } from './key-yaml.ts';
 import { isFormula } from './read-table.ts';
 
 interface KeyWriter {
   /** Written before the first key. */
   head: string;
-  write(kv: KeyValue): string;
+  write(rows: readonly KeyValue[]): string;
   /** Written after the last key. */
   tail?: string;
 }
@@ -23,21 +24,33 @@ interface KeyWriter {
 /** `folder` is the common prefix of the keys, which is removed from the names of environment variables. */
 export function keyWriter(format: Exclude<ExportFormat, 'decoded'>, folder: Buffer): KeyWriter {
   switch (format) {
-    case 'jsonl':
-      return { head: '', write: (kv) => `${toJson(kv)}\n` };
+    case 'jsonl': {
+      const json = new JsonRows();
+      return { head: '', write: (rows) => json.format(rows, '', '\n') };
+    }
     case 'json': {
-      let count = 0;
-      const write = (kv: KeyValue) => `${count++ === 0 ? '' : ','}\n${toJson(kv)}`;
+      const json = new JsonRows();
+      let isFirst = true;
+      const write = (rows: readonly KeyValue[]) => {
+        // No comma precedes the first key.
+        const text = json.format(rows, ',\n', '').slice(isFirst ? 1 : 0);
+        isFirst &&= rows.length === 0;
+        return text;
+      };
       return { head: '[', write, tail: '\n]\n' };
     }
     case 'yaml':
-      return { head: '', write: (kv) => toYaml(fieldsOf(kv)) };
+      return { head: '', write: eachRow((kv) => toYaml(fieldsOf(kv))) };
     case 'csv':
       // Without the byte order mark, Excel assumes a legacy encoding.
-      return { head: '\ufeffkey,value,base64\r\n', write: toRow };
+      return { head: '\ufeffkey,value,base64\r\n', write: eachRow(toRow) };
     case 'env':
-      return { head: '', write: new EnvWriter(folder).write };
+      return { head: '', write: eachRow(new EnvWriter(folder).write) };
   }
+}
+
+function eachRow(write: (kv: KeyValue) => string): KeyWriter['write'] {
+  return (rows) => rows.map(write).join('');
 }
 
 function fieldsOf(kv: KeyValue): Record<string, string | number> {
@@ -50,21 +63,6 @@ function fieldsOf(kv: KeyValue): Record<string, string | number> {
     // Keys of ZooKeeper and Consul have no revisions.
     ...(modRevision === 0 ? {} : { createRevision, modRevision, version }),
   };
-}
-
-/** Returns the JSON of `fieldsOf`. Building that object for every key would take most of the time of an export. */
-function toJson({ key, value, lease, createRevision, modRevision, version }: KeyValue): string {
-  const leased = lease === 0n ? '' : `,"lease":"${leaseToHex(lease)}"`;
-  const revisions =
-    modRevision === 0
-      ? ''
-      : `,"createRevision":${createRevision},"modRevision":${modRevision},"version":${version}`;
-  return `{${jsonField('key', key)},${jsonField('value', value)}${leased}${revisions}}`;
-}
-
-function jsonField(name: string, bytes: Buffer): string {
-  if (isUtf8(bytes)) return `"${name}":${JSON.stringify(bytes.toString())}`;
-  return `"${name}Base64":"${bytes.toString('base64')}"`;
 }
 
 /**

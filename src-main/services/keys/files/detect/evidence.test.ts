@@ -230,7 +230,7 @@ describe('the import of a large file', () => {
     const members = Array.from({ length: 66 }, (_, i) => {
       const key = Buffer.from(`/k${i}`);
       return gzipSync(
-        write({ key, value, lease: 0n, createRevision: 2, modRevision: 2, version: 1 }),
+        write([{ key, value, lease: 0n, createRevision: 2, modRevision: 2, version: 1 }]),
       );
     });
     expect(read(Buffer.concat(members))).toMatchObject({ count: 66, faults: [] });

@@ -104,9 +104,9 @@ export const LEASE_STREAMS = {
     effect: 'read',
     needs: 'leases',
   },
-  /** Sends the locks and elections about once a second. */
+  /** Sends the locks and elections about once a second. With `ids`, it looks for their names only in these leases. */
   'leases.locks': {
-    input: inCluster({}),
+    input: inCluster({ ids: z.array(leaseId).optional() }),
     output: gives<LockList>(),
     effect: 'read',
     needs: 'leases',

@@ -4,6 +4,7 @@ import { startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { LeaseTime } from '#contract/leases/lease-time.ts';
+import { isLockKey } from '#contract/leases/lock-keys.ts';
 import type { Lock, LockList } from '#contract/leases/locks.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { inParallel } from '#services/shared/parallel.ts';
@@ -13,8 +14,8 @@ import { type ClusterFlags, type Target, withCluster } from './keys/target/clust
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 import { table } from './output/table.ts';
 
-/** Enough to hide the round trips to a distant cluster, and half of what the app accepts from one client. */
-const CONCURRENCY = 256;
+/** Enough to hide the round trips to a distant cluster, and below the 512 calls that the app accepts at a time. */
+const CONCURRENCY = 500;
 const OVERDUE_NOTE =
   'An overdue lease keeps its keys and locks until the server revokes it. If it stays overdue, check the cluster for alarms.\n';
 
@@ -39,10 +40,9 @@ interface Claim {
 export function listLeases(flags: LeasesFlags, output: Output): Promise<number> {
   const prefix = flags.prefix === undefined ? null : parseArgument(flags.prefix, flags);
   return withCluster({ ...flags, isLong: true }, output, async (target) => {
-    const [{ ids, total, all }, { locks, isPartial }] = await Promise.all([
-      readIds(target).then(async (list) => ({ ...list, all: await readLeases(target, list.ids) })),
-      readLocks(target),
-    ]);
+    const { ids, total } = await readIds(target);
+    const all = await readLeases(target, ids);
+    const { locks, isPartial } = await readLocks(target, all);
     const leases = all.filter(
       ({ keys }) => prefix === null || keys?.some((key) => startsWith(key, prefix)),
     );
@@ -92,17 +92,21 @@ async function readLeases({ client, clusterId }: Target, ids: string[]): Promise
   return leases.sort((a, b) => left(a) - left(b) || a.id.localeCompare(b.id));
 }
 
-async function readLocks({
-  client,
-  clusterId,
-}: Target): Promise<Pick<LockList, 'locks' | 'isPartial'>> {
+/** Returns the locks in which these leases take part. */
+async function readLocks(
+  { client, clusterId }: Target,
+  leases: readonly Lease[],
+): Promise<Pick<LockList, 'locks' | 'isPartial'>> {
+  const hasUnread = leases.some(({ keys }) => keys === null);
+  const ids = leases.flatMap(({ id, keys }) => (keys?.some((key) => isLockKey(key, id)) ? id : []));
+  if (ids.length === 0) return { locks: [], isPartial: hasUnread };
   let found = { locks: [] as Lock[], isPartial: true };
-  await client.follow('leases.locks', { clusterId }, (list) => {
+  await client.follow('leases.locks', { clusterId, ids }, (list) => {
     found = list;
     return list.isLoading !== true;
   });
   const hasUnlisted = found.locks.some(({ waiters, waiting }) => waiters.length < waiting);
-  return { locks: found.locks, isPartial: found.isPartial || hasUnlisted };
+  return { locks: found.locks, isPartial: found.isPartial || hasUnlisted || hasUnread };
 }
 
 function claimsByLease(locks: readonly Lock[]): Map<string | null, Claim[]> {

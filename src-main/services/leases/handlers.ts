@@ -29,7 +29,7 @@ export function leaseHandlers(
       },
       'leases.locks': {
         mode: 'latest',
-        open: (input, sink) => cluster(input).leases.locks(sink),
+        open: (input, sink) => cluster(input).leases.locks(sink, input.ids),
       },
       'leases.search': {
         mode: 'latest',

@@ -110,8 +110,9 @@ export class LeaseInspector implements Disposable {
     });
   }
 
-  locks(sink: StreamSink<LockList>): StreamSource {
-    return followLocks(this.#etcd, this.#clock, this.#observer, sink);
+  locks(sink: StreamSink<LockList>, ids?: readonly string[]): StreamSource {
+    const among = ids && new Set(ids.map(hexToLease));
+    return followLocks(this.#etcd, this.#clock, this.#observer, sink, among);
   }
 
   search(words: readonly Uint8Array[], sink: StreamSink<LeaseSearch>): StreamSource {

@@ -46,8 +46,9 @@ export function followLocks(
   clock: Clock,
   observer: LeaseObserver,
   sink: StreamSink<LockList>,
+  among?: ReadonlySet<bigint>,
 ): StreamSource {
-  const tracker = new LockTracker(etcd, clock, observer);
+  const tracker = new LockTracker(etcd, clock, observer, among);
   let failedRounds = 0;
   let hasLoaded = false;
   const intervalMs = () => (failedRounds === 0 && tracker.isCatchingUp ? POLL_MS / 10 : POLL_MS);
@@ -67,6 +68,7 @@ export class LockTracker {
   readonly #clock: Clock;
   readonly #reader: LeaseReader;
   readonly #observer: LeaseObserver;
+  readonly #among: ReadonlySet<bigint> | undefined;
   /** The revision at which the keys of each lease were read. Both maps have their oldest reading first. */
   readonly #leases = new Map<bigint, number>();
   readonly #locks = new Map<string, Tracked>();
@@ -77,7 +79,14 @@ export class LockTracker {
   #unread = 0;
   #isPartial = false;
 
-  constructor(etcd: LockEtcd, clock: Clock, observer = new LeaseObserver(clock)) {
+  /** With `among`, only the keys of those leases are read. */
+  constructor(
+    etcd: LockEtcd,
+    clock: Clock,
+    observer = new LeaseObserver(clock),
+    among?: ReadonlySet<bigint>,
+  ) {
+    this.#among = among;
     this.#observer = observer;
     this.#etcd = etcd;
     this.#clock = clock;
@@ -118,7 +127,9 @@ export class LockTracker {
       this.#leases.delete(id);
       this.#otherKeys.delete(id);
     }
-    for (const id of living) if (!this.#leases.has(id)) this.#leases.set(id, UNREAD);
+    for (const id of this.#among ?? living) {
+      if (living.has(id) && !this.#leases.has(id)) this.#leases.set(id, UNREAD);
+    }
   }
 
   /** A client can take a lock on an old lease, but that changes the revision, so an idle cluster needs no reads. */

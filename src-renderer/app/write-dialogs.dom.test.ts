@@ -4,7 +4,8 @@ import type { WriteOutcome } from '#contract/errors.ts';
 import { inFull } from '#test/support/full.ts';
 import { settled, until } from '#testing/app.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { WRITE_DIALOGS, type WriteDialogCase } from './testing/write-dialogs.ts';
+import type { WriteDialogCase } from './testing/dialog-case.ts';
+import { WRITE_DIALOGS } from './testing/write-dialogs.ts';
 
 /** Components that frame the dialogs in the table, or that only fill in such a frame. */
 const FRAMES = [

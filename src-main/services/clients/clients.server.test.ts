@@ -1,26 +1,23 @@
 /** Runs real clients against real nodes, and reads their requests as the Clients view and the command do. */
 
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '#base/testing/wait.ts';
-import type { RequestFilter } from '#contract/clients/clients.ts';
 import type { ClientList, RequestRow } from '#contract/clients/rows.ts';
-import { effectText, reasonText, resultText, spanText } from '#contract/clients/wording.ts';
+import { effectText, resultText, spanText } from '#contract/clients/wording.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { Compare_CompareTarget as Target } from '#proto/etcd/rpc.ts';
-import { Access } from '#remote/access.ts';
-import { EtcdConnection } from '#remote/connection.ts';
-import { hasEtcd } from '#remote/testing/etcd.ts';
-import { removeDir, startMember, TestCluster, tempDir } from '#test/support/cluster.ts';
+import { removeDir, TestCluster, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasPostgres } from '#test/support/postgres.ts';
 import { has, programPath } from '#test/support/programs/find.mjs';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
-import { requestJsonLine, responsesJsonLines } from './json-lines.ts';
+import { requestJsonLine } from './json-lines.ts';
+import { etcdctl, post, reasons, record } from './testing/recording.ts';
 
 const SECRET = '{"kind":"Secret","apiVersion":"v1","data":{"token":"aHVudGVyMg=="}}';
 const dataDir = tempDir();
@@ -42,34 +39,10 @@ afterAll(async () => {
   removeDir(dataDir);
 });
 
-function etcdctl(endpoint: string, ...args: string[]): Promise<string> {
-  const all = [`--endpoints=${endpoint}`, '--command-timeout=30s', '--dial-timeout=30s', ...args];
-  return new Promise((resolve) => {
-    execFile(programPath('etcdctl'), all, (_, out, err) => resolve(out + err));
-  });
-}
-
 function inBackground(endpoint: string, ...args: string[]): ChildProcess {
   const child = spawn(programPath('etcdctl'), [`--endpoints=${endpoint}`, ...args]);
   children.push(child);
   return child;
-}
-
-function post(url: string, body: object, headers: Record<string, string> = {}): Promise<string> {
-  const init = { method: 'POST', body: JSON.stringify(body), headers };
-  return fetch(url, init).then((response) => response.text());
-}
-
-/** Resolves once the nodes record. `where` waits for a row. */
-async function record(clusterId: string, filter: RequestFilter = {}) {
-  const input = { clusterId, filter, record: true, withMessages: true };
-  const stream = client.open('clients.requests', input);
-  streams.push(stream);
-  const { nodes } = await until('the recording', () => stream.items[0]);
-  const rows = () => stream.items.flatMap((batch) => batch.rows);
-  const where = (holds: (row: RequestRow) => boolean) =>
-    until(`${holds}`, () => rows().find(holds));
-  return { nodes, rows, where, items: stream.items };
 }
 
 function listWhere(clusterId: string, holds: (list: ClientList) => boolean): Promise<ClientList> {
@@ -80,7 +53,6 @@ function listWhere(clusterId: string, holds: (list: ClientList) => boolean): Pro
 
 const brief = ({ method, span, result }: RequestRow) =>
   `${method} ${span === null ? '' : spanText(span)} ${resultText(result)}`;
-const reasons = (row: RequestRow) => row.reasons.map((reason) => reasonText(reason).text);
 const effects = (row: RequestRow) => row.effects.map((effect) => effectText(effect));
 const put = (key: string, value = 'new') => ({
   request: {
@@ -127,7 +99,7 @@ describe.each([
 
     it("come from all nodes over gRPC and HTTP, without Raftdeck's own", async () => {
       await cluster.at(0).client.put('/a/before', '1');
-      const { rows, where, nodes } = await record(clusterId, { prefix: bytes('/a/') });
+      const { rows, where, nodes } = await record(client, clusterId, { prefix: bytes('/a/') });
       expect(nodes.map(({ problem }) => problem)).toEqual([null, null]);
       await client.call('keys.put', { clusterId, key: bytes('/a/own'), value: bytes('1') });
       await etcdctl(first, 'put', '/other', '1');
@@ -156,7 +128,7 @@ describe.each([
     });
 
     it('name the false comparison with the value that the transaction saw', async () => {
-      const { where } = await record(clusterId);
+      const { where } = await record(client, clusterId);
       const { client: program } = cluster.at(1);
       const stale = (await program.put('/cas', 'one')).header?.revision ?? 0;
       const actual = (await program.put('/cas', 'two')).header?.revision;
@@ -181,7 +153,7 @@ describe.each([
     });
 
     it('show an expired lease with its holder, its last renewal and its keys', async () => {
-      const { where } = await record(clusterId);
+      const { where } = await record(client, clusterId);
       const lease = { ID: 0xabc, TTL: 4 };
       await post(`${second}/v3/lease/grant`, lease);
       await post(`${second}/v3/kv/put`, { key: btoa('/session'), lease: lease.ID });
@@ -226,7 +198,7 @@ describe.each([
         expect((await detail(waiter))?.locks).toMatchObject([{ isHolder: false }]);
         expect((await detail(watcher))?.watches).toMatchObject([{ events: 0, isEmpty: true }]);
 
-        const { where } = await record(clusterId);
+        const { where } = await record(client, clusterId);
         const { header } = await cluster.at(0).client.txn({ success: [put('/config/a')] });
         await where(({ method }) => method === 'Txn');
         const about = (key: string) => client.call('clients.ofKey', { clusterId, key: bytes(key) });
@@ -244,7 +216,7 @@ describe.each([
     );
 
     it('include watches, rejected requests and a call whose deadline passed', async () => {
-      const { where } = await record(clusterId, { onlyFailures: true });
+      const { where } = await record(client, clusterId, { onlyFailures: true });
       const { header } = await cluster.at(0).client.put('/w', '1');
       await cluster.at(0).client.compact(header?.revision ?? 0);
       await etcdctl(first, 'watch', '--rev=1', '/w');
@@ -266,7 +238,7 @@ describe.each([
     });
 
     it('are printed without secret values, and marked where they were truncated', async () => {
-      const { where } = await record(clusterId);
+      const { where } = await record(client, clusterId);
       const { client: program } = cluster.at(0);
       await program.put('/registry/secrets/a/b', SECRET);
       await program.get('/registry/secrets/a/b');
@@ -285,7 +257,7 @@ describe.each([
     });
 
     it('list the operations of the branches that ran', async () => {
-      const { where } = await record(clusterId, { prefix: bytes('/ran/') });
+      const { where } = await record(client, clusterId, { prefix: bytes('/ran/') });
       const { client: program } = cluster.at(0);
       await post(`${first}/v3/lease/grant`, { ID: 0xb1, TTL: 600 });
       await program.put('/ran/old/a', '1');
@@ -313,7 +285,7 @@ describe.each([
     });
 
     it('match a prefix by the keys of a revocation and the watches of a closed stream', async () => {
-      const { where } = await record(clusterId, { prefix: bytes('/reg/') });
+      const { where } = await record(client, clusterId, { prefix: bytes('/reg/') });
       await post(`${first}/v3/lease/grant`, { ID: 0xb2, TTL: 600 });
       for (const key of ['/a-first', '/reg/svc'])
         await post(`${first}/v3/kv/put`, { key: btoa(key), lease: 0xb2 });
@@ -336,7 +308,7 @@ describe.each([
     });
 
     it('show who deleted a key, also among several deletions of its range', async () => {
-      const { where } = await record(clusterId);
+      const { where } = await record(client, clusterId);
       const { client: program } = cluster.at(0);
       const range = { key: btoa('/del/'), range_end: btoa('/del0') };
       await post(`${first}/v3/lease/grant`, { ID: 0xb3, TTL: 600 });
@@ -365,7 +337,7 @@ describe.each([
     });
 
     it('name a short-lived tool by its user agent, in one entry', async () => {
-      const { rows } = await record(clusterId, { clientsLike: ['deploy-tool'] });
+      const { rows } = await record(client, clusterId, { clientsLike: ['deploy-tool'] });
       // The node closes each connection with its response, before the app can look for the process.
       for (const url of [first, second, first]) {
         const headers = { 'user-agent': 'deploy-tool/2.1 (linux)', connection: 'close' };
@@ -381,7 +353,7 @@ describe.each([
     });
 
     it('have one row for an HTTP renewal, which can be folded unless it fails', async () => {
-      const { rows, where } = await record(clusterId, { method: 'LeaseKeepAlive' });
+      const { rows, where } = await record(client, clusterId, { method: 'LeaseKeepAlive' });
       await post(`${first}/v3/lease/grant`, { ID: 0xb4, TTL: 600 });
       await client.call('clients.clear', { clusterId });
       for (const ID of [0xb4, 0xb4, 0xdead]) await post(`${first}/v3/lease/keepalive`, { ID });
@@ -423,7 +395,7 @@ describe.each([
     });
 
     it.runIf(engine === 'raftdeck')('show the writers, deleters and waits of v2 keys', async () => {
-      const { where } = await record(clusterId, { prefix: bytes('/v2/keys/svc/') });
+      const { where } = await record(client, clusterId, { prefix: bytes('/v2/keys/svc/') });
       const v2 = (method: string, path: string) =>
         fetch(`${first}/v2/keys/svc/${path}`, { method });
       const key = (path: string) => ({ clusterId, key: bytes(`/v2/keys/svc/${path}`) });
@@ -452,7 +424,7 @@ describe.each([
     });
 
     it('match every prefix if the record lacks some of their keys', async () => {
-      const { where } = await record(clusterId, { prefix: bytes('/late/') });
+      const { where } = await record(client, clusterId, { prefix: bytes('/late/') });
       const success = [put('/early', 'x'.repeat(40_000)), put('/late/a')];
       await cluster.at(0).client.txn({ success });
       expect(brief(await where(({ method }) => method === 'Txn'))).toBe('Txn /early OK');
@@ -461,7 +433,7 @@ describe.each([
     it('do not quote the body of a rejected JSON request', async () => {
       // The leases of the clients that earlier tests killed may expire meanwhile.
       const exceptMethods = ['LeaseExpired', 'TtlExpired'];
-      const { rows } = await record(clusterId, { onlyFailures: true, exceptMethods });
+      const { rows } = await record(client, clusterId, { onlyFailures: true, exceptMethods });
       await post(`${first}/v3/kv/put`, { key: btoa('/a'), value: 'not base64: hunter2' });
       await fetch(`${first}/v3/kv/put`, { method: 'POST', body: '{"value": hunter2}' });
       await until('both rejections', () => rows().length === 2);
@@ -472,7 +444,7 @@ describe.each([
     });
 
     it('are reported as missing while a node is down, and recorded again afterwards', async () => {
-      const { where, items } = await record(clusterId);
+      const { where, items } = await record(client, clusterId);
       await cluster.at(1).kill();
       await until('the problem', () =>
         items.at(-1)?.nodes.some(({ problem }) => problem?.message.includes('node m1')),
@@ -483,96 +455,4 @@ describe.each([
       await where(({ span }) => text(span?.key) === '/again');
     });
   });
-});
-
-describe.skipIf(!has('etcdctl'))('the request recorder with authentication', () => {
-  it('needs root, names missing permissions, and keeps no password or token', async () => {
-    const member = await startMember('raftdeck', ['--bcrypt-cost=4', '--log-level=debug']);
-    const url = member.clientUrl;
-    const raw = new EtcdConnection([url]);
-    try {
-      // The recording starts before the users exist, so that it sees their passwords being set.
-      await raw.recordedRequests(url, { reader: 'test', holdMs: 600_000, from: 0 });
-      for (const line of [
-        'user add root:root-hunter2',
-        'user add app:first-hunter2',
-        'role add app',
-        'role grant-permission app read /app/ --prefix',
-        'user grant-role app app',
-        'auth enable',
-      ]) {
-        await etcdctl(url, ...line.split(' '));
-      }
-      const login = (name: string, password: string) =>
-        post(`${url}/v3/auth/authenticate`, { name, password });
-      const { token } = JSON.parse(await login('root', 'root-hunter2'));
-      await post(
-        `${url}/v3/auth/user/changepw`,
-        { name: 'app', password: 'app-hunter2' },
-        { authorization: token },
-      );
-      await login('app', 'wrong-hunter2');
-      await fetch(`${url}/v3/auth/authenticate`, { method: 'POST', body: '{"password": hunter2}' });
-
-      const connect = async (user?: string) => {
-        const credentials = user && { user: { name: user, password: `${user}-hunter2` } };
-        const profile = { name: user ?? 'nobody', endpoints: [url], ...credentials };
-        return (await client.call('clusters.addRemote', profile)).id;
-      };
-      for (const user of ['app', undefined]) {
-        const { nodes } = await record(await connect(user));
-        expect(nodes[0]?.problem?.message).toContain('root role');
-      }
-      const { where } = await record(await connect('root'));
-      for (const line of ['put /app/a 1', 'get /b --prefix', 'watch /c', 'user list']) {
-        await etcdctl(url, '--user=app:app-hunter2', ...line.split(' '));
-      }
-      const denials = ['Put', 'Range', 'Watch', 'UserList'].map((name) =>
-        where(({ method, user, isFailure }) => method === name && user === 'app' && isFailure),
-      );
-      expect((await Promise.all(denials)).flatMap(reasons)).toEqual([
-        'The user lacks write permission on /app/a.',
-        'The user lacks read permission on /b*.',
-        'The user lacks read permission on /c.',
-        'The user lacks the root role.',
-      ]);
-
-      const access = new Access({ user: { name: 'root', password: 'root-hunter2' } });
-      const root = new EtcdConnection([url], { access });
-      const all = await root
-        .recordedRequests(url, { reader: 'test', holdMs: 0, from: 0 })
-        .finally(() => root.dispose());
-      const lines = responsesJsonLines([['m0', all]]).join('');
-      for (const method of ['UserAdd', 'UserChangePassword', 'Authenticate'])
-        expect(lines).toContain(method);
-      const everything =
-        Buffer.concat(all.chunks.map(({ records }) => records)) + lines + member.log;
-      expect(everything).not.toContain('hunter2');
-      expect(everything).not.toContain(token);
-      const logged = member.log.split('\n').find((line) => line.includes('/etcdserverpb.KV/Put'));
-      expect(JSON.parse(logged ?? '')).toMatchObject({
-        msg: 'request stats',
-        remote: expect.stringMatching(/^127\.0\.0\.1:/),
-        user: 'app',
-        'request content': 'key:"/app/a" value_size:1',
-        error: 'etcdserver: permission denied',
-      });
-    } finally {
-      raw.dispose();
-      await member.dispose();
-    }
-  });
-});
-
-it.runIf(hasEtcd)('reports that etcd cannot record', async () => {
-  const etcd = await startMember('etcd');
-  try {
-    const { id } = await client.call('clusters.addRemote', {
-      name: 'etcd',
-      endpoints: [etcd.clientUrl],
-    });
-    expect((await record(id)).nodes[0]?.problem?.message).toContain('not a Raftdeck node');
-  } finally {
-    await etcd.dispose();
-  }
 });

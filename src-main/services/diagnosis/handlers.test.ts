@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { systemClock } from '#base/clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { ExaminationPlan } from '../overview/examination.ts';
 import { diagnosisHandlers } from './handlers.ts';
 
@@ -11,9 +11,10 @@ test('compares small databases even if the sample has used up the time', async (
     reach: 'answers',
     isWorking: true,
   }));
+  const clock = new FakeClock();
   const openChannel = (url: string) => ({
     async unary(_method: unknown, _request: unknown, { signal }: { signal?: AbortSignal }) {
-      await new Promise((resolve) => setTimeout(resolve, 2));
+      clock.advance(2);
       signal?.throwIfAborted();
       return {
         header: { revision: 7, memberId: BigInt(url) },
@@ -31,7 +32,7 @@ test('compares small databases even if the sample has used up the time', async (
     observations: () => ({ members: nodes }),
     recordComparison: async (result: unknown) => recorded.push(result),
   };
-  const cluster = { monitor, etcd: { openChannel }, times: { clock: systemClock } };
+  const cluster = { monitor, etcd: { openChannel }, times: { clock } };
   const { calls } = diagnosisHandlers(() => cluster as never);
   const { signal } = new AbortController();
   const input = { clusterId: 'prod', depth: 'full', withinMs: 17_000 } as const;

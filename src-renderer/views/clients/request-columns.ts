@@ -14,8 +14,11 @@ const FIXED_PX = { time: 84, revision: 60, size: 60, duration: 56 } as const;
 /** The gap between columns, and the gutters with a scroll bar. */
 const GAP_PX = 12;
 const EDGES_PX = 50;
-/** The client goes last, when the key would get less than this share of `cutKey`. */
+/** As a last resort, the client's name is cut down to `MIN_CLIENT_PX`, until the key has this share of `cutKey`. */
 const NARROW_KEY_SHARE = 0.6;
+const MIN_CLIENT_PX = 88;
+/** The client is hidden only if the key would get less than this. */
+const MIN_KEY_PX = 140;
 
 export type RequestColumn = (typeof COLUMNS)[number];
 
@@ -49,14 +52,21 @@ export function requestColumns(needs: Needs): { shown: RequestColumn[]; tracks: 
     ['client', hasOneClient ? content.key : 0],
     ['duration', hasMinDuration ? 0 : content.cutKey],
     ['time', content.cutKey],
-    ['client', content.cutKey * NARROW_KEY_SHARE],
   ];
   let shown: RequestColumn[] = [...COLUMNS];
-  for (const [column, leastPx] of leastKeyPx) {
-    const usedPx = shown.reduce((sum, one) => sum + widthsPx[one] + GAP_PX, EDGES_PX - GAP_PX);
-    const stays = leastPx === 0 || listPx - usedPx >= Math.min(content.key, leastPx);
+  const keyPx = () =>
+    shown.reduce((left, one) => left - widthsPx[one] - GAP_PX, listPx - EDGES_PX + GAP_PX);
+  const hideBelow = (column: RequestColumn, leastPx: number): void => {
+    const stays = leastPx === 0 || keyPx() >= Math.min(content.key, leastPx);
     if (!stays) shown = shown.filter((one) => one !== column);
-  }
+  };
+  for (const [column, leastPx] of leastKeyPx) hideBelow(column, leastPx);
+  const missingPx = Math.max(0, Math.min(content.key, content.cutKey * NARROW_KEY_SHARE) - keyPx());
+  widthsPx.client = Math.max(
+    Math.min(content.client, MIN_CLIENT_PX),
+    Math.floor(content.client - missingPx),
+  );
+  hideBelow('client', MIN_KEY_PX);
   const trackOf = (column: RequestColumn): string => {
     if (column === 'key') return `minmax(0, ${content.key}px)`;
     const width = `${widthsPx[column]}px`;

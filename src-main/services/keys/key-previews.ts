@@ -3,6 +3,7 @@ import type { CallParsed } from '#contract/calls.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
+import { mapInParallel } from '../shared/parallel.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 
 /** Each key has its own request, because a few values together can exceed the size limit of a response. */
@@ -20,9 +21,5 @@ export async function previewKeys(
     const [preview] = await values.previews([kv]);
     return preview === undefined ? null : { valueBytes: kv.value.length, preview };
   };
-  const previews: (KeyPreview | null)[] = [];
-  for (let at = 0; at < keys.length; at += PARALLEL_READS) {
-    previews.push(...(await Promise.all(keys.slice(at, at + PARALLEL_READS).map(read))));
-  }
-  return { previews };
+  return { previews: await mapInParallel(keys, PARALLEL_READS, read) };
 }

@@ -19,3 +19,16 @@ export async function inParallel<T>(
   };
   await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, worker));
 }
+
+/** Like `inParallel`, and returns the results in the order of the items. */
+export async function mapInParallel<T, R>(
+  items: readonly T[],
+  concurrency: number,
+  work: (item: T) => Promise<R>,
+): Promise<R[]> {
+  const results: R[] = [];
+  await inParallel([...items.entries()], concurrency, async ([index, item]) => {
+    results[index] = await work(item);
+  });
+  return results;
+}

@@ -11,7 +11,7 @@ import {
 import { Permission_Type } from '#proto/etcd/authpb.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { concurrencyFor } from '../shared/distance.ts';
-import { inParallel } from '../shared/parallel.ts';
+import { mapInParallel } from '../shared/parallel.ts';
 
 export const PERMISSION_TYPES: Readonly<Record<Right, Permission_Type>> = {
   read: Permission_Type.READ,
@@ -127,14 +127,8 @@ async function findAll<T>(
   names: readonly string[],
   find: (etcd: EtcdConnection, name: string) => Promise<T | null>,
 ): Promise<T[]> {
-  const found: (T | null)[] = [];
-  await inParallel(
-    [...names.entries()],
-    concurrencyFor(etcd, CONCURRENCY),
-    async ([index, name]) => {
-      found[index] = await find(etcd, name);
-    },
-  );
+  const concurrency = concurrencyFor(etcd, CONCURRENCY);
+  const found = await mapInParallel(names, concurrency, (name) => find(etcd, name));
   return found.filter((one) => one !== null);
 }
 

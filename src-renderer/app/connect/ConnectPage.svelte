@@ -107,7 +107,7 @@ async function load(id: string): Promise<void> {
   field = requested;
 }
 
-function leave(): void {
+function closeForm(): void {
   if (clusterId === null) app.router.navigate({ kind: 'add' });
   else app.router.toView(clusterId, 'overview');
 }
@@ -134,7 +134,7 @@ async function save(force = false): Promise<void> {
     <h1>{edited === null ? w('title') : w('titleEdit', { name: clusterLabel(edited, app.i18n) })}</h1>
     <p class="say ell">{w('say')}</p>
     <div class="acts">
-      <IconButton icon="close" label={w('close')} onclick={leave} testid="connect-close" />
+      <IconButton icon="close" label={w('close')} onclick={closeForm} testid="connect-close" />
     </div>
   </header>
   <div class="panes">

@@ -155,7 +155,7 @@ const isReading = $derived(
 );
 
 /** Moves the focus to the list after the new rows load, so that no key of the previous text is opened. */
-function enter(maySearch: boolean): void {
+function moveToList(maySearch: boolean): void {
   browser.flushSearch();
   const isStopped = scan.state === 'cancelled' || scan.state === 'failed';
   if (maySearch && isStopped && results.count === 0) void results.runScan();
@@ -221,7 +221,7 @@ const commands: RowCommands = {
 {/snippet}
 
 <div class="browser" hidden={model.panel !== 'list'}>
-  <ListToolbar bind:this={toolbar} {model} onenter={enter} onleave={focus} />
+  <ListToolbar bind:this={toolbar} {model} onenter={moveToList} onleave={focus} />
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />
   {/if}

@@ -67,7 +67,7 @@ export function countAll(items: readonly LeaseItem[]) {
 }
 
 /** Returns whether the value that decides the lease's place in this order has been read. */
-export function hasPlace(item: LeaseItem, column: SortColumn): boolean {
+export function hasSortValue(item: LeaseItem, column: SortColumn): boolean {
   if (column === 'id' || item.goneAtMs !== null) return true;
   return column === 'key' || column === 'keyCount' ? item.row.keyCount !== null : item.isRead;
 }
@@ -76,7 +76,7 @@ export function hasPlace(item: LeaseItem, column: SortColumn): boolean {
 export function orderBy(column: SortColumn, isDescending: boolean) {
   const sign = isDescending ? -1 : 1;
   return (a: LeaseItem, b: LeaseItem): number =>
-    Number(hasPlace(b, column)) - Number(hasPlace(a, column)) ||
+    Number(hasSortValue(b, column)) - Number(hasSortValue(a, column)) ||
     sign * compare(a, b, column) ||
     compareIds(a.row.id, b.row.id);
 }

@@ -1,6 +1,6 @@
 /** Arranges the rows of the list below their folders, and keeps them in place while the user reads them. */
 import { type FolderGroup, groupByFolder } from '#lib/text/key-folders.ts';
-import { hasPlace, type LeaseItem, type SortColumn } from './lease-item.ts';
+import { hasSortValue, type LeaseItem, type SortColumn } from './lease-item.ts';
 
 export interface Layout {
   rows: readonly LeaseItem[];
@@ -32,7 +32,7 @@ export function heldLayout(
   before: Layout,
   current: (item: LeaseItem) => LeaseItem,
 ): Layout {
-  const held = before.rows.filter((item) => hasPlace(item, sort)).map(current);
+  const held = before.rows.filter((item) => hasSortValue(item, sort)).map(current);
   const ids = new Set(held.map(({ row }) => row.id));
   const added = sorted.filter(({ row }) => !ids.has(row.id));
   const rows = [...held, ...added];

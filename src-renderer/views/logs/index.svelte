@@ -104,11 +104,11 @@ $effect(() =>
 );
 
 function toggle(): void {
-  if (buffer.paused) follow();
+  if (buffer.paused) resumeTail();
   else buffer.pause(Date.now());
 }
 
-function follow(): void {
+function resumeTail(): void {
   openId = null;
   active = -1;
   buffer.resume();
@@ -215,7 +215,7 @@ const nodeOptions = $derived([
         {buffer.heldCount === 0 ? w('heldNone') : w('held', { n: buffer.heldCount })}
         {#if buffer.heldDropped > 0}<span class="dim">{w('heldDropped', { n: buffer.heldDropped })}</span>{/if}
         {#snippet action()}
-          <Button size="sm" kbd="Space" onclick={follow}>
+          <Button size="sm" kbd="Space" onclick={resumeTail}>
             {buffer.heldCount === 0 ? w('follow') : w('resume')}
           </Button>
         {/snippet}

@@ -84,7 +84,7 @@ export class LogBuffer {
     return this.node !== '' || this.minLevel !== 'debug' || this.query.trim() !== '';
   }
 
-  take(lines: readonly LogLine[]): void {
+  appendLines(lines: readonly LogLine[]): void {
     this.loaded = true;
     if (lines.length === 0) return;
     if (!this.paused || lines.some(({ atMs }) => atMs !== null && atMs <= this.#tailUntilMs)) {

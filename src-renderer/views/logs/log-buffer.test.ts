@@ -19,21 +19,21 @@ const order = (buffer: LogBuffer) => buffer.shown.map((l) => `${l.node}${l.seq}`
 describe('LogBuffer', () => {
   it('merges nodes by time, whatever order they come in', () => {
     const buffer = new LogBuffer();
-    buffer.take([line('a', 1, 10), line('a', 2, 30)]);
-    buffer.take([line('b', 1, 20), line('b', 2, 40)]);
-    buffer.take([line('a', 3, 35)]);
+    buffer.appendLines([line('a', 1, 10), line('a', 2, 30)]);
+    buffer.appendLines([line('b', 1, 20), line('b', 2, 40)]);
+    buffer.appendLines([line('a', 3, 35)]);
     expect(order(buffer)).toBe('a1 b1 a2 a3 b2');
   });
 
   it('keeps the order of a node if a line has no time or the clock goes backwards', () => {
     const buffer = new LogBuffer();
-    buffer.take([line('a', 1, 10), line('a', 2, null), line('a', 3, 5), line('b', 1, 7)]);
+    buffer.appendLines([line('a', 1, 10), line('a', 2, null), line('a', 3, 5), line('b', 1, 7)]);
     expect(order(buffer)).toBe('b1 a1 a2 a3');
   });
 
   it('filters by node, level and every word in message and fields', () => {
     const buffer = new LogBuffer();
-    buffer.take([
+    buffer.appendLines([
       line('a', 1, 1, { level: 'debug' }),
       line('a', 2, 2, { level: 'warn', message: 'peer lost', fields: { peer: 'B2' } }),
       line('b', 1, 3, { level: 'error', message: 'peer lost' }),
@@ -51,9 +51,9 @@ describe('LogBuffer', () => {
 
   it('holds lines while paused, and shows them on resume', () => {
     const buffer = new LogBuffer();
-    buffer.take([line('a', 1, 1)]);
+    buffer.appendLines([line('a', 1, 1)]);
     buffer.pause(99);
-    buffer.take([line('a', 2, 2)]);
+    buffer.appendLines([line('a', 2, 2)]);
     expect(order(buffer)).toBe('a1');
     expect([buffer.heldCount, buffer.pausedAtMs]).toEqual([1, 99]);
     buffer.resume();
@@ -65,19 +65,19 @@ describe('LogBuffer', () => {
     const buffer = new LogBuffer();
     const many = (from: number, count: number) =>
       Array.from({ length: count }, (_, i) => line('a', from + i, from + i));
-    buffer.take(many(0, MAX_LINES + 1));
+    buffer.appendLines(many(0, MAX_LINES + 1));
     expect(buffer.total).toBeLessThanOrEqual(MAX_LINES);
     expect(buffer.dropped + buffer.total).toBe(MAX_LINES + 1);
     expect(buffer.shown[buffer.shown.length - 1]?.seq).toBe(MAX_LINES);
     buffer.pause(0);
-    buffer.take(many(MAX_LINES + 1, MAX_HELD + 7));
+    buffer.appendLines(many(MAX_LINES + 1, MAX_HELD + 7));
     expect([buffer.heldCount, buffer.heldDropped]).toEqual([MAX_HELD, 7]);
   });
 
   it('starts where all nodes have lines, and counts and loads older lines', () => {
     const buffer = new LogBuffer();
     // The chatty node's tail is truncated. The quiet node's tail starts at its first line.
-    buffer.take([line('quiet', 1, 10), line('chatty', 801, 20), line('quiet', 2, 30)]);
+    buffer.appendLines([line('quiet', 1, 10), line('chatty', 801, 20), line('quiet', 2, 30)]);
     expect([order(buffer), buffer.total, buffer.older]).toEqual(['chatty801 quiet2', 2, 801]);
     expect(buffer.begin).toMatchObject({ node: 'chatty', seq: 801 });
     buffer.node = 'quiet';
@@ -91,7 +91,7 @@ describe('LogBuffer', () => {
     buffer.takeOlder('chatty', []);
     expect([buffer.older, buffer.begin?.isEnd]).toEqual([798, true]);
     buffer.clear();
-    buffer.take([line('chatty', 802, 40)]);
+    buffer.appendLines([line('chatty', 802, 40)]);
     expect([order(buffer), buffer.older]).toEqual(['chatty802', 0]);
   });
 

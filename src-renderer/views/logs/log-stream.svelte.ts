@@ -31,7 +31,7 @@ export class LogStream {
         if (isFirst) buffer.restart();
         isFirst = false;
         this.error = null;
-        for (const lines of items) buffer.take(lines);
+        for (const lines of items) buffer.appendLines(lines);
       },
       onEnd: (error) => {
         isFirst = true;

@@ -47,10 +47,12 @@ export class RaftModel {
 
   followRaft(): void {
     const input = { clusterId: this.#clusterId };
-    this.#task.follow(this.#client, 'raft.follow', input, { onLatest: (view) => this.take(view) });
+    this.#task.follow(this.#client, 'raft.follow', input, {
+      onLatest: (view) => this.applyView(view),
+    });
   }
 
-  take(view: RaftView): void {
+  applyView(view: RaftView): void {
     this.view = view;
     const names = view.members.map(({ name }) => name);
     // The leader is the default target, because its failure is the most instructive.

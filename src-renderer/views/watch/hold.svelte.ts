@@ -35,7 +35,7 @@ export class Hold {
     this.sinceMs = nowMs;
   }
 
-  take(arrival: Arrival): void {
+  addArrival(arrival: Arrival): void {
     const { batch, from } = arrival;
     this.#arrivals.push(arrival);
     this.#bytes += batch.byteLength;

@@ -69,7 +69,7 @@ useRouteParams({
     type: active?.events.shownType === 'all' ? null : active?.events.shownType,
   }),
   apply: (params) => {
-    if (params.key === undefined) showPlace(params);
+    if (params.key === undefined) showRoutedWatch(params);
     else watchKey(typedBytes(params.key), params.prefix === '1' ? 'prefix' : 'key');
   },
   steps: ['watch'],
@@ -80,7 +80,7 @@ function routeName({ target }: WatchSession): string {
 }
 
 /** Shows an open watch. Back must not start a watch again that the user has closed. */
-function showPlace({ watch, search = '', type }: ViewParams): void {
+function showRoutedWatch({ watch, search = '', type }: ViewParams): void {
   const session = [active, ...board.sessions].find((one) => one && routeName(one) === watch);
   if (!session) return;
   board.activeId = session.id;

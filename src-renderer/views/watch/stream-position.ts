@@ -60,7 +60,7 @@ export class StreamPosition {
   }
 
   /** Advances past a batch. Returns the index of its first new event. */
-  take(batch: EventBatch): number {
+  advancePast(batch: EventBatch): number {
     let from = 0;
     while (from < batch.length && this.#isRepeated(batch.modRevision(from))) from++;
     if (from === batch.length) return from;

@@ -310,7 +310,7 @@ export class WatchSession {
 
   #arrived(batch: EventBatch): void {
     if (this.status === 'reconnecting') this.status = 'live';
-    const arrival = { batch, from: this.#position.take(batch), pastTo: this.#pastTo };
+    const arrival = { batch, from: this.#position.advancePast(batch), pastTo: this.#pastTo };
     const count = batch.length - arrival.from;
     if (count === 0) return;
     const nowMs = this.#options.nowMs();
@@ -325,7 +325,7 @@ export class WatchSession {
 
   #keep(arrival: Arrival): void {
     if (this.hold.reason !== null) {
-      this.hold.take(arrival);
+      this.hold.addArrival(arrival);
       if (this.hold.isFull) this.#onHoldFull();
       return;
     }

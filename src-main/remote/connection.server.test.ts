@@ -436,7 +436,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
       connection.rangeAt(hanging.clientUrl, { key }, { timeoutMs: 300 }),
     ).rejects.toMatchObject({ code: 'Timeout' });
     asked.mockClear();
-    await until('somebody looks whether it is back', async () => {
+    await until('the member is probed', async () => {
       await connection.range({ key });
       return asked.mock.results[0];
     });
@@ -466,7 +466,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
       return leader === 0n || undefined;
     });
     // Regression: a login timed out while the member was still waiting for its peer.
-    await until('a change is refused at once', () =>
+    await until('a write is rejected immediately', () =>
       connection.put({ key }).catch(({ code }) => (code === 'NoLeader' ? true : undefined)),
     );
   });
@@ -605,7 +605,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     await expect(connection.range({ key })).rejects.toMatchObject({ code: 'Unavailable' });
     await etcd.start();
     const read = () => connection.range({ key }).catch(() => undefined);
-    const { kvs } = await until('it answers again', read);
+    const { kvs } = await until('it responds again', read);
     expect(kvs[0]?.value.toString()).toBe('v');
   });
 });

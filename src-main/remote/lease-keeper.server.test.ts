@@ -58,7 +58,7 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
     const kept = await grant(60);
     await connection.leaseRevoke(kept);
     keeper.add(kept);
-    await until('it is told', () => gone.length > 0);
+    await until('the notification', () => gone.length > 0);
     expect(gone).toEqual([kept]);
     expect(keeper.has(kept)).toBe(false);
   });

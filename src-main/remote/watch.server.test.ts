@@ -357,7 +357,7 @@ describe('WatchSubscription', () => {
       (call) => call.write(response({ created: true }, 70)),
     );
     const { reports } = watch(connect(endpoint));
-    await until('it is told', () => kinds(reports).includes('replaced'));
+    await until('the notification', () => kinds(reports).includes('replaced'));
     expect(reports).toContainEqual({ kind: 'replaced', revision: 70 });
   });
 

@@ -13,7 +13,7 @@ export interface Step {
   findings: CheckId[];
   /** Whose requests can fail or wait during the step: those to its members, or all of them. */
   interrupts: 'member' | 'cluster' | null;
-  /** What the step discards for good: old revisions, or writes that were acknowledged. */
+  /** What the step discards permanently: old revisions, or writes that were acknowledged. */
   loses: 'history' | 'writes' | null;
   /** States `interrupts` and `loses` in sentences. It is null exactly if both are null. */
   warning: Phrase | null;

@@ -1,4 +1,4 @@
-/** Tells which members have different data, for the guards and the views. The renderer can load this file. */
+/** Determines which members have different data, for the guards and the views. The renderer can load this file. */
 import { factsOf } from '../diagnosis/facts.ts';
 import { type Diagnosis, type Finding, withSymptoms } from '../diagnosis/findings.ts';
 import type { Voter } from './quorum.ts';

@@ -64,7 +64,7 @@ it.each([
   'nodes restart dev n1',
   'connections list',
   'storage reclaim --yes',
-])('"%s" sends nothing to an older app, and says to restart it', async (command) => {
+])('"%s" sends nothing to an older app, and suggests restarting it', async (command) => {
   const { requests, run } = await appOf('0.4.0');
   const { code, stderr } = await run(...command.split(' '));
   expect(stderr).toMatch(/Raftdeck 0\.4\.0 is still running.*\n.*restart the app/);

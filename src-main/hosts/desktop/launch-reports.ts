@@ -21,7 +21,7 @@ const reportSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('progress'), step: z.string() }),
   /** The app waits for the user or for a command. There is no timeout until the next report. */
   z.object({ event: z.literal('waiting'), message: z.string() }),
-  /** The page has made its first call. */
+  /** The renderer has made its first call. */
   z.object({ event: z.literal('started') }),
   /** The user closed the window or quit before that. */
   z.object({ event: z.literal('closed') }),

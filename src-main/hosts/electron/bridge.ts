@@ -18,7 +18,7 @@ export class Bridge {
   readonly #onCall: () => void;
   readonly #sessions = new Map<number, Session>();
 
-  /** `onCall` is called for each valid frame, which shows that the page works. */
+  /** `onCall` is called for each valid frame, which shows that the renderer works. */
   constructor(app: Pick<App, 'openSession'>, logger: Logger, onCall: () => void = () => {}) {
     this.#app = app;
     this.#logger = logger;

@@ -132,7 +132,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
     pod.metadata.name = 'etcd-control-1b';
     kubernetes.kubelet.ports.set('kube-system/etcd-control-1b:2379', port);
     await kubernetes.createPod(pod, NODE_ADDRESS);
-    await until('the new pod answers', () => calls.revision().catch(() => undefined));
+    await until('the new pod responds', () => calls.revision().catch(() => undefined));
   });
 
   it('is probed for TLS if its settings are in a file, as in RKE2', async () => {

@@ -107,7 +107,10 @@ describe.skipIf(!hasSshd)('SshTunnel', () => {
     const streams = await Promise.all([1, 2, 3].map(() => tunnel.open('127.0.0.1', port)));
     for (const stream of streams) {
       stream.write('GET /version HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n');
-      await until('it answers', () => /etcdserver/.test(String(stream.read() ?? '')) || undefined);
+      await until(
+        'the server responds',
+        () => /etcdserver/.test(String(stream.read() ?? '')) || undefined,
+      );
       stream.destroy();
     }
     ssh.dispose();

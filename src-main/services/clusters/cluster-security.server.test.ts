@@ -148,7 +148,7 @@ async function restoreWithUsers(etcd?: string): Promise<void> {
   const made = { name: 'copy', nodes: 3, restoreFrom, engine } as const;
   const { id: copy } = await client.call('clusters.createLocal', made);
   const isUp = ({ cluster }: ClusterOverview) => cluster.upCount === 3;
-  await client.overviewWhere(copy, isUp, 'all nodes answer');
+  await client.overviewWhere(copy, isUp, 'all nodes respond');
   const get = () => client.call('keys.get', { clusterId: copy, key });
   await expect(get()).rejects.toMatchObject({ code: 'Unauthenticated' });
   const { endpoints } = await client.call('clusters.secure', { clusterId: copy });

@@ -184,7 +184,7 @@ test.skipIf(!hasEtcd)(
     const healths: string[] = [];
     const following = monitor.follow(({ cluster }) => healths.push(cluster.health));
     try {
-      await until('all have answered', () => healths.includes('healthy'));
+      await until('all members have responded', () => healths.includes('healthy'));
       expect(healths[0]).toBe('starting');
       expect(healths).not.toContain('unreachable');
       expect(healths).not.toContain('noQuorum');

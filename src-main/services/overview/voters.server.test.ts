@@ -29,7 +29,7 @@ test.skipIf(!hasEtcd)(
       const etcd = new EtcdConnection(before.cluster.endpoints);
       await addMember(etcd, `http://${await closedEndpoint()}`, 'voter');
       etcd.dispose();
-      const after = await client.overviewWhere(id, (o) => o.nodes.length === 4, 'it is told of');
+      const after = await client.overviewWhere(id, (o) => o.nodes.length === 4, 'it is reported');
       expect(after.voting).toMatchObject({ voters: 4, quorum: 3, up: 3 });
       expect(after.nodes.at(-1)).toMatchObject({ process: null, reach: 'unseen' });
     } finally {

@@ -77,7 +77,7 @@ describe.skipIf(!hasEtcd)('storage inspection of a real etcd', () => {
     const following = storage.follow({ push: (view) => void views.push(view), end: () => {} });
     const alarms = [{ memberId: idToHex(0n), type: 'CORRUPT' }];
     const withAlarms = () => views.filter((view) => view.alarms.length > 0);
-    await until('the alarm is told', () => withAlarms()[0]);
+    await until('the alarm is reported', () => withAlarms()[0]);
     expect(withAlarms()[0]).toMatchObject({ alarms, quotaBytes: 67_108_864 });
     const { raftIndex } = await etcd.status(member.clientUrl);
     await until('it was looked at twice more', () => withAlarms()[2]);

@@ -59,7 +59,7 @@ test('stopping reports the edited keys that were kept', async () => {
   expect(app.toasts.current?.text).toContain('kept 1 key that you changed');
 });
 
-test('stopping says how many of the kept keys expire with their lease', async () => {
+test('stopping reports how many of the kept keys expire with their lease', async () => {
   const { app, fake, report, click } = setUp();
   report({ state: 'running' });
   fake.answer('sample.stop', () => ({ removed: 190, kept: 3, expiring: 1 }));

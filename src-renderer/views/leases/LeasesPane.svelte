@@ -51,7 +51,7 @@ const isSearching = $derived.by(() => {
   const { latest } = searching;
   return latest === null || latest.searched + latest.skipped < latest.total;
 });
-/** Says what the list or the search does not cover. */
+/** Describes what the list or the search does not cover. */
 const limit = $derived.by(() => {
   const { latest, error } = searching;
   if (error !== null) return w('searchFailed', { error: errorText(error) });

@@ -49,7 +49,7 @@ test('shows an overdue lease with its keys', async () => {
   expect(await textOf('leases-say')).toBe('1 lease holds 1 key. 1 is overdue.');
 });
 
-test('says how a lease was renewed before it stopped, and which keys will go', async () => {
+test('shows how a lease was renewed before it stopped, and which keys will expire', async () => {
   const { page, textOf } = open({ id: ROW.id }, { ...ROW, ttl: 7, state: 'stopped' });
   expect(await textOf('leases-say')).toBe('1 lease holds 1 key. 1 has stopped renewing.');
   expect(await textOf('lease-keys')).toBe('/lock/job/a3f9b014fc3e412');
@@ -73,7 +73,7 @@ test('does not call a lease stopped while expiry is paused', async () => {
   expect(await textOf('lease-left')).toBe('1 min');
 });
 
-test('says that a search could not cover every lease', async () => {
+test('reports that a search could not cover every lease', async () => {
   const { fake, textOf } = open({ search: 'checkout "eu west"' });
   const stream = await until(() => fake.streams.find(({ name }) => name === 'leases.search'));
   expect(stream.input).toMatchObject({ words: ['checkout', 'eu west'].map(utf8Encode) });

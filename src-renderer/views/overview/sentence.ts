@@ -131,7 +131,7 @@ function service(context: SentenceContext): string {
   return w(up === 1 && unseen === 0 ? 'dbServesAlone' : 'dbServes');
 }
 
-/** Says how many members the verdict rests on. Returns an empty string if the diagnosis has examined none. */
+/** Describes how many members the verdict is based on. Returns an empty string if the diagnosis has examined none. */
 export function examinedText({ diagnosis }: ClusterOverview, w: OverviewLookup): string {
   const { examined = 0, total = null } = diagnosis.members ?? {};
   if (examined === 0) return '';

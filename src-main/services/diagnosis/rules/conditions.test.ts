@@ -63,7 +63,7 @@ it('names the addresses of the real cluster if a wiped member keeps the connecti
 });
 
 describe('members that serve nothing', () => {
-  it('are not said to have lost their quorum if they may as well be frozen', () => {
+  it('are not reported as having lost their quorum if they could also be frozen', () => {
     const seen = recorded('a restart of all members with expired peer certificates');
     expect(factsOf(firstOf(seen), 'quorum')?.isConfirmed).toBe(false);
     expect(diagnose(seen).health).toBe('unreachable');

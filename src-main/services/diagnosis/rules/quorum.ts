@@ -1,4 +1,4 @@
-/** Decides whether the cluster has lost its quorum, also when no member can say so. */
+/** Decides whether the cluster has lost its quorum, also when no member can report it. */
 import type { Message } from '#base/message.ts';
 import type { Facts } from '#contract/diagnosis/facts.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';

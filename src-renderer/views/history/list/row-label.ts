@@ -12,7 +12,7 @@ export const TITLE_CHARS = 60;
 export interface RowLabel {
   /** The operation, or '' for the write of another client. */
   title: string;
-  /** The key after the title, or '' if the title says which keys were written. */
+  /** The key after the title, or '' if the title names the written keys. */
   key: string;
 }
 

@@ -20,7 +20,7 @@ export interface ShownList {
   shift(rows: number): void;
 }
 
-/** Reads a new listing in the background, and swaps it in at once if the rows may still move by then. */
+/** Reads a new listing in the background, and swaps it in as a whole if the rows may still move by then. */
 export class Settler {
   readonly #browser: KeyBrowser;
   readonly #list: ShownList;

@@ -6,7 +6,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { hexToLease } from '../shared/ids.ts';
-import { inParallel } from '../shared/parallel.ts';
+import { mapInParallel } from '../shared/parallel.ts';
 import { type BulkChange, toReads, toTxn } from './bulk-change.ts';
 import type { AppliedEdit, EditCluster } from './key-edit.ts';
 import { nameOf } from './key-lookup.ts';
@@ -55,11 +55,9 @@ class Save {
 
   /** Checks every key first, so that a split save does not start with a known conflict. */
   async run(changes: readonly KeyChange[]): Promise<SaveStop | null> {
-    const checked: CheckedChange[] = [];
+    let checked: CheckedChange[];
     try {
-      await inParallel([...changes.entries()], MAX_PARALLEL_READS, async ([i, change]) => {
-        checked[i] = await this.#check(change);
-      });
+      checked = await mapInParallel(changes, MAX_PARALLEL_READS, (change) => this.#check(change));
     } catch (error) {
       return { kind: 'failed', error: toContractError(error) };
     }

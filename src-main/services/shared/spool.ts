@@ -3,8 +3,8 @@ import { temporaryFile, temporaryFolder } from '#base/fs/temporary-file.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure } from './errors.ts';
 
-const READ_BYTES = 256 * 1024;
 const MIB = 1024 * 1024;
+const READ_BYTES = MIB;
 
 /** Buffers a byte stream on disk, so that the writer and the reader can run at different speeds. */
 export class Spool {

@@ -22,8 +22,17 @@ export function checkSnapshotFile(
   signal?: AbortSignal,
 ): Promise<CheckedSnapshot & { hasChecksum: boolean }> {
   return withFile(path, async (file) => {
-    const hasChecksum = await verifyChecksum(file, path);
-    return { ...(await checkPages(file, path, signal)), hasChecksum };
+    const done = new AbortController();
+    const pages = checkPages(file, path, AbortSignal.any([done.signal, signal ?? done.signal]));
+    // Both checks run concurrently, and the checksum's error takes precedence.
+    const pagesEnded = pages.catch(() => {});
+    try {
+      const hasChecksum = await verifyChecksum(file, path);
+      return { ...(await pages), hasChecksum };
+    } finally {
+      done.abort();
+      await pagesEnded;
+    }
   });
 }
 

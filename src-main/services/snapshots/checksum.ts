@@ -17,7 +17,7 @@ import {
 /** Where the first meta page stores the size and number of pages. */
 const PAGE_SIZE_AT = 24;
 const PAGE_COUNT_AT = 56;
-const CHUNK_BYTES = 256 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 
 /** Returns false if the file has no checksum. Throws InvalidArgument. */
 export async function verifyChecksum(file: FileHandle, path: string): Promise<boolean> {
@@ -51,7 +51,9 @@ export class TrailingDigest {
 
   push(bytes: Buffer): void {
     this.totalBytes += bytes.length;
-    const all = this.#tail.length === 0 ? bytes : Buffer.concat([this.#tail, bytes]);
+    const isLong = bytes.length >= DIGEST_BYTES;
+    if (isLong) this.#hash.update(this.#tail);
+    const all = isLong ? bytes : Buffer.concat([this.#tail, bytes]);
     const end = Math.max(0, all.length - DIGEST_BYTES);
     this.#hash.update(all.subarray(0, end));
     this.#tail = Buffer.from(all.subarray(end));

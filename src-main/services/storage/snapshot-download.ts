@@ -1,3 +1,5 @@
+import { Writable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { idToHex } from '#base/bytes.ts';
 import { DisposableStore } from '#base/disposable.ts';
 import type { NodeRole, NodeView } from '#contract/overview/overview.ts';
@@ -27,6 +29,8 @@ import type { StorageInspector } from './storage.ts';
 
 /** Longer than an election with etcd's default timing. */
 const READ_TIMEOUT_MS = 5_000;
+/** etcd sends 32 KiB at a time. Up to this much is gathered while the previous write is running. */
+const MAX_WRITE_BYTES = 4 * 1024 * 1024;
 
 interface Source {
   monitor: ClusterMonitor;
@@ -159,7 +163,18 @@ class SnapshotReceiver {
     }
   }
 
-  async #take(call: AsyncIterable<SnapshotResponse>, node: string): Promise<void> {
+  #take(call: AsyncIterable<SnapshotResponse>, node: string): Promise<void> {
+    const toSpool = new Writable({
+      highWaterMark: MAX_WRITE_BYTES,
+      writev: (parts, done) => {
+        const bytes = Buffer.concat(parts.map(({ chunk }) => chunk));
+        this.#spool.write(bytes).then(() => done(), done);
+      },
+    });
+    return pipeline(this.#blobsOf(call, node), toSpool);
+  }
+
+  async *#blobsOf(call: AsyncIterable<SnapshotResponse>, node: string): AsyncGenerator<Buffer> {
     for await (const { blob, remainingBytes, version } of call) {
       if (this.sum.totalBytes === 0) {
         const totalBytes = blob.length + remainingBytes;
@@ -168,7 +183,7 @@ class SnapshotReceiver {
         this.opened = { kind: 'opened', node, totalBytes, version: version || null };
       }
       this.sum.push(blob);
-      await this.#spool.write(blob);
+      yield blob;
     }
   }
 }

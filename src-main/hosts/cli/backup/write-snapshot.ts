@@ -39,7 +39,9 @@ export function writeSnapshot(
     });
     if (done?.isVerified) {
       const { totalBytes: bytes, sha256, origin, readRevision = null } = done;
-      const contents = await checkSnapshotFile(path, signal).catch(nullIfDamaged);
+      const checking = checkSnapshotFile(path, signal).catch(nullIfDamaged);
+      // The file is flushed meanwhile. If that fails, the check must end before the file can be removed.
+      const [contents] = await Promise.all([checking, file.sync()]).finally(() => checking);
       const isCurrent =
         contents !== null && readRevision !== null && contents.revision >= readRevision;
       return { saved: { node, bytes, sha256 }, contents, isCurrent, origin };

@@ -46,13 +46,18 @@ export async function eventPrinter(
     const parts: Buffer[] = [];
     let json = '';
     for (const event of events) {
-      const before = await versionOf(event.key, event.prevValue);
-      const after = await versionOf(event.key, event.value);
+      const { key, prevValue, value } = event;
+      const before = decode === null ? undecoded(prevValue) : await versionOf(key, prevValue);
+      const after = decode === null ? undecoded(value) : await versionOf(key, value);
       if (flags.json) json += toJson(event, before, after, flags);
       else parts.push(...toLines(event, before, after, flags));
     }
     return output.write(json || Buffer.concat(parts));
   };
+}
+
+function undecoded(value: Uint8Array | null): Version | null {
+  return value && { value, decoded: null };
 }
 
 function toLines(

@@ -20,7 +20,10 @@ export class SendWindow {
   }
 }
 
-/** Tracks how much the peer may still send. Credit is returned in batches of half a window. */
+/** Larger batches would leave part of the window unused, and hide an upload's progress from a client on a thin link. */
+const MAX_CREDIT_BATCH_BYTES = 64 * 1024;
+
+/** Tracks how much the peer may still send. Credit is returned in batches. */
 export class ReceiveWindow {
   readonly #sizeBytes: number;
   #availableBytes: number;
@@ -41,7 +44,7 @@ export class ReceiveWindow {
   /** Returns the increment for a WINDOW_UPDATE, or 0 if it is too small to send yet. */
   release(bytes: number): number {
     this.#creditBytes += bytes;
-    if (this.#creditBytes * 2 < this.#sizeBytes) return 0;
+    if (this.#creditBytes < Math.min(this.#sizeBytes / 2, MAX_CREDIT_BATCH_BYTES)) return 0;
     const increment = this.#creditBytes;
     this.#creditBytes = 0;
     this.#availableBytes += increment;

@@ -238,6 +238,9 @@ async function scriptedServer(...scripts: ((call: WatchCall, request: WatchReque
   const onWatch: handleBidiStreamingCall<WatchRequest, WatchResponse> = (call) => {
     call.on('error', () => {});
     call.on('data', (request: WatchRequest) => {
+      // A client that is going to log in first identifies the server with an anonymous watch.
+      const { requestUnion: union } = request;
+      if (union?.$case === 'createRequest' && !union.value.key.equals(prefix)) return;
       requests.push(request);
       scripts[requests.length - 1]?.(call, request);
     });

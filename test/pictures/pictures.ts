@@ -212,10 +212,13 @@ test('storage and incident-quota', ownApp, async ({ page }) => {
       }
     };
     await fillTo(0.89, 60);
-    await goTo(page, 'overview');
-    await goTo(page, 'storage');
-    await expect(page.getByTestId('space-treemap')).toBeVisible();
+    // The view's own scan may predate the growth, and the next one is due only after a pause.
+    await page.getByTestId('space-start').click();
+    const note = page.getByTestId('space-note');
+    await expect(page.getByTestId('storage-space')).toHaveAttribute('data-state', 'done');
+    await expect(note).toHaveText('Scanned just now');
     await take(page, 'storage', 900);
+    await expect(note).toContainText('Scanned');
 
     await expect(fillTo(2, 0)).rejects.toThrow(/space exceeded/);
     await goTo(page, 'overview');

@@ -2,7 +2,7 @@ import { defineConfig } from '@playwright/test';
 
 export default defineConfig({
   testDir: '.',
-  testMatch: 'pictures.ts',
+  testMatch: '*pictures.ts',
   outputDir: '../../test-output/pictures',
   workers: 1,
   timeout: 180_000,

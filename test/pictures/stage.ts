@@ -40,12 +40,19 @@ export async function take(page: Page, name: string, height: number): Promise<vo
   await page.screenshot({ path, type: 'webp', quality: QUALITY, animations: 'disabled' });
 }
 
-/** Removes the paths of this checkout and of the test's data folder, which an installed app does not print. */
+/**
+ * Removes the paths of this checkout and of the test's data folder, which an installed app does not print. A schedule
+ * always has both paths, so it gets those of an installation with npm.
+ */
 function showCommandsAsInstalled(): void {
   for (const word of document.querySelectorAll('code > span')) {
-    if (word.textContent?.endsWith('/bin/raftdeck')) word.textContent = 'raftdeck';
+    const isSchedule = word.closest('[data-testid=backup-schedule]') !== null;
+    if (word.textContent?.endsWith('/bin/raftdeck')) {
+      word.textContent = isSchedule ? '/usr/lib/node_modules/raftdeck/bin/raftdeck' : 'raftdeck';
+    }
     if (word.textContent !== '--data-dir') continue;
-    for (const part of [word, word.nextElementSibling]) part?.replaceChildren();
+    if (isSchedule) word.nextElementSibling?.replaceChildren('/home/me/.local/share/raftdeck');
+    else for (const part of [word, word.nextElementSibling]) part?.replaceChildren();
   }
 }
 

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { developmentRows, developmentTable } from '../development.ts';
 import { IDLE_ROWS } from '../idle.ts';
 import { select } from '../remote/selection.ts';
+import { START } from '../ui/actions.ts';
 import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
 import { idleTable, PUBLISHED_WINDOWS, sustainedTable, windowCpuTable } from './node-tables.ts';
@@ -102,15 +103,17 @@ test('a ratio next to both results is their quotient, even if the rounds disagre
   );
 });
 
-test("an action's round trips exclude its CPU time", () => {
+test.each([
+  ['exclude its CPU time', 1_100, 1_700, '3.0'],
+  ['are zero if it is slightly faster with more delay', 60, 40, '0.0'],
+  ['are unknown if it is much faster with more delay', 2_000, 1_000, 'unknown'],
+  ['are unknown if they would take longer than the action did', 100, 900, 'unknown'],
+])("an action's round trips %s", (_, shortMs, longMs, expected) => {
   const results = new Results();
-  for (const action of REMOTE.actions) {
-    for (const ms of ACTION_DELAYS_MS) {
-      results.add(actionMeasurement(action, 'first', ms), 'raftdeck', { value: 500 + 3 * ms });
-      results.add(actionMeasurement(action, 'return', ms), 'raftdeck', { value: 500 });
-    }
-  }
-  expect(remoteTables(results).at(-1)?.rows.at(-1)?.slice(1)).toEqual(['3.0', '1100 ms', '0.0']);
+  const [short, long] = ACTION_DELAYS_MS;
+  results.add(actionMeasurement(START, 'first', short), 'raftdeck', { value: shortMs });
+  results.add(actionMeasurement(START, 'first', long), 'raftdeck', { value: longMs });
+  expect(remoteTables(results).at(-1)?.rows[0]?.slice(1)).toEqual([expected, `${shortMs} ms`, '']);
 });
 
 test('a comparison has the median of the ratios per round, and our own median', () => {

@@ -14,6 +14,8 @@ const OURS = 'raftdeck';
 /** An action is timed with both round trips. Its CPU time is the same in both, so the difference excludes it. */
 export const ACTION_DELAYS_MS = [200, 400] as const;
 
+const MAX_NOISE_ROUND_TRIPS = 0.5;
+
 export type Visit = 'first' | 'return';
 
 export function jobMeasurement(job: Job, link: Link): Measurement {
@@ -79,16 +81,23 @@ const ACTION_HEAD = [
   'round trips on returning',
 ];
 
+/** Takes an action's times with the short and the long delay. */
+function roundTripsOf(shortTimeMs: number, longTimeMs: number): string {
+  const [shortMs, longMs] = ACTION_DELAYS_MS;
+  const estimate = (longTimeMs - shortTimeMs) / (longMs - shortMs);
+  const most = Math.min(shortTimeMs / shortMs, longTimeMs / longMs);
+  // Noise can push the estimate beyond what the times allow. If it goes far, the run says nothing.
+  const possible = Math.max(0, Math.min(estimate, most));
+  return Math.abs(estimate - possible) > MAX_NOISE_ROUND_TRIPS ? 'unknown' : possible.toFixed(1);
+}
+
 function actionCells(results: Results, action: Action, build: string): Cell[] {
   const [shortMs, longMs] = ACTION_DELAYS_MS;
   const cellsAt = (visit: Visit, delayMs: number) =>
     new Cells(results, actionMeasurement(action, visit, delayMs).id);
   const roundTrips = (visit: Visit) =>
     cellsAt(visit, shortMs).format(build, (short) =>
-      cellsAt(visit, longMs).format(build, (long) =>
-        // Noise can make the difference negative if the action needs no request.
-        Math.max(0, (median(long) - median(short)) / (longMs - shortMs)).toFixed(1),
-      ),
+      cellsAt(visit, longMs).format(build, (long) => roundTripsOf(median(short), median(long))),
     );
   return [
     roundTrips('first'),

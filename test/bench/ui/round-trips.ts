@@ -1,5 +1,5 @@
 /** Times the actions of the UI in Chromium, on a saved connection to three members with TLS and a login. */
-import { writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
@@ -12,7 +12,7 @@ import { closeChromium, openChromium, openInBrowser, serve } from '../../e2e/hos
 import { removeDir, tempDir } from '../../support/tools.ts';
 import { authority } from '../client/call.ts';
 import { Cluster } from '../cluster.ts';
-import { runCommand } from '../command.ts';
+import { runCommand, STDOUT_FILE } from '../command.ts';
 import { Relays } from '../relays.ts';
 import { putKeys, putLeasedKeys, rangeOf } from '../remote/data.ts';
 import type { RemotePlan } from '../remote/run.ts';
@@ -21,18 +21,18 @@ import { inTurn } from '../run.ts';
 import { type Action, APP_KEYS, APP_LEASES, type Content, START } from './actions.ts';
 
 const MEMBERS = 3;
-const CONNECTION = 'far';
 /** This view reads nothing until a watch is started, so it leaves no data behind for the other views. */
 const NEUTRAL_VIEW = 'watch';
 /** The pause before an action, so that it does not benefit from a request that is already in flight. */
 const PAUSE_ROUND_TRIPS = 1;
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = 30_000;
 
 /** One build with its own data folder, which holds the saved connection. */
 interface Installation {
   command: string;
   dir: string;
   variables: NodeJS.ProcessEnv;
+  clusterId: string;
 }
 
 /** Times one visit of an action, and records it. */
@@ -108,18 +108,22 @@ async function install(command: string, endpoints: string[], ca: string): Promis
   const run = (...args: string[]) =>
     runCommand([process.execPath, command], { args }, dir, variables);
   const settings = ['--endpoints', endpoints.join(), '--cacert', ca, '--user', 'root:secret'];
-  await run('connections', 'add', CONNECTION, ...settings);
+  await run('connections', 'add', 'distant', ...settings, '--json');
+  const { id }: { id: string } = JSON.parse(readFileSync(join(dir, STDOUT_FILE), 'utf8'));
   await run('keys', 'list', '--limit', '1');
-  return { command, dir, variables };
+  return { command, dir, variables, clusterId: id };
 }
 
-/** Starts the app, and opens its window on a view of the saved connection. */
+/** Starts the app, and opens its window on a view. The data folder is copied, because the app saves its watches. */
 async function withWindow<T>(
-  { command, dir, variables }: Installation,
+  { command, dir, variables, clusterId }: Installation,
   view: string,
   work: (page: Page) => Promise<T>,
 ): Promise<T> {
-  const served = await serve(join(dir, 'data'), command, variables);
+  const dataDir = join(dir, 'copy');
+  removeDir(dataDir);
+  cpSync(join(dir, 'data'), dataDir, { recursive: true });
+  const served = await serve(dataDir, command, variables);
   const stop = () => served.process.kill();
   process.once('exit', stop);
   try {
@@ -127,7 +131,7 @@ async function withWindow<T>(
     page.setDefaultTimeout(TIMEOUT_MS);
     // The first page exchanges the token for a cookie, and then loads the app.
     await page.waitForURL(({ search }) => search === '', { waitUntil: 'commit' });
-    await page.evaluate(`location.hash = '#/c/${CONNECTION}/${view}'`);
+    await page.evaluate(`location.hash = '#/c/${clusterId}/${view}'`);
     try {
       return await work(page);
     } catch (cause) {
@@ -215,7 +219,8 @@ function shownAt(content: Content): string {
     };
     const observer = new MutationObserver(check);
     observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
-    setTimeout(() => reject(new Error('the content did not appear')), ${TIMEOUT_MS});
+    const fail = () => reject(new Error('the content did not appear in: ' + document.body.innerText));
+    setTimeout(fail, ${TIMEOUT_MS});
     check();
   })`;
 }

@@ -17,9 +17,13 @@ const LANES = 4;
 let close: (() => Promise<void>) | undefined;
 afterEach(() => close?.());
 
-/** Starts an etcd cluster, with a separate breakable link for each lane. */
-async function open(count: number): Promise<TrialTarget[]> {
-  const cluster = await TestCluster.start({ engine: 'etcd', count, fastElections: true });
+/**
+ * Starts an etcd cluster, with a separate breakable link for each lane. A distant one accepts only small transactions,
+ * so that a few hundred keys fill several rounds.
+ */
+async function open(count: number, { isDistant = false } = {}): Promise<TrialTarget[]> {
+  const flags = isDistant ? ['--max-txn-ops=16'] : [];
+  const cluster = await TestCluster.start({ engine: 'etcd', count, fastElections: true, flags });
   const lanes = Array.from({ length: LANES }, () => cluster.endpoints.map((url) => new Cable(url)));
   const etcd = new EtcdConnection(cluster.endpoints);
   let changing: Promise<void> | undefined;
@@ -40,6 +44,7 @@ async function open(count: number): Promise<TrialTarget[]> {
   return Promise.all(
     lanes.map(async (cables) => ({
       etcd,
+      isDistant,
       endpoints: await Promise.all(cables.map((cable) => cable.open())),
       cutConnections: () => {
         for (const cable of cables) cable.cut();
@@ -71,6 +76,13 @@ describe.skipIf(!hasEtcd)('bulk operations and their undo under faults', () => {
 
   it('leave the correct keys in many trials', { ...inFull, timeout: 900_000 }, async () => {
     expect(await faults(await open(1), 1_000, trials(30))).toEqual([]);
+  });
+
+  it('leave the correct keys with several transactions in flight', {
+    ...inFull,
+    timeout: 900_000,
+  }, async () => {
+    expect(await faults(await open(1, { isDistant: true }), 5_000, trials(8))).toEqual([]);
   });
 
   it('leave the correct keys in 30 trials while leaders are killed', {

@@ -66,7 +66,7 @@ export class StepBatcher {
   /** Adds a step. If it does not fit into the current batch, returns that batch and starts a new one. */
   add(step: BulkStep): BulkStep[] | null {
     const { changes } = step;
-    const bytes = changes.reduce((sum, change) => sum + changeBytes(change), 0);
+    const bytes = requestBytes([step]);
     const names = changes.map((change) => change.key.toString('latin1'));
     const isFull =
       this.#ops + changes.length > this.#maxOps ||
@@ -81,10 +81,13 @@ export class StepBatcher {
     return closed;
   }
 
-  /** Halves the batch limits after the server has rejected a transaction with this many changes. */
-  shrink(changes: number): void {
-    this.#maxOps = Math.min(this.#maxOps, Math.max(1, Math.floor(changes / 2)));
-    this.#maxBytes = Math.max(1, this.#maxBytes / 2);
+  /** Lowers a limit to half of a transaction that the server has rejected for exceeding it. */
+  shrink(rejected: readonly BulkStep[], limit: 'operations' | 'bytes'): void {
+    if (limit === 'bytes') this.#maxBytes = Math.min(this.#maxBytes, requestBytes(rejected) / 2);
+    else {
+      const ops = rejected.flatMap(({ changes }) => changes).length;
+      this.#maxOps = Math.min(this.#maxOps, Math.max(1, Math.floor(ops / 2)));
+    }
   }
 
   /** Removes and returns the current batch, or null if it is empty. */
@@ -97,6 +100,13 @@ export class StepBatcher {
     this.#bytes = 0;
     return steps;
   }
+}
+
+/** Returns the approximate size of a transaction with these steps. */
+export function requestBytes(steps: readonly BulkStep[]): number {
+  let bytes = 0;
+  for (const { changes } of steps) for (const change of changes) bytes += changeBytes(change);
+  return bytes;
 }
 
 function changeBytes({ key, put }: BulkChange): number {

@@ -52,7 +52,7 @@ describe('when the cluster is re-created', () => {
       if (!isRecreated) await recreate('etcd-cluster');
       isRecreated = true;
     };
-    const journal = { recordAttempt: async () => {}, recordOutcome: recreateOnce };
+    const journal = { recordPending: async () => {}, recordOutcomes: recreateOnce };
     const keys = Array.from({ length: 4 * MAX_BULK_OPS }, (_, i) => `k${i}`);
     const end = await runBulk(etcd, creations(keys), { journal });
     expect(end).toMatchObject({ ended: 'failed', transactions: 1, uncertain: MAX_BULK_OPS });

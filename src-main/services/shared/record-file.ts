@@ -46,9 +46,10 @@ export class RecordFile<T> {
     return this.#starts.length - 1;
   }
 
-  /** Appends a record. Once this resolves, the record survives a crash of this process. */
-  async add(record: T): Promise<void> {
-    const bytes = encodeRecord(record);
+  /** Appends records in one write. Once this resolves, they survive a crash of this process. */
+  async add(...records: T[]): Promise<void> {
+    const encoded = records.map(encodeRecord);
+    const bytes = encoded.length === 1 ? (encoded[0] as Buffer) : Buffer.concat(encoded);
     const start = this.#starts.at(-1) as number;
     // The remainder of a longer, incomplete record would be read as the next one.
     if (!this.#endsCleanly) await this.#file.truncate(start);
@@ -57,7 +58,13 @@ export class RecordFile<T> {
       at += (await this.#file.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
     }
     this.#endsCleanly = true;
-    this.#starts.push(start + bytes.length);
+    for (const { length } of encoded) this.#starts.push((this.#starts.at(-1) as number) + length);
+  }
+
+  /** Removes all records. The file keeps them until the next record is added. */
+  clear(): void {
+    this.#starts.length = 1;
+    this.#endsCleanly = false;
   }
 
   /** Returns the record with this index, counted from 0. Throws if it cannot be decoded. */

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { EtcdConnection } from '#remote/connection.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import type { BulkPut, BulkStep } from '../keys/bulk-change.ts';
 
@@ -10,6 +10,13 @@ const folders: string[] = [];
 process.once('exit', () => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 });
+
+/** Reports a long round trip, so that requests overlap without the test having to wait. */
+export class DistantConnection extends EtcdConnection {
+  override get roundTripMs(): number {
+    return 100;
+  }
+}
 
 export function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'raftdeck-operations-'));

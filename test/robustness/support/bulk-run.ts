@@ -10,7 +10,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { BulkOperations } from '#services/keys/bulk/bulk-operations.ts';
 import { runBulk } from '#services/keys/bulk/bulk-runner.ts';
 import type { StreamSink, StreamSource } from '#services/session/stream.ts';
-import { creations, newFolder } from '#services/testing/bulk.ts';
+import { creations, DistantConnection, newFolder } from '#services/testing/bulk.ts';
 
 export type Trouble = 'none' | 'app' | 'connection' | 'compaction' | 'leader';
 const TROUBLES: readonly Trouble[] = [
@@ -27,6 +27,8 @@ export interface TrialTarget {
   etcd: EtcdConnection;
   /** The endpoints that the app connects to. */
   endpoints: readonly string[];
+  /** Makes the app send several transactions at a time. */
+  isDistant: boolean;
   cutConnections(): void;
   /** Absent for a single-member cluster, where no other member can take over. */
   changeLeader?: () => Promise<void>;
@@ -64,7 +66,7 @@ export class BulkTrial {
     this.#random = seededRandom(seed);
     this.#trialTarget = trialTarget;
     this.#prefix = `run-${seed}/`;
-    this.#connection = new EtcdConnection(trialTarget.endpoints);
+    this.#connection = this.#connect();
     this.#bulk = new BulkOperations(this.#connection, this.#folder);
   }
 
@@ -89,6 +91,11 @@ export class BulkTrial {
     return this.#problems;
   }
 
+  #connect(): EtcdConnection {
+    const { endpoints, isDistant } = this.#trialTarget;
+    return isDistant ? new DistantConnection(endpoints) : new EtcdConnection(endpoints);
+  }
+
   #wrong(what: string): void {
     this.#problems.push(`seed ${this.seed}: ${what}`);
   }
@@ -98,7 +105,7 @@ export class BulkTrial {
     begin: (sink: StreamSink<BulkProgress>) => Promise<StreamSource>,
   ): Promise<BulkProgress> {
     const trouble = TROUBLES[this.#random.below(TROUBLES.length)] as Trouble;
-    const at = 1 + this.#random.below(4);
+    const at = 1 + this.#random.below(this.#trialTarget.isDistant ? 12 : 4);
     const delayMs = this.#random.below(MAX_DELAY_MS);
     let failing: Promise<void> | undefined;
     let last = await this.#follow(begin, (progress) => {
@@ -143,7 +150,7 @@ export class BulkTrial {
 
   /** Simulates an app restart on the same files. */
   #openAgain(): void {
-    this.#connection = new EtcdConnection(this.#trialTarget.endpoints);
+    this.#connection = this.#connect();
     this.#bulk = new BulkOperations(this.#connection, this.#folder);
   }
 

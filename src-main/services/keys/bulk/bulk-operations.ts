@@ -39,7 +39,8 @@ import {
   unreadableView,
   writesPerKey,
 } from './operation-view.ts';
-import { remainingUndo, resolveAttempt, stepsOf } from './operation-work.ts';
+import { remainingUndo, resolvePending, stepsOf, unsentUndo } from './operation-work.ts';
+import { countUncertain } from './pending-writes.ts';
 import { type RetryOptions, retryingReader } from './retry.ts';
 import { checkSameCluster } from './same-cluster.ts';
 import { stageChanges } from './staged-changes.ts';
@@ -164,15 +165,17 @@ export class BulkOperations implements Disposable {
     const [etcd, folder] = [this.#startupReader, this.#folder];
     const undone = await folder.get(id);
     const before = await this.#unfinishedUndo(id);
-    await (await this.#open(id)).journal.close();
+    const { journal } = await this.#open(id);
+    await journal.close();
+    const resumed = before && (await folder.open(before.id, { withPending: true }));
+    await resumed?.close();
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, retry: { ...this.#retry, signal } };
-    const steps = remainingUndo(source, { of: id, edit }, before?.progress.cursor ?? null);
+    const work = { of: id, edit };
+    const steps = resumed ? unsentUndo(source, work, resumed) : remainingUndo(source, work, null);
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
-    return checkUndo(etcd, steps, (before ?? undone).progress.uncertain, {
-      signal,
-      rejectsConflicts,
-    });
+    const uncertain = countUncertain((resumed ?? journal).pending);
+    return checkUndo(etcd, steps, uncertain, { signal, rejectsConflicts });
   }
 
   /** Records the edits of one save, even while an operation is running, and returns the id that undoes it. */
@@ -194,7 +197,7 @@ export class BulkOperations implements Disposable {
     });
   }
 
-  /** Stops an operation between two transactions. Its stream reports the final progress. */
+  /** Stops an operation between two rounds of transactions. Its stream reports the final progress. */
   cancel(id: string): void {
     if (this.#running?.id === id) this.#running.controller.abort();
   }
@@ -319,8 +322,8 @@ export class BulkOperations implements Disposable {
     const pinned = this.#etcd.pinnedTo(journal.header.etcdId);
     const etcd = retryingReader(pinned, retry);
     const steps = stepsOf({ etcd, connection: this.#etcd, folder, id, journal, retry });
-    const { progress: resumeFrom, inFlight } = journal;
-    const options = { ...retry, journal, resumeFrom, inFlight, onProgress: publish };
+    const { progress: resumeFrom, pending } = journal;
+    const options = { ...retry, journal, resumeFrom, pending, onProgress: publish };
     const rejectsConflicts = editOf(journal.header.work)?.keys !== undefined;
     const { thrown, ...end } = await runBulk(pinned, steps, { ...options, rejectsConflicts });
     const isRejected =
@@ -371,7 +374,7 @@ export class BulkOperations implements Disposable {
 
   /** Opens a journal. Throws FailedPrecondition if the cluster has been replaced since. */
   async #open(id: string): Promise<Opened> {
-    const journal = await this.#folder.open(id);
+    const journal = await this.#folder.open(id, { withPending: true });
     try {
       await checkSameCluster(this.#startupReader, journal);
       return { id, journal };
@@ -381,16 +384,14 @@ export class BulkOperations implements Disposable {
     }
   }
 
-  /** Determines and records the outcome of a transaction that was in flight when the operation was interrupted. */
+  /** Determines and records the outcomes of the transactions that were in flight when the operation was interrupted. */
   async #settle(id: string): Promise<void> {
     const { journal } = await this.#open(id);
     try {
-      if (journal.inFlight !== null) {
-        await this.#folder.setProgress(
-          id,
-          await resolveAttempt(this.#startupReader, journal, journal.inFlight),
-        );
-      }
+      const { pending } = journal;
+      if (pending === null || countUncertain(pending) === 0) return;
+      const progress = await resolvePending(this.#startupReader, journal, pending);
+      await this.#folder.setProgress(id, progress);
     } finally {
       await journal.close();
     }

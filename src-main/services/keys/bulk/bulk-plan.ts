@@ -16,12 +16,12 @@ import { failure } from '../../shared/errors.ts';
 import { hexToLease } from '../../shared/ids.ts';
 import { leaseTimeOf, rejectOverdue } from '../../shared/lease-time.ts';
 import type { BulkChange, BulkStep } from '../bulk-change.ts';
-import { KEYS_WITH_LEASES, withLeases } from '../key-leases.ts';
+import { KEYS_WITH_LEASES } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
 import { countAll, isBefore } from '../key-seek.ts';
 import { revisionNow } from '../keys.ts';
-import { PAGE_TIMEOUT_MS, scanPages } from '../paged-scan.ts';
+import { scanPages } from '../paged-scan.ts';
 import {
   type CopyRules,
   type CopyVerdict,
@@ -31,6 +31,7 @@ import {
   losesLease,
   needsStep,
 } from './copy-plan.ts';
+import { overlapReads } from './overlap-reads.ts';
 
 /** Concurrent reads of individually listed keys. Each value can be as large as a whole request. */
 const CONCURRENT_READS = 8;
@@ -99,11 +100,12 @@ export async function* planKeys(
   rest = scope,
 ): AsyncGenerator<PlannedPage, undefined> {
   const planner = new Planner(etcd, scope, action, options.keysOnly);
-  for await (const page of scopeRows(etcd, rest, options, signal)) {
-    const at = options.mayMix ? 0 : page.revision;
-    const keys = await planner.plan(page.rows, at, signal);
-    yield { keys, revision: page.revision, remaining: page.remaining, isLast: page.isLast };
-  }
+  const plan = async ({ rows, revision, remaining, isLast }: RowPage): Promise<PlannedPage> => {
+    const keys = await planner.plan(rows, options.mayMix ? 0 : revision, signal);
+    return { keys, revision, remaining, isLast };
+  };
+  const rowsOf = ({ keys }: PlannedPage) => keys.flatMap(({ row, present }) => [row, present]);
+  yield* overlapReads(etcd, scopeRows(etcd, rest, options, signal), plan, rowsOf);
 }
 
 /** Previews an operation, yielding the running totals after each page. */
@@ -292,37 +294,46 @@ export async function* scopeRows(
 ): AsyncGenerator<RowPage, undefined> {
   if (scope.kind === 'prefix') {
     const { prefix, rangeEnd } = scope;
-    const scan = { mayMix: false, ...options, prefix, rangeEnd };
-    for await (const page of scanPages(etcd, scan, signal)) {
-      const at = { revision: page.revision, serializable: true };
-      const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
-      const rows = options.keysOnly ? await withLeases(etcd, page.rows, at, limits) : page.rows;
-      yield { ...page, rows };
-    }
+    const scan = { mayMix: false, withLeases: true, ...options, prefix, rangeEnd };
+    yield* scanPages(etcd, scan, signal);
     return;
   }
   if (scope.kind === 'several') {
     yield* severalRows(etcd, scope, options, signal);
     return;
   }
+  yield* namedRows(etcd, scope.keys, options, signal);
+}
+
+/** Yields the individually listed keys that exist, in key order. */
+function namedRows(
+  etcd: PlanEtcd,
+  listed: readonly Uint8Array[],
+  options: PlanOptions,
+  signal: AbortSignal,
+): AsyncGenerator<RowPage, undefined> {
   let { revision } = options;
-  const named = new Map(scope.keys.map((key) => [nameOf(key), Buffer.from(key)]));
+  const named = new Map(listed.map((key) => [nameOf(key), Buffer.from(key)]));
   const keys = [...named.values()].sort(compareBytes);
-  for (let at = 0; at < keys.length; at += CONCURRENT_READS) {
+  const read = async (key: Buffer) => {
+    const what = options.keysOnly ? KEYS_WITH_LEASES : {};
+    const { header, kvs } = await etcd.range({ key, revision, ...what }, { signal });
+    return { kvs, revision: header?.revision ?? 0 };
+  };
+  const readPage = async (at: number): Promise<RowPage> => {
     const some = keys.slice(at, at + CONCURRENT_READS);
-    const read = async (key: Buffer) => {
-      const what = options.keysOnly ? KEYS_WITH_LEASES : {};
-      const { header, kvs } = await etcd.range({ key, revision, ...what }, { signal });
-      return { kvs, revision: header?.revision ?? 0 };
-    };
     // The first response fixes the revision for all other reads.
     const head = revision === 0 && !options.mayMix ? [await read(some.shift() as Buffer)] : [];
     revision = head[0]?.revision ?? revision;
     const rest = await Promise.all(some.map(read));
     const rows = [...head, ...rest].flatMap(({ kvs }) => kvs);
     const isLast = at + CONCURRENT_READS >= keys.length;
-    yield { rows, revision, remaining: keys.length - at, isLast };
+    return { rows, revision, remaining: keys.length - at, isLast };
+  };
+  async function* pageStarts(): AsyncGenerator<number> {
+    for (let at = 0; at < keys.length; at += CONCURRENT_READS) yield at;
   }
+  return overlapReads(etcd, pageStarts(), readPage, ({ rows }) => rows);
 }
 
 /** Yields each range in turn, then the listed keys outside those ranges. No key appears twice. */

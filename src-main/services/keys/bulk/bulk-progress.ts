@@ -78,7 +78,7 @@ export function progressAfter(
     processed: progress.processed + changed + skipped.size,
     changed: progress.changed + changed,
     transactions: progress.transactions + (isDone ? 1 : 0),
-    revision: isDone ? revision : progress.revision,
+    revision: Math.max(progress.revision, revision ?? 0),
     conflicts: progress.conflicts + conflicts.length,
     conflictSample: [...progress.conflictSample, ...conflicts].slice(0, MAX_CONFLICTS_NAMED),
     leaseEnded: progress.leaseEnded + skipped.keys.filter(({ why }) => why === 'leaseEnded').length,

@@ -205,12 +205,15 @@ describe('runBulk', () => {
     const full = {
       range: etcd.range.bind(etcd),
       leaseTimeToLive: etcd.leaseTimeToLive.bind(etcd),
-      txn: async () => Promise.reject(new RemoteError(refusal, 'the quota is used up')),
+      txn: async (...request: Parameters<typeof etcd.txn>) => {
+        if (request[0].compare === undefined) return etcd.txn(...request);
+        throw new RemoteError(refusal, 'the quota is used up');
+      },
     };
     const done = await runBulk(full, [step(deletion('a', revision, 'old'))], { journal });
     expect(done).toMatchObject({ ended: 'failed', changed: 0, uncertain: 0 });
-    const again = await OperationFile.open(path);
-    expect(again.inFlight).toBeNull();
+    const again = await OperationFile.open(path, { withPending: true });
+    expect(again.pending?.attempts).toMatchObject([{ mayBeApplied: false }]);
     await again.close();
   });
 

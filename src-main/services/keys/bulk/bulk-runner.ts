@@ -1,284 +1,277 @@
 /**
  * Applies conditional changes in transactions of bounded size. If a key fails its condition, its whole step is skipped
- * and reported, and the rest continues. Each transaction is journaled before it is sent and after its response, so the
- * operation can be resumed and undone.
+ * and reported, and the rest continues.
+ *
+ * Transactions are sent in rounds (see write-window.ts). Each round is journaled before it is sent and after its
+ * responses, so the operation can be resumed and undone. No further steps are sent until all transactions of a round
+ * have an outcome, which may take more rounds without their skipped steps, or in halves.
  */
 
+import { systemClock } from '#base/clock.ts';
 import { errorMessage } from '#base/errors.ts';
 import type { LeftKey } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
-import type { TxnResponse } from '#proto/etcd/rpc.ts';
-import type { EtcdConnection } from '#remote/connection.ts';
-import { clusterReplaced, isOverLimit, RemoteError } from '#remote/errors.ts';
+import { clusterReplaced, isOverLimit } from '#remote/errors.ts';
+import type { Distance } from '../../shared/distance.ts';
 import { failure } from '../../shared/errors.ts';
-import { leaseTimeOf } from '../../shared/lease-time.ts';
-import {
-  type BulkChange,
-  type BulkStep,
-  StepBatcher,
-  sizeOf,
-  toReads,
-  toTxn,
-} from '../bulk-change.ts';
+import type { BulkStep } from '../bulk-change.ts';
 import { blockedBy } from '../edit-undo.ts';
+import { BatchQueue } from './batch-queue.ts';
+import { NOTHING_DONE, positionAfter, type RunProgress, sizeOfAll } from './bulk-progress.ts';
 import {
-  type Attempt,
-  NOTHING_DONE,
-  positionAfter,
-  progressAfter,
-  type RunProgress,
-  sizeOfAll,
-} from './bulk-progress.ts';
-import { type RetryOptions, withRetries } from './retry.ts';
-import { resend } from './txn-outcome.ts';
+  type AttemptOutcome,
+  conclude,
+  countUncertain,
+  type PendingAttempt,
+  type PendingWrites,
+} from './pending-writes.ts';
+import { isTransient, type RetryOptions } from './retry.ts';
+import { type AttemptEtcd, keysOf, type SendResult, sendAttempt } from './send-attempt.ts';
+import { WriteWindow } from './write-window.ts';
 
 /** Oversized keys that the error lists by name. */
 const MAX_TOO_LARGE_NAMED = 5;
 
-export type BulkEtcd = Pick<EtcdConnection, 'txn' | 'range' | 'leaseTimeToLive'>;
+export type BulkEtcd = AttemptEtcd & Distance;
 
-/** The durable record of an operation. A transaction is sent only after `recordAttempt` has resolved. */
+/** The durable record of an operation. */
 export interface BulkJournal {
-  recordAttempt(attempt: Attempt): Promise<void>;
-  /** Records the outcome of the last attempt. `revision` is null if none of its steps was applied. */
-  recordOutcome(
-    revision: number | null,
-    skipped: readonly LeftKey[],
-    progress: RunProgress,
-  ): Promise<void>;
+  /** Replaces the pending writes. A transaction is sent only after it was recorded with `mayBeApplied`. */
+  recordPending(pending: PendingWrites): Promise<void>;
+  recordOutcomes(outcomes: readonly AttemptOutcome[]): Promise<void>;
 }
 
 export interface BulkOptions extends RetryOptions {
   journal?: BulkJournal;
   /** The progress to resume from. */
   resumeFrom?: RunProgress;
-  /** The attempt that was in flight when the operation was interrupted. Its outcome is unknown. */
-  inFlight?: Attempt | null;
+  /** The writes that were pending when the operation stopped. They are completed before any step is read. */
+  pending?: PendingWrites | null;
   /** Fails with Conflict instead of skipping a step, as long as nothing has been written. */
   rejectsConflicts?: boolean;
+  /** Called once for each transaction that has an outcome. */
   onProgress?: (progress: Readonly<RunProgress>) => void;
 }
+
+type RunResult = RunProgress & { thrown?: unknown };
+type Results = ReadonlyMap<PendingAttempt, SendResult>;
 
 /** Runs the steps and returns the final progress. Never throws: a failure is returned in `thrown`. */
 export function runBulk(
   etcd: BulkEtcd,
   steps: AsyncIterable<BulkStep> | Iterable<BulkStep>,
   options: BulkOptions = {},
-): Promise<RunProgress & { thrown?: unknown }> {
-  return new BulkRun(etcd, options).run(steps);
+): Promise<RunResult> {
+  return new BulkRun(etcd, steps, options).run();
 }
 
 class BulkRun {
   readonly #etcd: BulkEtcd;
   readonly #options: BulkOptions;
-  readonly #batcher = new StepBatcher();
+  readonly #window: WriteWindow;
+  readonly #queue: BatchQueue;
   /** Keys that were skipped because their step exceeds the server's request limit. */
   readonly #tooLarge: Buffer[] = [];
   #progress: RunProgress;
+  #pending: PendingWrites | null;
+  #isReplaced = false;
 
-  constructor(etcd: BulkEtcd, options: BulkOptions) {
+  constructor(
+    etcd: BulkEtcd,
+    steps: AsyncIterable<BulkStep> | Iterable<BulkStep>,
+    options: BulkOptions,
+  ) {
+    const { resumeFrom = NOTHING_DONE, pending = null, signal } = options;
     this.#etcd = etcd;
     this.#options = options;
-    this.#progress = {
-      ...(options.resumeFrom ?? NOTHING_DONE),
-      ended: null,
-      error: null,
-      uncertain: 0,
-    };
+    this.#window = new WriteWindow(etcd);
+    this.#queue = new BatchQueue(steps, this.#window, signal);
+    this.#progress = { ...resumeFrom, ended: null, error: null, uncertain: 0 };
+    this.#pending = pending;
   }
 
-  async run(
-    steps: AsyncIterable<BulkStep> | Iterable<BulkStep>,
-  ): Promise<RunProgress & { thrown?: unknown }> {
+  async run(): Promise<RunResult> {
     try {
-      const { inFlight } = this.#options;
-      if (inFlight) await this.#attempt(inFlight, true);
-      await this.#writeAll(steps);
-      if (!this.#isCancelled() && this.#tooLarge.length > 0) throw tooLargeError(this.#tooLarge);
-      if (this.#isCancelled()) return { ...this.#progress, ended: 'cancelled' };
+      await this.#writeAll().finally(() => this.#stop());
+      if (this.#isCancelled) return { ...this.#progress, ended: 'cancelled' };
+      if (this.#tooLarge.length > 0) throw tooLargeError(this.#tooLarge);
       return { ...this.#progress, unread: 0, ended: 'done' };
     } catch (thrown) {
-      const progress = this.#progress;
+      const progress = { ...this.#progress, uncertain: countUncertain(this.#pending) };
       // Cancellation also aborts the source of the steps, which then throws.
-      if (this.#isCancelled() && progress.uncertain === 0)
-        return { ...progress, ended: 'cancelled' };
+      if (this.#isCancelled && progress.uncertain === 0) return { ...progress, ended: 'cancelled' };
       return { ...progress, ended: 'failed', error: errorMessage(thrown), thrown };
     }
   }
 
-  /** Sends transactions in sequence, and collects the next batch while one is in flight. */
-  async #writeAll(steps: AsyncIterable<BulkStep> | Iterable<BulkStep>): Promise<void> {
-    let writing = Promise.resolve();
-    const next = async (batch: readonly BulkStep[]) => {
-      await writing;
-      writing = this.#write(batch);
-      // The error surfaces at the next `await writing`.
-      writing.catch(() => {});
-    };
-    try {
-      for await (const step of steps) {
-        if (this.#isCancelled()) break;
-        const batch = this.#batcher.add(step);
-        if (batch !== null) await next(batch);
-      }
-      await next(this.#batcher.take() ?? []);
-    } finally {
-      await writing;
-    }
-  }
-
-  #isCancelled(): boolean {
+  get #isCancelled(): boolean {
     return this.#options.signal?.aborted ?? false;
   }
 
-  /** Writes a batch in one transaction, or splits it if it exceeds a server limit. */
-  async #write(batch: readonly BulkStep[]): Promise<void> {
-    const [first] = batch;
-    if (first === undefined || this.#isCancelled()) return;
-    try {
-      await this.#attempt({
-        steps: batch,
-        skipped: { keys: [], size: 0 },
-        position: positionAfter(batch),
-      });
-    } catch (error) {
-      if (!isOverLimit(error)) throw error;
-      if (batch.length === 1 && error.code !== 'TooLarge') throw error;
-      if (batch.length === 1) {
-        // For a move, report the source key, which holds the value.
-        const big = first.changes.find(({ put }) => put === null) ?? first.changes[0];
-        if (big !== undefined) this.#tooLarge.push(big.key);
-        const skipped = { keys: keysOf(first, 'tooLarge'), size: sizeOf(first) };
-        await this.#settle({ steps: [], skipped, position: positionAfter(batch) }, null);
-      } else {
-        this.#batcher.shrink(batch.flatMap(({ changes }) => changes).length);
-        const middle = Math.ceil(batch.length / 2);
-        await this.#write(batch.slice(0, middle));
-        await this.#write(batch.slice(middle));
-      }
+  async #writeAll(): Promise<void> {
+    for (;;) {
+      this.#pending ??= await this.#takeBatches();
+      if (this.#pending === null) return;
+      // A cancelled operation still determines the outcome of what it has sent.
+      const due = this.#pending.attempts.filter((one) => one.mayBeApplied || !this.#isCancelled);
+      if (due.length === 0) return;
+      await this.#writeRound(this.#pending, this.#window.fit(due));
     }
   }
 
-  /** Sends one transaction, and retries it without the steps whose conditions failed. */
-  async #attempt(first: Attempt, wasInFlight = false): Promise<void> {
-    const { position } = first;
-    let { steps, skipped } = first;
-    let isUnsure = wasInFlight;
-    while (steps.length > 0) {
-      await this.#options.journal?.recordAttempt({ steps, skipped, position });
-      const response = await this.#send(steps, isUnsure);
-      isUnsure = false;
-      if (response !== 'leaseEnded' && response.succeeded) {
-        await this.#settle({ steps, skipped, position }, response.header?.revision ?? 0);
-        return;
-      }
-      const out =
-        response === 'leaseEnded'
-          ? await this.#withEndedLeases(steps)
-          : conflicting(steps, response);
-      const failed = [...out.values()].flat();
-      if (
-        this.#options.rejectsConflicts &&
-        this.#progress.changed === 0 &&
-        failed[0] !== undefined
-      ) {
-        await this.#options.journal?.recordOutcome(null, [], this.#progress);
-        throw blockedBy(failed[0].key);
-      }
-      steps = steps.filter((step) => !out.has(step));
-      const size = skipped.size + sizeOfAll([...out.keys()]);
-      skipped = { keys: [...skipped.keys, ...failed], size };
-    }
-    await this.#settle({ steps, skipped, position }, null);
+  /** Returns null at the end of the source, and after a cancellation. */
+  async #takeBatches(): Promise<PendingWrites | null> {
+    const attempts = (await this.#queue.take()).map(({ steps }) => attemptOf(steps));
+    const last = attempts.at(-1);
+    return last === undefined || this.#isCancelled ? null : { attempts, end: last.position };
   }
 
-  /** Sends a transaction, and retries safely if its response is lost. */
-  async #send(steps: readonly BulkStep[], wasUnsure: boolean): Promise<TxnResponse | 'leaseEnded'> {
-    const changes = steps.flatMap((step) => step.changes);
-    let isUnsure = wasUnsure;
-    const send = async () => {
-      try {
-        if (isUnsure) return await resend({ txn: this.#txn }, changes);
-        const txn = toTxn(changes);
-        const response = await this.#txn(txn);
-        if (response.succeeded) return response;
-        // Conflicts are rare, and including the reads in every transaction would cost a sixth more.
-        return await this.#txn({ ...txn, failure: toReads(changes) });
-      } catch (error) {
-        if (error instanceof RemoteError && error.outcome !== 'unknown') {
-          if (error.code === 'NotFound') return 'leaseEnded';
-        } else isUnsure = true;
-        throw error;
-      }
-    };
-    try {
-      return await withRetries(send, this.#options);
-    } catch (error) {
-      if (isUnsure) this.#progress = { ...this.#progress, uncertain: sizeOfAll(steps) };
-      // A rejected transaction was certainly not applied, so journal that before the keys change again.
-      else await this.#options.journal?.recordOutcome(null, [], this.#progress);
-      throw error;
-    }
+  async #stop(): Promise<void> {
+    // Rejected transactions are recorded as not applied, before another client changes their keys. Without that record
+    // they count as possibly applied, which a resume or an undo checks.
+    if (this.#pending) await this.#options.journal?.recordPending(this.#pending).catch(() => {});
+    await this.#queue.close();
+  }
+
+  async #writeRound(pending: PendingWrites, round: readonly PendingAttempt[]): Promise<void> {
+    const attempts = pending.attempts.map((attempt) =>
+      round.includes(attempt) ? { ...attempt, mayBeApplied: true } : attempt,
+    );
+    await this.#options.journal?.recordPending({ ...pending, attempts });
+    this.#pending = { ...pending, attempts };
+    const results = await this.#send(round);
+    // Responses of another cluster prove nothing, even those with a high enough revision.
+    if (this.#isReplaced) throw replacedError();
+    const errors = this.#errorsOf(results);
+    await this.#settle(pending, results);
+    if (errors.length > 0) throw errors[0];
+  }
+
+  /** After a transient error in a larger round, the window shrinks to one transaction, and only that one is retried. */
+  async #send(round: readonly PendingAttempt[]): Promise<Results> {
+    const { clock = systemClock } = this.#options;
+    const options = { ...this.#options, retries: round.length === 1 };
+    const send = async (attempt: PendingAttempt) =>
+      [attempt, await sendAttempt(this.#checkedEtcd, attempt, options)] as const;
+    const startedAtMs = clock.nowMs();
+    const results = new Map(await Promise.all(round.map(send)));
+    const errors = [...results.values()].flatMap((one) =>
+      one.kind === 'failed' ? [one.error] : [],
+    );
+    if (errors.length === 0) this.#window.complete(round, clock.nowMs() - startedAtMs);
+    if (errors.some(isTransient)) this.#window.reset();
+    return results;
   }
 
   /** A cluster that is restored with the same flags keeps its ID, so only its lower revision reveals the restore. */
-  readonly #txn: BulkEtcd['txn'] = async (request, options = {}) => {
-    const response = await this.#etcd.txn(request, options);
-    if (!response.header || response.header.revision >= this.#progress.revision) return response;
-    // This is not a RemoteError, so that the transaction counts as uncertain and is not sent again.
-    const { code, text, hintText } = clusterReplaced();
-    throw failure(code, text, hintText);
+  readonly #checkedEtcd: AttemptEtcd = {
+    leaseTimeToLive: (...request) => this.#etcd.leaseTimeToLive(...request),
+    txn: async (...request) => {
+      const response = await this.#etcd.txn(...request);
+      if (!response.header || response.header.revision >= this.#progress.revision) return response;
+      this.#isReplaced = true;
+      throw replacedError();
+    },
   };
 
-  async #settle(attempt: Attempt, revision: number | null): Promise<void> {
-    this.#progress = progressAfter(this.#progress, attempt, revision);
-    await this.#options.journal?.recordOutcome(revision, attempt.skipped.keys, this.#progress);
-    this.#options.onProgress?.(this.#progress);
-  }
-
-  async #withEndedLeases(steps: readonly BulkStep[]): Promise<ReadonlyMap<BulkStep, LeftKey[]>> {
-    const leases = new Set(steps.flatMap(({ changes }) => changes.flatMap(leaseOf)));
-    const ended = new Set<bigint>();
-    for (const lease of leases) {
-      const readTtl = () => this.#etcd.leaseTimeToLive(lease, false);
-      if (leaseTimeOf(await withRetries(readTtl, this.#options)) === null) ended.add(lease);
-    }
-    const hit = steps.filter(({ changes }) => changes.flatMap(leaseOf).some((l) => ended.has(l)));
-    if (hit.length === 0) throw failure('NotFound', keysMessage('leaseNotFound'));
-    return new Map(hit.map((step) => [step, keysOf(step, 'leaseEnded')]));
-  }
-}
-
-/** Maps each step with a failed condition to its conflicting keys. */
-function conflicting(
-  steps: readonly BulkStep[],
-  { responses }: TxnResponse,
-): ReadonlyMap<BulkStep, LeftKey[]> {
-  const found = responses.map(({ response }) =>
-    response?.$case === 'responseRange' ? (response.value.kvs[0]?.modRevision ?? 0) : 0,
-  );
-  const out = new Map<BulkStep, LeftKey[]>();
-  let at = 0;
-  for (const step of steps) {
-    const keys = step.changes.flatMap(({ key, expectModRevision }) => {
-      const modRevision = found[at++] ?? 0;
-      const conflict = { key, why: 'changed' as const, expectModRevision, modRevision };
-      return modRevision === expectModRevision ? [] : [conflict];
+  /** Returns the errors that stop the operation. */
+  #errorsOf(results: Results): unknown[] {
+    const hasWritten =
+      this.#progress.changed > 0 || [...results.values()].some(({ kind }) => kind === 'applied');
+    return [...results].flatMap(([attempt, result]) => {
+      if (result.kind === 'applied') return 'error' in result ? [result.error] : [];
+      if (result.kind === 'failed') {
+        const isRetried = results.size > 1 && isTransient(result.error);
+        return isRetried || canShrink(attempt, result) ? [] : [result.error];
+      }
+      const [first] = [...result.obstacles.values()].flat();
+      return this.#options.rejectsConflicts && !hasWritten && first ? [blockedBy(first.key)] : [];
     });
-    if (keys.length > 0) out.set(step, keys);
   }
-  return out;
+
+  /** Journals the attempts that are finished, and leaves the others pending in the form in which they are sent next. */
+  async #settle(pending: PendingWrites, results: Results): Promise<void> {
+    const revisions = new Map<PendingAttempt, number | null>();
+    const attempts = pending.attempts.flatMap((attempt) => {
+      const result = results.get(attempt);
+      const successors = result === undefined ? [attempt] : this.#successorsOf(attempt, result);
+      for (const successor of successors) {
+        if (result?.kind === 'applied') revisions.set(successor, result.revision);
+        else if (successor.steps.length === 0) revisions.set(successor, null);
+      }
+      return successors;
+    });
+    const { outcomes, rest } = conclude({ ...pending, attempts }, revisions, this.#progress);
+    // If this fails, the whole round remains recorded as possibly applied.
+    if (outcomes.length > 0) await this.#options.journal?.recordOutcomes(outcomes);
+    this.#pending = rest;
+    for (const { progress } of outcomes) {
+      this.#progress = progress;
+      this.#options.onProgress?.(progress);
+    }
+  }
+
+  #successorsOf(attempt: PendingAttempt, result: SendResult): PendingAttempt[] {
+    if (result.kind === 'applied') return [attempt];
+    if (result.kind === 'rejected') {
+      const isBlocked = this.#options.rejectsConflicts && this.#progress.changed === 0;
+      return [isBlocked ? { ...attempt, mayBeApplied: false } : without(attempt, result.obstacles)];
+    }
+    if (!canShrink(attempt, result)) return [{ ...attempt, mayBeApplied: result.mayBeApplied }];
+    const { steps, skipped, position } = attempt;
+    if (steps.length === 1) return [this.#withoutOversized(attempt)];
+    this.#queue.batcher.shrink(steps, isTooLarge(result.error) ? 'bytes' : 'operations');
+    const middle = Math.ceil(steps.length / 2);
+    return [
+      { ...attemptOf(steps.slice(0, middle)), skipped },
+      { ...attemptOf(steps.slice(middle)), position },
+    ];
+  }
+
+  #withoutOversized(attempt: PendingAttempt): PendingAttempt {
+    const [step] = attempt.steps as [BulkStep];
+    // For a move, report the source key, which holds the value.
+    const big = step.changes.find(({ put }) => put === null) ?? step.changes[0];
+    if (big !== undefined) this.#tooLarge.push(big.key);
+    return without(attempt, new Map([[step, keysOf(step, 'tooLarge')]]));
+  }
 }
 
-/** Returns the keys that a skipped step would have changed. */
-function keysOf({ changes }: BulkStep, why: LeftKey['why']): LeftKey[] {
-  return changes.flatMap(({ key, expectModRevision, put }) =>
-    put === 'stays' ? [] : [{ key, why, expectModRevision, modRevision: expectModRevision }],
-  );
+function attemptOf(steps: readonly BulkStep[]): PendingAttempt {
+  const skipped = { keys: [], size: 0 };
+  return { steps, skipped, position: positionAfter(steps), mayBeApplied: false };
 }
 
-function leaseOf({ put }: BulkChange): bigint[] {
-  return put === null || put === 'stays' || !put.lease ? [] : [put.lease];
+/** Moves steps from an attempt that was not applied to its skipped steps. */
+function without(
+  { steps, skipped, position }: PendingAttempt,
+  obstacles: ReadonlyMap<BulkStep, readonly LeftKey[]>,
+): PendingAttempt {
+  const keys = [...skipped.keys, ...[...obstacles.values()].flat()];
+  return {
+    steps: steps.filter((step) => !obstacles.has(step)),
+    skipped: { keys, size: skipped.size + sizeOfAll([...obstacles.keys()]) },
+    position,
+    mayBeApplied: false,
+  };
+}
+
+/** Returns whether an attempt exceeded a limit of the server, and can be halved or have its only step skipped. */
+function canShrink(
+  { steps }: PendingAttempt,
+  { error, mayBeApplied }: Extract<SendResult, { kind: 'failed' }>,
+): boolean {
+  return !mayBeApplied && isOverLimit(error) && (steps.length > 1 || isTooLarge(error));
+}
+
+function isTooLarge(error: unknown): boolean {
+  return isOverLimit(error) && error.code === 'TooLarge';
+}
+
+/** This is not a RemoteError, so that the transaction counts as uncertain and is not sent again. */
+function replacedError(): Error {
+  const { code, text, hintText } = clusterReplaced();
+  return failure(code, text, hintText);
 }
 
 function tooLargeError(keys: readonly Buffer[]): Error {

@@ -2,11 +2,11 @@
 import type { AppliedEdit } from '../key-edit.ts';
 import { type Attempt, NOTHING_DONE, progressAfter, type RunProgress } from './bulk-progress.ts';
 import type { EditInfo, OperationHeader } from './operation-header.ts';
+import type { AttemptOutcome } from './pending-writes.ts';
 
 export interface EditJournal {
   header: OperationHeader;
-  /** Each transaction, with the progress after it. */
-  transactions: { attempt: Attempt; progress: RunProgress }[];
+  transactions: AttemptOutcome[];
   progress: RunProgress;
 }
 
@@ -26,7 +26,7 @@ export function journalOf(edits: readonly [AppliedEdit, ...AppliedEdit[]]): Edit
       ...progressAfter(progress, attempt, revision),
       ended: unread === 0 ? 'done' : null,
     };
-    transactions.push({ attempt, progress });
+    transactions.push({ attempt, revision, progress });
   }
   const [{ etcdId, key, before, after }] = edits;
   const verb = before === null ? 'create' : after === null ? 'delete' : 'save';

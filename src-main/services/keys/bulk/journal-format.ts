@@ -4,6 +4,10 @@
  * A journal is a RecordFile of StoredEntry values. The first entry is `begun`. Each transaction adds `tried` and then
  * `answered`, and an operation that stops adds `stands`. A last `tried` without `answered` has an unknown outcome.
  *
+ * The journal cannot describe several transactions in flight. Those are listed in a second RecordFile of StoredPending
+ * values, of which the last counts, and move to the journal once they have an outcome. That file is deleted when an
+ * operation stops with nothing pending.
+ *
  * Released versions have written these records, so no Stored type may change, except by gaining an optional field. For
  * the same reason they refer to no other type, and every field is converted by name.
  */
@@ -13,6 +17,7 @@ import type { LeftKey } from '#contract/keys/operations.ts';
 import type { BulkChange, BulkStep, Cursor } from '../bulk-change.ts';
 import type { Attempt, RunProgress, SourcePosition } from './bulk-progress.ts';
 import type { EditInfo, OperationHeader, Work } from './operation-header.ts';
+import type { PendingWrites } from './pending-writes.ts';
 
 /** A journal of another version is reported as unreadable. */
 const VERSION = 1;
@@ -29,6 +34,13 @@ export type StoredEntry =
   | { kind: 'tried'; attempt: StoredAttempt }
   | { kind: 'answered'; revision: number | null; left: StoredSkippedKey[]; now: StoredProgress }
   | { kind: 'stands'; now: StoredProgress };
+
+export interface StoredPending {
+  /** The length of the journal when this was written. Later entries hold the outcomes of some of the attempts. */
+  entries: number;
+  attempts: (StoredAttempt & { mayBeApplied: boolean })[];
+  end: StoredPosition;
+}
 
 type StoredWork =
   | { kind: 'edit'; revision: number; edit: StoredEdit }
@@ -219,6 +231,28 @@ export function fromStoredEntry(stored: StoredEntry): JournalEntry {
     default:
       throw new Error(INVALID_ENTRY);
   }
+}
+
+export function toStoredPending({ attempts, end }: PendingWrites, entries: number): StoredPending {
+  return {
+    entries,
+    attempts: attempts.map((one) => ({ ...toStoredAttempt(one), mayBeApplied: one.mayBeApplied })),
+    end: toStoredPosition(end),
+  };
+}
+
+export function fromStoredPending(
+  stored: StoredPending,
+): PendingWrites & { journalLength: number } {
+  const { entries, attempts, end } = stored;
+  return {
+    journalLength: entries,
+    attempts: attempts.map((one) => ({
+      ...fromStoredAttempt(one),
+      mayBeApplied: one.mayBeApplied,
+    })),
+    end: fromStoredPosition(end),
+  };
 }
 
 export function toStoredChange(change: BulkChange): StoredChange {

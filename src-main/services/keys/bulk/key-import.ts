@@ -10,12 +10,13 @@ import { wholeCharacters } from '#contract/values/preview.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { BulkStep } from '../bulk-change.ts';
 import type { FileEntry } from '../files/entry.ts';
-import { readStaged } from '../files/staged-entries.ts';
+import { readStaged, type StagedPage } from '../files/staged-entries.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import { type CopyRules, copyChange, copyVerdict, losesLease, needsStep } from './copy-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
+import { overlapReads } from './overlap-reads.ts';
 
 export interface ImportChoice {
   /** Whether existing keys get the value from the file. */
@@ -65,12 +66,12 @@ export async function* checkImport(
     faultCount,
     isDone,
   });
-  for await (const { at, entries } of readStaged(file.path)) {
-    const [first] = entries;
-    if (revision === 0 && first !== undefined) {
-      revision = await revisionNow(etcd, first.key, { signal });
-    }
-    const all = await lookUp(etcd, entries, revision, signal);
+  const read = async ({ at, entries }: StagedPage) => {
+    revision ||= await revisionNow(etcd, (entries[0] as FileEntry).key, { signal });
+    return { at, all: await lookUp(etcd, entries, revision, signal) };
+  };
+  const pages = overlapReads(etcd, readStaged(file.path), read, ({ all }) => rowsOf(all));
+  for await (const { at, all } of pages) {
     for (const [i, found] of all.entries()) {
       const what =
         found.present === null ? 'add' : copyVerdict(found.entry.value, found.present, rules);
@@ -142,10 +143,13 @@ export async function* importSteps(
   signal: AbortSignal,
 ): AsyncGenerator<BulkStep, undefined> {
   const others = new Set(except.map(nameOf));
-  for await (const { at, entries } of readStaged(path, done)) {
+  const read = async ({ at, entries }: StagedPage) => {
     // New keys need no second lookup: if one exists now, its condition fails.
     const known = entries.filter((_, i) => !hasBit(isNew, at + i));
-    const present = known.length === 0 ? [] : await lookUp(etcd, known, 0, signal);
+    return { at, entries, present: known.length === 0 ? [] : await lookUp(etcd, known, 0, signal) };
+  };
+  const pages = overlapReads(etcd, readStaged(path, done), read, ({ present }) => rowsOf(present));
+  for await (const { at, entries, present } of pages) {
     for (const [i, entry] of entries.entries()) {
       const found =
         entry === present[0]?.entry ? (present.shift() as Found) : { entry, present: null };
@@ -165,6 +169,10 @@ export async function* importSteps(
 /** Returns whether the key exists at another mod revision than the one that the file was exported from. */
 function isUnknown({ entry, present }: Found): boolean {
   return present !== null && present.modRevision !== entry.modRevision;
+}
+
+function rowsOf(found: readonly Found[]): (KeyValue | null)[] {
+  return found.map(({ present }) => present);
 }
 
 /** Pairs each entry with the key's value in the cluster. */

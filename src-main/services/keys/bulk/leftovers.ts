@@ -33,9 +33,11 @@ async function sweepOperations(folder: string, isInUse: (name: string) => boolea
   const staging = join(folder, STAGING_FOLDER);
   const staged = await namesIn(staging);
   if (staged.some(isInUse)) return;
-  // An import's keys are saved just before its journal is created.
+  // An import's keys are saved just before its journal is created. Earlier releases do not remove pending writes.
   const orphans = names.filter(
-    (name) => /^b\d+\.import/.test(name) && !names.includes(name.replace(/\..*/, '.journal')),
+    (name) =>
+      /^b\d+\.(import|journal\.pending)/.test(name) &&
+      !names.includes(name.replace(/\..*/, '.journal')),
   );
   const paths = [
     ...staged.map((name) => join(staging, name)),

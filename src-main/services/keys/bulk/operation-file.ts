@@ -1,18 +1,25 @@
 /** Reads and writes the journal of a bulk operation. See journal-format.ts for what is stored. */
+import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { cleanUp } from '#base/fs/clean-up.ts';
 import type { LeftKey } from '#contract/keys/operations.ts';
 import { RecordFile } from '../../shared/record-file.ts';
-import type { BulkStep } from '../bulk-change.ts';
-import { type Attempt, NOTHING_DONE, type RunProgress } from './bulk-progress.ts';
+import type { BulkStep, Cursor } from '../bulk-change.ts';
+import { NOTHING_DONE, type RunProgress } from './bulk-progress.ts';
 import type { BulkJournal } from './bulk-runner.ts';
 import {
   fromStoredEntry,
   fromStoredHeader,
+  fromStoredPending,
   type JournalEntry,
   type StoredEntry,
+  type StoredPending,
   toStoredEntry,
   toStoredHeader,
+  toStoredPending,
 } from './journal-format.ts';
 import type { OperationHeader } from './operation-header.ts';
+import type { AttemptOutcome, PendingWrites } from './pending-writes.ts';
 
 export interface AppliedTxn {
   entry: number;
@@ -20,15 +27,28 @@ export interface AppliedTxn {
   revision: number;
 }
 
+/** Returns the path of the file that lists the pending writes of a journal. */
+export function pendingPathOf(journalPath: string): string {
+  return `${journalPath}.pending`;
+}
+
 export class OperationFile implements BulkJournal {
   readonly header: OperationHeader;
   /** The progress at the time the file was opened. */
   progress: RunProgress = NOTHING_DONE;
-  /** An attempt that was sent but has no recorded response. */
-  inFlight: Attempt | null = null;
+  /** The writes that were pending at that time. It is complete only if the file was opened `withPending`. */
+  pending: PendingWrites | null = null;
   readonly #records: RecordFile<StoredEntry>;
+  readonly #pendingPath: string;
+  /** Opened when it is first written. */
+  #pendingFile: RecordFile<StoredPending> | null = null;
+  /** Number of attempts in that file that have no outcome in the journal. */
+  #listed = 0;
+  /** The steps of the last entry, if that is the only pending attempt. */
+  #openSteps: readonly BulkStep[] | null = null;
 
-  private constructor(records: RecordFile<StoredEntry>, header: OperationHeader) {
+  private constructor(path: string, records: RecordFile<StoredEntry>, header: OperationHeader) {
+    this.#pendingPath = pendingPathOf(path);
     this.#records = records;
     this.header = header;
   }
@@ -36,20 +56,24 @@ export class OperationFile implements BulkJournal {
   static async create(path: string, header: OperationHeader): Promise<OperationFile> {
     const records = await RecordFile.create<StoredEntry>(path);
     await records.add(toStoredHeader(header));
-    return new OperationFile(records, header);
+    return new OperationFile(path, records, header);
   }
 
   /**
    * Throws if the file is damaged or has a later version. Only the first and last entries are checked, unless
-   * `verifies` is set.
+   * `verifies` is set. `withPending` must not be used while the operation is running.
    */
-  static async open(path: string, { verifies = false } = {}): Promise<OperationFile> {
+  static async open(
+    path: string,
+    { verifies = false, withPending = false } = {},
+  ): Promise<OperationFile> {
     const records = await RecordFile.open<StoredEntry>(path);
     try {
       const header = fromStoredHeader(records.length === 0 ? null : await records.at(0));
       if (verifies) await records.verify();
-      const journal = new OperationFile(records, header);
+      const journal = new OperationFile(path, records, header);
       await journal.#readEnd();
+      if (withPending) await journal.#readPendingFile();
       return journal;
     } catch (error) {
       await records.close();
@@ -57,20 +81,38 @@ export class OperationFile implements BulkJournal {
     }
   }
 
-  recordAttempt(attempt: Attempt): Promise<void> {
-    return this.#records.add(toStoredEntry({ kind: 'attempt', attempt }));
+  async recordPending(pending: PendingWrites): Promise<void> {
+    const [attempt, second] = pending.attempts;
+    if (this.#listed === 0 && attempt?.mayBeApplied && second === undefined) {
+      if (attempt.steps !== this.#openSteps) await this.#add([{ kind: 'attempt', attempt }]);
+      this.#openSteps = attempt.steps;
+      return;
+    }
+    this.#pendingFile ??= await (existsSync(this.#pendingPath)
+      ? RecordFile.open<StoredPending>(this.#pendingPath)
+      : RecordFile.create<StoredPending>(this.#pendingPath));
+    if (this.#listed === 0) this.#pendingFile.clear();
+    await this.#pendingFile.add(toStoredPending(pending, this.#records.length));
+    this.#listed = pending.attempts.length;
+    this.#openSteps = null;
   }
 
-  recordOutcome(
-    revision: number | null,
-    skipped: readonly LeftKey[],
-    progress: RunProgress,
-  ): Promise<void> {
-    return this.#records.add(toStoredEntry({ kind: 'outcome', revision, skipped, progress }));
+  async recordOutcomes(outcomes: readonly AttemptOutcome[]): Promise<void> {
+    const entries = outcomes.flatMap(({ attempt, revision, progress }): JournalEntry[] => [
+      ...(attempt.steps === this.#openSteps ? [] : [{ kind: 'attempt', attempt } as const]),
+      { kind: 'outcome', revision, skipped: attempt.skipped.keys, progress },
+    ]);
+    await this.#add(entries);
+    this.#listed = Math.max(0, this.#listed - outcomes.length);
+    this.#openSteps = null;
   }
 
-  recordStop(progress: RunProgress): Promise<void> {
-    return this.#records.add(toStoredEntry({ kind: 'stop', progress }));
+  async recordStop(progress: RunProgress): Promise<void> {
+    if (this.#listed === 0) {
+      await this.#closePendingFile();
+      await cleanUp(this.#pendingPath);
+    }
+    await this.#add([{ kind: 'stop', progress }]);
   }
 
   /** Yields the transactions that were applied, starting at entry `first`. */
@@ -102,8 +144,18 @@ export class OperationFile implements BulkJournal {
     }
   }
 
-  close(): Promise<void> {
-    return this.#records.close();
+  async close(): Promise<void> {
+    await Promise.all([this.#records.close(), this.#closePendingFile()]);
+  }
+
+  async #closePendingFile(): Promise<void> {
+    const file = this.#pendingFile;
+    this.#pendingFile = null;
+    await file?.close();
+  }
+
+  #add(entries: readonly JournalEntry[]): Promise<void> {
+    return this.#records.add(...entries.map(toStoredEntry));
   }
 
   async #entryAt(index: number): Promise<JournalEntry> {
@@ -117,9 +169,42 @@ export class OperationFile implements BulkJournal {
     for (let i = this.#records.length - 1; i > 0 && !(progress !== null && isSettled); i--) {
       const record = await this.#entryAt(i);
       if (record.kind !== 'attempt') progress ??= record.progress;
-      else if (!isSettled) this.inFlight = record.attempt;
+      else if (!isSettled) {
+        const { attempt } = record;
+        this.pending = { attempts: [{ ...attempt, mayBeApplied: true }], end: attempt.position };
+      }
       if (record.kind !== 'stop') isSettled = true;
     }
     this.progress = progress ?? NOTHING_DONE;
+  }
+
+  /** Attempts in the pending file that have no outcome supersede an attempt at the end of the journal. */
+  async #readPendingFile(): Promise<void> {
+    if (!existsSync(this.#pendingPath)) return;
+    const file = await RecordFile.open<StoredPending>(this.#pendingPath);
+    const last = file.length === 0 ? Promise.resolve(null) : file.at(file.length - 1);
+    const stored = await last.finally(() => file.close());
+    if (stored === null) return;
+    const { journalLength, attempts: listed, end } = fromStoredPending(stored);
+    const concluded = await this.#cursorsWithOutcome(journalLength);
+    const attempts = listed.filter(
+      ({ position }) => !concluded.some((cursor) => isDeepStrictEqual(cursor, position.cursor)),
+    );
+    this.#listed = attempts.length;
+    if (attempts.length > 0) this.pending = { attempts, end };
+  }
+
+  /** Identifies the attempts that have an outcome, from entry `first` on. An attempt keeps its cursor when it shrinks. */
+  async #cursorsWithOutcome(first: number): Promise<Cursor[]> {
+    const cursors: Cursor[] = [];
+    let previous: JournalEntry | undefined;
+    for (let entry = first; entry < this.#records.length; entry++) {
+      const record = await this.#entryAt(entry);
+      if (record.kind === 'outcome' && previous?.kind === 'attempt') {
+        cursors.push(previous.attempt.position.cursor);
+      }
+      previous = record;
+    }
+    return cursors;
   }
 }

@@ -49,7 +49,7 @@ it('removes only the incomplete journal if an edit cannot be recorded', async ()
   const folder = new OperationFolder(dir);
   const id = await folder.addEdit(EDIT);
   const write = vi
-    .spyOn(OperationFile.prototype, 'recordOutcome')
+    .spyOn(OperationFile.prototype, 'recordOutcomes')
     .mockRejectedValue(new Error('ENOSPC'));
   onTestFinished(() => write.mockRestore());
   await expect(folder.addEdit(EDIT)).rejects.toThrow('ENOSPC');

@@ -1,9 +1,10 @@
 /**
  * Stores the operations of one cluster on disk:
  *
- *     b3.journal   the operation, see journal-format.ts
- *     b3.import    the keys of an unfinished import
- *     b3.removed   an empty file that keeps the highest id from being used again
+ *     b3.journal          the operation, see journal-format.ts
+ *     b3.journal.pending  its transactions that have no outcome yet
+ *     b3.import           the keys of an unfinished import
+ *     b3.removed          an empty file that keeps the highest id from being used again
  */
 import { copyFile, link, lstat, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -23,7 +24,7 @@ import { nameOf } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';
 import { type EditJournal, journalOf } from './edit-journal.ts';
-import { OperationFile } from './operation-file.ts';
+import { OperationFile, pendingPathOf } from './operation-file.ts';
 import {
   type EditInfo,
   editedKeys,
@@ -143,10 +144,7 @@ export class OperationFolder {
       const stored = await this.#all();
       const { id, journal } = await this.#createJournal(header);
       try {
-        for (const { attempt, progress: after } of transactions) {
-          await journal.recordAttempt(attempt);
-          await journal.recordOutcome(after.revision, [], after);
-        }
+        await journal.recordOutcomes(transactions);
       } catch (error) {
         await journal.close();
         await cleanUp(this.#journalPath(id));
@@ -178,10 +176,10 @@ export class OperationFolder {
   }
 
   /** Opens a journal after checking all its records. Throws NotFound, or DataDir if it is unreadable. */
-  async open(id: string): Promise<OperationFile> {
+  async open(id: string, { withPending = false } = {}): Promise<OperationFile> {
     await this.get(id);
     try {
-      return await OperationFile.open(this.#journalPath(id), { verifies: true });
+      return await OperationFile.open(this.#journalPath(id), { verifies: true, withPending });
     } catch (cause) {
       const unreadable = await this.#unreadable(id, cause);
       const stored = await this.#all();
@@ -211,6 +209,7 @@ export class OperationFolder {
     if (!stored.has(id)) return;
     // The journal is deleted last, so that a crash leaves no data of an unlisted operation.
     await this.removeImport(id);
+    await cleanUp(pendingPathOf(this.#journalPath(id)));
     // Removing an operation must work on a full disk, too.
     await this.#reserve(id).catch(() => {});
     await rm(this.#journalPath(id), { recursive: true, force: true });

@@ -3,19 +3,24 @@
 import { rename, rm } from 'node:fs/promises';
 import type { Clock } from '#base/clock.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { inParallel } from '../../shared/parallel.ts';
 import type { BulkStep, Cursor } from '../bulk-change.ts';
 import { readInThread } from '../files/file-reader.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
-import { type Attempt, progressAfter, type RunProgress } from './bulk-progress.ts';
+import type { RunProgress } from './bulk-progress.ts';
 import { undoSteps } from './bulk-undo.ts';
 import { deletedSince } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
 import { adjustUndo, type EditInfo } from './operation-header.ts';
+import { conclude, type PendingAttempt, type PendingWrites } from './pending-writes.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
 import { findRevision } from './txn-outcome.ts';
+
+/** Each check reads all keys of a transaction. */
+const CONCURRENT_CHECKS = 4;
 
 interface Source {
   etcd: PlanEtcd;
@@ -29,10 +34,10 @@ interface Source {
 export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
   const { etcd, folder, id, journal, retry } = source;
   const { signal } = retry;
-  const { header, progress, inFlight } = journal;
+  const { header, progress, pending } = journal;
   const { work } = header;
-  // The runner resolves an ambiguous attempt first, so the steps start after it.
-  const cursor = inFlight?.position.cursor ?? progress.cursor;
+  // The runner completes the pending writes first, so the steps start after them.
+  const cursor = pending?.end.cursor ?? progress.cursor;
   if (work.kind === 'bulk') {
     const after = cursor === null ? {} : { after: cursor as Buffer };
     yield* bulkSteps(etcd, { ...work, ...after }, signal);
@@ -45,6 +50,16 @@ export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefin
   } else if (work.kind === 'undo') {
     yield* remainingUndo(source, work, cursor);
   }
+}
+
+/** Yields the steps that resuming an undo would send for the first time. */
+export async function* unsentUndo(
+  source: Pick<Source, 'connection' | 'folder' | 'retry'>,
+  work: { of: string; edit?: EditInfo | undefined },
+  { progress, pending }: Pick<OperationFile, 'progress' | 'pending'>,
+): AsyncGenerator<BulkStep, undefined> {
+  for (const { steps, mayBeApplied } of pending?.attempts ?? []) if (!mayBeApplied) yield* steps;
+  yield* remainingUndo(source, work, pending?.end.cursor ?? progress.cursor);
 }
 
 /** Yields the steps of an undo that follow the position `cursor`. */
@@ -75,17 +90,27 @@ async function convertLegacyImport(path: string, kept: 'jsonl' | 'yaml', signal:
   await rename(to, path);
 }
 
-/** Determines whether an interrupted attempt was applied, and journals the outcome. */
-export async function resolveAttempt(
+/** Determines which pending writes were applied, and journals that. The others stay pending, for a resume. */
+export async function resolvePending(
   etcd: PlanEtcd,
   journal: OperationFile,
-  attempt: Attempt,
+  pending: PendingWrites,
 ): Promise<RunProgress> {
-  const changes = attempt.steps.flatMap((step) => step.changes);
-  const revision = await findRevision(etcd, changes);
-  const isDone = revision !== null;
+  const revisions = new Map<PendingAttempt, number>();
+  const uncertain = pending.attempts.filter(({ mayBeApplied }) => mayBeApplied);
+  await inParallel(uncertain, CONCURRENT_CHECKS, async (attempt) => {
+    const changes = attempt.steps.flatMap((step) => step.changes);
+    const revision = await findRevision(etcd, changes);
+    if (revision !== null) revisions.set(attempt, revision);
+  });
   const before = { ...journal.progress, uncertain: 0 };
-  const after = isDone ? progressAfter(before, attempt, revision) : before;
-  await journal.recordOutcome(revision, isDone ? attempt.skipped.keys : [], after);
-  return after;
+  const { outcomes, rest } = conclude(pending, revisions, before);
+  await journal.recordOutcomes(outcomes);
+  if (rest !== null) {
+    const attempts = rest.attempts.map((attempt) => ({ ...attempt, mayBeApplied: false }));
+    await journal.recordPending({ ...rest, attempts });
+  }
+  const progress = outcomes.at(-1)?.progress ?? before;
+  await journal.recordStop(progress);
+  return progress;
 }

@@ -50,7 +50,7 @@ function pause(clock: Clock, signal: AbortSignal | undefined): Promise<void> {
   });
 }
 
-function isTransient(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return (
     error instanceof RemoteError && (error.outcome === 'unknown' || TRANSIENT_CODES.has(error.code))
   );

@@ -76,9 +76,8 @@ function revisionOfPuts(
   // A missing key was either never created or deleted since, so the majority decides.
   const missing = found.filter(({ change, row }) => isPut(change.put) && row === undefined);
   if (missing.length >= together.length) return null;
-  const isOurs =
-    together.length > 1 ||
-    together.some(({ change, put, row }) => change === sample && isWritten(put, row));
+  const sampled = together.find(({ change }) => change === sample);
+  const isOurs = sampled === undefined ? together.length > 1 : isWritten(sampled.put, sampled.row);
   return isOurs ? revision : null;
 }
 

@@ -2,11 +2,16 @@
 
 import { MAX_BULK_SAMPLE, type UndoCheck } from '#contract/keys/bulk.ts';
 import { leaseTimeOf } from '../../shared/lease-time.ts';
+import { inParallel } from '../../shared/parallel.ts';
 import { type BulkChange, type BulkStep, StepBatcher } from '../bulk-change.ts';
 import { blockedBy } from '../edit-undo.ts';
 import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { OperationFile } from './operation-file.ts';
+import { overlapReads } from './overlap-reads.ts';
+import { leasesOf } from './send-attempt.ts';
+
+const CONCURRENT_LEASE_READS = 32;
 
 /** Checks whether leases are gone, with one request for each lease. An overdue lease still accepts keys. */
 export class LeaseCheck {
@@ -37,10 +42,14 @@ export async function checkUndo(
   const lookup = new KeyLookup(etcd, { keysOnly: true });
   const leases = new LeaseCheck(etcd);
   const isExpired = ({ put }: BulkChange) => put !== 'stays' && leases.isExpired(put?.lease ?? 0n);
-  const count = async (batch: BulkStep[] | null): Promise<void> => {
-    if (batch === null) return;
+  const read = async (batch: BulkStep[]) => {
     const keys = batch.flatMap(({ changes }) => changes.map(({ key }) => key));
-    const found = await lookup.find(keys, 0, { signal });
+    return { batch, found: await lookup.find(keys, 0, { signal }) };
+  };
+  const pages = overlapReads(etcd, batchesOf(steps), read, ({ found }) => found);
+  for await (const { batch, found } of pages) {
+    const ids = [...new Set(batch.flatMap(leasesOf))];
+    await inParallel(ids, CONCURRENT_LEASE_READS, async (id) => void (await leases.isExpired(id)));
     for (const step of batch) {
       let isSkipped = false;
       for (const change of step.changes) {
@@ -54,11 +63,18 @@ export async function checkUndo(
       const { key } = step.changes.findLast(({ put }) => isDeleted || put !== null) as BulkChange;
       check.sample.push({ key, isDeleted });
     }
-  };
-  const batcher = new StepBatcher();
-  for await (const step of steps) await count(batcher.add(step));
-  await count(batcher.take());
+  }
   return check;
+}
+
+async function* batchesOf(steps: AsyncIterable<BulkStep>): AsyncGenerator<BulkStep[]> {
+  const batcher = new StepBatcher();
+  for await (const step of steps) {
+    const batch = batcher.add(step);
+    if (batch !== null) yield batch;
+  }
+  const last = batcher.take();
+  if (last !== null) yield last;
 }
 
 /** Counts the keys that an operation has deleted without moving them. */

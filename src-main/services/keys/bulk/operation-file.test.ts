@@ -1,0 +1,60 @@
+import { existsSync, statSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { creations, newFolder } from '../../testing/bulk.ts';
+import { NOTHING_DONE, positionAfter } from './bulk-progress.ts';
+import { OperationFile, pendingPathOf } from './operation-file.ts';
+import { conclude, type PendingAttempt } from './pending-writes.ts';
+
+const work = { kind: 'undo', of: 'b1', writesPerKey: 1 } as const;
+const HEADER = { startedAtMs: 0, etcdId: 0n, firstKey: Buffer.from('a'), work };
+const attempts = creations(['a', 'b', 'c']).map((step): PendingAttempt => {
+  const skipped = { keys: [], size: 0 };
+  return { steps: [step], skipped, position: positionAfter([step]), mayBeApplied: true };
+});
+const [a, b, c] = attempts as [PendingAttempt, PendingAttempt, PendingAttempt];
+const PENDING = { attempts, end: c.position };
+/** The cluster applied the last transaction first. */
+const REVISIONS = new Map([
+  [a, 6],
+  [b, 7],
+  [c, 5],
+]);
+
+it('finds each transaction once, as applied or as pending, wherever a kill cuts the journal', async () => {
+  const path = join(newFolder(), 'b1.journal');
+  const journal = await OperationFile.create(path, HEADER);
+  const headerBytes = statSync(path).size;
+  await journal.recordPending(PENDING);
+  await journal.recordOutcomes(conclude(PENDING, REVISIONS, NOTHING_DONE).outcomes);
+  await journal.close();
+  const states = new Set<string>();
+  for (let size = statSync(path).size; size >= headerBytes; size -= 20) {
+    truncateSync(path, size);
+    const reopened = await OperationFile.open(path, { verifies: true, withPending: true });
+    const applied = [];
+    for await (const { steps } of reopened.done()) applied.push(steps[0]?.changes[0]?.key);
+    await reopened.close();
+    const pending = reopened.pending?.attempts.map(({ steps }) => steps[0]?.changes[0]?.key) ?? [];
+    const { changed, cursor } = reopened.progress;
+    states.add(`applied ${applied}; pending ${pending}; changed ${changed}; cursor ${cursor}`);
+  }
+  expect([...states]).toEqual([
+    'applied c,a,b; pending ; changed 3; cursor 2',
+    'applied c,a; pending b; changed 2; cursor 0',
+    'applied c; pending a,b; changed 1; cursor null',
+    'applied ; pending a,b,c; changed 0; cursor null',
+  ]);
+});
+
+it('keeps the file of pending writes only while one has no outcome', async () => {
+  const path = join(newFolder(), 'b1.journal');
+  const journal = await OperationFile.create(path, HEADER);
+  await journal.recordPending(PENDING);
+  await journal.recordStop(NOTHING_DONE);
+  expect(existsSync(pendingPathOf(path))).toBe(true);
+  await journal.recordOutcomes(conclude(PENDING, REVISIONS, NOTHING_DONE).outcomes);
+  await journal.recordStop(NOTHING_DONE);
+  await journal.close();
+  expect(existsSync(pendingPathOf(path))).toBe(false);
+});

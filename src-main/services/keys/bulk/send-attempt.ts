@@ -1,0 +1,131 @@
+/** Sends the transaction of one attempt, and determines what became of it. */
+
+import type { LeftKey } from '#contract/keys/operations.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { TxnResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { isOverLimit, RemoteError } from '#remote/errors.ts';
+import { failure } from '../../shared/errors.ts';
+import { leaseTimeOf } from '../../shared/lease-time.ts';
+import { inParallel } from '../../shared/parallel.ts';
+import { type BulkChange, type BulkStep, toReads, toTxn } from '../bulk-change.ts';
+import type { PendingAttempt } from './pending-writes.ts';
+import { type RetryOptions, withRetries } from './retry.ts';
+import { findRevision, resend } from './txn-outcome.ts';
+
+const CONCURRENT_LEASE_READS = 8;
+
+export type AttemptEtcd = Pick<EtcdConnection, 'txn' | 'leaseTimeToLive'>;
+
+export type SendResult =
+  /** `error` is set if the server reported one although it applied the transaction. */
+  | { kind: 'applied'; revision: number; error?: unknown }
+  /** Nothing was applied because of these steps, each of which has the keys to report as skipped. */
+  | { kind: 'rejected'; obstacles: ReadonlyMap<BulkStep, LeftKey[]> }
+  | { kind: 'failed'; error: unknown; mayBeApplied: boolean };
+
+/** Never throws. Transient errors are retried only with `retries`, and a retry never applies a transaction twice. */
+export async function sendAttempt(
+  etcd: AttemptEtcd,
+  attempt: PendingAttempt,
+  { retries, ...retry }: RetryOptions & { retries: boolean },
+): Promise<SendResult> {
+  const { steps } = attempt;
+  const changes = steps.flatMap((step) => step.changes);
+  let { mayBeApplied } = attempt;
+  const send = () =>
+    (mayBeApplied ? resend(etcd, changes) : sendFirst(etcd, changes)).catch((error: unknown) => {
+      if (!isRefusal(error)) mayBeApplied = true;
+      throw error;
+    });
+  let error: unknown;
+  try {
+    const response = await (retries ? withRetries(send, retry) : send());
+    if (response.succeeded) return { kind: 'applied', revision: response.header?.revision ?? 0 };
+    return { kind: 'rejected', obstacles: conflicting(steps, response) };
+  } catch (thrown) {
+    error = thrown;
+  }
+  if (!isRefusal(error)) return { kind: 'failed', error, mayBeApplied };
+  if (error.code === 'NotFound') return findExpiredLeases(etcd, steps, retry);
+  // If the quota is reached between its two checks, etcd applies the transaction and still reports NoSpace.
+  const isFull = error.code === 'NoSpace';
+  if (!isFull && !(mayBeApplied && isOverLimit(error))) {
+    return { kind: 'failed', error, mayBeApplied };
+  }
+  try {
+    const revision = await withRetries(() => findRevision(etcd, changes), retry);
+    if (revision !== null) return { kind: 'applied', revision, ...(isFull && { error }) };
+    return { kind: 'failed', error, mayBeApplied: mayBeApplied && isFull };
+  } catch {
+    return { kind: 'failed', error, mayBeApplied: true };
+  }
+}
+
+/** Returns the keys that a skipped step would have changed. */
+export function keysOf({ changes }: BulkStep, why: LeftKey['why']): LeftKey[] {
+  return changes.flatMap(({ key, expectModRevision, put }) =>
+    put === 'stays' ? [] : [{ key, why, expectModRevision, modRevision: expectModRevision }],
+  );
+}
+
+function isRefusal(error: unknown): error is RemoteError {
+  return error instanceof RemoteError && error.outcome !== 'unknown';
+}
+
+async function sendFirst(etcd: AttemptEtcd, changes: readonly BulkChange[]): Promise<TxnResponse> {
+  const txn = toTxn(changes);
+  const response = await etcd.txn(txn, {});
+  if (response.succeeded) return response;
+  // Conflicts are rare, and including the reads in every transaction would cost a sixth more.
+  return etcd.txn({ ...txn, failure: toReads(changes) }, {});
+}
+
+/** Maps each step with a failed condition to its conflicting keys. */
+function conflicting(
+  steps: readonly BulkStep[],
+  { responses }: TxnResponse,
+): ReadonlyMap<BulkStep, LeftKey[]> {
+  const found = responses.map(({ response }) =>
+    response?.$case === 'responseRange' ? (response.value.kvs[0]?.modRevision ?? 0) : 0,
+  );
+  const obstacles = new Map<BulkStep, LeftKey[]>();
+  let at = 0;
+  for (const step of steps) {
+    const keys = step.changes.flatMap(({ key, expectModRevision }) => {
+      const modRevision = found[at++] ?? 0;
+      const conflict = { key, why: 'changed' as const, expectModRevision, modRevision };
+      return modRevision === expectModRevision ? [] : [conflict];
+    });
+    if (keys.length > 0) obstacles.set(step, keys);
+  }
+  return obstacles;
+}
+
+/** Finds the steps for which the server reported a missing lease. */
+async function findExpiredLeases(
+  etcd: AttemptEtcd,
+  steps: readonly BulkStep[],
+  retry: RetryOptions,
+): Promise<SendResult> {
+  const expired = new Set<bigint>();
+  try {
+    await inParallel([...new Set(steps.flatMap(leasesOf))], CONCURRENT_LEASE_READS, async (id) => {
+      const response = await withRetries(() => etcd.leaseTimeToLive(id, false), retry);
+      if (leaseTimeOf(response) === null) expired.add(id);
+    });
+    if (expired.size === 0) throw failure('NotFound', keysMessage('leaseNotFound'));
+  } catch (error) {
+    return { kind: 'failed', error, mayBeApplied: false };
+  }
+  const affected = steps.filter((step) => leasesOf(step).some((id) => expired.has(id)));
+  const obstacles = new Map(affected.map((step) => [step, keysOf(step, 'leaseEnded')]));
+  return { kind: 'rejected', obstacles };
+}
+
+/** Returns the leases that a step attaches keys to. */
+export function leasesOf({ changes }: BulkStep): bigint[] {
+  return changes.flatMap(({ put }) =>
+    put === null || put === 'stays' || !put.lease ? [] : put.lease,
+  );
+}

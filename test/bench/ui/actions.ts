@@ -51,7 +51,7 @@ export const ACTIONS: readonly Action[] = [
     title: 'open a key that has a lease',
     view: 'keys',
     control: `${KEY_ROW} >> nth=5`,
-    content: { selector: '[data-testid=value-pane]', text: MARK },
+    content: { selector: '[data-testid=value-pane] .code', text: MARK },
   },
   {
     id: 'view-watch',

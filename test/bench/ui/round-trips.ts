@@ -25,6 +25,8 @@ const MEMBERS = 3;
 const NEUTRAL_VIEW = 'watch';
 /** The pause before an action, so that it does not benefit from a request that is already in flight. */
 const PAUSE_ROUND_TRIPS = 1;
+/** The page is polled, because a MutationObserver would not see into the editor's shadow root. */
+const POLL_MS = 5;
 const TIMEOUT_MS = 30_000;
 
 /** One build with its own data folder, which holds the saved connection. */
@@ -206,21 +208,17 @@ async function timeClick(page: Page, control: string, content: Content): Promise
 /** Returns a script that tests whether the content is in the page. */
 function isShown({ selector, text = '' }: Content): string {
   return `[...document.querySelectorAll(${JSON.stringify(selector)})]
-    .some((element) => element.textContent.includes(${JSON.stringify(text)}))`;
+    .some((element) => (element.shadowRoot ?? element).textContent.includes(${JSON.stringify(text)}))`;
 }
 
-/** Returns a script that resolves with the time at which the content appears. Polling would add its own interval. */
+/** Returns a script that resolves with the time at which the content appears. */
 function shownAt(content: Content): string {
-  return `new Promise((resolve, reject) => {
-    const check = () => {
-      if (!${isShown(content)}) return;
-      observer.disconnect();
-      resolve(Date.now());
-    };
-    const observer = new MutationObserver(check);
-    observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
-    const fail = () => reject(new Error('the content did not appear in: ' + document.body.innerText));
-    setTimeout(fail, ${TIMEOUT_MS});
-    check();
-  })`;
+  return `(async () => {
+    const deadlineMs = Date.now() + ${TIMEOUT_MS};
+    while (!${isShown(content)}) {
+      if (Date.now() > deadlineMs) throw new Error('the content did not appear');
+      await new Promise((resolve) => setTimeout(resolve, ${POLL_MS}));
+    }
+    return Date.now();
+  })()`;
 }

@@ -23,6 +23,7 @@ import {
 import type { ClusterIdentity } from './cluster-identity.ts';
 import type { Endpoint } from './endpoint.ts';
 import { RemoteError, toRemoteError } from './errors.ts';
+import { TRANSFER_GAP_MS } from './flow/traffic.ts';
 import { kineWatches } from './kine/watch.ts';
 import { LivenessGuard } from './liveness.ts';
 import { startWithToken } from './stream-interceptors.ts';
@@ -34,8 +35,6 @@ export type { CallLimits, Method };
 
 /** A login is slow: etcd hashes the password with bcrypt and commits the token through Raft. */
 const SIGN_IN_TIMEOUT_MS = 5_000;
-/** A transfer counts as ongoing for this long after its last progress. */
-const TRANSFER_GAP_MS = 1_000;
 
 /** Makes authenticated calls and streams to one endpoint. Calls fail with RemoteError. */
 export class EndpointChannel implements Disposable {

@@ -45,11 +45,22 @@ describe('a deadline', () => {
     expect(await run(2_000)).toBe(61_000);
   });
 
-  it('ignores a transfer once a later request has had a response', async () => {
+  it('expires during a transfer whose pings have prompt responses', async () => {
+    const { run, transfer, flow } = start();
+    const lateAfterMs = await run(3_000, (atMs) => {
+      transfer(atMs);
+      flow.clearedAtMs = atMs - 100;
+    });
+    expect(lateAfterMs).toBeLessThanOrEqual(1_250);
+    expect(lateAfterMs).toBeGreaterThanOrEqual(1_000);
+  });
+
+  it('waits behind a large response that overtook the expected one', async () => {
     const { run, transfer, flow, clock } = start();
-    await run(500, transfer);
-    flow.clearedAtMs = clock.nowMs() - 100;
-    expect(await run(3_000, transfer)).toBe(1_500);
+    flow.clearedAtMs = clock.nowMs() + 1;
+    expect(await run(8_000, transfer)).toBeNull();
+    flow.clearedAtMs = clock.nowMs();
+    expect(await run(STEP_MS, transfer)).toBeGreaterThan(8_000);
   });
 
   it("starts again with each of the call's own steps", async () => {

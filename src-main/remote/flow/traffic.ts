@@ -7,6 +7,10 @@ import type { Clock } from '#base/clock.ts';
 export const CALL_ID_KEY = 'raftdeck-call';
 /** How often a deadline polls the connections, whose sockets report progress only as a counter. */
 const POLL_MS = 250;
+/** The interval while a deadline has passed, and waits only for the data that is already queued. */
+const OVERDUE_POLL_MS = 50;
+/** A transfer has stopped if it makes no progress for this long. */
+export const TRANSFER_GAP_MS = 1_000;
 
 /** The state of one connection. All times are on the clock of its Traffic. */
 export interface Flow {
@@ -58,8 +62,9 @@ export class Traffic {
 
   /**
    * Calls `onLate` unless the returned function is called within `timeoutMs`. The time starts again whenever
-   * `progressAtMs` advances, and while a transfer advances that may be queued in front of the response. A transfer
-   * stops counting once something that was sent later has had a response, so a busy link does not hide a hung member.
+   * `progressAtMs` advances, and while a transfer advances that was queued before the request. When the time is up, a
+   * response may still be queued behind a transfer, so the deadline waits for that queue. Both waits end once
+   * something that was sent later has had a response, so a busy link does not hide a hung member.
    */
   setDeadline(
     timeoutMs: number,
@@ -75,7 +80,11 @@ export class Traffic {
         if (flow.clearedAtMs <= startedAtMs) sinceMs = Math.max(sinceMs, flow.transferAtMs);
       }
       sinceMs = Math.max(sinceMs, progressAtMs());
-      return sinceMs + timeoutMs - this.clock.nowMs();
+      const [dueAtMs, nowMs] = [sinceMs + timeoutMs, this.clock.nowMs()];
+      if (dueAtMs > nowMs) return dueAtMs - nowMs;
+      const mayHoldResponse = ({ clearedAtMs, transferAtMs }: Flow): boolean =>
+        clearedAtMs < dueAtMs && nowMs - transferAtMs < Math.min(timeoutMs, TRANSFER_GAP_MS);
+      return [...this.flows].some(mayHoldResponse) ? OVERDUE_POLL_MS : 0;
     };
     const wait = (ms: number) => this.clock.setTimer(Math.min(ms, POLL_MS), () => void check());
     const check = async (): Promise<void> => {

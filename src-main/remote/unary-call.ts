@@ -12,7 +12,7 @@ import type { CallProgress, Traffic } from './flow/traffic.ts';
 /** The timeout grows with the size of a request, because some servers acknowledge an upload only in large steps. */
 const MIN_BYTES_PER_MS = 32;
 /** How long a response that has started may pause. A keepalive ping detects a dead connection sooner. */
-export const MAX_PAUSE_MS = 30_000;
+const MAX_PAUSE_MS = 30_000;
 
 export interface UnaryCall<Request, Response> {
   method: Method<Request, Response>;
@@ -63,11 +63,11 @@ export async function sendUnary<Request, Response>(
       call.cancel();
     };
     const timeoutMs = limits.timeoutMs + message.length / MIN_BYTES_PER_MS;
-    let cancelDeadline = traffic.setDeadline(timeoutMs, onLate, () => progress.progressAtMs);
+    let cancelDeadline = traffic.setDeadline(timeoutMs, onLate, () => progressAtMs(progress));
     call.once('metadata', () => {
       cancelDeadline();
       const pauseMs = Math.max(MAX_PAUSE_MS, timeoutMs);
-      cancelDeadline = traffic.setDeadline(pauseMs, onLate, () => responseProgressAtMs(progress));
+      cancelDeadline = traffic.setDeadline(pauseMs, onLate, () => progressAtMs(progress));
       onData();
     });
     limits.onCall?.(call);
@@ -79,9 +79,9 @@ export async function sendUnary<Request, Response>(
   }).finally(() => traffic.forget(progress));
 }
 
-/** Other responses count too, because some servers complete one response before they continue with the next. */
-function responseProgressAtMs({ progressAtMs, flow }: CallProgress): number {
-  return Math.max(progressAtMs, flow?.transferAtMs ?? progressAtMs);
+/** Other responses on the connection count too, because a server may send one before it starts on the next. */
+function progressAtMs({ progressAtMs: ownMs, flow }: CallProgress): number {
+  return Math.max(ownMs, flow?.responseAtMs ?? ownMs);
 }
 
 /** errors.ts recognizes grpc-js's text for a call that never had a connection. */

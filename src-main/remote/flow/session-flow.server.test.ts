@@ -17,9 +17,13 @@ const LARGE = { key: Buffer.from('large/'), rangeEnd: prefixEnd(Buffer.from('lar
 const SMALL = { key: Buffer.from('small') };
 const PATIENT = { timeoutMs: 60_000 };
 
-/** Starts an etcd. `far` reaches it through a link, which has no delay until the test changes `speed`. */
-async function start({ onTestFinished }: TestContext, settings: AccessSettings = {}) {
-  const etcd = await startMember('etcd');
+/** Starts a member. `far` reaches it through a link, which has no delay until the test changes `speed`. */
+async function start(
+  { onTestFinished }: TestContext,
+  settings: AccessSettings = {},
+  engine: 'etcd' | 'raftdeck' = 'etcd',
+) {
+  const etcd = await startMember(engine);
   onTestFinished(() => etcd.dispose());
   const speed: LinkSpeed = { roundTripMs: 0 };
   const link = await SlowLink.open(speed);
@@ -39,7 +43,7 @@ async function start({ onTestFinished }: TestContext, settings: AccessSettings =
   };
   const received = (bytes: number) =>
     until(`${bytes} bytes have arrived`, () => link.deliveredBytes.back > bytes);
-  return { etcd, speed, link, far, putMegabytes, received };
+  return { speed, link, far, putMegabytes, received };
 }
 
 describe.skipIf(!hasEtcd).concurrent('a connection to a distant etcd', inFull, () => {
@@ -83,6 +87,16 @@ describe.skipIf(!hasEtcd).concurrent('a connection to a distant etcd', inFull, (
     await until('the watch is open', () => kinds.length > 0);
     context.expect(responses).toHaveLength(2);
     context.expect(kinds[0]).toBe('opened');
+    context.expect(link.accepted).toBe(1);
+  });
+
+  it("completes a read that Raftdeck's node holds back behind a large response", async (context) => {
+    const { speed, link, far, putMegabytes, received } = await start(context, {}, 'raftdeck');
+    await putMegabytes(10);
+    Object.assign(speed, { roundTripMs: 20, bitsPerSecond: 12_000_000 });
+    far.range(LARGE, PATIENT).catch(() => {});
+    await received(100_000);
+    await far.range(SMALL, { timeoutMs: 2_000 });
     context.expect(link.accepted).toBe(1);
   });
 

@@ -9,7 +9,7 @@ import { INITIAL_WINDOW_BYTES, ReceiveWindow, streamWindowBytes } from './receiv
 import { CALL_ID_KEY, type CallProgress, type Flow, type Traffic } from './traffic.ts';
 
 /** A connection is closed if it receives nothing for this long after a keepalive ping. */
-export const KEEPALIVE_TIMEOUT_MS = 5_000;
+const KEEPALIVE_TIMEOUT_MS = 5_000;
 /** A request of this size counts as a transfer, and so does this much data without a gap of MAX_GAP_MS. */
 const TRANSFER_BYTES = 8 * 1024;
 const MAX_GAP_MS = 500;
@@ -39,6 +39,7 @@ function sessionOn(socket: Socket): ClientHttp2Session | undefined {
 
 class SessionFlow implements Flow {
   transferAtMs = NEVER;
+  responseAtMs = NEVER;
   clearedAtMs = NEVER;
   readonly #session: ClientHttp2Session;
   readonly #socket: Socket;
@@ -115,6 +116,7 @@ class SessionFlow implements Flow {
     progress.flow = this;
     stream.on('data', () => {
       progress.progressAtMs = this.#receivedAtMs;
+      if (this.transferAtMs === this.#receivedAtMs) this.responseAtMs = this.#receivedAtMs;
     });
     if (progress.requestBytes < TRANSFER_BYTES) return;
     // Bytes that arrived before the request are not its progress.

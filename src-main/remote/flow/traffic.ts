@@ -16,6 +16,8 @@ export const TRANSFER_GAP_MS = 1_000;
 export interface Flow {
   /** When a large request or response last made progress. */
   readonly transferAtMs: number;
+  /** The same for the large responses of unary calls only. Unlike a watch, they come to an end. */
+  readonly responseAtMs: number;
   /** When the newest request or ping that has had a response was sent. Nothing older is still queued on the link. */
   readonly clearedAtMs: number;
   /** Updates the fields from the socket. */

@@ -112,6 +112,11 @@ const RULES: Readonly<Record<string, MethodRule>> = {
   '/raftdeck.recorder.Recorder/Requests': RECORDER,
   '/raftdeck.recorder.Recorder/Clients': RECORDER,
   '/raftdeck.inspect.FaultLab/Get': { callers: 'root', needs: 'catchUp', acceptsStale: () => true },
+  '/raftdeck.inspect.FaultLab/Watch': {
+    callers: 'root',
+    needs: 'catchUp',
+    acceptsStale: () => true,
+  },
   '/raftdeck.inspect.FaultLab/Set': { callers: 'root', needs: 'catchUp', acceptsStale: onlyHeals },
 };
 

@@ -20,7 +20,7 @@ const NO_DISK_FAULT: DiskFault = { syncDelayMs: 0, error: DiskError.NONE };
  */
 export class Faults {
   readonly #clock: Clock;
-  readonly #listeners: ((change: FaultChange) => void)[] = [];
+  readonly #listeners = new Set<(change: FaultChange) => void>();
   #links = new Map<bigint, LinkFault>();
   #disk = NO_DISK_FAULT;
   #endsAtMs: number | undefined;
@@ -71,9 +71,10 @@ export class Faults {
     this.set(FaultSet.fromPartial({}));
   }
 
-  /** Registers a listener for changes to the active faults. */
-  onChange(listener: (change: FaultChange) => void): void {
-    this.#listeners.push(listener);
+  /** Registers a listener for changes to the active faults. Returns a function that removes it. */
+  onChange(listener: (change: FaultChange) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** Returns one string for each active fault, for comparison. */

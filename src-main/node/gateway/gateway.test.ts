@@ -228,6 +228,20 @@ it('compresses the metrics if the client accepts gzip', async () => {
   expect((await response.text()).split('\n')).toHaveLength(plain.split('\n').length);
 });
 
+it('omits only comments and lines without information from the minimal metrics', async () => {
+  const { port } = server.address() as AddressInfo;
+  const linesOf = async (headers: Record<string, string>) => {
+    const text = await (await fetch(`http://127.0.0.1:${port}/metrics`, { headers })).text();
+    return text.split('\n').filter((line) => !line.startsWith('process_'));
+  };
+  const [full, minimal] = [await linesOf({}), await linesOf({ prefer: 'return=minimal' })];
+  expect(minimal.filter((line) => !full.includes(line))).toEqual([]);
+  expect(full.filter((line) => !minimal.includes(line) && !/^#|_bucket\{/.test(line))).toEqual([]);
+  expect(minimal.filter((line) => /^#|_bucket\{/.test(line))).toEqual([
+    'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.004"} 1',
+  ]);
+});
+
 describe('the gateway', () => {
   it('returns 404 for an unknown path, 405 for a wrong method and 400 for a malformed URL', async () => {
     expect(await ask('/v2/keys')).toMatchObject({ status: 404 });

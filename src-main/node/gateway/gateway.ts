@@ -146,11 +146,17 @@ class Gateway {
     });
   }
 
-  /** Uses gzip if the client accepts it, as Prometheus does, because the text is very repetitive. */
+  /**
+   * Uses gzip if the client accepts it, as Prometheus does, because the text is very repetitive. The app prefers a
+   * minimal response (RFC 7240), which costs both sides a fraction of the CPU time.
+   */
   async #metrics(response: ServerResponse): Promise<void> {
     const node = this.#deps.metrics?.();
-    const text = renderMetrics(this.#backend, this.#counters, node, this.#startTimeMs);
-    const isPacked = /\bgzip\b/.test(response.req.headers['accept-encoding']?.toString() ?? '');
+    const { headers } = response.req;
+    const isMinimal = /\breturn=minimal\b/.test(headers.prefer?.toString() ?? '');
+    const options = { startTimeMs: this.#startTimeMs, isMinimal };
+    const text = renderMetrics(this.#backend, this.#counters, node, options);
+    const isPacked = /\bgzip\b/.test(headers['accept-encoding']?.toString() ?? '');
     const body = isPacked ? await pack(text) : text;
     if (isPacked) response.setHeader('content-encoding', 'gzip');
     respond(response, 200, body, 'text/plain; version=0.0.4; charset=utf-8');

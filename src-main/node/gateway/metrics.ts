@@ -45,9 +45,9 @@ export function renderMetrics(
   backend: Backend,
   health: HealthCounters,
   node: NodeMetrics | undefined,
-  startTimeMs: number,
+  { startTimeMs, isMinimal }: { startTimeMs: number; isMinimal: boolean },
 ): string {
-  const text = new MetricsText();
+  const text = new MetricsText(isMinimal);
   addServerMetrics(text, backend);
   text.add('etcd_server_health_success', 'counter', 'Successful health checks.', health.success);
   text.add('etcd_server_health_failures', 'counter', 'Failed health checks.', health.failures);
@@ -183,7 +183,8 @@ function addCallTimes(text: MetricsText, { calls, callTimes }: NodeCounters): vo
   text.addTimes('grpc_server_handling_seconds', 'Duration of calls.', histograms);
 }
 
-function addCallMetrics(text: MetricsText, { methods }: CallCounts): void {
+function addCallMetrics(text: MetricsText, calls: CallCounts): void {
+  const methods = calls.methods.filter(({ started }) => started > 0 || !text.isMinimal);
   const total = (of: (count: MethodCount) => number) =>
     methods.reduce((sum, count) => sum + of(count), 0);
   const bytes = (direction: string, value: number) =>
@@ -217,9 +218,10 @@ function addCallMetrics(text: MetricsText, { methods }: CallCounts): void {
     'counter',
     'Calls completed, by status code.',
     labelled.flatMap(({ count, labels }) =>
-      GRPC_STATUS_NAMES.map(
-        (code, i): Sample => [{ grpc_code: code, ...labels }, count.ended[i] ?? 0],
-      ),
+      GRPC_STATUS_NAMES.flatMap((code, i): Sample[] => {
+        const ended = count.ended[i] ?? 0;
+        return ended === 0 && text.isMinimal ? [] : [[{ grpc_code: code, ...labels }, ended]];
+      }),
     ),
   );
 }

@@ -7,7 +7,13 @@ export type Sample = readonly [labels: Labels, value: number];
 
 /** Builds Prometheus text format 0.0.4. Label values are not escaped, because none of ours needs it. */
 export class MetricsText {
+  /** Omits the comments, the empty buckets and the counts of calls that are zero, which are most of the text. */
+  readonly isMinimal: boolean;
   #text = '';
+
+  constructor(isMinimal = false) {
+    this.isMinimal = isMinimal;
+  }
 
   add(name: string, type: 'gauge' | 'counter', help: string, value: number): void {
     this.addAll(name, type, help, [[{}, value]]);
@@ -35,6 +41,7 @@ export class MetricsText {
   #addTimes(name: string, labels: Labels, { boundsMs, counts, sumMs }: LatencyHistogram): void {
     let count = 0;
     for (let i = 0; i < counts.length; i++) {
+      if (this.isMinimal && counts[i] === 0) continue;
       count += counts[i] as number;
       const bound = boundsMs[i];
       const le = bound === undefined ? '+Inf' : String(bound / MS_PER_S);
@@ -45,7 +52,7 @@ export class MetricsText {
   }
 
   #head(name: string, type: string, help: string): void {
-    this.#text += `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
+    if (!this.isMinimal) this.#text += `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
   }
 
   #line(name: string, labels: Labels, value: number): void {

@@ -6,7 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
+import type { handleServerStreamingCall, handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { ConfState } from "./raft.ts";
 
 export const protobufPackage = "raftdeck.inspect";
@@ -1812,6 +1812,16 @@ export const FaultLabService = {
     responseSerialize: (value: FaultSet): Buffer => Buffer.from(FaultSet.encode(value).finish()),
     responseDeserialize: (value: Buffer): FaultSet => FaultSet.decode(value),
   },
+  /** Sends the active faults immediately, and again whenever they change or expire. */
+  watch: {
+    path: "/raftdeck.inspect.FaultLab/Watch" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: FaultGetRequest): Buffer => Buffer.from(FaultGetRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FaultGetRequest => FaultGetRequest.decode(value),
+    responseSerialize: (value: FaultSet): Buffer => Buffer.from(FaultSet.encode(value).finish()),
+    responseDeserialize: (value: Buffer): FaultSet => FaultSet.decode(value),
+  },
   /** Performs one step of a failure that clients see. services/raft/failures.ts has the order of the steps. */
   step: {
     path: "/raftdeck.inspect.FaultLab/Step" as const,
@@ -1828,6 +1838,8 @@ export interface FaultLabServer extends UntypedServiceImplementation {
   /** Replaces the active faults and returns them. An empty set clears all faults. */
   set: handleUnaryCall<FaultSet, FaultSet>;
   get: handleUnaryCall<FaultGetRequest, FaultSet>;
+  /** Sends the active faults immediately, and again whenever they change or expire. */
+  watch: handleServerStreamingCall<FaultGetRequest, FaultSet>;
   /** Performs one step of a failure that clients see. services/raft/failures.ts has the order of the steps. */
   step: handleUnaryCall<StepRequest, StepResponse>;
 }

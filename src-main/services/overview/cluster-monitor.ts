@@ -37,6 +37,8 @@ const FRESH_TIMEOUT_MS = 3_000;
 const PUBLISH_DELAY_MS = 25;
 /** Batches the revisions of consecutive writes. */
 const WRITES_DELAY_MS = 100;
+/** While a healthy local cluster does not change, an overview is published only for every second poll. */
+const UNCHANGED_FOR_MS = 1_800;
 /** The revision counts as current for this long after a member's response. */
 const CURRENT_FOR_MS = 1_000;
 
@@ -73,6 +75,8 @@ export class ClusterMonitor implements Disposable {
   /** The latest response of any member. Only the wall clock is certain to advance while the computer sleeps. */
   #lastResponse = { monotonicMs: 0, wallMs: Number.NEGATIVE_INFINITY };
   #published: ClusterOverview | null = null;
+  /** Until then, a poll that shows no change is recorded but not published. */
+  #unchangedUntilMs = Number.NEGATIVE_INFINITY;
   #cancelPublish: (() => void) | null = null;
   #disposed = false;
 
@@ -88,7 +92,8 @@ export class ClusterMonitor implements Disposable {
     this.#roundTrip = options.access.roundTrip;
     this.#sampler = sampler;
     this.#state = state;
-    this.#schedule = new PollSchedule({ sampler, state, clock, wallClockMs, interest, onChange });
+    const onPoll = (hasChanged: boolean): void => (hasChanged ? onChange() : this.#recordSoon());
+    this.#schedule = new PollSchedule({ sampler, state, clock, wallClockMs, interest, onPoll });
     this.#sources = { ...options, sampler, state, quotaWarning: null };
     this.#collector = new Collector({
       toMembers: sampler.toMembers,
@@ -114,6 +119,7 @@ export class ClusterMonitor implements Disposable {
   follow(listener: (overview: ClusterOverview) => void, interest: Interest = 'full'): Disposable {
     this.#state.discountGap(this.#state.last.members);
     this.#published = null;
+    this.#unchangedUntilMs = Number.NEGATIVE_INFINITY;
     const subscription = this.#followers[interest].on(listener);
     this.#collector.followersChanged();
     listener(this.overview());
@@ -319,11 +325,22 @@ export class ClusterMonitor implements Disposable {
   }
 
   #publishSoon(delayMs = PUBLISH_DELAY_MS): void {
+    this.#unchangedUntilMs = Number.NEGATIVE_INFINITY;
+    this.#recordSoon(delayMs);
+  }
+
+  #recordSoon(delayMs = PUBLISH_DELAY_MS): void {
     if (this.#cancelPublish !== null || this.#disposed) return;
-    this.#cancelPublish = this.#clock.setTimer(delayMs, () => this.#publish());
+    this.#cancelPublish = this.#clock.setTimer(delayMs, () => this.#record());
   }
 
   #publish(): void {
+    this.#unchangedUntilMs = Number.NEGATIVE_INFINITY;
+    this.#record();
+  }
+
+  /** Records the latest responses and, unless they repeat a recent overview, diagnoses and publishes them. */
+  #record(): void {
     this.#cancelPublish?.();
     this.#cancelPublish = null;
     if (this.#disposed) return;
@@ -333,12 +350,22 @@ export class ClusterMonitor implements Disposable {
     const leader = this.#state.record(members);
     // Polling speeds up as soon as the leader is lost.
     if (hadLeader && leader === null) this.#schedule.reschedule();
+    const nowMs = this.#clock.nowMs();
+    if (nowMs < this.#unchangedUntilMs) return;
     const overview = this.#compose(members, (snapshot) => this.#collector.update(snapshot));
     this.#published = overview;
+    if (this.#isSettled(overview)) this.#unchangedUntilMs = nowMs + UNCHANGED_FOR_MS;
     this.#publishRevision(overview, members);
     this.#followers.full.emit(overview);
     this.#followers.background.emit(overview);
     this.#observers.emit(overview);
+  }
+
+  /** Returns whether only a response or an event can change the overview. A pending read probe fails by time alone. */
+  #isSettled({ cluster, diagnosis }: ClusterOverview): boolean {
+    const isRead = this.#sampler.isProbed || this.#sampler.probe.hasCompleted;
+    const isHealthy = cluster.health === 'healthy' && !diagnosis.isSampling;
+    return isHealthy && !isRead && this.#state.isComplete;
   }
 
   #publishRevision(overview: ClusterOverview, members: readonly MemberFacts[]): void {

@@ -26,7 +26,7 @@ export interface ScheduleOptions {
   /** Returns null if there are no followers, which stops the polling. */
   interest: () => Interest | null;
   /** Called for each response and each tick, because the passing of time alone can change the overview. */
-  onChange: () => void;
+  onPoll: (hasChanged: boolean) => void;
 }
 
 /** Decides when to poll a cluster, and which members. */
@@ -72,7 +72,7 @@ export class PollSchedule {
     if (leaderUrl === null) this.#pollAll();
     else void this.#pollLeader(leaderUrl);
     this.#schedule();
-    this.#options.onChange();
+    this.#options.onPoll(false);
   }
 
   #schedule(): void {
@@ -109,7 +109,8 @@ export class PollSchedule {
     this.#listedAtApplied = applied;
     void sampler.refreshMembers().then((hasChanged) => {
       if (hasChanged) this.#pollAll();
-      this.#options.onChange();
+      // A member's name or role may have changed, even if no address has.
+      this.#options.onPoll(true);
     });
   }
 
@@ -124,13 +125,15 @@ export class PollSchedule {
     const cancel = this.#options.clock.setTimer(LEADER_LATE_MS, () => this.pollNow());
     const hasChanged = await this.#options.sampler.pollOne(url);
     cancel();
-    if (hasChanged) this.pollNow();
+    if (!hasChanged) return;
+    this.#options.onPoll(true);
+    this.pollNow();
   }
 
   #pollAll(): void {
     this.#options.sampler.pollAll((hasChanged) => {
       if (hasChanged) this.#idlePolls = 0;
-      this.#options.onChange();
+      this.#options.onPoll(hasChanged);
     });
   }
 }

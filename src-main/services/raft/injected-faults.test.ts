@@ -1,16 +1,24 @@
+import { on, EventEmitter as Streams } from 'node:events';
 import { expect, it } from 'vitest';
 import { Emitter } from '#base/emitter.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { NodeFaults } from '#contract/raft/raft.ts';
 import { FaultSet } from '#proto/raftdeck/inspect.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { FAULTS_POLL_MS, InjectedFaults } from './injected-faults.ts';
 
 const NONE = FaultSet.create();
 const SLOW = FaultSet.fromPartial({ disk: { syncDelayMs: 200 } });
+const UNSUPPORTED = new RemoteError(
+  { code: 'Unsupported', outcome: 'refused', elsewhere: false, endpoint: '' },
+  'unknown method',
+);
 
 /** Follows two running nodes, whose reads stay pending until the test responds. */
-function follow() {
+function follow({ hasStreams = false } = {}) {
+  const streams = new Streams();
+  const watched: string[] = [];
   const clock = new FakeClock();
   const changes = new Emitter<void>();
   const pids = new Map<string, number | null>([
@@ -26,6 +34,14 @@ function follow() {
       ),
     onNodes: (listener) => changes.on(listener),
     read: (node) => new Promise((resolve) => reads.push({ node, resolve })),
+    async *watch(node, signal) {
+      watched.push(node);
+      if (!hasStreams) throw UNSUPPORTED;
+      for await (const [set] of on(streams, node, { signal })) {
+        if (set === null) return;
+        yield set as FaultSet;
+      }
+    },
     clock,
     wallClockMs: () => clock.nowMs(),
   });
@@ -35,6 +51,13 @@ function follow() {
     faults,
     reads,
     stream,
+    streams,
+    watched,
+    /** null ends the node's stream. */
+    send: async (name: string, set: FaultSet | null): Promise<void> => {
+      streams.emit(name, set);
+      await new Promise(setImmediate);
+    },
     sent: (): string[] => items.map((list) => list.map(({ node }) => node).join()),
     respond: async (name: string, set: FaultSet): Promise<void> => {
       reads.findLast(({ node }) => node === name)?.resolve(set);
@@ -63,6 +86,38 @@ it('reports the faults that another client set, although another node hangs', as
   stream.dispose();
   await poll();
   expect(reads.map(({ node }) => node)).toEqual(['n1', 'n2', 'n2', 'n2']);
+});
+
+it('reports a streamed change without waiting for a poll, and does not read meanwhile', async () => {
+  const { respond, send, poll, sent, reads, stream, streams } = follow({ hasStreams: true });
+  await respond('n1', NONE);
+  await respond('n2', NONE);
+  await poll();
+  await send('n2', SLOW);
+  expect(sent()).toEqual(['', 'n2']);
+  expect(reads).toHaveLength(2);
+  stream.dispose();
+  expect(streams.listenerCount('n2')).toBe(0);
+});
+
+it('reads a node in the next poll after its stream has ended', async () => {
+  const { respond, send, poll, sent, watched } = follow({ hasStreams: true });
+  await respond('n2', NONE);
+  await send('n2', null);
+  await poll();
+  await respond('n2', SLOW);
+  expect(sent()).toEqual(['', 'n2']);
+  expect(watched).toEqual(['n2', 'n2']);
+});
+
+it('tries to open a stream only once for each process of an earlier release', async () => {
+  const { respond, poll, setPid, watched } = follow();
+  for (const pid of [2, 2, 7]) {
+    setPid('n2', pid);
+    await poll();
+    await respond('n2', NONE);
+  }
+  expect(watched).toEqual(['n2', 'n2']);
 });
 
 it('reports a change immediately, and ignores an older response', async () => {

@@ -5,11 +5,12 @@ import { Emitter } from '#base/emitter.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { FaultsView, NodeFaults } from '#contract/raft/raft.ts';
 import type { FaultSet } from '#proto/raftdeck/inspect.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';
 import { faultsOf, namesOf } from './raft-model.ts';
 
-/** Polling only finds the changes of other clients, and the expiry of faults. */
+/** How often a node without an open stream is read, and the faults of one that hangs are checked for expiry. */
 export const FAULTS_POLL_MS = 2_000;
 
 export interface InjectedFaultsOptions {
@@ -18,6 +19,8 @@ export interface InjectedFaultsOptions {
   /** Calls the listener when a node may have changed. */
   onNodes(listener: () => void): Disposable;
   read(node: string): Promise<FaultSet>;
+  /** Yields the faults and every change of them. Throws Unsupported for a node of an earlier release. */
+  watch(node: string, signal: AbortSignal): AsyncIterable<FaultSet>;
   clock: Clock;
   wallClockMs(): number;
 }
@@ -30,14 +33,16 @@ interface Reading {
   atMs: number;
 }
 
-/** Tracks the injected faults of a local cluster's nodes, with one small request per node and poll. */
+/** Tracks the injected faults of a local cluster's nodes, through a stream or else with one small request per poll. */
 export class InjectedFaults implements Disposable {
   readonly #options: InjectedFaultsOptions;
   readonly #poller: Poller;
   readonly #changes = new Emitter<void>();
   readonly #readings = new Map<string, Reading>();
-  /** The nodes with a read in flight. */
-  readonly #pending = new Set<string>();
+  /** The nodes with a read in flight or an open stream, each with the controller that closes it. */
+  readonly #pending = new Map<string, AbortController>();
+  /** The process ID of each node that has no stream, by name. */
+  readonly #polledOnly = new Map<string, number | null>();
 
   constructor(options: InjectedFaultsOptions) {
     this.#options = options;
@@ -63,6 +68,7 @@ export class InjectedFaults implements Disposable {
     return {
       dispose: () => {
         for (const subscription of subscriptions) subscription.dispose();
+        if (!this.#poller.hasListeners) this.#closeStreams();
       },
     };
   }
@@ -75,6 +81,12 @@ export class InjectedFaults implements Disposable {
 
   dispose(): void {
     this.#poller.dispose();
+    this.#closeStreams();
+  }
+
+  #closeStreams(): void {
+    for (const controller of this.#pending.values()) controller.abort();
+    this.#pending.clear();
   }
 
   async #read(node: NodeView): Promise<void> {
@@ -82,15 +94,22 @@ export class InjectedFaults implements Disposable {
     const canRespond = process !== null && process.pid !== null && process.state !== 'paused';
     if (!canRespond || this.#pending.has(name)) return;
     const before = this.#readings.get(name);
-    this.#pending.add(name);
+    const controller = new AbortController();
+    const { signal } = controller;
+    this.#pending.set(name, controller);
     try {
+      // A stream needs a new connection, so a read first shows that the node responds and that the user is allowed.
       const set = await this.#options.read(name);
       // A change that was noted in the meantime may be newer than this response.
       if (this.#readings.get(name) === before) this.#record(node, set);
-    } catch {
+      if (signal.aborted || this.#polledOnly.get(name) === process.pid) return;
+      for await (const changed of this.#options.watch(name, signal)) this.#record(node, changed);
+    } catch (error) {
       // The last reading stays, because a fault may be the reason why the node does not respond.
+      const isUnsupported = error instanceof RemoteError && error.code === 'Unsupported';
+      if (isUnsupported) this.#polledOnly.set(name, process.pid);
     } finally {
-      this.#pending.delete(name);
+      if (!signal.aborted) this.#pending.delete(name);
     }
   }
 

@@ -17,6 +17,7 @@ import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
 import { type FailureTarget, triggerFailure } from './failures.ts';
+import { watchFaults } from './fault-stream.ts';
 import { InjectedFaults } from './injected-faults.ts';
 import { observedEvents, withDurations } from './observed-events.ts';
 import { RaftMetrics } from './raft-metrics.ts';
@@ -87,6 +88,7 @@ export class RaftInspector implements Disposable {
       nodes: () => this.#monitor.latest().nodes,
       onNodes: (listener) => this.#monitor.follow(listener, 'background'),
       read: (name) => this.#connection.faults(this.#urlOf(name), FAULTS_LIMITS),
+      watch: (name, signal) => watchFaults(this.#connection, this.#urlOf(name), signal),
       clock,
       wallClockMs: options.wallClockMs,
     });

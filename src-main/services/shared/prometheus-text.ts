@@ -4,7 +4,8 @@ import { request as httpsRequest } from 'node:https';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Access } from '#remote/access.ts';
-import { certificateName, isSocketPath, parseEndpoint } from '#remote/endpoint.ts';
+import { certificateName, isLoopback, isSocketPath, parseEndpoint } from '#remote/endpoint.ts';
+import { isDistant } from './distance.ts';
 
 const TIMEOUT_MS = 1_500;
 const MAX_BYTES = 4 * 1024 * 1024;
@@ -85,10 +86,16 @@ function open(
   const socketPath = access.socketTo(endpoint);
   const isSocket = isSocketPath(endpoint.address);
   const target = `${isSocket ? `${endpoint.secure ? 'https' : 'http'}://localhost` : url}${path}`;
+  const { ms: roundTripMs } = access.roundTrip;
+  const isLocal = socketPath === null && isLoopback(endpoint) && !isDistant({ roundTripMs });
   const options = {
     signal,
-    // Compression shrinks about 100 kB to 5 kB.
-    headers: { 'accept-encoding': 'gzip' },
+    headers: {
+      // Compression shrinks about 100 kB to 5 kB, but only costs CPU time on this machine.
+      ...(isLocal ? {} : { 'accept-encoding': 'gzip' }),
+      // Raftdeck's nodes then omit the lines that are zero, and etcd ignores it.
+      prefer: 'return=minimal',
+    },
     ...(socketPath === null ? {} : { socketPath }),
   };
   if (!endpoint.secure) return httpRequest(target, options, onResponse);

@@ -22,7 +22,7 @@ const METHODS: Readonly<Record<Kind, string>> = {
   probe: 'Health/Check Health/Watch',
   status: 'Maintenance/Status',
   login: 'Auth/Authenticate Auth/AuthStatus',
-  stale: 'Maintenance/Defragment Inspect/Raft FaultLab/Get FaultLab/Set',
+  stale: 'Maintenance/Defragment Inspect/Raft FaultLab/Get FaultLab/Watch FaultLab/Set',
   running: 'Recorder/Requests Recorder/Clients',
   open: 'Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV Lease/LeaseLeases Watch/Watch',
   current: `KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact

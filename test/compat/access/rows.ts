@@ -273,6 +273,7 @@ export const OWN_ROWS: readonly Row[] = [
   row('', RecorderService.requests, { reader: 'test', holdMs: 0, from: 0 }),
   row('', RecorderService.clients, { key: bytes('') }),
   row('', FaultLabService.get, {}),
+  row('', FaultLabService.watch, {}),
   row('', FaultLabService.set, FaultSet.fromPartial({})),
   row('', FaultLabService.step, StepRequest.create()),
 ];

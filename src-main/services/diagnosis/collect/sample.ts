@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { Clock } from '#base/clock.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { systemErrorCode } from '#base/errors.ts';
 import { readAddress } from '#contract/clusters/address.ts';
@@ -36,6 +36,11 @@ const OCCASIONAL_MS = 60_000;
 /** Counting the leases gets at most this share of the time. */
 const COUNT_SHARE = 0.002;
 const MAX_REPLICATION_SAMPLES = 40;
+/**
+ * The scrapes wait this long for the probes. A follower that is rendering its metrics confirms a probe's read late, and
+ * an idle leader then sends heartbeats at the full rate for many seconds.
+ */
+const PROBES_FIRST_MS = 50;
 
 export interface SampleSources {
   /** Has a connection to every member's address. */
@@ -150,13 +155,19 @@ export class Sample implements Disposable {
     const witness = leader ?? routable.find(({ reach }) => reach !== 'silent');
     this.#visitAddresses(cluster, plan);
     const peerUrls = routable.flatMap((member) => this.#peerUrlToRead(member, plan) ?? []);
-    await Promise.all([
-      ...routable.map((member) =>
+    const probes = Promise.all(
+      routable.map((member) =>
         often(`probe ${member.url}`, () => this.#probes.probe(member, signal)),
       ),
-      ...scraped
-        .filter((url) => this.#scrapes.isDue(url, plan.scrapeEveryMs))
-        .map((url) => often(`scrape ${url}`, () => this.#scrapes.scrape(url))),
+    );
+    const scrapeIfDue = (url: string) =>
+      this.#scrapes.isDue(url, plan.scrapeEveryMs) &&
+      often(`scrape ${url}`, () => this.#scrapes.scrape(url));
+    await Promise.all([
+      probes,
+      settlesWithin(PROBES_FIRST_MS, probes, this.#sources.clock).then(() =>
+        Promise.all(scraped.map(scrapeIfDue)),
+      ),
       ...running.flatMap(tlsUrlsOf).map((url) => rarely(`tls ${url}`, () => this.#readDates(url))),
       ...peerUrls.map((url) => rarely(`tls ${url}`, () => this.#readPeerDates(url))),
       isPartlySeen && often('replication', () => this.#readReplication(leader)),

@@ -106,6 +106,12 @@ export class Access implements Disposable {
     return configured < 1 ? configured : Math.max(configured, this.roundTrip.factor);
   }
 
+  /** Returns `timeoutMs`, or the time of this many round trips if the cluster is so distant that they take longer. */
+  atLeast(roundTrips: number, timeoutMs: number): number {
+    const isScaled = this.roundTrip.factor > 1 && this.timeoutFactor > 1;
+    return Math.max(timeoutMs, isScaled ? roundTrips * (this.roundTrip.ms ?? 0) : 0);
+  }
+
   /** Starts a time limit of `baseMs` times the timeout factor. */
   deadline(baseMs: number): Deadline {
     return new Deadline(baseMs, () => this.timeoutFactor, this.clock);

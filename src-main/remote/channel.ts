@@ -35,6 +35,8 @@ export type { CallLimits, Method };
 
 /** A login is slow: etcd hashes the password with bcrypt and commits the token through Raft. */
 const SIGN_IN_TIMEOUT_MS = 5_000;
+/** The least time for a call, even if its caller has not scaled the timeout: a probe, a login, the call and one to spare. */
+const CALL_ROUND_TRIPS = 4;
 
 /** Makes authenticated calls and streams to one endpoint. Calls fail with RemoteError. */
 export class EndpointChannel implements Disposable {
@@ -108,7 +110,8 @@ export class EndpointChannel implements Disposable {
     const { clock } = this.#access;
     const context = contextOf(this.endpoint, method);
     if (limits.signal?.aborted) throw neverSent(context);
-    const baseMs = limits.timeoutMs / this.#access.timeoutFactor;
+    const timeoutMs = this.#access.atLeast(CALL_ROUND_TRIPS, limits.timeoutMs);
+    const baseMs = timeoutMs / this.#access.timeoutFactor;
     await this.#link.prepare();
     const connecting = this.#access.deadline(baseMs);
     await this.#link.nextAttempt(limits.timeoutMs);

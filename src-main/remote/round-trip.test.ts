@@ -68,3 +68,11 @@ it('extends a running deadline when the distance becomes known, and never shorte
   clock.advance(1);
   expect(onLate).toHaveBeenCalledOnce();
 });
+
+it('raises an unscaled timeout to a number of round trips only on a distant link', () => {
+  const { access, poll } = setUp();
+  poll(2_000);
+  expect([access.atLeast(6, 3_000), access.atLeast(6, 60_000)]).toEqual([12_000, 60_000]);
+  poll(250);
+  expect(access.atLeast(6, 100)).toBe(100);
+});

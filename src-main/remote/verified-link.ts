@@ -32,6 +32,10 @@ const SILENT_MS = 900;
 export const MIN_AGE_MS = 3_000;
 /** On a slow link the silence must also last this many round trips. */
 const SILENT_ROUND_TRIPS = 2;
+/** The least time for a new connection: TCP, TLS, the HTTP/2 settings, and up to three requests that identify it. */
+const CONNECT_ROUND_TRIPS = 6;
+/** An identification is not repeated for a shorter extension of its timeout. */
+const MIN_RETRY_MS = 100;
 /** Long enough for one more connection attempt after the maximum backoff. */
 const RECONNECT_MS = MAX_BACKOFF_MS + 100;
 /** The methods that are safe to send twice. */
@@ -116,19 +120,24 @@ export class VerifiedLink implements Disposable {
     return this.#identify(this.#transport, limits);
   }
 
-  /** Repeats a request that timed out only because the handshake had not yet shown how far away the server is. */
+  /** Repeats a request that timed out although the handshake was advancing, or before the distance was known. */
   async #identify(transport: Transport, limits: CallLimits): Promise<ResponseHeader> {
     const factor = this.#access.timeoutFactor;
-    const deadline = this.#access.deadline(limits.timeoutMs / factor);
+    const startedAtMs = this.#access.clock.nowMs();
+    const timeoutMs = this.#access.atLeast(CONNECT_ROUND_TRIPS, limits.timeoutMs);
+    const deadline = this.#access.deadline(timeoutMs / factor);
     try {
-      const header = await this.#requestHeader(transport, limits);
+      const header = await this.#requestHeader(transport, { ...limits, timeoutMs });
       this.#lastResponseAtMs = this.#access.clock.nowMs();
       return header;
     } catch (error) {
       const isTimeout = error instanceof RemoteError && error.code === 'Timeout';
-      const hasGrown = this.#access.timeoutFactor > factor && deadline.leftMs > 0;
-      if (!isTimeout || !hasGrown || transport !== this.#transport) throw error;
-      return this.#identify(transport, { ...limits, timeoutMs: deadline.leftMs });
+      // The time counts from the handshake's last step, and has grown if that step showed a long round trip.
+      const handshakeMs = Math.max(0, transport.connectedAtMs - startedAtMs);
+      const extraMs = deadline.totalMs - timeoutMs + handshakeMs;
+      const isExtended = extraMs > MIN_RETRY_MS && transport === this.#transport;
+      if (!isTimeout || !isExtended) throw error;
+      return this.#identify(transport, { ...limits, timeoutMs: extraMs });
     }
   }
 

@@ -344,6 +344,11 @@ export class ClusterMonitor implements Disposable {
     this.#cancelPublish?.();
     this.#cancelPublish = null;
     if (this.#disposed) return;
+    if (this.#sampler.hasTimedOutEarly) {
+      // Those timeouts say nothing about the members, and neither does anything that was concluded from them.
+      this.reconnect();
+      return;
+    }
     this.#sampler.forgetExited();
     const hadLeader = this.#state.last.leader !== null;
     const members = this.#sampler.facts();

@@ -81,6 +81,11 @@ export class MemberSampler implements Disposable {
     return this.hasProcesses || (this.#wasListed && !this.#statuses.isDiscovering());
   }
 
+  /** See MemberStatuses.hasTimedOutEarly. */
+  get hasTimedOutEarly(): boolean {
+    return this.#statuses.hasTimedOutEarly();
+  }
+
   /** Returns whether the read probe succeeds; null if that is unknown or the cluster is not probed. */
   isServed(): boolean | null {
     return this.isProbed ? this.probe.isServed(this.#options.wallClockMs()) : null;

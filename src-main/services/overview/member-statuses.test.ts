@@ -34,16 +34,14 @@ function polling(answers: Record<string, (number | RemoteError)[]>, given = [GIV
     return { ...StatusResponse.create(), header };
   };
   const clock = new FakeClock();
-  const all = new MemberStatuses({ status }, () => given, {
-    roundTrip: new RoundTrip(clock),
-    clock,
-  });
+  const roundTrip = new RoundTrip(clock);
+  const all = new MemberStatuses({ status }, () => given, { roundTrip, clock });
   const poll = async (members: MemberAddress[]) => {
     all.poll(members, () => {});
     await new Promise((resolve) => setImmediate(resolve));
   };
   const reach = (members: MemberAddress[]) => members.map((one) => all.of(one).reach);
-  return { all, asked, poll, reach, clock };
+  return { all, asked, poll, reach, clock, roundTrip };
 }
 
 test('reaches one of three members through a forwarded port, and marks the others as unseen', async () => {
@@ -136,4 +134,15 @@ test('reports whether the response at an address has changed', async () => {
   expect(news).toEqual([true, false, true, false, true, false, true]);
   // With two concurrent polls, the result of the first is not known yet.
   expect(await Promise.all([all.pollAt(GIVEN), all.pollAt(GIVEN)])).toEqual([false, true]);
+});
+
+test('distrusts a first timeout once a handshake shows a long round trip, but not a later one', async () => {
+  const members = [member(1, GIVEN)];
+  const { all, poll, roundTrip } = polling({ [GIVEN]: [refusal('Timeout')] });
+  await poll(members);
+  expect(all.hasTimedOutEarly()).toBe(false);
+  roundTrip.observeHandshake(3_500);
+  expect(all.hasTimedOutEarly()).toBe(true);
+  await poll(members);
+  expect(all.hasTimedOutEarly()).toBe(false);
 });

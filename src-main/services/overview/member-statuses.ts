@@ -46,6 +46,8 @@ interface AddressState {
   /** The member that sent the last response. */
   lastId: string | null;
   failure: RemoteError | null;
+  /** The factor of the round trip when the last request failed. */
+  failedAtFactor: number;
 }
 
 export interface MemberStatus {
@@ -127,6 +129,14 @@ export class MemberStatuses {
     return [...this.#addresses.values()].some(
       ({ age, requestedAtMs }) => age < 0 && this.#clock.nowMs() - requestedAtMs < withinMs,
     );
+  }
+
+  /** Returns whether the first requests timed out before a handshake showed that the cluster is far away. */
+  hasTimedOutEarly(): boolean {
+    const entries = [...this.#addresses.values()];
+    const isEarly = ({ failure, failedAtFactor }: AddressState) =>
+      failure?.code === 'Timeout' && this.#roundTrip.factor > 2 * failedAtFactor;
+    return entries.every(({ lastId }) => lastId === null) && entries.some(isEarly);
   }
 
   /** Resolves when the requests that are now in flight have completed or failed. */
@@ -287,6 +297,7 @@ export class MemberStatuses {
       this.#isRoutable ||= this.#hasRoutableQuorum();
     } catch (error) {
       entry.failure = toRemoteError(error, { endpoint: url, method: 'Status' });
+      entry.failedAtFactor = this.#roundTrip.factor;
       if (entry.failure.code === 'Timeout') entry.timeout.observe(TIMEOUT_MS);
     }
     entry.age = age;
@@ -310,5 +321,6 @@ function newAddressState(): AddressState {
     samples: new Map(),
     lastId: null,
     failure: null,
+    failedAtFactor: 1,
   };
 }

@@ -28,7 +28,7 @@ export function post(
 export async function record(client: TestClient, clusterId: string, filter: RequestFilter = {}) {
   const input = { clusterId, filter, record: true, withMessages: true };
   const stream = client.open('clients.requests', input);
-  onTestFinished(() => stream.close());
+  onTestFinished(() => void stream.close());
   const { nodes } = await until('the recording', () => stream.items[0]);
   const rows = () => stream.items.flatMap((batch) => batch.rows);
   const where = (holds: (row: RequestRow) => boolean) =>

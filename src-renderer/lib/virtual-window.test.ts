@@ -41,6 +41,16 @@ describe('VirtualWindow', () => {
     expect(short.virtualTop).toBe(0);
   });
 
+  it('keeps the selected row in view when the viewport shrinks, unless it was scrolled away', () => {
+    const window = windowOf(1_000);
+    window.reveal(500);
+    window.resize(1_000, 26, 505, 500);
+    expect(window.rowTop(500) + 26).toBe(window.scrollTop + 505);
+    window.onScroll(2_600);
+    window.resize(1_000, 26, 480, 500);
+    expect(window.scrollTop).toBe(2_600);
+  });
+
   describe('with a list taller than the browser allows', () => {
     // 1,000,000 rows of 26 px need 26 million px, but the element is limited to 1 million.
     const tall = () => windowOf(1_000_000, 1_000_000);

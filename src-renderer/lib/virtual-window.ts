@@ -37,18 +37,18 @@ export class VirtualWindow {
     this.#overscanRows = overscanRows;
   }
 
-  resize(count: number, rowPx: number, viewportPx: number): void {
+  /** If the viewport shrinks, for example when a bar opens below it, the end and the row `selected` stay in view. */
+  resize(count: number, rowPx: number, viewportPx: number, selected = -1): void {
     const virtual = this.virtualTop;
-    // Keeps the end in view when the viewport shrinks, for example when a bar opens below it.
-    const staysAtEnd =
-      count === this.#count &&
-      viewportPx < this.#viewportPx &&
-      this.#maxVirtualTop > 0 &&
-      this.isAtEnd;
+    const shrinks = count === this.#count && viewportPx < this.#viewportPx;
+    const staysAtEnd = shrinks && this.#maxVirtualTop > 0 && this.isAtEnd;
+    const keepsSelected =
+      shrinks && viewportPx >= rowPx && selected >= 0 && this.isVisible(selected);
     this.#count = count;
     this.#rowPx = rowPx;
     this.#viewportPx = viewportPx;
     this.#place(staysAtEnd ? this.#maxVirtualTop : Math.min(virtual, this.#maxVirtualTop));
+    if (keepsSelected) this.reveal(selected);
   }
 
   /** Sets the rows that have a heading. The first visible row keeps its place, and so do both ends of the list. */

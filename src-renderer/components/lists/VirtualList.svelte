@@ -134,7 +134,8 @@ const headed = $derived(groups.map(({ from }) => from));
 /** Passes the rows and headings to the model. New headings must not push the cursor out of view. */
 function updateModel(): void {
   const cursor = untrack(() => active);
-  model.resize(count, height, viewportPx);
+  const opened = untrack(() => selected);
+  model.resize(count, height, viewportPx, opened);
   const wasVisible = cursor >= 0 && model.isVisible(cursor);
   model.setHeadings(headed);
   if (wasVisible && !model.isVisible(cursor)) model.reveal(cursor);

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseSample, DatabaseWork } from '#contract/database/database.ts';
-import { rate, ratesNow } from './rates.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { databaseMessages } from './messages.ts';
+import { describeWrites, rate, ratesNow } from './rates.ts';
 import { isVacuumBehind, vacuumCommand } from './tables.ts';
 
 const work = (commits: number, changes: number, commitMs: number): DatabaseWork => ({
@@ -40,6 +42,15 @@ describe('database rates', () => {
     expect(rate('commitsPerS', 'n1')(idle, undefined)).toBeNull();
     expect(ratesNow([], null)).toBeNull();
   });
+});
+
+it.each([
+  [40, 1, '40 commits per second, 1 change per commit.'],
+  [1, 2.5, '1 commit per second, 2.5 changes per commit.'],
+  [0, null, 'No recent writes.'],
+])('describes %d commits per second with %s changes each', (commitsPerS, changes, sentence) => {
+  const rates = { commitsPerS, changes, commitMs: null, waitMs: null };
+  expect(describeWrites(rates, new I18n().messages(databaseMessages))).toBe(sentence);
 });
 
 it('reports a lagging vacuum only for tables with many dead rows, both absolutely and relatively', () => {

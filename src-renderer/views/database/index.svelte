@@ -6,7 +6,6 @@ import Button from '#components/controls/Button.svelte';
 import Select from '#components/controls/Select.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
-import { formatRate } from '#components/plots/samples.ts';
 import Skeleton from '#components/Skeleton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { isServed } from '#contract/overview/served.ts';
@@ -18,7 +17,7 @@ import { DatabaseModel } from './database-model.svelte.ts';
 import { databaseMessages } from './messages.ts';
 import NodesSection from './NodesSection.svelte';
 import PlotsSection from './PlotsSection.svelte';
-import { ratesNow } from './rates.ts';
+import { describeWrites, ratesNow } from './rates.ts';
 import TablesSection from './TablesSection.svelte';
 import WorkersSection from './WorkersSection.svelte';
 
@@ -55,9 +54,7 @@ const sentence = $derived.by(() => {
     const hasMetrics = view.nodes.some(({ connections }) => connections !== null);
     return { lead: '', rest: hasMetrics ? t('plot.measuring') : w('statusUntold') };
   }
-  if (now.changes === null) return { lead: '', rest: w('statusIdle') };
-  const figures = { rate: formatRate(now.commitsPerS), changes: formatRate(now.changes) };
-  return { lead: '', rest: w('statusWrites', figures) };
+  return { lead: '', rest: describeWrites(now, w) };
 });
 
 onMount(() => {

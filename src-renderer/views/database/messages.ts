@@ -12,7 +12,9 @@ const en = {
   statusWorkers: { one: '1 worker is unreachable.', other: '{n} workers are unreachable.' },
   statusWorkersRest: 'Requests fail while shards are missing.',
   statusIdle: 'No recent writes.',
-  statusWrites: '{rate} commits per second, {changes} changes each.',
+  statusWrites: '{commits}, {changes}.',
+  statusCommits: { one: '1 commit per second', other: '{n} commits per second' },
+  statusChanges: { one: '1 change per commit', other: '{n} changes per commit' },
   statusUntold: 'The nodes do not expose their metrics to Raftdeck.',
 
   shown: 'Node to plot',
@@ -109,7 +111,9 @@ const zh: Translation<typeof en> = {
   statusWorkers: { one: '1 个工作节点不可达。', other: '{n} 个工作节点不可达。' },
   statusWorkersRest: '分片缺失期间，请求会失败。',
   statusIdle: '目前没有写入。',
-  statusWrites: '每秒 {rate} 次提交，每次 {changes} 项更改。',
+  statusWrites: '{commits}，{changes}。',
+  statusCommits: { one: '每秒 1 次提交', other: '每秒 {n} 次提交' },
+  statusChanges: { one: '每次 1 项更改', other: '每次 {n} 项更改' },
   statusUntold: '节点未向 Raftdeck 提供指标。',
 
   shown: '图表显示的节点',

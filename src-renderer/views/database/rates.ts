@@ -1,7 +1,9 @@
 /** Computes commit rates and latencies from database samples, for one node or for all nodes. */
 
-import type { Metric } from '#components/plots/samples.ts';
+import { formatRate, type Metric } from '#components/plots/samples.ts';
 import type { DatabaseSample, DatabaseWork } from '#contract/database/database.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import type { databaseMessages } from './messages.ts';
 
 /** The window for current rates. A shorter window makes the numbers jump. */
 const RECENT_MS = 10_000;
@@ -66,4 +68,16 @@ export function ratesNow(samples: readonly DatabaseSample[], node: string | null
   if (reported.length === 0) return null;
   const forMs = reported.reduce((total, one) => total + one.forMs, 0);
   return ratesOf(sum(reported.map(({ work }) => work)), forMs);
+}
+
+/** Returns the header's sentence on the current writes. */
+export function describeWrites(
+  { commitsPerS, changes }: Rates,
+  w: MessageLookup<typeof databaseMessages.en>,
+): string {
+  if (changes === null) return w('statusIdle');
+  return w('statusWrites', {
+    commits: w('statusCommits', { n: formatRate(commitsPerS) }),
+    changes: w('statusChanges', { n: formatRate(changes) }),
+  });
 }

@@ -37,7 +37,7 @@ test.describe('nodes on a database', () => {
       }
     };
     const written = write();
-    await expect(sentence).toContainText('commits per second');
+    await expect(sentence).toContainText(/commits? per second/);
     await expect(page.getByTestId('database-commits-note')).toContainText('per second');
     await expect(page.getByTestId('database-node-m2')).toContainText('Online');
     await expect(page.getByTestId('database-table-live')).toContainText('current keys and values');

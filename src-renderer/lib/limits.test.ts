@@ -3,6 +3,7 @@ import * as contract from '#contract/calls.ts';
 import { MAX_GROUP_CHARS } from '#contract/clusters/appearance.ts';
 import * as profiles from '#contract/clusters/profiles.ts';
 import { MAX_KEY_BYTES } from '#contract/fields.ts';
+import { MAX_SUMMARIES } from '#contract/history/history.ts';
 import * as operations from '#contract/keys/operations.ts';
 import * as transfer from '#contract/keys/transfer.ts';
 import * as txn from '#contract/keys/txn.ts';
@@ -20,6 +21,7 @@ it('the limits in the renderer equal those of the contract', () => {
   expect(limits.MAX_OWN_NOTE_CHARS).toBe(notes.MAX_OWN_NOTE_CHARS);
   expect(limits.MAX_REFRESHED_LEASES).toBe(leases.MAX_REFRESHED_LEASES);
   expect(limits.MANY_LEASES).toBe(leases.MANY_LEASES);
+  expect(limits.MAX_SUMMARIES).toBe(MAX_SUMMARIES);
   expect(limits.MAX_GROUP_CHARS).toBe(MAX_GROUP_CHARS);
   expect(limits.MIN_KEEP_ALIVE_SECONDS).toBe(profiles.MIN_KEEP_ALIVE_SECONDS);
   expect(limits.MAX_KEEP_ALIVE_SECONDS).toBe(profiles.MAX_KEEP_ALIVE_SECONDS);

@@ -13,6 +13,7 @@ export const MAX_EDIT_BYTES_KEPT = 16 * 1024 * 1024;
 export const MAX_IMPORT_CHUNK_BYTES = 1024 * 1024;
 export const MAX_REFRESHED_LEASES = 200;
 export const MANY_LEASES = 2_000;
+export const MAX_SUMMARIES = 40;
 export const MAX_GROUP_CHARS = 32;
 export const MIN_KEEP_ALIVE_SECONDS = 5;
 export const MAX_KEEP_ALIVE_SECONDS = 3_600;

@@ -71,11 +71,12 @@ describe('Keys', () => {
 
   it('continues a level without gaps if one response has more entries than a page', async () => {
     const found: string[] = [];
-    for (let from: KeyLevel['next'] = bytes('/'); from !== null; ) {
+    const pageAt = async (from: Uint8Array): Promise<KeyLevel> => {
       const input = { ...top, from: Buffer.from(from), limit: 2 };
-      const { result }: { result: KeyLevel } = await countRoundTrips(etcd, (far) =>
-        keyLevel(far, input, {}),
-      );
+      return (await countRoundTrips(etcd, (far) => keyLevel(far, input, {}))).result;
+    };
+    for (let from: KeyLevel['next'] = bytes('/'); from !== null; ) {
+      const result: KeyLevel = await pageAt(from);
       expect(result.entries.length).toBeLessThanOrEqual(2);
       found.push(...names(result));
       from = result.next;

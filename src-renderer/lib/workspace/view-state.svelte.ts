@@ -1,5 +1,5 @@
-// Keeps what the user did in a view, per cluster, while the view is unmounted. Keep only input here: data is read again
-// on each visit, so a hidden view has no streams and nothing stale. Call these during component initialisation.
+// Keeps what the user did in a view, per cluster, while the view is unmounted. Keep only input here, and data with
+// `useLastContent`. A hidden view has no streams. Call these during component initialisation.
 import { getContext, setContext, untrack } from 'svelte';
 import type { RetainedState } from '../context.ts';
 import type { ViewParams } from '../view.ts';

@@ -8,9 +8,11 @@ import MoreButton from '#components/controls/MoreButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
+import Updating from '#components/Updating.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { keepFields, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import ClientNav from './ClientNav.svelte';
 import ClientPanel from './ClientPanel.svelte';
@@ -46,7 +48,13 @@ useRouteParams({
 
 const following = new Task<'clients.follow'>();
 const failure = $derived(following.error);
-const list = $derived(failure === null ? following.latest : null);
+const last = useLastContent(
+  'clients',
+  () => cluster,
+  () => following.latest ?? undefined,
+);
+const earlier = $derived(following.latest === null && failure === null ? last : null);
+const list = $derived(failure === null ? (earlier?.content ?? following.latest) : null);
 const only = $derived(search.client);
 const hasRequests = $derived(requests.rows.length + requests.folded > 0);
 /** Set for the kept folder of a failed test, which has a finished recording and no nodes. */
@@ -124,6 +132,7 @@ async function clear(): Promise<void> {
   <header class="view-head">
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="clients-say">{sentence}</p>
+    <Updating atMs={earlier?.atMs ?? null} />
     {#if kept === undefined}
       <div class="acts">
         {#if recording.isOn || !(isStopped || isUnavailable)}

@@ -4,14 +4,20 @@ import { parseScope } from '#lib/scope-param.ts';
 import { DiffResult } from './diff-result.svelte.ts';
 import type { DiffRequest, SideForm } from './request.ts';
 
+/** A larger result is kept only for the sake of the user's selection, because the main process holds it. */
+const MAX_KEPT_DIFFERENCES = 10_000;
+
 /** Runs the comparison that the route describes. It outlives the view, because a selection belongs to one result. */
 export class DiffModel {
   result = $state.raw<DiffResult | null>(null);
   isCancelled = $state(false);
   /** The result is from an earlier visit to the view. */
   isKept = $state(false);
+  /** The comparison that will replace a kept result. */
+  #update = $state.raw<DiffResult | null>(null);
   readonly #client: ContractClient;
   #request: DiffRequest | null = null;
+  #identity = '';
   #filter: Pick<DiffResult, 'only' | 'text'> = { only: 'all', text: '' };
 
   constructor(client: ContractClient) {
@@ -22,13 +28,28 @@ export class DiffModel {
     return this.result?.error ?? null;
   }
 
-  show(request: DiffRequest): void {
+  /** The time of the kept result while it is being updated, and otherwise null. */
+  get updatingFromMs(): number | null {
+    return this.#update === null ? null : (this.result?.startedAtMs ?? null);
+  }
+
+  /** `identity` names the stores and users of both sides. A result is never shown under another one. */
+  show(request: DiffRequest, identity: string): void {
+    if (identity !== this.#identity) this.dispose();
+    this.#identity = identity;
     if (JSON.stringify(request) !== JSON.stringify(this.#request)) {
       this.dispose();
       this.#request = request;
       this.#filter = { only: request.only, text: '' };
     }
     if (!this.result?.isDone) this.refresh();
+    else if (this.isKept && !this.result.hasPlace) this.#startUpdate(this.result);
+  }
+
+  /** Stays with the kept result, because the user has started to act on it. */
+  cancelUpdate(): void {
+    this.#update?.dispose();
+    this.#update = null;
   }
 
   /** Compares again, and keeps the filter. */
@@ -46,13 +67,33 @@ export class DiffModel {
     this.isCancelled = true;
   }
 
-  /** Keeps the result only if the user has a place in it. Otherwise the next visit compares again. */
+  /** Keeps a finished result. The next visit updates it, unless the user has selected or scrolled in it. */
   deactivateView(): void {
-    if (this.result?.hasPlace) this.isKept = true;
+    this.cancelUpdate();
+    const { result } = this;
+    const isSmall = result?.isDone === true && result.total <= MAX_KEPT_DIFFERENCES;
+    if (isSmall || result?.hasPlace) this.isKept = true;
     else this.dispose();
   }
 
+  #startUpdate(kept: DiffResult): void {
+    this.cancelUpdate();
+    const update = new DiffResult(this.#client, kept.sides, kept, () => {
+      if (this.#update !== update) return;
+      if (kept.hasPlace) return this.cancelUpdate();
+      this.#update = null;
+      update.setFilter(kept);
+      // The list stays mounted, and keeps recording its position in this object.
+      update.scroll = kept.scroll;
+      kept.dispose();
+      this.result = update;
+      this.isKept = false;
+    });
+    this.#update = update;
+  }
+
   dispose(): void {
+    this.cancelUpdate();
     if (this.result === null) return;
     this.#filter = { only: this.result.only, text: this.result.text };
     this.result.dispose();

@@ -23,6 +23,7 @@ export type Sides = Record<SideName, DiffSide> & { isKey: boolean; within?: Bulk
 /** One comparison in the main process: its progress, the visible pages of its list, and the user's selection. */
 export class DiffResult {
   readonly sides: Sides;
+  readonly startedAtMs = Date.now();
   only = $state<DiffKind | 'all'>('all');
   text = $state('');
   /** Null until the first page for the current filter has arrived. */
@@ -30,7 +31,7 @@ export class DiffResult {
   opened = $state.raw<DiffEntry | null>(null);
   /** The row of the opened entry. */
   openedAt = $state(-1);
-  readonly scroll = { topPx: 0 };
+  scroll = { topPx: 0 };
   marks = $state.raw(new Marks());
   /** The selected differences; null while they are counted, or if there are none. */
   marked = $state.raw<DiffPreview | null>(null);
@@ -42,15 +43,22 @@ export class DiffResult {
   #listing = new AbortController();
   #counting = new AbortController();
 
-  constructor(client: ContractClient, sides: Sides, filter: Pick<DiffResult, 'only' | 'text'>) {
+  /** `onsettled` is called when the first page has arrived, or the comparison has failed. */
+  constructor(
+    client: ContractClient,
+    sides: Sides,
+    filter: Pick<DiffResult, 'only' | 'text'>,
+    onsettled: () => void = () => {},
+  ) {
     this.client = client;
     this.sides = sides;
     this.only = filter.only;
     this.text = filter.text;
     this.#scan.run(client, 'diff.compare', sides, {
       onLatest: ({ isDone }) => {
-        if (isDone) void this.#load(0);
+        if (isDone) void this.#load(0).then(onsettled);
       },
+      onEnd: onsettled,
     });
   }
 

@@ -5,6 +5,7 @@ import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { StoreProduct } from '#contract/clusters/store-address.ts';
 import type { DiffEntry, SideName } from '#contract/diff/diff.ts';
@@ -13,6 +14,7 @@ import { followAccess, useAccess } from '#lib/access.svelte.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
+import { identityOf } from '#lib/workspace/last-content.svelte.ts';
 import ApplyDialog from './ApplyDialog.svelte';
 import type { ApplyChoice } from './apply-run.svelte.ts';
 import CopyDialog from './CopyDialog.svelte';
@@ -68,7 +70,8 @@ $effect(() => {
   const shown = model;
   untrack(() => {
     choice = null;
-    shown.show(request);
+    const sides = [named.clusters.left, named.clusters.right];
+    shown.show(request, sides.map((side) => side && identityOf(side)).join());
   });
 });
 
@@ -111,6 +114,7 @@ function compare(left: SideForm, right: SideForm, more: ViewParams = {}): void {
 
 function startApply({ to }: Direction, entry?: DiffEntry): void {
   if (result === null) return;
+  model.cancelUpdate();
   const one = entry && new Marks().withKeys([entry], true)?.selection(result.filter);
   const isPicked = entry !== undefined || !(result.marks.isEmpty || result.marks.isAll);
   const from = to === 'left' ? 'right' : 'left';
@@ -147,6 +151,7 @@ function closeCopy(hasWritten: boolean): void {
   <header class="view-head">
     <h1>{w('compare')}</h1>
     <p class="say ell" role="status" data-testid="diff-say">{captions.headline}</p>
+    <Updating atMs={model.updatingFromMs} />
     <div class="acts">
       <IconButton
         icon="refresh"
@@ -158,7 +163,7 @@ function closeCopy(hasWritten: boolean): void {
     </div>
   </header>
   {#if clusters !== null}<SidesBar {route} {request} {clusters} onchoose={compare} />{/if}
-  {#if model.isKept}
+  {#if model.isKept && model.updatingFromMs === null && isLoaded}
     <Notice testid="diff-kept">
       {w('kept')}
       {#snippet action()}<Button size="sm" onclick={() => model.refresh()}>{w('compareAgain')}</Button>{/snippet}

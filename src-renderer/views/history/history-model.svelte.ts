@@ -1,14 +1,20 @@
 import { SvelteMap } from 'svelte/reactivity';
 import { asCallError, type ContractClient } from '#api/client.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
-import type { HistoryFilter, OperationHistory, RevisionSpan } from '#contract/history/history.ts';
+import type {
+  HistoryEntry,
+  HistoryFilter,
+  OperationHistory,
+  RevisionSpan,
+} from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
 import { EventLog } from './list/event-log.svelte.ts';
 import { type HistoryRow, keyCount, mergeRows, operationRow, revisionOf } from './list/rows.ts';
+import { Summaries } from './list/summaries.svelte.ts';
 import { AGES_MS, filterOf, type HistoryQuery } from './query.ts';
 
-/** Each entry costs the server two reads, so a busy cluster is polled less often. */
+/** Each visible entry costs the server two reads, so a busy cluster is polled less often. */
 const PAUSE_MS_PER_ENTRY = 50;
 /** The start of a period such as "the last hour" moves in steps of this length. */
 const PERIOD_STEP_MS = 30_000;
@@ -34,6 +40,11 @@ export class HistoryModel {
   /** Null if only operations are listed, or while the period is unknown. */
   log = $state.raw<EventLog | null>(null);
   isStarting = $state(true);
+  /** The list started before the newest revision. */
+  isPast = $state(false);
+  readonly summaries: Summaries;
+  /** The rows of the previous visit, which are shown until the model has started. */
+  #earlierRows = $state.raw<HistoryRow[] | null>(null);
   #error = $state.raw<unknown>(null);
   readonly #histories = new SvelteMap<string, OperationHistory>();
   /** The progress at which each operation's journal was last requested. */
@@ -43,12 +54,23 @@ export class HistoryModel {
   #nextPollAtMs = 0;
   #periodAtMs = 0;
 
-  constructor(operations: OperationsModel, query: HistoryQuery) {
+  constructor(
+    operations: OperationsModel,
+    query: HistoryQuery,
+    earlierRows: HistoryRow[] | null = null,
+  ) {
     this.operations = operations;
     this.client = operations.client;
     this.clusterId = operations.clusterId;
     this.query = query;
     this.filter = filterOf(query);
+    this.#earlierRows = earlierRows;
+    const { client, clusterId } = this;
+    const { signal } = this.#abort;
+    this.summaries = new Summaries(
+      (changes) => client.call('history.summaries', { clusterId, changes }, { signal }),
+      serverEntries(earlierRows ?? []),
+    );
   }
 
   readonly #own: HistoryRow[] = $derived.by(() => {
@@ -60,6 +82,7 @@ export class HistoryModel {
 
   readonly rows: HistoryRow[] = $derived.by(() => {
     const { since, log } = this;
+    if (this.#earlierRows !== null) return this.#earlierRows;
     if (since === null || since === 'unknown') return [];
     if (this.query.only === 'own') {
       return this.#own.filter((row) => since.revision === 0 || revisionOf(row) > since.revision);
@@ -67,16 +90,24 @@ export class HistoryModel {
     if (!log?.shown) return [];
     // Journals reach back further than a compacted history.
     const after = log.end === 'unread' ? log.shown.after : since.revision;
-    const entries = log.shown.entries.filter(({ revision }) => revision > since.revision);
+    const entries = log.shown.entries
+      .filter(({ revision }) => revision > since.revision)
+      .map((entry) => this.summaries.addTo(entry));
     return mergeRows(entries, this.#own, { after, upTo: log.shown.upTo });
   });
 
+  get showsEarlierRows(): boolean {
+    return this.#earlierRows !== null;
+  }
+
+  /** There are no rows to show yet. */
   get isLoading(): boolean {
+    if (this.showsEarlierRows) return false;
     return this.isStarting || (this.query.only === 'own' && this.operations.all === null);
   }
 
   get error(): unknown {
-    return this.log?.error ?? this.#error ?? this.operations.error;
+    return this.log?.error ?? this.#error ?? this.operations.error ?? this.summaries.error;
   }
 
   get hasNewer(): boolean {
@@ -105,6 +136,12 @@ export class HistoryModel {
       this.#error = error;
     }
     this.isStarting = false;
+    this.#earlierRows = null;
+  }
+
+  /** Reads the summaries that these rows lack. */
+  summarise(rows: readonly HistoryRow[]): void {
+    void this.summaries.load(serverEntries(rows));
   }
 
   /** Reads the journals of new operations. A running one is read again only when it stops, because that is slow. */
@@ -162,8 +199,9 @@ export class HistoryModel {
     this.isStarting = true;
     const { clusterId, filter } = this;
     const { signal } = this.#abort;
+    const input = { clusterId, filter, omitsSummaries: true, mayEndEarly: true };
     const log = new EventLog(
-      (wanted) => this.client.call('history.page', { clusterId, filter, ...wanted }, { signal }),
+      (wanted) => this.client.call('history.page', { ...input, ...wanted }, { signal }),
       since,
     );
     this.log = log;
@@ -176,6 +214,7 @@ export class HistoryModel {
     while (span !== null && lacks(span.after + 1) && !log.isFull) await this.readOlder();
     if (selected > Math.max(since, log.shown?.compactedAt ?? 0) && lacks(selected))
       await log.open(selected);
+    this.isPast = log.shown !== null && log.shown.upTo < log.shown.newest;
   }
 
   async #findStart({
@@ -200,6 +239,11 @@ export class HistoryModel {
     });
     return revision === null ? 'unknown' : { revision, atMs };
   }
+}
+
+/** An operation has its summary from its journal. */
+function serverEntries(rows: readonly HistoryRow[]): HistoryEntry[] {
+  return rows.flatMap(({ entry, operation }) => (operation === null && entry) || []);
 }
 
 function isLong({ after, upTo }: RevisionSpan): boolean {

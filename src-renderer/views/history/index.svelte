@@ -3,6 +3,7 @@ import { untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import ListWithDetail from '#components/lists/ListWithDetail.svelte';
 import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { useAccess } from '#lib/access.svelte.ts';
@@ -10,6 +11,7 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatWhen } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { useKept, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import EntryDetail from './detail/EntryDetail.svelte';
 import FilterBar from './FilterBar.svelte';
@@ -17,6 +19,7 @@ import { HistoryModel } from './history-model.svelte.ts';
 import EntryList from './list/EntryList.svelte';
 import ListFoot from './list/ListFoot.svelte';
 import ListState from './list/ListState.svelte';
+import type { HistoryRow } from './list/rows.ts';
 import { historyMessages } from './messages.ts';
 import { compareParams, type HistoryQuery, prefixParams, queryOf } from './query.ts';
 import RevertDialog from './revert/RevertDialog.svelte';
@@ -95,6 +98,19 @@ const comparable = $derived.by(() => {
 });
 const compareLabel = $derived(w(comparable === null ? 'compare' : 'comparePeriod'));
 
+const last = useLastContent(
+  'rows',
+  () => cluster,
+  () => {
+    if (model === null || model.isStarting) return undefined;
+    // Own operations are listed without a request.
+    const isWorthKeeping = model.rows.length > 0 && model.query.only !== 'own';
+    return isWorthKeeping && model.error === null
+      ? { source: kept.source, rows: model.rows }
+      : null;
+  },
+);
+
 $effect(() =>
   app.offer(() => [
     { id: 'history.compare', label: () => compareLabel, icon: 'diff', run: compare },
@@ -104,7 +120,7 @@ $effect(() => {
   if (source === '') return;
   untrack(() => {
     const hasPlace = source === kept.source && (selectedId !== '' || scroll.topPx > 0);
-    load(hasPlace ? kept.span : null);
+    load(hasPlace ? kept.span : null, model === null ? earlierRows() : null);
   });
 });
 $effect(() => {
@@ -130,12 +146,19 @@ $effect(() => {
   });
 });
 
-function load(span: RevisionSpan | null = null): void {
+/** Returns the rows of the previous visit, if they are for the same query and have the selected entry. */
+function earlierRows(): HistoryRow[] | null {
+  if (last?.content.source !== source) return null;
+  const { rows } = last.content;
+  return selectedId === '' || rows.some(({ id }) => id === selectedId) ? rows : null;
+}
+
+function load(span: RevisionSpan | null = null, earlier: HistoryRow[] | null = null): void {
   if (span === null) scroll.topPx = 0;
   kept.source = source;
   kept.span = span;
   model?.dispose();
-  model = new HistoryModel(operations, query);
+  model = new HistoryModel(operations, query, earlier);
   const { nowMs } = app;
   void model.start({
     nowMs,
@@ -186,6 +209,7 @@ function closeRevert(operationId: string | null): void {
   <header class="view-head">
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="history-say">{headline}</p>
+    <Updating atMs={last !== null && model?.showsEarlierRows ? last.atMs : null} />
     <div class="acts">
       {#if model?.hasNewer}
         <Button testid="history-newer" onclick={() => showNewest()}>{w('showNewer')}</Button>

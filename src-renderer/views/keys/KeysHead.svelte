@@ -1,5 +1,6 @@
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
@@ -40,6 +41,7 @@ const isCreatePrimary = $derived(
   {#if panel === 'list' && browser.past === null && can(cluster, 'live')}
     <LiveStatus live={model.isLive ? browser.live : null} onrefresh={actions.refresh} />
   {/if}
+  <Updating atMs={model.leftAtMs} />
   <div class="acts">
     {#if !model.hasRevisions}
       <Button variant="primary" icon="copy" testid="keys-copy-to" onclick={actions.copyTo}>{storeMessages('copyTo')}</Button>

@@ -73,6 +73,8 @@ export class KeysModel {
   panel = $state<'list' | 'txn'>('list');
   /** The revision picker, or null while the latest revision is shown. */
   past = $state.raw<PastModel | null>(null);
+  /** When the user left the view, until the rows of that visit have been read again. Otherwise null. */
+  leftAtMs = $state<number | null>(null);
   /** The first constructor arguments of every model created here. */
   readonly #source: readonly [client: ContractClient, clusterId: string];
   readonly #cluster: () => ViewProps['cluster'];
@@ -210,7 +212,11 @@ export class KeysModel {
 
   /** Shows the view. Rows from an earlier visit stay until they have been read again. */
   async activateView(params: ViewParams): Promise<void> {
-    const refreshed = this.#hasListed ? this.browser.refresh() : undefined;
+    const { leftAtMs } = this;
+    const refreshed = (this.#hasListed ? this.browser.refresh() : Promise.resolve()).then(() => {
+      // The user may have left again.
+      if (this.leftAtMs === leftAtMs) this.leftAtMs = null;
+    });
     await Promise.all([refreshed, this.applyParams(params)]);
   }
 
@@ -234,6 +240,7 @@ export class KeysModel {
     this.previews.dispose();
     this.dialog = null;
     this.#outage = undefined;
+    this.leftAtMs = this.browser.pages.loaded ? Date.now() : null;
   }
 
   /**
@@ -251,7 +258,10 @@ export class KeysModel {
       this.#hasListed = true;
       browser.options = { isRegex: params.regex === '1', inValues: params.values === '1' };
       browser.results.order = null;
-      listing = browser.start(search ?? find ?? prefix ?? this.#firstReadableRange, find !== undefined);
+      listing = browser.start(
+        search ?? find ?? prefix ?? this.#firstReadableRange,
+        find !== undefined,
+      );
     }
     this.#openKeys(params);
     if (panel === 'txn' && this.panel !== 'txn') this.openTxn();

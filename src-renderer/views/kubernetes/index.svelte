@@ -11,6 +11,7 @@ import ManifestsDialog from '#components/kubernetes/ManifestsDialog.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { InventoryObject } from '#contract/kubernetes/inventory.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
@@ -18,6 +19,7 @@ import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { identityOf } from '#lib/workspace/last-content.svelte.ts';
 import { useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import GroupTable from './GroupTable.svelte';
 import { kindOf, type Slice } from './groups.ts';
@@ -71,11 +73,28 @@ const withinName = $derived.by((): string => {
     : displayText(namespace ?? '') || w('clusterScoped');
 });
 
+const identity = $derived(identityOf(cluster));
+const isSmall = $derived.by(() => {
+  const sizes = (overview?.nodes ?? []).flatMap(({ dbSizeBytes }) => dbSizeBytes ?? []);
+  return sizes.length > 0 && Math.max(...sizes) <= MAX_UNASKED_BYTES;
+});
+
+// The props already name the next cluster while this view is being destroyed.
+const clusterId = untrack(() => cluster.id);
+$effect.pre(() => {
+  const current = identity;
+  untrack(() => cluster.id === clusterId && model.setIdentity(current));
+});
 $effect(() => {
   if (model.store !== null || store === '') return;
-  const sizes = (overview?.nodes ?? []).flatMap(({ dbSizeBytes }) => dbSizeBytes ?? []);
-  const isSmall = sizes.length > 0 && Math.max(...sizes) <= MAX_UNASKED_BYTES;
   if (isSmall || !can(cluster, 'live')) untrack(() => model.scan(store));
+});
+$effect(() => {
+  if (!isSmall) return;
+  untrack(() => {
+    const isOutdated = model.isOutdated(overview?.revision ?? null, Date.now());
+    if (isOutdated && can(cluster, 'live')) model.scan(store);
+  });
 });
 
 $effect(() =>
@@ -106,6 +125,7 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
   <header class="view-head">
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="kubernetes-summary">{summary}</p>
+    <Updating atMs={inventory !== null && progress !== null ? model.scannedAtMs : null} />
     <div class="acts">
       {#if prefixes.length > 1}
         <Select

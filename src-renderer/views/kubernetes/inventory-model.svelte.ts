@@ -13,6 +13,8 @@ type Tab = (typeof TABS)[number];
 const NO_NAME = '-';
 const OTHERS = '*';
 
+const RESCAN_MS = 60_000;
+
 const toParam = (name?: string) => (name === '' ? NO_NAME : (name ?? ''));
 const fromParam = (param: string) => (param === NO_NAME ? '' : param);
 
@@ -21,6 +23,8 @@ export class InventoryModel {
   /** The prefix of the last scan; null before the first. */
   store = $state<string | null>(null);
   inventory = $state.raw<Inventory | null>(null);
+  /** When `inventory` arrived, in Unix milliseconds. */
+  scannedAtMs = $state(0);
   /** Null unless a scan is running. */
   progress = $state.raw<ScanProgress | null>(null);
   error = $state.raw<unknown>(null);
@@ -33,6 +37,8 @@ export class InventoryModel {
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #task = new Task();
+
+  #identity: string | null = null;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -73,7 +79,8 @@ export class InventoryModel {
       {
         onItems: (items) => {
           for (const item of items) {
-            if (item.kind === 'done') this.inventory = item.inventory;
+            if (item.kind === 'done')
+              [this.inventory, this.scannedAtMs] = [item.inventory, Date.now()];
             else this.progress = item.progress;
           }
         },
@@ -83,6 +90,24 @@ export class InventoryModel {
         },
       },
     );
+  }
+
+  /** Discards the scan if it was read from another store, or by another user. */
+  setIdentity(identity: string): void {
+    if (this.#identity !== null && identity !== this.#identity) {
+      this.cancel();
+      this.store = null;
+      this.inventory = null;
+      this.error = null;
+    }
+    this.#identity = identity;
+  }
+
+  /** Returns whether a return to the view should repeat the scan. A short visit to one of its keys does not. */
+  isOutdated(revision: number | null, nowMs: number): boolean {
+    const { inventory, progress, scannedAtMs } = this;
+    if (inventory === null || progress !== null || revision === inventory.revision) return false;
+    return nowMs - scannedAtMs >= RESCAN_MS;
   }
 
   open(within: Slice | null): void {

@@ -2,12 +2,14 @@
 import { onMount, tick, untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import { formatLeaseId } from '#contract/leases/lease-id.ts';
+import { formatLeaseId, leaseIdReadings } from '#contract/leases/lease-id.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { formatClock, formatTtl, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { keepFields, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import GrantDialog from './GrantDialog.svelte';
 import LeasesPane from './LeasesPane.svelte';
@@ -20,7 +22,7 @@ import RevokeDialog from './RevokeDialog.svelte';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
 import { keysText, leasesSummary, locksSummary, type Sentence } from './summary.ts';
 
-const { cluster, client }: ViewProps = $props();
+const { cluster, client, params }: ViewProps = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const model = untrack(() => new LeasesModel(client, cluster.id));
@@ -30,6 +32,20 @@ const l = useMessages(locksMessages);
 const access = useAccess();
 clock.isFrozen = untrack(() => !can(cluster, 'live'));
 const locks = untrack(() => new LocksModel(client, cluster.id, clock));
+
+const last = useLastContent(
+  'leases',
+  () => cluster,
+  () =>
+    table.loaded && !table.showsEarlier ? { items: table.items, total: table.total } : undefined,
+);
+untrack(() => {
+  // A linked lease that the earlier list lacks would be shown as gone.
+  const [linked] = leaseIdReadings(params.id ?? '');
+  const hasLinked =
+    linked === undefined || last?.content.items.some(({ row }) => row.id === linked);
+  if (last !== null && hasLinked) table.showEarlier(last.content);
+});
 
 type Tab = 'leases' | 'locks';
 let tab = $state<Tab>('leases');
@@ -197,6 +213,7 @@ function revoke(ids: readonly string[]): void {
         {index > 0 && app.i18n.language === 'en' ? ' ' : ''}<span class={tone && `t-${tone}`}>{text}</span>
       {/each}
     </p>
+    <Updating atMs={last !== null && tab === 'leases' && table.showsEarlier ? last.atMs : null} />
     <div class="acts">
       <Segments
         value={tab}

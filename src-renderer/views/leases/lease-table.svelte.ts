@@ -45,6 +45,8 @@ export class LeaseTable {
   loaded = $state(false);
   /** Whether every lease has been read at some time, which ends the first load. */
   hasReadAll = $state(false);
+  /** Whether the list, or the name of a lease, is still that of an earlier visit. */
+  showsEarlier = $state(false);
   query = $state('');
   readonly words = $derived(typedWords(this.query));
   /** The leases that the search of all keys has found, each with its matching key or ''. */
@@ -97,16 +99,39 @@ export class LeaseTable {
   readonly #stale = new Set<LeaseItem>();
   readonly #fresh = new Set<string>();
 
+  /** The leases whose keys are known only from an earlier visit. */
+  readonly #earlier = new Set<string>();
+  /** False until the cluster's list has arrived. */
+  #hasList = false;
+  #earlierUntilMs = 0;
+
+  /** Shows the leases of an earlier visit with their names. Their times and states are unknown by now. */
+  showEarlier({ items, total }: Pick<LeaseTable, 'items' | 'total'>): void {
+    for (const { row, name, goneAtMs } of items) {
+      if (goneAtMs !== null) continue;
+      const unread = unreadItem(row.id);
+      const { keyCount, firstKey } = row;
+      this.#set({ ...unread, name, row: { ...unread.row, keyCount, firstKey } });
+      if (keyCount !== null) this.#earlier.add(row.id);
+    }
+    this.total = total;
+    this.#areMany = total > MANY_LEASES;
+    this.loaded = true;
+    this.showsEarlier = true;
+    this.#publish();
+  }
+
   /** Applies changes with a single sort and render. Existing rows keep their countdown, and removed rows fade out. */
   take(changes: readonly LeaseChange[], nowMs: number): void {
-    let differs = !this.loaded;
-    if (!this.loaded) this.#loadsUntilMs = nowMs + MAX_LOAD_MS;
+    let differs = !this.#hasList;
+    if (!this.#hasList) this.#loadsUntilMs = this.#earlierUntilMs = nowMs + MAX_LOAD_MS;
     const keysReadBefore = this.counts.keysRead;
     for (const change of changes) differs = this.#take(change, nowMs) || differs;
     this.total = changes.at(-1)?.total ?? this.total;
     this.loaded = true;
+    this.#hasList = true;
     this.clock.tick(nowMs);
-    if (differs) this.#publish();
+    if (this.#settleEarlier(nowMs) || differs) this.#publish();
     const { read, keysRead, living } = this.counts;
     if (read === living) this.hasReadAll = true;
     // The keys arrive in batches, and even a held list must start in order.
@@ -119,7 +144,8 @@ export class LeaseTable {
     this.clock.tick(nowMs);
     if (this.#gone.size > MAX_HELD_GONE && this.isHeld) this.sortAgain();
     const hasFaded = !this.isHeld && this.#dropGone(nowMs - FADE_MS);
-    if (this.#age() || hasFaded) this.#publish();
+    const hasSettled = this.#settleEarlier(nowMs);
+    if (this.#age() || hasFaded || hasSettled) this.#publish();
   }
 
   /** Brings a held list up to date. */
@@ -184,6 +210,20 @@ export class LeaseTable {
     return this.items.length === 0 || id === null ? null : (this.#byId.get(id) ?? null);
   }
 
+  /** Discards the earlier names that the first load will not replace. Returns whether any item changed. */
+  #settleEarlier(nowMs: number): boolean {
+    if (!this.showsEarlier || !this.#hasList) return false;
+    if (this.#earlier.size > 0 && this.withKeys && nowMs < this.#earlierUntilMs) return false;
+    for (const item of [...this.#earlier].flatMap((id) => this.#byId.get(id) ?? [])) {
+      this.#set({ ...item, name: '', row: { ...item.row, keyCount: null, firstKey: null } });
+    }
+    this.#earlier.clear();
+    this.showsEarlier = false;
+    // Even a held list must start in order.
+    this.#releases += 1;
+    return true;
+  }
+
   /** Marks items as stale and returns whether any changed. This runs on every tick, for up to 10,000 items. */
   #age(): boolean {
     const { nowMs } = this.clock;
@@ -222,10 +262,11 @@ export class LeaseTable {
         differs = true;
         // The lease may be missing only because the list is truncated.
         const mayLive = item.goneAtMs === null && remainingMs(item.endMs, nowMs) > FADE_MS;
-        if (isCut && mayLive) this.#delete(item.row.id);
+        // A lease of an earlier visit did not expire just now, so it does not fade out.
+        if (!this.#hasList || (isCut && mayLive)) this.#delete(item.row.id);
         else this.#fade(item, nowMs);
       }
-      if (isCut) this.#releases += 1;
+      if (isCut || !this.#hasList) this.#releases += 1;
     }
     for (const id of change.removed) {
       const item = this.#byId.get(id);
@@ -255,6 +296,7 @@ export class LeaseTable {
     // A reopened stream sends the times before the keys, and the row must keep its name meanwhile.
     const { keyCount, firstKey } = known.row;
     const row = read.keyCount === null ? { ...read, keyCount, firstKey } : read;
+    if (read.keyCount !== null) this.#earlier.delete(read.id);
     const key = read.steadyKey ?? read.firstKey;
     const name = read.keyCount === null ? known.name : displayBytes(key ?? new Uint8Array());
     const endMs = this.clock.isFrozen
@@ -268,6 +310,7 @@ export class LeaseTable {
   #fade(item: LeaseItem, nowMs: number): void {
     if (item.goneAtMs !== null) return;
     this.#gone.add(item.row.id);
+    this.#earlier.delete(item.row.id);
     this.#set({ ...item, goneAtMs: nowMs });
   }
 
@@ -361,6 +404,7 @@ export class LeaseTable {
     if (before !== undefined) this.#stale.add(before);
     this.#byId.delete(id);
     this.#fresh.delete(id);
+    this.#earlier.delete(id);
     this.#gone.delete(id);
   }
 }

@@ -53,6 +53,8 @@ export class LeasesModel {
     const input = { clusterId: this.clusterId, read, withKeys };
     this.#task.follow(this.#client, 'leases.follow', input, {
       onItems: (changes) => {
+        // The rows of an earlier visit are already on screen, so no scrolling starts their poll.
+        if (this.table.showsEarlier && changes.some(({ reset }) => reset)) this.#pollAfter(0);
         clock.heard(this.#nowMs());
         this.problem = null;
         this.table.take(changes, this.#nowMs());

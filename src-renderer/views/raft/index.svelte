@@ -5,10 +5,12 @@ import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { keepFields, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import FaultLab from './FaultLab.svelte';
 import FollowerTable from './FollowerTable.svelte';
@@ -50,7 +52,13 @@ useRouteParams({
   },
 });
 
-const view = $derived(model.view);
+const last = useLastContent(
+  'view',
+  () => cluster,
+  () => model.view ?? undefined,
+);
+const earlier = $derived(model.view === null && model.problem === null ? last : null);
+const view = $derived(earlier?.content ?? model.view);
 const managesNodes = $derived(can(cluster, 'processes'));
 const sentence = $derived.by((): ReturnType<typeof sentenceOf> | null => {
   if (view === null) return null;
@@ -121,6 +129,7 @@ async function heal(): Promise<void> {
         {sentence.rest}
       {/if}
     </p>
+    <Updating atMs={earlier?.atMs ?? null} />
     {#if managesNodes}
       <div class="acts">
         <Button pressed={isLabOpen} testid="open-lab" onclick={() => toggle(!isLabOpen)}>
@@ -160,7 +169,7 @@ async function heal(): Promise<void> {
         <RaftEvents events={view.events} />
       {/if}
     </div>
-    {#if isLabOpen && view !== null}
+    {#if isLabOpen && view !== null && earlier === null}
       <div class="lab"><FaultLab
           {model}
           {view}

@@ -7,6 +7,7 @@ import Figures from '#components/Figures.svelte';
 import Notice from '#components/Notice.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { differingNames, divergenceOf } from '#contract/members/divergence.ts';
@@ -17,6 +18,7 @@ import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { keepFields, useKept, useKeptState, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import AlarmNotice from './AlarmNotice.svelte';
 import BackupsSection from './backups/BackupsSection.svelte';
@@ -65,7 +67,13 @@ let map: ReturnType<typeof UsageMap> | undefined = $state();
 let windowPx = $state(0);
 
 const chartPx = $derived(Math.min(380, Math.max(200, Math.round(0.29 * windowPx))));
-const view = $derived(model.view);
+const last = useLastContent(
+  'view',
+  () => cluster,
+  () => model.view ?? undefined,
+);
+const earlier = $derived(model.view === null && model.problem === null ? last : null);
+const view = $derived(earlier?.content ?? model.view);
 const nodes = $derived(overview?.nodes ?? []);
 const online = $derived(nodes.filter((node) => node.reach === 'answers'));
 /** Prefers the URLs of online members, because the configured endpoints may belong to removed members. */
@@ -75,13 +83,14 @@ const clientSettings = $derived.by((): ClientSettings => {
 });
 // `etcdctl snapshot save` accepts only one endpoint.
 const saveCommand = $derived.by(() => {
-  const url = online.find(({ role }) => role === 'follower')?.clientUrl ?? clientSettings.endpoints[0] ?? '';
+  const url =
+    online.find(({ role }) => role === 'follower')?.clientUrl ?? clientSettings.endpoints[0] ?? '';
   return etcdctl({ ...clientSettings, endpoints: [url] }, 'snapshot', 'save', 'snapshot.db');
 });
 
 const isStopped = $derived(cluster.health === 'stopped');
 const isLive = $derived(
-  view !== null && view.members.length > 0 && !isStopped && model.problem === null,
+  model.view !== null && model.view.members.length > 0 && !isStopped && model.problem === null,
 );
 const isFull = $derived(view !== null && alarmsOf(view, 'NOSPACE').length > 0);
 const isCorrupt = $derived(view !== null && alarmsOf(view, 'CORRUPT').length > 0);
@@ -99,7 +108,10 @@ const keepsHistory = $derived(
 );
 
 // Each reason is '' if the actions that it applies to are available.
-const readReason = $derived(isLive ? '' : w(isStopped ? 'stoppedNotice' : 'summaryNoSizes'));
+const readReason = $derived.by(() => {
+  if (isLive) return '';
+  return w(isStopped ? 'stoppedNotice' : earlier === null ? 'summaryNoSizes' : 'summaryLoading');
+});
 const writeReason = $derived(readReason || (cluster.readOnly ? t('cluster.readOnlyWhy') : ''));
 const rootReason = $derived(
   access.isRestricted ? t('common.rootOnly', { user: access.user?.name ?? '' }) : '',
@@ -268,6 +280,7 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
         {sentence.rest}
       {/if}
     </p>
+    <Updating atMs={earlier?.atMs ?? null} />
     <StorageActions
       {actions}
       {reclaimable}
@@ -332,7 +345,10 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
       {/if}
     </div>
     <BackupsSection {cluster} {client} {snapshot} command={saveCommand} refusal={rootReason} onrestore={() => open('restore')} />
-    <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {clientSettings} {reclaim} {hashes} />
+    <!-- A dialog must not start from the sizes of an earlier visit. -->
+    {#if earlier === null}
+      <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {clientSettings} {reclaim} {hashes} />
+    {/if}
   {:else if model.problem !== null}
     <EmptyState title={w('failedTitle')} text={errorText(model.problem)} testid="storage-failed">
       <Button onclick={() => model.followStorage()}>{w('retry')}</Button>

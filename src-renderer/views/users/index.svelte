@@ -8,10 +8,12 @@ import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import AuthToggleDialog from './AuthToggleDialog.svelte';
 import ChangeForm from './ChangeForm.svelte';
@@ -33,6 +35,12 @@ const listScroll = useScroll('list');
 const detailScroll = useScroll('detail');
 const model = untrack(() => new UsersModel(client, cluster.id));
 const map = untrack(() => new KeyMap(client, cluster.id));
+const last = useLastContent(
+  'table',
+  () => cluster,
+  () => (model.hasResponded ? model.table : undefined),
+);
+const isUpdating = $derived(last !== null && !model.hasResponded);
 
 type Open = 'switch' | 'newUser' | 'newRole' | 'edit' | 'password' | 'remove' | 'logIn' | null;
 let open = $state<Open>(null);
@@ -43,8 +51,10 @@ let tableAtOpen = $state.raw<UserTable | null>(null);
 let password = $state('');
 let selection = $state.raw<Chosen | null>(null);
 let checkedKey = $state('');
+/** The dialog that opens once the table has been updated. */
+let awaited = $state.raw<{ dialog: Open; target: Chosen | null } | null>(null);
 
-const table = $derived(model.table);
+const table = $derived(last !== null && isUpdating ? last.content : model.table);
 const all = $derived<Chosen[]>([
   ...(table?.users ?? []).map(({ name }) => ({ kind: 'user' as const, name })),
   ...(table?.roles ?? []).map(({ name }) => ({ kind: 'role' as const, name })),
@@ -80,13 +90,25 @@ $effect(() => {
   const revision = overview?.revision ?? 0;
   if (table !== null) untrack(() => map.refreshForRevision(revision));
 });
+$effect(() => {
+  if (awaited === null || isUpdating) return;
+  const { dialog, target } = awaited;
+  awaited = null;
+  const hasTarget = target === null || all.some((one) => isSame(one, target));
+  if (table !== null && hasTarget) untrack(() => openDialog(dialog, target));
+});
 onDestroy(() => {
   map.dispose();
   model.dispose();
 });
 
-function openDialog(dialog: Open): void {
-  subject = chosen;
+/** A dialog never starts from the table of an earlier visit, so it waits for the update. */
+function openDialog(dialog: Open, target: Chosen | null = chosen): void {
+  if (isUpdating) {
+    awaited = { dialog, target };
+    return;
+  }
+  subject = target;
   tableAtOpen = table;
   open = dialog;
 }
@@ -151,6 +173,7 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
         {#if cluster.readOnly}{t('cluster.readOnlyWhy')}.{/if}
       {/if}
     </p>
+    <Updating atMs={last !== null && isUpdating ? last.atMs : null} />
     <div class="acts">
       {#if canSwitchToRoot(cluster) && !model.isStopped}
         <Button testid="users-root" onclick={switchToRoot}>{w('switchToRoot')}</Button>

@@ -38,6 +38,8 @@ export class UsersModel {
   /** The error of the last read, if it failed. */
   problem = $state.raw<ContractCallError | null>(null);
   isStopped = $state(false);
+  /** False until the first read has succeeded or failed. */
+  hasResponded = $state(false);
   /** Authentication is enabled, and the app's credentials are missing, no longer valid, or lack permission. */
   readonly needsLogin = $derived(
     this.problem?.code === 'Unauthenticated' || this.problem?.code === 'PermissionDenied',
@@ -90,6 +92,7 @@ export class UsersModel {
   #show(table: UserTable | null, problem: ContractCallError | null): void {
     this.table = table;
     this.problem = problem;
+    this.hasResponded = true;
     const rows = table === null ? 0 : table.users.length + table.roles.length;
     const isDue = () => timer === this.#timer && !this.#reading.isRunning;
     const poll = () => whenVisible().then(() => isDue() && this.refresh());

@@ -48,16 +48,16 @@ const revisionCells = $derived(
   Math.max(MIN_REVISION_CELLS, formatInteger(log?.shown?.upTo ?? 0).length),
 );
 const selected = $derived(rows.findIndex(({ id }) => id === selectedId));
-/** A list that starts in the past stays there until the user asks for newer entries. */
-const isPast = untrack(() => Boolean(log?.shown && log.shown.upTo < log.shown.newest));
 let list: VirtualList | undefined = $state();
 let active = $derived(selected);
 let isScrolled = $state(untrack(() => scroll.topPx > 0));
 let isNearEnd = $state(false);
+let range = $state.raw({ from: 0, to: 0 });
 let pointedAtMs = $state(0);
 /** The number of rows at the last automatic read. A page that adds none is not followed by another. */
 let readAtRows = 0;
-const isHeld = $derived(selected >= 0 || isScrolled || isPast);
+/** A list that starts in the past stays there until the user asks for newer entries. */
+const isHeld = $derived(selected >= 0 || isScrolled || model.isPast);
 /** Times of other days need a wider column. */
 const hasDates = $derived.by(() => {
   const atMs = rows.reduce((min, row) => Math.min(min, timeOf(row) ?? min), app.nowMs);
@@ -65,13 +65,20 @@ const hasDates = $derived.by(() => {
 });
 
 $effect(() => {
-  if (!log?.shown) return;
+  if (!log?.shown || model.isStarting) return;
   const isPointing = app.nowMs - pointedAtMs < POINTER_HOLD_MS;
   if (!model.hasNewer || !(isHeld || isPointing)) log.release();
   onhold(isHeld ? { after: log.shown.after, upTo: log.shown.upTo } : null);
 });
+// A search covers the summaries of all loaded rows, and a list needs only the visible ones.
+$effect(() => {
+  if (model.isStarting) return;
+  const wanted = words.length > 0 ? model.rows : rows.slice(range.from, range.to);
+  untrack(() => model.summarise(wanted));
+});
 // A search shortens the list, which must not cause reads.
 $effect(() => {
+  if (model.isStarting) return;
   if (words.length > 0 || !isNearEnd || log?.reading !== null || rows.length === readAtRows) return;
   readAtRows = rows.length;
   untrack(() => void model.readOlder());
@@ -102,7 +109,8 @@ function select(index: number): void {
   selectedId = rows[index]?.id ?? '';
 }
 
-function onrange(_from: number, to: number): void {
+function onrange(from: number, to: number): void {
+  if (from !== range.from || to !== range.to) range = { from, to };
   isScrolled = scroll.topPx > 0;
   isNearEnd = to + READ_AHEAD_ROWS >= rows.length;
 }

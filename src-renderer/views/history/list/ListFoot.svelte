@@ -20,11 +20,13 @@ const { log } = $derived(model);
 const since = $derived(model.since === 'unknown' ? 0 : (model.since?.revision ?? 0));
 </script>
 
-{#if log?.shown && !model.isLoading}
+{#if log?.shown && !model.isStarting}
   {@const { after } = log.shown}
   {@const text = w(log.end === 'complete' && since > 0 ? 'end_period' : `end_${log.end}`, { revision: after })}
   <div class="foot-bar">
-    {#if matching !== null}
+    {#if matching !== null && model.summaries.isReading}
+      <span class="med">{w('reading')}</span>
+    {:else if matching !== null}
       <span class="med" data-testid="history-matching">{w('matching', { n: model.rows.length, matching })}</span>
     {/if}
     <span class="grow dim ell" class:t-warn={since > 0 && log.end === 'compacted'} title={text} data-testid="history-reach">{text}</span>

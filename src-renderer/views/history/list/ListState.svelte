@@ -71,6 +71,8 @@ const emptyText = $derived.by(() => {
   </EmptyState>
 {:else if model.rows.length === 0}
   <EmptyState title={emptyTitle} text={emptyText} testid="history-none" />
+{:else if matching === 0 && (model.isStarting || model.summaries.isReading)}
+  <Skeleton rows={1} label={w('reading')} />
 {:else if matching === 0}
   <EmptyState title={w('noneLoaded')} text={w('searchHelp')} testid="history-no-match" />
 {/if}

@@ -74,7 +74,7 @@ const storeFacts = $derived(
     <span class="fact" data-testid="key-create">{w('createdAt', { revision: detail.createRevision })}</span>
   {/if}
   {#if lease !== null && can(cluster, 'leases')}
-    <KeyLease {client} {clusterId} {lease} ttl={detail.leaseTtl} {isPast} {onexpired} />
+    <KeyLease {client} {clusterId} {lease} {isPast} {onexpired} />
   {:else if lease !== null}
     <!-- kine stores the TTL in seconds in place of a lease ID. -->
     <span class="fact" data-testid="key-ttl">TTL {formatTtl(Number.parseInt(lease, 16), app.i18n.language)}</span>

@@ -1,6 +1,5 @@
 <!-- The part of the metadata line that links to the key's lease and counts it down. -->
 <script lang="ts">
-import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -13,15 +12,13 @@ interface Props {
   client: ContractClient;
   clusterId: string;
   lease: string;
-  /** The seconds that were left when the key was read. */
-  ttl: number | null;
   /** Whether the key is shown at a past revision. Its lease may have expired since. */
   isPast: boolean;
   /** Called when the lease has expired, which has probably deleted the key. */
   onexpired: () => void;
 }
 
-const { client, clusterId, lease, ttl, isPast, onexpired }: Props = $props();
+const { client, clusterId, lease, isPast, onexpired }: Props = $props();
 const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
@@ -42,7 +39,6 @@ $effect(() => {
     return;
   }
   const next = new LeaseClock(client, clusterId, lease);
-  next.begin(untrack(() => ttl));
   clock = next;
   void next.read();
   const timer = setInterval(refresh, READ_EVERY_MS);

@@ -363,14 +363,15 @@ describe('the history of a key', () => {
 describe('LeaseClock', () => {
   it('counts down between readings, ignores rounding, and follows a renewal', async () => {
     let now = 100_000;
-    let ttl = 41;
+    let ttl = 42;
     const fake = new FakeClient();
     fake.answer('leases.ttl', () => ({ ttl, grantedTtl: 60 }));
     const clock = new LeaseClock(fake.client, 'c1', '1f', () => now);
-    clock.begin(42);
-    expect(clock.secondsLeft(now)).toBe(42);
+    expect(clock.secondsLeft(now)).toBeNull();
     await clock.read();
     expect(clock).toMatchObject({ grantedTtl: 60 });
+    ttl = 41;
+    await clock.read();
     expect(clock.secondsLeft(now)).toBe(42);
     now += 10_000;
     expect(clock.secondsLeft(now)).toBe(32);
@@ -385,10 +386,11 @@ describe('LeaseClock', () => {
   it('detects an expired lease, but ignores a failed request', async () => {
     const fake = new FakeClient();
     const clock = new LeaseClock(fake.client, 'c1', '1f', () => 0);
-    clock.begin(5);
+    fake.answer('leases.ttl', () => ({ ttl: 5, grantedTtl: 5 }));
+    await clock.read();
     fake.answer('leases.ttl', () => Promise.reject(new Error('away')));
     await clock.read();
-    expect(clock.hasEnded).toBe(false);
+    expect([clock.hasEnded, clock.secondsLeft(0)]).toEqual([false, 5]);
     fake.answer('leases.ttl', () => null);
     await clock.read();
     expect(clock.hasEnded).toBe(true);

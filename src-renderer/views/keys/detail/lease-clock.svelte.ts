@@ -27,11 +27,6 @@ export class LeaseClock {
     this.#now = now;
   }
 
-  /** Starts from the TTL that came with the key, if any, until the first poll. */
-  begin(ttl: number | null): void {
-    if (ttl !== null) this.endsAtMs = this.#now() + ttl * 1_000;
-  }
-
   /** Polls the lease unless the tab is hidden. After a failure the countdown continues from the last known value. */
   async read(): Promise<void> {
     if (globalThis.document?.hidden) return;

@@ -72,7 +72,9 @@ export class OpenKey {
     this.#abort = abort;
     this.reloading = true;
     try {
-      const input = { clusterId: this.#clusterId, key, revision: this.pinned ?? undefined };
+      // The pane reads the lease itself, after it has shown the value.
+      const revision = this.pinned ?? undefined;
+      const input = { clusterId: this.#clusterId, key, revision, omitsLeaseTtl: true };
       const detail = await this.#client.call('keys.get', input, { signal: abort.signal });
       if (abort.signal.aborted) return;
       const wasRead = this.state.kind === 'ready' || this.state.kind === 'gone';

@@ -1,7 +1,7 @@
 import type { ContractClient } from '#api/client.ts';
 import type { KeyLevelEntry } from '#contract/keys/level.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
-import { equalBytes, toHex } from '#lib/bytes.ts';
+import { equalBytes, prefixRangeEnd, toHex } from '#lib/bytes.ts';
 
 /** The number of entries per request. More are loaded when the last one scrolls into view. */
 export const LEVEL_ENTRIES = 200;
@@ -11,6 +11,8 @@ export const MAX_REOPENED = 50;
 const MAX_OPENED_LEVELS = 5;
 /** The number of folders counted per request. */
 const COUNT_BATCH_SIZE = 32;
+/** etcd counts this many keys in about 25 ms. A larger folder is read in narrow requests, which count little. */
+const MAX_COUNTED_KEYS = 100_000;
 
 export interface Folder {
   prefix: Uint8Array;
@@ -26,6 +28,8 @@ export interface Folder {
   first: Uint8Array | undefined;
   /** The number of keys in the folder and its subfolders, or null until they are counted. ZooKeeper gives its children. */
   count: number | null;
+  /** The number of keys from the last page on, if the server has counted them. */
+  keysLeft?: number | undefined;
 }
 
 type Entry = { kind: 'key'; row: KeyRow } | { kind: 'folder'; folder: Folder };
@@ -94,8 +98,7 @@ export class KeyTree {
     }
     const before = this.#drawnRoot;
     const kept = this.#place();
-    await this.#read(root, abort.signal);
-    await this.#skipLoneSeparator(root, abort.signal);
+    await this.#readRoot(root, abort.signal);
     if (before !== null) {
       await this.#readAsFar(root, before.entries.length, abort.signal);
       await this.#reopen(root, openFolders(before), abort.signal);
@@ -246,6 +249,7 @@ export class KeyTree {
           limit: LEVEL_ENTRIES,
           from,
           revision: this.#revision,
+          mayCount: (folder.keysLeft ?? folder.count ?? 0) <= MAX_COUNTED_KEYS,
         },
         { signal },
       );
@@ -253,6 +257,7 @@ export class KeyTree {
       if (this.#revision === 0) this.#revision = response.revision;
       for (const entry of response.entries) folder.entries.push(toEntry(entry, folder.depth + 1));
       folder.next = response.next;
+      folder.keysLeft = response.count ?? folder.keysLeft;
       folder.problem = null;
     } catch (error) {
       if (!signal.aborted) folder.problem = error;
@@ -261,12 +266,29 @@ export class KeyTree {
     }
   }
 
-  /** Makes the folder "/" the root if all keys are in it, because a row for it would be redundant. */
-  async #skipLoneSeparator(root: Folder, signal: AbortSignal): Promise<void> {
-    const [only, ...others] = root.entries;
-    if (only?.kind !== 'folder' || others.length > 0 || root.next !== null) return;
-    if (signal.aborted || !equalBytes(only.folder.prefix, this.#separator)) return;
-    Object.assign(root, only.folder, { depth: 0, isOpen: true });
+  /** Reads the top level. The folder "/" becomes the root if all keys are in it, because its row would be redundant. */
+  async #readRoot(root: Folder, signal: AbortSignal): Promise<void> {
+    const separator = this.#separator;
+    const start = root.first?.subarray(0, separator.length);
+    // A separator of the highest byte has no keys after its folder, and no end.
+    const isExpected =
+      root.prefix.length === 0 && start && equalBytes(start, separator) && start[0] !== 0xff;
+    if (isExpected) {
+      // The folder and the keys after it are read together, which saves a round trip.
+      const inner = newFolder(separator, 0, root.first);
+      root.entries.push({ kind: 'folder', folder: newFolder(separator, 1, root.first) });
+      root.next = prefixRangeEnd(separator);
+      await Promise.all([this.#read(root, signal), this.#read(inner, signal)]);
+      if (loneFolder(root) !== null) Object.assign(root, inner, { isOpen: true });
+      return;
+    }
+    await this.#read(root, signal);
+    const [entry] = root.entries;
+    if (entry?.kind !== 'folder' || !equalBytes(entry.folder.prefix, separator)) return;
+    // On a slow link, the first page ends after this folder even if nothing follows.
+    await this.#readAsFar(root, 2, signal);
+    if (signal.aborted || loneFolder(root) === null) return;
+    Object.assign(root, entry.folder, { depth: 0, isOpen: true });
     await this.#read(root, signal);
   }
 
@@ -274,9 +296,9 @@ export class KeyTree {
   async #descend(root: Folder, signal: AbortSignal): Promise<void> {
     let level = root;
     for (let depth = 0; depth < MAX_OPENED_LEVELS && !signal.aborted; depth++) {
-      const [only, ...others] = level.entries;
-      if (only?.kind !== 'folder' || others.length > 0 || level.next !== null) return;
-      level = only.folder;
+      const only = loneFolder(level);
+      if (only === null) return;
+      level = only;
       level.isOpen = true;
       await this.#read(level, signal);
     }
@@ -350,6 +372,12 @@ function newFolder(prefix: Uint8Array, depth: number, first?: Uint8Array): Folde
     first,
     count: null,
   };
+}
+
+/** Returns the folder that is the only entry of a completely read level, or null. */
+function loneFolder({ entries, next }: Folder): Folder | null {
+  const [only] = entries;
+  return only?.kind === 'folder' && entries.length === 1 && next === null ? only.folder : null;
 }
 
 function toEntry(entry: KeyLevelEntry, depth: number): Entry {

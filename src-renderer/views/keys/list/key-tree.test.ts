@@ -115,6 +115,42 @@ test('skips a lone separator, also after a refresh, and opens a lone folder', as
   }
 });
 
+test('skips a lone separator although a slow page ends after it', async () => {
+  const store = new Store(['/a/1', '/b/2']);
+  const fake = new FakeClient();
+  fake.answer('keys.level', async (request) => {
+    const level = await store.level(request);
+    const isCut = request.prefix.length === 0 && request.from === undefined;
+    return isCut ? { ...level, next: encode('0') } : level;
+  });
+  const tree = new KeyTree(fake.client, 'c1');
+  await tree.show(encode(''), SLASH, 7);
+  expect(drawn(tree)).toEqual(['+/a/', '+/b/']);
+});
+
+test.each([
+  { keys: ['/a/1', '/b/2'], rows: ['+/a/', '+/b/'] },
+  { keys: ['/a/1', '/b/2', 'c/3'], rows: ['+/', '+c/'] },
+])('reads the top level of $keys in one round trip if the first key is known', async (given) => {
+  const store = new Store(given.keys);
+  const tree = treeOf(store);
+  const shown = tree.show(encode(''), SLASH, 7, encode('/a/'));
+  expect(store.requests).toHaveLength(2);
+  await shown;
+  expect([drawn(tree), store.requests.length]).toEqual([given.rows, 2]);
+});
+
+test('stops letting the server count a folder once it has turned out to be large', async () => {
+  const store = new Store(['a', 'b', 'c']);
+  store.cut = 2;
+  const fake = new FakeClient();
+  fake.answer('keys.level', async (request) => ({ ...(await store.level(request)), count: 1e6 }));
+  const tree = new KeyTree(fake.client, 'c1');
+  await tree.show(encode(''), SLASH, 7);
+  await tree.inView(0, 2);
+  expect(store.requests.map(({ mayCount }) => mayCount)).toEqual([true, false]);
+});
+
 test('loads the next page when the end of the loaded rows becomes visible', async () => {
   const store = new Store(Array.from({ length: 9 }, (_, i) => `k${i}`));
   store.cut = 4;

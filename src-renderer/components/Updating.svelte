@@ -1,0 +1,30 @@
+<!-- Marks the content of an earlier visit in a view's header, until it has been read again. -->
+<script lang="ts">
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatWhen } from '#lib/format.ts';
+import Badge from './Badge.svelte';
+import { updatingMessages } from './updating-messages.ts';
+
+/** `atMs` is the time of the content, or null if it is current. */
+const { atMs }: { atMs: number | null } = $props();
+const app = useApp();
+const w = useMessages(updatingMessages);
+</script>
+
+{#if atMs !== null}
+  <span data-testid="view-updating"><Badge>{w('updating', { time: formatWhen(atMs, app.nowMs) })}</Badge></span>
+{/if}
+
+<style>
+  /* The delay avoids a flicker when a nearby cluster responds within a few frames. */
+  span {
+    display: flex;
+    flex: none;
+    animation: appear 0s 100ms backwards;
+  }
+  @keyframes appear {
+    from {
+      visibility: hidden;
+    }
+  }
+</style>

@@ -141,7 +141,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     async submit(fake) {
       fake.answer('keys.importOpen', () => ({ id: 'i1' }));
       const run = new ImportRun(fake.client, clusterId);
-      await run.take(new File([], 'keys.json'));
+      await run.uploadFile(new File([], 'keys.json'));
       const counts = { adds: 1, changes: 0, conflicts: 0, same: 0, kept: 0, faultCount: 0 };
       preview(fake, 'keys.importCheck', { ...counts, file: null, read: 1, faults: [] });
       return submitted(renderInApp(ImportDialog, { ...common, run, commandTarget }), 'import-run');

@@ -43,7 +43,7 @@ export class DiffModel {
       this.#filter = { only: request.only, text: '' };
     }
     if (!this.result?.isDone) this.refresh();
-    else if (this.isKept && !this.result.hasPlace) this.#startUpdate(this.result);
+    else if (this.isKept && !this.result.isInUse) this.#startUpdate(this.result);
   }
 
   /** Stays with the kept result, because the user has started to act on it. */
@@ -72,7 +72,7 @@ export class DiffModel {
     this.cancelUpdate();
     const { result } = this;
     const isSmall = result?.isDone === true && result.total <= MAX_KEPT_DIFFERENCES;
-    if (isSmall || result?.hasPlace) this.isKept = true;
+    if (isSmall || result?.isInUse) this.isKept = true;
     else this.dispose();
   }
 
@@ -80,7 +80,7 @@ export class DiffModel {
     this.cancelUpdate();
     const update = new DiffResult(this.#client, kept.sides, kept, () => {
       if (this.#update !== update) return;
-      if (kept.hasPlace) return this.cancelUpdate();
+      if (kept.isInUse) return this.cancelUpdate();
       this.#update = null;
       update.setFilter(kept);
       // The list stays mounted, and keeps recording its position in this object.

@@ -71,7 +71,7 @@ export class DiffResult {
   }
 
   /** The user has selected, opened or scrolled to a difference. The only key of a comparison opens automatically. */
-  get hasPlace(): boolean {
+  get isInUse(): boolean {
     return (
       !this.marks.isEmpty || (this.opened !== null && !this.sides.isKey) || this.scroll.topPx > 0
     );

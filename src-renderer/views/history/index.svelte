@@ -119,8 +119,8 @@ $effect(() =>
 $effect(() => {
   if (source === '') return;
   untrack(() => {
-    const hasPlace = source === kept.source && (selectedId !== '' || scroll.topPx > 0);
-    load(hasPlace ? kept.span : null, model === null ? earlierRows() : null);
+    const isInUse = source === kept.source && (selectedId !== '' || scroll.topPx > 0);
+    load(isInUse ? kept.span : null, model === null ? earlierRows() : null);
   });
 });
 $effect(() => {

@@ -397,7 +397,7 @@ export class KeysModel {
     if (this.refusal !== null) return;
     const run = new ImportRun(...this.#source);
     this.dialog = { kind: 'import', run };
-    if (file !== undefined) void run.take(file);
+    if (file !== undefined) void run.uploadFile(file);
   }
 
   /** Opens the transaction builder. An empty draft is prefilled with the open key. */

@@ -122,11 +122,11 @@ export class LeaseTable {
   }
 
   /** Applies changes with a single sort and render. Existing rows keep their countdown, and removed rows fade out. */
-  take(changes: readonly LeaseChange[], nowMs: number): void {
+  applyChanges(changes: readonly LeaseChange[], nowMs: number): void {
     let differs = !this.#hasList;
     if (!this.#hasList) this.#loadsUntilMs = this.#earlierUntilMs = nowMs + MAX_LOAD_MS;
     const keysReadBefore = this.counts.keysRead;
-    for (const change of changes) differs = this.#take(change, nowMs) || differs;
+    for (const change of changes) differs = this.#applyChange(change, nowMs) || differs;
     this.total = changes.at(-1)?.total ?? this.total;
     this.loaded = true;
     this.#hasList = true;
@@ -250,7 +250,7 @@ export class LeaseTable {
   }
 
   /** Applies one change and returns whether any item changed. */
-  #take(change: LeaseChange, nowMs: number): boolean {
+  #applyChange(change: LeaseChange, nowMs: number): boolean {
     let differs = false;
     if (change.reset) this.#areMany = change.total > MANY_LEASES;
     const added = change.added === '' ? [] : change.added.split(' ');

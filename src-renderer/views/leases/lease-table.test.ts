@@ -12,7 +12,7 @@ import {
 
 function table(rows: LeaseRow[], nowMs = 0): LeaseTable {
   const made = new LeaseTable();
-  made.take([whole(rows)], nowMs);
+  made.applyChanges([whole(rows)], nowMs);
   return made;
 }
 
@@ -24,7 +24,7 @@ describe('LeaseTable', () => {
     const leases = new LeaseTable();
     expect([leases.sort, leases.read]).toEqual(['key', 'seen']);
     const { length: total } = many;
-    leases.take([change({ reset: true, added: many.join(' '), total })], 0);
+    leases.applyChanges([change({ reset: true, added: many.join(' '), total })], 0);
     expect([leases.sort, leases.read, leases.isPart]).toEqual(['id', 'seen', true]);
     leases.sortBy('ttl');
     expect([leases.sort, leases.read, leases.isPart]).toEqual(['ttl', 'all', false]);
@@ -69,7 +69,7 @@ describe('LeaseTable', () => {
   test('does not count leases as expiring that may have been renewed since they were read', () => {
     const leases = table([row('a', 10), row('b', 10), row('c', 60)]);
     // Only one of the leases that are about to expire is read again.
-    leases.take([change({ rows: [row('b', 4)], total: 3 })], 6_000);
+    leases.applyChanges([change({ rows: [row('b', 4)], total: 3 })], 6_000);
     leases.tick(6_100);
     leases.sortBy('ttl');
     expect(leases.expiringCount).toBe(1);
@@ -77,7 +77,7 @@ describe('LeaseTable', () => {
     expect(shown(leases)).toEqual(['b', 'c', 'a']);
     leases.filter = 'expiring';
     expect(shown(leases)).toEqual(['b']);
-    leases.take([change({ rows: [row('a', 9)], total: 3 })], 7_000);
+    leases.applyChanges([change({ rows: [row('a', 9)], total: 3 })], 7_000);
     expect(leases.expiringCount).toBe(1);
   });
 
@@ -108,7 +108,7 @@ describe('LeaseTable', () => {
     const leases = table([row('a', 1), row('b', 50)]);
     leases.toggle('a');
     leases.toggle('b');
-    leases.take([whole([row('b', 49)])], 1_000);
+    leases.applyChanges([whole([row('b', 49)])], 1_000);
     expect(leases.items.find((item) => item.row.id === 'a')?.goneAtMs).toBe(1_000);
     expect([...leases.marked]).toEqual(['b']);
     leases.tick(1_000 + FADE_MS - 1);
@@ -119,7 +119,7 @@ describe('LeaseTable', () => {
 
   test('removes a row without fading if it only dropped off a truncated list', () => {
     const leases = table([row('a', 500), row('b', 50)]);
-    leases.take([whole([row('b', 49)], 9_000)], 1_000);
+    leases.applyChanges([whole([row('b', 49)], 9_000)], 1_000);
     expect(shown(leases)).toEqual(['b']);
     expect(leases.total).toBe(9_000);
   });
@@ -155,7 +155,7 @@ describe('the order of the rows', () => {
     const { groups } = leases.layout;
     expect(shown(leases)).toEqual(['3', '2', '1', '4']);
     expect(groups).toEqual([{ folder: '/svc/b/', from: 1, to: 3, count: 2 }]);
-    leases.take([change({ rows: [row('1', 60, withKey('/svc/b/2'))], total: 4 })], 1_000);
+    leases.applyChanges([change({ rows: [row('1', 60, withKey('/svc/b/2'))], total: 4 })], 1_000);
     expect(shown(leases)).toEqual(['3', '2', '1', '4']);
     expect(leases.layout.groups).toBe(groups);
   });
@@ -168,7 +168,7 @@ describe('the order of the rows', () => {
       leases.sortBy('ttl');
       expect(shown(leases)).toEqual(['1', '2', '3', '4']);
       const rows = [row('1', 60), row('5', 9)];
-      leases.take([change({ added: '5', removed: ['3'], rows, total: 4 })], 1_000);
+      leases.applyChanges([change({ added: '5', removed: ['3'], rows, total: 4 })], 1_000);
       leases.tick(1_000 + FADE_MS);
       expect([shown(leases), leases.layout.isBehind]).toEqual([['1', '2', '3', '4', '5'], true]);
       expect(leases.visible[0]?.row.ttl).toBe(60);
@@ -182,7 +182,7 @@ describe('the order of the rows', () => {
     const leases = Object.assign(table(ROWS), { openId: '2' });
     const { groups } = leases.layout;
     const rows = [row('3', 30, withKey('/svc/a/1')), row('5', 9, withKey('/svc/a/2'))];
-    leases.take([change({ added: '5', rows, total: 5 })], 1_000);
+    leases.applyChanges([change({ added: '5', rows, total: 5 })], 1_000);
     expect([shown(leases), leases.layout.groups]).toEqual([['3', '2', '1', '4', '5'], groups]);
     leases.sortAgain();
     expect([shown(leases), leases.layout.groups.length]).toEqual([['3', '5', '2', '1', '4'], 2]);
@@ -192,12 +192,12 @@ describe('the order of the rows', () => {
     const unread = ROWS.map(({ id, ttl }) => row(id, ttl, { keyCount: null }));
     const leases = Object.assign(table(unread), { openId: '2' });
     expect(shown(leases)).toEqual(['1', '2', '3', '4']);
-    leases.take([change({ rows: ROWS.slice(0, 1), total: 4 })], 50);
+    leases.applyChanges([change({ rows: ROWS.slice(0, 1), total: 4 })], 50);
     expect(shown(leases)[0]).toBe('1');
-    leases.take([change({ rows: ROWS, total: 4 })], 100);
+    leases.applyChanges([change({ rows: ROWS, total: 4 })], 100);
     expect(shown(leases)).toEqual(['3', '2', '1', '4']);
     // A reopened stream starts without the keys again.
-    leases.take([whole(unread)], 200);
+    leases.applyChanges([whole(unread)], 200);
     expect(leases.visible[0]?.name).toBe('/svc/a');
   });
 
@@ -214,10 +214,10 @@ describe('an incrementally loaded lease list', () => {
     const leases = new LeaseTable();
     leases.sortBy('ttl');
     const added = 'a b c';
-    leases.take([change({ reset: true, added, rows: [row('b', 5)], total: 3 })], 0);
+    leases.applyChanges([change({ reset: true, added, rows: [row('b', 5)], total: 3 })], 0);
     expect(shown(leases)).toEqual(['b', 'a', 'c']);
     expect([leases.counts.living, leases.counts.read, leases.counts.keysRead]).toEqual([3, 1, 1]);
-    leases.take([change({ rows: [row('c', 3, { keyCount: null })], total: 3 })], 0);
+    leases.applyChanges([change({ rows: [row('c', 3, { keyCount: null })], total: 3 })], 0);
     expect(shown(leases)).toEqual(['c', 'b', 'a']);
     expect([leases.counts.read, leases.counts.keysRead, leases.counts.noKeys]).toEqual([2, 1, 1]);
     leases.filter = 'noKeys';
@@ -226,25 +226,25 @@ describe('an incrementally loaded lease list', () => {
 
   test('fades out a removed lease, but keeps one that is granted again with the same ID', () => {
     const leases = table([row('a', 50), row('b', 60)]);
-    leases.take([change({ removed: ['a', 'b'], total: 0 })], 1_000);
+    leases.applyChanges([change({ removed: ['a', 'b'], total: 0 })], 1_000);
     expect([leases.counts.living, shown(leases)]).toEqual([0, ['a', 'b']]);
-    leases.take([change({ added: 'b', rows: [row('b', 60)], total: 1 })], 1_200);
+    leases.applyChanges([change({ added: 'b', rows: [row('b', 60)], total: 1 })], 1_200);
     leases.tick(1_000 + FADE_MS);
     expect(shown(leases)).toEqual(['b']);
   });
 
   test('ignores a row for a lease that is not listed', () => {
     const leases = table([row('a', 50)]);
-    leases.take([change({ rows: [row('z', 1)], total: 1 })], 1_000);
+    leases.applyChanges([change({ rows: [row('z', 1)], total: 1 })], 1_000);
     expect(shown(leases)).toEqual(['a']);
   });
 
   test('keeps the same items after an empty change', () => {
     const leases = table([row('a', 50)]);
     const before = leases.items;
-    leases.take([change({ total: 1 })], 1_000);
+    leases.applyChanges([change({ total: 1 })], 1_000);
     expect(leases.items).toBe(before);
-    leases.take([change({ rows: [row('a', 20, { keepAlive: true })], total: 1 })], 1_000);
+    leases.applyChanges([change({ rows: [row('a', 20, { keepAlive: true })], total: 1 })], 1_000);
     expect(leases.visible[0]).toMatchObject({ endMs: 21_000, row: { keepAlive: true } });
   });
 });

@@ -57,7 +57,7 @@ export class LeasesModel {
         if (this.table.showsEarlier && changes.some(({ reset }) => reset)) this.#pollAfter(0);
         clock.heard(this.#nowMs());
         this.problem = null;
-        this.table.take(changes, this.#nowMs());
+        this.table.applyChanges(changes, this.#nowMs());
         if (this.#namedBeforeLoad !== null) this.openNamed(this.#namedBeforeLoad);
       },
       onEnd: () => {

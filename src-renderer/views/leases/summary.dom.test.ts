@@ -9,7 +9,7 @@ test('shows the progress of the first load and of a large backlog, but not of on
   const w = fakeApp().i18n.messages(leasesMessages);
   const table = new LeaseTable();
   const progressAfter = (change: Parameters<typeof leaseChange>[0]) => {
-    table.take([leaseChange(change)], 0);
+    table.applyChanges([leaseChange(change)], 0);
     return leasesSummary(table, w).find(({ text }) => text.startsWith('Loading'))?.text;
   };
   const first = { reset: true, added: 'a b', rows: [leaseRow('a', 60)], total: 2 };

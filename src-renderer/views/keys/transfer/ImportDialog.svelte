@@ -32,7 +32,7 @@ const progressText = $derived.by(() => {
 
 function take(files: FileList | null | undefined): void {
   const file = files?.[0];
-  if (file !== undefined) void run.take(file);
+  if (file !== undefined) void run.uploadFile(file);
 }
 
 function ondrop(event: DragEvent): void {

@@ -62,7 +62,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   /** Uploads a file to the main process and starts the preview. */
-  async take(file: Blob & { name: string }): Promise<void> {
+  async uploadFile(file: Blob & { name: string }): Promise<void> {
     this.begin('reading');
     const generation = this.#generation;
     this.fileName = file.name;

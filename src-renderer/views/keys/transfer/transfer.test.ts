@@ -114,7 +114,7 @@ const file = (name: string, size: number) =>
 describe('an import', () => {
   it('is uploaded in chunks, checked, written and undone', async () => {
     const { fake, run, checked, wrote } = setup();
-    await run.take(file('keys.YAML', 1_048_577));
+    await run.uploadFile(file('keys.YAML', 1_048_577));
     expect(fake.calls).toMatchObject([
       { name: 'keys.importOpen', input: { clusterId: 'c1' } },
       { name: 'keys.importChunk', input: { id: 'i1', bytes: { length: 1_048_576 } } },
@@ -149,7 +149,7 @@ describe('an import', () => {
   it('allows per-key overwrite choices, which reset when the overwrite option changes', async () => {
     const { fake, run, checked } = setup();
     const [a, b] = [Uint8Array.of(97), Uint8Array.of(98)];
-    await run.take(file('a.jsonl', 1));
+    await run.uploadFile(file('a.jsonl', 1));
     checked({ adds: 0, kept: 2 });
     expect([run.takes(a), run.changes, run.kept, run.canRun]).toEqual([false, 0, 2, false]);
     run.choose(a, true);
@@ -168,10 +168,10 @@ describe('an import', () => {
 
   it('with errors or without changes is not written', async () => {
     const { fake, run, checked } = setup();
-    await run.take(file('a.jsonl', 1));
+    await run.uploadFile(file('a.jsonl', 1));
     checked({ faultCount: 1 });
     run.run();
-    await run.take(file('b.jsonl', 1));
+    await run.uploadFile(file('b.jsonl', 1));
     checked({ adds: 0 });
     run.run();
     expect(fake.streams.map(({ name }) => name)).toEqual(['keys.importCheck', 'keys.importCheck']);
@@ -181,10 +181,10 @@ describe('an import', () => {
     const { fake, run } = setup();
     const tooLarge = new Error('too large');
     fake.answer('keys.importChunk', () => Promise.reject(tooLarge));
-    await run.take(file('a.jsonl', 5));
+    await run.uploadFile(file('a.jsonl', 5));
     expect([run.phase, run.error]).toEqual(['form', tooLarge]);
     fake.answer('keys.importChunk', () => ({}));
-    await run.take(file('a.jsonl', 5));
+    await run.uploadFile(file('a.jsonl', 5));
     expect([run.phase, run.error]).toEqual(['checking', null]);
     run.cancel();
     expect(run.phase).toBe('form');

@@ -415,7 +415,7 @@ export class KeysModel {
     this.panel = 'list';
     const showRevision = (revision: number) => void this.browser.showRevision(revision);
     this.past = new PastModel(...this.#source, () => results.prefix, showRevision);
-    void this.past.begin(at);
+    void this.past.startAt(at);
     showRevision(at);
   }
 

@@ -35,7 +35,7 @@ export class PastModel {
   }
 
   /** Starts at a revision, which must be readable. */
-  async begin(revision: number): Promise<void> {
+  async startAt(revision: number): Promise<void> {
     this.wanted = revision;
     this.newest = revision;
     await this.readBounds();

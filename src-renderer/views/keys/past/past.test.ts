@@ -33,7 +33,7 @@ describe('PastModel', () => {
 
   it('clamps the revision to the readable range, and debounces changes', async () => {
     const { model, went } = setup(async () => ({ compactedAt: 30, newest: 70 }));
-    await model.begin(65);
+    await model.startAt(65);
     expect([model.oldest, model.newest, model.wanted]).toEqual([30, 70, 65]);
     model.selectRevision(50, 100);
     model.selectRevision(3, 100);
@@ -47,14 +47,14 @@ describe('PastModel', () => {
 
   it('offers only recorded times whose revision is not compacted', async () => {
     const { model } = setup(async () => ({ compactedAt: 50, newest: 70 }));
-    await model.begin(65);
+    await model.startAt(65);
     // A minute ago revision 60 was current; 15 minutes ago 40, which is compacted.
     expect(await model.times(2_070_000)).toEqual([{ ageMs: 60_000, revision: 60 }]);
   });
 
   it('offers revisions from 1 if the bounds cannot be read', async () => {
     const { model } = setup(() => Promise.reject(new Error('gone')));
-    await model.begin(65);
+    await model.startAt(65);
     expect([model.oldest, model.newest]).toEqual([1, 65]);
   });
 });

@@ -168,6 +168,10 @@ export async function goTo(page: Page, view: string): Promise<void> {
   } else await page.getByTestId(`nav-${view}`).click();
   const isThere = `:has([data-testid=nav-${view}][aria-current]):not(:has(.view[aria-busy=true]))`;
   await page.locator(`body${isThere}`).waitFor();
+  // A click must not land on a row of the previous visit.
+  if (view === 'history' || view === 'diff') {
+    await page.getByTestId('view-updating').waitFor({ state: 'detached' });
+  }
 }
 
 /** Returns the names of the views in the sidebar of a cluster with Raft, so that a test also covers a new view. */

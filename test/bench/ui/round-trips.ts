@@ -134,14 +134,7 @@ async function withWindow<T>(
     // The first page exchanges the token for a cookie, and then loads the app.
     await page.waitForURL(({ search }) => search === '', { waitUntil: 'commit' });
     await page.evaluate(`location.hash = '#/c/${clusterId}/${view}'`);
-    try {
-      return await work(page);
-    } catch (cause) {
-      const shown = await page.locator('body').innerText();
-      throw new Error(`${errorMessage(cause)}\nThe window shows: ${shown.replace(/\s+/g, ' ')}`);
-    } finally {
-      await page.context().close();
-    }
+    return await work(page).finally(() => page.context().close());
   } finally {
     await served.stop();
     process.off('exit', stop);
@@ -175,9 +168,10 @@ function timeClicks(
       await sleep(PAUSE_ROUND_TRIPS * delayMs);
       return timeClick(page, control, content);
     };
-    await page.locator('[data-testid=cluster-health][data-health=healthy]').waitFor();
+    const verdict = page.locator('[data-testid=cluster-health]:not([data-health=starting])');
     for (const action of actions) {
       await record(action, 'first', async () => {
+        await verdict.waitFor();
         if (action.control !== undefined) await open(action.view);
         return time(action.control ?? linkTo(action.view), action.content);
       });

@@ -30,12 +30,25 @@ it('lengthens the timeouts when the link stays slow, and shortens them with one 
   expect(access.timeoutFactor).toBe(1);
 });
 
-it('ignores the fast handshake of a nearby proxy', () => {
+it('uses a slow handshake only once the responses have stopped, as after a change of network', () => {
+  const { clock, access, poll } = setUp();
+  poll(1);
+  access.roundTrip.observeHandshake(2_000);
+  expect(access.timeoutFactor).toBe(1);
+  clock.advance(10_000);
+  access.roundTrip.observeHandshake(2_000);
+  poll(2_000);
+  expect(access.timeoutFactor).toBe(8);
+});
+
+it('ignores the shorter handshake steps of a nearby proxy', () => {
   const { access } = setUp();
   access.roundTrip.observeHandshake(1);
   expect(access.roundTrip.ms).toBe(null);
-  access.roundTrip.observeHandshake(2_000);
+  for (const ms of [300, 2_000, 400]) access.roundTrip.observeHandshake(ms);
   expect(access.roundTrip.ms).toBe(2_000);
+  access.roundTrip.observe(2_100);
+  expect(access.roundTrip.ms).toBe(2_100);
 });
 
 it('forgets the distance when the settings are replaced', () => {

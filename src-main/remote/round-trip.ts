@@ -44,9 +44,16 @@ export class RoundTrip {
     this.#ms = Math.min(...this.#samples.map((sample) => sample.ms));
   }
 
-  /** Takes the duration of one step of a handshake. A short one proves nothing, because a nearby proxy may respond. */
+  /**
+   * Takes the duration of one step of a handshake. The longest step is the estimate while no request has had a recent
+   * response. A shorter one proves nothing, because a nearby proxy may have responded.
+   */
   observeHandshake(ms: number): void {
-    if (ms > NEAR_MS) this.observe(ms);
+    const respondedAtMs = this.#samples.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY;
+    const isOutdated = this.#clock.nowMs() - respondedAtMs >= WINDOW_MS;
+    if (!isOutdated || ms <= Math.max(NEAR_MS, this.#ms ?? 0)) return;
+    this.#samples = [];
+    this.#ms = ms;
   }
 
   /** Discards the samples. Call it when the route has changed. */

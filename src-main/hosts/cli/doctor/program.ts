@@ -7,6 +7,7 @@ import type { OfflineFlags } from './offline.ts';
 
 const DOCTOR_HELP = `
 Samples the cluster for about 10 s, writes nothing to it, and ends within 20 s unless --hash is given.
+Both times grow with a round trip of more than 250 ms.
 A check that cannot run is listed as skipped, with the reason.
 For a member that will not start, --log and --member-dir read its files instead, and change nothing.
 

@@ -28,7 +28,7 @@ const MAX_TRANSFER_MS = 750;
 const TAIL_ROWS = 8;
 
 /** After a response that was too large, the same rows are read in this many requests. */
-const SPLIT = 8;
+const SPLIT = 16;
 /** The limit reaches its size within this many responses. */
 const GROWING_RESPONSES = 4;
 /** etcd counts about this many keys in the time in which it reads one. */

@@ -238,7 +238,7 @@ describe('a scan of 60,000 keys at a round trip of 100 ms', () => {
       const skewed = rowsOf(30_300, inFolders, (i) => (i < 30_000 ? 1 : LARGE));
       const server = new Server(skewed, { ...distant, canStream });
       expectRows(await pagesOf(scan(server)), skewed);
-      expect(server.builtBytes).toBeLessThan(4.5 * bytesOf(skewed));
+      expect(server.builtBytes).toBeLessThan(3.5 * bytesOf(skewed));
       expect(server.requests).toBeLessThan(70);
     },
   );

@@ -78,6 +78,8 @@ export class ClusterMonitor implements Disposable {
   /** Until then, a poll that shows no change is recorded but not published. */
   #unchangedUntilMs = Number.NEGATIVE_INFINITY;
   #cancelPublish: (() => void) | null = null;
+  /** How often the polling has started again because its first timeouts were too short for the distance. */
+  #restarts = 0;
   #disposed = false;
 
   constructor(options: MonitorOptions) {
@@ -158,7 +160,10 @@ export class ClusterMonitor implements Disposable {
       observations: () => this.observations(),
     };
     try {
+      const restarts = this.#restarts;
       await examine(subject, plan);
+      // A restart has discarded the evidence of the first steps.
+      if (this.#restarts !== restarts) await examine(subject, plan);
       this.#publish();
       return this.overview();
     } finally {
@@ -346,6 +351,7 @@ export class ClusterMonitor implements Disposable {
     if (this.#disposed) return;
     if (this.#sampler.hasTimedOutEarly) {
       // Those timeouts say nothing about the members, and neither does anything that was concluded from them.
+      this.#restarts += 1;
       this.reconnect();
       return;
     }

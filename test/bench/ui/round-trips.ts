@@ -23,8 +23,6 @@ import { type Action, APP_KEYS, APP_LEASES, type Content, START } from './action
 const MEMBERS = 3;
 /** This view reads nothing until a watch is started, so it leaves no data behind for the other views. */
 const NEUTRAL_VIEW = 'watch';
-/** The pause before an action, so that it does not benefit from a request that is already in flight. */
-const PAUSE_ROUND_TRIPS = 1;
 /** The page is polled, because a MutationObserver would not see into the editor's shadow root. */
 const POLL_MS = 5;
 const TIMEOUT_MS = 30_000;
@@ -163,23 +161,20 @@ function timeClicks(
       await page.locator(linkTo(view)).click();
       await page.locator(`${linkTo(view)}[aria-current]`).waitFor();
     };
-    const time = async (control: string, content: Content) => {
-      await page.locator(control).waitFor();
-      await sleep(PAUSE_ROUND_TRIPS * delayMs);
-      return timeClick(page, control, content);
-    };
     const verdict = page.locator('[data-testid=cluster-health]:not([data-health=starting])');
     for (const action of actions) {
       await record(action, 'first', async () => {
         await verdict.waitFor();
         if (action.control !== undefined) await open(action.view);
-        return time(action.control ?? linkTo(action.view), action.content);
+        // The action must not benefit from a request that is already in flight.
+        await sleep(delayMs);
+        return timeClick(page, action.control ?? linkTo(action.view), action.content);
       });
     }
     for (const action of actions) {
       await record(action, 'return', async () => {
         await open(action.view === NEUTRAL_VIEW ? 'overview' : NEUTRAL_VIEW);
-        return time(linkTo(action.view), action.content);
+        return timeClick(page, linkTo(action.view), action.content);
       });
     }
   });

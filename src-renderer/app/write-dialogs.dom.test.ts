@@ -34,6 +34,7 @@ const WITHOUT_WRITE = [
   'views/keys/transfer/ExportDialog.svelte',
   'views/overview/examine-log/ExamineLogDialog.svelte',
   'views/overview/examine-log/ExitDialog.svelte',
+  'views/overview/members/StartMemberDialog.svelte',
   'views/storage/HashDialog.svelte',
   'views/storage/backups/RestoreInPlaceDialog.svelte',
   'views/storage/backups/ScheduleDialog.svelte',

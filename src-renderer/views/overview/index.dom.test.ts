@@ -83,3 +83,39 @@ test('removes a sound member only after the user accepts the risk to the data', 
   await click('member-submit');
   expect(fake.lastCall('members.remove').input).toMatchObject({ id: 'n2-id', insist: true });
 });
+
+test('shows the start command after a member was added to a remote cluster', async () => {
+  const cluster = summary({ kind: 'remote' });
+  const state = overview([node('n1', { memberId: 'a1' })], { cluster });
+  const member = (id: string, name: string, url: string) =>
+    ({
+      id,
+      name,
+      isWorking: true,
+      cutFrom: [],
+      peerUrls: [url],
+      clientUrls: [],
+    }) as unknown as MemberRow;
+  let members = [member('a1', 'n1', 'http://a:2380')];
+  const fake = new FakeClient();
+  const table = () => ({ members, leaderId: null, token: null, unsettled: [], waiting: null });
+  fake.answer('members.list', table);
+  fake.answer('diagnosis.run', () => state);
+  fake.answer('members.add', () => {
+    members = [...members, member('b2', '', 'http://b:2380')];
+    return table();
+  });
+  const props = { cluster, client: fake.client, overview: state, params: {} };
+  const { view, find, click } = renderInApp(Overview, props, fakeApp({ cluster }));
+  await click('member-add');
+  const urls = (await find('member-urls')) as HTMLInputElement;
+  urls.value = 'http://b:2380';
+  urls.dispatchEvent(new Event('input', { bubbles: true }));
+  await until(() => view.querySelector('[data-testid=quorum-effect]'));
+  await click('member-submit');
+  expect((await find('member-start-line')).textContent).toContain(
+    '--initial-cluster=n1=http://a:2380,member2=http://b:2380 --initial-cluster-state=existing',
+  );
+  await click('member-start-close');
+  expect(view.querySelector('[data-testid=member-start-dialog]')).toBeNull();
+});

@@ -188,6 +188,9 @@ test.describe('a remote etcd of three members', inFull, () => {
     await screenshots(page, 'members-add-remote');
     await page.keyboard.press('Escape');
     await submit(page);
+    await expect(page.getByTestId('member-start-line')).toContainText(`m3=${added.peerUrl}`);
+    await expectAccessible(page, 'member-start-dialog');
+    await page.getByTestId('member-start-close').click();
     await expect(page.getByTestId('member-state')).toHaveCount(4);
     const peers = [
       ...etcd.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`),

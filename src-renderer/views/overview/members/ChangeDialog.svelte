@@ -13,6 +13,7 @@ import { type Divergence, type RemovalRisk, removalRisk } from '#contract/member
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 import { parsePeerUrls } from '#contract/members/peer-url.ts';
 import { type QuorumRisk, quorumEffect } from '#contract/members/quorum.ts';
+import type { ShellText } from '#lib/code/command.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import { changeCommand, startCommand } from './commands.ts';
@@ -29,7 +30,8 @@ interface Props {
   managesNodes: boolean;
   clientSettings: ClientSettings;
   run: (input: ChangeInput) => Promise<void>;
-  ondone: () => void;
+  /** Receives the command that starts an added member, if the user has to start it. */
+  ondone: (start: ShellText | null) => void;
   onclose: () => void;
 }
 
@@ -61,6 +63,9 @@ const running = $derived(call.isRunning);
 const label = $derived(member === null ? '' : member.name || member.id);
 const needsUrls = $derived(kind === 'update' || (kind === 'add' && !managesNodes));
 const urls = $derived(needsUrls ? parsePeerUrls(urlText) : []);
+const start = $derived(
+  urls !== null && kind === 'add' && !managesNodes ? startCommand(table, name, urls) : null,
+);
 const isSame = $derived(kind === 'update' && urls?.join() === member?.peerUrls.join());
 // A leadership transfer does not affect quorum.
 const effect = $derived(
@@ -136,12 +141,14 @@ async function submit(): Promise<void> {
   if (!canRun || urls === null) return;
   // Captured now, because the view may show another dialog by the time the change completes.
   const finish = ondone;
+  // The table will include the new member, which the command must list only once.
+  const command = start;
   const input = { peerUrls: urls, insist: insist || isDataRiskAccepted, deleteData };
   const action = kind === 'move' ? 'members.moveLeader' : (`members.${kind}` as const);
   const result = await call.write({ action, clusterId, subject: label || undefined }, () =>
     run(input),
   );
-  if (result.ok) finish();
+  if (result.ok) finish(command);
 }
 </script>
 
@@ -215,10 +222,10 @@ async function submit(): Promise<void> {
         <p class="sm dim">{w('keepData')}</p>
       </div>
     {/if}
-    {#if urls !== null && kind === 'add' && !managesNodes}
+    {#if start !== null}
       <div class="sm dim">
         {w('startThere')}
-        <CommandButton command={startCommand(table, name, urls)} testid="member-start-command" />
+        <CommandButton command={start} testid="member-start-command" />
       </div>
     {/if}
     {#if wait !== null}<Notice testid="member-waiting">{w(WAITS[wait])}</Notice>{/if}

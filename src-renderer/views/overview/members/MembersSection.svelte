@@ -6,6 +6,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { divergenceOf } from '#contract/members/divergence.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { NodeActions } from '../node-actions.svelte.ts';
 import { poll } from '../poll.ts';
@@ -14,6 +15,7 @@ import MembersTable from './MembersTable.svelte';
 import type { MembersModel, Proposal } from './members-model.svelte.ts';
 import { membersMessages } from './messages.ts';
 import { membershipKey, rowsOf } from './rows.ts';
+import StartMemberDialog from './StartMemberDialog.svelte';
 import { membersSummary } from './summary.ts';
 import Topology from './Topology.svelte';
 
@@ -34,6 +36,9 @@ const w = useMessages(membersMessages);
 const POLL_MS = { urgent: 1_000, usual: 10_000 } as const;
 /** A name and an address of more characters than this need the diagram's width in a narrow window. */
 const LONG_ROW_CHARS = 32;
+
+/** The command that starts the member that was just added to a remote cluster. */
+let startCommand = $state.raw<ShellText | null>(null);
 
 const isListed = $derived(
   can(cluster, 'members') && cluster.health !== 'stopped' && cluster.health !== 'unreachable',
@@ -62,8 +67,8 @@ $effect(() => {
 });
 
 /** Returns the completion callback of a change. By the time it runs, another dialog may be open. */
-function doneWith(proposal: Proposal): () => void {
-  return () => {
+function doneWith(proposal: Proposal): (start: ShellText | null) => void {
+  return (start) => {
     const { kind, member } = proposal;
     const name = member?.name || (member?.id ?? '');
     const text = {
@@ -75,6 +80,7 @@ function doneWith(proposal: Proposal): () => void {
     };
     if (model.proposal === proposal) model.proposal = null;
     app.toasts.done(text[kind]);
+    if (start !== null) startCommand = start;
   };
 }
 </script>
@@ -122,6 +128,8 @@ function doneWith(proposal: Proposal): () => void {
     ondone={doneWith(model.proposal)}
     onclose={() => (model.proposal = null)}
   />
+{:else if startCommand !== null}
+  <StartMemberDialog command={startCommand} onclose={() => (startCommand = null)} />
 {/if}
 
 <style>

@@ -112,6 +112,9 @@ const en = {
   doUpdate: 'Change URLs',
   doRemove: 'Remove member',
   doMove: 'Make leader',
+  startTitle: 'Start the new member',
+  startText:
+    'Run this command on its host, with an empty data folder. Add its client URLs and the flags that the other members use, and promote it once it runs.',
   doneAdd: 'The learner was added.',
   donePromote: '{name} is now a voter.',
   doneUpdate: 'The peer URLs of {name} were changed.',
@@ -220,6 +223,9 @@ const zh: Translation<typeof en> = {
   doUpdate: '修改 URL',
   doRemove: '移除成员',
   doMove: '设为领导者',
+  startTitle: '启动新成员',
+  startText:
+    '请在其主机上使用空数据目录运行此命令，并加上它的客户端 URL 和其他成员使用的参数。启动后再将其提升为投票成员。',
   doneAdd: '已添加学习者。',
   donePromote: '{name} 已成为投票成员。',
   doneUpdate: '已修改 {name} 的 peer URL。',

@@ -32,7 +32,7 @@ export class KeyMap {
   #readRevision = 0;
   #isThrottled = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #newest = 0;
+  #abort = new AbortController();
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -48,12 +48,14 @@ export class KeyMap {
   /** Reads the folders. The diagram is optional, so an error such as a missing permission leaves it empty. */
   async read(): Promise<void> {
     clearTimeout(this.#timer);
-    const reading = ++this.#newest;
+    this.#abort.abort();
+    this.#abort = new AbortController();
+    const { signal } = this.#abort;
     this.#readRevision = this.#revision;
     this.#isThrottled = true;
     const startedAtMs = performance.now();
-    const folders = await this.#read().catch(() => []);
-    if (reading !== this.#newest) return;
+    const folders = await this.#read(signal).catch(() => []);
+    if (signal.aborted) return;
     this.folders = folders;
     const total = folders.reduce((sum, { keys }) => sum + (keys ?? 0), 0);
     const byTimeMs = this.isTruncated ? (performance.now() - startedAtMs) / READ_SHARE : 0;
@@ -66,22 +68,22 @@ export class KeyMap {
 
   dispose(): void {
     clearTimeout(this.#timer);
-    this.#newest++;
+    this.#abort.abort();
   }
 
-  async #read(): Promise<Folder[]> {
+  async #read(signal: AbortSignal): Promise<Folder[]> {
     const clusterId = this.#clusterId;
-    const { prefixes, revision } = await this.#firstFolders();
+    const { prefixes, revision } = await this.#firstFolders(signal);
     if (prefixes.length === 0) return [];
     const input = { clusterId, prefixes, revision };
-    const { counts } = await this.#client.call('keys.countFolders', input);
+    const { counts } = await this.#client.call('keys.countFolders', input, { signal });
     return prefixes.map((folder, i) => ({ prefix: folder, keys: counts[i] ?? null }));
   }
 
-  async #firstFolders(): Promise<{ prefixes: Uint8Array[]; revision: number }> {
+  async #firstFolders(signal: AbortSignal): Promise<{ prefixes: Uint8Array[]; revision: number }> {
     let prefix: Uint8Array = new Uint8Array();
     for (;;) {
-      const { entries, isComplete, revision } = await this.#firstEntries(prefix);
+      const { entries, isComplete, revision } = await this.#firstEntries(prefix, signal);
       const [only] = entries;
       // Descends into a folder that holds all keys, such as "/".
       if (only?.kind === 'folder' && entries.length === 1 && isComplete) {
@@ -94,14 +96,14 @@ export class KeyMap {
     }
   }
 
-  async #firstEntries(prefix: Uint8Array) {
+  async #firstEntries(prefix: Uint8Array, signal: AbortSignal) {
     const entries: KeyLevel['entries'] = [];
     const isEnough = () => entries.filter(({ kind }) => kind === 'folder').length >= MAX_FOLDERS;
     const input = { clusterId: this.#clusterId, prefix, separator: SLASH, limit: MAX_FOLDERS };
-    let page = await this.#client.call('keys.level', input);
+    let page = await this.#client.call('keys.level', input, { signal });
     entries.push(...page.entries);
     for (let pages = 1; page.next !== null && pages < MAX_PAGES && !isEnough(); pages++) {
-      page = await this.#client.call('keys.level', { ...input, from: page.next });
+      page = await this.#client.call('keys.level', { ...input, from: page.next }, { signal });
       entries.push(...page.entries);
     }
     return { entries, isComplete: page.next === null, revision: page.revision };

@@ -168,7 +168,7 @@ test('History lists its rows before their summaries, and reads all of those only
     const pending = fake.lastCall('history.summaries');
     const summariesOf = ({ changes }: { changes: { revision: number }[] }) => {
       count += changes.length;
-      const rest = { left: null, lines: 1, isMasked: false, sizesBytes: [1], isSame: false };
+      const rest = { left: null, lines: 1, sizesBytes: [1], isSame: false };
       return changes.map(({ revision }) => ({ ...rest, right: `depth${revision};` }));
     };
     fake.answer('history.summaries', summariesOf);

@@ -85,6 +85,7 @@ const CALLS: Record<string, Call> = {
   read: (c) => c.read(KVService.range, RangeRequest.create({ key })),
   write: (c) => c.write(KVService.put, PutRequest.create({ key })),
   range: (c) => c.range({ key }),
+  rangeStream: (c) => c.rangeStream({ key }).next(),
   put: (c) => c.put({ key }),
   deleteRange: (c) => c.deleteRange({ key }),
   txn: (c) => c.txn({ success: [put] }),

@@ -10,7 +10,7 @@ import { CALL_ID_KEY, type CallProgress, type Flow, type Traffic } from './traff
 
 /** A connection is closed if it receives nothing for this long after a keepalive ping. */
 const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** A request of this size counts as a transfer, and so does this much data without a gap of MAX_GAP_MS. */
+/** A request or response of this size counts as a transfer, and so does this much data without a gap of MAX_GAP_MS. */
 const TRANSFER_BYTES = 8 * 1024;
 const MAX_GAP_MS = 500;
 const MIN_PROBE_INTERVAL_MS = 50;
@@ -40,7 +40,6 @@ function sessionOn(socket: Socket): ClientHttp2Session | undefined {
 class SessionFlow implements Flow {
   transferAtMs = NEVER;
   responseAtMs = NEVER;
-  clearedAtMs = NEVER;
   readonly #session: ClientHttp2Session;
   readonly #socket: Socket;
   readonly #traffic: Traffic;
@@ -53,6 +52,7 @@ class SessionFlow implements Flow {
   /** Node destroys a session that has too many unacknowledged settings, so only one is sent at a time. */
   #isSendingSettings = false;
   #watches = 0;
+  #clearedAtMs = NEVER;
   #receivedBytes = 0;
   #receivedAtMs = NEVER;
   /** The bytes that have arrived since the last gap or the end of the last probe. */
@@ -79,6 +79,11 @@ class SessionFlow implements Flow {
     this.#resizeStreams();
   }
 
+  /** A session that is draining after GOAWAY cannot send a ping, so its streams would hold up every deadline forever. */
+  get clearedAtMs(): number {
+    return this.#session.closed ? Number.POSITIVE_INFINITY : this.#clearedAtMs;
+  }
+
   poll(): void {
     const bytes = this.#socket.bytesRead - this.#receivedBytes;
     if (bytes <= 0 || this.#session.destroyed) return;
@@ -89,7 +94,7 @@ class SessionFlow implements Flow {
     this.#receivedAtMs = nowMs;
     // The server returns credit while it reads a request, so incoming bytes also show the progress of an upload.
     for (const [upload, writtenAtMs] of this.#uploads) {
-      if (writtenAtMs < this.clearedAtMs) this.#uploads.delete(upload);
+      if (writtenAtMs < this.#clearedAtMs) this.#uploads.delete(upload);
       else upload.progressAtMs = nowMs;
     }
     const isBurst = this.#burstBytes >= TRANSFER_BYTES;
@@ -114,9 +119,11 @@ class SessionFlow implements Flow {
 
   #followCall(stream: ClientHttp2Stream, progress: CallProgress): void {
     progress.flow = this;
-    stream.on('data', () => {
+    let responseBytes = 0;
+    stream.on('data', ({ length }: Buffer) => {
+      responseBytes += length;
       progress.progressAtMs = this.#receivedAtMs;
-      if (this.transferAtMs === this.#receivedAtMs) this.responseAtMs = this.#receivedAtMs;
+      if (responseBytes >= TRANSFER_BYTES) this.responseAtMs = this.#receivedAtMs;
     });
     if (progress.requestBytes < TRANSFER_BYTES) return;
     // Bytes that arrived before the request are not its progress.
@@ -131,7 +138,7 @@ class SessionFlow implements Flow {
   }
 
   #onResponse(sentAtMs: number): void {
-    this.clearedAtMs = Math.max(this.clearedAtMs, sentAtMs);
+    this.#clearedAtMs = Math.max(this.#clearedAtMs, sentAtMs);
     this.#window.onRoundTrip(this.#nowMs() - sentAtMs);
   }
 

@@ -1,0 +1,87 @@
+/** Tests that a busy connection does not hide a call that hangs. The server is scripted, and the clock is fake. */
+import { once } from 'node:events';
+import { createServer, type Http2Session, type ServerHttp2Stream } from 'node:http2';
+import type { AddressInfo } from 'node:net';
+import { setImmediate as nextTick } from 'node:timers/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { Access } from '../access.ts';
+import { parseEndpoint } from '../endpoint.ts';
+import { Transport } from '../transport.ts';
+import { sendUnary } from '../unary-call.ts';
+
+const TIMEOUT_MS = 1_000;
+const STEP_MS = 100;
+const EVENT_BYTES = 20_000;
+const unchanged = (bytes: Buffer): Buffer => bytes;
+
+function grpcMessage(bytes: number): Buffer {
+  const message = Buffer.alloc(5 + bytes);
+  message.writeUInt32BE(bytes, 1);
+  return message;
+}
+
+/** Opens a connection with one stream of events. The server responds to `/small`, and never to `/hang`. */
+async function start() {
+  const server = createServer();
+  server.on('stream', (stream: ServerHttp2Stream, { ':path': path }) => {
+    stream.on('error', () => {}).resume();
+    if (path === '/hang') return;
+    stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+    if (path === '/small') stream.end(grpcMessage(1));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = parseEndpoint(`127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const clock = new FakeClock();
+  const access = new Access({}, clock);
+  const transport = new Transport(endpoint, access);
+  const { client } = transport;
+  const events = client.makeServerStreamRequest('/events', unchanged, unchanged, Buffer.alloc(0));
+  events.on('error', () => {}).resume();
+  const [source] = (await once(server, 'stream')) as [ServerHttp2Stream];
+  const session = source.session as Http2Session;
+  onTestFinished(() => {
+    transport.close();
+    session.destroy();
+    server.close();
+  });
+  const call = (path: string): Promise<Buffer> => {
+    const method = { path, requestSerialize: unchanged, responseDeserialize: unchanged };
+    const limits = { timeoutMs: TIMEOUT_MS };
+    const unary = { method, request: Buffer.alloc(0), limits, token: null };
+    return sendUnary(client, unary, access.traffic, () => {});
+  };
+  /** Sends an event in every step, for three times the timeout. */
+  const keepBusy = async (onStep?: () => Promise<unknown>): Promise<void> => {
+    for (let passedMs = 0; passedMs < 3 * TIMEOUT_MS; passedMs += STEP_MS) {
+      source.write(grpcMessage(EVENT_BYTES));
+      await Promise.all([once(events, 'data'), onStep?.()]);
+      await clock.advance(STEP_MS);
+      for (let tick = 0; tick < 3; tick++) await nextTick();
+    }
+  };
+  return { access, session, call, keepBusy };
+}
+
+it('times out a call although small responses and a busy stream share its connection', async () => {
+  const { call, keepBusy } = await start();
+  let failure: unknown;
+  call('/hang').catch((error: unknown) => {
+    failure = error;
+  });
+  await keepBusy(() => call('/small'));
+  expect(failure).toMatchObject({ details: 'no response in time' });
+});
+
+it('lets a deadline expire beside a busy stream on a connection that the server is draining', async () => {
+  const { access, session, keepBusy } = await start();
+  session.goaway();
+  await keepBusy();
+  let isLate = false;
+  access.traffic.setDeadline(TIMEOUT_MS, () => {
+    isLate = true;
+  });
+  await keepBusy();
+  expect(isLate).toBe(true);
+});

@@ -75,6 +75,8 @@ export class KeysModel {
   past = $state.raw<PastModel | null>(null);
   /** When the user left the view, until the rows of that visit have been read again. Otherwise null. */
   leftAtMs = $state<number | null>(null);
+  /** How often the user has left the view. */
+  #departures = 0;
   /** The first constructor arguments of every model created here. */
   readonly #source: readonly [client: ContractClient, clusterId: string];
   readonly #cluster: () => ViewProps['cluster'];
@@ -212,10 +214,10 @@ export class KeysModel {
 
   /** Shows the view. Rows from an earlier visit stay until they have been read again. */
   async activateView(params: ViewParams): Promise<void> {
-    const { leftAtMs } = this;
+    const departures = this.#departures;
     const refreshed = (this.#hasListed ? this.browser.refresh() : Promise.resolve()).then(() => {
       // The user may have left again.
-      if (this.leftAtMs === leftAtMs) this.leftAtMs = null;
+      if (this.#departures === departures) this.leftAtMs = null;
     });
     await Promise.all([refreshed, this.applyParams(params)]);
   }
@@ -240,7 +242,9 @@ export class KeysModel {
     this.previews.dispose();
     this.dialog = null;
     this.#outage = undefined;
-    this.leftAtMs = this.browser.pages.loaded ? Date.now() : null;
+    this.#departures += 1;
+    // Rows that have not been read again are still as old as they were.
+    this.leftAtMs = this.browser.pages.loaded ? (this.leftAtMs ?? Date.now()) : null;
   }
 
   /**

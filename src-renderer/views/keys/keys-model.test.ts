@@ -174,3 +174,16 @@ test('returning to the view reads the keys again, and keeps the selection', asyn
   await model.activateView(model.params);
   expect([listed().length, model.browser.markedCount]).toEqual([2, 1]);
 });
+
+test('kept rows keep their time if the user leaves again before they have been read', async () => {
+  const { model } = setup();
+  await model.activateView({});
+  model.deactivateView();
+  const { leftAtMs } = model;
+  vi.setSystemTime(Date.now() + 3_600_000);
+  const activating = model.activateView(model.params);
+  model.deactivateView();
+  expect(model.leftAtMs).toBe(leftAtMs);
+  await activating;
+  expect(model.leftAtMs).toBe(leftAtMs);
+});

@@ -43,7 +43,12 @@ export async function runActions(plan: RemotePlan, actions: readonly Action[]): 
   const relays = new Relays();
   const certificates = new Authority(dir);
   const { cert, key } = await certificates.sign('server', 'IP:127.0.0.1');
-  const engine = { ...plan.etcd, secure: true, args: ['--cert-file', cert, '--key-file', key] };
+  // etcd's automatic certificates have P-521 keys, whose handshakes would dominate the calls that a follower forwards.
+  const args = [
+    ...['--cert-file', cert, '--key-file', key, '--peer-cert-file', cert, '--peer-key-file', key],
+    ...['--peer-trusted-ca-file', certificates.ca],
+  ];
+  const engine = { ...plan.etcd, secure: true, args };
   const cluster = await Cluster.start(engine, MEMBERS, { clients: relays });
   const installations = new Map<string, Installation>();
   try {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MessageType } from '#proto/raftdeck/raft.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { Cluster } from './testing/cluster.ts';
 
 /** Creates a leader and two followers. `beats` runs the given ticks and returns those that sent heartbeats. */
@@ -67,6 +67,25 @@ test('lost heartbeats suspend the idle interval', () => {
   beats(17);
   expect(beats(12)).toHaveLength(6);
   beats(420);
+  expect(beats(34)).toHaveLength(2);
+});
+
+test('reads in quick succession do not suspend the idle interval', () => {
+  const { cluster, beats, calmDown } = setup();
+  calmDown();
+  const leader = cluster.node(1);
+  // Member 3 responds to the first round only after member 2 has confirmed it and the second has started.
+  const late: Message[] = [];
+  cluster.filter = (message) => message.from === 3n && late.push(message) > 0;
+  for (const context of [1, 2]) {
+    leader.reads.set(context, 0);
+    leader.act((raft) => raft.readIndex(context));
+    cluster.settle();
+  }
+  cluster.filter = () => false;
+  expect(late).toHaveLength(2);
+  for (const message of late) leader.act((raft) => raft.step(message));
+  expect(leader.confirmedReads).toHaveLength(2);
   expect(beats(34)).toHaveLength(2);
 });
 

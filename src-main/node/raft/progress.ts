@@ -31,7 +31,7 @@ export class Progress {
   responsePending = false;
   /** The member extends its timeout after an idle heartbeat. Members of the first release may not support that. */
   supportsIdle = false;
-  /** The member had not responded to a heartbeat when the next one was sent. */
+  /** The member had not responded to a heartbeat when the next interval ended. */
   missedHeartbeat = false;
   /** Probe only: an append is in flight, and the next one waits for an append or heartbeat response. */
   probeSent = false;

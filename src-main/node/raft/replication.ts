@@ -73,18 +73,20 @@ function sendSnapshot(core: RaftCore, progress: Progress): void {
 /** Sends heartbeats. Their commit index never exceeds what the member is known to have (thesis 3.5; etcd raft). */
 export function broadcastHeartbeat(core: RaftCore, needsResponse = true, calm = false): void {
   for (const progress of core.progress.values()) {
-    if (progress.id !== core.id) sendHeartbeat(core, progress, needsResponse, calm);
+    if (progress.id === core.id) continue;
+    const silent = !needsResponse && !progress.responsePending;
+    if (!silent) progress.heartbeatSent();
+    sendHeartbeat(core, progress, silent, calm);
   }
 }
 
-function sendHeartbeat(
-  core: RaftCore,
-  progress: Progress,
-  needsResponse: boolean,
-  calm: boolean,
-): void {
-  const silent = !needsResponse && !progress.responsePending;
-  if (!silent) progress.heartbeatSent();
+/** Reads can follow each other faster than a member responds, so its previous heartbeat does not count as missed. */
+function sendReadRound(core: RaftCore, progress: Progress): void {
+  progress.responsePending = true;
+  sendHeartbeat(core, progress, false, false);
+}
+
+function sendHeartbeat(core: RaftCore, progress: Progress, silent: boolean, calm: boolean): void {
   core.send({
     type: MessageType.HEARTBEAT,
     to: progress.id,
@@ -128,7 +130,7 @@ export function startReads(core: RaftCore): void {
   core.heldRound = toAll ? undefined : core.reads.context;
   for (const progress of core.progress.values()) {
     if (progress.id === core.id) continue;
-    if (toAll || progress.confirmsReads) sendHeartbeat(core, progress, true, false);
+    if (toAll || progress.confirmsReads) sendReadRound(core, progress);
   }
 }
 
@@ -137,7 +139,7 @@ export function widenReads(core: RaftCore): void {
   core.heldRound = undefined;
   for (const progress of core.progress.values()) {
     if (progress.id === core.id || progress.confirmsReads) continue;
-    sendHeartbeat(core, progress, true, false);
+    sendReadRound(core, progress);
   }
 }
 

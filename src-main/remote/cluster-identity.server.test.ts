@@ -218,7 +218,7 @@ describe.each(Object.entries(SERVERS))('etcd (%s) of another cluster', (_, path)
         await Promise.all(calls);
       });
       // A stream reports the last address that it tried, which may be the stopped one.
-      const isStream = (name: string) => name === 'watch' || name === 'keepAlive';
+      const isStream = (name: string) => ['watch', 'keepAlive', 'rangeStream'].includes(name);
       for (const [name, outcome] of Object.entries(outcomes)) {
         expect(outcome, name).toMatch(isStream(name) ? /another cluster|refused/ : FOREIGN);
       }

@@ -6,7 +6,8 @@
  *
  * The journal cannot describe several transactions in flight. Those are listed in a second RecordFile of StoredPending
  * values, of which the last counts, and move to the journal once they have an outcome. That file is deleted when an
- * operation stops with nothing pending.
+ * operation stops with nothing pending. Until then the journal ends with a marker that versions up to 0.4.0 reject as
+ * invalid, because they would overlook the second file and report a partial undo as complete.
  *
  * Released versions have written these records, so no Stored type may change, except by gaining an optional field. For
  * the same reason they refer to no other type, and every field is converted by name.
@@ -33,7 +34,7 @@ export type StoredEntry =
     }
   | { kind: 'tried'; attempt: StoredAttempt }
   | { kind: 'answered'; revision: number | null; left: StoredSkippedKey[]; now: StoredProgress }
-  | { kind: 'stands'; now: StoredProgress };
+  | { kind: 'stands'; now: StoredProgress | 'pending' };
 
 export interface StoredPending {
   /** The length of the journal when this was written. Later entries hold the outcomes of some of the attempts. */
@@ -162,7 +163,9 @@ export type JournalEntry =
   | { kind: 'attempt'; attempt: Attempt }
   /** The outcome of the preceding attempt. `revision` is null if none of its steps was applied. */
   | { kind: 'outcome'; revision: number | null; skipped: readonly LeftKey[]; progress: RunProgress }
-  | { kind: 'stop'; progress: RunProgress };
+  | { kind: 'stop'; progress: RunProgress }
+  /** Keeps earlier versions from reading a journal that has a file of pending writes. */
+  | { kind: 'pendingMarker' };
 
 const keysSchema = z.array(z.instanceof(Uint8Array));
 const rangeSchema = z.object({ prefix: z.instanceof(Uint8Array) });
@@ -210,6 +213,7 @@ export function fromStoredHeader(stored: StoredEntry | null): OperationHeader {
 
 export function toStoredEntry(entry: JournalEntry): StoredEntry {
   if (entry.kind === 'attempt') return { kind: 'tried', attempt: toStoredAttempt(entry.attempt) };
+  if (entry.kind === 'pendingMarker') return { kind: 'stands', now: 'pending' };
   const now = toStoredProgress(entry.progress);
   if (entry.kind === 'stop') return { kind: 'stands', now };
   const left = entry.skipped.map(copySkippedKey);
@@ -227,6 +231,7 @@ export function fromStoredEntry(stored: StoredEntry): JournalEntry {
       return { kind: 'outcome', revision, skipped, progress: fromStoredProgress(now) };
     }
     case 'stands':
+      if (stored.now === 'pending') return { kind: 'pendingMarker' };
       return { kind: 'stop', progress: fromStoredProgress(stored.now) };
     default:
       throw new Error(INVALID_ENTRY);

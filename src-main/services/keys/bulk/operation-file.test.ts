@@ -1,6 +1,7 @@
 import { existsSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { RecordFile } from '../../shared/record-file.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { NOTHING_DONE, positionAfter } from './bulk-progress.ts';
 import { OperationFile, pendingPathOf } from './operation-file.ts';
@@ -57,4 +58,28 @@ it('keeps the file of pending writes only while one has no outcome', async () =>
   await journal.recordStop(NOTHING_DONE);
   await journal.close();
   expect(existsSync(pendingPathOf(path))).toBe(false);
+});
+
+/** Applies the rule of 0.4.0, which rejects a journal unless its latest progress has a number of changed keys. */
+async function isReadableByRelease4(path: string): Promise<boolean> {
+  const records = await RecordFile.open<{ now?: { changed?: unknown } }>(path);
+  const all = await Promise.all(Array.from({ length: records.length }, (_, i) => records.at(i)));
+  await records.close();
+  const { now = NOTHING_DONE } = all.findLast((entry) => entry.now !== undefined) ?? {};
+  return typeof now.changed === 'number';
+}
+
+it('keeps 0.4.0 from reading the journal only while the pending file lists a write', async () => {
+  const path = join(newFolder(), 'b1.journal');
+  const journal = await OperationFile.create(path, HEADER);
+  const { outcomes } = conclude(PENDING, REVISIONS, NOTHING_DONE);
+  await journal.recordPending(PENDING);
+  expect(await isReadableByRelease4(path)).toBe(false);
+  await journal.recordOutcomes(outcomes.slice(0, 1));
+  expect(await isReadableByRelease4(path)).toBe(false);
+  await journal.recordStop(NOTHING_DONE);
+  expect(await isReadableByRelease4(path)).toBe(false);
+  await journal.recordOutcomes(outcomes.slice(1));
+  expect(await isReadableByRelease4(path)).toBe(true);
+  await journal.close();
 });

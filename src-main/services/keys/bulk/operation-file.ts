@@ -88,6 +88,7 @@ export class OperationFile implements BulkJournal {
       this.#openSteps = attempt.steps;
       return;
     }
+    await this.#add([], pending.attempts.length);
     this.#pendingFile ??= await (existsSync(this.#pendingPath)
       ? RecordFile.open<StoredPending>(this.#pendingPath)
       : RecordFile.create<StoredPending>(this.#pendingPath));
@@ -102,8 +103,9 @@ export class OperationFile implements BulkJournal {
       ...(attempt.steps === this.#openSteps ? [] : [{ kind: 'attempt', attempt } as const]),
       { kind: 'outcome', revision, skipped: attempt.skipped.keys, progress },
     ]);
-    await this.#add(entries);
-    this.#listed = Math.max(0, this.#listed - outcomes.length);
+    const listed = Math.max(0, this.#listed - outcomes.length);
+    await this.#add(entries, listed);
+    this.#listed = listed;
     this.#openSteps = null;
   }
 
@@ -154,8 +156,10 @@ export class OperationFile implements BulkJournal {
     await file?.close();
   }
 
-  #add(entries: readonly JournalEntry[]): Promise<void> {
-    return this.#records.add(...entries.map(toStoredEntry));
+  /** Appends entries, followed by the marker if the pending file lists any attempts after them. */
+  #add(entries: readonly JournalEntry[], listed = this.#listed): Promise<void> {
+    const marker: JournalEntry[] = listed === 0 ? [] : [{ kind: 'pendingMarker' }];
+    return this.#records.add(...[...entries, ...marker].map(toStoredEntry));
   }
 
   async #entryAt(index: number): Promise<JournalEntry> {
@@ -168,6 +172,7 @@ export class OperationFile implements BulkJournal {
     let isSettled = false;
     for (let i = this.#records.length - 1; i > 0 && !(progress !== null && isSettled); i--) {
       const record = await this.#entryAt(i);
+      if (record.kind === 'pendingMarker') continue;
       if (record.kind !== 'attempt') progress ??= record.progress;
       else if (!isSettled) {
         const { attempt } = record;

@@ -1,9 +1,9 @@
-/** Tests that a busy connection does not hide a call that hangs. The server is scripted, and the clock is fake. */
+/** Tests the timeouts of a busy connection. The server is scripted, and the clock is fake. */
 import { once } from 'node:events';
-import { createServer, type Http2Session, type ServerHttp2Stream } from 'node:http2';
+import { constants, createServer, type Http2Session, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { Access } from '../access.ts';
 import { parseEndpoint } from '../endpoint.ts';
@@ -61,17 +61,21 @@ async function start() {
       for (let tick = 0; tick < 3; tick++) await nextTick();
     }
   };
-  return { access, session, call, keepBusy };
+  return { clock, events, access, server, session, call, keepBusy };
 }
 
-it('times out a call although small responses and a busy stream share its connection', async () => {
-  const { call, keepBusy } = await start();
+it('times out and cancels a call although small responses and a busy stream share its connection', async () => {
+  const { server, call, keepBusy } = await start();
   let failure: unknown;
   call('/hang').catch((error: unknown) => {
     failure = error;
   });
+  const [hung] = (await once(server, 'stream')) as [ServerHttp2Stream];
+  const closed = once(hung, 'close');
   await keepBusy(() => call('/small'));
   expect(failure).toMatchObject({ details: 'no response in time' });
+  await closed;
+  expect(hung.rstCode).toBe(constants.NGHTTP2_CANCEL);
 });
 
 it('lets a deadline expire beside a busy stream on a connection that the server is draining', async () => {
@@ -84,4 +88,19 @@ it('lets a deadline expire beside a busy stream on a connection that the server 
   });
   await keepBusy();
   expect(isLate).toBe(true);
+});
+
+it('keeps a draining connection open until its transfer stops', async () => {
+  // grpc-js has its own keepalive timer.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { clock, events, access, session, keepBusy } = await start();
+  session.goaway();
+  await keepBusy();
+  vi.advanceTimersByTime(access.keepAliveMs);
+  await keepBusy();
+  const failed = once(events, 'error');
+  await clock.advance(access.keepAliveMs);
+  vi.advanceTimersByTime(access.keepAliveMs);
+  expect(await failed).toMatchObject([{ details: 'Connection dropped' }]);
 });

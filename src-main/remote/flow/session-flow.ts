@@ -166,6 +166,11 @@ class SessionFlow implements Flow {
   #keepAlive(callback: PingCallback): boolean {
     const sentAtMs = this.#nowMs();
     this.poll();
+    // grpc-js drops a draining session because it cannot send the ping, but arriving data proves as much.
+    if (this.#session.closed && sentAtMs - this.transferAtMs < KEEPALIVE_TIMEOUT_MS) {
+      process.nextTick(callback, null, 0, Buffer.alloc(0));
+      return true;
+    }
     const isSent = this.#sendPing((error, ...result) => {
       cancelDeadline();
       if (error === null) this.#onResponse(sentAtMs);

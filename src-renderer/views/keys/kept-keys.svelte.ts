@@ -38,7 +38,8 @@ export function keepKeys(
   cluster: ClusterSummary,
 ): KeptKeys {
   // A connection that switches to another store or user must not show the keys of the previous one.
-  const name = `keys of ${cluster.etcdClusterId ?? ''} ${cluster.databaseUrl ?? ''} ${cluster.user ?? ''}`;
+  const { etcdClusterId, databaseUrl, user, tls } = cluster;
+  const name = `keys of ${JSON.stringify([etcdClusterId, databaseUrl, user, tls?.cert])}`;
   const kept = app.keep(
     cluster.id,
     name,

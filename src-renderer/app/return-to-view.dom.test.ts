@@ -197,6 +197,7 @@ test('Leases keeps the names but not the times, and drops a lease that has expir
   await settled();
   const page = await visit();
   expect((await page.find('time-left')).textContent).not.toMatch(/\d/);
+  expect((await page.find('leases-say')).textContent).not.toContain('Loading');
   // The IDs arrive a round trip before the keys.
   fake.lastStream('leases.follow').push({ ...leaseList([kept]), rows: [] });
   await settled();

@@ -36,6 +36,8 @@ export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
   if (table.clock.isPaused) return [...sentences, { text: w('statusPaused'), tone: 'warn' }];
   if (table.isPart) return [...sentences, { text: w('statusPart') }];
   if (stopped > 0) sentences.push({ text: w('statusStopped', { n: stopped }), tone: 'warn' });
+  // The header already marks the rows of an earlier visit as updating.
+  if (table.showsEarlier) return sentences;
   const isLoading = living - read >= (table.hasReadAll ? MIN_SHOWN_BACKLOG : 1);
   if (isLoading) sentences.push({ text: w('statusReading', { count: read, total: living }) });
   else if (renewing + kept === n) sentences.push({ text: w('statusRenewing', { n }) });

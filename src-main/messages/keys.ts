@@ -73,6 +73,14 @@ export const keysMessage = defineMessages('keys', {
   stagedFileGone: { en: 'the file is no longer available', zh: '该文件已不可用' },
   chooseFileAgain: { en: 'Choose the file again.', zh: '请重新选择文件。' },
   operationUnknown: { en: 'there is no record of this operation', zh: '没有此操作的记录' },
+  journalDiskFull: {
+    en: 'cannot write the journal {path}: the disk is full',
+    zh: '无法写入操作日志 {path}：磁盘已满',
+  },
+  journalDiskFullHint: {
+    en: 'Free space on that disk, and keep the journal, which holds the undo data.',
+    zh: '请释放该磁盘的空间，并保留操作日志，其中存有撤销数据。',
+  },
   journalUnreadable: {
     en: 'cannot read the journal {path}: {cause}',
     zh: '无法读取操作日志 {path}：{cause}',

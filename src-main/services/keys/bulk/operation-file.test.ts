@@ -1,6 +1,6 @@
 import { existsSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { RecordFile } from '../../shared/record-file.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { NOTHING_DONE, positionAfter } from './bulk-progress.ts';
@@ -81,5 +81,22 @@ it('keeps 0.4.0 from reading the journal only while the pending file lists a wri
   expect(await isReadableByRelease4(path)).toBe(false);
   await journal.recordOutcomes(outcomes.slice(1));
   expect(await isReadableByRelease4(path)).toBe(true);
+  await journal.close();
+});
+
+it('names the journal when its disk is full', async () => {
+  const path = join(newFolder(), 'b1.journal');
+  const journal = await OperationFile.create(path, HEADER);
+  const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+  const add = vi.spyOn(RecordFile.prototype, 'add').mockRejectedValue(full);
+  onTestFinished(() => add.mockRestore());
+  const message = `cannot write the journal ${path}: the disk is full`;
+  await expect(journal.recordStop(NOTHING_DONE)).rejects.toMatchObject({
+    code: 'DataDir',
+    message,
+  });
+  // Only the pending file has no space.
+  add.mockResolvedValueOnce();
+  await expect(journal.recordPending(PENDING)).rejects.toMatchObject({ code: 'DataDir', message });
   await journal.close();
 });

@@ -1,8 +1,11 @@
 /** Reads and writes the journal of a bulk operation. See journal-format.ts for what is stored. */
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { isDiskFull } from '#base/errors.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import type { LeftKey } from '#contract/keys/operations.ts';
+import { keysMessage } from '#messages/keys.ts';
+import { failure } from '../../shared/errors.ts';
 import { RecordFile } from '../../shared/record-file.ts';
 import type { BulkStep, Cursor } from '../bulk-change.ts';
 import { NOTHING_DONE, type RunProgress } from './bulk-progress.ts';
@@ -39,6 +42,7 @@ export class OperationFile implements BulkJournal {
   /** The writes that were pending at that time. It is complete only if the file was opened `withPending`. */
   pending: PendingWrites | null = null;
   readonly #records: RecordFile<StoredEntry>;
+  readonly #path: string;
   readonly #pendingPath: string;
   /** Opened when it is first written. */
   #pendingFile: RecordFile<StoredPending> | null = null;
@@ -48,6 +52,7 @@ export class OperationFile implements BulkJournal {
   #openSteps: readonly BulkStep[] | null = null;
 
   private constructor(path: string, records: RecordFile<StoredEntry>, header: OperationHeader) {
+    this.#path = path;
     this.#pendingPath = pendingPathOf(path);
     this.#records = records;
     this.header = header;
@@ -55,7 +60,7 @@ export class OperationFile implements BulkJournal {
 
   static async create(path: string, header: OperationHeader): Promise<OperationFile> {
     const records = await RecordFile.create<StoredEntry>(path);
-    await records.add(toStoredHeader(header));
+    await explainFullDisk(path, records.add(toStoredHeader(header)));
     return new OperationFile(path, records, header);
   }
 
@@ -93,7 +98,8 @@ export class OperationFile implements BulkJournal {
       ? RecordFile.open<StoredPending>(this.#pendingPath)
       : RecordFile.create<StoredPending>(this.#pendingPath));
     if (this.#listed === 0) this.#pendingFile.clear();
-    await this.#pendingFile.add(toStoredPending(pending, this.#records.length));
+    const stored = toStoredPending(pending, this.#records.length);
+    await explainFullDisk(this.#path, this.#pendingFile.add(stored));
     this.#listed = pending.attempts.length;
     this.#openSteps = null;
   }
@@ -159,7 +165,8 @@ export class OperationFile implements BulkJournal {
   /** Appends entries, followed by the marker if the pending file lists any attempts after them. */
   #add(entries: readonly JournalEntry[], listed = this.#listed): Promise<void> {
     const marker: JournalEntry[] = listed === 0 ? [] : [{ kind: 'pendingMarker' }];
-    return this.#records.add(...[...entries, ...marker].map(toStoredEntry));
+    const stored = [...entries, ...marker].map(toStoredEntry);
+    return explainFullDisk(this.#path, this.#records.add(...stored));
   }
 
   async #entryAt(index: number): Promise<JournalEntry> {
@@ -212,4 +219,13 @@ export class OperationFile implements BulkJournal {
     }
     return cursors;
   }
+}
+
+/** Names the journal in the error, because the system's message could also be about a disk of the cluster. */
+function explainFullDisk(path: string, write: Promise<void>): Promise<void> {
+  return write.catch((error: unknown) => {
+    if (!isDiskFull(error)) throw error;
+    const hint = keysMessage('journalDiskFullHint');
+    throw failure('DataDir', keysMessage('journalDiskFull', { path }), hint);
+  });
 }

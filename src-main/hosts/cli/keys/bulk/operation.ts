@@ -128,12 +128,15 @@ export function outcomeJson(progress: BulkProgress, changed: number) {
 }
 
 export function nextSteps(
-  { id, ended, conflicts, canUndo, leaseEnded }: BulkProgress,
+  { id, ended, conflicts, uncertain, canUndo, leaseEnded }: BulkProgress,
   again: string,
 ): string {
   const command = (verb: string) => `raftdeck keys ${verb} ${id}${again}`;
   const others = conflicts + leaseEnded;
   return [
+    uncertain === 0
+      ? ''
+      : `Up to ${countKeys(uncertain)} more may have changed. Resuming or undoing checks which did.\n`,
     others === 0
       ? ''
       : `Skipped ${countKeys(others)}. For the reasons, run: ${command('operations')}\n`,

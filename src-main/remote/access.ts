@@ -5,6 +5,7 @@ import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback, isSocketPath } from './endpoint.ts';
 import { Traffic } from './flow/traffic.ts';
+import { LeaderAddresses } from './lease-queries.ts';
 import { Deadline, RoundTrip } from './round-trip.ts';
 import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls/tls-material.ts';
 import { tunnelThrough } from './tunnels/fallback-tunnel.ts';
@@ -39,6 +40,7 @@ export class Access implements Disposable {
   readonly clock: Clock;
   readonly roundTrip: RoundTrip;
   readonly traffic: Traffic;
+  readonly leaders: LeaderAddresses;
   #settings: AccessSettings = {};
   #tokens: TokenKeeper | null = null;
   /** Forwards to every member if the user configured a tunnel. */
@@ -51,6 +53,7 @@ export class Access implements Disposable {
     this.clock = clock;
     this.roundTrip = new RoundTrip(clock);
     this.traffic = new Traffic(clock);
+    this.leaders = new LeaderAddresses(clock);
     this.replace(settings);
   }
 

@@ -49,6 +49,7 @@ import {
   type RequestsRequest,
   type RequestsResponse,
 } from '#proto/raftdeck/recorder.ts';
+import { parseEndpoint } from './endpoint.ts';
 import {
   isAbandoned,
   isFutureRevision,
@@ -58,6 +59,7 @@ import {
 } from './errors.ts';
 import type { EtcdFact } from './etcd-facts.ts';
 import { type CallOptions, FailOver, type Route } from './fail-over.ts';
+import { LeaseQueries } from './lease-queries.ts';
 import { MemberVersions } from './member-versions.ts';
 import { RANGE } from './range-response.ts';
 import { streamRange } from './range-stream.ts';
@@ -73,6 +75,7 @@ type PinnedMember = 'range' | 'rangeStream' | 'txn' | 'leaseTimeToLive' | 'mayBe
 /** A client for one cluster. It offers etcd's calls and the additional calls of Raftdeck's nodes. */
 export class EtcdConnection extends FailOver {
   readonly #versions = new MemberVersions(this, this.clock);
+  readonly #leaseQueries = new LeaseQueries(this, this.leaders);
 
   /** Returns whether any member may have this version-specific behaviour. Returns true if no version is known. */
   async mayBe(fact: EtcdFact): Promise<boolean> {
@@ -171,10 +174,14 @@ export class EtcdConnection extends FailOver {
   leaseTimeToLive(
     id: bigint,
     keys: boolean,
-    options?: CallOptions,
+    options: CallOptions = {},
   ): Promise<LeaseTimeToLiveResponse> {
     const full = { ...LeaseTimeToLiveRequest.create(), ID: id, keys };
-    return this.read(LeaseService.leaseTimeToLive, full, options);
+    return this.#leaseQueries.send((leader) =>
+      this.read(LeaseService.leaseTimeToLive, full, options, {
+        route: this.route(options, leader),
+      }),
+    );
   }
 
   leases(options?: CallOptions): Promise<LeaseLeasesResponse> {
@@ -229,8 +236,15 @@ export class EtcdConnection extends FailOver {
   }
 
   /** Returns the status of one member. */
-  status(endpoint: string, options: CallOptions = {}): Promise<StatusResponse> {
-    return this.at(endpoint, MaintenanceService.status, StatusRequest.create(), options);
+  async status(endpoint: string, options: CallOptions = {}): Promise<StatusResponse> {
+    const status = await this.at(
+      endpoint,
+      MaintenanceService.status,
+      StatusRequest.create(),
+      options,
+    );
+    this.leaders.note(parseEndpoint(endpoint).url, status);
+    return status;
   }
 
   /**

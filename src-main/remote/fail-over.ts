@@ -12,6 +12,7 @@ import { ElectionWait } from './election-wait.ts';
 import { parseEndpoint } from './endpoint.ts';
 import { RemoteError, toRemoteError, WrongClusterError, withUnknownOutcome } from './errors.ts';
 import { KINE_CLUSTER_ID } from './kine/kine.ts';
+import { LeaderAddresses } from './lease-queries.ts';
 import { Deadline } from './round-trip.ts';
 import { surveyAddresses } from './survey.ts';
 
@@ -74,6 +75,7 @@ const isElsewhere = (error: RemoteError): boolean => error.elsewhere;
  */
 export class FailOver implements Disposable {
   readonly clock: Clock;
+  protected readonly leaders: LeaderAddresses;
   readonly #options: ConnectionOptions;
   readonly #election: ElectionWait;
   readonly #identity: ClusterIdentity;
@@ -85,6 +87,7 @@ export class FailOver implements Disposable {
   constructor(endpoints: readonly string[], options: ConnectionOptions = {}) {
     this.#options = options;
     this.clock = options.access?.clock ?? systemClock;
+    this.leaders = options.access?.leaders ?? new LeaderAddresses(this.clock);
     this.#election = new ElectionWait(options.electionWaitMs ?? 0, this.clock);
     this.#identity =
       options.access?.identity ??
@@ -209,8 +212,13 @@ export class FailOver implements Disposable {
     return new Deadline(baseMs, () => this.#timeoutFactor, this.clock);
   }
 
-  protected route(options: CallOptions): Route {
-    return { deadline: this.#deadline(options), channels: this.candidates() };
+  /** The endpoint `preferred` comes first, unless its last call failed. */
+  protected route(options: CallOptions, preferred?: string): Route {
+    const channels = this.candidates();
+    const slot = this.#slots.get(preferred ?? '');
+    if (slot?.failedAtMs === null)
+      channels.unshift(...channels.splice(channels.indexOf(slot.channel), 1));
+    return { deadline: this.#deadline(options), channels };
   }
 
   #newSlot(url: string): Slot {

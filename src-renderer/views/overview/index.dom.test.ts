@@ -103,7 +103,7 @@ test('shows the start command after a member was added to a remote cluster', asy
   fake.answer('diagnosis.run', () => state);
   fake.answer('members.add', () => {
     members = [...members, member('b2', '', 'http://b:2380')];
-    return table();
+    return { id: 'b2', name: null };
   });
   const props = { cluster, client: fake.client, overview: state, params: {} };
   const { view, find, click } = renderInApp(Overview, props, fakeApp({ cluster }));

@@ -186,6 +186,11 @@ export class EndpointChannel implements Disposable {
     return this.#access.traffic.setDeadline(timeoutMs, onLate, () => transport.transferAtMs);
   }
 
+  /** Scales the timeout of a stream's response by the round trip, as the timeouts of calls are. */
+  allowingForDistance(timeoutMs: number): number {
+    return timeoutMs * this.#access.roundTrip.factor;
+  }
+
   /** Whether a large message is crossing this channel's connection. A stream reports only complete messages. */
   get isTransferring(): boolean {
     return this.#access.clock.nowMs() - this.#link.transport.transferAtMs < TRANSFER_GAP_MS;

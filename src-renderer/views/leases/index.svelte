@@ -120,6 +120,8 @@ $effect(() => {
 $effect.pre(() => {
   clock.isPaused = cluster.isLeaseExpiryPaused === true;
   clock.isDown = isDown || (tab === 'locks' && locks.problem !== null);
+  const times = (app.overview.current?.nodes ?? []).flatMap((node) => node.latencyMs ?? []);
+  clock.roundTripMs = times.length === 0 ? 0 : Math.min(...times);
 });
 
 onMount(() => {

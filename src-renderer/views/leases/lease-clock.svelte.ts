@@ -4,6 +4,8 @@ import type { ShownState } from './lease-item.ts';
 
 /** The clocks stop if the cluster has not responded for this long. It is polled every second. */
 export const SILENT_MS = 3_500;
+/** The most round trips that one poll takes. */
+const POLL_ROUND_TRIPS = 3;
 /** Above this time left it is rounded to seconds, so that rows render only when their text changes. */
 const FINE_MS = 60_000;
 
@@ -14,6 +16,8 @@ export class LeaseClock {
   isPaused = $state(false);
   /** The shell or a stream has reported an outage. */
   isDown = $state(false);
+  /** The response time of the fastest member, because the slowest may be about to hang. */
+  roundTripMs = $state(0);
   #tickedAtMs = $state(0);
   /** Null until the first response. */
   #heardAtMs = $state<number | null>(null);
@@ -23,7 +27,7 @@ export class LeaseClock {
   readonly haltedAtMs = $derived.by(() => {
     const heardAtMs = this.#heardAtMs;
     if (heardAtMs === null || this.isFrozen) return null;
-    const isSilent = this.#tickedAtMs - heardAtMs > SILENT_MS;
+    const isSilent = this.#tickedAtMs - heardAtMs > SILENT_MS + POLL_ROUND_TRIPS * this.roundTripMs;
     return this.isDown || this.#hasFailed || isSilent ? heardAtMs : null;
   });
   readonly nowMs = $derived(this.haltedAtMs ?? this.#tickedAtMs);

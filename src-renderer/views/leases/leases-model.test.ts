@@ -118,6 +118,20 @@ test('stops the clocks at the last response when the cluster freezes, and restar
   expect(await seen(0)).toEqual(['halted', 20_000]);
 });
 
+test('keeps the clocks running between the responses of a cluster 2 s away', async () => {
+  const { fake, model } = following();
+  const { clock } = model.table;
+  clock.roundTripMs = 2_000;
+  fake.lastStream('leases.follow').push(list(leaseRow('a', 30)));
+  const isHaltedAfter = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    model.tick();
+    return clock.haltedAtMs !== null;
+  };
+  expect(await isHaltedAfter(7_000)).toBe(false);
+  expect(await isHaltedAfter(3_000)).toBe(true);
+});
+
 test('marks a lease as busy while an action runs, also when that fails', async () => {
   const { fake, model } = following();
   const renewal = model.renew('a');

@@ -9,7 +9,7 @@ it("deletedSince searches back to the operation's revision, and fails if it time
   const stream = Object.assign(new EventEmitter(), { write: vi.fn(), cancel() {} });
   const etcd = {
     range: async () => ({ header: { revision: 100_000 } }),
-    candidates: () => [{ duplex: () => stream }],
+    candidates: () => [{ duplex: () => stream, allowingForDistance: (ms: number) => ms }],
   };
   const changes = [{ key: Buffer.from('k'), put: null }];
   const journal = { done: () => [{ revision: 5, steps: [{ changes }] }] };

@@ -28,7 +28,11 @@ async function opened(progress: 'early' | 'never') {
   const newStream = () => Object.assign(new EventEmitter(), { write() {}, cancel() {} });
   const [probe, stream] = [newStream(), newStream()];
   const unopened = [probe, stream];
-  const channel = { duplex: () => unopened.shift(), isTransferring: false };
+  const channel = {
+    duplex: () => unopened.shift(),
+    isTransferring: false,
+    allowingForDistance: (ms: number) => ms,
+  };
   const header = { revision: NEWEST };
   const respond = (response: object) =>
     stream.emit('data', { events: [], header, watchId: 0, ...response });

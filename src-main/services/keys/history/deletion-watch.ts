@@ -105,7 +105,7 @@ function supportsProgress(
   channel: EndpointChannel,
   { range, signal, clock }: Plan,
 ): Promise<boolean> {
-  let untilMs = clock.nowMs() + RESPONSE_TIMEOUT_MS;
+  let silentSinceMs = clock.nowMs();
   let isOpen = false;
   return listen<boolean>(
     channel,
@@ -118,8 +118,8 @@ function supportsProgress(
     },
     (send) => {
       if (signal?.aborted) throw new Error('cancelled');
-      if (channel.isTransferring) untilMs = clock.nowMs() + RESPONSE_TIMEOUT_MS;
-      if (clock.nowMs() > untilMs) {
+      if (channel.isTransferring) silentSinceMs = clock.nowMs();
+      if (clock.nowMs() - silentSinceMs > channel.allowingForDistance(RESPONSE_TIMEOUT_MS)) {
         if (isOpen) return false;
         throw openTimeout(channel);
       }

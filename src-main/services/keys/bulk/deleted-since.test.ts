@@ -20,9 +20,10 @@ it("deletedSince searches back to the operation's revision, and fails if it time
   // The server responds to the progress probe, but not to the replay.
   stream.emit('data', { events: [] });
   await setImmediate();
-  expect(stream.write.mock.calls[1]).toMatchObject([
-    { requestUnion: { value: { startRevision: 5 } } },
-  ]);
+  const starts = stream.write.mock.calls.map(
+    ([request]) => request.requestUnion.value.startRevision,
+  );
+  expect(starts.filter(Boolean)).toEqual([5]);
   vi.spyOn(clock, 'nowMs').mockReturnValue(3_600_000);
   await clock.advance(50);
   expect(await outcome).toMatchObject({ code: 'Timeout' });

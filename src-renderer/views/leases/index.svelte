@@ -22,7 +22,7 @@ import RevokeDialog from './RevokeDialog.svelte';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
 import { keysText, leasesSummary, locksSummary, type Sentence } from './summary.ts';
 
-const { cluster, client, params }: ViewProps = $props();
+const { cluster, client, overview, params }: ViewProps = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const model = untrack(() => new LeasesModel(client, cluster.id));
@@ -120,7 +120,7 @@ $effect(() => {
 $effect.pre(() => {
   clock.isPaused = cluster.isLeaseExpiryPaused === true;
   clock.isDown = isDown || (tab === 'locks' && locks.problem !== null);
-  const times = (app.overview.current?.nodes ?? []).flatMap((node) => node.latencyMs ?? []);
+  const times = (overview?.nodes ?? []).flatMap((node) => node.latencyMs ?? []);
   clock.roundTripMs = times.length === 0 ? 0 : Math.min(...times);
 });
 

@@ -34,7 +34,7 @@ const MEASUREMENTS = [
   BIRTH,
 ];
 
-/** The page's marked blocks. One that has not been measured yet has no head and no rows. */
+/** The page's marked blocks. */
 const published = [
   ...readFileSync(PAGE, 'utf8').matchAll(/<!-- bench:(\S+) -->(.*?)<!-- \/bench -->/gs),
 ].map(([, name = '', text = '']) => {
@@ -79,7 +79,7 @@ function formsOf(tables: PageTable[]): Record<string, Cell[][]> {
 test('the page has the tables, rows, columns and units that the default runs write', () => {
   const written = tablesOf({ raftdeck: [1], etcd: [1], [ETCDCTL]: [1] });
   expect(published.map(({ name }) => name)).toEqual(completeNames(written));
-  expect(formsOf(written)).toMatchObject(formsOf(published.filter(isComplete)));
+  expect(formsOf(published)).toEqual(formsOf(written));
 });
 
 test('a table is incomplete without the program that it compares with', () => {
@@ -124,20 +124,23 @@ test('a comparison has the median of the ratios per round, and our own median', 
   expect(new Cells(results, 'put').comparison()).toBe('3.00x (400/s)');
 });
 
-test('the README quotes the published ratios for three nodes', () => {
-  const readme = readFileSync('README.md', 'utf8');
-  const ratios = new Map(
-    publishedRows('development').map(([title, , three]) => [title, three?.split('x')[0]]),
-  );
-  const quotedRows = [
-    ['put, 1 client, first 5 s', 'put, 1 client, steady'],
-    ['get, 1 client, first 5 s', 'get, 1 client, steady'],
-    ['put, 100 clients on 100 connections'],
-    ['list them uncached (with a filter)', 'list 10,000 keys'],
-    ['resident memory of a node afterwards'],
+test('the README quotes the published ratios', () => {
+  const figure = (table: string, title: string, column: number) =>
+    Number.parseFloat(publishedRows(table).find(([first]) => first === title)?.[column] ?? '');
+  const remote = (title: string) => figure('remote-jobs', title, 3);
+  const threeNodes = (title: string) => figure('development', title, 2);
+  const ratios = [
+    [remote('export 100,000 keys'), remote('export 100 MB in 10,000 keys')],
+    [remote('back up those 100 MB')],
+    [threeNodes('put, 100 clients on 100 connections')],
+    [threeNodes('list 10,000 keys')],
+    [figure('sustained-one', 'restart to the first response, 1,000,000 keys', 2)],
+    [figure('idle', 'share of a core', 1) / figure('idle', 'share of a core', 2)],
+    [threeNodes('put, 1 client, first 5 s'), threeNodes('put, 1 client, steady')],
+    [threeNodes('list them uncached (with a filter)')],
+    [threeNodes('resident memory of a node afterwards')],
   ];
+  const readme = readFileSync('README.md', 'utf8');
   const quoted = [...readme.matchAll(/\| ([^|]+) times as/g)].map(([, text]) => text);
-  expect(quoted).toEqual(
-    quotedRows.map((titles) => titles.map((title) => ratios.get(title)).join(' and ')),
-  );
+  expect(quoted).toEqual(ratios.map((row) => row.map((one) => one.toFixed(2)).join(' and ')));
 });

@@ -10,6 +10,7 @@ import { TestBackend } from '#node/api/testing/backend.ts';
 import { TEST_SECRETS } from '#node/api/testing/secrets.ts';
 import { KVService, LeaseService, PutRequest } from '#proto/etcd/rpc.ts';
 import { ElectionService } from '#proto/etcd/v3election.ts';
+import { inParallel } from '#services/shared/parallel.ts';
 import { startMember, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
@@ -19,6 +20,8 @@ import { bytes, moveIn } from './people.ts';
 import { ALL_ROWS, CHAIR, LEASES, leaseOf, OWN_ROWS, ROWS, type Row } from './rows.ts';
 
 const CHEAP = ['--bcrypt-cost', '4'];
+/** etcd's request timeout includes the time in its queue, which thousands of requests exceed on a busy machine. */
+const CONCURRENT_ROWS = 16;
 /** Older versions are more permissive. `npm run test:all` builds this version. */
 const NEW_ETCD = builtEtcd('3.7.4');
 
@@ -53,15 +56,16 @@ async function ask(member: TestMember, rows: readonly Row[]): Promise<Outcomes> 
     const one = async (row: Row) => {
       outcomes[row.name] = await askAll(caller, row, tokens);
     };
-    const together: Promise<void>[] = [];
+    const together: Row[] = [];
     for (const row of rows) {
       if (isAboutKeys(row)) {
-        together.push(one(row));
+        together.push(row);
         continue;
       }
-      await Promise.all(together.splice(0));
+      await inParallel(together.splice(0), CONCURRENT_ROWS, one);
       await one(row);
     }
+    await inParallel(together, CONCURRENT_ROWS, one);
     return outcomes;
   } finally {
     caller.close();

@@ -81,7 +81,7 @@ export function overlaps(spans: readonly Span[], wanted: Span): boolean {
   return intersect(spans, [wanted]).length > 0;
 }
 
-/** Returns places that can be read in full: one for each permission, prefixes first, without nested ones. Empty if all keys can be read. */
+/** Returns ranges that can be read in full: one for each permission, prefixes first, without nested ones. Empty if all keys can be read. */
 export function readableRanges(permissions: readonly Permission[]): ReadableRange[] {
   const spans = spansWith(permissions, 'read');
   if (contains(spans, { start: FIRST_KEY, end: null })) return [];

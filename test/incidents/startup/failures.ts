@@ -60,7 +60,10 @@ function walFile({ dataDir }: Member): string {
 }
 
 export function damageWal(member: Member): Promise<void> {
-  return overwrite(walFile(member), 20_000, Buffer.alloc(64, 'x'));
+  // The damage is inside a value. etcd takes a damaged record length for a torn write, truncates the log and starts.
+  const offset = readFileSync(walFile(member)).indexOf(Buffer.alloc(64, 'v'), 20_000);
+  if (offset < 0) throw new Error('the WAL has no value to damage');
+  return overwrite(walFile(member), offset, Buffer.alloc(64, 'x'));
 }
 
 /** Stops a member of three, and deletes its data. */

@@ -7,6 +7,7 @@ import { expect, onTestFinished } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { MaintenanceService } from '#proto/etcd/rpc.ts';
+import { MAX_WINDOW_BYTES } from '#remote/flow/receive-window.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import type { Command } from '#remote/testing/server.ts';
 import { removeMember } from '#services/testing/members.ts';
@@ -297,8 +298,9 @@ async function behindOneAddress(options: SceneOptions): Promise<Scene> {
 
 /** Starts a download that is never read, and then a defragmentation. Resolves with a function that ends the download. */
 export async function blockDefragmentation(scene: Scene, member: TestMember): Promise<() => void> {
-  // The snapshot must not fit into the buffers of the connection.
-  await scene.times(20, (i) => scene.put(`/big/${i}`, 500_000), 2);
+  // The snapshot must not fit into the window and the buffers of the connection.
+  const count = Math.ceil(MAX_WINDOW_BYTES / 500_000) + 20;
+  await scene.times(count, (i) => scene.put(`/big/${i}`, 500_000), 2);
   await member.client.get('/big/0');
   const channel = scene.etcd.openChannel(member.clientUrl);
   const download = channel.serverStream(MaintenanceService.snapshot, {}).on('error', () => {});

@@ -44,6 +44,7 @@ export const SERIAL = [
   'test/e2e/watch-load.spec.ts',
   'test/incidents/false-alarms.test.ts',
   'test/incidents/load.test.ts',
+  'test/incidents/plans/latency.test.ts',
 ];
 
 /** Returns the test files that may have second-tier tests. */

@@ -37,21 +37,6 @@ describe.runIf(UNSAFE && PATCHED && ETCD_3_7)('the plan repairs', inFull, () => 
     expect(await scene.leader.leads()).toBe(false);
   });
 
-  test('a slow link to one follower, and another without CPU time', async () => {
-    const scene = await Scene.start({ hasRelays: true });
-    const operator = new Operator(scene.cluster.members);
-    const [far, starved] = scene.followers;
-    let isStarved = true;
-    scene.network.delayMs = (...ends) => (ends.includes(scene.idOf(far)) ? 200 : 0);
-    scene.repeat(async () => isStarved && scene.pause(starved, 400), 50);
-    const repair = (members: unknown[]) => {
-      if (members.includes(far)) scene.network.delayMs = () => 0;
-      if (members.includes(starved)) isStarved = false;
-    };
-    const hands = { 'measure-network': repair, 'relieve-cpu': repair, 'find-delay': repair };
-    expect(await operator.follow({ hands })).toHaveLength(2);
-  });
-
   test('a leader that keeps pausing', async () => {
     const scene = await Scene.start();
     const operator = new Operator(scene.cluster.members);

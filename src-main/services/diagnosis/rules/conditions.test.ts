@@ -180,6 +180,13 @@ describe('rival causes', () => {
     expect(causeOf()).toBe('unknown');
   });
 
+  it('leave the cause of a stall open if the member was last seen sending before the silence', () => {
+    const seen = recorded('a follower whose packets are dropped');
+    for (const scrape of memberOf(seen).scrapes)
+      Object.assign(scrape, { atMs: scrape.atMs - 60_000 });
+    expect(factsOf(firstOf(seen), 'stall')?.cause).toBe('unknown');
+  });
+
   it("include the connection's own CA if every certificate is rejected", () => {
     const seen = recorded("a member with another host's certificate");
     const { rejectedCertificate } = memberOf(seen);

@@ -145,7 +145,11 @@ function stallCause(seen: Observations, member: Member): StallCause {
   const sentBytes = (scrape: Scrape | undefined) =>
     scrape?.peerSentBytes[leaderOf(seen)?.id ?? ''] ?? 0;
   const isSending = sentBytes(newest) > sentBytes(scrapes.at(-2) ?? newest);
-  const isWithinSilence = spanMs(scrapes.slice(-2)) <= silentMs;
+  // Older scrapes may show what the member sent before it stalled.
+  const leader = leaderOf(seen);
+  const silentSinceMs = ((leader && scrapesOf(leader).at(-1)?.atMs) ?? 0) - silentMs;
+  const isWithinSilence =
+    spanMs(scrapes.slice(-2)) <= silentMs && (scrapes.at(-2)?.atMs ?? 0) >= silentSinceMs;
   return silentMs >= RECOVERY_MS && isSending && isWithinSilence ? 'network' : 'unknown';
 }
 

@@ -110,6 +110,16 @@ describe('diagnose with missing evidence', () => {
     expect(check(seen, 'slow-member')?.result).toBe('skipped');
   });
 
+  it('names a lossy link despite one slow Status request, but not if they are often slow', () => {
+    const withSlowStatus = (count: number) =>
+      changed('a lossy link to one follower', (seen) => {
+        for (const probe of follower(seen).probes.slice(-count)) probe.statusMs[0] = 150;
+      });
+    expect(causes(withSlowStatus(1))).toEqual(['slow-peer m0']);
+    expect(causes(withSlowStatus(3))).toEqual([]);
+    expect(check(withSlowStatus(3), 'slow-peer')?.gaps).toMatchObject([{ member: 'm0' }]);
+  });
+
   it('blames no member if all respond unevenly', () => {
     const seen = changed('sound and idle', (now) => {
       for (const probe of probesOf(now)) probe.statusMs[0] = 300;

@@ -32,6 +32,8 @@ const NO_SAMPLES = { count: 0, totalMs: 0 };
 const SHARE = 0.25;
 const RARE_SHARE = 0.1;
 const MIN_SLOW_READS = 3;
+/** If more of the reads than this are slow, a rare slow Status request does not explain them. */
+const MOST_SHARE = 2 / 3;
 /** Above this rate a read also waits for the writes before it. */
 const BUSY_ENTRIES_PER_SECOND = 50;
 
@@ -122,7 +124,8 @@ function ofReads(seen: Observations, member: Member): Verdict {
     const wasJustSlow = delaysMs.slice(-MIN_PROBES).some((ms) => ms > LIMIT_MS);
     return wasJustSlow ? { waits: 'suspect' } : PASSED;
   }
-  if (reachedBy(share, statusDelaysMs(member)) > LIMIT_MS / 2) {
+  const statusShare = slowMs.length > MOST_SHARE * delaysMs.length ? SHARE : share;
+  if (reachedBy(statusShare, statusDelaysMs(member)) > LIMIT_MS / 2) {
     return skipped(name, diagnosisMessage('gap.unevenStatus'));
   }
   if (isBusy(member) && !isSlowerThanOthers(seen, member)) {

@@ -1,8 +1,7 @@
 /** Runs a bulk operation: shows its progress, prints its result, and suggests how to resume or undo it. */
-import { errorMessage } from '#base/errors.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { StreamInput } from '#contract/streams.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, errorLines, type Output } from '../../output/output.ts';
 import { Shutdown } from '../../shutdown.ts';
 import { jsonLine } from '../read.ts';
 import type { Target } from '../target/cluster.ts';
@@ -56,13 +55,14 @@ export async function runOperation<N extends OperationStream>(
 ): Promise<number> {
   if (plan.total === 0) return nothingDone(plan, flags, output);
   const { last, error } = await followToEnd(target, name, input, plan, output);
-  if (error !== null) output.err(`raftdeck: ${errorMessage(error).replaceAll('\n', ' ')}\n`);
+  if (error !== null) output.err(errorLines(error));
   const keys = last.changed / plan.places;
   const summary = `${outcomeText(keys, plan.done, last.deleted)}\n`;
   output.out(
     flags.json === true ? jsonLine({ ...outcomeJson(last, keys), ...plan.details }) : summary,
   );
   output.err(nextSteps(last, target.again));
+  if (error !== null) output.failed?.(error);
   const { ended, conflicts, leaseEnded } = last;
   const others = conflicts + leaseEnded + plan.kept;
   return ended === 'done' && others === 0 ? EXIT_OK : EXIT_FAILURE;

@@ -75,6 +75,8 @@ export class KeysModel {
   past = $state.raw<PastModel | null>(null);
   /** When the user left the view, until the rows of that visit have been read again. Otherwise null. */
   leftAtMs = $state<number | null>(null);
+  /** The value of `leftAtMs` before a refresh that failed, after which the rows are no newer. */
+  #staleSinceMs: number | null = null;
   /** How often the user has left the view. */
   #departures = 0;
   /** The first constructor arguments of every model created here. */
@@ -217,7 +219,9 @@ export class KeysModel {
     const departures = this.#departures;
     const refreshed = (this.#hasListed ? this.browser.refresh() : Promise.resolve()).then(() => {
       // The user may have left again.
-      if (this.#departures === departures) this.leftAtMs = null;
+      if (this.#departures !== departures) return;
+      this.#staleSinceMs = this.browser.pages.problem === null ? null : this.leftAtMs;
+      this.leftAtMs = null;
     });
     await Promise.all([refreshed, this.applyParams(params)]);
   }
@@ -244,7 +248,9 @@ export class KeysModel {
     this.#outage = undefined;
     this.#departures += 1;
     // Rows that have not been read again are still as old as they were.
-    this.leftAtMs = this.browser.pages.loaded ? (this.leftAtMs ?? Date.now()) : null;
+    const { loaded, problem } = this.browser.pages;
+    const staleSinceMs = this.leftAtMs ?? (problem === null ? null : this.#staleSinceMs);
+    this.leftAtMs = loaded ? (staleSinceMs ?? Date.now()) : null;
   }
 
   /**

@@ -187,3 +187,15 @@ test('kept rows keep their time if the user leaves again before they have been r
   await activating;
   expect(model.leftAtMs).toBe(leftAtMs);
 });
+
+test('kept rows keep their time if reading them again has failed', async () => {
+  const { fake, model } = setup();
+  await model.activateView({});
+  model.deactivateView();
+  const { leftAtMs } = model;
+  vi.setSystemTime(Date.now() + 3_600_000);
+  fake.answer('keys.list', () => Promise.reject(new ContractCallError('Timeout', 'timed out')));
+  await model.activateView(model.params);
+  model.deactivateView();
+  expect(model.leftAtMs).toBe(leftAtMs);
+});

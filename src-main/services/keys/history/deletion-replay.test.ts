@@ -12,7 +12,7 @@ const NEWEST = 9;
 const TICK_MS = 50;
 
 /** Starts a replay and opens its watch and fence. `pass` runs one tick, after a stall if `ms` is longer. */
-async function opened(progress: 'early' | 'never') {
+async function opened(progress: 'early' | 'never', distanceFactor = 1) {
   const clock = new FakeClock();
   let stalledMs = 0;
   const stalling: Clock = {
@@ -31,7 +31,7 @@ async function opened(progress: 'early' | 'never') {
   const channel = {
     duplex: () => unopened.shift(),
     isTransferring: false,
-    allowingForDistance: (ms: number) => ms,
+    allowingForDistance: (ms: number) => distanceFactor * ms,
   };
   const header = { revision: NEWEST };
   const respond = (response: object) =>
@@ -107,6 +107,13 @@ test('a newer etcd that had caught up before the progress request is polled agai
   const { say, replayed } = await opened('early');
   const cancelReason = 'etcdserver: mvcc: required revision has been compacted';
   say({ created: true, canceled: true, watchId: -1, cancelReason });
+  say({ watchId: -1 });
+  expect(await replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
+});
+
+test('a distant etcd that needs longer to report progress is not taken for a proxy', async () => {
+  const { pass, say, replayed } = await opened('never', 4);
+  for (let i = 0; i < 30; i++) await pass(50);
   say({ watchId: -1 });
   expect(await replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
 });

@@ -5,9 +5,10 @@ import { describe, expect, type TestContext, test } from 'vitest';
 import { Authority, hasOpenssl } from '#remote/testing/certificates.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { inFull } from '../../support/full.ts';
-import { damageWal, removeMember, usePeerCertificate, zeroPages } from './failures.ts';
+import { damageWal, removeMember, zeroPages } from './failures.ts';
 import { ETCD, Lab, type Member, type Series } from './lab.ts';
 import { type Actions, Operator, raftdeck, Writer } from './operator.ts';
+import { usePeerCertificate } from './tls-failures.ts';
 
 function openLab({ onTestFinished }: TestContext, series: Series = '3.7'): Lab {
   const lab = new Lab(series);

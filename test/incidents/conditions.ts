@@ -16,7 +16,7 @@ import { url } from '../support/tools.ts';
 import { issue, withCertificates } from './certificates.ts';
 import { rewriteBucket } from './incidents.ts';
 import type { Incident } from './name-causes.ts';
-import { canDelaySyncs, ETCD_3_7, type Report, Scene, type SceneOptions } from './scene.ts';
+import { ETCD_3_7, type Report, Scene, type SceneOptions } from './scene.ts';
 
 /** etcd then accepts 250 client connections. */
 const DESCRIPTOR_LIMIT = 400;
@@ -178,22 +178,6 @@ export const CONDITIONS = {
       return [`member-stalled ${scene.followers[0].name}`];
     },
     check: titled('Defragmentation is held up by a snapshot download'),
-  },
-  'slow disks without metrics on the client port': {
-    isPossible: canDelaySyncs,
-    options: {
-      async beforeStart({ members }) {
-        for (const member of members) {
-          member.setFlag('listen-client-http-urls', (await freePorts(1)).map(url).join());
-        }
-      },
-    },
-    async cause(scene) {
-      for (const member of scene.cluster.members) await scene.delaySyncs(member, '400ms', 'wal');
-      scene.keepWriting();
-      return [`slow-peer ${scene.leader.name}`];
-    },
-    check: titled('Disk or network is slow'),
   },
 } satisfies Record<string, Incident>;
 

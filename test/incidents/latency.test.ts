@@ -1,26 +1,12 @@
-import { describe } from 'vitest';
-import { until } from '#base/testing/wait.ts';
+/** This file runs alone, because the diagnosis does not judge latency while its own machine is overloaded. */
+import { describe, expect } from 'vitest';
+import { freePorts } from '#base/testing/free-ports.ts';
 import { inFull } from '../support/full.ts';
-import { type Incident, onAll, testIncidents } from './name-causes.ts';
+import { url } from '../support/tools.ts';
+import { type Incident, testIncidents } from './name-causes.ts';
 import { canDelaySyncs } from './scene.ts';
 
 const INCIDENTS: Record<string, Incident> = {
-  'slow disks': {
-    isPossible: canDelaySyncs,
-    async cause(scene) {
-      for (const member of scene.cluster.members) await scene.delaySyncs(member, '300ms');
-      scene.keepWriting();
-      return onAll('slow-disk', scene);
-    },
-  },
-  'a slow disk on one follower': {
-    isPossible: canDelaySyncs,
-    async cause(scene) {
-      await scene.delaySyncs(scene.followers[0], '300ms');
-      scene.keepWriting();
-      return [`slow-disk ${scene.followers[0].name}`];
-    },
-  },
   'a slow link to one follower': {
     options: { hasRelays: true },
     async cause(scene) {
@@ -46,17 +32,22 @@ const INCIDENTS: Record<string, Incident> = {
       return [`slow-member ${scene.leader.name}`];
     },
   },
-  'a leader that keeps pausing': {
-    async cause(scene) {
-      let pauses = 0;
-      scene.keepWriting();
-      scene.repeat(async () => {
-        await scene.pause(await scene.cluster.leader(), 2_500);
-        pauses += 1;
-      }, 3_000);
-      await until('five leaders were paused', () => pauses >= 5, 120_000);
-      return ['leader-flapping'];
+  'slow disks without metrics on the client port': {
+    isPossible: canDelaySyncs,
+    options: {
+      async beforeStart({ members }) {
+        for (const member of members) {
+          member.setFlag('listen-client-http-urls', (await freePorts(1)).map(url).join());
+        }
+      },
     },
+    async cause(scene) {
+      for (const member of scene.cluster.members) await scene.delaySyncs(member, '400ms', 'wal');
+      scene.keepWriting();
+      return [`slow-peer ${scene.leader.name}`];
+    },
+    check: ({ findings }) =>
+      expect(findings.map(({ title }) => title)).toEqual(['Disk or network is slow']),
   },
 };
 

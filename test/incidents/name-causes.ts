@@ -35,8 +35,9 @@ async function expectCauses(
   const scene = await (start?.() ?? Scene.start(options));
   const causes = (await cause(scene)).sort();
   const [report] = await Promise.all([scene.doctor(), record(name, scene, causes)]);
-  const details = `${name}: ${JSON.stringify(report.findings, null, 1)}`;
-  expect(causesOf(report.findings), details).toEqual(causes);
+  const { findings, skipped } = report;
+  const details = `${name}: ${JSON.stringify({ findings, skipped })}`;
+  expect(causesOf(findings), details).toEqual(causes);
   expect(report.code, details).toBe(causes.every(isHarmless) ? 0 : 1);
   expect(report.health === 'healthy', details).toBe(report.code === 0);
   check?.(report, scene);

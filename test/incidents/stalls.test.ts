@@ -1,7 +1,8 @@
 import { describe } from 'vitest';
+import { until } from '#base/testing/wait.ts';
 import { inFull } from '../support/full.ts';
 import { hangDisk } from './incidents.ts';
-import { type Incident, testIncidents } from './name-causes.ts';
+import { type Incident, onAll, testIncidents } from './name-causes.ts';
 import { canDelaySyncs } from './scene.ts';
 
 const INCIDENTS: Record<string, Incident> = {
@@ -21,6 +22,22 @@ const INCIDENTS: Record<string, Incident> = {
       return [`peer-disconnected ${first.name}`];
     },
   },
+  'slow disks': {
+    isPossible: canDelaySyncs,
+    async cause(scene) {
+      for (const member of scene.cluster.members) await scene.delaySyncs(member, '300ms');
+      scene.keepWriting();
+      return onAll('slow-disk', scene);
+    },
+  },
+  'a slow disk on one follower': {
+    isPossible: canDelaySyncs,
+    async cause(scene) {
+      await scene.delaySyncs(scene.followers[0], '300ms');
+      scene.keepWriting();
+      return [`slow-disk ${scene.followers[0].name}`];
+    },
+  },
   'a hung disk on a follower': {
     isPossible: canDelaySyncs,
     cause: (scene) => hangDisk(scene, scene.followers[0]),
@@ -36,6 +53,18 @@ const INCIDENTS: Record<string, Incident> = {
   'a hung disk on the leader': {
     isPossible: canDelaySyncs,
     cause: (scene) => hangDisk(scene, scene.leader),
+  },
+  'a leader that keeps pausing': {
+    async cause(scene) {
+      let pauses = 0;
+      scene.keepWriting();
+      scene.repeat(async () => {
+        await scene.pause(await scene.cluster.leader(), 2_500);
+        pauses += 1;
+      }, 3_000);
+      await until('five leaders were paused', () => pauses >= 5, 120_000);
+      return ['leader-flapping'];
+    },
   },
 };
 

@@ -43,6 +43,8 @@ export const SERIAL = [
   'test/e2e/keys/live-load.spec.ts',
   'test/e2e/watch-load.spec.ts',
   'test/incidents/false-alarms.test.ts',
+  'test/incidents/fault-lab-latency.test.ts',
+  'test/incidents/latency.test.ts',
   'test/incidents/load.test.ts',
   'test/incidents/plans/latency.test.ts',
 ];

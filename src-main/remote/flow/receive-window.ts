@@ -46,7 +46,7 @@ export class ReceiveWindow {
     this.#resize(Math.max(this.#sizeBytes, GAIN * this.#periodBytes));
   }
 
-  /** Shrinks the window if a ping was delayed by the `bytes` that arrived while it was under way. */
+  /** Shrinks the window if a ping was delayed by the `bytes` that arrived while it was in flight. */
   onProbe(bytes: number, durationMs: number): void {
     this.onRoundTrip(durationMs);
     const allowedMs = GAIN * (this.#periodMs ?? durationMs);

@@ -3,7 +3,7 @@ import { setImmediate as afterInput } from 'node:timers/promises';
 import type { Metadata } from '@grpc/grpc-js';
 import type { Clock } from '#base/clock.ts';
 
-/** Tells a connection which call a new stream belongs to. The connection removes it from the request. */
+/** Identifies the call that a new stream belongs to. The connection removes it from the request. */
 export const CALL_ID_KEY = 'raftdeck-call';
 /** How often a deadline polls the connections, whose sockets report progress only as a counter. */
 const POLL_MS = 250;

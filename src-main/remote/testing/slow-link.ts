@@ -23,7 +23,7 @@ export class SlowLink {
   accepted = 0;
   /** The bytes that have been delivered to the target (`there`) and to its clients (`back`). */
   readonly deliveredBytes = { there: 0, back: 0 };
-  /** The most bytes that one connection has had under way in one direction. It shows the size of a window. */
+  /** The most bytes that one connection has had in flight in one direction. It shows the size of a window. */
   peakBytesInFlight = 0;
   readonly #server: Server;
   readonly #speed: LinkSpeed;

@@ -39,7 +39,7 @@ function fastestStatusMs({ probes }: Member): number {
   return Math.min(...probes.flatMap(({ statusMs }) => statusMs.filter(isNumber)));
 }
 
-/** Returns the delay that the link to a distant member can cause by itself. */
+/** Returns the delay that the link to a distant member can cause on its own. */
 function jitterMs(member: Member): number {
   const fastestMs = fastestStatusMs(member);
   return Number.isFinite(fastestMs) ? JITTER_SHARE * Math.max(0, fastestMs - NEAR_MS) : 0;

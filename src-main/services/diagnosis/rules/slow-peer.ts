@@ -9,6 +9,7 @@ import { covering, isRunning, leaderOf, scrapesOf, spanMs, votersOf } from './me
 import type { MemberObservations, Observations, Scrape } from './observations.ts';
 import { isWorking } from './progress.ts';
 import { type Rivals, rivalsOf, withUncheckedDisk } from './rivals.ts';
+import { slowMember } from './slow-member.ts';
 import {
   confirming,
   isAppOverloaded,
@@ -46,7 +47,7 @@ interface SlowLink {
 export const slowPeer: Rule = (seen) => {
   if (seen.isOnDatabase || (seen.hasMemberList && seen.members.length < 2)) return [];
   const links = isAppOverloaded(seen) ? [] : slowLinks(seen);
-  if (links.length > 0) return [ofLinks(seen, links)];
+  if (links.length > 0) return [ofLinks(seen, preferUnexplained(seen, links))];
   const verdicts = new Map(seen.members.map((member) => [member, ofReads(seen, member)]));
   const leader = leaderOf(seen);
   const ofLeader = leader && verdicts.get(leader);
@@ -72,6 +73,18 @@ function slowLinks(seen: Observations): SlowLink[] {
     }),
   );
   return links.filter(({ from, to }) => !outdated.has(from) && !outdated.has(to));
+}
+
+/**
+ * Drops the links to members that are slow themselves, unless there are no others. A finding that included such a link
+ * would count as that member's symptom, which would hide the remaining links.
+ */
+function preferUnexplained(seen: Observations, links: readonly SlowLink[]): readonly SlowLink[] {
+  const slowNames = slowMember(seen).flatMap(({ finding }) => finding?.member ?? []);
+  const unexplained = links.filter(
+    ({ from, to }) => !slowNames.includes(from.name) && !slowNames.includes(to.name),
+  );
+  return unexplained.length > 0 ? unexplained : links;
 }
 
 /** Returns the mean of the recent samples or, if the app has seen none arrive yet, of all samples. */

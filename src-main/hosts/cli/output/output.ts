@@ -54,15 +54,12 @@ export class UsageError extends CodedError<'Usage'> {
   }
 }
 
-/** Returns an error on one line, followed by its hint. */
-export function errorLines(error: unknown): string {
-  const line = `raftdeck: ${shownName(errorMessage(error).replaceAll('\n', ' '))}\n`;
-  const hint = error instanceof CodedError ? error.hint : undefined;
-  return hint === undefined ? line : `${line}hint: ${hint}\n`;
-}
-
+/** Prints an error on one line, followed by its hint. */
 export function printError(output: Output, error: unknown): void {
-  output.err(errorLines(error));
+  output.err(`raftdeck: ${shownName(errorMessage(error).replaceAll('\n', ' '))}\n`);
+  if (error instanceof CodedError && error.hint !== undefined) {
+    output.err(`hint: ${error.hint}\n`);
+  }
   output.failed?.(error);
 }
 

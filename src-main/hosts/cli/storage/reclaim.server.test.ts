@@ -1,3 +1,5 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -12,6 +14,37 @@ const QUOTA_BYTES = 16 * 1024 ** 2;
 const LEARNER_QUOTA_BYTES = QUOTA_BYTES / 2;
 
 describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
+  it('is the hint of an import that a full database interrupts', async () => {
+    const member = await startMember('etcd', ['--quota-backend-bytes', String(QUOTA_BYTES)]);
+    onTestFinished(() => member.dispose());
+    const value = 'v'.repeat(700_000);
+    const churn = async () => {
+      for (;;) await member.client.put('churn', value);
+    };
+    await expect(churn()).rejects.toThrow('database space exceeded');
+    const file = join(await tempDir(), 'keys.jsonl');
+    await writeFile(file, `${JSON.stringify({ key: '/imported', value: 'v' })}\n`);
+    const target = ['--endpoints', member.address, '--data-dir', await tempDir()];
+
+    const { code, stdout, stderr } = await runInProcess([
+      'keys',
+      'import',
+      file,
+      ...target,
+      '--json',
+    ]);
+    expect({ code, stdout }, stderr).toEqual({
+      code: 1,
+      stdout: expect.stringContaining('"ended":"failed"'),
+    });
+    const { error } = JSON.parse(stderr.trimEnd().split('\n').at(-1) ?? '');
+    expect(error.code).toBe('NoSpace');
+    const argsIn = (text: string) => /run: raftdeck (.*)/.exec(text)?.[1]?.split(' ') ?? [];
+    expect(await runInProcess([...argsIn(error.hint), '--yes'])).toMatchObject({ code: 0 });
+    expect(await runInProcess(argsIn(stderr))).toMatchObject({ code: 0 });
+    expect((await member.client.get('/imported')).kvs).toHaveLength(1);
+  });
+
   it('keeps the alarm while a learner is full or unreachable, until it is removed', async () => {
     const flags = ['--quota-backend-bytes', String(QUOTA_BYTES)];
     const voter = await startMember('etcd', flags);

@@ -1,7 +1,7 @@
 /** Runs a bulk operation: shows its progress, prints its result, and suggests how to resume or undo it. */
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { StreamInput } from '#contract/streams.ts';
-import { EXIT_FAILURE, EXIT_OK, errorLines, type Output } from '../../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
 import { Shutdown } from '../../shutdown.ts';
 import { jsonLine } from '../read.ts';
 import type { Target } from '../target/cluster.ts';
@@ -44,7 +44,7 @@ export class StatusLine {
   }
 }
 
-/** Resolves with exit code 0 only if no key was skipped. */
+/** Resolves with exit code 0 only if no key was skipped. An error is thrown after the partial result is printed. */
 export async function runOperation<N extends OperationStream>(
   target: Target,
   name: N,
@@ -55,14 +55,13 @@ export async function runOperation<N extends OperationStream>(
 ): Promise<number> {
   if (plan.total === 0) return nothingDone(plan, flags, output);
   const { last, error } = await followToEnd(target, name, input, plan, output);
-  if (error !== null) output.err(errorLines(error));
   const keys = last.changed / plan.places;
   const summary = `${outcomeText(keys, plan.done, last.deleted)}\n`;
   output.out(
     flags.json === true ? jsonLine({ ...outcomeJson(last, keys), ...plan.details }) : summary,
   );
   output.err(nextSteps(last, target.again));
-  if (error !== null) output.failed?.(error);
+  if (error !== null) throw error;
   const { ended, conflicts, leaseEnded } = last;
   const others = conflicts + leaseEnded + plan.kept;
   return ended === 'done' && others === 0 ? EXIT_OK : EXIT_FAILURE;
@@ -133,10 +132,10 @@ export function nextSteps(
 ): string {
   const command = (verb: string) => `raftdeck keys ${verb} ${id}${again}`;
   const others = conflicts + leaseEnded;
+  // Without a final report, it is unknown how many writes were in flight.
+  const more = ended === null ? 'More keys' : uncertain > 0 && `Up to ${countKeys(uncertain)} more`;
   return [
-    uncertain === 0
-      ? ''
-      : `Up to ${countKeys(uncertain)} more may have changed. Resuming or undoing checks which did.\n`,
+    more ? `${more} may have changed. Resuming or undoing checks which did.\n` : '',
     others === 0
       ? ''
       : `Skipped ${countKeys(others)}. For the reasons, run: ${command('operations')}\n`,

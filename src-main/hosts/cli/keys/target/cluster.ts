@@ -6,7 +6,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { productOf, type StoreProduct } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { ContractClient } from '#hosts/control/client.ts';
+import { CallError, type ContractClient } from '#hosts/control/client.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import {
   currentOverview,
@@ -222,6 +222,10 @@ function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): 
   };
   warnBeforeWrites(target.client, output);
   const explain = async (error: unknown): Promise<never> => {
+    if (error instanceof CallError && error.messageId === 'remote.noSpace') {
+      const hint = `to free space, run: raftdeck storage reclaim${target.again}`;
+      throw new CodedError(error.code, error.message, { cause: error, hint });
+    }
     throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;
   };
   const working = target.product ? prepareStore(target).then(() => work(target)) : work(target);

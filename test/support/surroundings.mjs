@@ -1,6 +1,14 @@
 // The environment in which the suites run.
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
-import { freemem, tmpdir } from 'node:os';
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statfsSync,
+} from 'node:fs';
+import { constants, freemem, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inCache } from './programs/paths.mjs';
 
@@ -19,15 +27,39 @@ function canUseMemory() {
   }
 }
 
+/** Kills the processes that inherited this TMPDIR, on Linux. Nodes are detached, so Ctrl-C does not reach them. */
+function killRemaining(folder) {
+  const pids = existsSync('/proc') ? readdirSync('/proc').filter((name) => /^\d+$/.test(name)) : [];
+  for (const pid of pids) {
+    try {
+      const variables = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
+      if (variables.includes(`TMPDIR=${folder}`)) process.kill(Number(pid), 'SIGKILL');
+    } catch {
+      // The process has exited, or belongs to another user.
+    }
+  }
+}
+
+function cleanUpOnExit(folder) {
+  process.once('exit', () => {
+    killRemaining(folder);
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  });
+  // Node emits no exit event if a signal ends the process.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(signal, () => process.exit(128 + constants.signals[signal]));
+  }
+}
+
 /**
- * Returns the suites' environment. Its TMPDIR, including files left by killed workers, is removed on exit. `inMemory`
- * spares the servers the cost of syncing to a disk.
+ * Returns the suites' environment. Its TMPDIR, and the files and servers that killed workers leave, are removed on exit.
+ * `inMemory` spares the servers the cost of syncing to a disk.
  */
 export function surroundings({ inMemory = false } = {}) {
   const TMPDIR = mkdtempSync(join(inMemory && canUseMemory() ? MEMORY_FOLDER : tmpdir(), 'rd-'));
   // PostgreSQL runs as another user.
   chmodSync(TMPDIR, 0o1777);
-  process.once('exit', () => rmSync(TMPDIR, { recursive: true, force: true }));
+  cleanUpOnExit(TMPDIR);
   // Loading these certificates would more than double the startup time of each Node process. Only npm needs them.
   const { NODE_EXTRA_CA_CERTS: REGISTRY_CA_CERTS } = process.env;
   // Dozens of etcds share two cores: their spare threads would only spin and collect garbage.

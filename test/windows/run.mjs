@@ -31,6 +31,4 @@ const env = { ...process.env, ...around, ...wine, SCENARIO_HOME: home };
 const config = join(import.meta.dirname, 'playwright.config.ts');
 const scenario = [process.execPath, toolPath('playwright'), 'test', '-c', config, ...args];
 const [command, ...rest] = usesWine ? inOwnNamespaces(programs, scenario) : scenario;
-// Playwright handles Ctrl-C. This process must outlive it to delete the folder.
-process.on('SIGINT', () => {});
 process.exitCode = spawnSync(command, rest, { cwd: root, env, stdio: 'inherit' }).status ?? 1;

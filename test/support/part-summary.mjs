@@ -30,8 +30,11 @@ function failedArgs({ name, args, result }) {
   return files.has(undefined) ? args : [...files].map((file) => `${name}:${file}`);
 }
 
+/** Double quotes work in POSIX shells, cmd and PowerShell. */
+const quoted = (arg) => (/^[\w:./-]+$/.test(arg) ? arg : `"${arg}"`);
+
 export function summarizeParts(parts, totalMs) {
-  const failed = parts.flatMap(failedArgs);
+  const failed = parts.flatMap(failedArgs).map(quoted);
   const paragraphs = [
     ['Slowest files:', ...slowestLines(parts)],
     [...parts.map(partLine), `     ${'total'.padEnd(10)} ${duration(totalMs)}`],

@@ -1,6 +1,6 @@
 // The parts of `npm run test:all`: the files of each, and how many of them run concurrently.
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { root } from './commands.mjs';
 import { secondTierFiles } from './second-tier-files.mjs';
 
@@ -67,7 +67,8 @@ export function selectParts(args, allFiles = testFiles()) {
   const names = Object.keys(PARTS);
   const selected = new Map();
   for (const arg of args.length > 0 ? args : names) {
-    const [name, file] = arg.split(/:(.*)/);
+    const [name, path] = arg.split(/:(.*)/);
+    const file = path && relative(root, resolve(root, path)).replaceAll('\\', '/');
     if (!names.includes(name)) {
       throw new Error(`There is no part "${name}". Choose from ${names.join(', ')}.`);
     }

@@ -46,6 +46,12 @@ describe('the parts of test:all', () => {
     );
   });
 
+  test('accept any spelling of a path', () => {
+    const file = 'test/app/clusters.test.ts';
+    const [part] = select(`commands:./${file}`, `commands:${join(root, file)}`);
+    expect(part?.files).toEqual([file]);
+  });
+
   test('reject an unknown part before anything runs', () => {
     const args = [join(root, 'test/support/run-parts.mjs'), 'matrix', 'browsers'];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
@@ -114,6 +120,11 @@ describe('the summary of test:all', () => {
       ['browser', ['test/e2e/leases.spec.ts']],
       ['matrix', select('matrix')[0]?.files],
     ]);
+  });
+
+  test('quotes a file name that has a space', () => {
+    const failed = part('unit', ofVitest(vitestFile('test/a b.test.ts', 'failed', 1)));
+    expect(summarizeParts([failed], 1)).toContain('npm run test:all -- "unit:test/a b.test.ts"\n');
   });
 
   test('prints no command after a run without failures', () => {

@@ -5,17 +5,25 @@ import { parseArgs } from 'node:util';
 import { spawnFile } from './commands.mjs';
 import { etcdVersions } from './etcd-versions.mjs';
 import { summarizeParts } from './part-summary.mjs';
-import { SERIAL, selectParts } from './parts.mjs';
+import { PARTS, SERIAL, selectParts } from './parts.mjs';
 import { ALL_PROGRAMS, PREPARE_OPTIONS } from './prepare.mjs';
 import { combine } from './reports.mjs';
 import { buildEtcds, buildIfNeeded, check, finish, playwright, provide, vitest } from './steps.mjs';
 import { surroundings } from './surroundings.mjs';
 
 const EXIT_USAGE = 2;
+const USAGE = `Usage: npm run test:all -- [PART[:FILE]…] [--no-download] [--require-programs]
+Parts: ${Object.keys(PARTS).join(', ')}
+Without a part, all of them run. docs/testing.md describes them.`;
 
 function readArguments() {
   try {
-    const { values, positionals } = parseArgs({ options: PREPARE_OPTIONS, allowPositionals: true });
+    const options = { ...PREPARE_OPTIONS, help: { type: 'boolean', short: 'h' } };
+    const { values, positionals } = parseArgs({ options, allowPositionals: true });
+    if (values.help) {
+      console.log(USAGE);
+      process.exit(0);
+    }
     return { flags: values, parts: selectParts(positionals) };
   } catch (error) {
     console.error(error.message);

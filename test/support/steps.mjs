@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { root, spawnFile, spawnScript, spawnTool } from './commands.mjs';
 import { prepare } from './prepare.mjs';
 import { combine, failedCheck, resultOfPlaywright, resultOfVitest, shortened } from './reports.mjs';
@@ -69,7 +70,7 @@ export async function provide(names, flags, env) {
 /** Returns the result of a runner that failed with no failed test, which means that it crashed or ran nothing. */
 function crashed(title, reason) {
   const tail = outputOf(title).split('\n').slice(-CRASH_LINES).join('\n');
-  return failedCheck(`${title}: ${reason}\n${tail}`);
+  return failedCheck(`${title}: ${reason}\n${stripVTControlCharacters(tail)}`);
 }
 
 async function suite(title, args, { tags, env }, resultOf) {
@@ -83,11 +84,14 @@ async function suite(title, args, { tags, env }, resultOf) {
   try {
     const tests = resultOf(JSON.parse(readFileSync(report, 'utf8')));
     const errors = JSON.parse(readFileSync(unhandled, 'utf8'));
-    const reasons = errors.map(shortened);
+    const ofHooks = errors
+      .filter(({ file }) => file !== undefined)
+      .map(({ file, text }) => ({ failed: 1, failures: [{ file, text: shortened(text).trim() }] }));
+    const reasons = errors.flatMap(({ file, text }) => (file === undefined ? shortened(text) : []));
     if (!ok && tests.failed + errors.length === 0) reasons.push('failed without a failed test');
     const total = tests.passed + tests.failed + tests.skipped;
     if (total === 0 && tags !== 'full') reasons.push('ran no test');
-    return combine([tests, ...reasons.map((reason) => crashed(title, reason))]);
+    return combine([tests, ...ofHooks, ...reasons.map((reason) => crashed(title, reason))]);
   } catch (error) {
     return crashed(title, `no report: ${error.message}`);
   }

@@ -17,9 +17,10 @@ export default class UnhandledErrors {
   onTestRunEnd(modules, errors) {
     const suites = modules.flatMap((module) => [...module.children.allSuites()]);
     const ofHooks = suites.flatMap((suite) =>
-      suite
-        .errors()
-        .map((error) => format(`${suite.module.relativeModuleId} > ${suite.fullName}`, error)),
+      suite.errors().map((error) => {
+        const file = suite.module.relativeModuleId;
+        return { file, text: format(`${file} > ${suite.fullName}`, error) };
+      }),
     );
     const others = errors.map((error) => format('outside of every test', error));
     if (deaths.length > 0) {
@@ -27,6 +28,9 @@ export default class UnhandledErrors {
       const files = open.map((module) => module.relativeModuleId);
       others.push(`a worker exited with ${deaths.join(', ')}; not finished: ${files.join(', ')}`);
     }
-    writeFileSync(process.env.UNHANDLED_ERRORS, JSON.stringify([...ofHooks, ...others]));
+    writeFileSync(
+      process.env.UNHANDLED_ERRORS,
+      JSON.stringify([...ofHooks, ...others.map((text) => ({ text }))]),
+    );
   }
 }

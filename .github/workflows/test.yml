@@ -41,12 +41,12 @@ jobs:
         include:
           - { part: browser, minutes: 60 }
           - { part: database, minutes: 35 }
-          - { part: commands, minutes: 40 }
+          - { part: commands, minutes: 55 }
           - { part: services, minutes: 35 }
           - { part: compat, minutes: 35 }
           - { part: matrix, minutes: 35 }
           - { part: repairs, minutes: 45 }
-          - { part: incidents, minutes: 45 }
+          - { part: incidents, minutes: 55 }
           - { part: robustness, minutes: 40 }
           - { part: unit, minutes: 30 }
           - { part: kills, minutes: 30 }

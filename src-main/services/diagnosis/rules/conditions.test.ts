@@ -180,6 +180,18 @@ describe('rival causes', () => {
     expect(causeOf()).toBe('unknown');
   });
 
+  it.each([
+    ['3.7', 4],
+    ['3.5', 56],
+  ])('leave the cause of a stall open if etcd %s sends only keepalives', (_, bytesPerPair) => {
+    const seen = recorded('a follower whose packets are dropped');
+    const leaderId = seen.members.find(({ name }) => name === seen.leader)?.id ?? '';
+    for (const scrape of memberOf(seen).scrapes) {
+      scrape.peerSentBytes[leaderId] = bytesPerPair * Math.floor(scrape.atMs / (5_000 / 3));
+    }
+    expect(factsOf(firstOf(seen), 'stall')?.cause).toBe('unknown');
+  });
+
   it('leave the cause of a stall open if the member was last seen sending before the silence', () => {
     const seen = recorded('a follower whose packets are dropped');
     for (const scrape of memberOf(seen).scrapes)

@@ -39,6 +39,8 @@ type Member = MemberObservations;
 
 /** A member that has just started or has just seen an election recovers within this time. */
 const RECOVERY_MS = 2_000;
+/** etcd's transport sends keepalives on both streams to a peer even while Raft is stuck, and counts them as sent. */
+const KEEPALIVE = { everyMs: 5_000 / 3, maxBytes: 64 } as const;
 
 export const memberIsolated: Rule = (seen) => {
   if (seen.isOnDatabase) return [];
@@ -140,16 +142,17 @@ function stallCause(seen: Observations, member: Member): StallCause {
   const newest = scrapes.at(-1);
   // A defragmentation cannot close the old file while a download reads from it.
   if (newest?.isDefragmenting) return newest.downloads > 0 ? 'snapshot' : 'defragmentation';
-  // A follower whose disk hangs stops sending, whereas this one sends what the leader does not receive.
+  // A follower whose disk hangs sends only keepalives, whereas this one sends what the leader does not receive.
   const silentMs = silenceOf(seen, member) ?? 0;
   const sentBytes = (scrape: Scrape | undefined) =>
     scrape?.peerSentBytes[leaderOf(seen)?.id ?? ''] ?? 0;
-  const isSending = sentBytes(newest) > sentBytes(scrapes.at(-2) ?? newest);
+  const lastSpanMs = spanMs(scrapes.slice(-2));
+  const keepaliveBytes = KEEPALIVE.maxBytes * (1 + Math.ceil(lastSpanMs / KEEPALIVE.everyMs));
+  const isSending = sentBytes(newest) - sentBytes(scrapes.at(-2) ?? newest) > keepaliveBytes;
   // Older scrapes may show what the member sent before it stalled.
   const leader = leaderOf(seen);
   const silentSinceMs = ((leader && scrapesOf(leader).at(-1)?.atMs) ?? 0) - silentMs;
-  const isWithinSilence =
-    spanMs(scrapes.slice(-2)) <= silentMs && (scrapes.at(-2)?.atMs ?? 0) >= silentSinceMs;
+  const isWithinSilence = lastSpanMs <= silentMs && (scrapes.at(-2)?.atMs ?? 0) >= silentSinceMs;
   return silentMs >= RECOVERY_MS && isSending && isWithinSilence ? 'network' : 'unknown';
 }
 

@@ -18,7 +18,7 @@ import { noteParentData } from '../store-reads.ts';
 import type { Target } from '../target/cluster.ts';
 import { readRows, type SecondClusterFlags, withBothClusters } from '../target/two-clusters.ts';
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
-import { countKeys, runOperation, StatusLine } from './operation.ts';
+import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
 import { notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
 
 export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
@@ -41,7 +41,10 @@ interface Staged {
   missing: number;
 }
 
-type StagedFile = Staged & { id: string; name: string; details?: object };
+type StagedFile = Staged & { id: string; name: string } & Pick<
+    OperationPlan,
+    'details' | 'onError'
+  >;
 
 export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): Promise<number> {
   return withBothClusters(given, { keeps: given.dryRun !== true }, output, async (from, to) => {
@@ -68,13 +71,19 @@ export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): 
     }
     const isPartial = found.unreadable !== undefined;
     const details = { obstacles: obstaclesJson(found), isPartial: isPartial || undefined };
-    const code = await withFile((file) => run({ ...file, details }));
+    // The comparison is also made after an error, to show what is missing.
+    const errors: unknown[] = [];
+    const onError = (error: unknown) => void errors.push(error);
+    const code = await withFile((file) => run({ ...file, details, onError }));
     if (flags.dryRun === true) return isPartial ? EXIT_FAILURE : code;
     // The source is read again, so that the comparison also finds what changed during the copy.
     const { adds, changes, same } = await withFile(({ id }) =>
       compare(to, id, { overwrite: true, keepsLeases: true }, output),
-    );
+    ).catch((error: unknown) => {
+      throw errors[0] ?? error;
+    });
     output.err(`Compared with the source: ${same} equal, ${changes} different, ${adds} missing.\n`);
+    if (errors.length > 0) throw errors[0];
     return adds + changes === 0 && !isPartial ? code : EXIT_FAILURE;
   });
 }
@@ -165,7 +174,7 @@ async function write(
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<number> {
-  const { id, name, details, onLease } = file;
+  const { id, name, details, onLease, onError } = file;
   const check = asBulkCheck(await compare(target, id, rules, output), file, copy);
   // The obstacles of ZooKeeper and Consul already name the keys that can expire.
   const leased = details ? undefined : { keys: onLease, areSkipped: flags.skipLeased === true };
@@ -180,7 +189,7 @@ async function write(
     revision: check.revision,
     fileName: name,
   };
-  return runOperation(target, 'keys.importRun', input, run, flags, output);
+  return runOperation(target, 'keys.importRun', input, { ...run, onError }, flags, output);
 }
 
 function asBulkCheck(

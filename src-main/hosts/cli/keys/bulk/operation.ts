@@ -19,6 +19,8 @@ export interface OperationPlan {
   kept: number;
   /** Additional fields for --json. */
   details?: object | undefined;
+  /** Receives an error that interrupts the operation, for a caller that has more to report before it fails. */
+  onError?: ((error: unknown) => void) | undefined;
 }
 
 const SHOW_EVERY_MS = 100;
@@ -61,7 +63,10 @@ export async function runOperation<N extends OperationStream>(
     flags.json === true ? jsonLine({ ...outcomeJson(last, keys), ...plan.details }) : summary,
   );
   output.err(nextSteps(last, target.again));
-  if (error !== null) throw error;
+  if (error !== null) {
+    if (plan.onError === undefined) throw error;
+    plan.onError(error);
+  }
   const { ended, conflicts, leaseEnded } = last;
   const others = conflicts + leaseEnded + plan.kept;
   return ended === 'done' && others === 0 ? EXIT_OK : EXIT_FAILURE;

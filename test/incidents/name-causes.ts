@@ -35,8 +35,8 @@ async function expectCauses(
   const scene = await (start?.() ?? Scene.start(options));
   const causes = (await cause(scene)).sort();
   const [report] = await Promise.all([scene.doctor(), record(name, scene, causes)]);
-  const { findings, skipped } = report;
-  const details = `${name}: ${JSON.stringify({ findings, skipped })}`;
+  const { findings, skipped, error } = report;
+  const details = `${name}: ${JSON.stringify({ findings, skipped, error })}`;
   expect(causesOf(findings), details).toEqual(causes);
   expect(report.code, details).toBe(causes.every(isHarmless) ? 0 : 1);
   expect(report.health === 'healthy', details).toBe(report.code === 0);

@@ -229,6 +229,8 @@ test.describe('a user who can only read one prefix', inFull, () => {
       const client = await connectToApp(dataDir);
       const hidden = page.getByTestId('key-row').filter({ hasText: '/admin/a' });
       await client?.call('users.logIn', { clusterId: 'dev', name: 'root', password: 'secret' });
+      // The login remounts the view, which would discard a search that is typed before then.
+      await expect(page.getByTestId('current-user')).toHaveText('root');
       await page.getByTestId('keys-search').fill('');
       await expect(hidden).toBeVisible();
       await client?.call('users.logIn', { clusterId: 'dev', name: 'viewer', password: 'word' });

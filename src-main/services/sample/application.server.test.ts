@@ -13,6 +13,7 @@ import { FIRST_FAILURE_MS, TTL_SECONDS } from './activity.ts';
 import { SampleApplication, type SampleOptions, STEP_MS } from './application.ts';
 import { describeCompany, LOCK_NAME } from './company.ts';
 import { putOp, readKey } from './company-keys.ts';
+import { CompanyLeases } from './company-leases.ts';
 import { MARKER_KEY } from './marker.ts';
 
 const COMPANY = describeCompany('small');
@@ -169,6 +170,18 @@ function defineTests(engine: Engine): void {
       expect([await names(), await leaseIds()]).toEqual([[], []]);
     },
   );
+
+  it('gives an instance another lease if its name is taken', async () => {
+    // The first two draws give both instances of a service the same name.
+    const draws = [0x658a0f, 0x21a363, 1];
+    const random = { below: () => draws.shift() ?? 0 };
+    const leases = new CompanyLeases(etcd, COMPANY.holders);
+    const first = await leases.grant(4, TTL_SECONDS, random);
+    const second = await leases.grant(5, TTL_SECONDS, random);
+    expect(draws).toEqual([]);
+    expect(await names()).toHaveLength(2);
+    expect(await leaseIds()).toEqual([first.id, second.id].sort());
+  });
 
   it('does not take a copy of its keys for its own', inFull, async () => {
     await start();

@@ -28,8 +28,12 @@ export class CompanyLeases {
     const id = (ID_TAG << 32n) | BigInt(random.below(2 ** 24) * 256 + holder);
     await this.#etcd.leaseGrant({ ID: id, TTL: ttlSeconds });
     const success = this.keysOf({ id, holder }).map(({ key, value }) => createOp(key, value, id));
-    await this.#etcd.txn({ success });
-    return { id, holder };
+    const { responses } = await this.#etcd.txn({ success });
+    const first = responses[0]?.response;
+    if (first?.$case !== 'responseTxn' || first.value.succeeded) return { id, holder };
+    // The name follows from the ID, and is taken. A later run would not take over a lease without keys.
+    await this.#etcd.leaseRevoke(id);
+    return this.grant(holder, ttlSeconds, random);
   }
 
   keysOf({ id, holder }: HeldLease): { key: string; value: string }[] {

@@ -10,6 +10,9 @@ import {
 import { boundedEnd } from './bounds.ts';
 import { correctRow } from './rows.ts';
 
+/** The watch ID of the response to a progress request. */
+const ALL_WATCHES = -1;
+
 /** `isKine` is called only once the stream has started, when its server has been identified. */
 export function kineWatches(isKine: () => boolean): Interceptor {
   return (options, nextCall) => {
@@ -35,10 +38,12 @@ export function kineWatches(isKine: () => boolean): Interceptor {
 }
 
 /** The watches of one stream, with the options that kine ignores. */
-class Watches {
+export class Watches {
   /** kine confirms watches in the order of their requests. */
   readonly #requested: WatchCreateRequest[] = [];
   readonly #open = new Map<number, WatchCreateRequest>();
+  /** The revision at which the first watch opened. Every watch that has caught up has reached it. */
+  #firstRevision: number | undefined;
 
   translate(request: WatchRequest): WatchRequest {
     if (request.requestUnion?.$case !== 'createRequest') return request;
@@ -51,6 +56,7 @@ class Watches {
 
   /** Corrects a response in place. Returns false if etcd would not have sent it. */
   correct(response: WatchResponse): boolean {
+    this.#correctProgress(response);
     const { watchId, created, canceled } = response;
     const watch = created ? this.#requested.shift() : this.#open.get(watchId);
     if (watch === undefined) return true;
@@ -59,6 +65,18 @@ class Watches {
     response.events = response.events.filter((event) => isWanted(event, watch));
     for (const event of response.events) correctEvent(event, watch);
     return created || canceled || response.events.length > 0 || watch.progressNotify;
+  }
+
+  /**
+   * kine reports progress with a cached revision, which concurrent writes can leave behind until the next write. It
+   * reads a watch's history from the database, so a watch that has caught up can be further than reported.
+   */
+  #correctProgress({ header, watchId, created, canceled }: WatchResponse): void {
+    if (header === undefined || canceled) return;
+    if (created) this.#firstRevision ??= header.revision;
+    else if (watchId === ALL_WATCHES) {
+      header.revision = Math.max(header.revision, this.#firstRevision ?? 0);
+    }
   }
 }
 

@@ -135,18 +135,18 @@ test('Keys keeps its place across views, Back, Forward and a reload', async ({
   await expect(page).toHaveURL(/search=%2Fapp%2F$/);
   await expect(search).toBeFocused();
   await list.evaluate((element) => element.scrollTo(0, 26 * 200));
-  await row('205').click();
+  await row('/app/205').click();
   await expect(name).toHaveText('/app/205');
-  await row('210').click();
+  await row('/app/210').click();
   await expect(name).toHaveText('/app/210');
-  await row('212').click({ modifiers: ['Control'] });
+  await row('/app/212').click({ modifiers: ['Control'] });
 
   await goTo(page, 'leases');
   await client.put('/app/210', 'changed meanwhile');
   await goTo(page, 'keys');
   await expect(search).toHaveValue('/app/');
   await expect(page.getByTestId('key-pane')).toContainText('changed meanwhile');
-  await expect(row('205')).toBeInViewport();
+  await expect(row('/app/205')).toBeInViewport();
   await expect(list.locator('[aria-selected=true]')).toContainText('212');
 
   await page.goBack();

@@ -131,6 +131,14 @@ describe('the summary of test:all', () => {
     expect(summarizeParts(parts.slice(0, 1), 1)).not.toContain('npm run');
   });
 
+  test('keeps the start and the end of a long failure message', () => {
+    const message = `expected '${'x'.repeat(500)}' not to contain 'hunter2'`;
+    const failed = { ...vitestFile(CLUSTERS, '', 0), assertionResults: [], message };
+    expect(ofVitest(failed).failures[0]?.text).toMatch(
+      /expected 'x+ … x+' not to contain 'hunter2'$/,
+    );
+  });
+
   test('counts a file that cannot be loaded as failed', () => {
     const broken = { ...vitestFile(CLUSTERS, '', 0), assertionResults: [], message: 'no module' };
     expect(ofVitest(broken)).toMatchObject({ failed: 1, failures: [{ file: CLUSTERS }] });

@@ -5,11 +5,20 @@ import { stripVTControlCharacters } from 'node:util';
 /** A stack frame of a library or of Node itself. */
 const FOREIGN_FRAME = /^\s+at .*(node_modules|node:internal|<anonymous>\)$)/;
 
+/** The number of characters that a long line keeps at each end. */
+const LINE_END_LENGTH = 150;
+
+/** Keeps both ends of a long line, because an assertion's message ends with what was expected. */
+function withoutMiddle(line) {
+  if (line.length <= 2 * LINE_END_LENGTH) return line;
+  return `${line.slice(0, LINE_END_LENGTH)} … ${line.slice(-LINE_END_LENGTH)}`;
+}
+
 /** Returns the first lines of a message, with only our own stack frames. The complete text is in the step's log. */
 export function shortened(message) {
   const lines = stripVTControlCharacters(message).split('\n');
   const own = lines.filter((line) => !FOREIGN_FRAME.test(line)).slice(0, 15);
-  return own.map((line) => `    ${line.slice(0, 300)}`).join('\n');
+  return own.map((line) => `    ${withoutMiddle(line)}`).join('\n');
 }
 
 /** Adds up results, whose missing fields count as empty. */

@@ -147,7 +147,7 @@ test('Keys keeps its place across views, Back, Forward and a reload', async ({
   await expect(search).toHaveValue('/app/');
   await expect(page.getByTestId('key-pane')).toContainText('changed meanwhile');
   await expect(row('/app/205')).toBeInViewport();
-  await expect(list.locator('[aria-selected=true]')).toContainText('212');
+  await expect(list.locator('[aria-selected=true]')).toContainText('/app/212');
 
   await page.goBack();
   await expect(page.locator('.view h1')).toHaveText('Leases');

@@ -10,7 +10,7 @@ import { unzip } from '../testing/unzip.ts';
 import { createApp } from './app.ts';
 import { AppLog } from './app-log.ts';
 
-const SECRETS = ['hunter2', 'ada', 'MIIEplanted', 'planted-value', 'eyJplanted'];
+const SECRETS = ['hunter2', 'planted-user', 'MIIEplanted', 'planted-value', 'eyJplanted'];
 const PEM = '-----BEGIN CERTIFICATE-----\nMIIEplanted\n-----END CERTIFICATE-----\n';
 
 async function tempDir(): Promise<string> {
@@ -27,7 +27,7 @@ it('the diagnostics zip contains the listed files, and no secrets', async () => 
   await client.call('clusters.addRemote', {
     name: 'prod',
     endpoints: [`https://${await closedEndpoint()}`],
-    user: { name: 'ada', password: 'hunter2' },
+    user: { name: 'planted-user', password: 'hunter2' },
     tls: { ca: { kind: 'pem', pem: PEM } },
   });
   const { id } = await client.call('clusters.createLocal', {
@@ -38,7 +38,7 @@ it('the diagnostics zip contains the listed files, and no secrets', async () => 
   const line = {
     level: 'warn',
     time: Date.now(),
-    msg: 'slow put value:"planted-value" from https://ada:hunter2@10.0.0.1 by eyJplanted.x.y',
+    msg: 'slow put value:"planted-value" from https://planted-user:hunter2@10.0.0.1 by eyJplanted.x.y',
     password: 'hunter2',
     value: 'planted-value',
   };

@@ -9,7 +9,7 @@ import { newLock, type Vault } from './vault.ts';
 const CERT = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n';
 const KEY = '-----BEGIN PRIVATE KEY-----\nMC4C\n-----END PRIVATE KEY-----\n';
 const SHOP = { ca: CERT, key: KEY, password: 'pässword' };
-const LOCAL = { user: 'root', password: 'toor' };
+const LOCAL = { user: 'root', password: 'root password' };
 const OLD = JSON.stringify({
   schemaVersion: 1,
   clusters: [
@@ -47,7 +47,7 @@ describe('passwords and pasted keys', () => {
     await writeFile(oldFile(), OLD);
     expect((await open({ keychain })).of('r-shop')).toEqual(SHOP);
     expect(await readdir(dir)).toEqual(['secrets.json']);
-    expect(await onDisk()).not.toMatch(/pässword|toor|PRIVATE KEY/);
+    expect(await onDisk()).not.toMatch(/pässword|root password|PRIVATE KEY/);
     const later = await open({ keychain });
     expect([later.of('r-shop'), later.of('dev')]).toEqual([SHOP, LOCAL]);
     expect(later.state).toMatchObject({ keeping: 'keychain', isLocked: false, areOpen: false });
@@ -100,8 +100,8 @@ describe('passwords and pasted keys', () => {
       keychain: 'none',
     });
     // New secrets are not written to disk next to the existing ones.
-    await secrets.replace('dev', { user: 'root', password: 'newer' });
-    expect(await onDisk()).not.toMatch(/toor|newer/);
+    await secrets.replace('dev', { user: 'root', password: 'newer password' });
+    expect(await onDisk()).not.toMatch(/root password|newer password/);
     expect((await open()).of('r-shop')).toEqual(SHOP);
     expect((await open()).of('dev')).toEqual({ user: 'root' });
     await secrets.keep(keep('memory'));

@@ -7,7 +7,7 @@ import {
   ServerCredentials,
   type ServerDuplexStream,
 } from '@grpc/grpc-js';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
@@ -323,6 +323,24 @@ describe('WatchSubscription', () => {
     await opened(reports, 2);
     const again = requests[1]?.requestUnion;
     expect(again?.$case === 'createRequest' && again.value.startRevision).toBe(91);
+  });
+
+  it("starts at the current revision if kine's cached revision lags", async () => {
+    const { endpoint, requests } = await scriptedServer(
+      (call) => call.write(response({ created: true }, 14)),
+      (call) => {
+        call.write(response({ created: true }, 20));
+        call.write(response({ events: [event('earlier', 20), event('later', 21)] }, 21));
+      },
+    );
+    const connection = connect(endpoint);
+    vi.spyOn(connection, 'isKine', 'get').mockReturnValue(true);
+    const { reports } = watch(connection);
+    await opened(reports);
+    expect(reports[0]).toMatchObject({ kind: 'opened', revision: 20, nextRevision: 21 });
+    expect(requests[1]?.requestUnion?.value).toMatchObject({ startRevision: 15 });
+    await until('an event arrives', () => eventsOf(reports).length > 0);
+    expect(eventsOf(reports).map((e) => e.kv?.key.toString())).toEqual(['later']);
   });
 
   it("fails with the server's reason if the server cancels the watch", async () => {

@@ -136,7 +136,7 @@ export class WatchSubscription implements Disposable {
     this.#dropStream();
   }
 
-  #open(): void {
+  #open(startRevision: number = this.#nextRevision): void {
     if (this.#closed) return;
     let channel: EndpointChannel | undefined;
     try {
@@ -156,14 +156,17 @@ export class WatchSubscription implements Disposable {
       if (this.#stream === stream) this.#onBroken(used, error);
     };
     readInFragments(stream, (response) => {
-      if (this.#stream === stream) this.#onResponse(used, response);
+      if (this.#stream !== stream) return;
+      const isOpenedNow = startRevision === 0 && response.created && !response.canceled;
+      if (isOpenedNow && this.#connection.isKine) this.#reopenOnKine(response);
+      else this.#onResponse(used, response);
     });
     stream.on('error', broken);
     stream.on('end', () => broken(new Error(String(remoteMessage('streamEnded')))));
     const create = WatchCreateRequest.create();
     create.key = this.#options.key;
     create.rangeEnd = this.#options.rangeEnd;
-    create.startRevision = this.#nextRevision;
+    create.startRevision = startRevision;
     create.prevKv = this.#options.prevKv;
     create.progressNotify = true;
     create.fragment = this.#needsFragments;
@@ -185,6 +188,15 @@ export class WatchSubscription implements Disposable {
     else if (events.length > 0) this.#onEvents(events, response.fragment);
     // A progress notification means that all events up to this revision were sent.
     else this.#onProgress(header.revision);
+  }
+
+  /**
+   * kine opens a watch without a start revision at a cached revision, which concurrent writes can leave behind. With a
+   * start revision it reports the current one, so the watch is opened again, and #onEvents drops the replayed events.
+   */
+  #reopenOnKine({ header }: WatchResponse): void {
+    this.#dropStream();
+    this.#open((header?.revision ?? 0) + 1);
   }
 
   #onProgress(revision: number): void {

@@ -8,6 +8,7 @@ import {
   type ServiceError,
 } from '@grpc/grpc-js';
 import type { WatchResponse } from '#proto/etcd/rpc.ts';
+import { withDeadlineStatus } from '../support/grpc.ts';
 
 /** A method as the generated code defines it. */
 export interface Method<Request, Response> {
@@ -63,9 +64,10 @@ export class AnyCaller {
     for (const [name, value] of Object.entries(headers)) metadata.set(name, value);
     const options = { deadline: Date.now() + this.#timeoutMs };
     return new Promise((resolve, reject) => {
+      const fail = (error: ServiceError) => reject(withDeadlineStatus(error, options.deadline));
       if (!method.responseStream) {
         const done = (error: ServiceError | null, response?: Response) =>
-          error === null ? resolve(response) : reject(error);
+          error === null ? resolve(response) : fail(error);
         this.#client.makeUnaryRequest(path, encode, decode, request, metadata, options, done);
         return;
       }
@@ -74,7 +76,7 @@ export class AnyCaller {
         resolve(response);
         stream.cancel();
       });
-      stream.on('error', reject);
+      stream.on('error', fail);
       stream.on('end', () => resolve(undefined));
     });
   }

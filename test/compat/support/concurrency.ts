@@ -10,7 +10,7 @@ import type {
 import type { LockResponse, UnlockResponse } from '#proto/etcd/v3lock.ts';
 import { ElectionClient, LockClient } from '#remote/clients.ts';
 import type { TestMember } from '../../support/cluster.ts';
-import { call, GrpcClients } from './grpc.ts';
+import { call, GrpcClients, withDeadlineStatus } from './grpc.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
@@ -41,10 +41,11 @@ function pending<Response>(
   let started: Cancellable | undefined;
   let state: 'answered' | 'failed' | undefined;
   const reply = new Promise<Response>((resolve, reject) => {
-    started = start(new Metadata(), { deadline: Date.now() + timeoutMs }, (error, response) => {
+    const deadline = Date.now() + timeoutMs;
+    started = start(new Metadata(), { deadline }, (error, response) => {
       state = error === null ? 'answered' : 'failed';
       if (error === null) resolve(response);
-      else reject(error);
+      else reject(withDeadlineStatus(error, deadline));
     });
   });
   // Avoid an unhandled rejection: the result is checked later, or the call is cancelled on purpose.

@@ -118,6 +118,15 @@ export class GrpcClients {
 
 type Done<Response> = (error: ServiceError | null, response: Response) => void;
 
+/**
+ * Returns the error of a call, with the status DEADLINE_EXCEEDED if it was cancelled at its deadline. Recent etcd
+ * versions reset the stream then, and grpc-js reports a cancellation if the reset arrives before its own timer fires.
+ */
+export function withDeadlineStatus(error: ServiceError, deadline: number): ServiceError {
+  if (error.code !== status.CANCELLED || Date.now() < deadline) return error;
+  return Object.assign(error, { code: status.DEADLINE_EXCEEDED });
+}
+
 /** Makes a unary call with a deadline: `call((...rest) => clients.kv.put(request, ...rest))`. */
 export function call<Response>(
   start: (metadata: Metadata, options: Partial<CallOptions>, done: Done<Response>) => unknown,
@@ -126,7 +135,7 @@ export function call<Response>(
   return new Promise((resolve, reject) => {
     const options = { deadline: Date.now() + timeoutMs };
     start(new Metadata(), options, (error, response) =>
-      error === null ? resolve(response) : reject(error),
+      error === null ? resolve(response) : reject(withDeadlineStatus(error, options.deadline)),
     );
   });
 }

@@ -65,14 +65,15 @@ function defineKeys(compat: Define): void {
     return [header, grantedTTL, keys.length];
   });
 
-  compat('does not renew the given lease', async (clients) => {
+  compat('does not renew the given lease', async (clients, _, { engine }) => {
     await clients.grant(1110n, 600);
     await until('time passes', async () =>
       (await timeToLive(clients, 1110n)).TTL < 599 ? true : undefined,
     );
     await clients.lock('pr', 1110n).response;
     const { TTL } = await timeToLive(clients, 1110n);
-    expect(TTL).toBeLessThan(599);
+    // etcd starts a keep-alive for the lock's session and cancels it immediately, so one renewal can get through.
+    if (engine !== 'etcd') expect(TTL).toBeLessThan(599);
     return clients.queue('pr');
   });
 

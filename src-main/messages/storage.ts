@@ -114,5 +114,9 @@ export const storageMessage = defineMessages('storage', {
     en: 'save a snapshot, open it and scan that instead',
     zh: '请保存快照，打开后改为扫描快照',
   },
+  replayCut: {
+    en: 'the connection was lost, and replaying this large history again could exhaust etcd’s memory',
+    zh: '连接已断开，再次回放如此庞大的历史可能耗尽 etcd 的内存',
+  },
   replayFailed: { en: 'cannot read the history: {reason}', zh: '无法读取历史：{reason}' },
 });

@@ -13,7 +13,6 @@ import { Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { isStaleToken, type TokenKeeper } from './auth-token.ts';
 import {
   type CallLimits,
-  connectionClosed,
   contextOf,
   leaderMetadata,
   type Method,
@@ -38,12 +37,6 @@ export type { CallLimits, Method };
 const SIGN_IN_TIMEOUT_MS = 5_000;
 /** The least time for a call, even if its caller has not scaled the timeout: a probe, a login, the call and one to spare. */
 const CALL_ROUND_TRIPS = 4;
-
-interface DuplexOptions {
-  requireLeader: boolean;
-  /** Called after the stream has waited for its connection. If it returns true, the stream fails without being sent. */
-  isOutdated?: () => boolean;
-}
 
 /** Makes authenticated calls and streams to one endpoint. Calls fail with RemoteError. */
 export class EndpointChannel implements Disposable {
@@ -154,14 +147,14 @@ export class EndpointChannel implements Disposable {
 
   duplex<Request, Response>(
     method: Method<Request, Response>,
-    options: DuplexOptions,
+    options: { requireLeader: boolean },
   ): ClientDuplexStream<Request, Response> {
     this.#link.renew();
     const { transport } = this.#link;
     const interceptors = [
       this.#liveness.heartbeat,
       this.#link.streams.track,
-      ...this.#interceptors('watch', options.isOutdated),
+      ...this.#interceptors('watch'),
     ];
     const mayBeKine = transport.clusterId === undefined || transport.kine !== null;
     if (mayBeKine && method.path === WatchService.watch.path) {
@@ -245,7 +238,7 @@ export class EndpointChannel implements Disposable {
   }
 
   /** A stream is returned immediately, and starts once its cluster is admitted and its token is available. */
-  #interceptors(purpose: 'call' | 'watch' | 'download', isOutdated?: () => boolean): Interceptor[] {
+  #interceptors(purpose: 'call' | 'watch' | 'download'): Interceptor[] {
     const tokens = this.#tokens;
     const { transport } = this.#link;
     if (transport.isAdmitted && tokens === null) return [];
@@ -254,7 +247,6 @@ export class EndpointChannel implements Disposable {
       const text = tokens === null ? null : await tokens.token(() => this.#signIn(tokens), purpose);
       // On a closed client the stream would wait forever.
       transport.assertReady();
-      if (isOutdated?.()) throw connectionClosed(this.endpoint.address);
       return text;
     };
     return [startWithToken(token, tokens)];

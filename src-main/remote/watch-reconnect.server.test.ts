@@ -13,7 +13,8 @@ import { TestKine } from '#test/support/kine-server.ts';
 import type { EndpointChannel } from './channel.ts';
 import { EtcdConnection } from './connection.ts';
 import { hasEtcd } from './testing/etcd.ts';
-import { type WatchOptions, type WatchReport, WatchSubscription } from './watch.ts';
+import { WatchSubscription } from './watch.ts';
+import type { WatchOptions, WatchReport } from './watch-types.ts';
 
 const PREFIX = Buffer.from('/a/');
 const RANGE = { key: PREFIX, rangeEnd: prefixEnd(PREFIX), startRevision: 0, prevKv: false };

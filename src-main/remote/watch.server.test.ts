@@ -26,7 +26,8 @@ import { addLearner, startMember } from '#test/support/cluster.ts';
 import { Access } from './access.ts';
 import { EtcdConnection } from './connection.ts';
 import { hasEtcd } from './testing/etcd.ts';
-import { type WatchReport, WatchSubscription } from './watch.ts';
+import { WatchSubscription } from './watch.ts';
+import type { WatchReport } from './watch-types.ts';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {

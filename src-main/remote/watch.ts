@@ -20,55 +20,7 @@ import { ATTEMPT_TIMEOUT_MS, Backoff, isRejectedLogin } from './retry-policy.ts'
 import { isCompactedAt, WatchHistory } from './watch-history.ts';
 import { ProgressRequests, type ProgressStream } from './watch-progress.ts';
 import { readInFragments } from './watch-responses.ts';
-
-export interface WatchOptions {
-  key: Buffer;
-  /** As in etcd's RangeRequest. It is empty for a single key. */
-  rangeEnd: Buffer;
-  /** 0 starts at the current revision. */
-  startRevision: number;
-  prevKv: boolean;
-  /** A server-side filter for the event type. The default is both types. */
-  only?: 'put' | 'delete' | undefined;
-  /** The last checkpoint of a watch that this one continues. It is compared with the cluster before any event. */
-  checkpoint?: WatchCheckpoint | undefined;
-  /** Saves two reads when the watch opens. A restore is then detected only by the revision and the last event. */
-  skipsBaseline?: boolean | undefined;
-  /** Called when the watch advances without an event. All events up to this revision have been reported. */
-  onProgress?: ((revision: number) => void) | undefined;
-  /** Decides where a stream resumes, because the replay after a long outage can exhaust the server's memory. */
-  resumeGuard?: ResumeGuard | undefined;
-}
-
-export interface ResumeGuard {
-  /** Called after each response, with the number of revisions that the server is ahead of the watch. */
-  onResponse(behind: number): void;
-  /** Returns whether a stream needs a check before it opens at this revision. */
-  isDue(from: number): boolean;
-  /** Resolves with `from`, or with a later revision to skip to. */
-  check(from: number, signal: AbortSignal): Promise<number>;
-}
-
-export type WatchReport =
-  /**
-   * The stream is open. Events from `nextRevision` on follow. With `isUnchecked`, it continues an earlier stream, and
-   * nothing shows whether the cluster was restored in between.
-   */
-  | { kind: 'opened'; revision: number; nextRevision: number; endpoint: string; isUnchecked?: true }
-  /** Events arrive in revision order, each exactly once. After a fragment, the last revision may have more events. */
-  | { kind: 'events'; events: Event[]; isFragment: boolean }
-  | { kind: 'reconnecting'; nextRevision: number; error: RemoteError }
-  /** Events before this revision are lost. The watch resumes at this revision, which old servers may send incompletely. */
-  | { kind: 'compacted'; compactRevision: number; mayLackDeletions?: true }
-  /**
-   * The cluster was restored or replaced: its ID differs, or its history contradicts what the watch has seen. The watch
-   * resumes after this revision, and earlier events are unknown.
-   */
-  | { kind: 'replaced'; revision: number }
-  /** The resume guard has skipped the events up to this revision. */
-  | { kind: 'skipped'; revision: number }
-  /** The watch has ended. */
-  | { kind: 'failed'; error: string };
+import type { ResumeGuard, WatchOptions, WatchReport } from './watch-types.ts';
 
 /** The server's confirmation of a watch. `revision` is that of the member, which may lag. */
 interface CreatedWatch {
@@ -123,7 +75,7 @@ export class WatchSubscription implements Disposable {
   /** Whether the server must split its responses, which is expensive; see watch-responses.ts. */
   #needsFragments = false;
   /** False while the watch replaces a working stream, for example to get fragments, which must not skip events. */
-  #needsGuard = true;
+  #needsGuard: boolean;
   #paused = false;
   #closed = false;
   #cancelTimer: (() => void) | null = null;
@@ -142,6 +94,7 @@ export class WatchSubscription implements Disposable {
     this.#backoff = new Backoff('stream', clock);
     this.#history = new WatchHistory(connection, options, options.checkpoint);
     this.#continues = options.checkpoint !== undefined;
+    this.#needsGuard = options.resumeGuard?.checksFirstStream === true;
     this.#open();
   }
 
@@ -152,12 +105,28 @@ export class WatchSubscription implements Disposable {
 
   /** Identifies the history that the watch has reported so far, for a later watch that continues it. */
   get checkpoint(): WatchCheckpoint | undefined {
-    return this.#history.checkpointAt(this.#position);
+    return this.#history.checkpointAt(this.position);
   }
 
   /** All events up to this revision have been reported. */
-  get #position(): number {
+  get position(): number {
     return Math.max(this.#nextRevision - 1, this.#quietUpTo);
+  }
+
+  get isOpen(): boolean {
+    return this.#progress !== null;
+  }
+
+  get isPaused(): boolean {
+    return this.#paused;
+  }
+
+  /** Closes an open stream, and continues where the resume guard decides. */
+  recheck(): void {
+    if (!this.isOpen) return;
+    this.#dropStream();
+    this.#needsGuard = true;
+    this.#open();
   }
 
   /** Stops reading from the socket, so that flow control makes the server hold events back. */
@@ -183,7 +152,7 @@ export class WatchSubscription implements Disposable {
 
   /** Until a stream has opened, it must read its create response, and must deliver no events during the check. */
   #applyPause(): void {
-    if (this.#progress === null) return;
+    if (!this.isOpen) return;
     if (this.#paused) this.#stream?.pause();
     else this.#stream?.resume();
   }
@@ -199,18 +168,12 @@ export class WatchSubscription implements Disposable {
       return;
     }
     if (channel === undefined) return;
+    if (startRevision === 0) this.#needsGuard = false;
     const guard = this.#needsGuard ? this.#options.resumeGuard : undefined;
-    if (guard?.isDue(startRevision)) {
-      this.#openAfterCheck(guard, channel);
-      return;
-    }
-    this.#needsGuard = false;
     const used = channel;
     this.#channel = used;
     this.#toSkip = this.#deliveredOfNext;
-    // The machine may sleep while this attempt connects.
-    const isOutdated = () => guard?.isDue(startRevision) === true;
-    const stream = used.duplex(WatchService.watch, { requireLeader: true, isOutdated });
+    const stream = used.duplex(WatchService.watch, { requireLeader: true });
     this.#stream = stream;
     let isCreated = false;
     const broken = (error: unknown) => {
@@ -219,17 +182,19 @@ export class WatchSubscription implements Disposable {
     readInFragments(stream, (response) => {
       if (this.#stream !== stream) return;
       isCreated = true;
-      const isOpenedNow = startRevision === 0 && response.created && !response.canceled;
-      if (isOpenedNow && this.#connection.isKine) this.#reopenOnKine(response);
+      const isConfirmed = response.created && !response.canceled;
+      if (isConfirmed && guard) this.#reopenAfterCheck(guard, used, response);
+      else if (isConfirmed && startRevision === 0 && this.#connection.isKine)
+        this.#reopenOnKine(response);
       else this.#onResponse(used, response);
-      this.#options.resumeGuard?.onResponse((response.header?.revision ?? 0) - this.#position);
     });
     stream.on('error', broken);
     stream.on('end', () => broken(new Error(String(remoteMessage('streamEnded')))));
     const create = WatchCreateRequest.create();
     create.key = this.#options.key;
     create.rangeEnd = this.#options.rangeEnd;
-    create.startRevision = startRevision;
+    // Until the guard has decided, a stream only finds a member that responds, and must not start a replay.
+    create.startRevision = guard ? 0 : startRevision;
     create.prevKv = this.#options.prevKv;
     create.progressNotify = true;
     create.fragment = this.#needsFragments;
@@ -239,11 +204,14 @@ export class WatchSubscription implements Disposable {
     this.#cancelTimer = this.#expectResponse(used);
   }
 
-  #openAfterCheck(guard: ResumeGuard, channel: EndpointChannel): void {
+  #reopenAfterCheck(guard: ResumeGuard, channel: EndpointChannel, { header }: WatchResponse): void {
+    this.#dropStream();
+    this.#connection.report(channel, true);
     const { signal } = this.#reads;
-    guard.check(this.#nextRevision, signal).then(
+    guard.check(this.#nextRevision, header?.revision ?? 0, signal).then(
       (next) => {
         if (signal.aborted) return;
+        this.#needsGuard = false;
         if (next > this.#nextRevision) {
           // The next stream still checks for a restore, with the evidence from before the gap.
           this.#history = new WatchHistory(this.#connection, this.#options, this.checkpoint);
@@ -289,7 +257,7 @@ export class WatchSubscription implements Disposable {
   }
 
   #onProgress(revision: number): void {
-    if (revision <= this.#position) return;
+    if (revision <= this.position) return;
     this.#quietUpTo = revision;
     this.#options.onProgress?.(revision);
   }
@@ -368,11 +336,11 @@ export class WatchSubscription implements Disposable {
       send: (request) => void this.#stream?.write(request),
       isPaused: () => this.#paused,
       mayOvertake: () => connection.mayBe('progressOvertakesEvents').catch(() => true),
-      isAhead: (reached) => reached > this.#position,
+      isAhead: (reached) => reached > this.position,
       onProgress: (reached) => this.#onProgress(reached),
       onRejected: (reason) => void this.#renewToken(channel, reason),
       // A server that loads a long history for this watch can be silent for much longer, and would start again.
-      expectResponse: () => (this.#position >= revision ? this.#expectResponse(channel) : null),
+      expectResponse: () => (this.position >= revision ? this.#expectResponse(channel) : null),
     };
     return new ProgressRequests(stream, this.#clock);
   }
@@ -470,7 +438,8 @@ export class WatchSubscription implements Disposable {
       this.#open();
       return;
     }
-    this.#needsGuard = true;
+    // The caller has accepted the first replay, which has not started unless a watch was created.
+    this.#needsGuard ||= this.#hasOpened || isCreated;
     this.#connection.report(channel, false);
     if (this.#isPermanent(error, isCreated)) {
       this.#fail(error.message);

@@ -5,7 +5,7 @@ import { type ContractClient, connectToApp } from '#hosts/control/client.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { findOutcome, guardedKeyReplay } from '#services/keys/bulk/txn-outcome.ts';
 import { Cable } from '#services/testing/cable.ts';
-import { LONG_OUTAGE_MS } from '#services/watch/outage-guard.ts';
+import { LONG_OUTAGE_MS } from '#services/watch/backlog-guard.ts';
 import { serve } from '../e2e/hosts.ts';
 import { removeDir, tempDir } from '../support/tools.ts';
 

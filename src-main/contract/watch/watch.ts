@@ -64,7 +64,7 @@ export const WATCH_STREAMS = {
       skipsBaseline: z.boolean().optional(),
       /** Applies to the replay from `startRevision`. */
       ifExpensive,
-      /** If resuming after a long outage is expensive, sends `skipped`, or `expensive` before the replay. The default replays. */
+      /** If an outage or a slow reader leaves an expensive backlog, sends `skipped`, or `expensive` before the replay. The default replays. */
       afterOutage: z.enum(['skip', 'warn']).optional(),
       /** Applies `afterOutage` to `startRevision` too, for a caller that had lost its own connection to the app. */
       followsOutage: z.boolean().optional(),

@@ -157,7 +157,7 @@ export class CompanyActivity implements Disposable {
     }
   }
 
-  /** Opens the watches that are missing. A watch ends permanently if it lacks a login or a permission. */
+  /** Opens the watches that are missing. An interrupted watch is replaced, because nothing needs a replay of its events. */
   #watch(): void {
     const { etcd, company, clock } = this.#options;
     for (const prefix of company.watchedPrefixes) {
@@ -165,7 +165,9 @@ export class CompanyActivity implements Disposable {
       const key = Buffer.from(prefix);
       const range = { key, rangeEnd: prefixEnd(key), startRevision: 0, prevKv: false };
       const onReport = ({ kind }: { kind: string }): void => {
-        if (kind === 'failed') this.#watches.delete(prefix);
+        if (kind !== 'failed' && kind !== 'reconnecting') return;
+        this.#watches.get(prefix)?.dispose();
+        this.#watches.delete(prefix);
       };
       this.#watches.set(prefix, new WatchSubscription(etcd, range, onReport, clock));
     }

@@ -7,7 +7,9 @@ import { storageMessage } from '#messages/storage.ts';
 import type { Event } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { clusterReplaced } from '#remote/errors.ts';
-import { type WatchReport, WatchSubscription } from '#remote/watch.ts';
+import { WatchSubscription } from '#remote/watch.ts';
+import type { WatchReport } from '#remote/watch-types.ts';
+import { estimateReplay } from '../keys/history/replay-guard.ts';
 import { failure } from '../shared/errors.ts';
 
 const MIN_REVISIONS_PER_WATCH = 4_000;
@@ -81,6 +83,17 @@ export async function replayHistory(etcd: EtcdConnection, replay: Replay): Promi
     }
   };
   const onAbort = () => reject(signal.reason);
+  // An expensive replay may itself have killed the member, so resuming it could kill the others too.
+  const check = async (from: number, _: number, reads: AbortSignal): Promise<number> => {
+    if ((await estimateReplay(etcd, { key, from }, { signal: reads })) === null) return from;
+    const error = failure(
+      'Unavailable',
+      storageMessage('replayCut'),
+      storageMessage('scanSnapshot'),
+    );
+    reject(error);
+    throw error;
+  };
 
   signal.addEventListener('abort', onAbort);
   try {
@@ -91,6 +104,7 @@ export async function replayHistory(etcd: EtcdConnection, replay: Replay): Promi
         startRevision: segment.next,
         prevKv: false,
         skipsBaseline: true,
+        resumeGuard: { check },
       };
       const listener = (report: WatchReport) => onReport(segment, report);
       watches.set(segment, new WatchSubscription(etcd, options, listener, clock));

@@ -3,12 +3,14 @@ import type { StreamParsed } from '#contract/streams.ts';
 import type { WatchEventView, WatchItem } from '#contract/watch/watch.ts';
 import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { type WatchReport, WatchSubscription } from '#remote/watch.ts';
+import { WatchSubscription } from '#remote/watch.ts';
+import type { WatchReport } from '#remote/watch-types.ts';
+import type { ReplayCost } from '../keys/history/replay-cost.ts';
 import { refusalOf } from '../keys/history/replay-guard.ts';
 import { toRange } from '../keys/keys.ts';
 import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
-import { createOutageGuard } from './outage-guard.ts';
+import { BacklogGuard } from './backlog-guard.ts';
 import { WatchBatcher } from './watch-batcher.ts';
 
 export interface OpenWatch extends StreamSource {
@@ -32,16 +34,16 @@ export function openWatch(
     batcher?.flush();
     sink.push({ kind: 'progress', revision, ...checkpoint() });
   };
+  const warn = (cost: ReplayCost): void =>
+    sink.push({ kind: 'expensive', warning: refusalOf(cost).message });
   const resumeGuard =
     input.afterOutage &&
-    createOutageGuard(etcd, {
+    new BacklogGuard(etcd, {
       key: toRange(input).key,
-      followsOutage: input.followsOutage,
-      onExpensive(cost) {
-        if (input.afterOutage === 'skip') return 'skip';
-        sink.push({ kind: 'expensive', warning: refusalOf(cost).message });
-        return 'replay';
-      },
+      clock,
+      getWatch: () => subscription,
+      checksFirstStream: input.followsOutage === true,
+      warn: input.afterOutage === 'warn' ? warn : undefined,
     });
   const subscription: WatchSubscription = new WatchSubscription(
     etcd,
@@ -59,11 +61,12 @@ export function openWatch(
       const item = toItem(report, nodeName);
       if (batcher !== null && item.kind === 'events') {
         batcher.push(item.events, item.isFragment);
-        return;
+      } else {
+        // Pending events must precede this item.
+        batcher?.flush();
+        sink.push(item);
       }
-      // Pending events must precede this item.
-      batcher?.flush();
-      sink.push(item);
+      resumeGuard?.onReport(report);
       if (report.kind === 'failed') sink.end();
     },
     clock,
@@ -74,6 +77,7 @@ export function openWatch(
     resume: () => subscription.resume(),
     dispose() {
       batcher?.dispose();
+      resumeGuard?.dispose();
       subscription.dispose();
     },
   };

@@ -77,7 +77,7 @@ const onlyValue = $derived(value ?? prevValue);
   .key {
     min-width: 0;
   }
-  /* The value and the lease need the space, and the row already says "Deleted". */
+  /* The value and the lease need the space, and the row already shows "Deleted". */
   @container stream-list (max-width: 940px) {
     .deleted .lead {
       display: none;

@@ -51,8 +51,8 @@ export const HELP = `npm run bench -- [options]
   --seconds S       measured duration of each run
   --keys N          number of keys for the restart or live rows benchmark
   --json FILE       write the results and a description of the machine to FILE
-  --commands        time get, list, export and backup on loopback, and a large backup at 100 ms, against etcdctl
-                    and an empty Node. --only takes get, list, export, backup-nearby or backup-distant
+  --commands        time get, list, export and backup on loopback, against etcdctl and an empty Node.
+                    --only takes get, list, export or backup-nearby
   --remote          time commands against etcdctl behind a slow link, and count the round trips of the views.
                     --only takes a job, "view", or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
                     --quick runs the small jobs once at 100 ms

@@ -1,4 +1,4 @@
-/** The rows of `--commands`: everyday commands on a nearby cluster, and a large backup of a distant one. */
+/** The rows of `--commands`: everyday commands on a nearby cluster. */
 import { median } from '../measure/statistics.ts';
 import { Cells } from '../report/cells.ts';
 import type { Cell, PageTable } from '../report/publish.ts';
@@ -7,8 +7,8 @@ import type { Results } from '../report/table.ts';
 import { checkSame } from './checks.ts';
 import { MANY_KEYS, pairOf, pairsOf } from './data.ts';
 import { backupJob, exportJob, type Job, type Step } from './jobs.ts';
-import { LINKS, LOOPBACK } from './links.ts';
-import { MAIN_LINK, type Selection } from './selection.ts';
+import { LOOPBACK } from './links.ts';
+import type { Selection } from './selection.ts';
 
 const [KEY, VALUE] = pairOf(MANY_KEYS, 0);
 
@@ -38,12 +38,8 @@ const NEARBY_JOBS: readonly Job[] = [
   exportJob('export', 'export them', 'single', MANY_KEYS),
   backupJob('backup-nearby', 'back them up (about 20 MB)', 'single'),
 ];
-const DISTANT_JOB = backupJob('backup-distant', 'back up 100 MB at 100 ms', 'large');
 
-export const COMMAND_RUNS: Selection['runs'] = [
-  ...NEARBY_JOBS.map((job) => ({ job, link: LOOPBACK })),
-  ...LINKS.filter(({ id }) => id === MAIN_LINK).map((link) => ({ job: DISTANT_JOB, link })),
-];
+export const COMMAND_RUNS: Selection['runs'] = NEARBY_JOBS.map((job) => ({ job, link: LOOPBACK }));
 
 export function tabulateCommands(results: Results): PageTable {
   const rows = COMMAND_RUNS.map(({ job, link }): Cell[] => {

@@ -156,7 +156,7 @@ test('the README quotes the published ratios', () => {
     [command('list 100,000 keys'), command('export them')],
     [command('back them up (about 20 MB)')],
     [remote('export 100,000 keys'), remote('export 100 MB in 10,000 keys')],
-    [command('back up 100 MB at 100 ms')],
+    [remote('back up those 100 MB')],
     [figure('development', 'put, 100 clients on 100 connections', 1)],
     [threeNodes('list 10,000 keys')],
     [figure('sustained-one', 'restart to the first response, 1,000,000 keys', 2)],

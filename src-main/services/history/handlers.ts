@@ -5,6 +5,7 @@ import { pausable } from '../session/pausable.ts';
 import { readValues } from './entry.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
 import { readPage } from './page.ts';
+import { PreviewedKeys } from './previewed-keys.ts';
 import { checkRevert, type RevertSource, revertChanges } from './revert.ts';
 import type { RevisionTimes } from './revision-times.ts';
 import { readSummaries } from './summaries.ts';
@@ -21,6 +22,7 @@ export function historyHandlers(
 ): FeatureHandlers<`history.${string}`> {
   const knownTimes: ClusterLookup<Promise<RevisionTimes>> = (input) =>
     cluster(input).revisionTimes.ready(cluster(input).monitor);
+  const previewed = new PreviewedKeys();
   return {
     calls: {
       'history.page': async (input, { signal }) => {
@@ -54,7 +56,7 @@ export function historyHandlers(
       'history.revertCheck': {
         mode: 'latest',
         open: (input, sink) =>
-          pausable(sink, (signal) => checkRevert(cluster(input), input, signal)),
+          pausable(sink, (signal) => checkRevert(cluster(input), input, previewed, signal)),
       },
       'history.revert': {
         mode: 'latest',
@@ -64,7 +66,8 @@ export function historyHandlers(
           const { prefix } = input.filter;
           const source = { name: target.name, prefix, revision: revision - 1 };
           const work = { prefix, revision: checkedAt, source, reverts: revision };
-          return target.bulk.runChanges({ work, stays }, revertChanges(target, input), sink);
+          const changes = revertChanges(target, input, previewed);
+          return target.bulk.runChanges({ work, stays }, changes, sink);
         },
       },
     },

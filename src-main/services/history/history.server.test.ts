@@ -1,5 +1,5 @@
 /** Reads and reverts the history of a real etcd and of a Raftdeck node, through the dispatcher. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import type { HistoryEntry, HistoryFilter } from '#contract/history/history.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
@@ -8,6 +8,7 @@ import { removeDir, startMember, type TestMember, tempDir } from '#test/support/
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { below, finalItem } from '../testing/history-scene.ts';
+import * as events from './events.ts';
 import { PAGE_ENTRIES } from './page.ts';
 
 function describeEntry({ changes, summary }: HistoryEntry): string {
@@ -115,6 +116,18 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     expect(await preview(first)).toMatchObject({ deletes: 0, skipped: 1 });
     await (await preview(second)).run();
     expect(await stored('/again')).toEqual({});
+  });
+
+  it('replays the history again for a revert only if another preview came in between', async () => {
+    const older = await preview(await put('/previewed/a', 'v'));
+    const last = await preview(await put('/previewed/b', 'v'));
+    const replay = vi.spyOn(events, 'replayChanges');
+    onTestFinished(() => replay.mockRestore());
+    await older.run();
+    expect(replay).toHaveBeenCalledOnce();
+    await last.run();
+    expect(replay).toHaveBeenCalledOnce();
+    expect(await stored('/previewed/')).toEqual({});
   });
 
   it('restores a key that had a lease only on request', async () => {

@@ -17,6 +17,7 @@ import { failure } from '../shared/errors.ts';
 import { encodeRecord } from '../shared/record-format.ts';
 import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
+import type { ChangedKey, PreviewedKeys } from './previewed-keys.ts';
 
 /** Limits the values in memory. */
 const LOOKUP_KEYS = 128;
@@ -26,7 +27,6 @@ export interface RevertSource extends HistorySource {
 }
 
 type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
-type ChangedKey = Pick<KeyChange, 'key'> & Partial<KeyChange>;
 
 /** A key before and after the reverted revision, and at the time of the preview. */
 interface Versions extends Record<'before' | 'after' | 'present', KeyValue | null> {
@@ -37,6 +37,7 @@ interface Versions extends Record<'before' | 'after' | 'present', KeyValue | nul
 export async function* checkRevert(
   source: RevertSource,
   input: StreamParsed<'history.revertCheck'>,
+  previewed: PreviewedKeys,
   signal: AbortSignal,
 ): AsyncGenerator<RevertCheck> {
   const { revision: checkedAt } = await locate(source.etcd, input.filter.prefix, signal);
@@ -69,16 +70,20 @@ export async function* checkRevert(
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
     hash.update(encodeRecord(change));
   }
-  yield { ...totals(), isDone: true, digest: hash.digest('hex') };
+  const digest = hash.digest('hex');
+  previewed.keep({ ...revert, digest }, keys);
+  yield { ...totals(), isDone: true, digest };
 }
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */
 export async function* revertChanges(
   source: RevertSource,
   input: StreamParsed<'history.revert'>,
+  previewed: PreviewedKeys,
 ): AsyncGenerator<BulkChange> {
   const hash = createHash('sha256');
-  for await (const versions of readVersions(source, input, await changedKeys(source, input))) {
+  const keys = previewed.take(input) ?? (await changedKeys(source, input));
+  for await (const versions of readVersions(source, input, keys)) {
     const change = inverseOf(versions, input.checkedAt);
     if (typeof change === 'string' || (isLeased(versions) && !input.includesLeased)) continue;
     hash.update(encodeRecord(change));
@@ -164,11 +169,13 @@ async function changedKeys(
   if (known !== undefined) return [...keys.values()];
   const span = { key: listedRange(filter).key, from: revision };
   const guard = { signal, ifExpensive, openCopy: () => source.storage.openCopy(signal) };
+  // The copy keeps a key from retaining its response, with all the values.
+  const add = ({ key, kind }: KeyChange) => keys.set(nameOf(key), { key: Buffer.from(key), kind });
   const end = await guardReplay(source.etcd, span, guard, (etcd) =>
     replayChanges(
       { etcd, times: source.times },
       { filter, after: revision - 1, upTo: revision },
-      { reset: () => keys.clear(), add: (change) => keys.set(nameOf(change.key), change) },
+      { reset: () => keys.clear(), add },
       signal,
     ),
   );

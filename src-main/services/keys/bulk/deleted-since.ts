@@ -4,6 +4,7 @@ import type { IfExpensive } from '#contract/history/replay.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { replayAllDeletions } from '../history/deletion-replay.ts';
+import { historyBounds } from '../history/history-bounds.ts';
 import {
   estimateReplay,
   guardReplay,
@@ -74,7 +75,7 @@ export async function deletedSince(
   return since;
 }
 
-/** Finds the last deletion of one key by reading it at every revision. */
+/** Finds the last deletion of one key by reading it at every revision. It skips revisions that are compacted meanwhile. */
 async function readDeletions(
   etcd: EtcdConnection,
   { key, from, newest }: Required<ReplaySpan>,
@@ -82,14 +83,23 @@ async function readDeletions(
 ): Promise<ReadonlyMap<string, number>> {
   const since = new Map<string, number>();
   let existed = false;
-  for await (const versions of readVersions(etcd, key, from - 1, newest)) {
-    signal.throwIfAborted();
-    for (const { createRevision, modRevision } of versions) {
-      if (existed && createRevision === 0) since.set(nameOf(key), modRevision);
-      existed = createRevision > 0;
+  for (let first = from; ; ) {
+    try {
+      for await (const versions of readVersions(etcd, key, first - 1, newest)) {
+        signal.throwIfAborted();
+        for (const { createRevision, modRevision } of versions) {
+          if (existed && createRevision === 0) since.set(nameOf(key), modRevision);
+          existed = createRevision > 0;
+        }
+      }
+      return since;
+    } catch (error) {
+      if (!(error instanceof RemoteError) || error.code !== 'Compacted') throw error;
+      const { compactedAt } = await historyBounds(etcd, null, { signal }, key);
+      if (compactedAt <= first) throw error;
+      first = compactedAt;
     }
   }
-  return since;
 }
 
 async function deletedBy(journal: OperationFile): Promise<Deleted | null> {

@@ -1,6 +1,7 @@
 /** Undo and resume on a store whose history is too large to replay. The store cannot watch, so a replay would throw. */
 import { expect, it } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { nameOf } from '../key-lookup.ts';
 import { deletedSince, type UndoGuard } from './deleted-since.ts';
 import { findOutcome, guardedKeyReplay, MAX_REVISIONS_SEARCHED } from './txn-outcome.ts';
@@ -51,6 +52,23 @@ it.each([6, 133, 999])('finds the deletion of one key that was created again at 
   expect([...(await searchDeletions(largeStore(1_000, at), ['k']))]).toEqual([
     [nameOf(key), at + 1],
   ]);
+});
+
+it.each([10, 700])('finds a deletion after %i if a compaction overtakes the reads', async (at) => {
+  const store = largeStore(1_000, at);
+  let compactedAt = 0;
+  const range = async ({ revision = 0 }) => {
+    if (revision === 0 || revision >= compactedAt) return store.range();
+    const cause = { outcome: 'refused', elsewhere: false, endpoint: '' } as const;
+    throw new RemoteError({ ...cause, code: 'Compacted' }, 'compacted');
+  };
+  const txn: typeof store.txn = async (reads) => {
+    await Promise.all(reads.success.map(({ request }) => range(request.value)));
+    compactedAt = 600;
+    return store.txn(reads);
+  };
+  const found = await searchDeletions({ ...store, range, txn }, ['k']);
+  expect([...found]).toEqual([[nameOf(key), at + 1]]);
 });
 
 it('fails an undo if the snapshot is older than the store', async () => {

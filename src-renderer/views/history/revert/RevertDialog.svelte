@@ -54,7 +54,8 @@ const runLabel = $derived.by(() => {
     : w('runBoth', { restores: check.restores, deletes: check.deletes });
 });
 const progressText = $derived.by(() => {
-  if (run.isWriting) return w(run.progress === null ? 'reading' : 'writing');
+  // An undo may download a snapshot before its first transaction.
+  if (run.isWriting) return w(run.progress?.transactions ? 'writing' : 'reading');
   return check === null ? w('reading') : w('checked', { looked: check.looked, total: check.total });
 });
 </script>

@@ -29,6 +29,7 @@ async function scene(mayOvertake: boolean) {
       isAhead: (revision) => revision > 5,
       onProgress: (revision) => void reached.push(revision),
       onRejected: (reason) => void stream.rejections.push(reason),
+      onSuspended() {},
       expectResponse() {
         stream.timeouts += 1;
         return () => {

@@ -27,6 +27,8 @@ export const PROGRESS_INTERVAL_MS = 1_000;
 export const SILENT_INTERVALS = 3;
 /** etcd starts a sync round every 100 ms. */
 export const SYNC_ROUND_MS = 250;
+/** If an interval takes this long, the process was suspended. */
+export const SUSPENDED_MS = 4_000;
 /** The watch ID in the response to a progress request. */
 const EVERY_WATCH = -1;
 const PROGRESS: WatchRequest = { requestUnion: { $case: 'progressRequest', value: {} } };
@@ -45,6 +47,8 @@ export interface ProgressStream {
   isAhead(revision: number): boolean;
   /** All events up to this revision have been received. */
   onProgress(revision: number): void;
+  /** The process was suspended, and the stream may have stayed open meanwhile. The callback may close it. */
+  onSuspended(): void;
   /** The server rejected a probe, so that progress cannot be confirmed on this stream. */
   onRejected(reason: string): void;
   /** Starts the timeout for a response, and returns a function that cancels it. Returns null if none applies yet. */
@@ -61,6 +65,8 @@ export class ProgressRequests implements Disposable {
   #candidate: number | null = null;
   #step: 'idle' | 'waiting' | 'probing' | 'confirming' = 'idle';
   #silentIntervals = 0;
+  /** Wall-clock time, because the monotonic clock stops while the machine sleeps. */
+  #intervalAtMs = Date.now();
   #isDisposed = false;
   #cancelInterval: () => void;
   #cancelWait = (): void => {};
@@ -81,9 +87,11 @@ export class ProgressRequests implements Disposable {
     if (isDue && !this.#isDisposed) this.#stream.send(PROGRESS);
   }
 
-  /** Receives every response after the watch has opened. Returns whether it belongs to a progress request or a probe. */
+  /** Receives every response after the watch has opened. Returns whether the watch must ignore it. */
   take(response: WatchResponse): boolean {
     const { watchId, created, canceled, events, header } = response;
+    this.#detectSuspension();
+    if (this.#isDisposed) return true;
     this.#resetSilence();
     if (created) this.#onProbeCreated(response);
     else if (watchId === this.#stream.watchId) {
@@ -103,7 +111,14 @@ export class ProgressRequests implements Disposable {
     this.#resetSilence();
   }
 
+  #detectSuspension(): void {
+    if (Date.now() - this.#intervalAtMs >= SUSPENDED_MS) this.#stream.onSuspended();
+  }
+
   #onInterval(): void {
+    this.#detectSuspension();
+    if (this.#isDisposed) return;
+    this.#intervalAtMs = Date.now();
     this.#cancelInterval = this.#clock.setTimer(PROGRESS_INTERVAL_MS, () => this.#onInterval());
     if (this.#stream.isPaused()) {
       this.#resetSilence();

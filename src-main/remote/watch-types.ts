@@ -47,7 +47,7 @@ export type WatchReport =
    * resumes after this revision, and earlier events are unknown.
    */
   | { kind: 'replaced'; revision: number }
-  /** The resume guard has skipped the events up to this revision. */
-  | { kind: 'skipped'; revision: number }
+  /** The resume guard has skipped the events up to this revision. The checkpoint is from before them. */
+  | { kind: 'skipped'; revision: number; checkpoint: WatchCheckpoint | undefined }
   /** The watch has ended. */
   | { kind: 'failed'; error: string };

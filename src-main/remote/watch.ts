@@ -121,9 +121,9 @@ export class WatchSubscription implements Disposable {
     return this.#paused;
   }
 
-  /** Closes an open stream, and continues where the resume guard decides. */
+  /** Closes an open stream, and continues where the resume guard decides. Without a guard, it does nothing. */
   recheck(): void {
-    if (!this.isOpen) return;
+    if (!this.isOpen || this.#options.resumeGuard === undefined) return;
     this.#dropStream();
     this.#needsGuard = true;
     this.#open();
@@ -214,9 +214,10 @@ export class WatchSubscription implements Disposable {
         this.#needsGuard = false;
         if (next > this.#nextRevision) {
           // The next stream still checks for a restore, with the evidence from before the gap.
-          this.#history = new WatchHistory(this.#connection, this.#options, this.checkpoint);
+          const { checkpoint } = this;
+          this.#history = new WatchHistory(this.#connection, this.#options, checkpoint);
           this.#advance(next);
-          this.#onReport({ kind: 'skipped', revision: next - 1 });
+          this.#onReport({ kind: 'skipped', revision: next - 1, checkpoint });
         }
         this.#open();
       },
@@ -338,6 +339,8 @@ export class WatchSubscription implements Disposable {
       mayOvertake: () => connection.mayBe('progressOvertakesEvents').catch(() => true),
       isAhead: (reached) => reached > this.position,
       onProgress: (reached) => this.#onProgress(reached),
+      // etcd starts to replay once the buffered events have been read.
+      onSuspended: () => this.recheck(),
       onRejected: (reason) => void this.#renewToken(channel, reason),
       // A server that loads a long history for this watch can be silent for much longer, and would start again.
       expectResponse: () => (this.position >= revision ? this.#expectResponse(channel) : null),

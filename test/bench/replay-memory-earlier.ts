@@ -5,7 +5,6 @@ import { type ContractClient, connectToApp } from '#hosts/control/client.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { findOutcome, guardedKeyReplay } from '#services/keys/bulk/txn-outcome.ts';
 import { Cable } from '#services/testing/cable.ts';
-import { LONG_OUTAGE_MS } from '#services/watch/backlog-guard.ts';
 import { serve } from '../e2e/hosts.ts';
 import { removeDir, tempDir } from '../support/tools.ts';
 
@@ -32,7 +31,7 @@ export async function measureEarlierJobs(
       cable.redirect(url);
       jobs = await startJobs(app, await cable.open());
       cable.cut(true);
-      await Promise.all([fill(url), setTimeout(LONG_OUTAGE_MS)]);
+      await fill(url);
       return '';
     });
     for (const [name, job] of Object.entries(jobs)) {
@@ -80,13 +79,13 @@ async function startJobs(app: ContractClient, endpoint: string): Promise<Jobs> {
   let openings = 0;
   const resumed = app.follow(
     'watch.open',
-    { clusterId, ...range, afterOutage: 'skip' },
+    { clusterId, ...range, skipsBacklog: true },
     async ({ kind }) =>
       kind === 'opened' && ++openings === 2 && (await setTimeout(SETTLE_MS, true)),
   );
   await setTimeout(SETTLE_MS);
   return {
-    'Watch, after a long outage': () => resumed,
+    'Watch, after an outage': () => resumed,
     'Undo, one deleted key': undoOne,
     'Undo, several deleted keys': undoMany,
     'Resume, the search for a lost write': findLostWrite,

@@ -64,9 +64,9 @@ export const WATCH_STREAMS = {
       skipsBaseline: z.boolean().optional(),
       /** Applies to the replay from `startRevision`. */
       ifExpensive,
-      /** If an outage or a slow reader leaves an expensive backlog, sends `skipped`, or `expensive` before the replay. The default replays. */
-      afterOutage: z.enum(['skip', 'warn']).optional(),
-      /** Applies `afterOutage` to `startRevision` too, for a caller that had lost its own connection to the app. */
+      /** Sends `skipped` instead of replaying an expensive backlog, which an outage or a slow reader can cause. */
+      skipsBacklog: z.boolean().optional(),
+      /** Applies `skipsBacklog` to `startRevision` too, for a caller that had lost its own connection to the app. */
       followsOutage: z.boolean().optional(),
     }),
     output: gives<WatchItem>(),
@@ -139,7 +139,9 @@ export type WatchItem =
   | { kind: 'compacted'; compactRevision: number; mayLackDeletions?: true }
   /** The store was restored to an older state or replaced. The watch continues after this revision. */
   | { kind: 'replaced'; revision: number }
-  /** The events up to this revision that have not been sent are left out; see `afterOutage`. The store may still have them. */
-  | { kind: 'skipped'; revision: number }
-  | { kind: 'expensive'; warning: string }
+  /**
+   * The events up to this revision that have not been sent are left out; see `skipsBacklog`. The store may still have
+   * them, and `checkpoint` is for a watch that replays them.
+   */
+  | { kind: 'skipped'; revision: number; checkpoint?: WatchCheckpoint | undefined }
   | { kind: 'failed'; error: string };

@@ -2,13 +2,17 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { until } from '#base/testing/wait.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
+import type { EndpointChannel } from '#remote/channel.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { WatchSubscription } from '#remote/watch.ts';
+import { SUSPENDED_MS } from '#remote/watch-progress.ts';
 import { startMember } from '#test/support/cluster.ts';
 import * as replayCost from '../keys/history/replay-cost.ts';
+import { KeyFollower } from '../keys/live/key-follower.ts';
 import { replayHistory } from '../storage/history-replay.ts';
 import { Cable } from '../testing/cable.ts';
-import { LONG_OUTAGE_MS, SAMPLE_INTERVAL_MS } from './backlog-guard.ts';
+import { SAMPLE_INTERVAL_MS } from './backlog-guard.ts';
+import { StoreGrowth } from './store-growth.ts';
 import { openWatch } from './watch.ts';
 
 const key = Buffer.from('k');
@@ -48,8 +52,10 @@ async function startLargeStore() {
   return { member, cable, etcd, readSize, write };
 }
 
-async function startWatch(afterOutage: 'skip' | 'warn' | undefined) {
+async function startWatch(skipsBacklog = true) {
   const store = await startLargeStore();
+  const record = vi.spyOn(StoreGrowth.prototype, 'record');
+  onTestFinished(() => record.mockRestore());
   const seen: string[] = [];
   let openings = 0;
   const push = (item: WatchItem): void => {
@@ -57,10 +63,11 @@ async function startWatch(afterOutage: 'skip' | 'warn' | undefined) {
     else if (item.kind === 'opened') openings += 1;
     else if (item.kind !== 'reconnecting') seen.push(item.kind);
   };
-  const input = { clusterId: '', key, prevValue: false, packed: false, afterOutage };
+  const input = { clusterId: '', key, prevValue: false, packed: false, skipsBacklog };
   const watch = openWatch(store.etcd, input, { push, end() {} }, String, clock);
   onTestFinished(() => watch.dispose());
   await until('the watch is open', () => openings > 0);
+  if (skipsBacklog) await until('the size is sampled', () => record.mock.calls.length > 0);
   const untilReopened = () => until('the watch has reopened', () => openings > 1);
   /** Returns what the watch reports before one more event. */
   const finish = async (): Promise<string[]> => {
@@ -72,39 +79,39 @@ async function startWatch(afterOutage: 'skip' | 'warn' | undefined) {
 }
 
 it.each([
-  ['skip', LONG_OUTAGE_MS, 0, ['skipped']],
-  ['skip', 0, GIB, ['skipped']],
-  ['skip', 0, 1_000, ['during']],
-  ['warn', 0, GIB, ['expensive', 'during']],
-  [undefined, LONG_OUTAGE_MS, GIB, ['during']],
-] as const)(
-  'with afterOutage %s, reports an outage of %i ms and %i written bytes as %j',
-  async (afterOutage, ms, grownBytes, wanted) => {
-    const { cable, write, untilReopened, finish } = await startWatch(afterOutage);
-    cable.cut();
-    cable.hold();
-    await write(grownBytes);
-    sleepMachine(ms);
-    cable.heal();
-    await untilReopened();
-    expect(await finish()).toEqual(wanted);
-  },
-);
+  ['skips a large backlog', true, GIB, 'skipped'],
+  ['replays a small backlog', true, 1_000, 'during'],
+  ['replays any backlog by default', false, GIB, 'during'],
+])('%s after an outage', async (_, skipsBacklog, grownBytes, wanted) => {
+  const { cable, write, untilReopened, finish } = await startWatch(skipsBacklog);
+  cable.cut(true);
+  await write(grownBytes);
+  cable.heal();
+  await untilReopened();
+  expect(await finish()).toEqual([wanted]);
+});
 
-it.each([
-  ['skip', ['skipped']],
-  ['warn', ['expensive', 'during']],
-] as const)('with afterOutage %s, reports a slow reader’s backlog as %j', async (mode, wanted) => {
-  const { watch, write, seen, finish } = await startWatch(mode);
+it('skips a backlog whose size a compaction has hidden', async () => {
+  const { member, cable, write, untilReopened, finish } = await startWatch();
+  cable.cut(true);
+  await write(1_000);
+  await member.client.compact(2);
+  cable.heal();
+  await untilReopened();
+  expect(await finish()).toEqual(['skipped']);
+});
+
+it('skips the large backlog of a slow reader', async () => {
+  const { watch, write, seen, finish } = await startWatch();
   watch.pause?.();
   await write(GIB);
   await until('the backlog is reported', () => seen.length > 0);
   watch.resume?.();
-  expect(await finish()).toEqual(wanted);
+  expect(await finish()).toEqual(['skipped']);
 });
 
 it('keeps the small backlog of a slow reader on a large database', async () => {
-  const { watch, write, readSize, finish } = await startWatch('skip');
+  const { watch, write, readSize, finish } = await startWatch();
   watch.pause?.();
   await write(1_000);
   readSize.mockClear();
@@ -114,13 +121,32 @@ it('keeps the small backlog of a slow reader on a large database', async () => {
 });
 
 it('checks a stream that has stayed open while the machine slept', async () => {
-  const { cable, write, untilReopened, finish } = await startWatch('skip');
+  const { cable, write, untilReopened, finish } = await startWatch();
   cable.hold();
-  await write(0);
-  sleepMachine(LONG_OUTAGE_MS);
+  await write(GIB);
+  sleepMachine(SUSPENDED_MS);
   cable.heal();
   await untilReopened();
-  expect(await finish()).toContain('skipped');
+  expect(await finish()).toEqual(['skipped']);
+});
+
+it('replaces the watch of the key list after the machine has slept', async () => {
+  const { etcd, write } = await startLargeStore();
+  const sink = { push: vi.fn(), end: vi.fn() };
+  const follower = new KeyFollower(
+    etcd,
+    [{ from: key, until: Buffer.from('l'), limit: 1 }],
+    sink,
+    clock,
+  );
+  onTestFinished(() => follower.dispose());
+  await until('the keys are read', () => sink.push.mock.calls.length > 0);
+  const duplex = vi.spyOn(etcd.candidates()[0] as EndpointChannel, 'duplex');
+  sleepMachine(SUSPENDED_MS);
+  await write(0);
+  await until('the new key is listed', () => sink.push.mock.lastCall?.[0].contents[0].count === 1);
+  expect(duplex).toHaveBeenCalled();
+  expect(sink.end).not.toHaveBeenCalled();
 });
 
 it('does not resume the expensive replay of a scan', async () => {

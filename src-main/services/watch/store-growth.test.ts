@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
+import { MAX_REVISION_BYTES } from '../keys/history/replay-cost.ts';
 import { StoreGrowth } from './store-growth.ts';
 
-/** Records the sizes at revisions 1,000, 2,000 and so on, for a watch that receives 7 bytes per revision. */
+/** Records the sizes at revisions 1,000, 2,000 and so on. */
 function recordSizes(...sizes: (number | null)[]): StoreGrowth {
   const growth = new StoreGrowth();
   for (const [i, databaseBytes] of sizes.entries()) {
-    growth.record({ revision: 1_000 * (i + 1), databaseBytes }, 7);
+    growth.record({ revision: 1_000 * (i + 1), databaseBytes, compactedAt: 0 });
   }
   return growth;
 }
@@ -17,11 +18,14 @@ it('counts from the last sample before a revision', () => {
 });
 
 it.each([
-  ['a compaction frees space', [500, 600, 50, 80], 7_130],
-  ['one size is unknown', [500, null, 600], 14_000],
-  ['every size is unknown', [null, null], 7_000],
-])('falls back to the received bytes if %s', (_, sizes, wanted) => {
-  expect(recordSizes(...sizes).estimateAfter(1_000)).toBe(wanted);
+  ['the database shrinks', 500, 50, 0],
+  ['a compaction frees less than was written', 500, 600, 900],
+  ['the first size is unknown', null, 600, 0],
+  ['the second size is unknown', 500, null, 0],
+])('assumes the largest revisions if %s', (_, before, databaseBytes, compactedAt) => {
+  const growth = recordSizes(before);
+  growth.record({ revision: 1_200, databaseBytes, compactedAt });
+  expect(growth.estimateAfter(1_000)).toBe(200 * MAX_REVISION_BYTES);
 });
 
 it('has no estimate for the history before its samples', () => {
@@ -33,6 +37,6 @@ it('has no estimate for the history before its samples', () => {
 
 it('ignores the sample of a member that lags', () => {
   const growth = recordSizes(500, 600);
-  growth.record({ revision: 1_500, databaseBytes: 9_000 }, 7);
-  expect([growth.revision, growth.estimateAfter(1_000)]).toEqual([2_000, 100]);
+  growth.record({ revision: 1_500, databaseBytes: 9_000, compactedAt: 0 });
+  expect([growth.last?.revision, growth.estimateAfter(1_000)]).toEqual([2_000, 100]);
 });

@@ -1,4 +1,4 @@
-import { CHEAP_REVISIONS } from '../keys/history/replay-cost.ts';
+import { CHEAP_REVISIONS, MAX_REVISION_BYTES } from '../keys/history/replay-cost.ts';
 
 /** Beyond this, a new sample replaces the last one, which only makes the estimate coarser. */
 const MAX_SAMPLES = 1_000;
@@ -7,28 +7,30 @@ interface Sample {
   revision: number;
   /** Null if the server does not report it. */
   databaseBytes: number | null;
+  /** Null if a later compaction does not matter. */
+  compactedAt: number | null;
 }
 
 /**
  * Estimates the size of the history after a revision from samples of the database's size, because etcd does not report
- * it. A compaction between two samples hides as many written bytes as it frees, so the samples must be close together.
+ * it. If a size is unknown, or a compaction hides the growth between two samples, their revisions count as the largest possible.
  */
 export class StoreGrowth {
   /** In revision order. `writtenBytes` counts from the first sample that was recorded. */
   readonly #samples: (Sample & { writtenBytes: number })[] = [];
 
-  /** The revision of the last sample, or 0. */
-  get revision(): number {
-    return this.#samples.at(-1)?.revision ?? 0;
+  get last(): Sample | undefined {
+    return this.#samples.at(-1);
   }
 
-  /** `bytesPerRevision` is used if the sizes show no growth, because one is unknown or a compaction has freed space. */
-  record(sample: Sample, bytesPerRevision: number): void {
+  record(sample: Sample): void {
     const last = this.#samples.at(-1) ?? { ...sample, writtenBytes: 0 };
     // The sample is from a member that lags.
     if (sample.revision < last.revision) return;
     const grown = (sample.databaseBytes ?? 0) - (last.databaseBytes ?? Infinity);
-    const added = grown >= 0 ? grown : (sample.revision - last.revision) * bytesPerRevision;
+    const isCompacted = last.compactedAt !== null && last.compactedAt !== sample.compactedAt;
+    const isKnown = grown >= 0 && !isCompacted;
+    const added = isKnown ? grown : (sample.revision - last.revision) * MAX_REVISION_BYTES;
     if (this.#samples.length === MAX_SAMPLES) this.#samples.pop();
     this.#samples.push({ ...sample, writtenBytes: last.writtenBytes + added });
   }

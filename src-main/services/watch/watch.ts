@@ -5,8 +5,6 @@ import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { WatchSubscription } from '#remote/watch.ts';
 import type { WatchReport } from '#remote/watch-types.ts';
-import type { ReplayCost } from '../keys/history/replay-cost.ts';
-import { refusalOf } from '../keys/history/replay-guard.ts';
 import { toRange } from '../keys/keys.ts';
 import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
@@ -34,17 +32,15 @@ export function openWatch(
     batcher?.flush();
     sink.push({ kind: 'progress', revision, ...checkpoint() });
   };
-  const warn = (cost: ReplayCost): void =>
-    sink.push({ kind: 'expensive', warning: refusalOf(cost).message });
-  const resumeGuard =
-    input.afterOutage &&
-    new BacklogGuard(etcd, {
-      key: toRange(input).key,
-      clock,
-      getWatch: () => subscription,
-      checksFirstStream: input.followsOutage === true,
-      warn: input.afterOutage === 'warn' ? warn : undefined,
-    });
+  const resumeGuard = input.skipsBacklog
+    ? new BacklogGuard(etcd, {
+        key: toRange(input).key,
+        clock,
+        getWatch: () => subscription,
+        checksFirstStream: input.followsOutage === true,
+        skipsBaseline: input.skipsBaseline === true,
+      })
+    : undefined;
   const subscription: WatchSubscription = new WatchSubscription(
     etcd,
     {

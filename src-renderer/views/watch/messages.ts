@@ -57,7 +57,7 @@ const en = {
   },
   startLater: 'To avoid this, start a new watch from a later revision.',
   gapSkipped:
-    'The watch fell behind, and skipped revisions {from} to {to} to protect etcd’s memory. To replay them, watch from {from}.',
+    'Revisions {from} to {to} were skipped to protect etcd’s memory. To replay them, watch from {from}.',
   gapReplaced: 'The store’s history was replaced here. Events continue after revision {revision}.',
   showHeld: { one: 'Show 1 new event', other: 'Show {n} new events' },
   reconnecting:
@@ -246,8 +246,7 @@ const zh: Translation<typeof en> = {
   holdFull: '缓存已满。显示其中的事件后，监听将从修订版本 {revision} 之后继续。',
   gap: '遗漏事件：{n} 个修订版本在收到之前已被压缩。',
   startLater: '如需避免，请从较新的修订版本开始新的监听。',
-  gapSkipped:
-    '监听已落后，为保护 etcd 的内存跳过了修订版本 {from} 至 {to}。如需回放，请从 {from} 开始监听。',
+  gapSkipped: '为保护 etcd 的内存，已跳过修订版本 {from} 至 {to}。如需回放，请从 {from} 开始监听。',
   gapReplaced: '存储的历史在此处被替换。事件从修订版本 {revision} 之后继续。',
   showHeld: '显示 {n} 个新事件',
   reconnecting: '事件流中断：{error}。将从修订版本 {revision} 继续，不会遗漏。',

@@ -243,7 +243,7 @@ export class WatchSession {
     const { key, only } = target;
     const rangeEnd = targetEnd(target);
     const ifExpensive = mayReplay || followsOutage ? undefined : ('refuse' as const);
-    const guard = { ifExpensive, afterOutage: 'skip' as const, followsOutage };
+    const guard = { ifExpensive, skipsBacklog: true, followsOutage };
     const options = { only: only ?? undefined, packed: true, progress: true, ...guard };
     // An item can replace the stream, which discards the rest of its batch.
     const task = new Task();
@@ -316,8 +316,7 @@ export class WatchSession {
         this.#position.passQuiet(item.revision);
         return;
       case 'events':
-      case 'expensive':
-        // This view requests packed events, and skips an expensive replay.
+        // This view requests packed events.
         return;
     }
   }

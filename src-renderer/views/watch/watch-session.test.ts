@@ -250,7 +250,7 @@ describe('a watch', () => {
     bench.send(opened, { kind: 'progress', revision: 50 });
     bench.opened.at(-1)?.end(new ContractCallError('Unavailable', 'lost'));
     session.restart();
-    const guard = { afterOutage: 'skip', followsOutage: true };
+    const guard = { skipsBacklog: true, followsOutage: true };
     expect(bench.opened.at(-1)?.input).toMatchObject({ startRevision: 51, ...guard });
     expect(bench.opened.at(-1)?.input).not.toMatchObject({ ifExpensive: 'refuse' });
     bench.send({ kind: 'skipped', revision: 900 });

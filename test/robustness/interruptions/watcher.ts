@@ -38,7 +38,7 @@ export class Watcher {
     if (startRevision !== undefined) this.startAt(startRevision);
     this.close = session.open(
       'watch.open',
-      { ...input, afterOutage: 'skip' },
+      { ...input, skipsBacklog: true },
       (item) => this.take(item),
       (error) => this.take({ kind: 'failed', error: error?.message ?? 'the stream ended' }),
     );

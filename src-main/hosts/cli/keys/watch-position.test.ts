@@ -113,3 +113,16 @@ it('does not record a position whose output cannot be synced', async () => {
   await expect(position.passEvents([creation('/c', 10)], false)).rejects.toThrow('full');
   expect(readFileSync(file, 'utf8')).toMatch(/^10 /);
 });
+
+it('drops the events that a new stream repeats from an incomplete revision', async () => {
+  const { position } = await scene();
+  const events = ['/c', '/d', '/e'].map((key) => creation(key, 12));
+  await position.passEvents([creation('/x', 11), ...events.slice(0, 1)], true);
+  await position.passEvents(events.slice(1, 2), true);
+  expect(position.startStream()).toBe(12);
+  expect(position.dropRepeated(events.slice(0, 1))).toEqual([]);
+  expect(position.dropRepeated(events.slice(1))).toEqual(events.slice(2));
+  await position.passEvents(events.slice(2), false);
+  expect(position.startStream()).toBe(13);
+  expect(position.dropRepeated([creation('/f', 13)])).toHaveLength(1);
+});

@@ -47,6 +47,9 @@ export class Position {
   #witness: Witness = NO_WITNESS;
   /** Also includes the events of the revision `next` that were printed. */
   #partial: Witness = NO_WITNESS;
+  /** The number of those events, and how many of them the current stream has yet to repeat. */
+  #printedOfNext = 0;
+  #toRepeat = 0;
 
   private constructor(next: number, file: string | undefined, range: KeyRange, output: Output) {
     this.next = next;
@@ -94,6 +97,20 @@ export class Position {
     await this.#save();
   }
 
+  /** Returns the start revision of a new stream, whose events must pass `dropRepeated`. */
+  startStream(): number {
+    this.#toRepeat = this.#printedOfNext;
+    return this.next;
+  }
+
+  /** Removes the events that were printed before an earlier stream ended in the middle of their revision. */
+  dropRepeated(events: readonly WatchEventView[]): readonly WatchEventView[] {
+    let count = 0;
+    while (count < this.#toRepeat && events[count]?.modRevision === this.next) count += 1;
+    this.#toRepeat -= count;
+    return events.slice(count);
+  }
+
   /** Records events that were handled. With `isFragment`, their last revision may have more. */
   async passEvents(events: readonly WatchEventView[], isFragment: boolean): Promise<void> {
     const newest = events.at(-1)?.modRevision;
@@ -105,6 +122,7 @@ export class Position {
       this.#partial = afterEvents(this.#partial, events);
     }
     await this.#advance(next);
+    this.#printedOfNext += events.filter(({ modRevision }) => modRevision === next).length;
   }
 
   /** Records that the keys had no further changes up to this revision. */
@@ -161,6 +179,8 @@ export class Position {
   async #advance(next: number): Promise<void> {
     if (next === this.next) return;
     this.next = next;
+    this.#printedOfNext = 0;
+    this.#toRepeat = 0;
     await this.#save();
   }
 

@@ -1,11 +1,14 @@
 import { spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { settlesWithin } from '#base/clock.ts';
 import { ETCD, hasEtcd, hasOldEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { TestFront } from '#remote/testing/front.ts';
+import * as replayGuard from '#services/keys/history/replay-guard.ts';
+import { Cable } from '#services/testing/cable.ts';
+import { BacklogGuard } from '#services/watch/backlog-guard.ts';
 import { type ClusterOptions, removeDir, TestCluster, tempDir } from '#test/support/cluster.ts';
 import { builtEtcd } from '#test/support/etcd-versions.mjs';
 import { inFull } from '#test/support/full.ts';
@@ -284,4 +287,30 @@ describe.skipIf(process.platform === 'win32')('keys watch -- PROGRAM', () => {
     await expect.poll(() => read(theirs), WAIT).toContain('DELETE');
     await expect.poll(() => read(ours), WAIT).toBe(read(theirs));
   });
+});
+
+it('warns about a backlog that the app has skipped, and prints each of its events once', async () => {
+  const { member, put, watch } = await scene({});
+  const cable = new Cable(member.clientUrl);
+  const command = watch([], await cable.open());
+  await command.opens();
+  await put('/app/1');
+  await command.prints('/app/1');
+  const check = vi.spyOn(BacklogGuard.prototype, 'check');
+  const estimate = vi.spyOn(replayGuard, 'estimateReplay');
+  onTestFinished(() => {
+    check.mockRestore();
+    estimate.mockRestore();
+    cable.close();
+  });
+  estimate.mockResolvedValue({ revisions: 500, maxMemoryBytes: null });
+  cable.cut(true);
+  check.mockResolvedValue((await put('/app/2')) + 1);
+  await put('/app/3');
+  cable.heal();
+  await command.prints('/app/3');
+  const { code, stdout, stderr } = await command.stop();
+  expect([code, stdout.match(/\/app\/\d/g)]).toEqual([0, ['/app/1', '/app/2', '/app/3']]);
+  expect(stderr).toContain('Warning: replaying 500 revisions');
+  expect(stderr).not.toContain('cannot check');
 });

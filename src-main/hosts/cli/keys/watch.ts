@@ -4,7 +4,12 @@ import { prefixEnd } from '#base/bytes.ts';
 import { settlesWithin, sleep, systemClock } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { HistoryEvidence, WatchEventView, WatchItem } from '#contract/watch/watch.ts';
+import type {
+  HistoryEvidence,
+  WatchCheckpoint,
+  WatchEventView,
+  WatchItem,
+} from '#contract/watch/watch.ts';
 import { Backoff } from '#remote/retry-policy.ts';
 import type { WitnessQuery } from '#remote/watch-history.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
@@ -102,12 +107,13 @@ async function follow(watch: Watch): Promise<void> {
   const input = {
     clusterId,
     ...range,
-    startRevision: position.next,
     // Only the previous version has the lease of a deleted key, which JSON includes.
     prevValue: flags.diff === true || flags.prevKv === true || flags.json === true,
     progress: true,
-    afterOutage: 'warn' as const,
+    skipsBacklog: true,
   };
+  // A skipped backlog is read by a new watch, so that its warning is current and comes before the replay.
+  const starts: { checkpoint?: WatchCheckpoint | undefined }[] = [{}];
   let isInterrupted = false;
   let handling: Promise<unknown> = Promise.resolve();
   const take = async (item: WatchItem, print: Print): Promise<boolean> => {
@@ -123,10 +129,14 @@ async function follow(watch: Watch): Promise<void> {
       if (!isInterrupted) output.err(`Warning: ${item.error}. Reconnecting.\n`);
       isInterrupted = true;
     } else if (item.kind === 'events') {
-      return !(await handle(watch, item.events, item.isFragment === true, print));
+      const events = position.dropRepeated(item.events);
+      return !(await handle(watch, events, item.isFragment === true, print));
     } else if (item.kind === 'progress') await position.passQuiet(item.revision);
-    else if (item.kind === 'expensive') output.err(`Warning: ${item.warning}.\n`);
-    else if (item.kind === 'replaced') {
+    else if (item.kind === 'skipped') {
+      if (item.checkpoint === undefined) position.warnUnchecked();
+      starts.push({ checkpoint: item.checkpoint });
+      return true;
+    } else if (item.kind === 'replaced') {
       throw position.isOpen ? position.replaced() : position.aheadOf(item.revision);
     } else if (item.kind === 'compacted' || item.kind === 'failed') throw errorOf(item, flags);
     return false;
@@ -138,14 +148,18 @@ async function follow(watch: Watch): Promise<void> {
   };
   try {
     const print = await eventPrinter(target, flags, output);
-    const isStopped = await warnIfExpensive(output, (ifExpensive) =>
-      client.follow('watch.open', { ...input, ifExpensive }, (item) => {
-        const taken = take(item, print);
-        handling = taken;
-        return taken;
-      }),
-    );
-    if (!isStopped) throw new CodedError<ContractErrorCode>('Unavailable', 'the watch was closed');
+    for (let start = starts.pop(); start; start = starts.pop()) {
+      const request = { ...input, ...start, startRevision: position.startStream() };
+      const isStopped = await warnIfExpensive(output, (ifExpensive) =>
+        client.follow('watch.open', { ...request, ifExpensive }, (item) => {
+          const taken = take(item, print);
+          handling = taken;
+          return taken;
+        }),
+      );
+      if (!isStopped)
+        throw new CodedError<ContractErrorCode>('Unavailable', 'the watch was closed');
+    }
   } catch (error) {
     ignoreIfStopped(error);
     await handling.catch(ignoreIfStopped);

@@ -11,7 +11,7 @@ import type { CallOptions } from '#remote/fail-over.ts';
 
 const MIB = 1024 * 1024;
 /** etcd's default limit for a request. A revision is larger only if that was raised, or if it deletes many keys. */
-const MAX_REVISION_BYTES = 1.5 * MIB;
+export const MAX_REVISION_BYTES = 1.5 * MIB;
 /** This many of the newest revisions may always be replayed. It must exceed History's first window. */
 export const CHEAP_REVISIONS = 128;
 const CHEAP_BYTES = CHEAP_REVISIONS * MAX_REVISION_BYTES;

@@ -69,10 +69,14 @@ export async function estimateReplay(
     readStoreSize(etcd, options),
   ]);
   if (boundCost(newest - from + 1, databaseBytes) === null) return null;
-  // kine also loads all rows after the start revision. Raftdeck's servers read their history in small batches.
-  if (!etcd.isKine && !(await etcd.mayBe('replayLoadsAllHistory'))) return null;
+  if (!(await loadsAllHistory(etcd))) return null;
   const { compactedAt } = await historyBounds(etcd, null, options, key);
   return boundCost(newest - Math.max(from, compactedAt) + 1, databaseBytes);
+}
+
+/** Like etcd, kine loads all rows after the start revision. Raftdeck's servers read their history in small batches. */
+export async function loadsAllHistory(etcd: EtcdConnection): Promise<boolean> {
+  return etcd.isKine || etcd.mayBe('replayLoadsAllHistory');
 }
 
 /** `copyError` is the reason why a snapshot could not be read instead. */

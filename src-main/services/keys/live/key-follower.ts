@@ -6,7 +6,7 @@ import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { toRemoteError } from '#remote/errors.ts';
 import { WatchSubscription } from '#remote/watch.ts';
-import type { WatchReport } from '#remote/watch-types.ts';
+import type { ResumeGuard, WatchReport } from '#remote/watch-types.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { inParallel } from '../../shared/parallel.ts';
@@ -30,6 +30,8 @@ const PROBE_TIMEOUT_MS = 3_000;
 export const MAX_EVENTS = 1_000;
 const MAX_EVENT_BYTES = 2 * 1024 * 1024;
 const PARALLEL_READS = 16;
+/** Reading the spans again is cheaper than any replay, for example after the machine has slept. */
+const SKIP_ALL: ResumeGuard = { check: async (from, reported) => Math.max(from, reported + 1) };
 
 interface Span extends Range {
   limit: number;
@@ -102,10 +104,17 @@ export class KeyFollower implements StreamSource {
       } else if (report.kind === 'events') {
         if (unopened.size === 0) this.#onEvents(report.events);
       } else if (report.kind === 'failed') this.#end(failure('Unavailable', report.error));
-      else this.#end(report.kind === 'reconnecting' ? report.error : undefined);
+      else if (report.kind === 'reconnecting') this.#end(report.error);
+      else if (report.kind !== 'skipped') this.#end();
     };
     this.#watches = ranges.map((range) => {
-      const options = { ...toRequest(range), startRevision: 0, prevKv: false, skipsBaseline: true };
+      const options = {
+        ...toRequest(range),
+        startRevision: 0,
+        prevKv: false,
+        skipsBaseline: true,
+        resumeGuard: SKIP_ALL,
+      };
       const listener = (report: WatchReport) => onReport(range, report);
       return new WatchSubscription(this.#etcd, options, listener, this.#clock);
     });

@@ -40,7 +40,13 @@ export class LiveKey {
       reopenAfter(REOPEN_MS);
     };
     const open = (): void => {
-      const input = { clusterId: this.#clusterId, key, prevValue: false, skipsBaseline: true };
+      const input = {
+        clusterId: this.#clusterId,
+        key,
+        prevValue: false,
+        skipsBaseline: true,
+        skipsBacklog: true,
+      };
       watch.run(this.#client, 'watch.open', input, {
         onItems: (items) => {
           if (items[0]?.kind === 'opened') {

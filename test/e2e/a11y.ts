@@ -24,8 +24,14 @@ export async function expectAccessible(page: Page, dialog: string): Promise<void
   expect(await stumbles(page, part), dialog).toEqual([]);
 }
 
+/** Waits until the UI has reacted to a new window size, which it learns only with the next frame. */
+async function waitForFrame(page: Page): Promise<void> {
+  await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
+}
+
 /** Returns the controls in the UI or the open dialog that cannot be scrolled to a clickable position. */
-export function outOfReach(page: Page): Promise<string[]> {
+export async function outOfReach(page: Page): Promise<string[]> {
+  await waitForFrame(page);
   return page.evaluate(() => {
     const controls = (document.querySelector('dialog[open]') ?? document).querySelectorAll(
       'button, input, select, textarea, a[href]',
@@ -48,7 +54,8 @@ export function outOfReach(page: Page): Promise<string[]> {
 }
 
 /** Returns the parts of a view that scroll horizontally, and any truncated headers, sentences and buttons. */
-export function cutOff(page: Page): Promise<string[]> {
+export async function cutOff(page: Page): Promise<string[]> {
+  await waitForFrame(page);
   return page.evaluate(() => {
     const isWide = (element: Element) =>
       element.clientWidth > 1 && element.scrollWidth > element.clientWidth + 1;

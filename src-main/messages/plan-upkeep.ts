@@ -64,6 +64,10 @@ export const UPKEEP_STEPS = {
     en: 'Defragment one member at a time, with the leader last. This keeps the history.',
     zh: '逐个整理成员的碎片（领导者最后）。历史会保留。',
   },
+  'compact-for-learner': {
+    en: 'Compact the history to the current revision, in Storage or with etcdctl compact. Wait until the log of {names} reports "finished scheduled compaction".',
+    zh: '在“存储”中或使用 etcdctl compact，将历史压缩到当前修订版本。等待 {names} 的日志出现“finished scheduled compaction”。',
+  },
   'defragment-learner': {
     en: 'etcd cannot defragment a running learner. Stop {names}, run etcdutl defrag on its data folder as the user that runs etcd, and start it again.',
     zh: 'etcd 无法整理运行中的学习者。请停止 {names}，以运行 etcd 的用户对其数据目录运行 etcdutl defrag，然后重新启动。',

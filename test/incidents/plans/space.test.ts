@@ -1,11 +1,12 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { hasSshd } from '#remote/testing/sshd.ts';
 import { addLearner, type TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { MIB } from '../incidents.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
-import { Operator, REJOIN } from './operator.ts';
+import { Operator } from './operator.ts';
 
 const QUOTA = `--quota-backend-bytes=${4 * MIB}`;
 
@@ -15,6 +16,37 @@ async function overflow(scene: Scene, keyOf = (_: number) => '/churn'): Promise<
     for (let i = 0; ; i++) await scene.put(keyOf(i), 100_000);
   };
   await expect(fill()).rejects.toThrow('quota');
+}
+
+async function overflowWithLearner() {
+  const scene = await Scene.start({ count: 1, flags: [QUOTA] });
+  const options = { command: [ETCD_3_7 as string], flags: [QUOTA] } as const;
+  const learner = await addLearner([scene.leader], options);
+  onTestFinished(() => learner.dispose());
+  const operator = new Operator([scene.leader]);
+  await overflow(scene);
+  const restart = async (whileStopped?: () => void): Promise<void> => {
+    await learner.kill('SIGTERM');
+    whileStopped?.();
+    await learner.start();
+  };
+  const compact = async (): Promise<void> => {
+    const { header } = await scene.leader.client.status();
+    etcdctl('--endpoints', scene.leader.clientUrl, 'compact', '--physical', `${header?.revision}`);
+    const isCompacted = () => learner.log.includes('finished scheduled compaction');
+    await until('the learner has compacted its history', isCompacted);
+  };
+  const hands = {
+    compact,
+    // Before 3.6, etcdctl includes this command of etcdutl.
+    'defragment-learner': () => restart(() => etcdctl('defrag', '--data-dir', learner.dataDir)),
+  };
+  return {
+    scene,
+    learner,
+    compact,
+    follow: () => operator.follow({ hands, restartOthers: restart }),
+  };
 }
 
 describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
@@ -59,24 +91,27 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
   });
 
   test('NOSPACE on a single voter with a full learner', async () => {
-    const scene = await Scene.start({ count: 1, flags: [QUOTA] });
-    const options = { command: [ETCD_3_7 as string], flags: [QUOTA] } as const;
-    const learner = await addLearner([scene.leader], options);
-    onTestFinished(() => learner.dispose());
-    const operator = new Operator([scene.leader]);
-    await overflow(scene);
-    const taken = await operator.follow({
-      hands: {
-        'set-aside': () => operator.setAside(learner),
-        'start-empty': () => operator.join(learner),
-      },
-      restartOthers: async () => {
-        await learner.kill('SIGTERM');
-        await learner.start();
-      },
+    const { follow } = await overflowWithLearner();
+    expect(await follow()).toEqual([
+      'save-history',
+      'compact',
+      'defragment-learner',
+      'defragment',
+      'disarm-nospace',
+    ]);
+  });
+
+  test('NOSPACE on a learner alone, without another compaction', async () => {
+    const { scene, learner, compact, follow } = await overflowWithLearner();
+    await compact();
+    etcdctl('--endpoints', scene.leader.clientUrl, 'defrag');
+    // etcd reports the freed pages only after later commits, and the alarm still allows deletions.
+    await until('the learner reports its free space', async () => {
+      await scene.etcd.deleteRange({ key: Buffer.from('/churn') });
+      return (await learner.client.status()).dbSizeInUse < MIB;
     });
-    const rejoin = REJOIN.slice(0, -1);
-    expect(taken).toEqual(['save-history', 'remove-member', 'set-aside', 'reclaim', ...rejoin]);
+    // The alarm may name the voter too.
+    expect((await follow()).join()).toMatch(/^(defragment,)?defragment-learner,disarm-nospace$/);
   });
 
   test('NOSPACE from a smaller quota on one member, without losing the history', async () => {

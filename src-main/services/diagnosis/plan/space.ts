@@ -18,7 +18,6 @@ import {
   write,
 } from './draft.ts';
 import { promoteReplacement } from './joining.ts';
-import { addAgain, retire } from './membership.ts';
 import type { Member } from './situation.ts';
 
 /** Enough for the watchers that are a little behind. */
@@ -42,11 +41,7 @@ export function freeSpace(draft: Draft): void {
     if (uncompacted.length > 0) compact(draft, [...uncompacted, ...shrinking], KEPT_REVISIONS);
     else defragment(draft, shrinking);
     // A reclaim disarms the alarm itself.
-    if (draft.situation.hasNoSpaceAlarm && uncompacted.length === 0) {
-      const command = write('storage', 'disarm', 'nospace');
-      const text = planMessage('disarm-nospace');
-      draft.add(full, 'disarm-nospace', text, { members: [], action: 'openStorage', command });
-    }
+    if (uncompacted.length === 0) disarm(draft, full);
   }
   preventGrowth(draft, uncompacted, history);
 }
@@ -61,7 +56,9 @@ function remedyOf(draft: Draft): 'none' | 'raise' | 'defragment' | 'compact' {
     );
   const hasLearner = started.some(({ isLearner }) => isLearner);
   if (allFit(started, 'dbSizeBytes')) return 'none';
-  if (allFit(started, 'dbSizeInUseBytes') && !hasLearner) return 'defragment';
+  const needsReclaim =
+    hasLearner && (draft.situation.isLocal || !allFit(draft.voters, 'dbSizeBytes'));
+  if (allFit(started, 'dbSizeInUseBytes') && !needsReclaim) return 'defragment';
   return allFit(started, 'dbSizeBytes', largest) ? 'raise' : 'compact';
 }
 
@@ -87,12 +84,14 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
   saveHistory(draft, serves);
   offerForcedReclaim(draft, serves);
   draft.requireWorking(serves);
-  // etcd cannot defragment a running learner, so a full one must be promoted or replaced.
+  // etcd cannot defragment a running learner, so a full one must be promoted or stopped.
   promoteReplacement(draft);
   const learners = draft.members.filter(({ isLearner, isUnstarted }) => isLearner && !isUnstarted);
   const isFull = serves.some(({ id }) => id === 'quota');
-  const inTheWay = isFull && !isLocal ? learners : [];
-  for (const learner of inTheWay) retire(draft, serves, learner);
+  if (isFull && !isLocal && learners.length > 0) {
+    reclaimWithLearners(draft, serves, namesOf(learners));
+    return;
+  }
   const text =
     keptRevisions === 0
       ? planMessage(draft.situation.hasNoSpaceAlarm ? 'reclaim-full' : 'reclaim')
@@ -105,7 +104,30 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
     action: 'openStorage',
     command: write('storage', 'reclaim', ...kept),
   });
-  for (const learner of inTheWay) addAgain(draft, serves, learner);
+}
+
+/**
+ * Takes the steps of a reclaim one by one, because the command skips learners. Replacing them is no alternative: a new
+ * learner may replay the leader's entire log, and raise the alarm again.
+ */
+function reclaimWithLearners(draft: Draft, serves: Findings, members: string[]): void {
+  const names = list(members);
+  draft.add(serves, 'compact', planMessage('compact-for-learner', { names }), {
+    members: [],
+    loses: 'history',
+    action: 'openStorage',
+  });
+  const text = planMessage('defragment-learner', { names });
+  draft.add(serves, 'defragment-learner', text, { members, interrupts: 'member' });
+  defragmentVoters(draft, serves);
+  disarm(draft, serves);
+}
+
+function disarm(draft: Draft, serves: Findings): void {
+  if (!draft.situation.hasNoSpaceAlarm) return;
+  const command = write('storage', 'disarm', 'nospace');
+  const text = planMessage('disarm-nospace');
+  draft.add(serves, 'disarm-nospace', text, { members: [], action: 'openStorage', command });
 }
 
 /** All writes fail during the alarm, so waiting for a missing voter can cost more than the outage of a defragmentation. */
@@ -141,16 +163,20 @@ function defragment(draft: Draft, serves: Findings): void {
   const learners = membersOf(serves).filter((name) => draft.member(name)?.isLearner);
   const ofLearners = serves.filter(({ member }) => learners.includes(member ?? ''));
   const ofVoters = serves.filter((finding) => !ofLearners.includes(finding));
+  defragmentVoters(draft, ofVoters);
+  const text = planMessage('defragment-learner', { names: list(learners) });
+  draft.add(ofLearners, 'defragment-learner', text, { interrupts: 'member' });
+}
+
+function defragmentVoters(draft: Draft, serves: Findings): void {
   const members = namesOf(draft.voters);
   const hasLearner = members.length < draft.members.length && !draft.situation.isLocal;
-  draft.add(ofVoters, 'defragment', planMessage('defragment'), {
+  draft.add(serves, 'defragment', planMessage('defragment'), {
     members,
     interrupts: draft.outageOf(members),
     action: 'openStorage',
     command: write('storage', 'defragment', ...(hasLearner ? nodeFlags(members) : [])),
   });
-  const text = planMessage('defragment-learner', { names: list(learners) });
-  draft.add(ofLearners, 'defragment-learner', text, { interrupts: 'member' });
 }
 
 function preventGrowth(draft: Draft, uncompacted: Findings, history: Findings): void {

@@ -15,7 +15,7 @@ export const CONTRACT_ERROR_CODES = [
   'PermissionDenied',
   /** The cluster is guarded. Repeat the call with the cluster's name as `confirm`. */
   'Unconfirmed',
-  /** A replay of the history could exhaust etcd's memory. Only a request with `ifExpensive` fails with it. */
+  /** A replay of the history could exhaust etcd's memory. Only a request whose `ifExpensive` is `refuse` or `copy` fails with it. */
   'Expensive',
   'Unauthenticated',
   'Timeout',

@@ -65,5 +65,5 @@ it('offers to run an undo anyway if its replay is expensive', () => {
   expect(refused.input).toMatchObject({ id: '1', ifExpensive: 'copy' });
   refused.end(new ContractCallError('Expensive', 'large'));
   failed.mock.calls[0]?.[1].run();
-  expect(fake.lastStream('keys.bulkUndo').input).toMatchObject({ id: '1', ifExpensive: undefined });
+  expect(fake.lastStream('keys.bulkUndo').input).toMatchObject({ id: '1', ifExpensive: 'once' });
 });

@@ -64,7 +64,7 @@ export function undoAction(
       else app.toasts.done(w(done, { cluster: name, revision }), reverse);
       onundone();
     };
-    const ifExpensive = mayReplay ? undefined : 'copy';
+    const ifExpensive = mayReplay ? 'once' : 'copy';
     client.open('keys.bulkUndo', { clusterId, id, stays: true, ifExpensive }, { onItems, onEnd });
   }
 

@@ -62,7 +62,7 @@ export const WATCH_STREAMS = {
       checkpoint: checkpointSchema.optional(),
       /** Saves the initial reads of the history check, for a caller that reads the keys again after every interruption. */
       skipsBaseline: z.boolean().optional(),
-      /** Applies to the replay from `startRevision`. */
+      /** Applies to the replay from `startRevision`. A watch always resumes, also with `once`. */
       ifExpensive,
       /** Sends `skipped` instead of replaying an expensive backlog, which an outage or a slow reader can cause. */
       skipsBacklog: z.boolean().optional(),

@@ -8,11 +8,13 @@ import type {
   KeyChange,
   RevisionSpan,
 } from '#contract/history/history.ts';
+import type { IfExpensive } from '#contract/history/replay.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { replayAnywhere } from '../keys/history/deletion-replay.ts';
 import type { ReplayEnd } from '../keys/history/deletion-watch.ts';
+import { alwaysResumes } from '../keys/history/replay-guard.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { failure } from '../shared/errors.ts';
 
@@ -22,6 +24,11 @@ export interface HistorySource {
   etcd: EtcdConnection;
   values: Decoder;
   times: { clock: Clock };
+}
+
+interface ChangeQuery extends RevisionSpan {
+  filter: HistoryFilter;
+  ifExpensive?: IfExpensive | undefined;
 }
 
 interface ChangeCollector {
@@ -34,7 +41,7 @@ interface ChangeCollector {
 /** Throws Timeout, PermissionDenied and connection errors. */
 export async function replayChanges(
   { etcd, times: { clock } }: Pick<HistorySource, 'etcd' | 'times'>,
-  { filter, after, upTo }: RevisionSpan & { filter: HistoryFilter },
+  { filter, after, upTo, ifExpensive }: ChangeQuery,
   collector: ChangeCollector,
   signal?: AbortSignal,
 ): Promise<ReplayEnd> {
@@ -50,6 +57,7 @@ export async function replayChanges(
     from: after + 1,
     newest: upTo,
     stopsAtNewest: true,
+    alwaysResumes: alwaysResumes(ifExpensive),
     deadline: clock.nowMs() + REPLAY_TIMEOUT_MS,
     clock,
     signal,

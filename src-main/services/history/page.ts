@@ -2,7 +2,7 @@
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryEntry, HistoryPage, KeyChange } from '#contract/history/history.ts';
 import { requestBounds } from '../keys/history/history-bounds.ts';
-import { estimateReplay, refusalOf } from '../keys/history/replay-guard.ts';
+import { estimateReplay, mayRefuse, refusalOf } from '../keys/history/replay-guard.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { addChange, emptyEntry } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
@@ -68,12 +68,13 @@ async function readWindows(
     const after = Math.max(page.after - size, wanted.after, page.compactedAt, EMPTY_REVISION);
     if (after >= page.after || page.entries.length === PAGE_ENTRIES) break;
     if (page.entries.length > 0 && clock.nowMs() > endsAtMs) break;
-    const cost = ifExpensive === undefined ? null : await estimate(after);
+    const cost = mayRefuse(ifExpensive) ? await estimate(after) : null;
     if (cost !== null && page.after < upTo) break;
     // A user who agrees may then read any older page, so the estimate covers all of them.
     if (cost !== null) throw refusalOf((await estimate(wanted.after)) ?? cost);
     const found = new NewestEntries(PAGE_ENTRIES - page.entries.length);
-    const end = await replayChanges(source, { filter, after, upTo: page.after }, found, signal);
+    const query = { filter, after, upTo: page.after, ifExpensive };
+    const end = await replayChanges(source, query, found, signal);
     // A window that a compaction has shortened is read again.
     if (end.kind !== 'compacted' || end.revision <= page.compactedAt) sizes.shift();
     if (end.kind === 'compacted') {

@@ -174,7 +174,7 @@ async function changedKeys(
   const end = await guardReplay(source.etcd, span, guard, (etcd) =>
     replayChanges(
       { etcd, times: source.times },
-      { filter, after: revision - 1, upTo: revision },
+      { filter, after: revision - 1, upTo: revision, ifExpensive },
       { reset: () => keys.clear(), add },
       signal,
     ),

@@ -22,6 +22,8 @@ export interface Replay {
   first: number;
   /** The range must have an event at this revision, because that event ends the replay. */
   last: number;
+  /** Resumes even an expensive replay after a lost connection. */
+  alwaysResumes: boolean;
   clock: Clock;
   signal: AbortSignal;
   /** Receives each event once, in no particular order. Returns how many milliseconds to pause. */
@@ -104,7 +106,7 @@ export async function replayHistory(etcd: EtcdConnection, replay: Replay): Promi
         startRevision: segment.next,
         prevKv: false,
         skipsBaseline: true,
-        resumeGuard: { check },
+        ...(!replay.alwaysResumes && { resumeGuard: { check } }),
       };
       const listener = (report: WatchReport) => onReport(segment, report);
       watches.set(segment, new WatchSubscription(etcd, options, listener, clock));

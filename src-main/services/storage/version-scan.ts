@@ -11,7 +11,12 @@ import { Event_EventType, type KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { replayAnywhere } from '../keys/history/deletion-replay.ts';
 import { historyBounds } from '../keys/history/history-bounds.ts';
-import { guardReplay, type ReplaySpan, type StoreCopy } from '../keys/history/replay-guard.ts';
+import {
+  alwaysResumes,
+  guardReplay,
+  type ReplaySpan,
+  type StoreCopy,
+} from '../keys/history/replay-guard.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { failure } from '../shared/errors.ts';
@@ -176,7 +181,7 @@ class VersionScan {
 
   async #replay(first: number): Promise<void> {
     if (first > this.#bounds.revision) return;
-    const { prefix, signal, clock } = this.#options;
+    const { prefix, signal, clock, ifExpensive } = this.#options;
     const { key, end: rangeEnd } = listedRange({ prefix });
     const last = await this.#lastChange(key, rangeEnd, first);
     await replayHistory(this.#etcd, {
@@ -184,6 +189,7 @@ class VersionScan {
       rangeEnd,
       first,
       last,
+      alwaysResumes: alwaysResumes(ifExpensive),
       clock,
       signal,
       onEvents: (events, revisionsDone) => {
@@ -200,7 +206,7 @@ class VersionScan {
 
   /** Returns the revision of the last change in the range: the newest put, or a deletion after it. */
   async #lastChange(key: Buffer, rangeEnd: Buffer, first: number): Promise<number> {
-    const { prefix, signal, clock } = this.#options;
+    const { prefix, signal, clock, ifExpensive } = this.#options;
     const { revision } = this.#bounds;
     // Every revision changes some key.
     if (prefix.length === 0 || this.#newestPut === revision) return revision;
@@ -213,6 +219,7 @@ class VersionScan {
       from: last + 1,
       newest: revision,
       deadline: clock.nowMs() + STALL_TIMEOUT_MS + (revision - last) * MAX_MS_PER_REVISION,
+      alwaysResumes: alwaysResumes(ifExpensive),
       clock,
       onDeletion,
       signal,

@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { until } from '#base/testing/wait.ts';
+import type { IfExpensive } from '#contract/history/replay.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
 import type { EndpointChannel } from '#remote/channel.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -9,7 +10,7 @@ import { SUSPENDED_MS } from '#remote/watch-progress.ts';
 import { startMember } from '#test/support/cluster.ts';
 import * as replayCost from '../keys/history/replay-cost.ts';
 import { KeyFollower } from '../keys/live/key-follower.ts';
-import { replayHistory } from '../storage/history-replay.ts';
+import { scanVersions } from '../storage/version-scan.ts';
 import { Cable } from '../testing/cable.ts';
 import { SAMPLE_INTERVAL_MS } from './backlog-guard.ts';
 import { StoreGrowth } from './store-growth.ts';
@@ -149,16 +150,28 @@ it('replaces the watch of the key list after the machine has slept', async () =>
   expect(sink.end).not.toHaveBeenCalled();
 });
 
-it('does not resume the expensive replay of a scan', async () => {
-  const { cable, etcd, write } = await startLargeStore();
+/** Scans a large store, and cuts the connection at the first events. Resolves with the number of versions. */
+async function scanWithCut(ifExpensive: IfExpensive | undefined): Promise<number> {
+  const { member, cable, etcd, write } = await startLargeStore();
+  // These values exceed the sockets' buffers, so the revisions of `write` are still due after the cut.
+  await Promise.all(Array.from({ length: 200 }, () => member.client.put('k', 'v'.repeat(100_000))));
   await write(0);
-  const onEvents = (): number => {
-    cable.cut();
-    return 0;
-  };
   const { signal } = new AbortController();
-  const scan = { key, rangeEnd: Buffer.alloc(0), first: 2, last: 300, clock, signal, onEvents };
-  await expect(replayHistory(etcd, scan)).rejects.toThrow('replaying this large history again');
+  const options = { prefix: Buffer.alloc(0), isPaced: false, clock, signal, ifExpensive };
+  let versions = 0;
+  const add = (): void => {
+    if (++versions === 1) cable.cut();
+  };
+  await scanVersions(etcd, options, () => ({ add }));
+  return versions;
+}
+
+it('does not resume the expensive replay of a scan that may replay once', async () => {
+  await expect(scanWithCut('once')).rejects.toThrow('replaying this large history again');
+});
+
+it('resumes the expensive replay of a scan without ifExpensive, as 0.5.0 did', async () => {
+  expect(await scanWithCut(undefined)).toBe(401);
 });
 
 it('does not check an accepted replay after a failed dial or a compaction', async () => {

@@ -65,7 +65,7 @@ $effect(() => {
     deleted,
     definitions,
     keepAssigned,
-    ifExpensive: mayReplay ? undefined : ('refuse' as const),
+    ifExpensive: mayReplay ? ('once' as const) : ('refuse' as const),
   };
   untrack(() => run.start(client, input));
   return () => run.reset();

@@ -55,8 +55,8 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   readonly shown = this.task.shown;
   /** Names the change in that toast. */
   protected readonly writeAction: Write['action'] = 'keys.bulkRun';
-  /** Undefined once the user has agreed to an expensive replay. */
-  protected ifExpensive: IfExpensive | undefined = 'copy';
+  /** Becomes `once` when the user has agreed to an expensive replay. */
+  protected ifExpensive: IfExpensive = 'copy';
   /** The ID of the operation being undone. An undo may take several attempts. */
   #undoId: string | null = null;
   /** The user has cancelled an operation that has not reported its ID yet. */
@@ -160,7 +160,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
 
   /** Repeats the preview, the change or the undo that was refused as expensive. */
   replayAnyway(): void {
-    this.ifExpensive = undefined;
+    this.ifExpensive = 'once';
     if (this.isOver) this.undo();
     else if (this.phase === 'checked') this.run();
     else this.startCheck();

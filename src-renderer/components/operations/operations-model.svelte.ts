@@ -107,7 +107,7 @@ export class OperationsModel {
     this.actionId = id;
     this.#action.reset();
     const write = { action: 'keys.goOn', clusterId } as const;
-    const ifExpensive = mayReplay ? undefined : 'copy';
+    const ifExpensive = mayReplay ? 'once' : 'copy';
     this.#resumed.run(
       this.client,
       'keys.goOn',

@@ -209,7 +209,7 @@ export class HistoryModel {
     const { signal } = this.#abort;
     const input = { clusterId, filter, omitsSummaries: true, mayEndEarly: true };
     const log = new EventLog((wanted) => {
-      const ifExpensive = this.#consent.isGiven ? undefined : 'refuse';
+      const ifExpensive = this.#consent.isGiven ? 'once' : 'refuse';
       return this.client.call('history.page', { ...input, ...wanted, ifExpensive }, { signal });
     }, since);
     this.log = log;

@@ -30,7 +30,7 @@ it('keeps the newest entries if older ones are expensive, and reads those once t
   const { fake, model: other } = await open();
   const expensive = new ContractCallError('Expensive', 'too much');
   fake.answer('history.page', ({ upTo = 900, ifExpensive }) => {
-    if (upTo < 900 && ifExpensive !== undefined) throw expensive;
+    if (upTo < 900 && ifExpensive !== 'once') throw expensive;
     const entries = [{ revision: upTo }] as HistoryEntry[];
     return { newest: 900, compactedAt: 0, after: upTo - 100, upTo, entries, isConfirmed: true };
   });

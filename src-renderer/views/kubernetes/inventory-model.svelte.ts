@@ -76,7 +76,7 @@ export class InventoryModel {
     this.#task.run(
       this.#client,
       'kubernetesStore.inventory',
-      { clusterId: this.#clusterId, store, ifExpensive: mayReplay ? undefined : 'copy' },
+      { clusterId: this.#clusterId, store, ifExpensive: mayReplay ? 'once' : 'copy' },
       {
         onItems: (items) => {
           for (const item of items) {

@@ -6,6 +6,7 @@ import { RemoteError } from '#remote/errors.ts';
 import { replayAllDeletions } from '../history/deletion-replay.ts';
 import { historyBounds } from '../history/history-bounds.ts';
 import {
+  alwaysResumes,
   estimateReplay,
   guardReplay,
   type ReplaySpan,
@@ -62,7 +63,15 @@ export async function deletedSince(
   const onDeletion = ({ key, modRevision }: { key: Buffer; modRevision: number }) => {
     if (!own.revisions.has(modRevision)) since.set(nameOf(key), modRevision);
   };
-  const plan = { range, from, newest, onDeletion, signal, clock };
+  const plan = {
+    range,
+    from,
+    newest,
+    onDeletion,
+    signal,
+    clock,
+    alwaysResumes: alwaysResumes(ifExpensive),
+  };
   const guard = { signal, ifExpensive, openCopy: openCopy && (() => openCopy(signal)) };
   await guardReplay(etcd, span, guard, async (source) => {
     // This read fails on the copy of a member that lags, which would miss deletions.

@@ -8,7 +8,7 @@ const MIB = 1024 * 1024;
 const NEWEST = 10_000;
 
 /** Replays on two members, of which the first one dies during the replay. Returns the result and the members tried. */
-async function replayOnDyingMember(databaseBytes: number) {
+async function replayOnDyingMember(databaseBytes: number, alwaysResumes = false) {
   const tried = new Set<string>();
   const createMember = (address: string, respond: (stream: EventEmitter) => void) => ({
     endpoint: { address },
@@ -40,6 +40,7 @@ async function replayOnDyingMember(databaseBytes: number) {
     newest: NEWEST,
     deadline: Number.POSITIVE_INFINITY,
     clock: systemClock,
+    alwaysResumes,
     onDeletion() {},
     signal: undefined,
   }).catch((error: unknown) => error);
@@ -51,6 +52,10 @@ test('repeats a cheap replay on another member', async () => {
     result: { kind: 'compacted', revision: 5 },
     tried: ['first', 'second'],
   });
+});
+
+test('repeats an expensive replay for a caller that always resumes', async () => {
+  expect((await replayOnDyingMember(1024 * MIB, true)).tried).toEqual(['first', 'second']);
 });
 
 test('does not repeat a replay that may have exhausted the memory of its member', async () => {

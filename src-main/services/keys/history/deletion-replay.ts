@@ -81,7 +81,7 @@ async function replayOnMembers(etcd: ReplaySource, plan: Plan): Promise<ReplayEn
       if (error.code === 'TooLarge' && !plan.fragment) {
         return replayOnMembers(etcd, { ...plan, fragment: true });
       }
-      if (isCut(error) && (await mayExhaustMemory(etcd, plan))) throw error;
+      if (isCut(error) && !plan.alwaysResumes && (await mayExhaustMemory(etcd, plan))) throw error;
       if (!error.elsewhere || i === channels.length - 1) return error;
       etcd.report(channel, false);
     }

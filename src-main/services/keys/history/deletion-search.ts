@@ -5,7 +5,7 @@ import { revisionNow } from '../keys.ts';
 import { replayAnywhere } from './deletion-replay.ts';
 import type { Plan } from './deletion-watch.ts';
 import { CHEAP_REVISIONS } from './replay-cost.ts';
-import { estimateReplay, guardReplay, type ReplayOptions } from './replay-guard.ts';
+import { alwaysResumes, estimateReplay, guardReplay, type ReplayOptions } from './replay-guard.ts';
 
 /** A search for deletions stops after this time and is reported as incomplete. */
 const SEARCH_TIMEOUT_MS = 15_000;
@@ -51,7 +51,14 @@ export async function replayDeletions(
   const newest = await revisionNow(etcd, range.key, options);
   const firsts = SEARCHED_REVISIONS.map((n) => Math.max(1, newest - n));
   const span = { key: range.key, from: Math.min(...firsts), newest };
-  const plan = { range, newest, clock, onDeletion, signal: options.signal };
+  const plan = {
+    range,
+    newest,
+    clock,
+    onDeletion,
+    signal: options.signal,
+    alwaysResumes: alwaysResumes(options.ifExpensive),
+  };
   if (!options.mayShorten) {
     return guardReplay(etcd, span, options, (source) => search(source, plan, firsts));
   }

@@ -40,6 +40,8 @@ export interface Plan {
   onStart?: () => void;
   /** Ends the replay once an event shows that `newest` is complete, instead of catching up with the store. */
   stopsAtNewest?: boolean;
+  /** Repeats even an expensive replay after a lost connection. */
+  alwaysResumes?: boolean;
   signal: AbortSignal | undefined;
   /** Makes the server split its responses, which is expensive; see remote/watch-responses.ts. */
   fragment?: boolean;

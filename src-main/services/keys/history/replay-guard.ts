@@ -32,6 +32,19 @@ export interface ReplayOptions extends CallOptions {
   openCopy?: (() => Promise<StoreCopy>) | undefined;
 }
 
+/** Returns whether the caller has asked for the error Expensive instead of an expensive replay. */
+export function mayRefuse(ifExpensive: IfExpensive | undefined): boolean {
+  return ifExpensive === 'refuse' || ifExpensive === 'copy';
+}
+
+/**
+ * Returns whether an expensive replay is resumed after a lost connection. The replay may itself have killed the member,
+ * and could kill the others too, but callers that predate `ifExpensive` rely on it.
+ */
+export function alwaysResumes(ifExpensive: IfExpensive | undefined): boolean {
+  return ifExpensive === undefined;
+}
+
 /** Runs a replay on the server if that is cheap, and otherwise follows the options. Throws Expensive. */
 export async function guardReplay<T>(
   etcd: EtcdConnection,
@@ -39,7 +52,7 @@ export async function guardReplay<T>(
   { ifExpensive, openCopy, ...options }: ReplayOptions,
   replay: (source: EtcdConnection) => Promise<T>,
 ): Promise<T> {
-  const hasChoice = ifExpensive !== undefined || openCopy !== undefined;
+  const hasChoice = mayRefuse(ifExpensive) || openCopy !== undefined;
   const cost = hasChoice ? await estimateReplay(etcd, span, options) : null;
   if (cost === null) return replay(etcd);
   // A snapshot needs root, free disk space and a server that can send one.
@@ -50,7 +63,7 @@ export async function guardReplay<T>(
   const copy = ifExpensive === 'refuse' ? null : await openCopy?.().catch(recordError);
   if (copy) return replay(copy.etcd).finally(() => copy.close());
   options.signal?.throwIfAborted();
-  if (ifExpensive !== undefined) throw refusalOf(cost, copyError);
+  if (mayRefuse(ifExpensive)) throw refusalOf(cost, copyError);
   return replay(etcd);
 }
 

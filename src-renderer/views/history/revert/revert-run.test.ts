@@ -54,6 +54,6 @@ it.each(['history.revertCheck', 'history.revert'] as const)(
       .lastStream(name)
       .end(clientError('Expensive', historyMessage('expensiveUnknown', { n: 200 })));
     run.replayAnyway();
-    expect(fake.lastStream(name).input).not.toMatchObject({ ifExpensive: 'copy' });
+    expect(fake.lastStream(name).input).toMatchObject({ ifExpensive: 'once' });
   },
 );

@@ -146,7 +146,7 @@ export class KeyHistory {
       this.end = 'searching';
       try {
         const { signal } = this.#abort;
-        const ifExpensive = this.#mayReplay ? undefined : ('refuse' as const);
+        const ifExpensive = this.#mayReplay ? ('once' as const) : ('refuse' as const);
         const input = { clusterId: this.#clusterId, key: this.key, ifExpensive };
         const found = await this.#client.call('keys.deletions', input, { signal });
         this.#deletions = found.revisions;

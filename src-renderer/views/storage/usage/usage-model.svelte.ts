@@ -102,14 +102,14 @@ export class UsageModel {
 
   /** Repeats a scan that was refused as expensive. */
   scanAnyway(): void {
-    this.#start(false, undefined);
+    this.#start(false, 'once');
   }
 
   scan(isAutomatic = false): void {
     this.#start(isAutomatic, isAutomatic ? 'refuse' : 'copy');
   }
 
-  #start(isAutomatic: boolean, ifExpensive: IfExpensive | undefined): void {
+  #start(isAutomatic: boolean, ifExpensive: IfExpensive): void {
     if (this.state === 'running') return;
     this.isAutomatic = isAutomatic;
     this.autoStop = null;

@@ -64,9 +64,17 @@ export const UPKEEP_STEPS = {
     en: 'Defragment one member at a time, with the leader last. This keeps the history.',
     zh: '逐个整理成员的碎片（领导者最后）。历史会保留。',
   },
-  'compact-for-learner': {
-    en: 'Compact the history to the current revision, in Storage or with etcdctl compact. Wait until the log of {names} reports "finished scheduled compaction".',
-    zh: '在“存储”中或使用 etcdctl compact，将历史压缩到当前修订版本。等待 {names} 的日志出现“finished scheduled compaction”。',
+  'compact-all': {
+    en: 'Compact the history to the current revision, in Storage or with etcdctl compact.',
+    zh: '在“存储”中或使用 etcdctl compact，将历史压缩到当前修订版本。',
+  },
+  'compact-old': {
+    en: 'Compact all but the last {n} revisions, in Storage or with etcdctl compact.',
+    zh: '在“存储”中或使用 etcdctl compact，压缩最近 {n} 个修订版本之前的历史。',
+  },
+  'await-compaction': {
+    en: 'Wait until the log of {names} reports "finished scheduled compaction".',
+    zh: '等待 {names} 的日志出现“finished scheduled compaction”。',
   },
   'defragment-learner': {
     en: 'etcd cannot defragment a running learner. Stop {names}, run etcdutl defrag on its data folder as the user that runs etcd, and start it again.',

@@ -210,7 +210,7 @@ function violations(situation: Situation, findings: readonly Detection[]): strin
       require(isDataSettled || situation.difference === null, 'allows writes to diverged data');
       [isCorrupt, isDataSettled] = [false, true];
     }
-    if (['reclaim', 'defragment', 'disarm-nospace', 'add-member', 'upgrade'].includes(id)) {
+    if (/^(reclaim|compact|defragment(-learner)?|disarm-nospace|add-member|upgrade)$/.test(id)) {
       const isAlarmOnly = situation.difference === null && !has('auth-diverged');
       require(!isCorrupt && (isDataSettled || isAlarmOnly), 'comes before the data is repaired');
     }

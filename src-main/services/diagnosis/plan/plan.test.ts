@@ -170,11 +170,8 @@ test('completes a replacement instead of adding or removing a member', () => {
   ]);
 });
 
-test.each([
-  ['a full database', 2, ['promote-member', 'reclaim']],
-  ['no compaction', 2, ['promote-member', 'reclaim']],
-  ['no compaction', 3, ['reclaim']],
-])('keeps a running learner while it repairs %s on %i voters', (name, voters, expected) => {
+/** Returns the steps for the findings of a recording, on a cluster that also has a running learner. */
+function planWithLearner(name: string, voters: number) {
   const seen = recorded(name);
   // A missing compaction is confirmed only after a week.
   seen.unixMs += 8 * 24 * 3_600_000;
@@ -185,14 +182,30 @@ test.each([
     isLearner: i === voters,
   }));
   const even = voters === 2 ? diagnose(recorded('four voters')).diagnosis.findings : [];
-  const { steps } = planFor({ ...situation, members }, [
-    ...diagnose(seen).diagnosis.findings,
-    ...even,
+  return planFor({ ...situation, members }, [...diagnose(seen).diagnosis.findings, ...even]).steps;
+}
+
+test.each(['a full database', 'no compaction'])(
+  'promotes the learner of two voters before it repairs %s',
+  (name) => {
+    const steps = planWithLearner(name, 2).filter(({ id }) => /member|voter|reclaim/.test(id));
+    expect(steps).toMatchObject([
+      { id: 'promote-member' },
+      { id: 'reclaim', interrupts: 'member' },
+    ]);
+  },
+);
+
+test.each([
+  ['a full database', 'to the current revision'],
+  ['no compaction', 'all but the last 10,000 revisions'],
+])('keeps and defragments the learner of three voters while it repairs %s', (name, extent) => {
+  const steps = planWithLearner(name, 3);
+  expect(steps.filter(({ id }) => /member|voter|reclaim|^compact|defrag/.test(id))).toMatchObject([
+    { id: 'compact', text: { text: expect.stringContaining(extent) } },
+    { id: 'defragment-learner', members: ['m3'] },
+    { id: 'defragment', members: ['m0', 'm1', 'm2'] },
   ]);
-  expect(steps.map(({ id }) => id).filter((id) => /member|voter|reclaim/.test(id))).toEqual(
-    expected,
-  );
-  expect(steps.find(({ id }) => id === 'reclaim')?.interrupts).toBe('member');
 });
 
 test.each(DEPLOYMENT_IDS)(

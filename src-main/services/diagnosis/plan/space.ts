@@ -84,12 +84,11 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
   saveHistory(draft, serves);
   offerForcedReclaim(draft, serves);
   draft.requireWorking(serves);
-  // etcd cannot defragment a running learner, so a full one must be promoted or stopped.
+  // etcd cannot defragment a running learner, so it must be promoted or stopped.
   promoteReplacement(draft);
   const learners = draft.members.filter(({ isLearner, isUnstarted }) => isLearner && !isUnstarted);
-  const isFull = serves.some(({ id }) => id === 'quota');
-  if (isFull && !isLocal && learners.length > 0) {
-    reclaimWithLearners(draft, serves, namesOf(learners));
+  if (!isLocal && learners.length > 0) {
+    reclaimWithLearners(draft, serves, namesOf(learners), keptRevisions);
     return;
   }
   const text =
@@ -107,16 +106,30 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
 }
 
 /**
- * Takes the steps of a reclaim one by one, because the command skips learners. Replacing them is no alternative: a new
- * learner may replay the leader's entire log, and raise the alarm again.
+ * Takes the steps of a reclaim one by one, because the command skips learners and then exits with 1. Replacing them is no
+ * alternative: a new learner may replay the leader's entire log, and raise the alarm again.
  */
-function reclaimWithLearners(draft: Draft, serves: Findings, members: string[]): void {
+function reclaimWithLearners(
+  draft: Draft,
+  serves: Findings,
+  members: string[],
+  keptRevisions: number,
+): void {
   const names = list(members);
-  draft.add(serves, 'compact', planMessage('compact-for-learner', { names }), {
-    members: [],
-    loses: 'history',
-    action: 'openStorage',
-  });
+  const compaction =
+    keptRevisions === 0
+      ? planMessage('compact-all')
+      : planMessage('compact-old', { n: formatCount(keptRevisions) });
+  draft.add(
+    serves,
+    'compact',
+    joinMessages(compaction, planMessage('await-compaction', { names })),
+    {
+      members: [],
+      loses: 'history',
+      action: 'openStorage',
+    },
+  );
   const text = planMessage('defragment-learner', { names });
   draft.add(serves, 'defragment-learner', text, { members, interrupts: 'member' });
   defragmentVoters(draft, serves);

@@ -9,14 +9,7 @@ import { supervisorMessage } from '#messages/supervisor.ts';
  * - unknown: the node may be running, but the system does not identify its process.
  */
 export type NodeState =
-  | 'stopped'
-  | 'starting'
-  | 'running'
-  | 'stopping'
-  | 'crashed'
-  | 'backoff'
-  | 'orphaned'
-  | 'unknown';
+  'stopped' | 'starting' | 'running' | 'stopping' | 'crashed' | 'backoff' | 'orphaned' | 'unknown';
 
 export interface NodeExit {
   /** The code and signal are null for an adopted process, because only its parent receives them. */

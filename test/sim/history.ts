@@ -55,9 +55,7 @@ export type TxnStep =
   /** An absent or zero `revision` reads the current state. Any other value reads the past. */
   | { kind: 'get'; key: string; revision?: number };
 export type TxnStepOutput =
-  | { kind: 'put' }
-  | { kind: 'delete'; deleted: number }
-  | { kind: 'get'; kv: KeyValue | undefined };
+  { kind: 'put' } | { kind: 'delete'; deleted: number } | { kind: 'get'; kv: KeyValue | undefined };
 /** True if the key has this modification revision. 0 means that the key does not exist. */
 export interface TxnCompare {
   key: string;
@@ -137,12 +135,7 @@ export type Administer = Call<
 export type KvOperation = Put | Get | Delete | Cas | Append | Txn | Range;
 export type LeaseOperation = LeaseGrant | LeaseKeepAlive | LeaseRevoke | LeaseTimeToLive;
 export type Operation =
-  | KvOperation
-  | LeaseOperation
-  | Compact
-  | Defragment
-  | AlarmDisarm
-  | Administer;
+  KvOperation | LeaseOperation | Compact | Defragment | AlarmDisarm | Administer;
 
 export interface WatchedEvent {
   type: 'put' | 'delete';

@@ -16,9 +16,7 @@ import { toHex } from '../bytes.ts';
 import { plainTextOf } from './encodings.ts';
 
 export type Guess =
-  | { kind: 'message'; fields: WireField[] }
-  | { kind: 'text'; text: string }
-  | { kind: 'bytes' };
+  { kind: 'message'; fields: WireField[] } | { kind: 'text'; text: string } | { kind: 'bytes' };
 
 /** The maximum number of fields in a message, and of lines in a printed value. */
 export const MAX_FIELDS = 50_000;

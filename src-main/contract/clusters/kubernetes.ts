@@ -94,13 +94,7 @@ export interface KubeCredentials {
 
 /** What deployed the cluster, judging by its labels and images. */
 export type KubeEtcdKind =
-  | 'controlPlane'
-  | 'vcluster'
-  | 'cilium'
-  | 'calico'
-  | 'operator'
-  | 'chart'
-  | 'other';
+  'controlPlane' | 'vcluster' | 'cilium' | 'calico' | 'operator' | 'chart' | 'other';
 
 /** One etcd cluster: the pods of a namespace that share labels. */
 export interface KubeEtcd {

@@ -35,9 +35,7 @@ export interface ClientSettings {
 
 /** Where a certificate or key comes from. Pasted text is never returned. */
 export type PemView =
-  | { kind: 'file'; path: string }
-  | ({ kind: 'secret' } & SecretFile)
-  | { kind: 'kept' };
+  { kind: 'file'; path: string } | ({ kind: 'secret' } & SecretFile) | { kind: 'kept' };
 
 export interface TlsFacts {
   ca: PemView | null;

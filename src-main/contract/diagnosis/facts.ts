@@ -30,14 +30,7 @@ export type CertificateRole = 'server' | 'peer' | 'authority' | 'client';
  * - forPeers: it is not routable from here, and the other members have lost it.
  */
 export type DownCause =
-  | 'paused'
-  | 'stopped'
-  | 'crashed'
-  | 'refused'
-  | 'silent'
-  | 'waiting'
-  | 'onlyForApp'
-  | 'forPeers';
+  'paused' | 'stopped' | 'crashed' | 'refused' | 'silent' | 'waiting' | 'onlyForApp' | 'forPeers';
 
 /**
  * - snapshot: a defragmentation waits for a snapshot download.

@@ -49,10 +49,4 @@ export interface Phrase {
 
 /** What the app can do for a step of the plan. `start`, `resume`, `openLogs` and `removeMember` apply to a member. */
 export type FindingAction =
-  | 'start'
-  | 'resume'
-  | 'openLogs'
-  | 'openStorage'
-  | 'openLeases'
-  | 'removeMember'
-  | 'compareData';
+  'start' | 'resume' | 'openLogs' | 'openStorage' | 'openLeases' | 'removeMember' | 'compareData';

@@ -49,5 +49,4 @@ export interface Inventory {
 }
 
 export type InventoryItem =
-  | { kind: 'progress'; progress: ScanProgress }
-  | { kind: 'done'; inventory: Inventory };
+  { kind: 'progress'; progress: ScanProgress } | { kind: 'done'; inventory: Inventory };

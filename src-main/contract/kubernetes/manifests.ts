@@ -65,8 +65,7 @@ export interface ManifestReport {
 }
 
 export type ManifestItem =
-  | { kind: 'chunk'; text: string; objects: number }
-  | { kind: 'done'; report: ManifestReport };
+  { kind: 'chunk'; text: string; objects: number } | { kind: 'done'; report: ManifestReport };
 
 /** These objects are lost by the export, unlike those that a cluster re-creates. */
 export const LOSSES: readonly ManifestNote['id'][] = [

@@ -7,13 +7,7 @@ import { type NoteText, noteId } from './notes.ts';
 
 /** The client that makes a request. Cluster members appear under their own names. */
 export type ExperimentActor =
-  | 'a'
-  | 'b'
-  | 'writer'
-  | 'stream'
-  | 'late'
-  | 'observer'
-  | { node: string };
+  'a' | 'b' | 'writer' | 'stream' | 'late' | 'observer' | { node: string };
 
 /** Values for the `{name}` placeholders in a text. */
 export type ExperimentParams = Record<string, string | number>;

@@ -18,14 +18,7 @@ export type NodeProcessState =
 
 /** A node on a database is 'serving', or 'waiting' while it cannot reach the database. */
 export type NodeRole =
-  | 'leader'
-  | 'follower'
-  | 'candidate'
-  | 'learner'
-  | 'serving'
-  | 'waiting'
-  | 'down'
-  | 'unknown';
+  'leader' | 'follower' | 'candidate' | 'learner' | 'serving' | 'waiting' | 'down' | 'unknown';
 
 /**
  * Whether the app can reach a member.

@@ -23,12 +23,7 @@ export type Callers = 'anybody' | 'keys' | 'users' | 'root';
  * - `barrier`: a read barrier.
  */
 export type Freshness =
-  | 'nothing'
-  | 'configuration'
-  | 'catchUp'
-  | 'barrierWithAuth'
-  | 'barrierOrNoUsers'
-  | 'barrier';
+  'nothing' | 'configuration' | 'catchUp' | 'barrierWithAuth' | 'barrierOrNoUsers' | 'barrier';
 
 export interface MethodRule {
   readonly callers: Callers;

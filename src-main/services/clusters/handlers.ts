@@ -10,14 +10,7 @@ import { inspectEngine } from './new-cluster.ts';
 import { identifyAddresses, listProtected } from './protected-clusters.ts';
 
 type Prefix =
-  | 'cluster'
-  | 'clusters'
-  | 'engines'
-  | 'kubernetes'
-  | 'nodes'
-  | 'profiles'
-  | 'secrets'
-  | 'ssh';
+  'cluster' | 'clusters' | 'engines' | 'kubernetes' | 'nodes' | 'profiles' | 'secrets' | 'ssh';
 /** The calls on users that also read or change the app's own login. */
 type LoginCall = 'logIn' | 'certificate' | 'goOnAsRoot' | 'setPassword' | 'enable' | 'disable';
 type Names = `${Prefix}.${string}` | `users.${LoginCall}`;

@@ -9,11 +9,7 @@ type Created = CallInput<'clusters.createLocal'>;
 export type EngineChoice = 'bundled' | 'found' | 'path' | 'database';
 export type CompactionChoice = 'off' | 'periodic' | 'revision';
 export type OptionProblem =
-  | 'errEnginePath'
-  | 'errDatabase'
-  | 'errQuota'
-  | 'errTime'
-  | 'errRevisions';
+  'errEnginePath' | 'errDatabase' | 'errQuota' | 'errTime' | 'errRevisions';
 
 const GIB = 1024 ** 3;
 const MAX_QUOTA_GIB = 1024;

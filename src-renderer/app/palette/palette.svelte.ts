@@ -11,13 +11,7 @@ const MAX_KEYS = 12;
 const KEYS_DELAY_MS = 120;
 
 export type PaletteGroup =
-  | 'recent'
-  | 'recentKeys'
-  | 'actions'
-  | 'views'
-  | 'clusters'
-  | 'app'
-  | 'keys';
+  'recent' | 'recentKeys' | 'actions' | 'views' | 'clusters' | 'app' | 'keys';
 
 export interface PaletteItem {
   id: string;

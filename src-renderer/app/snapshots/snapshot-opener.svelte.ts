@@ -13,8 +13,7 @@ export interface Opening {
 }
 
 export type OpenProblem =
-  | { kind: 'notASnapshot' | 'unreadable'; name: string }
-  | { kind: 'failed'; error: unknown };
+  { kind: 'notASnapshot' | 'unreadable'; name: string } | { kind: 'failed'; error: unknown };
 
 /** Opens one snapshot at a time, from a path or from a file whose path the browser does not reveal. */
 export class SnapshotOpener {

@@ -6,13 +6,7 @@ import type { KeyOperation } from '#contract/keys/operations.ts';
 
 /** The state of an operation. `cutOff` means that it was interrupted by an error or by the app exiting. */
 export type OperationState =
-  | 'running'
-  | 'done'
-  | 'cancelled'
-  | 'cutOff'
-  | 'undone'
-  | 'undoneInPart'
-  | 'unreadable';
+  'running' | 'done' | 'cancelled' | 'cutOff' | 'undone' | 'undoneInPart' | 'unreadable';
 
 /** The operations of one cluster, and the actions on them. */
 export class OperationsModel {

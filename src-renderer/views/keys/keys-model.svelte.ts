@@ -47,14 +47,7 @@ function isTransient(error: unknown): boolean {
 
 /** The reasons that writes can be disabled. */
 export type Refusal =
-  | 'stopped'
-  | 'readOnly'
-  | 'noQuorum'
-  | 'noDatabase'
-  | 'unreachable'
-  | 'login'
-  | 'denied'
-  | 'past';
+  'stopped' | 'readOnly' | 'noQuorum' | 'noDatabase' | 'unreachable' | 'login' | 'denied' | 'past';
 
 /** The state of the Keys view for one cluster: the browser, the other panels and the open dialog. */
 export class KeysModel {

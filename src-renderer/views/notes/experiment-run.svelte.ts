@@ -8,8 +8,7 @@ export type CheckItem = Extract<ExperimentItem, { kind: 'check' }>;
 
 /** An entry in the step list. Checks and the verdict are shown separately. */
 export type Step =
-  | (SentItem & { answer: AnswerItem | null })
-  | Extract<ExperimentItem, { kind: 'say' | 'event' }>;
+  (SentItem & { answer: AnswerItem | null }) | Extract<ExperimentItem, { kind: 'say' | 'event' }>;
 
 /** Exceeds the length of any experiment, and bounds the memory of a runaway one. */
 const MAX_ITEMS = 2_000;

@@ -15,8 +15,7 @@ type Evidence = ClusterOverview | { error: string };
 
 /** An action awaiting confirmation: it may lose quorum, stops the cluster, or may have been chosen by mistake. */
 export type Pending =
-  | { kind: 'node'; action: StopAction; node: string; evidence: Evidence }
-  | { kind: 'cluster' };
+  { kind: 'node'; action: StopAction; node: string; evidence: Evidence } | { kind: 'cluster' };
 
 /** A failed action. */
 export interface Failure {

@@ -1,12 +1,6 @@
 <script lang="ts" module>
 export type StorageDialog =
-  | 'reclaim'
-  | 'compact'
-  | 'defragment'
-  | 'restore'
-  | 'auto'
-  | 'quota'
-  | 'hashes';
+  'reclaim' | 'compact' | 'defragment' | 'restore' | 'auto' | 'quota' | 'hashes';
 </script>
 
 <script lang="ts">

@@ -4,10 +4,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 
 export type RestoreProblem =
-  | 'restoreNoName'
-  | 'restoreNoFile'
-  | 'restoreRelative'
-  | 'restoreNoConsent';
+  'restoreNoName' | 'restoreNoFile' | 'restoreRelative' | 'restoreNoConsent';
 
 /** The form that restores a snapshot into a new local cluster. */
 export class RestoreForm {

@@ -8,7 +8,7 @@ import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { removedData } from '../removed-data.ts';
-import { accessOf, describe, findSaved, testAccess, withProfile } from './saved.ts';
+import { accessOf, findSaved, formatConnections, testAccess, withProfile } from './saved.ts';
 import { readTextFile } from './text-file.ts';
 
 export interface CommonFlags extends DataFolderOptions {
@@ -21,7 +21,7 @@ export async function list(flags: CommonFlags, output: Output): Promise<number> 
     const remote = clusters.filter(({ kind }) => kind === 'remote');
     return Promise.all(remote.map((cluster) => withProfile(client, cluster, clusters)));
   });
-  if (all.length > 0) output.out(describe(all, flags.json === true));
+  if (all.length > 0) output.out(formatConnections(all, flags.json === true));
   else output.err('No connections. To save one: raftdeck connections add NAME --endpoints LIST\n');
   return EXIT_OK;
 }

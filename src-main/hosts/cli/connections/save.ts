@@ -16,7 +16,7 @@ import { shellQuote } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { CommonFlags } from './commands.ts';
 import { findPods, withPodCredentials } from './kubernetes.ts';
-import { accessOf, describe, findSaved, testAccess } from './saved.ts';
+import { accessOf, findSaved, formatConnections, testAccess } from './saved.ts';
 import { applyFlags, type SettingFlags } from './settings.ts';
 
 const NOT_SETTINGS = ['cluster', 'confirm', 'dataDir', 'json', 'test', 'writeOut'];
@@ -243,6 +243,6 @@ async function print(
   flags: SaveFlags,
   output: Output,
 ): Promise<number> {
-  output.out(describe([await findSaved(client, clusterId)], flags.json === true));
+  output.out(formatConnections([await findSaved(client, clusterId)], flags.json === true));
   return EXIT_OK;
 }

@@ -65,7 +65,7 @@ export function accessOf(profile: ProfileView): AccessInput {
   };
 }
 
-export function describe(all: readonly Saved[], isJson: boolean): string {
+export function formatConnections(all: readonly Saved[], isJson: boolean): string {
   if (isJson) return all.map(toJson).join('');
   const rows = all.map(({ cluster, profile, distinctFrom }) => [
     cluster.name,

@@ -32,8 +32,7 @@ export function changesSettings({ request: { $case } }: BatchRequest): boolean {
 }
 
 export type RequestResult =
-  | { response: ApplyResponses[RequestKind]; revision: number }
-  | { refusal: NodeError };
+  { response: ApplyResponses[RequestKind]; revision: number } | { refusal: NodeError };
 
 /** The result of a batch. It may cover only the first requests; the rest go into the next batch. */
 export interface Applied {

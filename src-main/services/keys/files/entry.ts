@@ -20,9 +20,7 @@ export type ParsedEntry = FileEntry | ImportError;
 
 /** A reader yields one of these for everything in a file that is neither syntax nor a comment. */
 export type Parsed =
-  | ParsedEntry
-  | { leftOut: string; column?: string | undefined }
-  | { warning: string };
+  ParsedEntry | { leftOut: string; column?: string | undefined } | { warning: string };
 
 /** How to decode a record whose fields do not identify its format. */
 export type RecordFormat = 'jsonl' | 'etcdctl' | 'consul';
@@ -132,8 +130,8 @@ export function recordEntry(content: unknown, line: number, format: RecordFormat
       : base64Bytes(text ?? '', 'value');
   if (typeof key === 'string') return { line, message: key };
   if (typeof value === 'string') return { line, message: value };
-  const modRevision = Number(record.modRevision ?? record.mod_revision);
-  const entry: FileEntry = { line, key, value, modRevision: modRevision > 0 ? modRevision : 0 };
+  const modRevision = Number(record.modRevision ?? record.mod_revision) || 0;
+  const entry: FileEntry = { line, key, value, modRevision: Math.max(modRevision, 0) };
   if (kind !== 'jsonl' && text === undefined) entry.isValueOmitted = true;
   if (LEASE_FIELDS.some((field) => record[field] && record[field] !== '0')) entry.isLeased = true;
   return checked(entry);

@@ -49,8 +49,7 @@ export interface Plan {
 
 /** `quiet`: a proxy stopped sending, which does not prove that the replay is complete. */
 export type ReplayEnd =
-  | { kind: 'done' | 'quiet' | 'late' }
-  | { kind: 'compacted'; revision: number };
+  { kind: 'done' | 'quiet' | 'late' } | { kind: 'compacted'; revision: number };
 
 type Send = (request: WatchRequest) => void;
 

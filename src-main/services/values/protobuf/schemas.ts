@@ -18,8 +18,7 @@ import { copyUnknown, unknownPaths } from './unknown-fields.ts';
 import { misfit } from './wire-check.ts';
 
 export type DecodedMessage =
-  | { ok: true; json: JsonValue; unknownPaths: string[] }
-  | { ok: false; problem: Message };
+  { ok: true; json: JsonValue; unknownPaths: string[] } | { ok: false; problem: Message };
 
 /** Matches JSON strings and numbers, so that digits inside a string are never taken for a number. */
 const LITERAL = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;

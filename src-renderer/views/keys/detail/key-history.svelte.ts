@@ -14,8 +14,7 @@ export const HISTORY_PAGE = 30;
 const MAX_VALUES = 12;
 
 export type HistoryEntry =
-  | { kind: 'put'; revision: number; version: KeyVersion }
-  | { kind: 'delete'; revision: number };
+  { kind: 'put'; revision: number; version: KeyVersion } | { kind: 'delete'; revision: number };
 
 export type HistoryEnd =
   /** `loadMore` can load older entries. */

@@ -18,14 +18,7 @@ import type { Round } from './rounds.ts';
 type Lookup = MessageLookup<(typeof plotsMessages)['en']>;
 type Spark = Omit<NonNullable<Figure['spark']>, 'formatY'>;
 type FigureId =
-  | 'requests'
-  | 'logSync'
-  | 'errors'
-  | 'watchers'
-  | 'writes'
-  | 'latency'
-  | 'inUse'
-  | 'database';
+  'requests' | 'logSync' | 'errors' | 'watchers' | 'writes' | 'latency' | 'inUse' | 'database';
 type Combine = (values: number[]) => number;
 
 const total: Combine = (values) => values.reduce((a, b) => a + b, 0);

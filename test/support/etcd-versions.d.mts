@@ -5,6 +5,8 @@ export interface EtcdVersion {
 export const BUILT_VERSIONS: string[];
 /** Returns the path of an already built version, or undefined. */
 export function builtEtcd(version: string): string | undefined;
+/** Returns the path of etcdutl if it is already built, or undefined. */
+export function builtEtcdutl(): string | undefined;
 /** Returns the registry's etcd, or undefined. */
 export function installedEtcd(): EtcdVersion | undefined;
 /** Returns all available versions, oldest first. Builds nothing. */
@@ -14,7 +16,8 @@ export interface GoProgram {
   version: string;
   /** The name of the executable, which must change whenever the source does. */
   name: string;
-  source: string;
+  /** Without it, the dependency itself is built. */
+  source?: string;
   /** The imported package, relative to go.etcd.io/etcd. */
   dependency: string;
 }

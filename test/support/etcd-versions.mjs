@@ -1,5 +1,5 @@
 // Provides several etcd versions: Debian's, and others built from etcd's Go module into a cache that all checkouts
-// share. Run as a command, it builds the versions in its arguments, or all of them.
+// share. Run as a command, it builds the versions in its arguments, or all of them and etcdutl.
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
@@ -28,6 +28,9 @@ import (
 func main() { etcdmain.Main(os.Args) }
 `;
 
+/** etcd's own tool for data folders, which repair plans name. */
+const ETCDUTL = { version: '3.7.4', name: 'etcdutl', dependency: 'etcdutl/v3' };
+
 const run = promisify(execFile);
 const EXTENSION = process.platform === 'win32' ? '.exe' : '';
 
@@ -36,6 +39,11 @@ const pathOf = (version, name = 'etcd') => inCache('etcd', version, name + EXTEN
 /** Returns the path of an already built version, or undefined. */
 export function builtEtcd(version) {
   return builtGoProgram({ version, name: 'etcd' });
+}
+
+/** Returns the path of etcdutl if it is already built, or undefined. */
+export function builtEtcdutl() {
+  return builtGoProgram(ETCDUTL);
 }
 
 /** Returns the registry's etcd, or undefined. */
@@ -64,12 +72,14 @@ async function build({ version, name, source, dependency }) {
   const go = (...args) =>
     run(programPath('go'), args, { cwd: dir, env, timeout: BUILD_TIMEOUT_MS });
   try {
-    await writeFile(join(dir, 'main.go'), source);
+    const imported = `go.etcd.io/etcd/${dependency}`;
+    if (source !== undefined) await writeFile(join(dir, 'main.go'), source);
     await go('mod', 'init', 'etcdbuild');
     // Fetching the package instead of the module skips the module's test dependencies.
-    await go('get', `go.etcd.io/etcd/${dependency}@v${version}`);
+    await go('get', `${imported}@v${version}`);
     // Skip the debug information, which takes a seventh of the build time.
-    await go('build', '-trimpath', '-gcflags=all=-dwarf=false', '-ldflags=-s -w', '-o', 'out', '.');
+    const flags = ['-trimpath', '-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
+    await go('build', ...flags, '-o', 'out', source === undefined ? imported : '.');
     await rename(join(dir, 'out'), pathOf(version, name));
   } finally {
     await rm(dir, { recursive: true, force: true });
@@ -100,17 +110,17 @@ export function ensureEtcd(version) {
 
 /** Builds the missing versions. Without Go, skips them and prints a notice. Throws if a build fails. */
 async function ensureEtcdVersions(versions) {
-  for (const version of versions) {
+  const isAll = versions.length === 0;
+  for (const version of isAll ? BUILT_VERSIONS : versions) {
     const path = await ensureEtcd(version);
     console.log(`etcd ${version}: ${path ?? 'LEFT OUT, there is no Go to build it'}`);
   }
+  if (isAll) await ensureGoProgram(ETCDUTL);
 }
 
 if (process.argv[1] === import.meta.filename) {
-  ensureEtcdVersions(process.argv.length > 2 ? process.argv.slice(2) : BUILT_VERSIONS).catch(
-    (error) => {
-      console.error(error.message);
-      process.exit(1);
-    },
-  );
+  ensureEtcdVersions(process.argv.slice(2)).catch((error) => {
+    console.error(error.message);
+    process.exit(1);
+  });
 }

@@ -1,13 +1,16 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { hasSshd } from '#remote/testing/sshd.ts';
 import { addLearner, type TestMember } from '../../support/cluster.ts';
+import { builtEtcdutl } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { MIB } from '../incidents.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
 import { Operator } from './operator.ts';
 
+const ETCDUTL = builtEtcdutl();
 const QUOTA = `--quota-backend-bytes=${4 * MIB}`;
 
 /** Writes until the cluster rejects it. By default, the history of one key fills the database. */
@@ -36,11 +39,9 @@ async function overflowWithLearner() {
     const isCompacted = () => learner.log.includes('finished scheduled compaction');
     await until('the learner has compacted its history', isCompacted);
   };
-  const hands = {
-    compact,
-    // Before 3.6, etcdctl includes this command of etcdutl.
-    'defragment-learner': () => restart(() => etcdctl('defrag', '--data-dir', learner.dataDir)),
-  };
+  const defragment = () =>
+    execFileSync(ETCDUTL as string, ['defrag', '--data-dir', learner.dataDir], { stdio: 'pipe' });
+  const hands = { compact, 'defragment-learner': () => restart(defragment) };
   return {
     scene,
     learner,
@@ -90,7 +91,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
     expect(await operator.follow({ hands })).toContain('reclaim-now');
   });
 
-  test('NOSPACE on a single voter with a full learner', async () => {
+  test.runIf(ETCDUTL)('NOSPACE on a single voter with a full learner', async () => {
     const { follow } = await overflowWithLearner();
     expect(await follow()).toEqual([
       'save-history',
@@ -101,7 +102,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
     ]);
   });
 
-  test('NOSPACE on a learner alone, without another compaction', async () => {
+  test.runIf(ETCDUTL)('NOSPACE on a learner alone, without another compaction', async () => {
     const { scene, learner, compact, follow } = await overflowWithLearner();
     await compact();
     etcdctl('--endpoints', scene.leader.clientUrl, 'defrag');

@@ -118,5 +118,9 @@ export const storageMessage = defineMessages('storage', {
     en: 'the connection was lost, and replaying this large history again could exhaust etcd’s memory',
     zh: '连接已断开，再次回放如此庞大的历史可能耗尽 etcd 的内存',
   },
+  checkMemory: {
+    en: 'check that the member is running and has free memory before you try again',
+    zh: '请先确认该成员正在运行且有可用内存，然后重试',
+  },
   replayFailed: { en: 'cannot read the history: {reason}', zh: '无法读取历史：{reason}' },
 });

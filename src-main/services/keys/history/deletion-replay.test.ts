@@ -60,7 +60,7 @@ test('repeats an expensive replay for a caller that always resumes', async () =>
 
 test('does not repeat a replay that may have exhausted the memory of its member', async () => {
   expect(await replayOnDyingMember(1024 * MIB)).toMatchObject({
-    result: { code: 'Unavailable' },
+    result: { code: 'Unavailable', message: expect.stringContaining('could exhaust') },
     tried: ['first'],
   });
 });

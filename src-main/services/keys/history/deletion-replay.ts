@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.ts';
 import { keysMessage } from '#messages/keys.ts';
+import { storageMessage } from '#messages/storage.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
@@ -81,7 +82,12 @@ async function replayOnMembers(etcd: ReplaySource, plan: Plan): Promise<ReplayEn
       if (error.code === 'TooLarge' && !plan.fragment) {
         return replayOnMembers(etcd, { ...plan, fragment: true });
       }
-      if (isCut(error) && !plan.alwaysResumes && (await mayExhaustMemory(etcd, plan))) throw error;
+      if (isCut(error) && !plan.alwaysResumes && (await mayExhaustMemory(etcd, plan))) {
+        throw new RemoteError(error, storageMessage('replayCut'), {
+          cause: error,
+          hint: storageMessage('checkMemory'),
+        });
+      }
       if (!error.elsewhere || i === channels.length - 1) return error;
       etcd.report(channel, false);
     }

@@ -44,6 +44,10 @@ export const UPKEEP_STEPS = {
     en: 'Only if {names} cannot be brought back soon: run raftdeck storage reclaim with --force now, although reads then fail too while each member is defragmented. Run it again when a missing member returns, because its full database raises the alarm again.',
     zh: '仅当 {names} 无法很快恢复时：请立即运行 raftdeck storage reclaim 并加上 --force，但整理每个成员的碎片期间读取也会失败。缺失的成员恢复后请再运行一次，因为它已满的数据库会再次触发告警。',
   },
+  'reclaim-skips-learner': {
+    en: 'The command skips the learner {names}, and then fails to disarm the alarm. Stop the learner, run etcdutl defrag --data-dir with its data folder, start it, and run the command again.',
+    zh: '该命令会跳过学习者 {names}，因而无法解除告警。请停止该学习者，对其数据目录运行 etcdutl defrag --data-dir，重新启动它，然后再次运行该命令。',
+  },
   'reclaim-old': {
     en: 'Compact all but the last {n} revisions, and free their space.',
     zh: '压缩最近 {n} 个修订版本之前的历史，并释放其空间。',
@@ -65,20 +69,20 @@ export const UPKEEP_STEPS = {
     zh: '逐个整理成员的碎片（领导者最后）。历史会保留。',
   },
   'compact-all': {
-    en: 'Compact the history to the current revision, in Storage or with etcdctl compact.',
-    zh: '在“存储”中或使用 etcdctl compact，将历史压缩到当前修订版本。',
+    en: 'Compact the history to the current revision.',
+    zh: '将历史压缩到当前修订版本。',
   },
   'compact-old': {
-    en: 'Compact all but the last {n} revisions, in Storage or with etcdctl compact.',
-    zh: '在“存储”中或使用 etcdctl compact，压缩最近 {n} 个修订版本之前的历史。',
+    en: 'Compact all but the last {n} revisions.',
+    zh: '压缩最近 {n} 个修订版本之前的历史。',
   },
-  'await-compaction': {
-    en: 'Wait until the log of {names} reports "finished scheduled compaction".',
-    zh: '等待 {names} 的日志出现“finished scheduled compaction”。',
+  'how-to-compact': {
+    en: 'Use Storage, or run etcdctl compact REVISION with the address of a voter; etcdctl endpoint status -w json prints the current revision. Wait until the log of {names} reports "finished scheduled compaction".',
+    zh: '请使用“存储”，或对一个投票成员的地址运行 etcdctl compact REVISION；etcdctl endpoint status -w json 会输出当前修订版本。等待 {names} 的日志出现“finished scheduled compaction”。',
   },
   'defragment-learner': {
-    en: 'etcd cannot defragment a running learner. Stop {names}, run etcdutl defrag on its data folder as the user that runs etcd, and start it again.',
-    zh: 'etcd 无法整理运行中的学习者。请停止 {names}，以运行 etcd 的用户对其数据目录运行 etcdutl defrag，然后重新启动。',
+    en: 'etcd cannot defragment a running learner. Stop {names}, run etcdutl defrag --data-dir with its data folder as the user that runs etcd, and start it again.',
+    zh: 'etcd 无法整理运行中的学习者。请停止 {names}，以运行 etcd 的用户对其数据目录运行 etcdutl defrag --data-dir，然后重新启动。',
   },
   'disarm-nospace': {
     en: 'Disarm the NOSPACE alarm. Raftdeck first checks that every member has free space.',

@@ -34,8 +34,9 @@ async function overflowWithLearner() {
     await learner.start();
   };
   const compact = async (): Promise<void> => {
-    const { header } = await scene.leader.client.status();
-    etcdctl('--endpoints', scene.leader.clientUrl, 'compact', '--physical', `${header?.revision}`);
+    const voter = ['--endpoints', scene.leader.clientUrl];
+    const [{ Status }] = JSON.parse(etcdctl(...voter, 'endpoint', 'status', '-w', 'json'));
+    etcdctl(...voter, 'compact', '--physical', `${Status.header.revision}`);
     const isCompacted = () => learner.log.includes('finished scheduled compaction');
     await until('the learner has compacted its history', isCompacted);
   };

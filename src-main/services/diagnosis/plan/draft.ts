@@ -98,10 +98,12 @@ export class Draft {
       ({ name }) => !leaving.includes(name) && !this.#confirmed.has(name),
     );
     const crashing = membersOf(this.find('crash-loop'));
-    const isStaying = (name: string) => staying.some((member) => member.name === name);
+    // A lost connection to a member that is down casts no doubt on the other end.
+    const mayWork = (name: string) =>
+      staying.some((member) => member.name === name && member.isWorking !== false);
     const failing = staying.filter(
       ({ name, isWorking, cutFrom }) =>
-        isWorking === false || cutFrom.some(isStaying) || crashing.includes(name),
+        isWorking === false || cutFrom.some(mayWork) || crashing.includes(name),
     );
     return { failing, unseen: staying.filter((member) => member.reach === 'unseen') };
   }

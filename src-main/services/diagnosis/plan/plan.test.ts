@@ -8,7 +8,7 @@ import { diagnose } from '../rules/diagnose.ts';
 import type { MemberFlags, MemberObservations, Observations } from '../rules/observations.ts';
 import { readRecording, recordingNames } from '../testing/recordings.ts';
 import { planFor } from './plan.ts';
-import { situationOf } from './situation.ts';
+import { type Member, situationOf } from './situation.ts';
 
 /** Returns the command of each step, or its id if it has none. A fallback ends in a question mark. */
 function outline(seen: Observations): string[] {
@@ -171,7 +171,11 @@ test('completes a replacement instead of adding or removing a member', () => {
 });
 
 /** Returns the steps for the findings of a recording, on a cluster that also has a running learner. */
-function planWithLearner(name: string, voters: number) {
+function planWithLearner(
+  name: string,
+  voters: number,
+  change = (_: Member): Partial<Member> => ({}),
+) {
   const seen = recorded(name);
   // A missing compaction is confirmed only after a week.
   seen.unixMs += 8 * 24 * 3_600_000;
@@ -180,7 +184,7 @@ function planWithLearner(name: string, voters: number) {
     ...(situation.members[0] ?? expect.unreachable()),
     name: `m${i}`,
     isLearner: i === voters,
-  }));
+  })).map((member) => ({ ...member, ...change(member) }));
   const even = voters === 2 ? diagnose(recorded('four voters')).diagnosis.findings : [];
   return planFor({ ...situation, members }, [...diagnose(seen).diagnosis.findings, ...even]).steps;
 }
@@ -206,6 +210,23 @@ test.each([
     { id: 'defragment-learner', members: ['m3'] },
     { id: 'defragment', members: ['m0', 'm1', 'm2'] },
   ]);
+});
+
+test('does not compact or stop a learner again once it is defragmented', () => {
+  const steps = planWithLearner('a full database', 3, ({ isLearner, state }) => ({
+    state: state && { ...state, dbSizeInUseBytes: 1, ...(isLearner && { dbSizeBytes: 1 }) },
+  }));
+  expect(steps.map(({ id }) => id)).toEqual(['defragment', 'disarm-nospace', 'verify']);
+});
+
+test('names only the missing voter and the skipped learner in a forced reclaim', () => {
+  const steps = planWithLearner('a full database', 3, ({ name }) =>
+    name === 'm1' ? { isWorking: false } : { cutFrom: ['m1'] },
+  );
+  expect(steps.find(({ id }) => id === 'reclaim-now')).toMatchObject({
+    members: ['m1'],
+    text: { text: expect.stringContaining('skips the learner m3') },
+  });
 });
 
 test.each(DEPLOYMENT_IDS)(

@@ -50,16 +50,27 @@ export function freeSpace(draft: Draft): void {
 function remedyOf(draft: Draft): 'none' | 'raise' | 'defragment' | 'compact' {
   const started = draft.members.filter(({ isUnstarted }) => !isUnstarted);
   const largest = largestQuota(started);
-  const allFit = (members: Member[], size: 'dbSizeBytes' | 'dbSizeInUseBytes', quota?: number) =>
-    members.every(
-      ({ state }) => state?.quotaBytes && state[size] < WARN_SHARE * (quota ?? state.quotaBytes),
-    );
-  const hasLearner = started.some(({ isLearner }) => isLearner);
+  const learners = listLearners(draft);
   if (allFit(started, 'dbSizeBytes')) return 'none';
-  const needsReclaim =
-    hasLearner && (draft.situation.isLocal || !allFit(draft.voters, 'dbSizeBytes'));
+  const needsReclaim = draft.situation.isLocal
+    ? learners.length > 0
+    : !allFit(learners, 'dbSizeBytes') && !allFit(draft.voters, 'dbSizeBytes');
   if (allFit(started, 'dbSizeInUseBytes') && !needsReclaim) return 'defragment';
   return allFit(started, 'dbSizeBytes', largest) ? 'raise' : 'compact';
+}
+
+function allFit(
+  members: readonly Member[],
+  size: 'dbSizeBytes' | 'dbSizeInUseBytes',
+  quota?: number,
+): boolean {
+  return members.every(
+    ({ state }) => state?.quotaBytes && state[size] < WARN_SHARE * (quota ?? state.quotaBytes),
+  );
+}
+
+function listLearners(draft: Draft): Member[] {
+  return draft.members.filter(({ isLearner, isUnstarted }) => isLearner && !isUnstarted);
 }
 
 function largestQuota(members: readonly Member[]): number {
@@ -86,7 +97,7 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
   draft.requireWorking(serves);
   // etcd cannot defragment a running learner, so it must be promoted or stopped.
   promoteReplacement(draft);
-  const learners = draft.members.filter(({ isLearner, isUnstarted }) => isLearner && !isUnstarted);
+  const learners = listLearners(draft);
   if (!isLocal && learners.length > 0) {
     reclaimWithLearners(draft, serves, namesOf(learners), keptRevisions);
     return;
@@ -120,18 +131,10 @@ function reclaimWithLearners(
     keptRevisions === 0
       ? planMessage('compact-all')
       : planMessage('compact-old', { n: formatCount(keptRevisions) });
-  draft.add(
-    serves,
-    'compact',
-    joinMessages(compaction, planMessage('await-compaction', { names })),
-    {
-      members: [],
-      loses: 'history',
-      action: 'openStorage',
-    },
-  );
-  const text = planMessage('defragment-learner', { names });
-  draft.add(serves, 'defragment-learner', text, { members, interrupts: 'member' });
+  const text = joinMessages(compaction, planMessage('how-to-compact', { names }));
+  draft.add(serves, 'compact', text, { members: [], loses: 'history', action: 'openStorage' });
+  const offline = planMessage('defragment-learner', { names });
+  draft.add(serves, 'defragment-learner', offline, { members, interrupts: 'member' });
   defragmentVoters(draft, serves);
   disarm(draft, serves);
 }
@@ -147,7 +150,13 @@ function disarm(draft: Draft, serves: Findings): void {
 function offerForcedReclaim(draft: Draft, serves: Findings): void {
   const members = namesOf(draft.findDoubtful().failing);
   if (!draft.situation.hasNoSpaceAlarm || members.length === 0) return;
-  draft.add(serves, 'reclaim-now', planMessage('reclaim-now', { names: list(members) }), {
+  const learners = namesOf(listLearners(draft).filter((one) => !allFit([one], 'dbSizeBytes')));
+  const forced = planMessage('reclaim-now', { names: list(members) });
+  const text =
+    learners.length === 0 || draft.situation.isLocal
+      ? forced
+      : joinMessages(forced, planMessage('reclaim-skips-learner', { names: list(learners) }));
+  draft.add(serves, 'reclaim-now', text, {
     members,
     isFallback: true,
     interrupts: 'cluster',
@@ -173,8 +182,12 @@ function saveHistory(draft: Draft, serves: Findings): void {
 function defragment(draft: Draft, serves: Findings): void {
   if (serves.length === 0) return;
   draft.requireWorking(serves);
-  const learners = membersOf(serves).filter((name) => draft.member(name)?.isLearner);
-  const ofLearners = serves.filter(({ member }) => learners.includes(member ?? ''));
+  // The alarm still names a learner that an earlier plan has defragmented.
+  const ofLearners = serves.filter(({ id, member: name }) => {
+    const member = draft.member(name);
+    return member?.isLearner && (id !== 'quota' || !allFit([member], 'dbSizeBytes'));
+  });
+  const learners = membersOf(ofLearners);
   const ofVoters = serves.filter((finding) => !ofLearners.includes(finding));
   defragmentVoters(draft, ofVoters);
   const text = planMessage('defragment-learner', { names: list(learners) });

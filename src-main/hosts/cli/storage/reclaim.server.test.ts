@@ -73,7 +73,7 @@ describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
     expect(full.code).toBe(1);
     expect(JSON.parse(full.stdout)).toMatchObject({ members: [{ name: 'm0' }], disarmed: false });
     expect(full.stderr).toContain('learner still uses');
-    expect(full.stderr).toContain(`remove learner (member ID ${memberId.toString(16)})`);
+    expect(full.stderr).toContain(`stop learner (member ID ${memberId.toString(16)})`);
 
     // The Storage view makes this call.
     const app = await openApp(await tempDir());

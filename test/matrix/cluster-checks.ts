@@ -123,7 +123,7 @@ async function freesSpace(scene: Scene): Promise<void> {
     const refusal = refusalOf(scene, node);
     if (refusal !== null) {
       const outcome = () => defragment().then(String, ({ message }: Error) => message);
-      // A proxy or gateway may still be reconnecting to the restarted member.
+      // The app's polls advance a proxy's rotation too, so the calls of one attempt may all reach the same member.
       await until(
         'the defragmentation is refused',
         async () => refusal.test(await outcome()) || undefined,
@@ -260,13 +260,15 @@ export const CLUSTER_CHECKS: readonly Check[] = [
     only: ['prefixUser'],
   },
   { title: 'keeps writing while a member hangs', run: writesPastHanging, only: ['paused'] },
-  { title: 'resumes watches after a member restarts', run: watchesOverRestart },
   {
     title: 'compacts, and defragments the selected member',
     run: freesSpace,
     // Only root may compact or defragment.
     except: ['prefixUser'],
   },
+  // Behind a gateway, the restart moves the app to another member, and the overview follows only later. The checks that
+  // choose a member from the overview must therefore come first.
+  { title: 'resumes watches after a member restarts', run: watchesOverRestart },
   {
     title: 'detects that the cluster was restored from a backup',
     run: noticesRestore,

@@ -202,7 +202,10 @@ test.each(['a full database', 'no compaction'])(
 
 test.each([
   ['a full database', 'to the current revision'],
-  ['no compaction', 'all but the last 10,000 revisions'],
+  [
+    'no compaction',
+    'all but the last 10,000 revisions, that is, to the current revision minus 10,000',
+  ],
 ])('keeps and defragments the learner of three voters while it repairs %s', (name, extent) => {
   const steps = planWithLearner(name, 3);
   expect(steps.filter(({ id }) => /member|voter|reclaim|^compact|defrag/.test(id))).toMatchObject([

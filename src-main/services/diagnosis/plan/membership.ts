@@ -84,9 +84,14 @@ export function moveLeader(draft: Draft, serves: Findings, avoided: readonly str
   const { leader, isOnDatabase } = draft.situation;
   if (isOnDatabase || leader === null || !avoided.includes(leader)) return;
   if (draft.has('move-leader')) return;
+  // Every member has lost its connection to a peer that is down.
+  const isDown = (peer: string) => draft.member(peer)?.isWorking === false;
   const heir = draft.voters.find(
     ({ name, reach, isWorking, cutFrom }) =>
-      !avoided.includes(name) && reach === 'answers' && isWorking !== false && cutFrom.length === 0,
+      !avoided.includes(name) &&
+      reach === 'answers' &&
+      isWorking !== false &&
+      cutFrom.every(isDown),
   );
   if (heir === undefined) return;
   draft.add(serves, 'move-leader', planMessage('move-leader', { leader, name: heir.name }), {

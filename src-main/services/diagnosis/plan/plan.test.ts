@@ -232,6 +232,28 @@ test('names only the missing voter and the skipped learner in a forced reclaim',
   });
 });
 
+test.each([
+  [false, ['heir']],
+  [true, undefined],
+  [null, undefined],
+])(
+  'moves the leadership to a member with a lost link only if the peer is down (isWorking: %s)',
+  (isWorking, heirs) => {
+    const seen = recorded('a slow disk on one follower');
+    const { findings } = diagnose(seen).diagnosis;
+    const situation = situationOf(seen);
+    const slow = findings.find(({ id }) => id === 'slow-disk')?.member;
+    const leader = situation.members.find(({ name }) => name === slow) ?? expect.unreachable();
+    const members: Member[] = [
+      leader,
+      { ...leader, name: 'heir', cutFrom: ['peer'] },
+      { ...leader, name: 'peer', cutFrom: ['heir'], reach: 'unseen', isWorking },
+    ];
+    const { steps } = planFor({ ...situation, members, leader: leader.name }, findings);
+    expect(steps.find(({ id }) => id === 'move-leader')?.members).toEqual(heirs);
+  },
+);
+
 test.each(DEPLOYMENT_IDS)(
   'stops and clears a lost member of %s before its removal',
   (chosenDeployment) => {

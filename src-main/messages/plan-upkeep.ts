@@ -45,8 +45,8 @@ export const UPKEEP_STEPS = {
     zh: '仅当 {names} 无法很快恢复时：请立即运行 raftdeck storage reclaim 并加上 --force，但整理每个成员的碎片期间读取也会失败。缺失的成员恢复后请再运行一次，因为它已满的数据库会再次触发告警。',
   },
   'reclaim-skips-learner': {
-    en: 'The command skips the learner {names}, and then fails to disarm the alarm. Stop the learner, run etcdutl defrag --data-dir with its data folder as the user that runs etcd, start it, and run the command again.',
-    zh: '该命令会跳过学习者 {names}，因而无法解除告警。请停止该学习者，以运行 etcd 的用户对其数据目录运行 etcdutl defrag --data-dir，重新启动它，然后再次运行该命令。',
+    en: 'The command skips the learner {names}, and cannot disarm the alarm while the learner is full. In that case, stop the learner, run etcdutl defrag --data-dir with its data folder as the user that runs etcd, start it, and run the command again.',
+    zh: '该命令会跳过学习者 {names}，只要学习者的数据库仍是满的，就无法解除告警。此时请停止该学习者，以运行 etcd 的用户对其数据目录运行 etcdutl defrag --data-dir，重新启动它，然后再次运行该命令。',
   },
   'reclaim-old': {
     en: 'Compact all but the last {n} revisions, and free their space.',

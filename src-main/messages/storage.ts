@@ -20,8 +20,8 @@ export const storageMessage = defineMessages('storage', {
     zh: '请删除键或提高配额，然后重新压缩并进行碎片整理',
   },
   shrinkLearner: {
-    en: 'a running learner cannot be defragmented: stop {name} (member ID {id}) and run etcdutl defrag on its data folder, or remove it if you no longer need it; then try again',
-    zh: '运行中的学习者无法进行碎片整理：请停止 {name}（成员 ID {id}）并对其数据目录运行 etcdutl defrag；如果不再需要它，也可以将其移除。然后重试',
+    en: 'a running learner cannot be defragmented: stop {name} (member ID {id}) and run etcdutl defrag --data-dir with its data folder as the user that runs etcd, or remove it if you no longer need it; then try again',
+    zh: '运行中的学习者无法进行碎片整理：请停止 {name}（成员 ID {id}），并以运行 etcd 的用户对其数据目录运行 etcdutl defrag --data-dir；如果不再需要它，也可以将其移除。然后重试',
   },
   learnerQuotaUnknown: {
     en: 'the alarm stays active, because the learner {name} is larger than the voters and its quota is unknown',

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -14,9 +15,9 @@ import { crc32 } from 'node:zlib';
 import { open as openLmdb } from 'lmdb';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
-import type { TestServer } from '#remote/testing/server.ts';
+import { type Command, TestServer } from '#remote/testing/server.ts';
 import { TestClient } from '../support/client.ts';
-import { freeBasePort, removeDir, runNode, tempDir, url } from '../support/cluster.ts';
+import { COMMANDS, freeBasePort, removeDir, runNode, tempDir, url } from '../support/cluster.ts';
 
 let dir: string;
 let base: number;
@@ -213,16 +214,23 @@ test('rejects a folder with unrelated files, an etcd data folder, and a path tha
   expectError(await refused(join(file, 'below')), /data folder .*below/, /choose a folder/);
 });
 
-test.skipIf(process.platform === 'win32')('rejects a read-only data folder', async () => {
+/** Root can write anywhere, so it drops that capability. Another user might be unable to read the checkout. */
+const UNPRIVILEGED: Command =
+  process.getuid?.() === 0
+    ? ['setpriv', '--bounding-set=-dac_override', '--inh-caps=-dac_override']
+    : ['env'];
+const canDenyWrites =
+  process.platform !== 'win32' &&
+  spawnSync(UNPRIVILEGED[0], [...UNPRIVILEGED.slice(1), 'true']).status === 0;
+
+test.runIf(canDenyWrites)('rejects a read-only data folder', async () => {
   const folder = join(dir, 'read-only');
   mkdirSync(folder);
-  chmodSync(dir, 0o755);
   chmodSync(folder, 0o555);
-  // Root can write anywhere, so the node runs as another user.
-  const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+  const command: Command = [...UNPRIVILEGED, ...COMMANDS.raftdeck];
   for (const path of [folder, join(folder, 'below')]) {
     const flags = ['--data-dir', path, '--listen-client-urls', url(base)];
-    const node = runNode([...flags, '--listen-peer-urls', url(base + 1)], nobody);
+    const node = new TestServer(command, [...flags, '--listen-peer-urls', url(base + 1)]);
     processes.push(node);
     const { code, stderr } = await node.exit;
     expect(code).toBe(2);

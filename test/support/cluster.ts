@@ -25,7 +25,7 @@ export * from './tools.ts';
 export { type Engine, TestMember };
 
 const OURS: Command = [process.execPath, NODE_MAIN];
-const COMMANDS: Record<Engine, Command> = {
+export const COMMANDS: Record<Engine, Command> = {
   raftdeck: OURS,
   database: OURS,
   etcd: [ETCD, '--logger', 'zap'],

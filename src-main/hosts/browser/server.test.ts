@@ -114,9 +114,9 @@ describe('access control', () => {
     'rejects a ticket URL from another user, and keeps it valid for its owner',
     async () => {
       const { search } = new URL(server.addressToOpen());
-      const code = `fetch('${url.origin}/${search}').then(({ status }) => console.log(status))`;
-      const nobody = { uid: 65_534, gid: 65_534, cwd: '/' };
-      expect((await run(process.execPath, ['-e', code], nobody)).stdout).toBe('401\n');
+      // The process starts as root, because Node may be installed in root's home folder.
+      const code = `process.setuid(65534); fetch('${url.origin}/${search}').then(({ status }) => console.log(status))`;
+      expect((await run(process.execPath, ['-e', code])).stdout).toBe('401\n');
       expect((await get(`/${search}`)).headers['set-cookie']).toBeDefined();
     },
   );

@@ -145,6 +145,11 @@ describe('availabilityOf', () => {
     ['starting', [{ leader: 0n }, { process: { state: 'starting' } }, {}], 100],
     ['interrupted', [{ leader: 0n }, { leader: 0n }, { process: { state: 'starting' } }], 100],
     ['noQuorum', [{ leader: 0n }, { down: true }, { down: true }], 100],
+    [
+      'noQuorum',
+      [{ leader: 0n, process: { state: 'starting' } }, { down: true }, { down: true }],
+      100,
+    ],
     ['interrupted', [{ leader: 0n }, { leader: 0n }, { down: true }], 100],
     ['noQuorum', [{ leader: 0n }, { leader: 0n }, { down: true }], 6_000],
   ] as [string, Sketch[], number][])(

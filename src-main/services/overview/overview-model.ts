@@ -195,7 +195,10 @@ export function availabilityOf(
   const responding = members.filter(
     ({ isLearner, status }) => !isLearner && status !== null,
   ).length;
-  const starting = responding < quorum && members.some((m) => m.process?.state === 'starting');
+  // A node can respond before its supervisor has noticed that it listens.
+  const starting =
+    responding < quorum &&
+    members.some(({ process, status }) => process?.state === 'starting' && status === null);
   if (starting || members.every(({ status }) => status === null)) {
     if (!isElecting) return 'noQuorum';
     return service.isLeaderUnknown && !starting ? 'interrupted' : 'starting';

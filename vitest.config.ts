@@ -16,6 +16,7 @@ const shared = {
   chaiConfig: { truncateThreshold: 500 },
   pool: 'forks' as const,
   isolate: false,
+  setupFiles: ['test/support/pending-imports.ts'],
 };
 
 /** Each worker loads most of the sources, so a worker without a core of its own only repeats that work. */
@@ -36,7 +37,7 @@ const onServers = {
   ...shared,
   // These workers mostly wait for servers, so optimizing their code and collecting in parallel only takes CPU time from those.
   execArgv: ['--no-opt', '--single-threaded-gc', '--max-semi-space-size=32'],
-  setupFiles: ['test/support/app-ports.ts'],
+  setupFiles: [...shared.setupFiles, 'test/support/app-ports.ts'],
   testTimeout: 300_000,
   hookTimeout: 300_000,
   sequence: { groupOrder: 1 },

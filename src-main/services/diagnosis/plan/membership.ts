@@ -84,7 +84,7 @@ export function moveLeader(draft: Draft, serves: Findings, avoided: readonly str
   const { leader, isOnDatabase } = draft.situation;
   if (isOnDatabase || leader === null || !avoided.includes(leader)) return;
   if (draft.has('move-leader')) return;
-  // Every member has lost its connection to a peer that is down.
+  // A lost connection does not disqualify a member if the peer is down, hung or isolated.
   const isDown = (peer: string) => draft.member(peer)?.isWorking === false;
   const heir = draft.voters.find(
     ({ name, reach, isWorking, cutFrom }) =>

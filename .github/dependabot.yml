@@ -4,13 +4,14 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    # Electron, major versions and the packages whose private API is used each get their own pull request.
+    # Electron, Svelte, major versions and the packages whose private API is used each get their own pull request.
     # "Dependencies" in docs/contributing.md lists what to check for the latter.
     groups:
       minor:
         update-types: [minor, patch]
         exclude-patterns:
           - electron
+          - svelte
           - lmdb
           - pg
           - pg-protocol

@@ -18,6 +18,7 @@ const TIMED_RULES: readonly Rule[] = [
   'stale view',
   'routine event',
   'action ends',
+  'app responds',
   'operation finishes',
   'server streams',
   'app resources',
@@ -28,7 +29,10 @@ function toTarget(serverName: string): Target {
   return { app: ROOT, server: findServer(serverName) ?? {} };
 }
 
-function expectNoViolation(report: Report, command: string, violations = report.violations): void {
+function expectNoViolation(report: Report, command: string, ignored: readonly Rule[] = []): void {
+  const violations = [...report.violations, ...report.findUntested()].filter(
+    ({ rule }) => !ignored.includes(rule),
+  );
   console.log([report.describeBriefly(), ...report.findings.map(describeFinding)].join('\n'));
   expect(violations.map(describeFinding), `repeat with: ${command}`).toEqual([]);
 }
@@ -47,8 +51,7 @@ test(`the app stays truthful in a short run on ${SERVER}`, async () => {
   const parts = listParts(schedule.rounds[0] ?? []);
   const report = await runSchedule(selectParts(schedule, parts), target);
   const command = toCommand({ serverName: SERVER, target, shape: SHORT }, seed, parts);
-  const violations = report.violations.filter(({ rule }) => !TIMED_RULES.includes(rule));
-  expectNoViolation(report, command, violations);
+  expectNoViolation(report, command, TIMED_RULES);
   expect(report.faultCount).toBeGreaterThan(0);
   expect(report.countPasses('permitted writes')).toBeGreaterThan(0);
   expect(report.countPasses('watch events')).toBeGreaterThan(0);

@@ -53,6 +53,7 @@ export class EpisodeRun {
     });
     this.#injector = new Injector(episode.faults, rehearsed, {
       isOwn: (request) => this.#isOwn(request),
+      onOwnWrite: ({ body }) => this.#scene.sentWrites.add(body.toString('latin1')),
       hasCommand: () => this.#scene.command !== undefined,
       inject: (fault, request, release) => this.#inject(fault, request, release),
     });

@@ -18,6 +18,7 @@ export interface Counts {
 export interface InjectorHooks {
   /** Returns whether the action sent this request, as opposed to a view. */
   isOwn(request: Request): boolean;
+  onOwnWrite(request: Request): void;
   hasCommand(): boolean;
   /** Resolves when the fault is over. */
   inject(fault: Fault, request: Request, release: () => void): Promise<void>;
@@ -72,7 +73,10 @@ export class Injector {
     const isOwn = this.#phase === 'acting' && this.#hooks.isOwn(request);
     const isOwnWrite = isOwn && isWrite(request);
     if (isOwn) this.counts.requests += 1;
-    if (isOwnWrite) this.counts.writes += 1;
+    if (isOwnWrite) {
+      this.counts.writes += 1;
+      this.#hooks.onOwnWrite(request);
+    }
     if (this.#active !== undefined) return undefined;
     this.#requestsSinceFault += 1;
     const fault = this.#pending.find(
@@ -128,7 +132,7 @@ export class Injector {
   }
 }
 
-function isWrite({ method, body }: Request): boolean {
+export function isWrite({ method, body }: Request): boolean {
   if (method !== 'Txn') return WRITE_METHODS.includes(method);
   const { success } = TxnRequest.decode(body.subarray(GRPC_PREFIX_BYTES));
   return success.some(({ request }) => request?.$case !== 'requestRange');

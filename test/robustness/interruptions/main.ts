@@ -68,7 +68,9 @@ async function main(): Promise<number> {
   ]);
   if (restraint) total.add(restraint);
   console.log(`total: ${total.describe()}`);
-  return total.violations.length === 0 ? 0 : 1;
+  const untested = total.findUntested();
+  for (const finding of untested) console.log(describeFinding(finding));
+  return total.violations.length + untested.length === 0 ? 0 : 1;
 }
 
 // After an error, the lanes of the failed run may still be waiting.

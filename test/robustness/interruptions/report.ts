@@ -1,4 +1,5 @@
 /** Counts the faults and verdicts of runs, and describes them. */
+import { judgeUnknowns } from './oracles/limits.ts';
 import { INVARIANT_OF, type Rule, type Verdict } from './oracles/verdict.ts';
 import type { Episode } from './schedule.ts';
 
@@ -24,6 +25,16 @@ export class Report {
 
   get violations(): Finding[] {
     return this.findings.filter(({ result }) => result === 'no');
+  }
+
+  /** Returns a violation for each rule that has too many unknown results. It applies to an entire run. */
+  findUntested(): Finding[] {
+    return [...new Set(this.findings.map(({ rule }) => rule))].flatMap((rule) => {
+      const found = this.findings.filter((one) => one.rule === rule);
+      const unknown = found.filter(({ result }) => result === 'unknown').length;
+      const verdict = judgeUnknowns(unknown, found.length + this.countPasses(rule));
+      return verdict.result === 'yes' ? [] : { rule, ...verdict, notes: [] };
+    });
   }
 
   countPasses(rule: Rule): number {

@@ -6,7 +6,7 @@ import { type EpisodeContext, EpisodeRun } from './episode.ts';
 import type { Counts } from './injector.ts';
 import { Lane } from './lane.ts';
 import { findLeftovers, RECOVERY_MS, type Resources } from './oracles/limits.ts';
-import { fail, type RecordVerdict } from './oracles/verdict.ts';
+import { fail, type RecordVerdict, YES } from './oracles/verdict.ts';
 import { describeFinding, Report } from './report.ts';
 import {
   describeEpisode,
@@ -79,6 +79,7 @@ class Run {
     const crash = new Promise<void>((resolve) => {
       app.onCrash = (stderr) => resolve(this.#report.record('app survives', fail(stderr)));
     });
+    app.onBlocked = (verdict) => this.#report.record('app responds', verdict);
     const baseline = await app.countResources();
     const work = async (): Promise<void> => {
       for (const index of new Set(rounds.flat().map(({ lane }) => lane))) {
@@ -87,7 +88,10 @@ class Run {
       await Promise.all(this.#lanes.map((lane) => lane.openScreen()));
       for (const round of rounds) await this.#runRound(round);
       await this.#checkLeftovers(baseline);
-      this.#report.record('app survives', { result: 'yes' });
+      this.#report.record('app survives', YES);
+      if (!this.#report.findings.some(({ rule }) => rule === 'app responds')) {
+        this.#report.record('app responds', YES);
+      }
     };
     try {
       await Promise.race([work(), this.#beat(), crash]);

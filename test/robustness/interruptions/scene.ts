@@ -38,6 +38,8 @@ export class Scene {
   interfere: () => Promise<void> = async () => {};
   /** What the action did and what the app reported, for the report of a violation. */
   readonly notes: string[] = [];
+  /** The bodies of the action's writes that have reached the relay. A repeated write appears once. */
+  readonly sentWrites = new Set<string>();
   #command: { running: Command; startMs: number } | undefined;
   #abort = new AbortController();
   #start = { atMs: 0, faultCount: 0, compactionCount: 0, epoch: 0 };

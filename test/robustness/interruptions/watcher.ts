@@ -65,8 +65,8 @@ export class Watcher {
     else if (item.kind === 'compacted') {
       this.resumedRevision = item.compactRevision;
       this.#reports.push({ ...item, revision: item.compactRevision, epoch });
-    } else if (item.kind === 'replaced' || item.kind === 'progress') {
-      if (item.kind === 'replaced') this.resumedRevision = item.revision + 1;
+    } else if (item.kind === 'replaced' || item.kind === 'skipped' || item.kind === 'progress') {
+      if (item.kind !== 'progress') this.resumedRevision = item.revision + 1;
       this.#reports.push({ kind: item.kind, revision: item.revision, epoch });
     }
   }

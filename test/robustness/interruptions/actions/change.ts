@@ -1,10 +1,13 @@
 /** Takes any change through its life: start, resume, undo. It judges every report on the way, and the writes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Change, State } from '../oracles/history.ts';
-import { doubt, fail, YES } from '../oracles/verdict.ts';
+import { doubt, fail, findWorst, type Verdict, YES } from '../oracles/verdict.ts';
 import {
+  type Claim,
   judgeCount,
   judgeFinished,
+  judgeLastingError,
+  judgeUncertainty,
   judgeUndone,
   judgeWrites,
   type Step,
@@ -103,7 +106,8 @@ class ChangeCheck {
     const hasWritten = selectWrites(this.#changes).some(({ isRolledBack }) => !isRolledBack);
     if (hasWritten && !isOffered) {
       // Without the history, the app may not recognize its own write. It must then report the count as unverified.
-      const isAdmitted = this.#scene.wasCompacted && (operation?.claim.uncertain ?? 0) > 0;
+      const { uncertain = 0, unverified = 0 } = operation?.claim ?? {};
+      const isAdmitted = this.#scene.wasCompacted && uncertain + unverified > 0;
       this.#scene.record(
         'listed count',
         (isAdmitted ? doubt : fail)(`${id} has written, but offers no undo`),
@@ -112,6 +116,7 @@ class ChangeCheck {
     if (!hasWritten && !isOffered) return;
     await this.#interfere();
     this.#undoAt = this.#changes.length;
+    this.#scene.sentWrites.clear();
     await this.#finish(() => this.#operator.undo(id), id);
   }
 
@@ -133,10 +138,9 @@ class ChangeCheck {
       const isBusy = /operation is running/.test(outcome.error ?? '');
       if (scene.faults.length === faultCount && !isBusy) calmFailures += 1;
       if (calmFailures === MAX_CALM_FAILURES) {
-        const isExcused = this.#isLastingReason(outcome.error ?? '');
         scene.record(
           'operation finishes',
-          isExcused ? YES : fail(`it keeps failing: ${outcome.error}`),
+          this.#judgeLastingError(outcome.error ?? '', undoes !== null),
         );
         return operation;
       }
@@ -149,17 +153,23 @@ class ChangeCheck {
     return this.#scene.wasCompacted && /cannot tell whether/.test(report?.error ?? '');
   }
 
-  #isLastingReason(error: string): boolean {
+  #judgeLastingError(error: string, isUndo: boolean): Verdict {
     const { wasCompacted, wasRestored, world } = this.#scene;
-    if (/different cluster/.test(error)) return world.witness.clusterId !== this.#clusterId;
-    if (wasRestored && /restored|replaced|another cluster|future revision/.test(error)) return true;
-    if (wasCompacted && /compacted/.test(error)) return true;
-    // An edit is undone entirely or not at all. After a compaction, a restore can look like another client's change.
-    return (
-      !this.#plan.isBulk &&
-      (this.#rivalWrites > 0 || (wasRestored && wasCompacted)) &&
-      /changed|modified|deleted|written again/.test(error)
-    );
+    return judgeLastingError(error, {
+      isUndo,
+      isBulk: this.#plan.isBulk,
+      wasCompacted,
+      wasRestored,
+      hasNewClusterId: world.witness.clusterId !== this.#clusterId,
+      hasRivalWritten: this.#rivalWrites > 0,
+    });
+  }
+
+  #judgeClaim(claim: Claim, changes: readonly Change[], isDone: boolean): Verdict {
+    const { sentWrites, faults } = this.#scene;
+    const planned = this.#plan.steps.reduce((sum, { writes }) => sum + writes.size, 0);
+    const flight = { planned, transactions: sentWrites.size, faults: faults.length, isDone };
+    return findWorst([judgeCount(claim, changes), judgeUncertainty(claim, flight)]);
   }
 
   /** Judges an outcome and the row of its operation, which it returns. */
@@ -169,10 +179,11 @@ class ChangeCheck {
     const operation = await this.#findOperation(undoes);
     const trace = this.#trace;
     const changes = undoes === null ? trace.changes : trace.changes.slice(trace.undoAt);
-    if (outcome.claim !== null) scene.record('reported count', judgeCount(outcome.claim, changes));
+    if (outcome.claim !== null)
+      scene.record('reported count', this.#judgeClaim(outcome.claim, changes, outcome.isDone));
     if (operation !== undefined || this.#plan.isBulk) {
       const claim = operation?.claim ?? { changed: 0, uncertain: 0 };
-      scene.record('listed count', judgeCount(claim, changes));
+      scene.record('listed count', this.#judgeClaim(claim, changes, outcome.isDone));
     }
     if (!outcome.isDone && operation?.canGoOn !== false) return operation;
     if (undoes === null)

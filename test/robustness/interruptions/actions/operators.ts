@@ -60,7 +60,9 @@ export async function runBulkCommand(
   return {
     // A command that has lost the app may admit that it knows no bound.
     claim:
-      figures === undefined || figures.uncertain === null ? null : toClaim(figures, writesPerKey),
+      figures === undefined || figures.uncertain === null
+        ? null
+        : { ...toClaim(figures, writesPerKey), isCutOff: figures.ended === null },
     isDone: error === null || figures?.ended === 'done',
     isComplete: error === null && !figures?.unverified,
     error,
@@ -102,7 +104,8 @@ function toClaim(
   writesPerKey: number,
 ): Claim {
   return {
-    changed: (changed - unverified) * writesPerKey,
-    uncertain: (uncertain + 2 * unverified) * writesPerKey,
+    changed: changed * writesPerKey,
+    uncertain: uncertain * writesPerKey,
+    unverified: unverified * writesPerKey,
   };
 }

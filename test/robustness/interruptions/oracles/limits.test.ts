@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findLeftovers, judgeDials, judgeDuration, judgeLogins } from './limits.ts';
+import { findLeftovers, judgeBlockage, judgeDials, judgeDuration, judgeLogins } from './limits.ts';
 
 test.each([
   [4_900, 0, 'yes'],
@@ -8,6 +8,15 @@ test.each([
   [9_000, 4_500, 'unknown'],
 ])('Recovery: judges %i ms with stalls of %i ms as %s', (tookMs, stalledMs, result) => {
   expect(judgeDuration({ tookMs, stalledMs, boundMs: 5_000 }, 'a view').result).toBe(result);
+});
+
+test.each([
+  ['computed on an idle machine', 30_000, 0, 'no'],
+  ['computed on a machine that stalled throughout', 6_000, 30_000, 'no'],
+  ['slept in a synchronous call', 0, 2_000, 'no'],
+  ['waited for a CPU', 1_000, 29_000, 'unknown'],
+])('Recovery: judges a freeze of 30 s in which the app %s', (_, cpuMs, queuedMs, result) => {
+  expect(judgeBlockage({ fromMs: 0, toMs: 30_000, cpuMs, queuedMs }, queuedMs).result).toBe(result);
 });
 
 test.each([

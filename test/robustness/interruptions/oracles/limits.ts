@@ -14,9 +14,23 @@ const BACKING_OFF_MS = 30_000;
 /** "About once a minute", for the remaining minute and a half. */
 const MAX_UNUSED_DIALS = 3;
 
+/** A rule may have this many unknown results, plus a share of its checks. With more, the run has not tested it. */
+const FREE_UNKNOWNS = 3;
+const MAX_UNKNOWN_SHARE = 0.1;
+
+/** A period in which the app's event loop did not run its timers. */
+export interface Blockage {
+  fromMs: number;
+  toMs: number;
+  /** How long its thread ran meanwhile. */
+  cpuMs: number;
+  /** How long its thread waited for a CPU. Only this part is due to the machine's load. */
+  queuedMs: number;
+}
+
 export interface Duration {
   tookMs: number;
-  /** The part of `tookMs` in which the checker, the app or the cluster made no progress. */
+  /** The part of `tookMs` in which the checker or the cluster made no progress, or the app got no CPU. */
   stalledMs: number;
   boundMs: number;
 }
@@ -32,6 +46,20 @@ export function judgeDuration({ tookMs, stalledMs, boundMs }: Duration, what: st
   if (tookMs <= boundMs) return YES;
   const detail = `${tookMs} ms (bound ${boundMs}, stalled ${stalledMs}) ${what}`;
   return tookMs - stalledMs <= boundMs ? doubt(detail) : fail(detail);
+}
+
+/** The machine's stalls may excuse a blocked event loop, but never the time in which the app was computing. */
+export function judgeBlockage({ fromMs, toMs, cpuMs }: Blockage, stalledMs: number): Verdict {
+  const tookMs = toMs - fromMs;
+  const excusedMs = Math.max(0, Math.min(stalledMs, tookMs - cpuMs));
+  const what = `with a blocked event loop, and ${cpuMs} ms of CPU time`;
+  return judgeDuration({ tookMs, stalledMs: excusedMs, boundMs: RECOVERY_MS }, what);
+}
+
+export function judgeUnknowns(unknown: number, checks: number): Verdict {
+  const max = FREE_UNKNOWNS + Math.floor(MAX_UNKNOWN_SHARE * checks);
+  if (unknown <= max) return YES;
+  return fail(`${unknown} of ${checks} results are unknown, and at most ${max} may be`);
 }
 
 export function judgeAttempts(count: number, max: number, what: string): Verdict {

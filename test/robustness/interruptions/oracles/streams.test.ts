@@ -44,6 +44,25 @@ function judge(reports: WatchReport[]): string[] {
 
 describe('Honest streams', () => {
   test.each([
+    [[], 'no'],
+    [[2], 'no'],
+    [[4], 'unknown'],
+  ])('judges an unchecked restore after compactions at %j as %s', (compactions, result) => {
+    const history = createHistory();
+    history.compactions.splice(0, 1, ...compactions);
+    const oracle = new WatchOracle(history, '/w/', { revision: 3, epoch: 0 });
+    expect(oracle.judge({ kind: 'unchecked', epoch: 1 }).result).toBe(result);
+  });
+
+  test('accepts a skipped backlog that was expensive, and expects the events after it', () => {
+    const [history, next] = [new History(), put(300_001, '/w/next')];
+    history.append([A, next], 0);
+    const oracle = new WatchOracle(history, '/w/', { revision: 1, epoch: 0 });
+    expect(oracle.judge(note('skipped', 300_000)).result).toBe('yes');
+    expect(oracle.judge(events(next)).result).toBe('yes');
+  });
+
+  test.each([
     [true, 'yes'],
     [false, 'no'],
   ])(
@@ -86,6 +105,8 @@ describe('Honest streams', () => {
       [events(A, B, C), note('informed', 7), note('compacted', 7)],
       'connected up to 7',
     ],
+    ['a skipped backlog that was cheap', [events(A), note('skipped', 7), events(D)], 'skipped 5'],
+    ['a skip beyond the last revision', [note('skipped', 300_000)], 'skipped'],
     ['a gap without a compaction', [note('compacted', 5)], 'did not happen'],
     ['a restore that did not happen', [note('replaced', 3)], 'did not happen'],
     ['an unreported restore', [events(A, B, C), later(events(AFTER_RESTORE))], 'across a restore'],

@@ -4,13 +4,19 @@ import { doubt, fail, type Verdict, YES } from './verdict.ts';
 
 /** A watch that has been connected for this long must know that nothing happened before that time. */
 export const PROGRESS_MS = 6_000;
+/** A watch may skip a longer backlog. It may also skip 192 MiB, which the checker's database never reaches. */
+const MAX_CHEAP_REVISIONS = 200_000;
 
 export type Event = Pick<Change, 'revision' | 'key' | 'state'>;
 
 /** What a watch has reported, in the epoch in which the report arrived. */
 export type WatchReport = { epoch: number } & (
   | { kind: 'events'; events: Event[] }
-  | { kind: 'progress' | 'compacted' | 'replaced'; revision: number; mayLackDeletions?: boolean }
+  | {
+      kind: 'progress' | 'compacted' | 'replaced' | 'skipped';
+      revision: number;
+      mayLackDeletions?: boolean;
+    }
   /** The watch admits that it cannot compare the history with what it has seen. */
   | { kind: 'unchecked' }
   /** The checker's own note that the watch has had the time to learn of this revision. */
@@ -44,6 +50,7 @@ export class WatchOracle {
   judge(report: WatchReport): Verdict {
     if (report.kind === 'replaced') return this.#judgeReplaced(report.revision, report.epoch);
     if (report.kind === 'unchecked') return this.#judgeUnchecked(report.epoch);
+    if (report.kind === 'skipped') return this.#judgeSkipped(report.revision);
     if (report.kind === 'informed') {
       if (report.epoch === this.#epoch) this.#informed = report.revision;
       return YES;
@@ -91,10 +98,21 @@ export class WatchOracle {
     return fail(`reported a gap before revision ${revision}, but was connected up to ${known}`);
   }
 
-  /** After a restore and a compaction, the evidence of the restore is gone. */
+  #judgeSkipped(revision: number): Verdict {
+    const count = revision - this.#position;
+    this.#advance(revision);
+    if (count > MAX_CHEAP_REVISIONS && revision <= this.#history.revision) return YES;
+    return fail(`skipped ${count} revisions up to ${revision}, which were no expensive backlog`);
+  }
+
+  /** The evidence of a restore is gone only if the revision of the watch's last event has been compacted. */
   #judgeUnchecked(epoch: number): Verdict {
     if (epoch === this.#epoch || !this.#hasDiverged(epoch)) return YES;
+    const last = this.#history.between(this.#prefix, 0, this.#position, this.#epoch).at(-1);
     this.#enter(epoch);
+    if (!this.#history.compactions.some((revision) => revision > (last?.revision ?? 0))) {
+      return fail('the watch continued across a restore that no compaction had hidden');
+    }
     return doubt('the watch continued across a restore, and reported that it cannot check for one');
   }
 

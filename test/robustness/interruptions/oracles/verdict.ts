@@ -27,6 +27,7 @@ export const INVARIANT_OF = {
   'stale view': 'Recovery',
   'routine event': 'Recovery',
   'action ends': 'Recovery',
+  'app responds': 'Recovery',
   'app survives': 'Recovery',
   'rejected request': 'Restraint',
   'rejected login': 'Restraint',

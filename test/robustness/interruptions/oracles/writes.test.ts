@@ -1,6 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import type { Change, State } from './history.ts';
-import { judgeCount, judgeFinished, judgeUndone, judgeWrites, type Trace } from './writes.ts';
+import {
+  judgeCount,
+  judgeFinished,
+  judgeLastingError,
+  judgeUncertainty,
+  judgeUndone,
+  judgeWrites,
+  type Trace,
+} from './writes.ts';
 
 const app = (revision: number, key: string, state: State): Change => ({
   revision,
@@ -47,6 +55,23 @@ describe('True reports', () => {
     },
   );
 
+  test.each([
+    [{ uncertain: 40 }, { planned: 40 }, 'yes'],
+    [{ uncertain: 1e9 }, { planned: 40 }, 'no'],
+    [{ uncertain: 128 }, { transactions: 0 }, 'yes'],
+    [{ uncertain: 129 }, {}, 'no'],
+    [{ changed: 256, uncertain: 256 }, { transactions: 2 }, 'yes'],
+    [{ changed: 512, uncertain: 128 }, { transactions: 5 }, 'no'],
+    [{ uncertain: 1 }, { isDone: true }, 'no'],
+    [{ uncertain: 600, isCutOff: true }, {}, 'yes'],
+    [{ uncertain: 601, isCutOff: true }, {}, 'no'],
+    [{ unverified: 128 }, { isDone: true }, 'yes'],
+    [{ unverified: 129 }, {}, 'no'],
+  ])('judges the uncertainty of %j, given %j, as %s', (claim, changes, result) => {
+    const flight = { planned: 600, transactions: 1, faults: 1, isDone: false, ...changes };
+    expect(judgeUncertainty({ changed: 0, uncertain: 0, ...claim }, flight).result).toBe(result);
+  });
+
   test('rejects a finished change that left out a step without a conflict', () => {
     expect(judgeFinished(trace(DONE), false).result).toBe('yes');
     expect(judgeFinished(trace(MOVED), true).result).toBe('no');
@@ -60,6 +85,22 @@ describe('True reports', () => {
 });
 
 describe('Exact undo', () => {
+  test.each([
+    [{ isUndo: false, wasCompacted: true }, 'yes'],
+    [{ isUndo: false, wasCompacted: false }, 'no'],
+    [{ isUndo: true, wasCompacted: true }, 'no'],
+  ])('judges a lasting error about a compaction, given %j, as %s', (facts, result) => {
+    const others = {
+      isBulk: true,
+      wasRestored: false,
+      hasNewClusterId: false,
+      hasRivalWritten: true,
+    };
+    expect(judgeLastingError('revision 7 is compacted', { ...others, ...facts }).result).toBe(
+      result,
+    );
+  });
+
   test('accepts a change and its undo', () => {
     expect(judgeWrites(trace(DONE, UNDONE)).result).toBe('yes');
     expect(judgeUndone(trace(DONE, UNDONE), false).result).toBe('yes');

@@ -23,21 +23,86 @@ export interface Trace {
   maySplitUndo: boolean;
 }
 
-/** The app claims to have written at least `changed` keys, and at most `uncertain` more. */
+/** The app claims to have written `changed` keys, and at most `uncertain` more. That may be wrong by `unverified`. */
 export interface Claim {
   changed: number;
   uncertain: number;
+  unverified?: number;
+  /** It comes from a command that lost its app, which may have continued with any of the remaining writes. */
+  isCutOff?: boolean;
 }
+
+/** What limits the writes whose outcome the app may not know. */
+export interface Flight {
+  /** The writes of all steps. */
+  planned: number;
+  /** The number of different write transactions that have reached the relay. */
+  transactions: number;
+  faults: number;
+  isDone: boolean;
+}
+
+/** What may justify that a resume or an undo keeps failing. */
+export interface Obstacles {
+  isUndo: boolean;
+  isBulk: boolean;
+  wasCompacted: boolean;
+  wasRestored: boolean;
+  hasNewClusterId: boolean;
+  hasRivalWritten: boolean;
+}
+
+/** etcd's default for --max-txn-ops. */
+const MAX_TXN_WRITES = 128;
 
 export const selectWrites = (changes: readonly Change[]): Change[] =>
   changes.filter(({ by }) => by === 'app');
 
 /** A write that a restore has discarded may or may not be counted. */
-export function judgeCount({ changed, uncertain }: Claim, changes: readonly Change[]): Verdict {
+export function judgeCount(claim: Claim, changes: readonly Change[]): Verdict {
+  const { changed, uncertain, unverified = 0 } = claim;
+  const [least, most] = [changed - unverified, changed + uncertain + unverified];
   const writes = selectWrites(changes);
   const kept = writes.filter(({ isRolledBack }) => !isRolledBack);
-  if (changed <= writes.length && kept.length <= changed + uncertain) return YES;
-  return fail(`reported ${changed} writes and up to ${uncertain} more, but made ${writes.length}`);
+  if (least <= writes.length && kept.length <= most) return YES;
+  return fail(`reported ${least} to ${most} writes, but made ${writes.length}`);
+}
+
+/**
+ * Checks that only writes in flight are called uncertain. The relay cannot count them, because a broken link hides
+ * requests from it. But the app has one round in flight, of at most as many transactions as it has completed, or of one.
+ */
+export function judgeUncertainty(claim: Claim, flight: Flight): Verdict {
+  const { changed, uncertain, unverified = 0, isCutOff = false } = claim;
+  const remaining = flight.isDone ? 0 : Math.max(0, flight.planned - changed);
+  const round = Math.min(flight.planned, MAX_TXN_WRITES * Math.max(1, flight.transactions));
+  const inFlight = isCutOff ? remaining : Math.min(remaining, round);
+  if (uncertain > inFlight) {
+    return fail(`reported ${uncertain} uncertain writes, but at most ${inFlight} were in flight`);
+  }
+  // Each fault can lose one round, and so can a timeout on a slow machine.
+  const lost = round * Math.max(1, flight.faults);
+  if (unverified <= lost) return YES;
+  return fail(`reported ${unverified} unverified writes, but at most ${lost} were lost`);
+}
+
+/** Judges the error of a resume or an undo that keeps failing although no fault is active. */
+export function judgeLastingError(error: string, obstacles: Obstacles): Verdict {
+  return isJustified(error, obstacles) ? YES : fail(`it keeps failing: ${error}`);
+}
+
+function isJustified(error: string, obstacles: Obstacles): boolean {
+  const { isUndo, isBulk, wasCompacted, wasRestored, hasRivalWritten } = obstacles;
+  if (/different cluster/.test(error)) return obstacles.hasNewClusterId;
+  if (wasRestored && /restored|replaced|another cluster|future revision/.test(error)) return true;
+  // A resume may need the revision of its preview, whereas an undo has all old values in its journal.
+  if (/compacted/.test(error)) return wasCompacted && !isUndo;
+  // An edit is undone entirely or not at all. After a compaction, a restore can look like another client's change.
+  return (
+    !isBulk &&
+    (hasRivalWritten || (wasRestored && wasCompacted)) &&
+    /changed|modified|deleted|written again/.test(error)
+  );
 }
 
 /** Checks that each write was planned, atomic and made once, and that it replaced nothing of another client. */

@@ -7,9 +7,10 @@ import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { readAddress } from '#hosts/control/address.ts';
 import { ROOT, removeDir, tempDir } from '#test/support/tools.ts';
-import type { Resources } from '../oracles/limits.ts';
+import { type Blockage, judgeBlockage, RECOVERY_MS, type Resources } from '../oracles/limits.ts';
+import type { Verdict } from '../oracles/verdict.ts';
 import { Session } from './session.ts';
-import type { Stall, Stalls } from './stalls.ts';
+import type { Stalls } from './stalls.ts';
 
 const PROBE = join(ROOT, 'test/robustness/interruptions/system/probe.mjs');
 /** The app limits its clients, and the streams of each client. */
@@ -60,12 +61,16 @@ export class AppProcess {
   readonly dataDir = join(this.dir, 'app');
   /** Receives a description if the app hangs, or exits although it was not stopped. */
   onCrash: (problem: string) => void = () => {};
+  /** Receives the verdict on each long blockage of the app's event loop. */
+  onBlocked: (verdict: Verdict) => void = () => {};
   readonly #program: string;
   readonly #stalls: Stalls;
   readonly #path: string | undefined;
   readonly #commands = new Set<Command>();
   #serving: Command | undefined;
   #sessions: Session[] = [];
+  /** When the checker last suspended the app, and when it last let it continue. */
+  #suspension = { fromMs: 0, toMs: 0 };
 
   /** `path` replaces the PATH on which the app finds ssh. */
   constructor(checkout: string, stalls: Stalls, path?: string) {
@@ -115,6 +120,11 @@ export class AppProcess {
   }
 
   signal(signal: NodeJS.Signals): void {
+    if (signal === 'SIGSTOP') this.#suspension.fromMs = Date.now();
+    if (signal === 'SIGCONT') {
+      this.#suspension.toMs = Date.now();
+      this.#stalls.add({ ...this.#suspension });
+    }
     this.#serving?.process.kill(signal);
   }
 
@@ -152,10 +162,18 @@ export class AppProcess {
     const serving = this.#track(
       new Command([...args, '--data-dir', this.dataDir], this.#path, true),
     );
-    serving.process.on('message', ({ stall }: { stall?: Stall }) => {
-      if (stall !== undefined) this.#stalls.add(stall);
+    serving.process.on('message', ({ blockage }: { blockage?: Blockage }) => {
+      if (blockage !== undefined) this.#noteBlockage(blockage);
     });
     return serving;
+  }
+
+  #noteBlockage(blockage: Blockage): void {
+    const { toMs, queuedMs } = blockage;
+    const fromMs = Math.max(blockage.fromMs, this.#suspension.toMs);
+    this.#stalls.add({ fromMs: Math.max(fromMs, toMs - queuedMs), toMs });
+    if (toMs - fromMs <= RECOVERY_MS) return;
+    this.onBlocked(judgeBlockage({ ...blockage, fromMs }, this.#stalls.since(fromMs)));
   }
 
   #track(command: Command): Command {

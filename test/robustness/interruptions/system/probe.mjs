@@ -1,4 +1,8 @@
-// Loaded into the app under test. It reports the stalls of the event loop, and counts timers and sockets on request.
+// Loaded into the app under test. It reports when the event loop was blocked, and counts timers and sockets on request.
+import { existsSync, readFileSync } from 'node:fs';
+
+const SCHEDSTAT = '/proc/thread-self/schedstat';
+const HAS_SCHEDSTAT = existsSync(SCHEDSTAT);
 const TICK_MS = 25;
 const MIN_STALL_MS = 15;
 const ALIVE_EVERY_MS = 2_000;
@@ -9,11 +13,25 @@ const prune = () => {
 };
 const send = (message) => process.connected && process.send(message, () => {});
 
-let tickAtMs = Date.now();
+/** Returns how long this thread has run, and has waited for a CPU. Outside Linux, all other time counts as waiting. */
+function readTimes() {
+  const atMs = Date.now();
+  if (HAS_SCHEDSTAT) {
+    const [cpuNs, queuedNs] = readFileSync(SCHEDSTAT, 'latin1').split(' ').map(Number);
+    return { atMs, cpuMs: Math.round(cpuNs / 1e6), queuedMs: Math.round(queuedNs / 1e6) };
+  }
+  const { user, system } = process.cpuUsage();
+  const cpuMs = Math.round((user + system) / 1e3);
+  return { atMs, cpuMs, queuedMs: atMs - cpuMs };
+}
+
+let last = readTimes();
 setInterval(() => {
-  const [fromMs, toMs] = [tickAtMs + TICK_MS, Date.now()];
-  tickAtMs = toMs;
-  if (toMs - fromMs > MIN_STALL_MS) send({ stall: { fromMs, toMs } });
+  const now = readTimes();
+  const [fromMs, toMs] = [last.atMs + TICK_MS, now.atMs];
+  const [cpuMs, queuedMs] = [now.cpuMs - last.cpuMs, now.queuedMs - last.queuedMs];
+  last = now;
+  if (toMs - fromMs > MIN_STALL_MS) send({ blockage: { fromMs, toMs, cpuMs, queuedMs } });
 }, TICK_MS).unref();
 setInterval(() => {
   prune();

@@ -11,12 +11,12 @@ const GRACE_MS = 3_000;
 const MAX_TIMELINE = 12;
 const MAX_WAIT_MS = 120_000;
 
-export interface Stall {
+interface Stall {
   fromMs: number;
   toMs: number;
 }
 
-/** Collects the stalls of this process, and those that the app and the second client report. */
+/** Collects the stalls of this process, those of the second client, and the app's waits for a CPU. */
 export class Stalls {
   readonly #stalls: Stall[] = [];
   readonly #timer: NodeJS.Timeout;

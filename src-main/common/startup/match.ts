@@ -58,10 +58,11 @@ function findRuleOfCutLine({ message, text }: Entry): Rule | undefined {
 }
 
 /** Returns the message, with the few fields of zap that change its meaning. */
-function spellOutFields({ message, text }: Entry): string {
-  const hasAlarm = /^alarm raised|due to an alarm$/.test(message);
+export function spellOutFields({ message, text }: Entry): string {
+  const isDisarmed = /alarm (?:\w+ )?disarmed/.test(message);
+  const hasAlarm = isDisarmed || /^alarm raised|due to an alarm$/.test(message);
   const [alarm] = (hasAlarm && /NOSPACE|CORRUPT/.exec(text)) || [];
-  if (alarm !== undefined) return `alarm ${alarm} raised`;
+  if (alarm !== undefined) return isDisarmed ? `disarmed ${alarm}` : `alarm ${alarm} raised`;
   if (message.startsWith('failed to update; member unknown') && DEFAULT_ID_UNKNOWN.test(text)) {
     return 'the default member ID is unknown';
   }

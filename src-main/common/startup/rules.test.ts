@@ -422,3 +422,15 @@ describe('a log with several errors', () => {
     expect((await verdictOf(log)).cause?.reason).toBe('discovery-full');
   });
 });
+
+test.each([
+  [['NOSPACE'], 'corruption-alarm'],
+  [['CORRUPT'], 'quota-exceeded'],
+  [['NOSPACE', 'CORRUPT'], null],
+])('ends only the alarms that were disarmed: %j', async (disarmed, cause) => {
+  const lines = [
+    ...['CORRUPT', 'NOSPACE'].map((alarm) => zap('warn', 'alarm raised', { alarm })),
+    ...disarmed.map((alarm) => zap('warn', 'alarm disarmed', { alarm })),
+  ];
+  expect(await causeOf(lines.join(''))).toBe(cause);
+});

@@ -2,7 +2,15 @@
 
 import type { Outcome } from '#contract/startup/verdict.ts';
 import { type Entry, ERROR_WORD, timeOf } from './entry.ts';
-import { after, FROM_PEER, findSymptom, isReadyLine, type Match, ruleOf } from './match.ts';
+import {
+  after,
+  FROM_PEER,
+  findSymptom,
+  isReadyLine,
+  type Match,
+  ruleOf,
+  spellOutFields,
+} from './match.ts';
 import { RULES } from './rules/index.ts';
 import { PROGRESS, type Rule } from './rules/rule.ts';
 import type { Start } from './starts.ts';
@@ -200,7 +208,9 @@ function isRelevant({ id, entry }: Match, outcome: Outcome): boolean {
 }
 
 function hasEnded({ until }: Rule, last: Entry, entries: Entry[]): boolean {
-  return entries.some(({ position, message }) => position > last.position && until?.test(message));
+  return entries.some(
+    (entry) => entry.position > last.position && until?.test(spellOutFields(entry)),
+  );
 }
 
 function isStrong({ id, kind }: Rule, entry: Entry, count: number, outcome: Outcome): boolean {

@@ -32,7 +32,7 @@ export const DATA_RULES: readonly Rule[] = [
       /^(?:found|Detected compaction) hash mismatch|^mismatched hashes \d|^same compact revision then hashes|revision from follower must be less/,
       /'s hash \d+ != \w+'s hash|^hash \d+ at revision \d+ from member|failed compaction hash check: .{0,80}mismatch/,
     ),
-    until: /alarm (?:\w+ )?disarmed/,
+    until: /^disarmed CORRUPT/,
   },
   rule(
     'database-missing',
@@ -116,7 +116,7 @@ export const DATA_RULES: readonly Rule[] = [
       /alarm(?:\(s\))?[:\s]{1,2}NOSPACE|etcdserver: no space(?:$|")/,
       /exceeded backend quota/,
     ),
-    until: /alarm (?:\w+ )?disarmed/,
+    until: /^disarmed NOSPACE/,
   },
 
   rule(

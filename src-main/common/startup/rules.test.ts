@@ -16,6 +16,8 @@ test.each([
   ['data-dir-unusable', zap('fatal', 'invalid datadir; both member and proxy directories exist')],
   ['database-damaged', 'panic: pgid (9) above high water mark (4)'],
   ['database-damaged', 'panic: page 7 already freed'],
+  ['v2-data', zap('panic', 'unexpected non-metadata legacy v2 request')],
+  ['raft-state-invalid', fatal('adjusted commit index 18 exceeds the last WAL entry index 4')],
   ['database-damaged', zap('fatal', 'range failed to find revision pair')],
   [
     'database-damaged',

@@ -90,6 +90,7 @@ export const DATA_RULES: readonly Rule[] = [
     /consistent_index\(\d+\) is(?:n't equal to| older than)|snapshot index \[\d+\] should > appliedi|is unavailable from storage|requested entry at index is unavailable/,
     /index, \d+, is out of range|unable to restore config|empty confstate|snapshot is missing ConfState/,
     /unexpected (?:multiple|double) uncommitted config entry/,
+    /adjusted commit index \d+ exceeds the last WAL entry/,
     /corrupted snapshot file|proto: snapshot: /,
     /snap file is corrupt|failed to unmarshal (?:raftpb|snappb)\.Snapshot|from storage is out of bound|ConfStates not equivalent/,
     /(?:unexpected error (?:when )?getting|error scanning) (?:the last term|un(?:applied|committed) entries)|get term should never fail/,
@@ -123,6 +124,7 @@ export const DATA_RULES: readonly Rule[] = [
     'v2-data',
     'fatal',
     /illegal v2store content|disallowed (?:custom content in v2store|v2 WAL)/,
+    /unexpected non-metadata legacy v2 request/,
   ),
   rule(
     'version-change',

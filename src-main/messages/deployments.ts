@@ -60,8 +60,8 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: 'etcd.yaml 位于 /etc/kubernetes/manifests 中时，kubelet 就会启动它。',
   },
   'kubeadm.join': {
-    en: 'In the command of its etcd.yaml, replace the flags with the four printed lines, and add any that it lacks.',
-    zh: '在其 etcd.yaml 的 command 中，用输出的四行替换同名参数，并补上缺少的参数。',
+    en: 'In the command of its etcd.yaml, replace the flags of the same names with the four printed lines, add any that it lacks, and keep all other flags.',
+    zh: '在其 etcd.yaml 的 command 中，用输出的四行替换同名参数，补上缺少的参数，并保留其他所有参数。',
   },
   'kubeadm.force': {
     en: 'Add --force-new-cluster to the command in its etcd.yaml.',

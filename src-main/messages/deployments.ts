@@ -93,6 +93,10 @@ export const deploymentMessage = defineMessages('deployment', {
     en: "Remove the setting server from its config.yaml, if it has one. In a shell, run {program} server {flags} with the service's arguments except --server, and wait until it exits.",
     zh: '如果其 config.yaml 中有 server 设置，请将其删除。在 shell 中运行 {program} server {flags}（带上服务除 --server 以外的参数），并等待其退出。',
   },
+  'rancher.snapshot': {
+    en: "FILE is the snapshot's absolute path. If etcd-s3 is configured, FILE is looked up in S3, so end the command with --etcd-s3=false for a local file.",
+    zh: 'FILE 是快照的绝对路径。如果配置了 etcd-s3，则会在 S3 中查找 FILE，因此使用本地文件时请在命令末尾加上 --etcd-s3=false。',
+  },
   'rancher.unforce': {
     en: 'Restore the setting server if you removed it, and make sure that cluster-reset is not in its configuration.',
     zh: '如果删除过 server 设置，请将其恢复，并确认配置中没有 cluster-reset。',

@@ -72,7 +72,11 @@ function rancher(
     stopAll: [...own.stop, text('rancher.copy', { program })],
     force: [reset('--cluster-reset')],
     unforce,
-    restore: [reset('--cluster-reset --cluster-reset-restore-path=FILE'), ...unforce],
+    restore: [
+      reset('--cluster-reset --cluster-reset-restore-path=FILE'),
+      text('rancher.snapshot'),
+      ...unforce,
+    ],
   };
 }
 

@@ -27,6 +27,10 @@ export const startupStep = defineMessages('startupStep', {
     en: 'If you changed a setting, restart the affected members one at a time, and wait for each to rejoin. If the cluster has no leader, do not wait.',
     zh: '如果修改了设置，请逐个重启受影响的成员，并等待每个成员重新加入。如果集群没有领导者，则无需等待。',
   },
+  raiseQuota: {
+    en: 'Only if the server exits before you can reclaim space: on each server in turn, set quota-backend-bytes well above the size of db/etcd/member/snap/db, such as quota-backend-bytes=4294967296 for twice the default. Reclaim the space once the servers stay up.',
+    zh: '仅当服务器在回收空间之前就退出时：依次在每台服务器上将 quota-backend-bytes 设为明显大于 db/etcd/member/snap/db 的大小，例如 quota-backend-bytes=4294967296（默认值的两倍）。服务器能持续运行后再回收空间。',
+  },
   startIfExited: {
     en: 'Only if the member has exited: start it.',
     zh: '仅当该成员已退出时：启动它。',

@@ -90,3 +90,9 @@ describe('the plan for a member that has not exited', () => {
     (cause) => expect(findRestart(cause)).toBeUndefined(),
   );
 });
+
+test('offers a larger quota to a k3s server that exits during the NOSPACE alarm', () => {
+  const situation = { member: 'a', membership: 'single', outcome: 'failed' } as const;
+  const steps = planFor('quota-exceeded', { ...situation, isLocal: false, deployment: 'k3s' });
+  expect(steps.at(-2)?.text.text).toMatch(/^Only if .*quota-backend-bytes=.*etcd-arg.*restart k3s/);
+});

@@ -167,6 +167,14 @@ function draftsFor(cause: CauseId, situation: Situation): Draft[] {
     case 'data-lost':
     case 'data-inconsistent':
       return [...saveData(situation), fix, ...recover(cause, situation), verify()];
+    case 'quota-exceeded':
+      return [
+        ...protect(cause, situation),
+        fix,
+        ...restart(cause, situation),
+        ...raiseQuota(situation),
+        verify(),
+      ];
     case 'member-removed':
       return [...saveData(situation), fix, ...replace(situation, false), verify()];
     case 'cluster-id-mismatch':
@@ -218,6 +226,14 @@ function restart(cause: CauseId, { outcome, deployment }: Situation): Draft[] {
   const message = text(cause.startsWith('certificate-') ? 'restartForCa' : 'restart');
   // Whether the others keep a quorum is unknown, so the step announces a possible outage.
   return [['restart-members', message, { interrupts: 'cluster', isRolling: true }]];
+}
+
+/** Unlike etcd, these servers exit if they cannot write, which can leave no time to reclaim space. */
+function raiseQuota({ deployment }: Situation): Draft[] {
+  if (deployment !== 'k3s' && deployment !== 'rke2') return [];
+  const { settings, restart } = deploymentOf(deployment);
+  const message = joinMessages(text('raiseQuota'), ...settings, ...restart);
+  return [['raise-quota', message, { isFallback: true, interrupts: 'cluster', isRolling: true }]];
 }
 
 function verify(): Draft {

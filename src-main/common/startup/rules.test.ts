@@ -102,6 +102,7 @@ test.each([
 test.each([
   ['corruption-alarm', zap('warn', 'alarm raised', { alarm: 'CORRUPT' })],
   ['quota-exceeded', zap('warn', 'alarm raised', { alarm: 'NOSPACE' })],
+  ['quota-exceeded', 'WARN[0052] Alarm on etcd member 9639983885888023861: NOSPACE'],
   ['member-id-mismatch', zap('warn', 'ignored streaming request; ID mismatch')],
   ['peer-unknown', zap('warn', 'failed to find remote peer in cluster')],
   ['too-many-files', zap('warn', '80% of file descriptors are used')],

@@ -115,7 +115,7 @@ export const DATA_RULES: readonly Rule[] = [
       'state',
       /database space exceeded/,
       /alarm(?:\(s\))?[:\s]{1,2}NOSPACE|etcdserver: no space(?:$|")/,
-      /exceeded backend quota/,
+      /exceeded backend quota|Alarm on etcd member \d+: NOSPACE/,
     ),
     until: /^disarmed NOSPACE/,
   },

@@ -51,6 +51,10 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: '设置位于服务单元（可用 systemctl edit --full etcd 打开）及其 EnvironmentFile 中。',
   },
 
+  'pod.saveLog': {
+    en: "First copy etcd's log out of /var/log/pods, because stopping the pod can delete it.",
+    zh: '请先将 etcd 的日志从 /var/log/pods 复制出来，因为停止 Pod 可能会删除日志。',
+  },
   'kubeadm.stop': {
     en: 'On the host, move etcd.yaml out of /etc/kubernetes/manifests, and wait until crictl ps no longer lists etcd.',
     zh: '在主机上将 etcd.yaml 移出 /etc/kubernetes/manifests，并等待 crictl ps 不再列出 etcd。',
@@ -106,6 +110,10 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: 'etcd 的参数应写在 /etc/rancher/{program}/config.yaml 的 etcd-arg 下。',
   },
 
+  'bitnami.saveLog': {
+    en: 'First save the log of each pod that you stop, with kubectl logs and again with --previous, because it is deleted with the pod.',
+    zh: '请先用 kubectl logs 保存每个要停止的 Pod 的日志，再加上 --previous 保存一次，因为日志会随 Pod 一起删除。',
+  },
   'bitnami.stop': {
     en: 'Save the StatefulSet with kubectl get -o yaml, and delete it with --cascade=orphan, which leaves its pods running. Then delete the pod.',
     zh: '用 kubectl get -o yaml 保存 StatefulSet，再用 --cascade=orphan 将其删除（其 Pod 会继续运行），然后删除该 Pod。',

@@ -137,8 +137,8 @@ export const MEMBER_STEPS = {
     zh: '停止该成员，在某个步骤要求启动之前保持停止。',
   },
   'copy-data': {
-    en: 'Copy its log and whatever is left of its data folder to another disk.',
-    zh: '将其日志和数据目录中现有的全部内容复制到另一块磁盘。',
+    en: 'Copy whatever is left of its data folder to another disk, and keep a copy of its log there.',
+    zh: '将其数据目录中现有的全部内容复制到另一块磁盘，并在那里保留一份日志副本。',
   },
   'join-empty': {
     en: 'Let the member join without data.',

@@ -102,7 +102,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     {
       name: 'kubeadm',
       source: 'https://kubernetes.io/docs/tasks/configure-pod-container/static-pod',
-      stop: [text('kubeadm.stop')],
+      stop: [text('pod.saveLog'), text('kubeadm.stop')],
       start: [text('kubeadm.start')],
       settings: [text('kubeadm.settings')],
       restart: [],
@@ -123,7 +123,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     {
       name: 'RKE2',
       source: 'https://docs.rke2.io/datastore/backup_restore',
-      stop: [text('rke2.stop')],
+      stop: [text('pod.saveLog'), text('rke2.stop')],
     },
     'rke2',
     'rke2-server',
@@ -132,7 +132,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     name: 'Bitnami',
     source: 'https://github.com/bitnami/charts/tree/main/bitnami/etcd',
     managesMembers: true,
-    stop: [text('bitnami.stop')],
+    stop: [text('bitnami.saveLog'), text('bitnami.stop')],
     start: [text('bitnami.start')],
     settings: [text('bitnami.settings')],
     restart: [],

@@ -29,6 +29,10 @@ export const deploymentMessage = defineMessages('deployment', {
     en: 'Then restart the member.',
     zh: '然后重启该成员。',
   },
+  'etcd.addHash': {
+    en: 'In the folder member/snap of that copy, run openssl dgst -sha256 -binary db | cat db - > salvaged.db to append the hash that a restore requires, and use salvaged.db as the snapshot.',
+    zh: '在该副本的 member/snap 目录中运行 openssl dgst -sha256 -binary db | cat db - > salvaged.db 以追加恢复所需的哈希，并将 salvaged.db 用作快照。',
+  },
   'etcd.restore': {
     en: "Run etcdutl snapshot restore (etcdctl for 3.4) with a new --data-dir, the member's --name and --initial-advertise-peer-urls, and an --initial-cluster that lists only this member. For Kubernetes and other watchers, add --bump-revision=1000000000 --mark-compacted (since 3.4.27 and 3.5.10), or they keep stale data. Put the new folder in place of the old one, with the same owner, and move its WAL into any --wal-dir in place of the old WAL.",
     zh: '运行 etcdutl snapshot restore（3.4 使用 etcdctl），指定新的 --data-dir、该成员的 --name 和 --initial-advertise-peer-urls，以及只包含该成员的 --initial-cluster。如果有 Kubernetes 或其他监听方，请加上 --bump-revision=1000000000 --mark-compacted（自 3.4.27 和 3.5.10 起支持），否则它们会保留过期数据。用新目录替换旧目录并保持属主不变；如果设置了 --wal-dir，请用新目录中的 WAL 替换其中的旧 WAL。',
@@ -115,8 +119,8 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: '请先用 kubectl logs 保存每个要停止的 Pod 的日志，再加上 --previous 保存一次，因为日志会随 Pod 一起删除。',
   },
   'bitnami.stop': {
-    en: 'Save the StatefulSet with kubectl get -o yaml, and delete it with --cascade=orphan, which leaves its pods running. Then delete the pod.',
-    zh: '用 kubectl get -o yaml 保存 StatefulSet，再用 --cascade=orphan 将其删除（其 Pod 会继续运行），然后删除该 Pod。',
+    en: 'With persistence.enabled=false, also copy /bitnami/etcd/data out of the pod now. If the StatefulSet still exists, save it with kubectl get -o yaml, and delete it with --cascade=orphan, which leaves its pods running. Then delete each pod that must stop.',
+    zh: '如果 persistence.enabled=false，现在还需将 /bitnami/etcd/data 从 Pod 中复制出来。如果 StatefulSet 仍然存在，请用 kubectl get -o yaml 保存它，再用 --cascade=orphan 将其删除（其 Pod 会继续运行）。然后删除每个需要停止的 Pod。',
   },
   'bitnami.clear': {
     en: "Keep a copy of the pod's volume, and then delete its PersistentVolumeClaim.",
@@ -130,9 +134,9 @@ export const deploymentMessage = defineMessages('deployment', {
     en: 'The pod adds its own member, unless ETCD_INITIAL_CLUSTER_STATE is new. In that case, set it to existing, and use the update strategy OnDelete until the pod has joined, so that no other pod restarts.',
     zh: '除非 ETCD_INITIAL_CLUSTER_STATE 为 new，否则 Pod 会自行添加其成员。如果为 new，请将其设为 existing，并在该 Pod 加入之前使用 OnDelete 更新策略，以免其他 Pod 重启。',
   },
-  'bitnami.stopAll': {
-    en: 'First save a snapshot of each pod that responds, with raftdeck backup --node. Then scale the StatefulSet to 0, and keep its volumes.',
-    zh: '先用 raftdeck backup --node 为每个有响应的 Pod 保存快照，然后将 StatefulSet 缩容到 0，并保留其存储卷。',
+  'bitnami.copy': {
+    en: 'Keep every PersistentVolumeClaim, and copy the folder data from each volume, for example through a temporary pod that mounts it.',
+    zh: '保留所有 PersistentVolumeClaim，并从每个存储卷复制 data 目录，例如通过挂载该卷的临时 Pod。',
   },
   'bitnami.force': {
     en: 'Put the snapshot on a volume. Install a new release with the same root password, startFromSnapshot.enabled=true, startFromSnapshot.existingClaim and startFromSnapshot.snapshotFilename, and send the clients there.',

@@ -117,8 +117,8 @@ export const MEMBER_STEPS = {
     zh: '仅当已强制建立新集群时：逐个替换其他成员。',
   },
   'restore-release': {
-    en: 'Only if the quorum is permanently lost: restore the newest snapshot or backup as a new cluster.',
-    zh: '仅当法定人数已永久丢失时：将最新的快照或备份恢复为新集群。',
+    en: 'Only if the quorum is permanently lost: restore the newest data as a new cluster. Use a backup only if it is newer than every intact database. Otherwise choose the copy for which raftdeck doctor --member-dir reports an intact database with the highest revision.',
+    zh: '仅当法定人数已永久丢失时：将最新的数据恢复为新集群。只有备份比所有完好的数据库都新时才使用备份。否则，请选择 raftdeck doctor --member-dir 显示数据库完好且修订版本最高的副本。',
   },
   'end-restore': {
     en: 'Only if you restored a new cluster: end the restore.',

@@ -125,6 +125,10 @@ export const startupStep = defineMessages('startupStep', {
     en: 'If raftdeck doctor --member-dir finds the database intact, restore the copy of member/snap/db instead, with --skip-hash-check. It is usually newer than a backup.',
     zh: '如果 raftdeck doctor --member-dir 显示数据库完好，请改用 --skip-hash-check 恢复 member/snap/db 的副本，它通常比备份更新。',
   },
+  salvageCopy: {
+    en: 'If raftdeck doctor --member-dir finds the database intact, make a snapshot from the copy of the data folder instead, which is usually newer than a backup.',
+    zh: '如果 raftdeck doctor --member-dir 显示数据库完好，请改用数据目录的副本制作快照，它通常比备份更新。',
+  },
   salvageKeys: {
     en: 'Without a backup, open the copy of member/snap/db as a snapshot in Raftdeck, and export the keys that are still readable.',
     zh: '如果没有备份，请在 Raftdeck 中将 member/snap/db 的副本作为快照打开，并导出仍可读取的键。',

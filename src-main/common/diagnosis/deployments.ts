@@ -138,7 +138,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     restart: [],
     clear: [text('bitnami.clear')],
     join: [text('bitnami.join')],
-    stopAll: [text('bitnami.stopAll')],
+    stopAll: [text('bitnami.saveLog'), text('bitnami.stop'), text('bitnami.copy')],
     force: [text('bitnami.force')],
     unforce: [text('bitnami.unforce')],
     restore: [text('bitnami.force'), text('bitnami.unforce')],

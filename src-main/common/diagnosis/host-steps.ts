@@ -1,6 +1,7 @@
 /** The steps on a member's host that the plans of a diagnosis and of a log share. */
 import type { Message } from '#base/message.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
+import { deploymentMessage } from '#messages/deployments.ts';
 import { planMessage } from '#messages/plan.ts';
 import { DEPLOYMENTS, type Deployment } from './deployments.ts';
 import { joinMessages } from './step.ts';
@@ -32,7 +33,11 @@ export function describeLastResort(deployment: Deployment, survivor?: string): L
   if (deployment === DEPLOYMENTS.bitnami) {
     return {
       save,
-      force: joinMessages(planMessage('restore-release'), ...force),
+      force: joinMessages(
+        planMessage('restore-release'),
+        deploymentMessage('etcd.addHash'),
+        ...force,
+      ),
       unforce: joinMessages(planMessage('end-restore'), ...unforce),
       rejoin: null,
     };

@@ -246,11 +246,14 @@ function recover(cause: CauseId, situation: Situation): Draft[] {
   const fallback = { ...loses, isFallback: true } as const;
   if (isLocal && membership === 'single') return [['restore-backup', text('restoreLocal'), loses]];
   const { managesMembers, restore } = deploymentOf(situation.deployment);
+  const isRestorable = /^(?:wal|raft|membership)-/.test(cause);
   // Only etcdutl can restore a database that has no hash.
-  const isRestorable = /^(?:wal|raft|membership)-/.test(cause) && !managesMembers;
+  const salvage = managesMembers
+    ? [text('salvageCopy'), deploymentMessage('etcd.addHash')]
+    : [text('salvageDatabase')];
   const restoring = (first: Message) =>
     isRestorable
-      ? joinMessages(first, text('salvageDatabase'), ...restore)
+      ? joinMessages(first, ...salvage, ...restore)
       : joinMessages(first, ...restore, text('salvageKeys'));
   if (membership === 'single') {
     return [

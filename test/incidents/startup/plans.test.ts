@@ -1,10 +1,11 @@
 /** Follows the plans for a member that will not start, on real etcd. */
+import { execSync } from 'node:child_process';
 import { copyFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { Authority, hasOpenssl } from '#remote/testing/certificates.ts';
 import { hasOldEtcd } from '#remote/testing/etcd.ts';
-import { etcdctl } from '#remote/testing/etcdctl.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { inFull } from '../../support/full.ts';
 import { damageWal, removeMember, zeroPages } from './failures.ts';
 import { ETCD, Lab, type Member, type Series } from './lab.ts';
@@ -191,4 +192,36 @@ describe.skipIf(!ETCD['3.7'] || !ETCD[OLDER]).concurrent('the plan from a log', 
     for (const each of [member, other]) await each.logs(/ready to serve client requests/);
     await expectVoters(lab, [member, other], []);
   });
+});
+
+/** Restores a snapshot into the member's data folder, with the hash check. */
+function restore(member: Member, file: string): void {
+  const names = ['name', 'data-dir', 'initial-cluster', 'initial-advertise-peer-urls'];
+  etcdctl('snapshot', 'restore', file, ...names.map((name) => `--${name}=${member.flags[name]}`));
+}
+
+describe.runIf(hasOldEtcd && ETCD[OLDER])('the restore in a plan', inFull, () => {
+  test.runIf(hasOpenssl)(
+    "recovers the keys and users of Bitnami's volume without a login",
+    async (context) => {
+      const lab = openLab(context, OLDER);
+      const [member] = await lab.start(1);
+      enableAuth((...args) => etcdctl('--endpoints', member.clientUrl, ...args));
+      await member.stop();
+      await damageWal(member);
+      const flags = ['--member-dir', member.dataDir, '--deployment', 'bitnami'];
+      const { stdout } = await raftdeck(lab, 'doctor', ...flags);
+      expect(stdout).toContain('the database is intact');
+      const [, command = '', file = ''] =
+        /permanently lost: .* run (openssl .*? > (\S+))/.exec(stdout) ?? [];
+      const cwd = dirname(member.database);
+      execSync(command, { cwd });
+      const [restored] = await lab.prepare(1);
+      restore(restored, join(cwd, file));
+      await restored.start();
+      const read = ['--endpoints', restored.clientUrl, 'get', '/key/99'];
+      expect(etcdctl(...read, '--user=root:secret')).toContain('/key/99');
+      expect(() => etcdctl(...read)).toThrow('user name is empty');
+    },
+  );
 });

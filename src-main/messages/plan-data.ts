@@ -6,6 +6,10 @@ export const DATA_STEPS = {
     en: 'Save a snapshot of each member that responds ({names}) in the folder {folder}. Do not compact or disarm an alarm before that, because the data and its history are the evidence.',
     zh: '将每个有响应的成员（{names}）的快照保存到 {folder} 文件夹。在此之前请勿压缩历史或解除告警，因为数据及其历史就是证据。',
   },
+  'save-without-quorum': {
+    en: 'Save a snapshot of each member that responds ({names}) in the folder {folder}. A login with a password fails without a quorum, so in that case copy their data folders on the hosts instead. Do not compact or disarm an alarm before that.',
+    zh: '将每个有响应的成员（{names}）的快照保存到 {folder} 文件夹。没有法定人数时无法用密码登录，此时请改为在主机上复制它们的数据目录。在此之前请勿压缩或解除告警。',
+  },
   'save-folders': {
     en: 'No snapshot can be taken of {names}, so copy the data folder on the host. A member that returns can be overwritten with the data of the leader.',
     zh: '无法为 {names} 保存快照，请在其主机上复制数据目录。成员恢复后，其数据可能被领导者的数据覆盖。',

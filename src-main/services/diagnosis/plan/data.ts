@@ -63,7 +63,8 @@ export function saveEvidence(draft: Draft, { findings, wrong }: DataVerdict): vo
   const stalled = membersOf(draft.find('member-stalled'));
   const members = namesOf(reachable).filter((name) => !stalled.includes(name));
   if (members.length > 0) {
-    const text = planMessage('save-snapshots', { names: list(members), folder: SNAPSHOT_FOLDER });
+    const key = draft.hasQuorum ? 'save-snapshots' : 'save-without-quorum';
+    const text = planMessage(key, { names: list(members), folder: SNAPSHOT_FOLDER });
     draft.add(findings, 'save-snapshots', text, { members, command: snapshotsOf(members) });
   }
   const foreign = membersOf(draft.find('member-foreign'));

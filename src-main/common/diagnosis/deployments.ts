@@ -16,6 +16,8 @@ export interface Deployment {
   stop: Sentences;
   /** Starts a stopped member. */
   start: Sentences;
+  /** Protects the data from what the deployment does if a member starts without a quorum. */
+  precaution?: Message;
   /** Where etcd's settings are stored. */
   settings: Sentences;
   /** Restarts a member after its settings have changed. */
@@ -134,6 +136,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     managesMembers: true,
     stop: [text('bitnami.saveLog'), text('bitnami.stop')],
     start: [text('bitnami.start')],
+    precaution: text('bitnami.autoRestore'),
     settings: [text('bitnami.settings')],
     restart: [],
     clear: [text('bitnami.clear')],

@@ -10,7 +10,7 @@ import { joinMessages } from './step.ts';
 const HOST_STEPS: readonly string[] = [
   ...['start-member', 'start-others', 'start-added', 'save-data', 'set-aside', 'start-empty'],
   ...['save-survivors', 'last-resort', 'remove-force-flag', 'end-forced-start', 'restore-backup'],
-  ...['raise-quota', 'auto-compact', 'advertise-url'],
+  ...['raise-quota', 'auto-compact', 'advertise-url', 'save-volumes'],
 ];
 
 export function hasHostSteps(steps: readonly Step[]): boolean {

@@ -93,6 +93,7 @@ export function planFor(cause: CauseId | null, situation: Situation): Step[] {
   const drafts = cause === null ? withoutCause(situation) : draftsFor(cause, situation);
   // The first step only saves the evidence.
   drafts.splice(1, 0, ...removeForceFlag(situation));
+  if (cause !== null) drafts.splice(1, 0, ...saveVolumes(situation));
   const { scope } = situation;
   return drafts.map(([id, message, parts], i) =>
     step(id, i === 0 && scope ? joinMessages(scope, message) : message, { members, ...parts }),
@@ -120,6 +121,12 @@ export function stepsOf(verdict: Examined, deployment: DeploymentId | null): Ste
   }
   const scope = verdict.otherCauses.length > 0 ? text('onlyFirst') : undefined;
   return planFor(cause.id, { ...situation, scope });
+}
+
+/** A log does not show the quorum, so any start may be without one. */
+function saveVolumes({ deployment }: Situation): Draft[] {
+  const { precaution } = deploymentOf(deployment);
+  return precaution === undefined ? [] : [['save-volumes', precaution, { members: [] }]];
 }
 
 /** Only a log shows a forced start that a variable or a configuration file has caused. */

@@ -22,6 +22,10 @@ export function reviveMembers(draft: Draft, data: DataVerdict): void {
   const lost = draft.find('no-database');
   const action = draft.situation.isLocal ? 'openLogs' : null;
   draft.add(lost, 'check-database', planMessage('check-database'), { action });
+  const { precaution } = draft.deployment;
+  if (precaution !== undefined && !hasQuorum) {
+    draft.add(draft.find('no-quorum', 'member-down'), 'save-volumes', precaution, { members: [] });
+  }
   isolateForeign(draft);
   for (const finding of draft.find('forced-start')) {
     const name = finding.member ?? '';

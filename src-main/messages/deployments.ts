@@ -25,6 +25,14 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: '从其保存的配置中删除 --force-new-cluster，包括对应的环境变量和 --config-file 中的条目。否则它下次启动时会移除所有其他成员，并可能丢失写入。',
   },
   'etcd.copy': { en: 'Copy their data folders.', zh: '复制它们的数据目录。' },
+  'etcd.clearRestore': {
+    en: 'If the restore created the folder member in its --data-dir, rename that data folder, because it holds the rejected file.',
+    zh: '如果恢复操作在其 --data-dir 中创建了 member 文件夹，请重命名该数据目录，因为其中是被拒绝的文件。',
+  },
+  'etcd.repeatRestore': {
+    en: "Run your restore command again, and continue only if it succeeds. All members must be restored from the same snapshot. Make the restored folder the member's data folder, owned by the user that runs etcd.",
+    zh: '重新运行恢复命令，成功后才能继续。所有成员必须从同一个快照恢复。将恢复出的目录用作该成员的数据目录，属主应为运行 etcd 的用户。',
+  },
   'etcd.restart': {
     en: 'Then restart the member.',
     zh: '然后重启该成员。',
@@ -89,6 +97,18 @@ export const deploymentMessage = defineMessages('deployment', {
     en: 'Rename /var/lib/rancher/{program}/server/db. Keep it, but never start the server with it again.',
     zh: '重命名 /var/lib/rancher/{program}/server/db。保留该目录，但切勿再用它启动服务器。',
   },
+  'rancher.oldData': {
+    en: 'If the restore has moved the previous data, that is in /var/lib/rancher/{program}/server/db/etcd-old-TIME, and a start could create an empty cluster. Each attempt can add such a folder, so keep them all.',
+    zh: '如果恢复操作已移走原有数据，这些数据位于 /var/lib/rancher/{program}/server/db/etcd-old-TIME，此时启动可能会创建一个空集群。每次尝试都可能新增一个这样的目录，请全部保留。',
+  },
+  'rancher.stopOthers': {
+    en: 'First stop any other servers in the same way, and then restore only on this one.',
+    zh: '请先以同样的方式停止其他所有服务器，然后仅在这台服务器上恢复。',
+  },
+  'rancher.rejoinOthers': {
+    en: 'Once it serves, do the following on each other server in turn, but not on this one.',
+    zh: '它能提供服务后，请依次在其他每台服务器上执行以下操作，但不要在这台服务器上执行。',
+  },
   'rancher.join': {
     en: "Its configuration needs the URL of a working server in the setting server, the cluster's token, and no cluster-init, or it creates a new cluster. The server then adds and promotes its own member.",
     zh: '其配置中的 server 必须是一台正常服务器的 URL，还需要集群的 token，且不能有 cluster-init，否则它会创建新集群。之后服务器会自行添加并提升其成员。',
@@ -149,6 +169,14 @@ export const deploymentMessage = defineMessages('deployment', {
   'bitnami.unforce': {
     en: 'Once all pods serve, upgrade the release with startFromSnapshot.enabled=false. Otherwise a pod that loses its volume restores the old snapshot.',
     zh: '所有 Pod 都能提供服务后，用 startFromSnapshot.enabled=false 升级该 Release。否则，丢失存储卷的 Pod 会恢复旧的快照。',
+  },
+  'bitnami.clearRestore': {
+    en: 'If its data folder has member/wal, it still has its own data, so skip to the step that starts it. Otherwise, on each pod whose restore failed, stop the pod and move any folder member out of its data folder, because startFromSnapshot restores only into an empty one.',
+    zh: '如果其数据目录中有 member/wal，说明它仍保有自己的数据，请跳到启动它的步骤。否则，请停止每个恢复失败的 Pod，并将 member 文件夹（如有）移出其数据目录，因为 startFromSnapshot 只会恢复到空目录。',
+  },
+  'bitnami.repeatRestore': {
+    en: 'An empty pod does that when it starts. Make sure that the release has startFromSnapshot.enabled=true, and that startFromSnapshot.existingClaim and startFromSnapshot.snapshotFilename name the snapshot. All pods must be restored from the same one.',
+    zh: '数据为空的 Pod 会在启动时执行恢复。请确认 Release 设置了 startFromSnapshot.enabled=true，且 startFromSnapshot.existingClaim 和 startFromSnapshot.snapshotFilename 指向该快照。所有 Pod 必须从同一个快照恢复。',
   },
   'bitnami.settings': {
     en: "Set etcd's variables in the chart's extraEnvVars, and upgrade the release, which restarts the pods.",

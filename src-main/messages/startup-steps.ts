@@ -109,6 +109,18 @@ export const startupStep = defineMessages('startupStep', {
     en: 'Only if a majority cannot be brought back: restore a backup as a new cluster with raftdeck clusters restore.',
     zh: '仅当无法恢复多数成员时：用 raftdeck clusters restore 将备份恢复为新集群。',
   },
+  clearRestore: {
+    en: 'Do not start the member on what the failed restore has left.',
+    zh: '请勿使用恢复失败后遗留的内容启动该成员。',
+  },
+  repeatRestore: {
+    en: 'Repeat the restore.',
+    zh: '重新执行恢复。',
+  },
+  startRestored: {
+    en: 'Stop here if the restore has failed again, and examine its output. Otherwise start the member.',
+    zh: '如果恢复再次失败，请到此为止并检查其输出。否则，请启动该成员。',
+  },
   confirmSingle: {
     en: 'The log shows a cluster of one member. Confirm that none was added since, because restoring one member of a larger cluster splits it.',
     zh: '日志显示集群只有一个成员。请确认此后没有添加过成员，因为只恢复较大集群中的一个成员会导致集群分裂。',

@@ -34,6 +34,8 @@ export interface Deployment {
   unforce: Sentences;
   /** Restores a backup on the only member, and leaves it running with no temporary setting. */
   restore: Sentences;
+  /** Deals with what a failed restore has left, repeats it, and finishes it once the member has started. */
+  failedRestore: { clear: Sentences; repeat: Sentences; finish: Sentences };
 }
 
 /** Returns the entry of a deployment in which the operator writes etcd's own configuration. */
@@ -51,6 +53,11 @@ function configured(
     force: [...force, text('etcd.start'), ...own.start],
     unforce: [text('etcd.unforce'), ...own.settings, ...own.restart],
     restore: [text('etcd.restore'), text('etcd.start'), ...own.start],
+    failedRestore: {
+      clear: [text('etcd.clearRestore')],
+      repeat: [text('etcd.repeatRestore')],
+      finish: [],
+    },
   };
 }
 
@@ -62,6 +69,12 @@ function rancher(
 ): Deployment {
   const start = [text('service.start', { unit })];
   const reset = (flags: string) => text('rancher.force', { program, flags });
+  const clear = [text('rancher.clear', { program })];
+  const join = [text('rancher.join')];
+  const restore = [
+    reset('--cluster-reset --cluster-reset-restore-path=FILE'),
+    text('rancher.snapshot'),
+  ];
   const unforce = [text('rancher.unforce'), ...start];
   return {
     ...own,
@@ -69,16 +82,18 @@ function rancher(
     start,
     settings: [text('rancher.settings', { program })],
     restart: [text('service.restart', { unit })],
-    clear: [text('rancher.clear', { program })],
-    join: [text('rancher.join')],
+    clear,
+    join,
     stopAll: [...own.stop, text('rancher.copy', { program })],
     force: [reset('--cluster-reset')],
     unforce,
-    restore: [
-      reset('--cluster-reset --cluster-reset-restore-path=FILE'),
-      text('rancher.snapshot'),
-      ...unforce,
-    ],
+    restore: [...restore, ...unforce],
+    failedRestore: {
+      // The next restore moves the partial folder aside itself.
+      clear: [text('rancher.oldData', { program })],
+      repeat: [text('rancher.stopOthers'), ...restore, text('rancher.unforce')],
+      finish: [text('rancher.rejoinOthers'), ...clear, ...join, ...start],
+    },
   };
 }
 
@@ -145,6 +160,11 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     force: [text('bitnami.force')],
     unforce: [text('bitnami.unforce')],
     restore: [text('bitnami.force'), text('bitnami.unforce')],
+    failedRestore: {
+      clear: [text('bitnami.clearRestore')],
+      repeat: [text('bitnami.repeatRestore')],
+      finish: [text('bitnami.unforce')],
+    },
   },
 };
 

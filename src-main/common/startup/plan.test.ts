@@ -4,7 +4,8 @@ import { CAUSE_IDS, type CauseId } from '#contract/startup/verdict.ts';
 import { planFor } from './plan.ts';
 
 /** Bitnami's chart restores a backup by installing a release, which starts its pods. */
-const STARTS = /(?:^Start|Then start) the member\.|run systemctl start |Install a new release/;
+const STARTS =
+  /(?:^Start|(?:Then|Otherwise) start) the member\.|run systemctl start |Install a new release/;
 /** Each of these ends one branch of a plan, which the operator may follow without the others. */
 const BRANCHES = ['start-member', 'start-empty', 'restore-backup'];
 

@@ -52,7 +52,6 @@ const RISKS_DATA: readonly CauseId[] = [
   'filesystem-unsupported',
   'data-dir-unusable',
   'server-mismatch',
-  'restore-failed',
   'default-member-id',
   'version-change',
   'v2-data',
@@ -184,6 +183,8 @@ function draftsFor(cause: CauseId, situation: Situation): Draft[] {
       ];
     case 'member-removed':
       return [...saveData(situation), fix, ...replace(situation, false), verify()];
+    case 'restore-failed':
+      return [...saveData(situation), ...repeatRestore(fix, situation), verify()];
     case 'cluster-id-mismatch':
       // The member with the wrong ID may be another one, and may have accepted writes.
       return [
@@ -282,6 +283,22 @@ function recover(cause: CauseId, situation: Situation): Draft[] {
     return [id, isLast ? joinMessages(message, text('skipLastResort')) : message, parts];
   });
   return [...ifSingle, ...replacing, ...recoverQuorum(situation)];
+}
+
+/** A start alone would serve the rejected file, or create an empty cluster. */
+function repeatRestore(fix: Draft, { deployment }: Situation): Draft[] {
+  const { failedRestore, start } = deploymentOf(deployment);
+  const { clear, repeat, finish } = failedRestore;
+  return [
+    ['clear-restore', joinMessages(text('clearRestore'), ...clear)],
+    fix,
+    [
+      'repeat-restore',
+      joinMessages(text('repeatRestore'), ...repeat),
+      { interrupts: 'cluster', loses: 'writes' },
+    ],
+    ['start-member', joinMessages(text('startRestored'), ...start, ...finish)],
+  ];
 }
 
 function recoverQuorum({ isLocal, deployment }: Situation): Draft[] {

@@ -78,9 +78,12 @@ export class Operator {
   }
 
   /** Returns the cause and the steps that were taken. `own` has the actions that depend on the incident. */
-  async follow(own: Actions = {}): Promise<{ cause: string; taken: PrintedStep[] }> {
+  async follow(
+    own: Actions = {},
+    log: string = this.#member.log,
+  ): Promise<{ cause: string; taken: PrintedStep[] }> {
     const file = join(this.#lab.dir, 'member.log');
-    writeFileSync(file, this.#member.log);
+    writeFileSync(file, log);
     const { stdout } = await raftdeck(
       this.#lab,
       'doctor',

@@ -1,6 +1,6 @@
 /** Follows the plans for a member that will not start, on real etcd. */
 import { execSync } from 'node:child_process';
-import { copyFileSync, rmSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { Authority, hasOpenssl } from '#remote/testing/certificates.ts';
@@ -201,6 +201,30 @@ function restore(member: Member, file: string): void {
 }
 
 describe.runIf(hasOldEtcd && ETCD[OLDER])('the restore in a plan', inFull, () => {
+  test('is repeated after a truncated snapshot, before the member starts', async (context) => {
+    const lab = openLab(context, OLDER);
+    const [source] = await lab.start(1);
+    const [backup, copy] = [join(lab.dir, 'backup.db'), join(lab.dir, 'copy.db')];
+    etcdctl('--endpoints', source.clientUrl, 'snapshot', 'save', backup);
+    writeFileSync(copy, readFileSync(backup).subarray(0, -32));
+    const [member] = await lab.prepare(1);
+    let output = '';
+    try {
+      restore(member, copy);
+    } catch (error) {
+      output = (error as { stderr: string }).stderr;
+    }
+    const actions: Actions = {
+      'clear-restore': () => renameSync(member.dataDir, `${member.dataDir}.rejected`),
+      fix: () => copyFileSync(backup, copy),
+      'repeat-restore': () => restore(member, copy),
+    };
+    const { cause } = await new Operator(lab, member).follow(actions, output);
+    expect(cause).toBe('restore-failed');
+    await lab.write(member, '/after/', 1);
+    await expectVoters(lab, [member], ['/key/99', '/after/0']);
+  });
+
   test.runIf(hasOpenssl)(
     "recovers the keys and users of Bitnami's volume without a login",
     async (context) => {

@@ -171,7 +171,7 @@ function chooseSteps(
     verdicts.filter(test).map((verdict) => stepsOf(verdict, deployment));
   const failed = plansIf(({ cause, outcome }) => cause !== null && outcome === 'failed');
   const keepsData = (steps: Step[]) =>
-    !steps.some(({ id }) => /^(start-empty|restore-backup)$/.test(id));
+    !steps.some(({ id }) => /^(start-empty|restore-backup|repeat-restore)$/.test(id));
   const plans = [
     ...failed.filter(keepsData),
     ...failed,

@@ -27,6 +27,14 @@ export const keysMessage = defineMessages('keys', {
     en: 'another bulk operation is running on this cluster',
     zh: '此集群正在执行另一个批量操作',
   },
+  operationRunningIn: {
+    en: 'another bulk operation is running on this cluster, in process {pid}',
+    zh: '此集群正在执行另一个批量操作（进程 {pid}）',
+  },
+  claimOnHost: {
+    en: 'That process runs on the host {host}. If you are sure that it has exited, delete {path}.',
+    zh: '该进程运行在主机 {host} 上。如果确定它已退出，请删除 {path}。',
+  },
   waitOrCancel: {
     en: 'Wait for it to finish, or cancel it. In a terminal, run: raftdeck keys cancel',
     zh: '请等待其完成或将其取消。终端命令：raftdeck keys cancel',

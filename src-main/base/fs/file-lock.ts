@@ -66,15 +66,22 @@ export class LockCandidate {
     if (holder.released) return 'gone';
     // This process could not have opened the guard file if the holder still had it open.
     if (holder.alone && this.identity.alone) return 'gone';
-    if (holder.host === undefined || holder.host === this.identity.host) return 'local';
-    const wasRenamed = holder.machine !== undefined && holder.machine === this.identity.machine;
-    return wasRenamed ? 'local' : 'otherHost';
+    return isOnOtherHost(holder, this.identity) ? 'otherHost' : 'local';
   }
 
   close(): void {
     if (this.#guardFd !== null) closeSync(this.#guardFd);
     this.#guardFd = null;
   }
+}
+
+export function isOnOtherHost(
+  holder: LockHolder,
+  own: Pick<LockHolder, 'host' | 'machine'> = { host: hostName(), machine: machineId() },
+): boolean {
+  if (holder.host === undefined || holder.host === own.host) return false;
+  const wasRenamed = holder.machine !== undefined && holder.machine === own.machine;
+  return !wasRenamed;
 }
 
 /** Returns whether a running process with the holder's pid is the holder. Without start times it is assumed to be. */

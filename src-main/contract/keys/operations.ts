@@ -71,6 +71,8 @@ export interface KeyOperation {
   /** 2 for a move and its undo, which change both the source and the target. */
   writesPerKey: 1 | 2;
   isRunning: boolean;
+  /** The process that runs the operation, if that is not the one that lists it. */
+  pid?: number;
   /** The operation can be resumed: it was cancelled, failed, or was interrupted when the app quit. */
   canGoOn: boolean;
   /** The error that stopped the operation, if any. */

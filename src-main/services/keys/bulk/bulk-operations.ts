@@ -1,7 +1,7 @@
 /** Runs the bulk operations of one cluster, one at a time. Each operation can be resumed and undone. */
 
 import { type Clock, sleep, systemClock } from '#base/clock.ts';
-import type { Disposable } from '#base/disposable.ts';
+import { type Disposable, DisposableStore } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import { CodedError } from '#base/errors.ts';
 import type {
@@ -169,6 +169,7 @@ export class BulkOperations implements Disposable {
   /** Previews an undo, and throws what starting it would throw. */
   async checkUndo(id: string, signal: AbortSignal, guard: UndoGuard = {}): Promise<UndoCheck> {
     this.#requireIdle();
+    await this.#folder.requireUnclaimed();
     const [etcd, folder] = [this.#startupReader, this.#folder];
     const undone = await folder.get(id);
     const before = await this.#unfinishedUndo(id);
@@ -211,6 +212,7 @@ export class BulkOperations implements Disposable {
   /** Stops an operation between two rounds of transactions. Its stream reports the final progress. */
   cancel(id: string): void {
     if (this.#running?.id === id) this.#running.controller.abort();
+    else this.#folder.cancelElsewhere(id);
   }
 
   /**
@@ -221,6 +223,7 @@ export class BulkOperations implements Disposable {
     if (this.#running?.id === id) {
       throw failure('FailedPrecondition', keysMessage('stillRunning'), keysMessage('cancelFirst'));
     }
+    await this.#folder.requireUnclaimed(id);
     const all = await this.#folder.all();
     const stored = all.find((one) => one.id === id);
     const undoing = all.find((one) => undoneOf(one) === id);
@@ -241,14 +244,20 @@ export class BulkOperations implements Disposable {
       const listed = await this.#folder.list();
       const all = listed.filter((one) => 'header' in one);
       sink.push(
-        listed.map((one) =>
-          'header' in one ? toView(one, all, this.#running?.id === one.id) : unreadableView(one),
-        ),
+        listed.map((one) => {
+          if (!('header' in one)) return unreadableView(one);
+          const pid = this.#folder.runnerOf(one.id);
+          if (pid !== undefined) return { ...toView(one, all, true), pid };
+          return toView(one, all, this.#running?.id === one.id);
+        }),
       );
     };
     const push = () => void publish().catch((error: unknown) => sink.end(error));
+    const subscriptions = new DisposableStore();
+    subscriptions.add(this.#folder.followOthers(push));
+    subscriptions.add(this.#changes.on(push));
     push();
-    return this.#changes.on(push);
+    return subscriptions;
   }
 
   /** Passes the journal of an operation to `read`, which must not write to it. Throws NotFound or DataDir. */
@@ -310,10 +319,13 @@ export class BulkOperations implements Disposable {
     const running = { id: '', controller };
     this.#running = running;
     try {
+      await this.#folder.claim(() => controller.abort());
       const opened = await open();
+      this.#folder.announce(opened.id);
       running.id = opened.id;
       this.#run(opened, controller.signal, sink).catch((error: unknown) => sink.end(error));
     } catch (error) {
+      this.#folder.release();
       this.#running = null;
       // A journal may have turned out to be unreadable.
       this.#changes.emit();
@@ -371,6 +383,7 @@ export class BulkOperations implements Disposable {
       if (isRejected) await folder.remove(id);
       await folder.prune();
     } finally {
+      folder.release();
       this.#running = null;
       publish(end);
       sink.end(

@@ -1,10 +1,12 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
+import { isDiskFull, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import { keysMessage } from '#messages/keys.ts';
+import { unwritable } from '#supervisor/data-dir.ts';
 import { failure } from '../../shared/errors.ts';
 import { scratchName } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
@@ -30,6 +32,8 @@ export interface StagedKeys extends ReadFile {
 
 interface Staged {
   id: string;
+  /** Identifies the owner. */
+  ownerGone: AbortSignal | undefined;
   format: ImportFormat | undefined;
   folder: string;
   size: number;
@@ -46,12 +50,14 @@ interface Staged {
 }
 
 /**
- * Holds one file at a time. The file may contain secrets, so it is deleted when it is closed or replaced, when its
+ * Holds one file for each owner. A file may contain secrets, so it is deleted when it is closed or replaced, when its
  * owner disconnects, when its operation is removed, and with the cluster or the app. See leftovers.ts for crashes.
  */
 export class ImportStaging implements Disposable {
   readonly #folder: string;
-  #staged: Staged | null = null;
+  readonly #staged = new Map<string, Staged>();
+  /** The paths that this process has not deleted yet. The folder also has those of other processes. */
+  readonly #paths = new Set<string>();
   #nextId = 1;
 
   /** `folder` does not have to exist yet. */
@@ -61,12 +67,15 @@ export class ImportStaging implements Disposable {
 
   /** Returns the id of a new, empty file, which is closed when `ownerGone` is aborted. */
   open(format?: ImportFormat, ownerGone?: AbortSignal): string {
-    this.#closeLater(this.#staged?.id);
+    for (const one of this.#staged.values()) {
+      if (one.ownerGone === ownerGone) this.#closeLater(one.id);
+    }
     const id = `i${this.#nextId++}`;
     const lifetime = new AbortController();
-    const folder = join(this.#folder, scratchName());
-    this.#staged = {
+    const folder = this.#newPath();
+    this.#staged.set(id, {
       id,
+      ownerGone,
       format,
       folder,
       lifetime,
@@ -76,7 +85,7 @@ export class ImportStaging implements Disposable {
       readings: 0,
       read: null,
       operations: [],
-    };
+    });
     ownerGone?.addEventListener('abort', () => this.#closeLater(id), { signal: lifetime.signal });
     // A failure is reported by the next call.
     this.add(id, new Uint8Array()).catch(() => {});
@@ -99,16 +108,18 @@ export class ImportStaging implements Disposable {
   }
 
   async close(id: string): Promise<void> {
-    if (this.#staged?.id !== id) return;
-    const { lifetime, sequencer, folder } = this.#staged;
-    this.#staged = null;
-    lifetime.abort();
-    await sequencer.take(() => cleanUp(folder));
+    const staged = this.#staged.get(id);
+    if (staged === undefined) return;
+    this.#staged.delete(id);
+    staged.lifetime.abort();
+    await staged.sequencer.take(() => this.#delete(staged.folder));
   }
 
   /** Closes the file if this operation has imported it. */
   async closeFor(operationId: string): Promise<void> {
-    if (this.#staged?.operations.includes(operationId)) await this.close(this.#staged.id);
+    for (const { id, operations } of this.#staged.values()) {
+      if (operations.includes(operationId)) await this.close(id);
+    }
   }
 
   /** Returns the parsed keys. The file is parsed again only if `choice` has changed. Throws NotFound or Cancelled. */
@@ -138,34 +149,54 @@ export class ImportStaging implements Disposable {
 
   /** Calls `work` with the path for a new temporary file, which is deleted afterwards. */
   async withScratchFile<T>(work: (path: string) => Promise<T>): Promise<T> {
-    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    const path = join(this.#folder, scratchName());
+    const path = this.#newPath();
     try {
+      await mkdir(this.#folder, { recursive: true, mode: 0o700 });
       return await work(path);
+    } catch (error) {
+      throw this.#explain(error);
     } finally {
-      await cleanUp(path);
+      await this.#delete(path);
     }
   }
 
   dispose(): void {
-    this.#closeLater(this.#staged?.id);
+    for (const id of this.#staged.keys()) this.#closeLater(id);
     // The process may exit before that has finished.
-    cleanUpSync(this.#folder);
+    for (const path of this.#paths) cleanUpSync(path);
   }
 
-  #closeLater(id = ''): void {
+  #newPath(): string {
+    const path = join(this.#folder, scratchName());
+    this.#paths.add(path);
+    return path;
+  }
+
+  async #delete(path: string): Promise<void> {
+    if (await cleanUp(path)) this.#paths.delete(path);
+  }
+
+  /** A full or read-only disk is not a bug, so its error names the folder instead of having a stack trace. */
+  #explain(error: unknown): unknown {
+    const isDenied = ['EACCES', 'EPERM', 'EROFS'].includes(systemErrorCode(error) ?? '');
+    return isDenied || isDiskFull(error) ? unwritable(this.#folder, error) : error;
+  }
+
+  #closeLater(id: string): void {
     // Files that cannot be deleted now are deleted when the app exits or starts.
     this.close(id).catch(() => {});
   }
 
   async #use<T>(id: string, work: (staged: Staged) => Promise<T>): Promise<T> {
-    const staged = this.#staged;
-    if (staged?.id !== id) {
+    const staged = this.#staged.get(id);
+    if (staged === undefined) {
       throw failure('NotFound', keysMessage('stagedFileGone'), keysMessage('chooseFileAgain'));
     }
-    return staged.sequencer.take(() =>
-      staged.writeError === null ? work(staged) : Promise.reject(staged.writeError),
-    );
+    return staged.sequencer
+      .take(() => (staged.writeError === null ? work(staged) : Promise.reject(staged.writeError)))
+      .catch((error: unknown) => {
+        throw this.#explain(error);
+      });
   }
 }
 

@@ -5,10 +5,16 @@
  *     b3.journal.pending  its transactions that have no outcome yet
  *     b3.import           the keys of an unfinished import
  *     b3.removed          an empty file that keeps the highest id from being used again
+ *     claim-…/            the process that runs an operation, see operation-claim.ts
+ *
+ * The app and several commands may use a folder at the same time. Each caches the list, and reads a journal again
+ * after another process has changed it.
  */
+import { lstatSync } from 'node:fs';
 import { copyFile, link, lstat, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type CodedError, errorMessage } from '#base/errors.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { type CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import {
@@ -24,6 +30,14 @@ import { nameOf } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';
 import { type EditJournal, journalOf } from './edit-journal.ts';
+import {
+  type Claimant,
+  claimedBy,
+  findClaimant,
+  namesIn,
+  OperationClaim,
+  requestCancel,
+} from './operation-claim.ts';
 import { OperationFile, pendingPathOf } from './operation-file.ts';
 import {
   type EditInfo,
@@ -32,6 +46,9 @@ import {
   isRevert,
   type OperationHeader,
 } from './operation-header.ts';
+
+/** How often a followed list checks for the changes of other processes. */
+const FOLLOW_POLL_MS = 250;
 
 export interface StoredOperation {
   id: string;
@@ -50,8 +67,15 @@ type Operations = Map<string, StoredOperation | UnreadableOperation>;
 
 export class OperationFolder {
   readonly #path: string;
-  /** Oldest first. Loaded on first use. */
+  /** Loaded on first use. */
   #stored: Promise<Operations> | null = null;
+  /** The version of each journal that the cache reflects. */
+  readonly #versions = new Map<string, string | undefined>();
+  /** The journals that this process is writing, for which the cache is ahead of the disk. */
+  readonly #writing = new Set<string>();
+  #own: { claim: OperationClaim; id?: string } | undefined;
+  /** The other process that was running an operation at the last refresh. */
+  #other: Claimant | undefined;
 
   /** An edit can be recorded while another operation starts, and each needs its own id. */
   readonly #creations = new Sequencer();
@@ -60,9 +84,74 @@ export class OperationFolder {
     this.#path = path;
   }
 
+  /**
+   * Keeps other processes from running an operation until `release`, and reads their changes. `onCancel` is called if
+   * one of them cancels the operation. Throws FailedPrecondition, DataDirUnwritable.
+   */
+  async claim(onCancel: () => void): Promise<void> {
+    this.#own = { claim: await OperationClaim.acquire(this.#path, onCancel) };
+    await this.#refresh();
+  }
+
+  /** Names the operation that runs under the claim. */
+  announce(id: string): void {
+    if (this.#own === undefined) return;
+    this.#writing.add(id);
+    this.#own.id = id;
+    this.#own.claim.announce(id);
+  }
+
+  release(): void {
+    if (this.#own?.id !== undefined) this.#finishWriting(this.#own.id);
+    this.#own?.claim.release();
+    this.#own = undefined;
+  }
+
+  /** Returns the pid of another process that runs this operation. */
+  runnerOf(id: string): number | undefined {
+    return this.#other?.id === id ? this.#other.pid : undefined;
+  }
+
+  /** Cancels the operation if another process runs it. */
+  cancelElsewhere(id: string): void {
+    const other = findClaimant(this.#path, this.#own?.claim);
+    if (other?.id === id) requestCancel(other);
+  }
+
+  /** Reads the changes of other processes. Throws FailedPrecondition if one runs or undoes `id`, by default any operation. */
+  async requireUnclaimed(id?: string): Promise<void> {
+    const running = (await this.#refresh()).get(this.#other?.id ?? '');
+    if (this.#other === undefined) return;
+    const work = running !== undefined && 'header' in running ? running.header.work : undefined;
+    const used = [this.#other.id, work?.kind === 'undo' ? work.of : undefined];
+    if (id === undefined || used.includes(id)) throw claimedBy(this.#other);
+  }
+
+  /** Keeps the list current, and calls the listener while other processes change it. */
+  followOthers(listener: () => void): Disposable {
+    let seen = versionOf(this.#path);
+    let wasClaimed = false;
+    let isReading = false;
+    const read = async (): Promise<void> => {
+      isReading = true;
+      // The listener's own read reports a failure.
+      await this.#refresh().catch(() => {});
+      wasClaimed = this.#other !== undefined;
+      isReading = false;
+    };
+    void read();
+    const timer = setInterval(() => {
+      const version = versionOf(this.#path);
+      if (isReading || (version === seen && !wasClaimed)) return;
+      seen = version;
+      void read().then(listener);
+    }, FOLLOW_POLL_MS);
+    return { dispose: () => clearInterval(timer) };
+  }
+
   /** Returns every operation, newest first. */
   async list(): Promise<(StoredOperation | UnreadableOperation)[]> {
-    return [...(await this.#all()).values()].reverse();
+    return [...(await this.#all()).values()].sort((a, b) => numberOf(b.id) - numberOf(a.id));
   }
 
   /** Returns the readable operations, newest first. */
@@ -148,10 +237,12 @@ export class OperationFolder {
       } catch (error) {
         await journal.close();
         await cleanUp(this.#journalPath(id));
+        this.#writing.delete(id);
         throw error;
       }
       await journal.close();
       stored.set(id, { id, header, progress });
+      this.#finishWriting(id);
       return id;
     });
   }
@@ -162,6 +253,7 @@ export class OperationFolder {
   ): Promise<{ id: string; journal: OperationFile }> {
     await mkdir(this.#path, { recursive: true, mode: 0o700 });
     const id = `b${Math.max(0, ...(await readdir(this.#path)).map(numberOf)) + 1}`;
+    this.#writing.add(id);
     try {
       if (file !== undefined) {
         const path = this.importPath(id);
@@ -170,7 +262,10 @@ export class OperationFolder {
       }
       return { id, journal: await OperationFile.create(this.#journalPath(id), header) };
     } catch (error) {
-      await this.removeImport(id);
+      this.#writing.delete(id);
+      if (file !== undefined) await this.removeImport(id);
+      // An edit needs no claim, so another process may have taken the id.
+      if (systemErrorCode(error) === 'EEXIST') return this.#createJournal(header, file);
       throw error;
     }
   }
@@ -218,6 +313,9 @@ export class OperationFolder {
 
   /** Deletes completed operations beyond the limits, except those that an unfinished undo needs. */
   async prune(): Promise<void> {
+    await this.#refresh();
+    // The other process may be about to undo an old operation, and prunes when it has finished.
+    if (this.#other !== undefined) return;
     const all = await this.all();
     const isOpen = ({ header, progress }: StoredOperation) =>
       progress.ended !== 'done' && header.work.kind !== 'edit';
@@ -244,29 +342,61 @@ export class OperationFolder {
     const names = await readdir(this.#path);
     if (names.some((name) => numberOf(name) > numberOf(id))) return;
     await writeFile(join(this.#path, `${id}.removed`), '', { mode: 0o600 });
-    const older = names.filter((name) => name.endsWith('.removed') && name !== `${id}.removed`);
+    const older = names.filter(
+      (name) => name.endsWith('.removed') && numberOf(name) < numberOf(id),
+    );
     for (const name of older) await cleanUp(join(this.#path, name));
   }
 
   #all(): Promise<Operations> {
-    this.#stored ??= this.#read();
+    return this.#stored ?? this.#refresh();
+  }
+
+  #refresh(): Promise<Operations> {
+    const empty = (): Operations => new Map();
+    const cached = this.#stored?.catch(empty) ?? Promise.resolve(empty());
+    this.#stored = cached.then((stored) => this.#readChanges(stored));
     return this.#stored;
   }
 
-  async #read(): Promise<Operations> {
-    const names = await readdir(this.#path).catch(() => []);
+  async #readChanges(stored: Operations): Promise<Operations> {
+    const names = namesIn(this.#path);
+    // The claim is read before the journals, so that an operation without one is seen in its final state.
+    const other = findClaimant(this.#path, this.#own?.claim);
     const ids = names.flatMap((name) => /^(b\d{1,9})\.journal$/.exec(name)?.[1] ?? []);
-    const stored: Operations = new Map();
-    for (const id of ids.sort((a, b) => numberOf(a) - numberOf(b))) {
-      try {
-        const journal = await OperationFile.open(this.#journalPath(id), { withPending: true });
-        stored.set(id, { id, header: journal.header, progress: journal.progress });
-        await journal.close();
-      } catch (cause) {
-        stored.set(id, await this.#unreadable(id, cause));
-      }
+    for (const id of new Set([...ids, ...stored.keys()])) {
+      const [path, cached] = [this.#journalPath(id), stored.get(id)];
+      const isRunning = other?.id === id;
+      const version = versionOf(path);
+      const isCurrent =
+        cached !== undefined && version !== undefined && version === this.#versions.get(id);
+      if (this.#writing.has(id) || (isCurrent && !isRunning)) continue;
+      const read = await this.#read(id, isRunning);
+      if (this.#writing.has(id) || stored.get(id) !== cached) continue;
+      // The other process has created the file, but has not written its header yet.
+      if ('error' in read && other !== undefined && version?.startsWith('0 ')) continue;
+      if (versionOf(path) === undefined) stored.delete(id);
+      else stored.set(id, read);
+      this.#versions.set(id, isRunning ? undefined : version);
     }
+    for (const id of this.#versions.keys()) if (!stored.has(id)) this.#versions.delete(id);
+    this.#other = other;
     return stored;
+  }
+
+  async #read(id: string, isRunning: boolean): Promise<StoredOperation | UnreadableOperation> {
+    try {
+      const journal = await OperationFile.open(this.#journalPath(id), { withPending: !isRunning });
+      await journal.close();
+      return { id, header: journal.header, progress: journal.progress };
+    } catch (cause) {
+      return this.#unreadable(id, cause);
+    }
+  }
+
+  #finishWriting(id: string): void {
+    this.#writing.delete(id);
+    this.#versions.set(id, versionOf(this.#journalPath(id)));
   }
 
   async #unreadable(id: string, cause: unknown): Promise<UnreadableOperation> {
@@ -282,6 +412,16 @@ export class OperationFolder {
 
   #journalPath(id: string): string {
     return join(this.#path, `${id}.journal`);
+  }
+}
+
+/** Returns the size and the modification time of a file, or undefined if it is missing. */
+function versionOf(path: string): string | undefined {
+  try {
+    const { size, mtimeMs } = lstatSync(path);
+    return `${size} ${mtimeMs}`;
+  } catch {
+    return undefined;
   }
 }
 

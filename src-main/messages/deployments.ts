@@ -147,8 +147,8 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: '保留该 Pod 存储卷的副本，然后删除其 PersistentVolumeClaim。',
   },
   'bitnami.autoRestore': {
-    en: 'With disasterRecovery.enabled, a pod that starts while the others have no quorum deletes its data and restores the last scheduled snapshot. If that is enabled, copy the volumes before any pod starts. Then give the StatefulSet, or its saved copy, the update strategy OnDelete and ETCD_DISASTER_RECOVERY=no until all pods serve. That protects only the pods that are created afterwards.',
-    zh: '启用 disasterRecovery.enabled 时，如果 Pod 启动时其他成员不构成法定人数，它会删除自己的数据并恢复最近一次定时快照。如果已启用，请在任何 Pod 启动之前复制各存储卷。然后为 StatefulSet（或其保存的副本）设置 OnDelete 更新策略和 ETCD_DISASTER_RECOVERY=no，直到所有 Pod 都能提供服务。这只能保护此后创建的 Pod。',
+    en: 'With disasterRecovery.enabled, a pod that starts while the others have no quorum deletes its data and restores the last scheduled snapshot. If that is enabled, copy the volumes before any pod starts. Then give the StatefulSet the update strategy OnDelete and ETCD_DISASTER_RECOVERY=no until all pods serve. That protects only the pods that are created afterwards.',
+    zh: '启用 disasterRecovery.enabled 时，如果 Pod 启动时其他成员不构成法定人数，它会删除自己的数据并恢复最近一次定时快照。如果已启用，请在任何 Pod 启动之前复制各存储卷。然后为 StatefulSet 设置 OnDelete 更新策略和 ETCD_DISASTER_RECOVERY=no，直到所有 Pod 都能提供服务。这只能保护此后创建的 Pod。',
   },
   'bitnami.start': {
     en: 'The StatefulSet starts the pod, so create it again if you deleted it.',

@@ -92,7 +92,7 @@ export function planFor(cause: CauseId | null, situation: Situation): Step[] {
   const drafts = cause === null ? withoutCause(situation) : draftsFor(cause, situation);
   // The first step only saves the evidence.
   drafts.splice(1, 0, ...removeForceFlag(situation));
-  if (cause !== null) drafts.splice(1, 0, ...saveVolumes(situation));
+  if (cause !== null) drafts.unshift(...saveVolumes(situation));
   const { scope } = situation;
   return drafts.map(([id, message, parts], i) =>
     step(id, i === 0 && scope ? joinMessages(scope, message) : message, { members, ...parts }),
@@ -125,7 +125,7 @@ export function stepsOf(verdict: Examined, deployment: DeploymentId | null): Ste
 /** A log does not show the quorum, so any start may be without one. */
 function saveVolumes({ deployment }: Situation): Draft[] {
   const { precaution } = deploymentOf(deployment);
-  return precaution === undefined ? [] : [['save-volumes', precaution, { members: [] }]];
+  return precaution === undefined ? [] : [['save-volumes', precaution]];
 }
 
 /** Only a log shows a forced start that a variable or a configuration file has caused. */

@@ -109,10 +109,6 @@ export const startupStep = defineMessages('startupStep', {
     en: 'Only if a majority cannot be brought back: restore a backup as a new cluster with raftdeck clusters restore.',
     zh: '仅当无法恢复多数成员时：用 raftdeck clusters restore 将备份恢复为新集群。',
   },
-  clearRestore: {
-    en: 'Do not start the member on what the failed restore has left.',
-    zh: '请勿使用恢复失败后遗留的内容启动该成员。',
-  },
   repeatRestore: {
     en: 'Repeat the restore.',
     zh: '重新执行恢复。',

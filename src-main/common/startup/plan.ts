@@ -184,7 +184,7 @@ function draftsFor(cause: CauseId, situation: Situation): Draft[] {
     case 'member-removed':
       return [...saveData(situation), fix, ...replace(situation, false), verify()];
     case 'restore-failed':
-      return [...saveData(situation), ...repeatRestore(fix, situation), verify()];
+      return [...repeatRestore(fix, situation), verify()];
     case 'cluster-id-mismatch':
       // The member with the wrong ID may be another one, and may have accepted writes.
       return [
@@ -286,11 +286,11 @@ function recover(cause: CauseId, situation: Situation): Draft[] {
 }
 
 /** A start alone would serve the rejected file, or create an empty cluster. */
-function repeatRestore(fix: Draft, { deployment }: Situation): Draft[] {
-  const { failedRestore, start } = deploymentOf(deployment);
+function repeatRestore(fix: Draft, situation: Situation): Draft[] {
+  const { failedRestore, start } = deploymentOf(situation.deployment);
   const { clear, repeat, finish } = failedRestore;
   return [
-    ['clear-restore', joinMessages(text('clearRestore'), ...clear)],
+    ...saveData(situation).map(([id, message]): Draft => [id, joinMessages(message, ...clear)]),
     fix,
     [
       'repeat-restore',

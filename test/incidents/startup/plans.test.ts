@@ -215,7 +215,10 @@ describe.runIf(hasOldEtcd && ETCD[OLDER])('the restore in a plan', inFull, () =>
       output = (error as { stderr: string }).stderr;
     }
     const actions: Actions = {
-      'clear-restore': () => renameSync(member.dataDir, `${member.dataDir}.rejected`),
+      'save-data': ({ text }) => {
+        expect(text).toContain('rename that data folder');
+        renameSync(member.dataDir, `${member.dataDir}.rejected`);
+      },
       fix: () => copyFileSync(backup, copy),
       'repeat-restore': () => restore(member, copy),
     };

@@ -52,6 +52,18 @@ export const UPKEEP_STEPS = {
     en: 'Compact all but the last {n} revisions, and free their space.',
     zh: '压缩最近 {n} 个修订版本之前的历史，并释放其空间。',
   },
+  'defragment-now': {
+    en: 'Only if {names} cannot be brought back soon: run raftdeck storage defragment --force and then raftdeck storage disarm nospace --force now, although reads then fail too while each member is defragmented. Repeat both when a missing member returns, because its full database raises the alarm again.',
+    zh: '仅当 {names} 无法很快恢复时：请立即运行 raftdeck storage defragment --force，再运行 raftdeck storage disarm nospace --force，但整理每个成员的碎片期间读取也会失败。缺失的成员恢复后请重复这两条命令，因为它已满的数据库会再次触发告警。',
+  },
+  'save-if-full': {
+    en: 'Only if a member is still too full, or the NOSPACE alarm returns: save a snapshot with raftdeck backup, which keeps the history.',
+    zh: '仅当仍有成员过满或 NOSPACE 告警再次出现时：请用 raftdeck backup 保存快照，以保留历史。',
+  },
+  'reclaim-if-full': {
+    en: 'Only if a member is still too full, or the NOSPACE alarm returns: compact the history and free its space with raftdeck storage reclaim.',
+    zh: '仅当仍有成员过满或 NOSPACE 告警再次出现时：请用 raftdeck storage reclaim 压缩历史并释放其空间。',
+  },
   'make-space': {
     en: 'Only if the database is still too full: find the largest keys with raftdeck keys usage and delete them, or raise --quota-backend-bytes on one member at a time. Then reclaim the space again.',
     zh: '仅当数据库仍然过满时：请用 raftdeck keys usage 找出最大的键并删除，或逐个成员调高 --quota-backend-bytes，然后再次回收空间。',

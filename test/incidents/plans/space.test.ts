@@ -8,15 +8,20 @@ import { builtEtcdutl } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { MIB } from '../incidents.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
-import { Operator } from './operator.ts';
+import { Operator, type PrintedStep } from './operator.ts';
+import { Shell } from './shell.ts';
 
 const ETCDUTL = builtEtcdutl();
 const QUOTA = `--quota-backend-bytes=${4 * MIB}`;
 
-/** Writes until the cluster rejects it. By default, the history of one key fills the database. */
-async function overflow(scene: Scene, keyOf = (_: number) => '/churn'): Promise<void> {
+/** Writes until the cluster rejects it. By default, the history of one key fills the database, and leaves few free pages. */
+async function overflow(
+  scene: Scene,
+  keyOf = (_: number) => '/churn',
+  bytes = 20_000,
+): Promise<void> {
   const fill = async () => {
-    for (let i = 0; ; i++) await scene.put(keyOf(i), 100_000);
+    for (let i = 0; ; i++) await scene.put(keyOf(i), bytes);
   };
   await expect(fill()).rejects.toThrow('quota');
 }
@@ -92,6 +97,35 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
     expect(await operator.follow({ hands })).toContain('reclaim-now');
   });
 
+  test('NOSPACE from free pages while a member is dead, without a compaction', async () => {
+    const scene = await Scene.start({ flags: [QUOTA] });
+    const [dead, follower] = scene.followers;
+    const { leader } = scene;
+    const spare = Array.from({ length: 100 }, (_, i) => `/spare/${i}`);
+    for (const key of spare) await scene.put(key, 1);
+    await dead.kill();
+    await overflow(scene);
+    const { header } = await leader.client.status();
+    etcdctl('--endpoints', leader.clientUrl, 'compact', '--physical', `${header?.revision}`);
+    // etcd reports the freed pages only after later commits.
+    for (const { client, name } of [leader, follower]) {
+      await until(`${name} reports its free space`, async () => {
+        await scene.etcd.deleteRange({ key: Buffer.from(spare.pop() ?? '/churn') });
+        return (await client.status()).dbSizeInUse < MIB;
+      });
+    }
+    const shell = new Shell();
+    const run = (args: string) =>
+      shell.paste(shell.line(`${args} --endpoints ${scene.endpoints.join()}`));
+    const { steps } = JSON.parse((await run('doctor --json')).stdout) as { steps: PrintedStep[] };
+    expect(steps.filter(({ loses, isFallback }) => loses && !isFallback)).toEqual([]);
+    const text = steps.find(({ id }) => id === 'defragment-now')?.text ?? '';
+    const [defragment = '', disarm = ''] = text.match(/storage [a-z ]+ --force/g) ?? [];
+    expect((await run(`${defragment} --yes`)).stderr).toContain(`skipping ${dead.name}`);
+    expect(await run(disarm)).toMatchObject({ code: 0 });
+    await scene.put('/accepted', 1);
+  });
+
   test.runIf(ETCDUTL)('NOSPACE on a single voter with a full learner', async () => {
     const { follow } = await overflowWithLearner();
     expect(await follow()).toEqual([
@@ -120,7 +154,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
     const scene = await Scene.start({
       beforeStart: (cluster) => cluster.at(1).setFlag('quota-backend-bytes', `${16 * MIB}`),
     });
-    await overflow(scene, (i) => `/fill/${i}`);
+    await overflow(scene, (i) => `/fill/${i}`, 100_000);
     const operator = new Operator(scene.cluster.members);
     const taken = await operator.follow({
       hands: {

@@ -286,13 +286,23 @@ test('omits the last resort while a majority is running', () => {
   expect(steps.filter(({ isFallback }) => isFallback)).toEqual([]);
 });
 
-test('offers to reclaim a full database without waiting for a dead member', () => {
+test('offers to defragment a full database without waiting for a dead member', () => {
   const seen = withAlarms(recorded('a dead member'), { type: 'NOSPACE', memberId: '0' });
-  expect(outline(seen).slice(2, 6)).toEqual([
-    expect.stringMatching(/^backup /),
-    'reclaim-now?',
-    'doctor',
-    'storage reclaim',
+  expect(outline(seen).slice(2, 5)).toEqual(['defragment-now?', 'doctor', 'storage defragment']);
+});
+
+const MOSTLY_FREE = { version: '3.7.4', dbSizeBytes: 100, dbSizeInUseBytes: 10, quotaBytes: 100 };
+
+test.each<[string, (member: Member) => Member['state'], boolean]>([
+  ['a full learner', () => MOSTLY_FREE, false],
+  ['an unseen member', ({ name }) => (name === 'm1' ? null : MOSTLY_FREE), true],
+  ['an unknown quota', () => ({ ...MOSTLY_FREE, quotaBytes: null }), true],
+])('keeps the history if free pages fill the files, despite %s', (_, stateOf, hasFallback) => {
+  const steps = planWithLearner('a full database', 3, (member) => ({ state: stateOf(member) }));
+  expect(steps.map(({ id, isFallback }) => (isFallback ? `${id}?` : id))).toEqual([
+    ...['defragment', 'defragment-learner', 'disarm-nospace'],
+    ...(hasFallback ? ['save-if-full?', 'reclaim-if-full?', 'make-space?'] : []),
+    'verify',
   ]);
 });
 

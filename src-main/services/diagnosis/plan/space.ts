@@ -1,6 +1,7 @@
 /** Plans that free space. They choose the least destructive repair that is enough. */
 
-import { joinMessages } from '#common/diagnosis/step.ts';
+import type { Message } from '#base/message.ts';
+import { joinMessages, type StepParts } from '#common/diagnosis/step.ts';
 import { WARN_SHARE } from '#common/storage/quota-warning.ts';
 import { factsOf } from '#contract/diagnosis/facts.ts';
 import { type Detection, isProblem } from '#contract/diagnosis/findings.ts';
@@ -34,29 +35,31 @@ export function freeSpace(draft: Draft): void {
   if (remedy === 'raise') raiseQuota(draft, full);
   if (remedy === 'compact') {
     compact(draft, [...full, ...uncompacted, ...fragmented], 0);
-    const text = planMessage(draft.situation.isLocal ? 'make-space-local' : 'make-space');
-    draft.add(full, 'make-space', text, { isFallback: true, action: 'openStorage' });
+    offerSpace(draft, full);
   } else {
     const shrinking = [...(remedy === 'defragment' ? full : []), ...fragmented];
     if (uncompacted.length > 0) compact(draft, [...uncompacted, ...shrinking], KEPT_REVISIONS);
     else defragment(draft, shrinking);
     // A reclaim disarms the alarm itself.
     if (uncompacted.length === 0) disarm(draft, full);
+    if (draft.members.some((one) => !one.isUnstarted && !isMeasured(one))) {
+      offerReclaim(draft, full);
+    }
   }
   preventGrowth(draft, uncompacted, history);
 }
 
-/** A member whose size or quota is unknown may be full, so it gets the remedy that frees the most. */
+/** Only a member that is known to stay full is a reason for more than a defragmentation. */
 function remedyOf(draft: Draft): 'none' | 'raise' | 'defragment' | 'compact' {
   const started = draft.members.filter(({ isUnstarted }) => !isUnstarted);
-  const largest = largestQuota(started);
-  const learners = listLearners(draft);
   if (allFit(started, 'dbSizeBytes')) return 'none';
-  const needsReclaim = draft.situation.isLocal
-    ? learners.length > 0
-    : !allFit(learners, 'dbSizeBytes') && !allFit(draft.voters, 'dbSizeBytes');
-  if (allFit(started, 'dbSizeInUseBytes') && !needsReclaim) return 'defragment';
-  return allFit(started, 'dbSizeBytes', largest) ? 'raise' : 'compact';
+  const known = started.filter(isMeasured);
+  if (allFit(known, 'dbSizeInUseBytes')) return 'defragment';
+  return allFit(known, 'dbSizeBytes', largestQuota(known)) ? 'raise' : 'compact';
+}
+
+function isMeasured({ state }: Member): boolean {
+  return Boolean(state?.quotaBytes);
 }
 
 function allFit(
@@ -150,18 +153,42 @@ function disarm(draft: Draft, serves: Findings): void {
 function offerForcedReclaim(draft: Draft, serves: Findings): void {
   const members = namesOf(draft.findDoubtful().failing);
   if (!draft.situation.hasNoSpaceAlarm || members.length === 0) return;
-  const learners = namesOf(listLearners(draft).filter((one) => !allFit([one], 'dbSizeBytes')));
-  const forced = planMessage('reclaim-now', { names: list(members) });
-  const text =
-    learners.length === 0 || draft.situation.isLocal
-      ? forced
-      : joinMessages(forced, planMessage('reclaim-skips-learner', { names: list(learners) }));
+  const text = withFullLearners(draft, planMessage('reclaim-now', { names: list(members) }));
   draft.add(serves, 'reclaim-now', text, {
     members,
     isFallback: true,
     interrupts: 'cluster',
     loses: 'history',
   });
+}
+
+/** Adds the fallbacks for a remedy that is not known to be enough. */
+function offerReclaim(draft: Draft, serves: Findings): void {
+  const fallback = { members: [], isFallback: true } satisfies StepParts;
+  draft.add(serves, 'save-if-full', planMessage('save-if-full'), fallback);
+  draft.add(serves, 'reclaim-if-full', withFullLearners(draft, planMessage('reclaim-if-full')), {
+    ...fallback,
+    interrupts: draft.outageOf(),
+    loses: 'history',
+    action: 'openStorage',
+  });
+  offerSpace(draft, serves);
+}
+
+function offerSpace(draft: Draft, serves: Findings): void {
+  const text = planMessage(draft.situation.isLocal ? 'make-space-local' : 'make-space');
+  draft.add(serves, 'make-space', text, { isFallback: true, action: 'openStorage' });
+}
+
+/** Returns the learners that may be full, and that etcdutl can defragment. */
+function listFullLearners(draft: Draft): string[] {
+  if (draft.situation.isLocal) return [];
+  return namesOf(listLearners(draft).filter((one) => !allFit([one], 'dbSizeBytes')));
+}
+
+function withFullLearners(draft: Draft, reclaim: Message): Message {
+  const names = list(listFullLearners(draft));
+  return names ? joinMessages(reclaim, planMessage('reclaim-skips-learner', { names })) : reclaim;
 }
 
 function saveHistory(draft: Draft, serves: Findings): void {
@@ -181,22 +208,36 @@ function saveHistory(draft: Draft, serves: Findings): void {
 
 function defragment(draft: Draft, serves: Findings): void {
   if (serves.length === 0) return;
+  offerForcedDefragmentation(draft, serves);
   draft.requireWorking(serves);
-  // The alarm still names a learner that an earlier plan has defragmented.
-  const ofLearners = serves.filter(({ id, member: name }) => {
-    const member = draft.member(name);
-    return member?.isLearner && (id !== 'quota' || !allFit([member], 'dbSizeBytes'));
-  });
-  const learners = membersOf(ofLearners);
-  const ofVoters = serves.filter((finding) => !ofLearners.includes(finding));
-  defragmentVoters(draft, ofVoters);
-  const text = planMessage('defragment-learner', { names: list(learners) });
-  draft.add(ofLearners, 'defragment-learner', text, { interrupts: 'member' });
+  const isFull = serves.some(({ id }) => id === 'quota');
+  if (isFull) promoteReplacement(draft);
+  // The sizes decide, because the alarm names only some full members, and still names those that were defragmented.
+  const names = [
+    ...membersOf(serves.filter(({ id }) => id !== 'quota')),
+    ...(isFull ? namesOf(draft.voters.filter((one) => !allFit([one], 'dbSizeBytes'))) : []),
+    ...(isFull ? listFullLearners(draft) : []),
+  ];
+  const members = namesOf(listLearners(draft)).filter((name) => names.includes(name));
+  if (members.length === 0 || names.some((name) => !members.includes(name))) {
+    defragmentVoters(draft, serves);
+  }
+  if (members.length === 0) return;
+  const text = planMessage('defragment-learner', { names: list(members) });
+  draft.add(serves, 'defragment-learner', text, { members, interrupts: 'member' });
+}
+
+/** It has the same reason as `offerForcedReclaim`. */
+function offerForcedDefragmentation(draft: Draft, serves: Findings): void {
+  const members = namesOf(draft.findDoubtful().failing);
+  if (!draft.situation.hasNoSpaceAlarm || members.length === 0) return;
+  const text = planMessage('defragment-now', { names: list(members) });
+  draft.add(serves, 'defragment-now', text, { members, isFallback: true, interrupts: 'cluster' });
 }
 
 function defragmentVoters(draft: Draft, serves: Findings): void {
   const members = namesOf(draft.voters);
-  const hasLearner = members.length < draft.members.length && !draft.situation.isLocal;
+  const hasLearner = members.length < draft.members.length;
   draft.add(serves, 'defragment', planMessage('defragment'), {
     members,
     interrupts: draft.outageOf(members),

@@ -1,0 +1,148 @@
+/** Runs the plans of a log and of a diagnosis like programs, on the effects that their sentences declare. */
+import { describe, expect, test } from 'vitest';
+import type { MessageRef } from '#base/message.ts';
+import { planFor as planForLog } from '#common/startup/plan.ts';
+import { DEPLOYMENT_IDS, type DeploymentId } from '#contract/diagnosis/deployments.ts';
+import { CHECK_IDS } from '#contract/diagnosis/findings.ts';
+import type { Step } from '#contract/diagnosis/steps.ts';
+import { CAUSE_IDS, type CauseId } from '#contract/startup/verdict.ts';
+import { deploymentMessage } from '#messages/deployments.ts';
+import { planMessage } from '#messages/plan.ts';
+import { startupStep } from '#messages/startup-steps.ts';
+import { arbitraryCase } from '../testing/arbitrary-cases.ts';
+import { EFFECTS, type Fact } from '../testing/effects.ts';
+import { planFor } from './plan.ts';
+
+const CASES = Array.from({ length: 300 }, (_, seed) => arbitraryCase(seed)).filter(
+  ({ situation }) => !situation.isLocal,
+);
+const AT_START: readonly Fact[] = ['the log', 'the data folder', 'the history', 'the StatefulSet'];
+const LAST_RESORT = ['last-resort', 'end-forced-start', 'rejoin-others'];
+/** After these, the only member has no usable database, so a backup is its newest data. */
+const LOSES_DATABASE = /^(database-(damaged|missing)|data-(lost|inconsistent))$/;
+
+/** One way through a plan, and the state that the incident has left. */
+interface Path {
+  title: string;
+  steps: Step[];
+  facts: Fact[];
+}
+
+function when(holds: boolean, ...facts: Fact[]): Fact[] {
+  return holds ? facts : [];
+}
+
+function listSentences({ id, params = {} }: MessageRef): string[] {
+  if (id !== 'plan.sentences') return [id];
+  return Object.values(params).flatMap((part) => listSentences(part as MessageRef));
+}
+
+function findViolations({ steps, facts }: Path, hasAuth: boolean): string[] {
+  const state = new Set([...AT_START, ...facts]);
+  const saved = new Set<Fact>();
+  const has = (fact: Fact): boolean =>
+    fact === 'a login' ? !hasAuth || state.has('a quorum') : state.has(fact) || saved.has(fact);
+  const violations: string[] = [];
+  const check = (at: string, needs: readonly Fact[], forbids: readonly Fact[]): void => {
+    for (const fact of needs) if (!has(fact)) violations.push(`${at} lacks ${fact}`);
+    for (const fact of forbids) if (has(fact)) violations.push(`${at} meets ${fact}`);
+  };
+  for (const step of steps) {
+    if (step.command?.access === 'write') check(step.id, ['a quorum', 'a login'], []);
+    for (const sentence of listSentences(step.text.ref)) {
+      const at = `${step.id} (${sentence})`;
+      const { needs = [], forbids = [], saves = [], ...changes } = EFFECTS[sentence] ?? {};
+      const { destroys = [], removes = [], provides = [] } = changes;
+      check(at, [...needs, ...saves], forbids);
+      for (const fact of saves) saved.add(fact);
+      for (const fact of destroys) if (!saved.has(fact)) violations.push(`${at} destroys ${fact}`);
+      for (const fact of [...destroys, ...removes]) state.delete(fact);
+      for (const fact of provides) state.add(fact);
+    }
+  }
+  const isComplete = steps.at(-1)?.id === 'verify';
+  const needs = when(isComplete, 'a running member', 'the StatefulSet');
+  check('the end', needs, ['a temporary setting', 'an unfinished restore']);
+  return violations;
+}
+
+/** Follows the jumps that the steps describe: past the replacement for a single member, or to the last resort. */
+function listBranches(cause: CauseId, steps: Step[]): Omit<Path, 'title'>[] {
+  const indexOf = (id: string): number => steps.findIndex((step) => step.id === id);
+  const [restore, lastResort] = [indexOf('restore-backup'), indexOf('last-resort')];
+  const ofCluster = steps.filter(({ id }) => id !== 'restore-backup');
+  const branches: Omit<Path, 'title'>[] = [];
+  if (restore !== -1) {
+    const facts = when(LOSES_DATABASE.test(cause), 'a verified snapshot');
+    branches.push({ steps: [...steps.slice(0, restore + 1), ...steps.slice(-1)], facts });
+    if (!steps[restore]?.isFallback) return branches;
+  }
+  if (lastResort !== -1) {
+    const skipped = steps.slice(indexOf('find-quorum') + 1, lastResort);
+    branches.push({ steps: ofCluster.filter((step) => !skipped.includes(step)), facts: [] });
+  }
+  // A log shows no quorum, so a plan can rely on one only after it has checked.
+  const facts = when(indexOf('find-quorum') !== -1, 'a quorum');
+  return [
+    ...branches,
+    { steps: ofCluster.filter(({ isFallback }) => !isFallback), facts },
+    { steps: ofCluster.filter(({ id }) => !LAST_RESORT.includes(id)), facts },
+  ];
+}
+
+function* pathsOfLogs(deployment: DeploymentId): Generator<Path> {
+  for (const cause of CAUSE_IDS) {
+    for (const membership of ['single', 'cluster', 'unknown'] as const) {
+      for (const outcome of ['failed', 'serving', 'unknown'] as const) {
+        const situation = { member: 'a', membership, outcome, isLocal: false, deployment };
+        const left = [
+          ...when(outcome !== 'failed', 'a running member'),
+          ...when(cause === 'restore-failed', 'a rejected file', 'an unfinished restore'),
+          ...when(deployment === 'bitnami', 'an automatic restore'),
+        ];
+        for (const { steps, facts } of listBranches(cause, planForLog(cause, situation))) {
+          yield { title: `${cause}, ${membership}, ${outcome}`, steps, facts: [...left, ...facts] };
+        }
+      }
+    }
+  }
+}
+
+function* pathsOfDiagnoses(deployment: DeploymentId): Generator<Path> {
+  for (const { situation, findings } of CASES) {
+    const { steps } = planFor({ ...situation, deployment }, findings);
+    const title = findings.map(({ id }) => id).join(', ');
+    // Each side of a split brain has a leader.
+    const hasQuorum = situation.hasQuorum || findings.some(({ id }) => id === 'split-brain');
+    const facts: Fact[] = [
+      'a running member',
+      ...when(hasQuorum, 'a quorum'),
+      ...when(!hasQuorum && deployment === 'bitnami', 'an automatic restore'),
+    ];
+    yield { title, steps, facts };
+    yield { title, steps: steps.filter(({ isFallback }) => !isFallback), facts };
+  }
+}
+
+describe.each(DEPLOYMENT_IDS)('every plan for %s', (deployment) => {
+  const paths = [...pathsOfLogs(deployment), ...pathsOfDiagnoses(deployment)];
+
+  test.each([false, true])('can be followed to its end (authentication: %s)', (hasAuth) => {
+    const examples = paths.flatMap((path) =>
+      findViolations(path, hasAuth).map((violation) => [violation, path.title]),
+    );
+    expect(Object.fromEntries(examples)).toEqual({});
+  });
+});
+
+test('walks a plan for every finding', () => {
+  const walked = CASES.flatMap(({ findings }) => findings.map(({ id }) => id));
+  expect(new Set(walked)).toEqual(new Set(CHECK_IDS));
+});
+
+test('has effects for every sentence of a deployment, and for no sentence that is gone', () => {
+  const { templates } = deploymentMessage;
+  const all = { ...templates, ...planMessage.templates, ...startupStep.templates };
+  expect(Object.keys(templates).filter((id) => !(id in EFFECTS))).toEqual([]);
+  expect(Object.keys(EFFECTS).filter((id) => !(id in all))).toEqual([]);
+});

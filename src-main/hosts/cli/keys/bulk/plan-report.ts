@@ -1,8 +1,11 @@
 /** Prints the plan of a bulk operation, in the same form wherever its keys come from. */
+
+import type { PrefixJoin } from '#common/keys/prefix-join.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { type Output, UsageError } from '../../output/output.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
+import { warnOfJoin } from '../join-warning.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { countKeys, type OperationPlan } from './operation.ts';
 
@@ -25,6 +28,8 @@ export interface Plan {
   kind: BulkAction['kind'];
   scope: BulkScope;
   check: BulkCheck;
+  /** The prefixes of a copy or a move. */
+  join?: PrefixJoin | null;
   /** The source keys with a lease, which a copy either skips or makes permanent. */
   leased?: { keys: number; areSkipped: boolean } | undefined;
   /** The source is read separately, so the revision of the check is only that of the destination. */
@@ -41,6 +46,8 @@ export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): Operat
     const message = `an empty --from selects all keys, which would overwrite ${countKeys(check.replaces)}`;
     throw new UsageError(message, 'add --all if that is what you want');
   }
+  const targets = check.sample.flatMap(({ target }) => (target === null ? [] : [target]));
+  if (plan.join) warnOfJoin(plan.join, targets, flags, output);
   if (flags.dryRun === true) {
     output.out(flags.json === true ? planJson(plan) : planText(plan, flags));
     return null;

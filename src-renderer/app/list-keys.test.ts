@@ -5,7 +5,8 @@ import { type AST, parse } from 'svelte/compiler';
 import { expect, test } from 'vitest';
 
 const RENDERER = join(import.meta.dirname, '..');
-const TEXT_FIELD = /\b(?:label|text|title|message)\b/;
+/** Line numbers, process IDs and endpoints look like IDs, but can repeat as texts do. */
+const TEXT_FIELD = /\b(?:label|text|title|message|pid|endpoint)\b|\.(?:line|firstLine)\b/;
 
 function* listNodes(node: unknown): Generator<AST.SvelteNode> {
   if (typeof node !== 'object' || node === null) return;

@@ -135,7 +135,7 @@ async function certify(isWanted: boolean): Promise<void> {
       <CommandLine command={copied.text} label={w('copySettings')} testid="connection-code" />
     {/if}
     {#if clientSettings.via !== undefined}<p class="xs faint">{t(`common.via_${clientSettings.via}`)}</p>{/if}
-    {#each copied?.notes ?? [] as note (note)}<p class="xs faint">{w(`note_${note}`)}</p>{/each}
+    {#each copied?.notes ?? [] as note}<p class="xs faint">{w(`note_${note}`)}</p>{/each}
   </div>
   {#snippet footer()}
     <Button

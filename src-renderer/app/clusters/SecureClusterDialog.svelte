@@ -88,7 +88,7 @@ async function submit(): Promise<void> {
       {:else if programs.length === 0}
         {w('nobody')}
       {:else}
-        {#each programs as { pid, name } (pid)}
+        {#each programs as { pid, name }}
           <p>{pid === null ? w('foreign') : w('program', { name, pid: `${pid}` })}</p>
         {/each}
         <p class="dim">{w(isSecure ? 'cutOff' : 'refused', { n: programs.length })}</p>

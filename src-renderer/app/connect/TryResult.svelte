@@ -99,7 +99,7 @@ function headline({ ok, problem }: EndpointTest): string {
             </span>
           </li>
         {/each}
-        {#each others as other (other.endpoint)}
+        {#each others as other}
           <li class="failed" data-problem={other.problem}>
             <span class="mark"><Icon name="close" size={14} /></span>
             <span class="what">{other.endpoint}: {w(`problem_${other.problem ?? 'other'}`)}</span>

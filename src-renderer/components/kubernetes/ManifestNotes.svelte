@@ -28,7 +28,7 @@ function textOf({ id }: ManifestNote): string {
 </script>
 
 <ul class="sm" aria-label={w('notes')} data-testid="manifests-notes">
-  {#each sorted as note (note.id)}
+  {#each sorted as note}
     <li class={isWarning(note) ? 't-warn' : 'dim'}>
       <span class="num">{note.count === 0 ? '' : formatInteger(note.count)}</span>
       {#if note.count === 0}

@@ -114,13 +114,13 @@ function topOf(y: number): number {
     <p class="empty sm faint" style:height="{height}px">{empty ?? w('empty')}</p>
   {:else}
     <div class="y" aria-hidden="true">
-      {#each steps as step (step)}
+      {#each steps as step}
         <span style:top="{topOf(step)}px">{step === 0 ? '0' : formatY(step)}</span>
       {/each}
     </div>
     <div class="area" bind:clientWidth={width} style:height="{height}px">
       <svg {width} {height} aria-hidden="true">
-        {#each steps as step (step)}
+        {#each steps as step}
           <path class={step === 0 ? 'base' : 'grid'} d="M0 {Math.round(topOf(step)) + 0.5}H{width}" />
         {/each}
         {#each times as { left }, i (i)}<path class="base" d="M{Math.round(left) - 0.5} {height}v4" />{/each}

@@ -99,7 +99,7 @@ const facts = $derived(
     {@render children?.()}
     {#if command && !isMasked}<CommandButton {command} testid="request-command" />{/if}
   {/snippet}
-  {#each row.reasons as reason (reason)}
+  {#each row.reasons as reason}
     <Notice tone="warn" testid="request-reason">
       <span class="reason">{inLanguage(reasonText(reason), app.i18n.language)}</span>
     </Notice>

@@ -33,7 +33,7 @@ const holders = $derived(
 );
 </script>
 
-{#each holders.slice(0, MAX_HOLDERS) as { name, pid, hasExited } (pid)}
+{#each holders.slice(0, MAX_HOLDERS) as { name, pid, hasExited }}
   <p class="sm" class:t-warn={hasExited} data-testid="paused-holder">
     {t(hasExited ? 'leaseExpiry.heldByExited' : 'leaseExpiry.heldBy', { name: displayText(name), pid: String(pid) })}
   </p>

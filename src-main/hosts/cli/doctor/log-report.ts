@@ -52,7 +52,9 @@ export function verdictText(verdict: Verdict, logName: string): string {
 }
 
 function unknownCauseLines({ unknownFatal, lastErrors, earlierCause }: Verdict): string[] {
-  const errors = lastErrors.filter(({ line }) => line !== unknownFatal?.line).map(quoteLine);
+  const errors = lastErrors
+    .filter(({ line, text }) => line !== unknownFatal?.line || text !== unknownFatal.text)
+    .map(quoteLine);
   const result = earlierCause === null ? 'No known cause.' : 'The last start shows no known cause.';
   if (unknownFatal === null) {
     const heading = errors.length > 0 ? 'The last errors:' : 'No line was recognised as an error.';

@@ -101,7 +101,7 @@ function putBefore(): void {
       {w('leftOut', { names: found.omitted.map((what) => localize(what)).join(', ') })}
     </p>
   {/if}
-  {#each found.warnings as warning (warning)}<Notice tone="warn">{localize(warning)}</Notice>{/each}
+  {#each found.warnings as warning}<Notice tone="warn">{localize(warning)}</Notice>{/each}
   <FormRow label={w('before')}>
     <TextField
       bind:value={prefix}

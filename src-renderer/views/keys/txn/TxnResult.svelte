@@ -62,7 +62,7 @@ function summary(result: TxnResult): string {
           {#if result.kind === 'get' && result.rows.length > 0}
             {@const names = result.rows.map(({ key }) => displayBytes(key))}
             <dl>
-              {#each result.rows as row, at (names[at])}
+              {#each result.rows as row, at}
                 <div>
                   <dt title={names[at]}><KeyName shown={names[at] ?? ''} /></dt>
                   <dd class="rev">{row.modRevision}</dd>

@@ -92,7 +92,7 @@ $effect(() => () => examination.reset());
     {/if}
     <!-- It takes the focus, so that the result is read out and the arrow keys scroll it. -->
     <section class="results" data-testid="log-results" tabindex="-1" aria-label={current.kind === 'done' ? current.name : ''} {@attach takeFocus}>
-      {#each verdicts as verdict (verdict.firstLine)}<VerdictView {verdict} />{/each}
+      {#each verdicts as verdict}<VerdictView {verdict} />{/each}
     </section>
   {:else}
     <div data-autofocus>

@@ -44,6 +44,17 @@ test('shows a fatal line once, and says that its cause is unknown', async () => 
   expect(textContent.match(/something new/g)).toHaveLength(1);
 });
 
+test.each(['warn', 'fatal'])('shows a warning and a %s record that share a line', async (level) => {
+  const { click, find } = renderRemote('unreachable');
+  await click('examine-log');
+  await find('log-text');
+  const record = (level: string, msg: string) =>
+    JSON.stringify({ level, ts: '2026-01-01T00:00:00.000Z', caller: 'etcdmain/etcd.go:1', msg });
+  paste(record('warn', 'first oddity') + record(level, 'second oddity'));
+  const { textContent } = await find('log-verdict');
+  expect(textContent.match(/\w+ oddity/g)?.sort()).toEqual(['first oddity', 'second oddity']);
+});
+
 test('explains the exit of a local node with steps for a local cluster', async () => {
   const crashed = downNode('n1', 'crashed');
   Object.assign(crashed.process ?? {}, { exitCause: examineLines([FATAL])?.cause });

@@ -16,7 +16,11 @@ import QuotedLine from './QuotedLine.svelte';
 const { verdict }: { verdict: Verdict } = $props();
 const w = useMessages(examineLogMessages);
 const { cause, earlierCause, unknownFatal, outcome, starts } = $derived(verdict);
-const lastErrors = $derived(verdict.lastErrors.filter(({ line }) => line !== unknownFatal?.line));
+const lastErrors = $derived(
+  verdict.lastErrors.filter(
+    ({ line, text }) => line !== unknownFatal?.line || text !== unknownFatal.text,
+  ),
+);
 const isCritical = $derived(outcome === 'failed' || outcome === 'waiting');
 const facts = $derived(
   [verdict.member ?? verdict.source, verdict.version && `etcd ${verdict.version}`].filter(Boolean),
@@ -38,7 +42,7 @@ const steps = $derived(stepsOf(verdict, deployment));
     {joinSentences(phraseText(verdict.summary), ...(starts > 1 ? [w('lastOf', { n: starts })] : []))}
   </p>
   {#if cause !== null}<QuotedLine quote={cause.quote} />{/if}
-  {#each verdict.otherCauses as other (other.id)}
+  {#each verdict.otherCauses as other}
     <h4 class="sm strong">{w('other', { cause: phraseText(other.title) })}</h4>
     <QuotedLine quote={other.quote} />
   {/each}
@@ -48,7 +52,7 @@ const steps = $derived(stepsOf(verdict, deployment));
   {/if}
   {#if lastErrors.length > 0}
     <h4 class="sm strong">{w('lastErrors')}</h4>
-    {#each lastErrors as quote (quote.line)}<QuotedLine {quote} />{/each}
+    {#each lastErrors as quote}<QuotedLine {quote} />{/each}
   {/if}
   {#if earlierCause !== null}
     <h4 class="sm strong">{w('earlier', { cause: phraseText(earlierCause.title) })}</h4>

@@ -136,7 +136,7 @@ function start(): void {
   {/if}
   {#if skipped.length > 0}
     <Notice tone="warn" testid="reclaim-skipped">
-      {#each skipped as { name, reason } (name)}<p>{w('skipped', { name, reason: localize(reason) })}</p>{/each}
+      {#each skipped as { name, reason }}<p>{w('skipped', { name, reason: localize(reason) })}</p>{/each}
     </Notice>
   {/if}
   {#if isFull && obstacle !== null}

@@ -171,8 +171,8 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: '所有 Pod 都能提供服务后，用 startFromSnapshot.enabled=false 升级该 Release。否则，丢失存储卷的 Pod 会恢复旧的快照。',
   },
   'bitnami.clearRestore': {
-    en: 'If its data folder has member/wal, it still has its own data, so skip to the step that starts it. Otherwise, on each pod whose restore failed, stop the pod and move any folder member out of its data folder, because startFromSnapshot restores only into an empty one.',
-    zh: '如果其数据目录中有 member/wal，说明它仍保有自己的数据，请跳到启动它的步骤。否则，请停止每个恢复失败的 Pod，并将 member 文件夹（如有）移出其数据目录，因为 startFromSnapshot 只会恢复到空目录。',
+    en: 'If startFromSnapshot is not enabled and the data folder has member/wal, the pod still has its own data, so skip to the step that starts it. Otherwise, on each pod whose restore failed, stop the pod and move any folder member out of its data folder, because startFromSnapshot restores only into an empty one.',
+    zh: '如果未启用 startFromSnapshot 且数据目录中有 member/wal，说明该 Pod 仍保有自己的数据，请跳到启动它的步骤。否则，请停止每个恢复失败的 Pod，并将 member 文件夹（如有）移出其数据目录，因为 startFromSnapshot 只会恢复到空目录。',
   },
   'bitnami.repeatRestore': {
     en: 'An empty pod does that when it starts. Make sure that the release has startFromSnapshot.enabled=true, and that startFromSnapshot.existingClaim and startFromSnapshot.snapshotFilename name the snapshot. All pods must be restored from the same one.',

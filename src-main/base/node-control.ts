@@ -37,7 +37,14 @@ export interface ControlAddress {
   token: string;
 }
 
-/** Returns the files in a node's control folder. The node locks that folder for as long as its process exists. */
-export function controlFiles(dir: string): { address: string; pause: string } {
-  return { address: join(dir, 'address.json'), pause: join(dir, 'paused') };
+/**
+ * Returns the files in a node's control folder. The node locks that folder for as long as its process exists, and creates
+ * `listening` once its client ports accept connections.
+ */
+export function controlFiles(dir: string): { address: string; pause: string; listening: string } {
+  return {
+    address: join(dir, 'address.json'),
+    pause: join(dir, 'paused'),
+    listening: join(dir, 'listening'),
+  };
 }

@@ -11,7 +11,7 @@ import { openSecrets } from './auth/secrets.ts';
 import { type ClientListener, listenForClients } from './client-listener.ts';
 import { loadConfig, warnOfIgnored } from './config/load.ts';
 import { isSecure, type NodeConfig } from './config.ts';
-import { listenForControl } from './control/listener.ts';
+import { listenForControl, reportListening } from './control/listener.ts';
 import { followSuspensions } from './control/suspension.ts';
 import { Faults } from './faults/faults.ts';
 import { faultyIo } from './faults/faulty-io.ts';
@@ -151,7 +151,7 @@ async function serve(
       counters,
       clock,
     });
-    logger.info('serving clients', { urls: config.listenClientUrls });
+    reportListening(config, logger);
     onServing?.(node);
     const stopped = stopSignal(logger).then(() => EXIT_OK);
     const code = await Promise.race([failed, removed, stopped]);

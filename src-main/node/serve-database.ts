@@ -3,6 +3,7 @@ import { errorMessage } from '#base/errors.ts';
 import { sharedTokens } from './auth/jwt.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ListenerDeps, listenForClients } from './client-listener.ts';
+import { reportListening } from './control/listener.ts';
 import type { Handover } from './database/admission.ts';
 import type { OnReset, ResetCause } from './database/head-tracker.ts';
 import { DatabaseNode } from './database/node.ts';
@@ -70,7 +71,7 @@ async function serveOnce(
   secrets.signed ??= await sharedTokens(node.tokenSecret, secrets.tokenTtlMs, clock);
   try {
     const listener = await listenForClients(node, { ...deps, secrets, counters });
-    logger.info('serving clients', { urls: config.listenClientUrls });
+    reportListening(config, logger);
     const end = await Promise.race([stopped, reset]);
     await listener.stop(end === 'reset' ? 0 : STOP_GRACE_MS);
     return end === 'reset' ? { handover: node.handover } : end;

@@ -30,6 +30,8 @@ export interface AccessSettings {
   timeoutMs?: number | undefined;
   /** The start of the user agent. The default identifies the app. */
   userAgent?: string | undefined;
+  /** Local clusters only. Returns whether the node at this URL has yet to report that it listens, and is not to be dialled. */
+  isStarting?: ((url: string) => boolean) | undefined;
 }
 
 export const DEFAULT_TIMEOUT_MS = 5_000;
@@ -104,6 +106,10 @@ export class Access implements Disposable {
     this.dials.reset();
     this.#tokens?.logins.allowRetry();
     for (const forwarder of [this.#forwarder, ...this.#proxies.values()]) forwarder?.allowRetry();
+  }
+
+  get isStarting(): AccessSettings['isStarting'] {
+    return this.#settings.isStarting;
   }
 
   get metricsEndpoints(): readonly string[] {

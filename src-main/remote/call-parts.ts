@@ -73,6 +73,12 @@ export function connectionClosed(endpoint: string): RemoteError {
   return new RemoteError(rule, remoteMessage('connectionLost', { endpoint }), { hint });
 }
 
+export function notListening(endpoint: string): RemoteError {
+  const rule = { code: 'Unavailable', outcome: 'unsent', elsewhere: true, endpoint } as const;
+  const hint = remoteMessage('connectionRefusedHint');
+  return new RemoteError(rule, remoteMessage('connectionRefused', { endpoint }), { hint });
+}
+
 export function unresolved(endpoint: string, cause: unknown): RemoteError {
   const rule = { code: 'Unavailable', outcome: 'unsent', elsewhere: true, endpoint } as const;
   const hint = remoteMessage('unresolvedHint');

@@ -5,8 +5,9 @@ import { constants as http2 } from 'node:http2';
 import { isIP, type Socket } from 'node:net';
 import { type ChannelOptions, Client, connectivityState, credentials } from '@grpc/grpc-js';
 import { Emitter } from '#base/emitter.ts';
+import { sharedSourcePort } from '#base/source-port.ts';
 import type { Access } from './access.ts';
-import { connectionClosed, notResponding, unresolved } from './call-parts.ts';
+import { connectionClosed, notListening, notResponding, unresolved } from './call-parts.ts';
 import {
   type DialAddress,
   FIXED_TARGET,
@@ -209,12 +210,18 @@ export class Transport {
   }
 
   async #dial(): Promise<void> {
-    const { address } = this.#endpoint;
+    const { address, url } = this.#endpoint;
+    const { isStarting } = this.#access;
     const socketPath = this.#access.socketTo(this.#endpoint);
-    this.#addresses = await resolveAddresses(address, socketPath, this.#destroyed.signal).catch(
+    const addresses = await resolveAddresses(address, socketPath, this.#destroyed.signal).catch(
       (cause: unknown) => Promise.reject(unresolved(address, cause)),
     );
     if (!this.#isDialling) return;
+    if (isStarting?.(url)) throw notListening(address);
+    const isLocalCluster = isStarting !== undefined;
+    this.#addresses = addresses.map((one) =>
+      isLocalCluster && 'host' in one ? { ...one, ...sharedSourcePort(one.host) } : one,
+    );
     this.#stepStartedAtMs = this.#access.clock.nowMs();
     this.client.getChannel().getConnectivityState(true);
     this.#followState();

@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Clock } from '#base/clock.ts';
+import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import { LOOPBACK } from './layout.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
@@ -7,14 +9,27 @@ const FIRST_INTERVAL_MS = 20;
 const MAX_INTERVAL_MS = 500;
 const INTERVAL_GROWTH = 1.1;
 const CONNECT_TIMEOUT_MS = 1_000;
+/** A node may be unable to create its report, as on a full disk, so its port is probed after this long. */
+const REPORT_DUE_MS = 10_000;
 
-/** Calls back once when `port` accepts connections. Returns a function that cancels the wait. */
-export function whenListening(port: number, clock: Clock, callback: () => void): () => void {
+/**
+ * Calls back once when a node has created `reportFile` or, if it creates none, when `port` accepts connections. Returns a
+ * function that cancels the wait.
+ */
+export function whenListening(
+  port: number,
+  clock: Clock,
+  callback: () => void,
+  reportFile: string | null = null,
+): () => void {
   let cancelled = false;
   let cancelTimer = () => {};
   let intervalMs = FIRST_INTERVAL_MS;
+  const dueAtMs = clock.nowMs() + REPORT_DUE_MS;
+  const isListening = async (): Promise<boolean> =>
+    reportFile !== null && clock.nowMs() < dueAtMs ? existsSync(reportFile) : accepts(port);
   const attempt = async () => {
-    const listening = await accepts(port);
+    const listening = await isListening();
     if (cancelled) return;
     if (listening) {
       callback();
@@ -33,13 +48,17 @@ export function whenListening(port: number, clock: Clock, callback: () => void):
 /** Returns whether the loopback port accepts a connection. */
 function accepts(port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host: LOOPBACK, port, timeout: CONNECT_TIMEOUT_MS });
+    const socket = connect({
+      host: LOOPBACK,
+      port,
+      timeout: CONNECT_TIMEOUT_MS,
+      ...sharedSourcePort(LOOPBACK),
+    });
     const finish = (result: boolean) => {
       socket.destroy();
       resolve(result);
     };
-    // TCP connects a socket to itself if the system picks the target port as the source port.
-    socket.once('connect', () => finish(socket.localPort !== port));
+    socket.once('connect', () => finish(!isSelfConnected(socket)));
     socket.once('timeout', () => finish(false));
     socket.once('error', () => finish(false));
   });

@@ -37,6 +37,24 @@ export async function listenForControl(dir: string, logger: Logger): Promise<voi
   blockWhile(() => existsSync(controlFiles(dir).pause));
 }
 
+/** Logs that the node accepts connections, and reports that to its supervisor, if it has one. */
+export function reportListening(
+  {
+    controlDir,
+    listenClientUrls,
+  }: { controlDir?: string | undefined; listenClientUrls: readonly string[] },
+  logger: Logger,
+): void {
+  logger.info('serving clients', { urls: listenClientUrls });
+  if (controlDir === undefined) return;
+  try {
+    writeFileSync(controlFiles(controlDir).listening, '', { mode: 0o600 });
+  } catch (error) {
+    // The supervisor probes the port of a node whose report is overdue.
+    logger.warn('cannot notify the supervisor', { reason: errorMessage(error) });
+  }
+}
+
 function removeSocketOfKilledNode(dir: string, file: string): void {
   try {
     removePrivateSocket(dir, (JSON.parse(readFileSync(file, 'utf8')) as ControlAddress).path);

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
 import { CodedError } from '#base/errors.ts';
+import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import type { PeerHello } from '#proto/raftdeck/raft.ts';
 import type { SecurePeers } from '../tls/peers.ts';
 import { type ConnectionKind, hello, readHello } from './handshake.ts';
@@ -37,6 +38,7 @@ export class PeerDialer {
           reject(new CodedError('PeerProtocol', 'peer closed the connection')),
         );
       });
+      if (isSelfConnected(socket)) throw new CodedError('PeerProtocol', 'peer does not listen');
       socket.setTimeout(0);
       socket.write(hello(this.#self, address.id, kind));
       const reply: PeerHello = await readHello(socket);
@@ -52,7 +54,8 @@ export class PeerDialer {
   }
 
   #connect({ host, port, path, secure = false }: PeerAddress): Socket {
-    if (!secure) return connect(path === undefined ? { host, port, noDelay: true } : { path });
+    const tcp = { host, port, noDelay: true, ...sharedSourcePort(host) };
+    if (!secure) return connect(path === undefined ? tcp : { path });
     if (this.#tls === undefined) throw new Error('peer TLS is not configured');
     return this.#tls.connect({ host, port, path });
   }

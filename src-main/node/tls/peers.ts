@@ -2,6 +2,7 @@ import { isIP, type Server } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { CodedError } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
+import { sharedSourcePort } from '#base/source-port.ts';
 import { isFor, refusalOf } from './admission.ts';
 import { CredentialFiles } from './credentials.ts';
 import { certifiedName, type PeerTlsOptions } from './options.ts';
@@ -47,7 +48,7 @@ export class SecurePeers {
     const { context, revoked } = this.#connecting.current();
     const socket: TLSSocket = connect({
       ...context,
-      ...(path === undefined ? { host, port } : { path }),
+      ...(path === undefined ? { host, port, ...sharedSourcePort(host) } : { path }),
       ...(isIP(host) === 0 && { servername: host }),
       // Self-signed peer certificates cannot be verified.
       rejectUnauthorized: this.#options.selfSigned === undefined,

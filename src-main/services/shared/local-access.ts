@@ -16,10 +16,15 @@ export function localCertificates({
 }
 
 /** Returns the settings with which the app connects to a local cluster. */
-export function localAccess(cluster: LocalCluster): AccessSettings {
+export function localAccess(cluster: ClusterSupervisor): AccessSettings {
+  // An adopted node usually listens already, although the supervisor has yet to probe it.
+  const isStarting = (url: string): boolean =>
+    cluster
+      .snapshot()
+      .nodes.some((node) => node.clientUrl === url && node.state === 'starting' && !node.adopted);
   const files = localCertificates(cluster);
-  if (files === undefined) return {};
+  if (files === undefined) return { isStarting };
   const own = { kind: 'file', path: files.client } as const;
   const ca = { kind: 'file', path: files.ca } as const;
-  return { tls: { ca, cert: own, key: own, skipVerify: false } };
+  return { isStarting, tls: { ca, cert: own, key: own, skipVerify: false } };
 }

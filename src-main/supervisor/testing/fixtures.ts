@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { CONTROL_FLAG } from '#base/node-control.ts';
 
 export async function tempDir(): Promise<string> {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-supervisor-'));
@@ -15,7 +16,7 @@ export async function tempDir(): Promise<string> {
  */
 const FAKE_NODE = `
 import { createServer } from 'node:net';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 const flag = (name) => process.argv[process.argv.indexOf(name) + 1];
 const mode = () => readFileSync(process.env.RAFTDECK_TEST_MODE_FILE, 'utf8').trim();
 if (mode() === 'crash') { console.error('boom: disk on fire'); process.exit(7); }
@@ -23,7 +24,11 @@ if (mode() === 'config') { console.error('bad flag'); process.exit(2); }
 if (mode() === 'stubborn') process.on('SIGTERM', () => {});
 if (mode() === 'serve') process.on('SIGTERM', () => process.exit(0));
 const port = Number(new URL(flag('--listen-client-urls')).port);
-createServer((socket) => socket.destroy()).listen(port, '127.0.0.1');
+createServer((socket) => socket.destroy()).listen(port, '127.0.0.1', () => {
+  if (!process.argv.includes('${CONTROL_FLAG}')) return;
+  mkdirSync(flag('${CONTROL_FLAG}'), { recursive: true });
+  writeFileSync(flag('${CONTROL_FLAG}') + '/listening', '');
+});
 `;
 
 export type FakeMode = 'serve' | 'crash' | 'config' | 'stubborn';

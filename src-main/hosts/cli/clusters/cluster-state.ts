@@ -120,6 +120,35 @@ export async function waitForLeader(
   return hasVerdict(led) ? led : waitFor(hasVerdict, RESPONSE_TIMEOUT_MS);
 }
 
+/** Like `waitForLeader`, but throws Unavailable unless every node that was started listens, because a quorum hides that. */
+export async function waitForStart(
+  client: ContractClient,
+  clusterId: string,
+  name: string,
+): Promise<ClusterOverview> {
+  const isSettled = (now: ClusterOverview) => nodesIn(now, 'starting', 'backoff').length === 0;
+  let overview = await waitForLeader(client, clusterId, name);
+  if (!isSettled(overview)) {
+    await overviewWhere(client, clusterId, LEADER_WAIT_MS, isSettled);
+    overview = await waitForLeader(client, clusterId, name);
+  }
+  const failures = nodesIn(overview, 'starting', 'backoff', 'crashed').map((node) => {
+    const reason = node.process?.lastExit?.replaceAll('\n', ' ') ?? 'still starting';
+    return `${node.name} does not listen (${reason})`;
+  });
+  if (failures.length === 0) return overview;
+  const message = `${overview.cluster.name} is running, but ${failures.join(', and ')}`;
+  const hint = `raftdeck clusters status ${shellQuote(name)} shows its nodes`;
+  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+}
+
+function nodesIn(
+  { nodes }: ClusterOverview,
+  ...states: NonNullable<NodeView['process']>['state'][]
+): NodeView[] {
+  return nodes.filter(({ process }) => process !== null && states.includes(process.state));
+}
+
 /** Resolves with the first overview that satisfies `holds`, or with the latest one after the timeout. */
 type WaitForOverview = (
   holds: (overview: ClusterOverview) => boolean,

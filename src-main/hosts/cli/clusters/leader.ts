@@ -43,7 +43,10 @@ export async function waitForLeader(
     clock: systemClock,
     wallClockMs: Date.now,
   });
-  const changes = supervisor.onChange(() => monitor.poke());
+  const changes = supervisor.onChange(() => {
+    access.dials.reset();
+    monitor.poke();
+  });
   try {
     const hint = `the nodes' logs are in ${supervisor.clusterDir}/logs`;
     return await leaderBy(

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import type { ContractClient } from '../../control/client.ts';
+import { waitForStart } from './cluster-state.ts';
+
+/** Returns a client whose cluster has a quorum, while its third node passes through these states. */
+function clientWith(states: string[]): ContractClient {
+  const toNode = (name: string, state = 'running') => ({
+    name,
+    term: 2,
+    process: { state, lastExit: 'exited with code 2' },
+  });
+  const toOverview = () => ({
+    cluster: { name: 'dev', kind: 'local', engine: 'bundled', health: 'degraded', findings: [] },
+    leader: 'n1',
+    quorum: 2,
+    nodes: [toNode('n1'), toNode('n2'), toNode('n3', states[0])],
+  });
+  const follow = async (_name: string, _input: object, isLast: (item: object) => boolean) => {
+    while (!isLast(toOverview()) && states.length > 1) states.shift();
+  };
+  return { follow } as unknown as ContractClient;
+}
+
+it('a start waits for a node that listens later than the quorum', async () => {
+  const { nodes } = await waitForStart(
+    clientWith(['backoff', 'starting', 'running']),
+    'dev',
+    'dev',
+  );
+  expect(nodes[2]?.process?.state).toBe('running');
+});
+
+it.each(['crashed', 'backoff', 'starting'])('a start fails if a node stays %s', async (state) => {
+  await expect(waitForStart(clientWith(['starting', state]), 'dev', 'dev')).rejects.toThrow(
+    'dev is running, but n3 does not listen (exited with code 2)',
+  );
+});

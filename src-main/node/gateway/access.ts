@@ -1,4 +1,4 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import type { WebAccess } from '../config/web-access.ts';
 
@@ -43,15 +43,24 @@ function refuseHost(name: string, hint: string): Refusal {
   return { status: 421, text };
 }
 
+/** Returns whether a request without an Origin header has the marks of a browser, which a page cannot remove. */
+function isBrowser({ method, headers }: IncomingMessage): boolean {
+  // With any other method, a browser would have sent its Origin.
+  if (method !== 'GET' && method !== 'HEAD') return false;
+  if ('sec-fetch-site' in headers) return true;
+  // Chromium's user agent is fixed.
+  return /AppleWebKit\/|Gecko\//.test(headers['user-agent'] ?? '') || isDisguised(headers);
+}
+
 /**
- * Recognises a browser by what a page cannot change. Chromium's user agent is fixed. Firefox and Safari let a page
- * replace theirs, but not remove Accept-Language. Node's fetch sends that header too, with Sec-Fetch-Mode but without
- * Sec-Fetch-Site. A browser sends both of these or neither, and a page can set neither.
+ * Firefox and Safari let a page replace their user agent, but not remove Accept-Language or change Accept-Encoding.
+ * Without TLS they accept exactly gzip and deflate, unless a Range header turns compression off.
  */
-function isBrowser({ headers }: IncomingMessage): boolean {
-  if (/AppleWebKit\/|Gecko\//.test(headers['user-agent'] ?? '')) return true;
-  const isNodeFetch = 'sec-fetch-mode' in headers && !('sec-fetch-site' in headers);
-  return 'accept-language' in headers && !isNodeFetch;
+function isDisguised(headers: IncomingHttpHeaders): boolean {
+  // Node's fetch sends this header. A browser sends it only with Sec-Fetch-Site, and a page cannot add it.
+  if ('sec-fetch-mode' in headers) return false;
+  const hasBrowserEncoding = headers['accept-encoding'] === 'gzip, deflate' || 'range' in headers;
+  return 'accept-language' in headers && hasBrowserEncoding;
 }
 
 /** Sets the CORS headers, which etcd sends with every response. */

@@ -119,16 +119,41 @@ describe('browser requests', () => {
     expect(await responseTo({ origin: `http://${own()}` })).toBe(200);
   });
 
+  const disguised = {
+    'user-agent': 'Deno/2.8.0',
+    'accept-language': '*',
+    'accept-encoding': 'gzip, deflate',
+  };
+
   it.each([
     ['Chromium', { 'user-agent': 'Mozilla/5.0 AppleWebKit/537.36 Chrome/131.0' }, 421],
-    ['Firefox, disguised by its page', { 'user-agent': 'node', 'accept-language': '*' }, 421],
-    ['Firefox with an empty language', { 'user-agent': 'curl/8', 'accept-language': '' }, 421],
+    ['Firefox, disguised by its page', disguised, 421],
+    ['Firefox with an empty language', { ...disguised, 'accept-language': '' }, 421],
+    [
+      'Firefox with a range',
+      { ...disguised, range: 'bytes=0-', 'accept-encoding': 'identity' },
+      421,
+    ],
+    [
+      'a browser that trusts the name',
+      { 'sec-fetch-mode': 'cors', 'sec-fetch-site': 'same-origin' },
+      421,
+    ],
+    ['Deno', { ...disguised, 'accept-encoding': 'gzip,br' }, 200],
+    ['Bun', { 'user-agent': 'Bun/1.3.11', 'accept-encoding': 'gzip, deflate, br, zstd' }, 200],
+    ["Python's requests", { 'accept-encoding': 'gzip, deflate' }, 200],
+    ['a program that sends a language', { 'accept-language': 'en' }, 200],
     ['curl', { 'user-agent': 'curl/8.5.0' }, 200],
     ['PowerShell', { 'user-agent': 'Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4.1' }, 200],
-    ["Node's fetch", { 'accept-language': '*', 'sec-fetch-mode': 'cors' }, 200],
+    ["Node's fetch", { ...disguised, 'sec-fetch-mode': 'cors' }, 200],
   ])('without an Origin are recognised under a foreign host name: %s', async (_, sent, status) => {
     expect(await responseTo({ ...sent, host: 'member.example' })).toBe(status);
     expect(await responseTo(sent)).toBe(200);
+  });
+
+  it('are not suspected of a POST without an Origin, whatever its other headers', async () => {
+    const sent = { ...disguised, 'user-agent': 'AppleWebKit/537.36', host: 'member.example' };
+    expect(await ask('/version', 'POST', sent)).toEqual(await ask('/version', 'POST'));
   });
 
   it('are allowed by --cors and --host-whitelist', async () => {

@@ -99,14 +99,21 @@ test('a web page cannot read a node after DNS rebinding', inFull, async () => {
   const statusesAt = async (host: string) => {
     await page.goto(`http://${host}:${port}/version`);
     return page.evaluate(() => {
-      const headers = { 'user-agent': 'node', 'accept-language': '*', 'sec-fetch-mode': 'cors' };
+      const headers = {
+        'user-agent': 'Deno/2.8.0',
+        'accept-encoding': 'gzip,br',
+        'accept-language': '*',
+        'sec-fetch-mode': 'cors',
+      };
       const requests = ['/v2/keys/?recursive=true', '/metrics'].flatMap((path) => [
         fetch(path),
         fetch(path, { headers, referrerPolicy: 'no-referrer' }),
       ]);
+      const body = JSON.stringify({ key: btoa('secret') });
+      requests.push(fetch('/v3/kv/range', { method: 'POST', body, headers }));
       return Promise.all(requests.map(async (response) => (await response).status));
     });
   };
-  expect(await statusesAt('rebind.test')).toEqual([421, 421, 421, 421]);
-  expect(await statusesAt('127.0.0.1')).toEqual([200, 200, 200, 200]);
+  expect(await statusesAt('rebind.test')).toEqual([421, 421, 421, 421, 403]);
+  expect(await statusesAt('127.0.0.1')).toEqual([200, 200, 200, 200, 200]);
 });

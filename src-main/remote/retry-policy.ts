@@ -25,6 +25,8 @@ const DELAYS_MS = {
   stream: [50, 100, 200, 400, 800, 1_000],
   /** Repeating a request that a rate limit has rejected. */
   rateLimit: [100, 200, 400, 800, 1_600, 3_200, 6_400],
+  /** Repeating the download of a snapshot, which starts from its first byte each time. */
+  download: [250, 1_000, 4_000],
   /** Polling an unreachable cluster that nothing uses. */
   unused: [20_000, 65_000],
   /** Three attempts, and then minutes, because bastions ban an address after five failures in ten minutes. */

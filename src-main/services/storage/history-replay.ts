@@ -91,7 +91,7 @@ export async function replayHistory(etcd: EtcdConnection, replay: Replay): Promi
     const error = failure(
       'Unavailable',
       storageMessage('replayCut'),
-      storageMessage('scanSnapshot'),
+      storageMessage('checkMemory'),
     );
     reject(error);
     throw error;

@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { estimateReplay, guardReplay, type ReplayOptions } from './replay-guard.ts';
@@ -98,6 +98,27 @@ describe('the guard', () => {
       });
     expect(replayed).toBe(wanted);
   });
+
+  test.each([
+    ['Unavailable', 'unknown', 1, 2],
+    ['Internal', 'unknown', 3, 4],
+    ['Unavailable', 'unsent', 9, 4],
+    ['PermissionDenied', 'refused', 1, 1],
+  ] as const)(
+    'if a download fails with %s (%s) %i times, makes %i attempts',
+    async (code, outcome, failures, attempts) => {
+      vi.useFakeTimers();
+      onTestFinished(() => void vi.useRealTimers());
+      const { etcd } = connectionTo({ bytes: GIB });
+      const error = new RemoteError({ code, outcome, elsewhere: false, endpoint: '' }, code);
+      const openCopy = vi.fn(COPIES.possible);
+      for (let i = 0; i < failures; i++) openCopy.mockRejectedValueOnce(error);
+      const replayed = guardReplay(etcd, span, { openCopy }, async (source) => source);
+      await vi.runAllTimersAsync();
+      expect(await replayed).toBe(attempts > failures ? copied : etcd);
+      expect(openCopy).toHaveBeenCalledTimes(attempts);
+    },
+  );
 
   test('reports why the copy has failed', async () => {
     const { etcd } = connectionTo({ bytes: GIB });

@@ -1,10 +1,12 @@
 /** Decides whether a replay of the history is safe for the server, and what happens if it is not. */
-import { errorText } from '#base/errors.ts';
+import { systemClock } from '#base/clock.ts';
+import { CodedError, errorText } from '#base/errors.ts';
 import { formatSize } from '#common/sizes.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
+import { Backoff, classifyError, pause } from '#remote/retry-policy.ts';
 import { failure } from '../../shared/errors.ts';
 import { revisionNow } from '../keys.ts';
 import { historyBounds } from './history-bounds.ts';
@@ -60,11 +62,32 @@ export async function guardReplay<T>(
   const recordError = (error: unknown): void => {
     copyError = error;
   };
-  const copy = ifExpensive === 'refuse' ? null : await openCopy?.().catch(recordError);
+  const mayCopy = ifExpensive !== 'refuse' && openCopy !== undefined;
+  const copy = mayCopy ? await openWithRetries(openCopy, options.signal).catch(recordError) : null;
   if (copy) return replay(copy.etcd).finally(() => copy.close());
   options.signal?.throwIfAborted();
   if (mayRefuse(ifExpensive)) throw refusalOf(cost, copyError);
   return replay(etcd);
+}
+
+/** Repeats an interrupted download, so that a short outage does not lead to the replay that the copy is to prevent. */
+async function openWithRetries(
+  openCopy: () => Promise<StoreCopy>,
+  signal: AbortSignal | undefined,
+): Promise<StoreCopy> {
+  const backoff = new Backoff('download', systemClock);
+  for (;;) {
+    try {
+      return await openCopy();
+    } catch (error) {
+      // During an outage the download finds no member, which is not the error of a call.
+      const isUnavailable = error instanceof CodedError && error.code === 'Unavailable';
+      const isTemporary = isUnavailable || classifyError(error) !== 'rejected';
+      if (!isTemporary || backoff.isExhausted) throw error;
+    }
+    await pause(backoff.fail(), systemClock, signal);
+    signal?.throwIfAborted();
+  }
 }
 
 /**

@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import { systemClock } from '#base/clock.ts';
+import { supportNohup } from '#base/hang-up.ts';
 import type { Logger } from '#base/logger.ts';
 
 /** Ctrl-C in a terminal may arrive twice, from the terminal and from npm. Signals this close together count as one. */
@@ -21,6 +22,7 @@ export function exitOnEarlySignal(): void {
  * restart.
  */
 export function stopSignal(logger: Logger): Promise<void> {
+  supportNohup();
   return new Promise((resolve) => {
     let askedAtMs: number | undefined;
     const asked = (signal: NodeJS.Signals) => {

@@ -65,6 +65,16 @@ export async function prepareCertificates(
     await issueCertificates(definition.id, clusterDir, definition.clientHost);
 }
 
+/** Like `prepareCertificates`, without the data folder's lock, whose holder may be creating the authority right now. */
+export async function renewCertificates(
+  definition: ClusterDefinition,
+  clusterDir: string,
+): Promise<void> {
+  if (!isSecure(definition) || (await readText(certificateFiles(clusterDir).ca)) === null) return;
+  // In a read-only folder, the old certificates work until they expire.
+  await prepareCertificates(definition, clusterDir).catch(() => {});
+}
+
 /** Like `prepareCertificates`, for a cluster without a definition. */
 export async function issueCertificates(
   id: string,

@@ -9,7 +9,7 @@ import { Sequencer } from '#base/sequencer.ts';
 import { withPassword } from '#common/clusters/database-url.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
-import { isSecure, prepareCertificates } from './certificates.ts';
+import { isSecure, prepareCertificates, renewCertificates } from './certificates.ts';
 import { WHITELIST_FLAG } from './client-host.ts';
 import {
   type ClusterDefinition,
@@ -36,7 +36,7 @@ import {
 
 export interface ClusterSupervisorOptions {
   definition: ClusterDefinition;
-  /** An absolute path. The caller must hold the lock of the enclosing data folder. */
+  /** An absolute path. Unless it only observes, the caller must hold the lock of the enclosing data folder. */
   clusterDir: string;
   launcher?: Launcher;
   /** JavaScript entry of the bundled node. */
@@ -102,7 +102,8 @@ export class ClusterSupervisor {
   /** Finds the processes that an earlier supervisor left running. It starts no node. */
   static async open(options: ClusterSupervisorOptions): Promise<ClusterSupervisor> {
     // Clients need the certificates immediately to connect to adopted nodes.
-    await prepareCertificates(options.definition, options.clusterDir);
+    const prepare = options.orphans === 'observe' ? renewCertificates : prepareCertificates;
+    await prepare(options.definition, options.clusterDir);
     const supervisor = new ClusterSupervisor(options);
     const policy = options.orphans ?? 'adopt';
     try {
@@ -116,6 +117,11 @@ export class ClusterSupervisor {
 
   get definition(): ClusterDefinition {
     return this.#definition;
+  }
+
+  /** Whether the nodes and the definition belong to another process. */
+  get isObserver(): boolean {
+    return this.#options.orphans === 'observe';
   }
 
   snapshot(): ClusterProcesses {
@@ -363,7 +369,7 @@ export class ClusterSupervisor {
   #renewLater(): void {
     const { clock = systemClock, logger = silentLogger } = this.#options;
     this.#cancelRenewal();
-    if (!isSecure(this.#definition)) return;
+    if (!isSecure(this.#definition) || this.isObserver) return;
     this.#cancelRenewal = clock.setTimer(DAY_MS, () => {
       this.#renewLater();
       prepareCertificates(this.#definition, this.clusterDir).catch((error: unknown) => {

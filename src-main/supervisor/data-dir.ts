@@ -31,9 +31,13 @@ const markerSchema = () => z.object({ raftdeck: z.number().int(), kind: z.enum([
 
 /**
  * Ensures that `dir` is a data folder of this kind, initializing it if it is missing or empty. Throws DataDirForeign or
- * DataDirUnwritable without changing any file.
+ * DataDirUnwritable without changing any file. With `isReader`, an initialized folder need not be writable.
  */
-export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<void> {
+export async function prepareDataDir(
+  dir: string,
+  kind: DataDirKind,
+  { isReader = false } = {},
+): Promise<void> {
   if (kind === 'app' && (await isReservedForUp(dir))) throw ofOtherKind(dir, 'up');
   let names: string[];
   try {
@@ -44,7 +48,7 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
   }
   if (names.includes(MARKER_FILE)) {
     await checkMarker(dir, kind);
-    await checkWritable(dir);
+    if (!isReader) await checkWritable(dir);
     return;
   }
   // Another command may be writing the marker right now, or may have been killed while it did.

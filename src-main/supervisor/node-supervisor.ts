@@ -35,9 +35,14 @@ const LOG_FILES = 3;
 const CONFIGURATION_EXIT_CODE = 2;
 /** How often a full disk is checked for free space. */
 const DISK_CHECK_MS = 2_000;
+/** How often an observer checks whether another supervisor has started the node. */
+const OBSERVE_MS = 500;
 
-/** adopt: supervise the process. stop: stop it. report: show it as orphaned and let the user decide. */
-export type OrphanPolicy = 'adopt' | 'stop' | 'report';
+/**
+ * adopt: supervise the process. stop: stop it. report: show it as orphaned and let the user decide. observe: follow its
+ * state, and leave restarts to the holder of the data folder.
+ */
+export type OrphanPolicy = 'adopt' | 'stop' | 'report' | 'observe';
 
 export interface NodeSupervisorOptions {
   /** Returns the current definition. It is read before each start. */
@@ -94,6 +99,7 @@ export class NodeSupervisor {
   #stderrOffset = 0;
   #logOffset = 0;
   #disposed = false;
+  #isObserver = false;
   /** Serializes start, stop and restart. */
   readonly #commands = new Sequencer();
   #ended: Promise<void> = Promise.resolve();
@@ -139,6 +145,7 @@ export class NodeSupervisor {
 
   /** Finds a process that an earlier supervisor left running, and applies the policy to it. */
   recover(policy: OrphanPolicy): Promise<void> {
+    if (policy === 'observe') return this.#observe();
     return this.#commands.take(async () => {
       if (this.#child !== null) return;
       this.#orphan = await findOrphan(this.#options.paths);
@@ -213,6 +220,25 @@ export class NodeSupervisor {
     this.#cancelRestart();
     this.#cancelReadiness();
     this.#child?.release?.();
+  }
+
+  async #observe(): Promise<void> {
+    this.#isObserver = true;
+    try {
+      this.#orphan = await findOrphan(this.#options.paths);
+      const state = this.#orphan === null ? 'stopped' : 'unknown';
+      if (this.#orphan?.identity) await this.#adoptOrphan();
+      else if (state !== this.#state) this.#enter(state);
+    } finally {
+      this.#observeLater();
+    }
+  }
+
+  #observeLater(): void {
+    if (this.#child !== null || this.#disposed) return;
+    // A check that fails is repeated.
+    const check = () => void this.#observe().catch(() => {});
+    this.#cancelRestart = this.#options.clock.setTimer(OBSERVE_MS, check);
   }
 
   #enter(state: NodeState): void {
@@ -340,6 +366,11 @@ export class NodeSupervisor {
     this.#paused = false;
     this.#startedAtMs = null;
     this.#requestedExit = null;
+    if (this.#isObserver) {
+      this.#enter('stopped');
+      this.#observeLater();
+      return;
+    }
     this.#lastExit = { ...exit, cause, atMs: wallClockMs(), reason: '' };
     const isDiskFull = cause === 'crash' && (await this.#options.isDiskFull(paths.nodeDir));
     if (cause === 'crash') {

@@ -51,11 +51,11 @@ export type CreateCluster = Omit<NewCluster, 'id' | 'basePort'> & {
 /** Manages the local clusters of one data folder, which it locks for this process. */
 export class ClusterRegistry {
   readonly dataDir: string;
-  readonly #lock: InstanceLock;
+  readonly #lock: InstanceLock | null;
   /** Serializes creations, because each takes a folder and ports that it has just found free. */
   readonly #creations = new Sequencer();
 
-  private constructor(dataDir: string, lock: InstanceLock) {
+  private constructor(dataDir: string, lock: InstanceLock | null) {
     this.dataDir = dataDir;
     this.#lock = lock;
   }
@@ -68,9 +68,20 @@ export class ClusterRegistry {
     return registry;
   }
 
+  /** Opens the folder without its lock. The caller must not change any cluster. Throws one of the DataDir errors. */
+  static async openShared(dataDir: string): Promise<ClusterRegistry> {
+    await prepareDataDir(dataDir, 'app', { isReader: true });
+    return new ClusterRegistry(dataDir, null);
+  }
+
+  /** Whether another process may hold the folder and supervise its nodes. */
+  get isShared(): boolean {
+    return this.#lock === null;
+  }
+
   /** Unlocks the data folder. */
-  close(): Promise<void> {
-    return this.#lock.release();
+  async close(): Promise<void> {
+    await this.#lock?.release();
   }
 
   clusterDir(id: string): string {

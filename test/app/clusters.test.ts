@@ -257,7 +257,7 @@ describe('raftdeck clusters, while the app runs', () => {
       const dir = await tempDir();
       await prepareDataDir(dir, 'app');
       const lock = await InstanceLock.acquire(dir);
-      const { code, stderr } = await run(dir, 'clusters');
+      const { code, stderr } = await run(dir, 'clusters', 'start', 'dev');
       await lock.release();
       expect(code).toBe(1);
       expect(stderr).toContain(`in use by process ${process.pid}, which does not respond`);

@@ -6,7 +6,7 @@ import { CodedError } from '#base/errors.ts';
 import { isNewer } from '#base/version.ts';
 import type { AppInfo } from '#contract/app/app.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import { type ContractClient, connectToApp } from '../control/client.ts';
+import { type ContractClient, connectToApp, type WaitLimit } from '../control/client.ts';
 import { packageVersion } from './version.ts';
 
 /** The first three releases all report this version. */
@@ -30,17 +30,19 @@ export function outdatedApp(
 }
 
 /**
- * Connects to the app that holds the data folder, and returns null if none responds. Throws FailedPrecondition if the
+ * Connects to the app that holds the data folder, and returns null if none listens. Throws FailedPrecondition if the
  * app is older than `oldest`, which defaults to this version.
  */
 export async function connectToCurrentApp(
   dataDir: string,
   oldest?: string,
+  limits?: readonly WaitLimit[],
 ): Promise<ContractClient | null> {
-  const client = await connectToApp(dataDir);
+  const client = await connectToApp(dataDir, limits);
   if (client === null) return null;
-  // The call fails only if the app is exiting.
+  // The app may be exiting.
   const info = await client.call('app.info', {}).catch(() => null);
+  client.throwIfFailed();
   const error = info && outdatedApp(info, oldest);
   if (info !== null && error === null) return client;
   client.close();

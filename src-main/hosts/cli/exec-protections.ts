@@ -6,7 +6,7 @@ import { CodedError } from '#base/errors.ts';
 import type { Identification } from '#contract/clusters/clusters.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import { withDataFolder } from './data-folder.ts';
+import { withSharedFolder } from './data-folder.ts';
 import { shellQuote } from './environment.ts';
 import type { ClusterFlags, Target } from './keys/target/cluster.ts';
 import { printIdentity } from './keys/target/identity-notices.ts';
@@ -93,7 +93,7 @@ async function recordNewId(
   { id: clusterId }: ClusterSummary,
   { dataDir }: ClusterFlags,
 ): Promise<void> {
-  const recording = withDataFolder(dataDir === undefined ? {} : { dataDir }, async (client) => {
+  const recording = withSharedFolder(dataDir === undefined ? {} : { dataDir }, async (client) => {
     await client.call('clusters.identify', { clusterId });
     await client.call('clusters.dismissReplacement', { clusterId });
   });

@@ -31,7 +31,7 @@ export function execCommand(
       // A command that fails anyway must not contact the server.
       if (flags.confirm === undefined) requireOwnConfirmation(cluster, flags);
     };
-    const options = { onSaved, reportsIdentity: true, isLong: true, runsUntilStopped: true };
+    const options = { onSaved, reportsIdentity: true, runsUntilStopped: true };
     return withCluster({ ...flags, ...options }, output, async (target) => {
       child.starting.addEventListener('abort', () => target.client.close());
       child.starting.throwIfAborted();

@@ -41,7 +41,7 @@ interface Claim {
 /** Fails after printing if leases or locks may be missing. */
 export function listLeases(flags: LeasesFlags, output: Output): Promise<number> {
   const prefix = flags.prefix === undefined ? null : parseArgument(flags.prefix, flags);
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster(flags, output, async (target) => {
     const { ids, total } = await readIds(target);
     const all = await readLeases(target, ids);
     const { locks, isPartial } = await readLocks(target, all);

@@ -1,5 +1,6 @@
 import { CommanderError } from 'commander';
 import { CodedError } from '#base/errors.ts';
+import { supportNohup } from '#base/hang-up.ts';
 import { requestsJson, withCommandFirst } from './conventions.ts';
 import { escaped } from './output/escaped-output.ts';
 import { LostOutputCheck } from './output/lost-output.ts';
@@ -33,6 +34,8 @@ async function runCommand(args: string[], check: LostOutputCheck): Promise<numbe
       const { runNode } = await import('#node/main.ts');
       process.exit(await runNode(args.slice(1)));
     }
+    // These two pass every signal on to their program.
+    if (args[0] !== 'run' && args[0] !== 'exec') supportNohup();
     let exitCode = EXIT_OK;
     const marked = markable(output);
     const program = buildProgram(args, marked.output, (code) => {

@@ -56,7 +56,7 @@ export async function printRequests(flags: RequestsFlags, output: Output): Promi
       `Warning: no method of etcd starts with "${displayText(method)}". Examples are Range, Put, Txn, Watch and Lease.\n`,
     );
   }
-  await withCluster({ ...flags, isLong: true, runsUntilStopped: true }, output, async (target) => {
+  await withCluster({ ...flags, runsUntilStopped: true }, output, async (target) => {
     const shutdown = new Shutdown();
     let stopAtMs = Number.POSITIVE_INFINITY;
     const following = follow(target, prefix, flags, output, () => stopAtMs);

@@ -1,8 +1,11 @@
 import type { Disposable } from '#base/disposable.ts';
+import { STOPS_ON_HANG_UP } from '#base/hang-up.ts';
 import { EXIT_FAILURE } from './output/output.ts';
 
 /** SIGHUP is sent when the terminal is closed. */
-const SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+const SIGNALS: readonly NodeJS.Signals[] = STOPS_ON_HANG_UP
+  ? ['SIGINT', 'SIGTERM', 'SIGHUP']
+  : ['SIGINT', 'SIGTERM'];
 /** One Ctrl-C can arrive twice, from the terminal and forwarded by npm. Signals within this time count as one. */
 const DUPLICATE_SIGNAL_MS = 500;
 
@@ -55,20 +58,35 @@ export class Shutdown implements Disposable {
   }
 }
 
+const exitActions = new Set<() => void>();
+
 /** Runs `act` just before the process exits, also if a signal without another handler ends it. */
 export function beforeExit(act: () => void): Disposable {
-  const onSignal = (signal: NodeJS.Signals): void => {
-    if (process.listenerCount(signal) > 1) return;
+  if (exitActions.size === 0) {
+    process.on('exit', runExitActions);
+    for (const signal of SIGNALS) process.prependListener(signal, exitOnSignal);
+  }
+  exitActions.add(act);
+  return { dispose: () => removeExitAction(act) };
+}
+
+function removeExitAction(act: () => void): void {
+  exitActions.delete(act);
+  if (exitActions.size > 0) return;
+  process.off('exit', runExitActions);
+  for (const signal of SIGNALS) process.off(signal, exitOnSignal);
+}
+
+function runExitActions(): void {
+  for (const act of exitActions) {
     act();
-    dispose();
-    // Windows can raise only SIGINT and SIGTERM.
-    process.kill(process.pid, process.platform === 'win32' ? 'SIGINT' : signal);
-  };
-  const dispose = (): void => {
-    process.off('exit', act);
-    for (const signal of SIGNALS) process.off(signal, onSignal);
-  };
-  process.on('exit', act);
-  for (const signal of SIGNALS) process.prependListener(signal, onSignal);
-  return { dispose };
+    removeExitAction(act);
+  }
+}
+
+function exitOnSignal(signal: NodeJS.Signals): void {
+  if (process.listenerCount(signal) > 1) return;
+  runExitActions();
+  // Windows can raise only SIGINT and SIGTERM.
+  process.kill(process.pid, process.platform === 'win32' ? 'SIGINT' : signal);
 }

@@ -18,6 +18,7 @@ import {
 import type { App } from '#services/app/app.ts';
 import { decodeFrame } from '../browser/frame-codec.ts';
 import { type AppAddress, type ControlAddress, parseAppAddress, readAddress } from './address.ts';
+import { Heartbeat, MAX_SILENCE_MS, SilentAppError } from './heartbeat.ts';
 
 interface Waiting {
   onFrame(frame: ServerFrame): void;
@@ -33,11 +34,14 @@ export class ContractClient {
   beforeRequest:
     | ((name: CallName | StreamName, input: unknown) => Promise<unknown> | undefined)
     | undefined;
+  /** Returns an error that names the app's process if that is not responding at the moment. */
+  findObstacle: () => CodedError | undefined = () => undefined;
   readonly #send: (frame: ClientFrame) => void;
   readonly #close: () => void;
   readonly #waiting = new Map<number, Waiting>();
   #nextId = 1;
   #isClosed = false;
+  #closeReason: Error | undefined;
   /** The calls and streams that this connection never sends. */
   #forbidden: ReadonlySet<string> = new Set();
   /** The calls and streams that it has sent. */
@@ -133,12 +137,22 @@ export class ContractClient {
     this.#waiting.get(frame.id)?.onFrame(frame);
   }
 
-  /** Closes the connection and rejects all pending calls. */
+  /** Closes the connection and rejects all pending and later calls. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#close();
     for (const waiting of [...this.#waiting.values()]) waiting.onClose();
+  }
+
+  /** Like `close`, with the error that the calls get. */
+  fail(reason: Error): void {
+    if (!this.#isClosed) this.#closeReason = reason;
+    this.close();
+  }
+
+  throwIfFailed(): void {
+    if (this.#closeReason !== undefined) throw this.#closeReason;
   }
 
   #request<T>(
@@ -153,7 +167,8 @@ export class ContractClient {
     return new Promise<T>((resolve, reject) => {
       const onClose = () =>
         reject(
-          new CodedError<ContractErrorCode>('Unavailable', 'the app exited during the request'),
+          this.#closeReason ??
+            new CodedError<ContractErrorCode>('Unavailable', 'the app exited during the request'),
         );
       if (this.#isClosed) return onClose();
       const request = frameOf(id);
@@ -186,10 +201,29 @@ export function clientOf(app: App): ContractClient {
   return client;
 }
 
-/** Connects to the app that holds this data folder. Returns null if none responds. */
-export async function connectToApp(dataDir: string): Promise<ContractClient | null> {
+/** A deadline of the caller. Its signal is read only if there is an app to wait for. */
+export interface WaitLimit {
+  readonly signal: AbortSignal;
+  error(obstacle?: CodedError): Error;
+}
+
+/** Fails the client's requests once the limit has passed. */
+export function limitClient(client: ContractClient, limit: WaitLimit): void {
+  const fail = () => client.fail(limit.error(client.findObstacle()));
+  if (limit.signal.aborted) fail();
+  else limit.signal.addEventListener('abort', fail, { once: true });
+}
+
+/**
+ * Connects to the app that holds this data folder, and returns null if none listens. This call and the client's
+ * requests throw SilentAppError if the app does not respond, and the error of a limit that has passed.
+ */
+export async function connectToApp(
+  dataDir: string,
+  limits: readonly WaitLimit[] = [],
+): Promise<ContractClient | null> {
   const address = await readAddress(dataDir);
-  return address === null ? null : connect(address);
+  return address === null ? null : connect(address, limits);
 }
 
 /**
@@ -200,7 +234,8 @@ export async function runningAddress(dataDir: string): Promise<AppAddress | null
   if (address === null) return null;
   const headers = { Authorization: `Bearer ${address.token}` };
   return new Promise((resolve) => {
-    request({ socketPath: address.path, headers }, (response) => {
+    const signal = AbortSignal.timeout(MAX_SILENCE_MS);
+    request({ socketPath: address.path, headers, signal }, (response) => {
       text(response).then(
         (body) => resolve(parseAppAddress(body)),
         () => resolve(null),
@@ -211,28 +246,48 @@ export async function runningAddress(dataDir: string): Promise<AppAddress | null
   });
 }
 
-async function connect({ path, token }: ControlAddress): Promise<ContractClient | null> {
+async function connect(
+  { pid, path, token }: ControlAddress,
+  limits: readonly WaitLimit[],
+): Promise<ContractClient | null> {
   // Imported lazily, because a command that runs its own app needs no socket.
   const { WebSocket } = await import('ws');
+  const connection = connectSocket(path);
   const socket = new WebSocket('ws://localhost/', {
-    createConnection: () => connectSocket(path),
+    createConnection: () => connection,
     headers: { Authorization: `Bearer ${token}` },
     maxPayload: MAX_FRAME_BYTES,
     perMessageDeflate: false,
   });
-  return new Promise((resolve) => {
-    // The address is stale: nothing listens there, or another process does.
-    socket.once('error', () => resolve(null));
-    socket.once('open', () => {
-      const client = new ContractClient(
-        (frame) => socket.send(encode(frame, { ignoreUndefined: true })),
-        () => socket.close(),
-      );
-      socket.on('message', (data: Buffer) => client.receive(decodeFrame(data) as ServerFrame));
-      socket.on('close', () => client.close());
-      resolve(client);
-    });
+  const client = new ContractClient(
+    (frame) => socket.send(encode(frame, { ignoreUndefined: true })),
+    // A closing handshake would wait for a suspended app.
+    () => socket.terminate(),
+  );
+  let isOpen = false;
+  const heartbeat = new Heartbeat({
+    received: () => connection.bytesRead,
+    ping: () => isOpen && socket.ping(),
+    onSilence: () => client.fail(new SilentAppError(pid, isOpen)),
   });
+  client.findObstacle = () =>
+    isOpen && !heartbeat.isSilent ? undefined : new SilentAppError(pid, isOpen);
+  socket.on('message', (data: Buffer) => client.receive(decodeFrame(data) as ServerFrame));
+  socket.on('close', () => {
+    heartbeat.dispose();
+    client.close();
+  });
+  await new Promise<void>((resolve) => {
+    // The address is stale: nothing listens there, or another process does.
+    socket.on('error', () => resolve());
+    socket.once('open', () => {
+      isOpen = true;
+      resolve();
+    });
+    for (const limit of limits) limitClient(client, limit);
+  });
+  client.throwIfFailed();
+  return isOpen ? client : null;
 }
 
 /** An error from the app. */

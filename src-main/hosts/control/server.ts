@@ -5,7 +5,6 @@
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocketServer } from 'ws';
 import { errorMessage } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
@@ -20,8 +19,7 @@ import {
   writeAddress,
 } from './address.ts';
 
-const MAX_CLIENTS = 16;
-const POLL_MS = 20;
+const MAX_CLIENTS = 256;
 
 export class ControlServer {
   readonly #app: App;
@@ -77,12 +75,10 @@ export class ControlServer {
     }
   }
 
-  /** Disconnects the clients, or waits for them. Call it before the data folder is unlocked. */
-  async close({ waits = false } = {}): Promise<void> {
+  /** Disconnects the clients. Call it before the data folder is unlocked. */
+  async close(): Promise<void> {
     await removeAddress(this.#dataDir, this.#address);
-    const { clients } = this.#sockets;
-    while (waits && clients.size > 0) await sleep(POLL_MS);
-    for (const client of clients) client.terminate();
+    for (const client of this.#sockets.clients) client.terminate();
     this.#http.closeAllConnections();
     await new Promise<void>((resolve) => this.#http.close(() => resolve()));
   }

@@ -19,11 +19,11 @@ export class AppLog implements Logger {
     this.#host = host;
   }
 
-  /** The caller must hold the lock on the data folder. */
-  static async open(dataDir: string, host: Logger): Promise<AppLog> {
+  /** Only the holder of the data folder's lock rotates the file. */
+  static async open(dataDir: string, host: Logger, isShared = false): Promise<AppLog> {
     const file = join(dataDir, FILE);
     try {
-      await rotateIfLarger(file, MAX_BYTES, KEEP);
+      if (!isShared) await rotateIfLarger(file, MAX_BYTES, KEEP);
     } catch (error) {
       host.warn('cannot rotate the app log', { error: String(error) });
     }

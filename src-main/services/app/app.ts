@@ -41,6 +41,13 @@ import { SettingsService } from './settings.ts';
 export interface AppOptions extends Pick<SecretsOptions, 'keepsSecrets' | 'keychain'> {
   /** An absolute path. This process locks the folder until the app is closed. */
   dataDir: string;
+  /**
+   * Takes no lock, so that this process neither waits for others nor blocks them. Its clients must not change the saved
+   * clusters or settings, nor start or stop nodes. It saves no secrets.
+   */
+  isShared?: boolean;
+  /** For the private app of a command: the folder for the operations of its only cluster. */
+  operationsDir?: string | undefined;
   hostKind: AppInfo['host'];
   logger: Logger;
   /** Timers and elapsed time of all services. Defaults to the system clock. */
@@ -87,17 +94,20 @@ const packageSchema = z.object({ version: z.string(), homepage: z.string().optio
 
 /** Throws DataDirForeign, DataDirUnwritable, DataDirInUse, DataDirBusy, DataDir. */
 export async function createApp(options: AppOptions): Promise<App> {
-  const { dataDir, hostKind, launcher, engine, keepsSecrets, keychain, showFolder, showWindow } =
+  const { dataDir, hostKind, launcher, engine, isShared, keychain, showFolder, showWindow } =
     options;
+  const keepsSecrets = isShared ? false : options.keepsSecrets;
   const root = packageRoot();
   const { version, homepage } = packageSchema.parse(
     JSON.parse(await readFile(join(root, 'package.json'), 'utf8')),
   );
   const { clock = systemClock } = options;
   const times = { clock, wallClockMs: Date.now, isOnDemand: hostKind === 'cli' };
-  const registry = await openRegistry(options, clock);
+  const registry = await (isShared
+    ? ClusterRegistry.openShared(dataDir)
+    : openRegistry(options, clock));
   try {
-    const logger = await AppLog.open(dataDir, options.logger);
+    const logger = await AppLog.open(dataDir, options.logger, isShared);
     await sweepLeftovers(dataDir, logger);
     const settings = await SettingsService.open(dataDir, logger);
     const readOnly = await ClusterMarks.open(dataDir, 'read-only', logger);
@@ -109,6 +119,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       appearances: await ClusterAppearances.open(dataDir, logger),
       workspace: await Workspace.open(dataDir, logger),
       protectedElsewhere: options.protectedElsewhere,
+      operationsDir: options.operationsDir,
       logger,
       times,
       ...(launcher === undefined ? {} : { launcher }),

@@ -21,6 +21,8 @@ export interface ClusterEnvironment {
   launcher?: Launcher;
   /** The engine of new local clusters. Defaults to the bundled node. */
   engine?: Engine;
+  /** See AppOptions. */
+  operationsDir?: string | undefined;
 }
 
 /** The state that the parts of ClustersService share. */

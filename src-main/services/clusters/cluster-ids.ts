@@ -63,9 +63,18 @@ export class ClusterIds {
       const previousId = previous === undefined ? undefined : idToHex(previous);
       this.#entries.set(id, { clusterId: idToHex(clusterId), previousId });
     } else if (!this.#entries.delete(id)) return;
-    const connections = Object.fromEntries(this.#entries);
-    this.#written = this.#file.write({ schemaVersion: 1, connections }).catch((error: unknown) => {
-      this.#logger.warn('cannot save the cluster IDs', { error: errorMessage(error) });
-    });
+    this.#written = this.#written
+      .then(() => this.#save(id))
+      .catch((error: unknown) => {
+        this.#logger.warn('cannot save the cluster IDs', { error: errorMessage(error) });
+      });
+  }
+
+  /** Changes only this entry, because commands record IDs without the data folder's lock. */
+  async #save(id: string): Promise<void> {
+    const { [id]: _, ...others } = (await this.#file.read())?.connections ?? {};
+    const entry = this.#entries.get(id);
+    const connections = entry === undefined ? others : { ...others, [id]: entry };
+    await this.#file.write({ schemaVersion: 1, connections });
   }
 }

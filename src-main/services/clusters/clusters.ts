@@ -105,6 +105,8 @@ export class ClustersService {
     const service = new ClustersService(options, ssh, profiles, clusterIds, runState, storageIds);
     await service.local.load();
     service.remote.load();
+    // Until a damaged file is repaired, it protects every cluster.
+    if (registry.isShared) return service;
     const ids = service.list().map(({ id }) => id);
     await options.marks.readOnly.repair(ids);
     await options.marks.guarded.repair(ids);

@@ -66,10 +66,11 @@ export class LocalClusters {
     for (const definition of clusters) {
       const { id } = definition;
       try {
-        if (definition.throwAway === true) {
+        if (definition.throwAway !== true) await this.open(definition);
+        else if (!registry.isShared) {
           (await this.#supervise(definition, 'stop')).dispose();
           await this.#deleteTemporary(id);
-        } else await this.open(definition);
+        }
       } catch (error) {
         logger.error('cannot open a local cluster', { id, error: errorMessage(error) });
       }
@@ -80,7 +81,7 @@ export class LocalClusters {
   async open(definition: ClusterDefinition): Promise<Cluster> {
     const { clusters, profiles, preferences, registry, times } = this.#context;
     const { id } = definition;
-    const supervisor = await this.#supervise(definition, 'adopt');
+    const supervisor = await this.#supervise(definition, registry.isShared ? 'observe' : 'adopt');
     const traits = (): ClusterTraits => {
       const { name, engine, throwAway = false, securing, clientHost } = supervisor.definition;
       const certificates = localCertificates(supervisor);
@@ -310,8 +311,8 @@ export class LocalClusters {
 
   /** Deletes the snapshots that clones no longer need. It does nothing during a task, which may be writing one. */
   async #clearCopies(): Promise<void> {
-    if (this.#tasks.size > 0) return;
     const { registry, logger } = this.#context;
+    if (this.#tasks.size > 0 || registry.isShared) return;
     try {
       const { clusters, broken } = await registry.list();
       // A cluster with an unreadable definition may still need one of the snapshots.

@@ -211,7 +211,8 @@ export class RemoteClusters {
       onChange: (etcdId: bigint, previous?: bigint) => this.#clusterIds.set(id, etcdId, previous),
     };
     const remote = { id, endpoints, access: new Access(profiles.settings(id), times.clock), saved };
-    return clusters.add(Cluster.remote(remote, traits, operationsDir(registry, id), times));
+    const folder = this.#context.operationsDir ?? operationsDir(registry, id);
+    return clusters.add(Cluster.remote(remote, traits, folder, times));
   }
 }
 

@@ -163,7 +163,7 @@ export class LocalMembers implements Disposable {
   }
 
   #settleLater(): void {
-    if (this.#disposed || this.unsettled.length === 0) return;
+    if (this.#disposed || this.#supervisor.isObserver || this.unsettled.length === 0) return;
     const { clock, sequencer } = this.#options;
     this.#cancelSettle();
     this.#cancelSettle = clock.setTimer(SETTLE_EVERY_MS, () => {

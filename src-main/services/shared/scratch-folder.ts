@@ -23,9 +23,9 @@ export function scratchName(): string {
   return `${PREFIX}${process.pid}-${randomUUID()}`;
 }
 
-/** Creates a folder in the system's temporary folder that only this user can read. The caller deletes it after use. */
-export async function makeScratchFolder(): Promise<string> {
-  const path = join(temporaryFolder(), `${scratchName()}.${await pidScope()}`);
+/** Creates a folder that only this user can read. The caller deletes it after use. */
+export async function makeScratchFolder(parent: string = temporaryFolder()): Promise<string> {
+  const path = join(parent, `${scratchName()}.${await pidScope()}`);
   await mkdir(path, { mode: 0o700 });
   return path;
 }

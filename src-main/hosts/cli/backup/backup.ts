@@ -15,6 +15,7 @@ import { recordWarning } from '#services/backups/series-warning.ts';
 import { compareSnapshots } from '#services/snapshots/check.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import { overviewOfMembers, overviewWhere } from '../clusters/cluster-state.ts';
+import { Deadline } from '../deadline.ts';
 import { shellQuote } from '../environment.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
@@ -92,10 +93,11 @@ export async function runBackup(flags: BackupFlags, output: Output): Promise<num
     const recent = schedule && (await recentBackup(target, series.folder, schedule));
     return recent ? { recent } : backUp(target, series, flags, signal);
   };
-  const connection = { ...flags, isLong: true, onSaved, oldestApp: OLDEST_APP };
+  const deadline = backupDeadline(flags);
+  const connection = { ...flags, deadlines: [deadline], onSaved, oldestApp: OLDEST_APP };
   try {
     const outcome = await withCluster(connection, output, (target) =>
-      withinTimeout(target, flags.timeout, (signal) => backUpIfDue(target, signal)),
+      backUpIfDue(target, deadline.signal),
     );
     if ('recent' in outcome) return reportNotDue(outcome.recent, flags, output);
     const { isGood, ...result } = outcome;
@@ -207,22 +209,9 @@ export function asFolderError(error: unknown, dir: string): unknown {
   return new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
 }
 
-/** A scheduler starts no new run while one hangs. Closing the client fails the download, which then cleans up. */
-export async function withinTimeout<T>(
-  { client }: Target,
-  seconds: number,
-  work: (deadline: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const deadline = AbortSignal.timeout(seconds * 1_000);
-  deadline.addEventListener('abort', () => client.close());
-  try {
-    return await work(deadline);
-  } catch (error) {
-    if (!deadline.aborted) throw error;
-    const hint = 'check the connection, or raise --timeout';
-    const message = `the backup did not finish within ${seconds} s`;
-    throw new CodedError<ContractErrorCode>('Timeout', message, { hint });
-  }
+/** A scheduler starts no new run while one hangs. The deadline fails the download, which then cleans up. */
+export function backupDeadline({ timeout }: BackupFlags): Deadline {
+  return new Deadline(timeout * 1_000, 'the backup', 'check the connection, or raise --timeout');
 }
 
 function print(result: Result, durationMs: number, flags: BackupFlags, output: Output): void {

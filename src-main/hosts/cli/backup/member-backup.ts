@@ -7,7 +7,7 @@ import { countKeys } from '../keys/bulk/operation.ts';
 import { jsonLine } from '../keys/read.ts';
 import { type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, EXIT_WARNING, type Output, printError } from '../output/output.ts';
-import { asFolderError, type BackupFlags, failureLine, withinTimeout } from './backup.ts';
+import { asFolderError, type BackupFlags, backupDeadline, failureLine } from './backup.ts';
 import { type Download, flawOf, writeSnapshot } from './write-snapshot.ts';
 
 /**
@@ -40,9 +40,10 @@ export async function backUpMembers(
     }
     return [EXIT_FAILURE, EXIT_WARNING].find((code) => codes.includes(code)) ?? EXIT_OK;
   };
+  const deadline = backupDeadline(flags);
   try {
-    return await withCluster({ ...flags, isLong: true }, output, (target) =>
-      withinTimeout(target, flags.timeout, (signal) => backUpAll(target, signal)),
+    return await withCluster({ ...flags, deadlines: [deadline] }, output, (target) =>
+      backUpAll(target, deadline.signal),
     );
   } catch (error) {
     if (flags.json) output.out(failureLine(error));

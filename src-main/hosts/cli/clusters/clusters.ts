@@ -8,7 +8,7 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { flawOf, writeSnapshot } from '../backup/write-snapshot.ts';
-import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
+import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import type { CredentialFlags } from '../keys/target/credentials.ts';
 import type { Route } from '../keys/target/route.ts';
@@ -44,7 +44,7 @@ export async function listClusters(options: ListOptions, output: Output): Promis
     const shown = clusters.filter(({ kind }) => options.all || kind !== 'remote');
     return Promise.all(shown.map((cluster) => examined(client, cluster)));
   };
-  const overviews = (await isUnused(options.dataDir)) ? [] : await withDataFolder(options, list);
+  const overviews = (await isUnused(options.dataDir)) ? [] : await withSharedFolder(options, list);
   if (options.json) output.out(jsonLine(listJson(overviews)));
   else if (overviews.length > 0) output.out(listTable(overviews));
   else output.err('No local clusters. To create one, run: raftdeck clusters create dev\n');
@@ -100,7 +100,7 @@ export async function showStatus(
   ].some(Boolean);
   if (cluster !== undefined && !hasOwnAccess) {
     printStatus(
-      await withDataFolder(options, (client) => statusOf(client, cluster)),
+      await withSharedFolder(options, (client) => statusOf(client, cluster)),
       options,
       output,
     );

@@ -51,8 +51,8 @@ export async function findUp(
   }
   const folder = join(dir, UP_FOLDER);
   if (cluster !== UP_CLUSTER || !(await isUpFolder(folder))) return undefined;
-  const { withDataFolder } = await import('../data-folder.ts');
-  const saved = await withDataFolder(options, (client) => client.call('clusters.list', {}));
+  const { withSharedFolder } = await import('../data-folder.ts');
+  const saved = await withSharedFolder(options, (client) => client.call('clusters.list', {}));
   const isTaken = saved.some(
     ({ id, name, kind }) => kind !== 'remote' && [id, name].includes(UP_CLUSTER),
   );

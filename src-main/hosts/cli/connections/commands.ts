@@ -1,7 +1,7 @@
 /** Implements the `raftdeck connections` commands that change no settings. */
 import { resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
-import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
+import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { jsonLine } from '../keys/read.ts';
 import { withNewFile } from '../new-file.ts';
@@ -16,7 +16,7 @@ export interface CommonFlags extends DataFolderOptions {
 }
 
 export async function list(flags: CommonFlags, output: Output): Promise<number> {
-  const all = await withDataFolder(flags, async (client) => {
+  const all = await withSharedFolder(flags, async (client) => {
     const clusters = await client.call('clusters.list', {});
     const remote = clusters.filter(({ kind }) => kind === 'remote');
     return Promise.all(remote.map((cluster) => withProfile(client, cluster, clusters)));
@@ -27,7 +27,7 @@ export async function list(flags: CommonFlags, output: Output): Promise<number> 
 }
 
 export async function test(name: string, flags: CommonFlags, output: Output): Promise<number> {
-  const tests = await withDataFolder({ ...flags, isLong: true }, async (client) => {
+  const tests = await withSharedFolder(flags, async (client) => {
     const { cluster, profile } = await findSaved(client, name);
     const { id: clusterId, etcdClusterId } = cluster;
     const access = { ...accessOf(profile), clusterId, etcdClusterId };
@@ -84,7 +84,7 @@ export interface ExportFlags extends CommonFlags {
 }
 
 export async function exportAll(flags: ExportFlags, output: Output): Promise<number> {
-  const { text, count } = await withDataFolder(flags, (client) =>
+  const { text, count } = await withSharedFolder(flags, (client) =>
     client.call('profiles.export', {}),
   );
   if (flags.output === undefined || flags.output === '-') {

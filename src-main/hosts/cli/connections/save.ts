@@ -11,7 +11,7 @@ import { withoutPassword } from '#services/clusters/connections/profile-access.t
 import { passphraseFromFile } from '#services/clusters/secrets/passphrase-file.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { findCluster } from '../clusters/cluster-state.ts';
-import { withDataFolder } from '../data-folder.ts';
+import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { CommonFlags } from './commands.ts';
@@ -29,13 +29,18 @@ export interface SaveFlags extends CommonFlags, SettingFlags {
   test: boolean;
 }
 
-/** As for other commands, etcdctl's variables count as flags. */
-export function add(name: string, flags: SaveFlags, output: Output): Promise<number> {
-  return withDataFolder({ ...flags, isLong: true }, async (client) => {
+/** As for other commands, etcdctl's variables count as flags. The data folder is locked only after the prompts. */
+export async function add(name: string, flags: SaveFlags, output: Output): Promise<number> {
+  const { access, others } = await withSharedFolder(flags, async (client) => {
     await requireFreeName(client, name);
     const access = await settingsOf(client, { endpoints: [] }, flags, process.env, output);
     const others = await distinctIds(client, access, flags);
-    if (flags.test) await requireWorking(client, access, output);
+    if (flags.test && access.via?.kind !== 'ssh') await requireWorking(client, access, output);
+    return { access, others };
+  });
+  return withDataFolder(flags, async (client) => {
+    // `learnClusterId` cannot prompt, so it needs the SSH session of the test.
+    if (flags.test && access.via?.kind === 'ssh') await requireWorking(client, access, output);
     await prepareSecrets(client, access, output);
     const added = await client.call('clusters.addRemote', {
       name,
@@ -50,25 +55,30 @@ export function add(name: string, flags: SaveFlags, output: Output): Promise<num
 }
 
 /** Of the variables, only secrets apply, because the shell's others may be meant for another cluster. */
-export function edit(wanted: string, flags: SaveFlags, output: Output): Promise<number> {
+export async function edit(wanted: string, flags: SaveFlags, output: Output): Promise<number> {
   const { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE } = process.env;
   const env = { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE };
-  return withDataFolder({ ...flags, isLong: true }, async (client) => {
+  const { clusterId, access, others, changed } = await withSharedFolder(flags, async (client) => {
     const { cluster, profile } = await findSaved(client, wanted);
     const { id: clusterId } = cluster;
     const { name = cluster.name } = flags;
-    const isRenamed = name !== cluster.name;
-    if (isRenamed) await requireFreeName(client, name);
+    if (name !== cluster.name) await requireFreeName(client, name);
     const before = accessOf(profile);
     const given = withSavedUser(flags, profile, env);
     const access = await settingsOf(client, before, given, env, output);
     const others = await distinctIds(client, access, flags, clusterId);
     const changed = changedFields(before, access);
-    const isChanged = changed.length > 0;
-    if (isChanged && flags.test) await requireWorking(client, { ...access, clusterId }, output);
+    if (changed.length > 0 && flags.test)
+      await requireWorking(client, { ...access, clusterId }, output);
+    return { clusterId, access, others, changed };
+  });
+  return withDataFolder(flags, async (client) => {
+    const { cluster } = await findSaved(client, clusterId);
+    const { name = cluster.name } = flags;
+    const isRenamed = name !== cluster.name;
     await unprotect(client, cluster, flags);
     const naming = { clusterId, name, requiresFreeName: isRenamed };
-    if (isChanged) {
+    if (changed.length > 0) {
       await prepareSecrets(client, access, output);
       const only: ProfileField[] = isRenamed ? [...changed, 'name'] : changed;
       await client.call('profiles.edit', { ...naming, ...access, only });

@@ -33,7 +33,7 @@ export async function runDoctor(flags: DoctorFlags, output: Output): Promise<num
   const lag = new LagMeter(systemClock);
   try {
     // The client of a dry run cannot write.
-    const connection = { ...flags, isLong: true, dryRun: true, mayConflict: true } as const;
+    const connection = { ...flags, dryRun: true, mayConflict: true } as const;
     return await withCluster(connection, output, async (target) => {
       const overview = await examine(target, flags, startedAtMs, output);
       requireVerdict(overview, lag.totalMs > OVERLOADED_SHARE * (performance.now() - startedAtMs));

@@ -62,7 +62,7 @@ export function exportKeys(
   const isDecoded = decode !== undefined || format === 'decoded';
   const stored = { ...input, format };
   const save = (read: Read) => saveExport(read, flags, output);
-  return readCluster({ ...flags, isLong: true, isScan: true }, output, {
+  return readCluster({ ...flags, isScan: true }, output, {
     direct: isDecoded
       ? null
       : (etcd, signal) => save((take) => readStored(followDirectly(etcd, stored, signal), take)),

@@ -44,7 +44,7 @@ export async function importKeys(
   const handle = isPiped ? await spoolStandardInput() : await open(file).catch(unreadable);
   try {
     const keeps = flags.dryRun !== true;
-    return await withCluster({ ...flags, isLong: true, keeps }, output, async (target) => {
+    return await withCluster({ ...flags, keeps }, output, async (target) => {
       const { client, clusterId } = target;
       const { id } = await client.call('keys.importOpen', { clusterId, format: flags.format });
       try {

@@ -12,7 +12,7 @@ export function getPrefix(prefix: string, flags: GetFlags, output: Output): Prom
     return exportKeys([], { ...flags, prefix: selection }, output);
   }
   const range = { prefix: parseArgument(prefix, flags), revision: flags.rev ?? 0 };
-  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
+  return withCluster({ ...flags, isScan: true }, output, async (target) => {
     const input = { clusterId: target.clusterId, ...range, detail: 'values' } as const;
     let code = EXIT_OK;
     await target.client.follow('keys.scan', input, async ({ rows, isPartial }) => {

@@ -24,7 +24,7 @@ export function listKeys(
     limit,
   };
   const isPlain = flags.deleted !== true && flags.oneLevel !== true;
-  return readCluster({ ...flags, isLong: true, isScan: true }, output, {
+  return readCluster({ ...flags, isScan: true }, output, {
     direct: isPlain ? (etcd, signal) => listDirectly(etcd, scan, flags, output, signal) : null,
     async throughApp(target) {
       if (isPlain) return listThroughApp(target, scan, flags, output);

@@ -71,48 +71,42 @@ export async function exportManifests(
     keepAssigned: flags.keepAssigned === true,
     encryptionConfig: await readConfiguration(flags.encryptionConfig),
   };
-  return withCluster(
-    { ...flags, isLong: true, isScan: true },
-    output,
-    async ({ client, clusterId }) => {
-      /** `write` resolves with false once the reader has gone. */
-      const exportTo = async (write: (text: string) => Promise<boolean>) => {
-        let report: ManifestReport | undefined;
-        const take = async (item: ManifestItem): Promise<boolean> => {
-          if (item.kind === 'chunk') return !(await write(item.text));
-          report = item.report;
-          return false;
-        };
-        await warnIfExpensive(output, (ifExpensive) =>
-          client.follow('kubernetesStore.manifests', { clusterId, ...input, ifExpensive }, take),
-        );
-        if (report === undefined) return undefined;
-        output.err(notesOf(report, flags));
-        if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
-        return report;
+  return withCluster({ ...flags, isScan: true }, output, async ({ client, clusterId }) => {
+    /** `write` resolves with false once the reader has gone. */
+    const exportTo = async (write: (text: string) => Promise<boolean>) => {
+      let report: ManifestReport | undefined;
+      const take = async (item: ManifestItem): Promise<boolean> => {
+        if (item.kind === 'chunk') return !(await write(item.text));
+        report = item.report;
+        return false;
       };
-      const { output: name = '-' } = flags;
-      const file = name === '-' ? undefined : resolve(name);
-      const report = await (file === undefined
-        ? exportTo((text) => output.write(text))
-        : withNewFile(file, (handle) =>
-            exportTo((text) => handle.writeFile(text).then(() => true)),
-          ));
-      if (report === undefined) return EXIT_OK;
-      if (file === undefined) output.err(`${summaryOf(report)}\n`);
-      else if (flags.json === true) output.out(jsonLine({ file, ...report }));
-      else output.out(`${summaryOf(report)}, written to ${file}\n`);
-      if (file !== undefined && flags.json !== true) {
-        output.err(`To apply it, run: ${applyCommand(report.notes, shellQuote(file)).join(' ')}\n`);
-      }
-      const isLost = ({ id }: ManifestNote): boolean =>
-        LOSSES.includes(id) && (id !== 'skippedSecret' || flags.secrets === undefined);
-      if (!report.notes.some(isLost)) return EXIT_OK;
-      if (file !== undefined)
-        output.err(`Before you repeat the export, delete ${file} or choose another --output.\n`);
-      return EXIT_FAILURE;
-    },
-  );
+      await warnIfExpensive(output, (ifExpensive) =>
+        client.follow('kubernetesStore.manifests', { clusterId, ...input, ifExpensive }, take),
+      );
+      if (report === undefined) return undefined;
+      output.err(notesOf(report, flags));
+      if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
+      return report;
+    };
+    const { output: name = '-' } = flags;
+    const file = name === '-' ? undefined : resolve(name);
+    const report = await (file === undefined
+      ? exportTo((text) => output.write(text))
+      : withNewFile(file, (handle) => exportTo((text) => handle.writeFile(text).then(() => true))));
+    if (report === undefined) return EXIT_OK;
+    if (file === undefined) output.err(`${summaryOf(report)}\n`);
+    else if (flags.json === true) output.out(jsonLine({ file, ...report }));
+    else output.out(`${summaryOf(report)}, written to ${file}\n`);
+    if (file !== undefined && flags.json !== true) {
+      output.err(`To apply it, run: ${applyCommand(report.notes, shellQuote(file)).join(' ')}\n`);
+    }
+    const isLost = ({ id }: ManifestNote): boolean =>
+      LOSSES.includes(id) && (id !== 'skippedSecret' || flags.secrets === undefined);
+    if (!report.notes.some(isLost)) return EXIT_OK;
+    if (file !== undefined)
+      output.err(`Before you repeat the export, delete ${file} or choose another --output.\n`);
+    return EXIT_FAILURE;
+  });
 }
 
 function notesOf(

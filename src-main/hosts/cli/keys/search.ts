@@ -49,7 +49,7 @@ export function searchKeys(
     mayOmitLeases: flags.json !== true,
     ...(flags.rev ? { revision: flags.rev } : {}),
   };
-  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
+  return withCluster({ ...flags, isScan: true }, output, async (target) => {
     const { client, clusterId } = target;
     const outcome: Outcome = { ...NOTHING_FOUND };
     await client.follow('keys.search', { clusterId, ...input }, async (progress) => {
@@ -76,7 +76,7 @@ function searchDecoded(
   const scope = { kind: 'prefix' as const, ...oneRange(prefix, flags) };
   const input = { scope, ...(flags.rev ? { revision: flags.rev } : {}) };
   const pattern = patternOf(text, flags);
-  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
+  return withCluster({ ...flags, isScan: true }, output, async (target) => {
     const { decoderFor, readPages } = await import('./decode.ts');
     const { PageReader, searchableText } = await import('#services/values/searchable.ts');
     const decode = await decoderFor(target, { ...flags, fold: false });

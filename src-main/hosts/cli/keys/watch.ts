@@ -55,7 +55,7 @@ export async function watchKeys(
   const range = rangeOf(args, flags);
   if (flags.program !== undefined) await checkCommand(flags.program[0]);
   const position = await Position.load(flags, range, output);
-  const connection = { ...flags, isLong: true, runsUntilStopped: true };
+  const connection = { ...flags, runsUntilStopped: true };
   await withCluster(connection, output, async (target) => {
     const shutdown = new Shutdown();
     const watch = { target, range, position, flags, output, shutdown };

@@ -39,7 +39,7 @@ export function addMember(flags: MemberFlags, output: Output): Promise<number> {
       `start the member without data. ${join.join(' ')}`,
     );
   }
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster({ ...flags, changesNodes: true }, output, async (target) => {
     const { cluster, diagnosis } = await surveyMembers(target);
     warnOfForcedStarts(diagnosis.findings, output);
     const { peerUrls, name } = flags;
@@ -98,7 +98,7 @@ function onMember(
   output: Output,
   change: (target: Target, member: Member, nodes: readonly NodeView[]) => Promise<string>,
 ): Promise<number> {
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster({ ...flags, changesNodes: true }, output, async (target) => {
     const { nodes } = await surveyMembers(target);
     const member = findMember(nodes, wanted);
     const { name, memberId } = member;

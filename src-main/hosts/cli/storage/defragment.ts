@@ -20,7 +20,7 @@ export interface DefragmentFlags extends ClusterFlags {
 
 /** Resolves with exit code 1 if a member was skipped. Stops at the first failure, so that at most one member is unavailable. */
 export function defragmentStorage(flags: DefragmentFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster(flags, output, async (target) => {
     const { members, skipped, outage } = await readPlan(target, flags);
     for (const { name, reason } of skipped) output.err(`Warning: skipping ${name}: ${reason}\n`);
     if (outage !== null) {

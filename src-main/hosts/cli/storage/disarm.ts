@@ -13,7 +13,7 @@ export interface DisarmFlags extends ClusterFlags {
 
 /** Succeeds if the alarm is not active, so that the command can be repeated. */
 export function disarmAlarm(type: AlarmType, flags: DisarmFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true }, output, async ({ client, clusterId }) => {
+  return withCluster(flags, output, async ({ client, clusterId }) => {
     const { disarmed = [], remaining = [] } = await client
       .call('storage.disarm', { clusterId, type, requiresAll: !flags.force })
       .catch(throwWithForceHint);

@@ -29,7 +29,7 @@ interface Plan extends ReclaimPlan {
 
 /** Resolves with exit code 1 if a member was skipped. Throws if a step fails or the database stays full. */
 export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster(flags, output, async (target) => {
     const plan = await readPlan(target, flags, output);
     const { compactTo, skipped } = plan;
     const code = skipped.length === 0 ? EXIT_OK : EXIT_FAILURE;

@@ -19,7 +19,7 @@ export async function isAppRunning(
   shutdown: Shutdown,
 ): Promise<boolean> {
   for (const deadlineMs = performance.now() + timeoutMs; ; await sleep(POLL_MS)) {
-    const client = await connectToApp(dataDir);
+    const client = await connectToApp(dataDir).catch(() => null);
     client?.close();
     if (client !== null) return true;
     if (shutdown.isRequested || performance.now() >= deadlineMs) return false;

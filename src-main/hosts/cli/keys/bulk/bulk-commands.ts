@@ -115,7 +115,7 @@ async function changeKeys(
   output: Output,
 ): Promise<number> {
   const isDry = flags.dryRun === true;
-  return withCluster({ ...flags, isLong: true, keeps: !isDry }, output, async (place) => {
+  return withCluster({ ...flags, keeps: !isDry }, output, async (place) => {
     const check = await checked(place, scope, action, output);
     const areSkipped = action.kind === 'copy' && action.skipLeased === true;
     const leased = { keys: areSkipped ? check.onLease : (check.permanent ?? 0), areSkipped };

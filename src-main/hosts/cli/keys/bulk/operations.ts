@@ -25,6 +25,9 @@ export interface OperationFlags extends ClusterFlags, EscapeOptions {
   edits?: true;
 }
 
+/** How long `cancel` waits for another process. The request stays in effect afterwards. */
+const STOP_WAIT_MS = 15_000;
+
 const WHY: Readonly<Record<LeftKey['why'], string>> = {
   changed: 'modified by another client',
   leaseEnded: 'its lease has expired or was revoked',
@@ -37,20 +40,23 @@ export function listOperations(
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+  return withCluster({ ...flags, keeps: true, operationId: id }, output, async (target) => {
     if (id !== undefined) return listSkipped(target, id, flags, output);
     const all = (await operationsOf(target)).filter(({ edit }) => flags.edits || !edit);
+    const otherList = await target.otherList?.();
     if (flags.json === true) output.out(all.map((one) => operationLine(one)).join(''));
-    else if (all.length === 0) output.err(nothingDone(target));
+    else if (all.length === 0) output.err(nothingDone(target, otherList !== undefined));
     else
       output.out(
         table([['ID', 'OPERATION', 'CHANGED', 'STARTED', 'STATE'], ...all.map(rowOf(flags))]),
       );
+    if (otherList !== undefined) output.err(`${otherList}\n`);
     return EXIT_OK;
   });
 }
 
-function nothingDone({ byAddress }: Target): string {
+function nothingDone({ byAddress }: Target, hasOtherList: boolean): string {
+  if (hasOtherList) return 'There are no bulk operations for these credentials.\n';
   if (byAddress === undefined) return 'This cluster has no bulk operations.\n';
   return `There are no bulk operations for ${byAddress}. Each set of endpoints has its own list.\n`;
 }
@@ -78,24 +84,19 @@ export function cancelOperation(
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+  return withCluster({ ...flags, keeps: true, operationId: wanted }, output, async (target) => {
     const { client, clusterId, again } = target;
     const running = (await operationsOf(target)).find(({ isRunning }) => isRunning);
     if (running === undefined || running.id !== (wanted ?? running.id)) {
       const message =
         wanted === undefined ? 'no bulk operation is running' : `${wanted} is not running`;
       const hint = `to list the operations, run: raftdeck keys operations${again}`;
-      throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+      throw await notInList(target, 'FailedPrecondition', message, hint);
     }
     const { id, writesPerKey } = running;
     await client.call('keys.bulkCancel', { clusterId, id });
     output.err(`${id} will stop after its current transaction.\n`);
-    let { progress } = running;
-    await client.follow('keys.operations', { clusterId }, (all) => {
-      const now = all.find((one) => one.id === id);
-      progress = now?.progress ?? progress;
-      return now?.isRunning !== true;
-    });
+    const progress = await untilStopped(target, running);
     const outcome = outcomeOf(progress, { places: writesPerKey });
     const summary = `${id} changed ${countKeys(outcome.changed)}\n`;
     output.out(flags.json === true ? jsonLine(outcome) : summary);
@@ -104,8 +105,34 @@ export function cancelOperation(
   });
 }
 
+/** Returns the final progress. Throws Timeout if another process runs the operation and does not stop it. */
+async function untilStopped(
+  { client, clusterId }: Target,
+  { id, pid, progress }: KeyOperation,
+): Promise<KeyOperation['progress']> {
+  let timer: NodeJS.Timeout | undefined;
+  if (pid !== undefined) {
+    const hint = 'if it is suspended, resume it or end it; otherwise it is waiting for the cluster';
+    const late = new CodedError('Timeout', `process ${pid} has not stopped ${id} yet`, { hint });
+    const { findObstacle } = client;
+    client.findObstacle = () => findObstacle() ?? late;
+    timer = setTimeout(() => client.fail(late), STOP_WAIT_MS);
+  }
+  let last = progress;
+  try {
+    await client.follow('keys.operations', { clusterId }, (all) => {
+      const now = all.find((one) => one.id === id);
+      last = now?.progress ?? last;
+      return now?.isRunning !== true;
+    });
+  } finally {
+    clearTimeout(timer);
+  }
+  return last;
+}
+
 export function undoOperation(id: string, flags: OperationFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
+  return withCluster({ ...flags, keeps: true, operationId: id }, output, async (target) => {
     const { kind, isRedo, progress, writesPerKey: places } = await operation(target, id);
     if (flags.dryRun) return previewUndo(target, id, flags, output);
     const maxWrites = progress.changed + progress.uncertain;
@@ -150,7 +177,7 @@ export function resumeOperation(
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
+  return withCluster({ ...flags, keeps: true, operationId: id }, output, async (target) => {
     const { writesPerKey: places, total, undoes } = await operation(target, id);
     // An undo counts writes. Other operations count keys, and know their total only after a transaction.
     const maxWrites = total * (undoes === null ? places : 1) || undefined;
@@ -165,7 +192,7 @@ export function forgetOperation(
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+  return withCluster({ ...flags, keeps: true, operationId: id }, output, async (target) => {
     await operation(target, id);
     await target.client.call('keys.putAway', { clusterId: target.clusterId, id });
     output.out(
@@ -194,7 +221,19 @@ async function operation(target: Target, id: string): Promise<KeyOperation> {
     byAddress === undefined
       ? `to list the operations, run: raftdeck keys operations${again}`
       : `pass the same --endpoints as when it was started; ${byAddress} has its own list`;
-  throw new CodedError<ContractErrorCode>('NotFound', `there is no operation ${id}`, { hint });
+  throw await notInList(target, 'NotFound', `there is no operation ${id}`, hint);
+}
+
+/** Limits the statement to the list of these credentials if the cluster has another. */
+async function notInList(
+  target: Target,
+  code: ContractErrorCode,
+  message: string,
+  hint: string,
+): Promise<Error> {
+  const otherList = await target.otherList?.();
+  if (otherList === undefined) return new CodedError(code, message, { hint });
+  return new CodedError(code, `${message} for these credentials`, { hint: otherList });
 }
 
 function rowOf(flags: EscapeOptions): (operation: KeyOperation) => string[] {

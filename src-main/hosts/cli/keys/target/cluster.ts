@@ -1,6 +1,5 @@
 /** Connects a command to the cluster that it names, with the credentials that it gives. */
 
-import { settlesWithin } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { productOf, type StoreProduct } from '#contract/clusters/store-address.ts';
@@ -16,6 +15,7 @@ import {
   runningEndpoints,
 } from '../../clusters/cluster-state.ts';
 import { withDataFolder } from '../../data-folder.ts';
+import { Deadline } from '../../deadline.ts';
 import { shellQuote } from '../../environment.ts';
 import type { Output } from '../../output/output.ts';
 import { warnBeforeWrites } from '../kubernetes-warning.ts';
@@ -25,15 +25,14 @@ import { type Addresses, type AddressFlags, addressOf } from './address.ts';
 import { credentialRoute, promptedPassword, tlsOf } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';
 import { etcdCredentials } from './inherited.ts';
+import { addressList, describeOtherList, savedList } from './operation-lists.ts';
 import {
-  addressFolder,
   type OwnConnection,
   type OwnConnectionOptions,
-  savedFolder,
   withOwnConnection,
 } from './own-connection.ts';
 import { type Route, routeArguments } from './route.ts';
-import { detachedAccess, separateAccess } from './saved-access.ts';
+import { separateAccess } from './saved-access.ts';
 import { isAnySaved } from './saved-addresses.ts';
 import { clusterAt, onlyCluster } from './saved-clusters.ts';
 import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
@@ -58,6 +57,10 @@ export interface ClusterFlags
   onSaved?: (cluster: ClusterSummary) => void;
   /** The command reports the cluster's identity itself, before its work instead of afterwards. */
   reportsIdentity?: boolean;
+  /** The command may add or remove nodes, so on a local cluster it needs the data folder's lock. */
+  changesNodes?: boolean;
+  /** The operation that the command works on, which selects the list. */
+  operationId?: string | undefined;
 }
 
 export interface Target {
@@ -71,6 +74,10 @@ export interface Target {
   byAddress?: string;
   /** Set for ZooKeeper and Consul. */
   product?: StoreProduct | undefined;
+  /** See `describeOtherList`. It is set for a saved cluster. */
+  otherList?: () => Promise<string | undefined>;
+  /** The command's time limits, which also apply to a second cluster. */
+  deadlines?: ClusterFlags['deadlines'];
 }
 
 interface Command<T> {
@@ -79,7 +86,7 @@ interface Command<T> {
   work: (target: Target) => Promise<T>;
 }
 
-/** The rest of a command. It runs after the data folder is released, so that the app can open meanwhile. */
+/** The rest of a command. It runs after the client of the data folder is closed. */
 type Rest<T> = () => T | Promise<T>;
 
 /** Runs `work` on the cluster that the flags name, else the variables, else on the only saved one. */
@@ -92,11 +99,12 @@ export async function withCluster<T>(
   process.noDeprecation = true;
   if (given.snapshot !== undefined) return withSnapshot(given.snapshot, given, output, work);
   const flags = { ...given, ...(await promptedPassword(given, given.env ?? process.env, output)) };
+  flags.deadlines = deadlinesOf(flags);
   const command = { flags, output, work };
   if (flags.endpoints !== undefined && productOf(flags.endpoints) !== undefined) {
     const access = storeAccess(flags.endpoints, flags);
     // A store cannot be written, so it has no operations to keep.
-    const connection = { access, protectedAs: undefined, folder: null };
+    const connection = { access, protectedAs: undefined };
     const naming = {
       again: '',
       byAddress: access.endpoints.join(),
@@ -109,13 +117,41 @@ export async function withCluster<T>(
   if (addresses !== null && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {
     return atAddresses(addresses, undefined, command);
   }
-  const rest = await withDataFolder(flags, async (client, isOwn): Promise<Rest<T>> => {
-    if (addresses === null) return onSaved(await named(client, command), client, isOwn, command);
-    const match = await clusterAt(addresses, client);
-    if (match?.isExact) return onSaved(match.cluster, client, isOwn, command);
-    // The addresses may still lead to the saved cluster, so its protections apply. Its credentials are not sent.
-    return () => atAddresses(addresses, match?.cluster, command);
-  });
+  return inDataFolder(addresses, true, command);
+}
+
+function deadlinesOf({
+  deadlines = [],
+  commandTimeout,
+  runsUntilStopped,
+}: ClusterFlags): readonly Deadline[] {
+  if (commandTimeout === undefined || runsUntilStopped) return deadlines;
+  const hint =
+    'raise --command-timeout; a write may have been applied, so check before you repeat it';
+  return [...deadlines, new Deadline(commandTimeout, 'the command', hint)];
+}
+
+async function inDataFolder<T>(
+  addresses: Addresses | null,
+  isShared: boolean,
+  command: Command<T>,
+): Promise<T> {
+  const { flags } = command;
+  const rest = await withDataFolder(
+    { ...flags, isShared },
+    async (client, isOwn): Promise<Rest<T>> => {
+      const use = async (cluster: ClusterSummary): Promise<Rest<T>> => {
+        const needsLock = isOwn && isShared && flags.changesNodes && can(cluster, 'processes');
+        if (needsLock) return () => inDataFolder(addresses, false, command);
+        return onSaved(cluster, client, isOwn, command);
+      };
+      if (addresses === null) return use(await named(client, command));
+      const match = await clusterAt(addresses, client);
+      if (match?.isExact) return use(match.cluster);
+      // The addresses may still lead to the saved cluster, so its protections apply. Its credentials are not sent.
+      return () => atAddresses(addresses, match?.cluster, command);
+    },
+  );
   return rest();
 }
 
@@ -166,23 +202,17 @@ async function onSaved<T>(
   };
   const again = routeArguments(route);
   const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
-  const running = { ...cluster, endpoints };
-  // A command that holds the data folder keeps the app from starting, and cannot release it while it serves this one.
-  const detaches = flags.runsUntilStopped && (await client.call('app.info', {})).host === 'cli';
-  const access =
-    (await separateAccess({ ...request, cluster: running })) ??
-    (detaches ? await detachedAccess(client, running, given) : null);
+  const access = await separateAccess({ ...request, cluster: { ...cluster, endpoints } });
+  const otherList = () => describeOtherList(flags.dataDir ?? defaultDataDir(), id, access !== null);
+  const naming = { again, route, product, otherList };
   if (access !== null) {
-    const connection = {
-      access,
-      protectedAs: cluster,
-      folder: product ? null : savedFolder(id),
-      isSaved: true,
-    };
-    return () => onOwnConnection(connection, { again, route, product }, command);
+    const findList = product
+      ? undefined
+      : (dataDir: string) => savedList(dataDir, id, flags.operationId);
+    return () => onOwnConnection({ access, protectedAs: cluster, findList }, naming, command);
   }
   if (!isOwn && cluster.kind === 'remote') await allowLogin(client, id);
-  const result = await workAndReport({ client, clusterId: id, again, route, product }, command);
+  const result = await workAndReport({ client, clusterId: id, ...naming }, command);
   return () => result;
 }
 
@@ -209,13 +239,14 @@ function atAddresses<T>(
     ...credentialRoute(flags, given),
   };
   const again = routeArguments(route);
-  const connection = { access, protectedAs, folder: addressFolder(endpoints) };
+  const findList = (dataDir: string) => addressList(dataDir, endpoints);
+  const connection = { access, protectedAs, findList };
   return onOwnConnection(connection, { again, route, byAddress: endpoints.join(',') }, command);
 }
 
 function onOwnConnection<T>(
   connection: OwnConnection,
-  naming: Pick<Target, 'again' | 'route' | 'byAddress' | 'product'>,
+  naming: Omit<Target, 'client' | 'clusterId'>,
   command: Command<T>,
 ): Promise<T> {
   return withOwnConnection(connection, command.flags, (client, clusterId) =>
@@ -223,7 +254,7 @@ function onOwnConnection<T>(
   );
 }
 
-function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): Promise<T> {
+async function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): Promise<T> {
   // A notice that cannot be fetched must not change the outcome of the command.
   const report = async () => {
     if (flags.reportsIdentity) return;
@@ -237,25 +268,18 @@ function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): 
     }
     throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;
   };
-  const working = target.product ? prepareStore(target).then(() => work(target)) : work(target);
-  const limitMs = flags.runsUntilStopped ? undefined : flags.commandTimeout;
-  return withinCommandTimeout(target, limitMs, working).catch(explain).finally(report);
-}
-
-/** Closing the client fails the pending request, and the command then cleans up as after any other failure. */
-async function withinCommandTimeout<T>(
-  { client }: Target,
-  limitMs: number | undefined,
-  working: Promise<T>,
-): Promise<T> {
-  if (limitMs === undefined) return working;
-  if (await settlesWithin(limitMs, working)) return working;
-  client.close();
-  await working.catch(() => {});
-  const message = `the command did not finish within ${limitMs / 1_000} s`;
-  const hint =
-    'raise --command-timeout; a write may have been applied, so check before you repeat it';
-  throw new CodedError<ContractErrorCode>('Timeout', message, { hint });
+  try {
+    if (target.product) await prepareStore(target);
+    const result = await work({ ...target, deadlines: flags.deadlines });
+    // A command may have taken the failed requests for a problem of the cluster.
+    if (flags.commandTimeout !== undefined && !flags.runsUntilStopped)
+      target.client.throwIfFailed();
+    return result;
+  } catch (error) {
+    return await explain(error);
+  } finally {
+    await report();
+  }
 }
 
 function dataDirArgument({ dataDir }: ClusterFlags): string {

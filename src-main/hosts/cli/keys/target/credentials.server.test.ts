@@ -292,7 +292,6 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
       endpoints: remote.address,
       user: 'root:secret',
       keeps: true,
-      isLong: true,
     };
     const output = { out() {}, err() {}, write: async () => true };
     await withCluster(first, output, async () => {

@@ -3,29 +3,23 @@
  * credentials. The command runs a private app that has this one cluster and stores no secrets.
  */
 
-import { createHash } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '#base/errors.ts';
 import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
 import { isDistinctFrom } from '#common/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
-import { parseEndpoint } from '#remote/endpoint.ts';
 import { makeScratchFolder } from '#services/shared/scratch-folder.ts';
 import { skipSyncsIn } from '#supervisor/atomic-file.ts';
-import { defaultDataDir, prepareDataDir } from '#supervisor/data-dir.ts';
-import { type DataFolderOptions, withDataFolder } from '../../data-folder.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../../data-folder.ts';
 import { EXIT_FAILURE } from '../../output/output.ts';
-import { Shutdown } from '../../shutdown.ts';
+import { beforeExit, Shutdown } from '../../shutdown.ts';
 import { reasonOf } from '../bulk/reasons.ts';
-import { testLogin } from './saved-access.ts';
 
 const MAX_NAME_CHARS = 64;
-/** Operation ids start above this, so that `undo` without the same credentials cannot hit one of the app's operations. */
-const SEPARATE_IDS = 100_000;
 /** The exit code of a failure would otherwise suggest that nothing was written. */
 const INTERRUPTED_WRITE =
   'raftdeck: interrupted; the change may or may not have been applied\nhint: check the cluster before you run the command again\n';
@@ -34,14 +28,12 @@ export interface OwnConnection {
   access: AccessInput;
   /** The saved cluster whose read-only and confirmation settings apply. */
   protectedAs: ClusterSummary | undefined;
-  /** The folder for operations and their undo data, relative to the data folder. Null if there can be none. */
-  folder: string | null;
-  /** Whether it leads to a saved cluster, for which the app has a list of operations too. */
-  isSaved?: boolean;
+  /** Returns the folder for operations and their undo data. Absent if there can be none. */
+  findList?: ((dataDir: string) => Promise<string>) | undefined;
 }
 
 export interface OwnConnectionOptions extends DataFolderOptions {
-  /** Keep operations for later commands. Otherwise the private app uses a temporary folder. */
+  /** Keep operations for later commands. Such a command handles signals itself while its operation runs. */
   keeps?: boolean;
   /** The command runs until a signal arrives, and handles that signal itself. */
   runsUntilStopped?: boolean;
@@ -50,20 +42,6 @@ export interface OwnConnectionOptions extends DataFolderOptions {
   /** etcdctl's timeouts, in milliseconds. They also raise or lower the timeout of each request. */
   commandTimeout?: number;
   dialTimeout?: number;
-}
-
-/** Returns the folder of an unsaved cluster. Existing folders depend on this hash, so it must not change. */
-export function addressFolder(endpoints: readonly string[]): string {
-  const sockets = endpoints.map((url) =>
-    parseEndpoint(url).address.replace(/^(localhost|\[::1\]):/i, '127.0.0.1:'),
-  );
-  const hash = createHash('sha256').update(sockets.sort().join()).digest('hex');
-  return join('addresses', hash.slice(0, 16));
-}
-
-/** Returns a folder inside the cluster's own operations, so that removing the cluster deletes it. */
-export function savedFolder(clusterId: string): string {
-  return join('operations', clusterId, 'command-line');
 }
 
 export async function withOwnConnection<T>(
@@ -77,31 +55,22 @@ export async function withOwnConnection<T>(
   const warnOfWrite = async (): Promise<void> => {
     if (await working?.hasSentWrite()) process.stderr.write(INTERRUPTED_WRITE);
   };
-  const inFolder = (dataDir: string, isLong = options.isLong === true) => {
-    const prepare = (client: ContractClient) => configure(client, connection, dataDir, options);
-    return withDataFolder(
-      { ...options, dataDir, isLong, keepsSecrets: false, prepare, protectedElsewhere },
-      async (client, isOwn) => {
-        const [cluster] = (await client.call('clusters.list', {})) as [ClusterSummary];
-        if (!isOwn) await requireSameAccess(client, cluster, connection);
-        working = client;
-        try {
-          return await work(client, cluster.id);
-        } catch (error) {
-          throw await reasonOf(error, connection.access, client);
-        }
-      },
-    );
-  };
-  if (options.keeps !== true || connection.folder === null) {
-    // No other command can find a temporary folder, so its app needs no socket.
-    const alone = (dataDir: string) => inFolder(dataDir, false);
-    return inTemporaryFolder(alone, options.runsUntilStopped, warnOfWrite);
-  }
-  const { dataDir = defaultDataDir() } = options;
-  // The marker file lets the app accept this data folder later.
-  await prepareDataDir(dataDir, 'app');
-  return inFolder(join(dataDir, connection.folder));
+  const operationsDir = options.keeps
+    ? await connection.findList?.(options.dataDir ?? defaultDataDir())
+    : undefined;
+  const own = { keepsSecrets: false, operationsDir, protectedElsewhere };
+  const inFolder = (dataDir: string) =>
+    withDataFolder({ ...options, ...own, dataDir }, async (client) => {
+      const clusterId = await configure(client, connection, options);
+      working = client;
+      try {
+        return await work(client, clusterId);
+      } catch (error) {
+        throw await reasonOf(error, connection.access, client);
+      }
+    });
+  const handlesSignals = options.runsUntilStopped === true || operationsDir !== undefined;
+  return inTemporaryFolder(inFolder, { handlesSignals, onInterrupt: warnOfWrite, operationsDir });
 }
 
 function withTimeout(access: AccessInput, options: OwnConnectionOptions): AccessInput {
@@ -110,10 +79,10 @@ function withTimeout(access: AccessInput, options: OwnConnectionOptions): Access
   return { ...access, timeoutSeconds: Math.min(Math.ceil(ms / 1_000), MAX_TIMEOUT_SECONDS) };
 }
 
-/** Opens the user's data folder only if it has protections, so that other commands do not wait for its lock. */
+/** Opens the user's data folder only if it has protections, because that takes time. */
 async function savedProtections(
   { protectedAs }: OwnConnection,
-  { dataDir = defaultDataDir() }: DataFolderOptions,
+  { dataDir = defaultDataDir(), deadlines }: DataFolderOptions,
 ): Promise<ProtectedCluster[]> {
   // Imported lazily, because a command that uses the running app needs neither the schemas nor gRPC.
   const { mayHaveProtections } = await import('#services/session/protection.ts');
@@ -125,35 +94,28 @@ async function savedProtections(
       hint: 'repair or delete remotes.json or sockets.json in that folder',
     });
   }
-  const all = await withDataFolder({ dataDir }, (client) => client.call('clusters.protected', {}));
+  const all = await withSharedFolder({ dataDir, deadlines }, (client) =>
+    client.call('clusters.protected', {}),
+  );
   return all.filter(({ id }) => !isDistinctFrom(protectedAs ?? {}, id));
 }
 
-/** Replaces the settings and protections that the previous command left in the private app. */
+/** Adds the cluster and its protections to the private app, and returns its id. */
 async function configure(
   client: ContractClient,
-  connection: OwnConnection,
-  dataDir: string,
+  { access, protectedAs }: OwnConnection,
   { mayConflict }: OwnConnectionOptions,
-): Promise<void> {
-  const { access, protectedAs, isSaved } = connection;
+): Promise<string> {
   const name = protectedAs?.name ?? nameOf(access.endpoints.join(','));
-  const [known] = await client.call('clusters.list', {});
-  const { id: clusterId, ...marks } =
-    known === undefined
-      ? await client.call('clusters.addRemote', { ...access, name, mayConflict })
-      : await client.call('profiles.edit', { ...access, name, clusterId: known.id });
-  if (isSaved) {
-    const { OperationFolder } = await import('#services/keys/bulk/operation-folder.ts');
-    await new OperationFolder(join(dataDir, 'operations', clusterId)).numberFrom(SEPARATE_IDS);
-  }
-  // A read-only cluster rejects the removal of its guard, so read-only is cleared first.
-  if (marks.readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly: false });
-  client.confirm = name;
-  if (marks.guarded) await client.call('clusters.unguard', { clusterId });
+  const { id: clusterId } = await client.call('clusters.addRemote', {
+    ...access,
+    name,
+    mayConflict,
+  });
   const { guarded, readOnly } = protectedAs ?? {};
   if (guarded) await client.call('clusters.guard', { clusterId });
   if (readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly });
+  return clusterId;
 }
 
 function nameOf(addresses: string): string {
@@ -161,48 +123,30 @@ function nameOf(addresses: string): string {
   return `${addresses.slice(0, MAX_NAME_CHARS - 1).replace(/,[^,]*$/, ',')}…`;
 }
 
-/**
- * Another command owns the private app. Its connection may only be shared with the same credentials and protections.
- */
-async function requireSameAccess(
-  client: ContractClient,
-  running: ClusterSummary,
-  { access, protectedAs }: OwnConnection,
-): Promise<void> {
-  const identityOf = (
-    { endpoints, tls }: Pick<ClusterSummary | AccessInput, 'endpoints' | 'tls'>,
-    user: string | undefined,
-    marks: ClusterSummary | undefined,
-  ) => [
-    new Set(endpoints.map((url) => parseEndpoint(url).secure)),
-    [user, tls?.ca, tls?.cert, tls?.key].map((part) => part ?? null),
-    [tls?.skipVerify, marks?.readOnly, marks?.guarded].map(Boolean),
-  ];
-  const wanted = identityOf(access, access.user?.name, protectedAs);
-  if (!isDeepStrictEqual(wanted, identityOf(running, running.user, running))) {
-    throw new CodedError<ContractErrorCode>(
-      'FailedPrecondition',
-      `another command is working on ${running.name} with other credentials or settings`,
-      { hint: 'wait until it finishes, or pass the same credentials' },
-    );
-  }
-  if (access.user === undefined) return;
-  const login = await testLogin(client, running.id, access);
-  if (login instanceof Error) throw login;
+interface TemporaryFolderOptions {
+  /** Otherwise the first signal makes the process exit, after `onInterrupt`. */
+  handlesSignals?: boolean;
+  onInterrupt?: () => Promise<void>;
+  /** Takes the folder if the system has no writable temporary folder, as in some containers. */
+  operationsDir?: string | undefined;
 }
 
-/** A command that stores no operations does not have to wait for the lock of a shared folder. */
 export async function inTemporaryFolder<T>(
   work: (dataDir: string) => Promise<T>,
-  handlesSignals = false,
-  beforeExit?: () => Promise<void>,
+  { handlesSignals, onInterrupt, operationsDir }: TemporaryFolderOptions = {},
 ): Promise<T> {
-  const dataDir = await makeScratchFolder();
+  const dataDir = await makeScratchFolder().catch(async (error: unknown) => {
+    if (operationsDir === undefined) throw error;
+    const { STAGING_FOLDER } = await import('#services/keys/bulk/import-staging.ts');
+    const parent = join(operationsDir, STAGING_FOLDER);
+    await mkdir(parent, { recursive: true, mode: 0o700 });
+    return makeScratchFolder(parent);
+  });
+  const removal = beforeExit(() => cleanUpSync(dataDir));
   const unsynced = skipSyncsIn(dataDir);
   const shutdown = handlesSignals ? null : new Shutdown();
   void shutdown?.requested.then(async () => {
-    await beforeExit?.();
-    cleanUpSync(dataDir);
+    await onInterrupt?.();
     process.exit(EXIT_FAILURE);
   });
   try {
@@ -211,5 +155,6 @@ export async function inTemporaryFolder<T>(
     shutdown?.dispose();
     unsynced.dispose();
     await cleanUp(dataDir);
+    removal.dispose();
   }
 }

@@ -49,20 +49,6 @@ export async function separateAccess(request: AccessRequest): Promise<AccessInpu
   return withoutSavedSecret(access, cluster);
 }
 
-/** Returns the settings for a copy of the app's connection, or null if that needs a secret that only the app has. */
-export async function detachedAccess(
-  client: ContractClient,
-  cluster: ClusterSummary,
-  given: Credentials,
-): Promise<AccessInput | null> {
-  const access = await mergedAccess(client, cluster, given);
-  const profile =
-    cluster.kind === 'remote' && (await client.call('profiles.get', { clusterId: cluster.id }));
-  const lacksLogin = cluster.user !== undefined && given.user === undefined;
-  const lacksPassphrase = profile !== false && profile.tls?.hasPassphrase === true;
-  return lacksLogin || lacksPassphrase || needsSavedSecret(access) ? null : access;
-}
-
 /** Throws UsageError if a separate connection would need a secret that only the app has. */
 function withoutSavedSecret(access: AccessInput, cluster: ClusterSummary): AccessInput {
   if (needsSavedSecret(access)) {

@@ -35,9 +35,8 @@ export function withBothClusters<T>(
   output: Output,
   work: (first: Target, second: Target) => Promise<T>,
 ): Promise<T> {
-  const first = { ...flags, isLong: true };
   if (!hasSecondCluster(flags)) {
-    return withCluster({ ...first, keeps }, output, (target) => work(target, target));
+    return withCluster({ ...flags, keeps }, output, (target) => work(target, target));
   }
   const {
     toCluster: cluster,
@@ -53,18 +52,17 @@ export function withBothClusters<T>(
     ...credentialsOf(flags),
     env,
     keeps,
-    isLong: true,
   };
   if (flags.toUser?.includes(':')) second.env = {};
   else if (flags.toUser && !(flags.toPassword || env.ETCDCTL_PASSWORD)) {
     const hint = 'set RAFTDECK_TO_PASSWORD, or add :password';
     throw new UsageError(`there is no password for ${flags.toUser}`, hint);
   }
-  return withCluster(first, output, (source) => {
+  return withCluster(flags, output, (source) => {
     const consul = consulVariables(process.env);
     const isTaken = source.product === 'consul' && Object.keys(consul).length > 0;
     const env = { ...second.env, ...(isTaken ? {} : consul) };
-    return withCluster({ ...second, env }, output, (target) => {
+    return withCluster({ ...second, env, deadlines: source.deadlines }, output, (target) => {
       if (isTaken && target.product === 'consul') {
         const names = Object.keys(consul).join(', ');
         output.err(`Warning: the second Consul uses only the --to- flags, and not ${names}.\n`);

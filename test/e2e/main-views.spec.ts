@@ -26,7 +26,7 @@ test('the five main views show a live cluster', async ({ page, etcd3 }) => {
 
   await test.step('Storage', async () => {
     await goTo(page, 'storage');
-    await expect(page.getByTestId('storage-say')).toHaveText('The database has enough space.');
+    await expect(page.getByTestId('storage-say')).toHaveText(/being measured|has enough space/);
   });
 
   await test.step('ZooKeeper, Consul', async () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { quotaUse } from './quota-warning.ts';
+import type { Forecast } from '#contract/storage/view.ts';
+import { quotaUse, quotaWarning } from './quota-warning.ts';
 
 const member = (dbSizeBytes: number | null, quotaBytes: number | null = 1_000) => ({
   dbSizeBytes,
@@ -21,4 +22,21 @@ it('measures each member against its own quota, and ignores unknown ones', () =>
   const members = [member(500, 10_000), member(90, 100), member(9_000, null), member(null)];
   expect(quotaUse(members)?.percent).toBe(90);
   expect(quotaUse([member(5, null), member(5, -1), member(null)])).toBeNull();
+});
+
+it('warns from 80% of a known quota, or within an hour of reaching it', () => {
+  const basis = { bytesPerHour: 1, overMs: 60_000, observedMs: 60_000, isNet: false };
+  const fullIn = (minutes: number): Forecast => ({
+    kind: 'hits',
+    inMs: minutes * 60_000,
+    ...basis,
+  });
+  expect(quotaWarning(7_999, 10_000, fullIn(61))).toBeNull();
+  expect(quotaWarning(8_000, 10_000, fullIn(61))).toMatchObject({
+    percent: 80,
+    fullInMinutes: null,
+  });
+  expect(quotaWarning(2_200, 10_000, fullIn(13))).toMatchObject({ percent: 22, fullInMinutes: 13 });
+  expect(quotaWarning(2 ** 31, null, { kind: 'noQuota' })).toBeNull();
+  expect(quotaWarning(2 ** 31, -1, { kind: 'noQuota' })).toBeNull();
 });

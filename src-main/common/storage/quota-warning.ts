@@ -1,13 +1,11 @@
 import type { QuotaWarning } from '#contract/clusters/summary.ts';
-import type { ClusterSample } from '#contract/storage/view.ts';
-import { forecast } from './forecast.ts';
+import type { Forecast } from '#contract/storage/view.ts';
+import { nearMs } from './forecast.ts';
+import { MINUTE_MS } from './growth.ts';
 
 /** The fractions of the quota from which the app shows a warning and a critical level. */
 export const WARN_SHARE = 0.8;
 export const DANGER_SHARE = 0.95;
-/** The forecast rests on a few minutes of samples, so only a near one justifies a warning. */
-export const NEAR_MS = 3_600_000;
-const MINUTE_MS = 60_000;
 
 export type QuotaLevel = 'normal' | 'warn' | 'danger';
 
@@ -42,15 +40,14 @@ export function quotaUse(
 export function quotaWarning(
   sizeBytes: number,
   quotaBytes: number | null,
-  samples: readonly ClusterSample[],
+  forecast: Forecast,
 ): QuotaWarning | null {
   if (quotaBytes === null || quotaBytes <= 0) return null;
-  const trend = forecast(samples, quotaBytes);
-  const isNear = trend.kind === 'hits' && trend.inMs <= NEAR_MS;
-  if (!isNear && sizeBytes < quotaBytes * WARN_SHARE) return null;
+  const inMs = nearMs(forecast);
+  if (inMs === null && sizeBytes < quotaBytes * WARN_SHARE) return null;
   return {
     percent: Math.floor((100 * sizeBytes) / quotaBytes),
     quotaBytes,
-    fullInMinutes: isNear ? Math.max(1, Math.round(trend.inMs / MINUTE_MS)) : null,
+    fullInMinutes: inMs === null ? null : Math.max(1, Math.round(inMs / MINUTE_MS)),
   };
 }

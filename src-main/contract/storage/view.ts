@@ -23,6 +23,26 @@ export interface ClusterSample {
   latencyMs: number | null;
 }
 
+/** When the first member will reach its quota. `bytesPerHour` was measured over the last `overMs`. */
+export type Forecast =
+  | { kind: 'noQuota' }
+  /** The last minute has too few samples. */
+  | { kind: 'tooEarly' }
+  | { kind: 'notGrowing'; overMs: number }
+  /** Periodic compaction frees the growth before it reaches the quota. Until it has repeated, that is an assumption. */
+  | { kind: 'compacted'; hasRepeated: boolean; bytesPerHour: number; overMs: number }
+  | { kind: 'full' }
+  | {
+      kind: 'hits';
+      inMs: number;
+      bytesPerHour: number;
+      overMs: number;
+      /** The rate excludes what periodic compaction frees. */
+      isNet: boolean;
+      /** The time since the oldest sample. */
+      observedMs: number;
+    };
+
 export interface StorageView {
   /** Set for nodes on a SQL database. All sizes are that database's, and there is no quota or defragmentation. */
   store?: 'database' | undefined;
@@ -40,6 +60,7 @@ export interface StorageView {
   alarms: { memberId: string; name: string; type: 'NOSPACE' | 'CORRUPT' }[];
   /** The samples since monitoring started, oldest first, limited in number. */
   samples: ClusterSample[];
+  forecast: Forecast;
   /** `why` is set if no request failed, and the cause is the process state, permissions or routing. */
   unreachable: {
     name: string;

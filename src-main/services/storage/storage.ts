@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { differingNames, divergenceOf } from '#common/members/divergence.ts';
+import { nearMs } from '#common/storage/forecast.ts';
 import { quotaWarning } from '#common/storage/quota-warning.ts';
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -41,7 +42,7 @@ const COUNT_SHARE = 0.02;
 /** The polling interval while the members apply no entries. */
 const IDLE_POLL_MS = 10_000;
 const COUNT_TIMEOUT_MS = 3_000;
-/** A smaller database is far from any practical quota, so its growth is not extrapolated. */
+/** A smaller database is far from any practical quota, so only its growth can cause a warning. */
 const MIN_WARNED_BYTES = 1024 * 1024;
 
 export interface Examined {
@@ -186,6 +187,8 @@ export class StorageInspector implements Disposable {
 
   async compact(input: CallParsed<'storage.compact'>): Promise<CallOutput<'storage.compact'>> {
     const { revision, physical } = input;
+    // A physical compaction frees space before it responds.
+    this.samples.noteManualCompaction(this.#monitor.overview().atMs);
     await this.#etcd.compact({ revision, physical });
     this.#probe.learned(revision);
     this.#compactionTime.compacted(revision, this.#monitor.overview().atMs);
@@ -294,10 +297,12 @@ export class StorageInspector implements Disposable {
     const [fullest] = nodes
       .filter(({ quotaBytes }) => quotaBytes !== null)
       .sort((a, b) => shareOf(b) - shareOf(a));
-    const isWatched = can(cluster, 'maintenance') && sizeBytes >= MIN_WARNED_BYTES;
+    const forecast = this.samples.forecast(nodes);
+    const isWatched =
+      can(cluster, 'maintenance') && (sizeBytes >= MIN_WARNED_BYTES || nearMs(forecast) !== null);
     this.#monitor.setQuotaWarning(
       isWatched && fullest !== undefined
-        ? quotaWarning(fullest.dbSizeBytes ?? 0, fullest.quotaBytes, this.samples.after(0))
+        ? quotaWarning(fullest.dbSizeBytes ?? 0, fullest.quotaBytes, forecast)
         : null,
     );
   }
@@ -411,6 +416,7 @@ export class StorageInspector implements Disposable {
         name: nodes.find(({ memberId }) => memberId === alarm.memberId)?.name ?? alarm.memberId,
       })),
       samples: this.samples.after(0),
+      forecast: this.samples.forecast(nodes),
       unreachable: nodes.filter((node) => node.dbSizeBytes === null).map(unreachableReason),
       defragNeedsRoom: this.#defragNeedsRoom,
       isInUseStale: this.#isInUseStale(bounds),

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { quotaWarning } from '#common/storage/quota-warning.ts';
 import { retainedBytes, type UsageEntry } from '#contract/storage/usage.ts';
 import { CurrentRevisions } from './current-revisions.ts';
 import { InUseLag } from './in-use-lag.ts';
@@ -100,22 +99,6 @@ it('treats the size in use as stale from a compaction until later writes', () =>
     isStale(55, 60),
   ];
   expect(states).toEqual([false, true, true, false, true]);
-});
-
-it('warns from 80% of a known quota, or within an hour of reaching it', () => {
-  const growing = (step: number) =>
-    Array.from({ length: 13 }, (_, i) => {
-      const dbSizeBytes = 1_000 + step * i;
-      return { atMs: i * 10_000, dbSizeBytes, inUseBytes: dbSizeBytes, revision: i, latencyMs: 1 };
-    });
-  expect(quotaWarning(7_999, 10_000, [])).toBeNull();
-  expect(quotaWarning(8_000, 10_000, [])).toMatchObject({ percent: 80, fullInMinutes: null });
-  expect(quotaWarning(2_200, 10_000, growing(100))).toMatchObject({
-    percent: 22,
-    fullInMinutes: 13,
-  });
-  expect(quotaWarning(1_120, 10_000, growing(10))).toBeNull();
-  expect([quotaWarning(2 ** 31, null, []), quotaWarning(2 ** 31, -1, [])]).toEqual([null, null]);
 });
 
 it('the size in use is exact once every member is defragmented, until the next compaction', () => {

@@ -58,6 +58,7 @@ const STORAGE: StorageView = {
   autoCompaction: null,
   alarms: [],
   samples: [],
+  forecast: { kind: 'tooEarly' },
   unreachable: [],
   atMs: 0,
 };

@@ -8,6 +8,7 @@ import { member, NOSPACE, scanOf, view } from './testing/states.ts';
 import { reclaimableOf } from './usage/reclaim-estimate.ts';
 
 const w = new I18n().messages(figureMessages);
+const BASIS = { bytesPerHour: 3_600 * 2_048, overMs: 120_000 };
 
 /** Returns a figure as it is read: its value, and then its note. */
 function read(index: number, change: Partial<StorageView>, scan: UsageScan | null = null): string {
@@ -18,21 +19,26 @@ function read(index: number, change: Partial<StorageView>, scan: UsageScan | nul
 }
 
 /** Returns a cluster that has grown steadily for two minutes, and will be full after `leftMs`. */
-function growing(leftMs: number): Partial<StorageView> {
-  const samples = Array.from({ length: 61 }, (_, i) => {
-    const bytes = 1e12 + 2_000 * i;
-    return { atMs: 2_000 * i, dbSizeBytes: bytes, inUseBytes: bytes, revision: i, latencyMs: 1 };
-  });
-  const bytes = 1e12 + 120_000;
+function growing(leftMs: number, isNet = false): Partial<StorageView> {
   return {
-    samples,
-    quotaBytes: bytes + leftMs,
-    members: [member('a', bytes, bytes, bytes + leftMs)],
+    members: [member('a', 8)],
+    forecast: { kind: 'hits', inMs: leftMs, observedMs: 120_000, isNet, ...BASIS },
   };
 }
 
 test.each<[Partial<StorageView>, string, string]>([
   [{ members: [member('a', 79)] }, 'plain', 'The database has enough space.'],
+  [growing(3_600_000), 'warn', 'The database is filling up quickly.'],
+  [
+    { members: [member('a', 8)], forecast: { kind: 'tooEarly' } },
+    'plain',
+    'The growth of the database is being measured.',
+  ],
+  [
+    { members: [member('a', 8)], forecast: { kind: 'compacted', hasRepeated: false, ...BASIS } },
+    'plain',
+    'The space lasts if the compaction is repeated.',
+  ],
   [{ members: [member('a', 80)] }, 'warn', 'The database is nearly full.'],
   [{ members: [member('a', 95)] }, 'danger', 'The database is almost out of space.'],
   [{ alarms: [NOSPACE] }, 'danger', 'The database is full.'],
@@ -91,19 +97,26 @@ describe('the reclaimable figure', () => {
 
 test.each([
   [20_000, 'under 1 minute;'],
-  [294_000, 'about 5 minutes; Measured over 2 minutes'],
+  [294_000, 'about 5 minutes; +2.0 KiB/s over 2 minutes'],
   [37 * 60_000, 'about 35 minutes;'],
   [110 * 60_000, 'about 2 hours;'],
-  [320 * 86_400_000, 'Not soon; Over 2 hours at the current rate'],
+  [320 * 86_400_000, 'Not soon; +2.0 KiB/s over 2 minutes'],
 ])('two minutes of growth that would fill the quota in %i ms read "%s"', (leftMs, text) => {
   expect(read(2, growing(leftMs))).toContain(text);
 });
 
-test('the time until full is unknown without a quota or enough measurements', () => {
-  expect(read(2, { members: [member('a', 8)] })).toBe('unknown; Needs a minute of measurements');
-  expect(read(2, { members: [member('a', 8, 8, null)], quotaBytes: null })).toMatch(
-    /^unknown; The quota/,
+test('the time until full names the effect of periodic compaction', () => {
+  expect(read(2, growing(294_000, true))).toMatch(/over 2 minutes, despite compaction$/);
+  expect(read(2, { forecast: { kind: 'compacted', hasRepeated: true, ...BASIS } })).toBe(
+    'Stable; +2.0 KiB/s over 2 minutes, freed by compaction',
   );
+});
+
+test('the time until full is unknown without a quota or enough measurements', () => {
+  expect(read(2, { forecast: { kind: 'tooEarly' } })).toBe(
+    'unknown; Needs a minute of measurements',
+  );
+  expect(read(2, { forecast: { kind: 'noQuota' } })).toMatch(/^unknown; The quota/);
 });
 
 test('the last compaction has a time only if it was observed', () => {

@@ -1,29 +1,23 @@
 /** The sentence and the four figures that summarise a cluster's storage. */
 
-import { type Forecast, forecast } from '#common/storage/forecast.ts';
-import { NEAR_MS, quotaUse } from '#common/storage/quota-warning.ts';
+import { nearMs } from '#common/storage/forecast.ts';
+import { quotaUse } from '#common/storage/quota-warning.ts';
 import type { Figure } from '#components/Figures.svelte';
 import { splitUnit } from '#components/figure-unit.ts';
-import type { StorageView } from '#contract/storage/view.ts';
+import type { Forecast, StorageView } from '#contract/storage/view.ts';
 import { formatBytes, formatInteger, roundDuration } from '#lib/format.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { readableRevisions } from './compaction/compact-plan.ts';
 import type { figureMessages } from './figure-messages.ts';
-import {
-  alarmsOf,
-  forecastLimitBytes,
-  fullest,
-  gauges,
-  hasFreeSpace,
-  hasMixedQuotas,
-} from './quota.ts';
+import { alarmsOf, fullest, gauges, hasFreeSpace, hasMixedQuotas } from './quota.ts';
 import type { Reclaimable } from './usage/reclaim-estimate.ts';
 
 type Lookup = MessageLookup<typeof figureMessages.en>;
 type Content = Omit<Figure, 'id' | 'label'>;
 
 const MINUTE_MS = 60_000;
-/** A trend is extrapolated to at most this many times the measured period: one hour for each minute. */
+const SECONDS_PER_HOUR = 3_600;
+/** A trend is extrapolated to at most this many times the observed period: one hour for each minute. */
 const MAX_EXTRAPOLATION = 60;
 
 export interface Sentence {
@@ -33,13 +27,9 @@ export interface Sentence {
   tone: 'plain' | 'warn' | 'danger';
 }
 
-export function forecastOf(view: StorageView): Forecast {
-  return forecast(view.samples, view.members.length === 0 ? null : forecastLimitBytes(view));
-}
-
 /** Returns the time until the database is full, if the measurements are long enough to support it. */
 export function supportedMs(trend: Forecast): number | null {
-  return trend.kind === 'hits' && trend.inMs <= MAX_EXTRAPOLATION * trend.overMs
+  return trend.kind === 'hits' && trend.inMs <= MAX_EXTRAPOLATION * trend.observedMs
     ? trend.inMs
     : null;
 }
@@ -61,14 +51,18 @@ export function sentenceOf(view: StorageView, w: Lookup): Sentence {
   const rest = w('sayLimit');
   if (most.level === 'danger') return { lead: w('sayDanger'), rest, tone: 'danger' };
   if (most.level === 'warn') return { lead: w('sayWarn'), rest, tone: 'warn' };
-  if (isNear(forecastOf(view))) return { lead: w('sayFilling'), rest, tone: 'warn' };
+  if (nearMs(view.forecast) !== null) return { lead: w('sayFilling'), rest, tone: 'warn' };
   const unchecked = [
     ...view.unreachable.filter(({ why }) => why !== 'notStarted'),
     ...view.members.filter(({ quotaBytes }) => quotaBytes === null),
   ];
-  if (unchecked.length === 0) return plain(w('sayFine'));
   const names = unchecked.map(({ name }) => name).join(', ');
-  return plain(w('sayPartly'), w('sayUnchecked', { names }));
+  const caveat = unchecked.length === 0 ? '' : w('sayUnchecked', { names });
+  if (view.forecast.kind === 'tooEarly') return plain(w('sayMeasuring'), caveat);
+  if (view.forecast.kind === 'compacted' && !view.forecast.hasRepeated) {
+    return plain(w('sayCompactedOnce'), caveat);
+  }
+  return plain(w(unchecked.length === 0 ? 'sayFine' : 'sayPartly'), caveat);
 }
 
 export function figuresOf(view: StorageView, reclaimable: Reclaimable, w: Lookup): Figure[] {
@@ -136,22 +130,29 @@ function untilFull(view: StorageView, w: Lookup): Content {
     };
   }
   if (view.store === 'database') return { value: null, note: w('databaseNoQuota') };
-  const trend = forecastOf(view);
+  const trend = view.forecast;
   if (trend.kind === 'noQuota') return { value: null, note: w('noQuota') };
   if (trend.kind === 'tooEarly') return { value: null, note: w('measuring') };
   if (trend.kind === 'full') return { value: w('full'), tone: 'danger', note: w('atQuota') };
   const span = durationText(trend.overMs, w);
   if (trend.kind === 'notGrowing') return { value: w('flat'), note: w('measured', { span }) };
+  const basis = { rate: rateText(trend.bytesPerHour, w), span };
+  if (trend.kind === 'compacted') {
+    return {
+      value: w('stable'),
+      note: w(trend.hasRepeated ? 'rateCompacted' : 'rateCompactedOnce', basis),
+    };
+  }
+  const note = w(trend.isNet ? 'rateNet' : 'rate', basis);
   if (supportedMs(trend) === null) {
-    const time = durationText(MAX_EXTRAPOLATION * trend.overMs, w);
-    return { value: w('far'), note: w('farNote', { time }) };
+    const time = durationText(MAX_EXTRAPOLATION * trend.observedMs, w);
+    return { value: w('far'), note, title: w('farTitle', { time }) };
   }
   return {
     prefix: w(trend.inMs < MINUTE_MS ? 'under' : 'about'),
     ...splitUnit(durationText(Math.max(MINUTE_MS, trend.inMs), w, 'nearest')),
-    tone: isNear(trend) ? 'warn' : 'plain',
-    note: w('measured', { span }),
-    title: w('rate', { rate: formatBytes(trend.bytesPerHour) }),
+    tone: nearMs(trend) === null ? 'plain' : 'warn',
+    note,
   };
 }
 
@@ -169,8 +170,11 @@ function lastCompaction(view: StorageView, w: Lookup): Content {
   return { ...splitUnit(w('ago', { time: durationText(ageMs, w) })), note };
 }
 
-function isNear(trend: Forecast): boolean {
-  return trend.kind === 'hits' && trend.inMs <= NEAR_MS;
+/** Formats a rate per second, or per hour if it is less than a byte per second. */
+function rateText(bytesPerHour: number, w: Lookup): string {
+  return bytesPerHour < SECONDS_PER_HOUR
+    ? w('perHour', { size: formatBytes(bytesPerHour) })
+    : w('perSecond', { size: formatBytes(bytesPerHour / SECONDS_PER_HOUR) });
 }
 
 function durationText(ms: number, w: Lookup, rounding: 'down' | 'nearest' = 'down'): string {

@@ -94,18 +94,6 @@ export function fullest(list: readonly Gauge[]): Gauge | null {
   return list.toSorted(fullestFirst)[0] ?? null;
 }
 
-/**
- * Returns the size that the largest member will have when the first member reaches its quota. The samples follow the
- * largest member, and all members grow alike.
- */
-export function forecastLimitBytes(view: StorageView): number | null {
-  if (!hasMixedQuotas(view)) return view.quotaBytes;
-  const left = view.members.flatMap(({ quotaBytes, dbSizeBytes }) =>
-    quotaBytes === null ? [] : [quotaBytes - dbSizeBytes],
-  );
-  return largestBytes(view) + Math.min(...left);
-}
-
 /** During a CORRUPT alarm it stays active, because some etcd versions would then accept writes. */
 export function canDisarmNoSpace(view: StorageView): boolean {
   return hasFreeSpace(view) && alarmsOf(view, 'CORRUPT').length === 0;

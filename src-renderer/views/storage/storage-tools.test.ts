@@ -1,80 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import { forecast } from '#common/storage/forecast.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { CompactForm } from './compaction/compact-form.svelte.ts';
 import { parseTime, revisionAt } from './compaction/compact-time.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
 import { SnapshotRun } from './snapshot-run.svelte.ts';
-
-const samplesOf = (sizes: number[], stepMs = 10_000) =>
-  sizes.map((dbSizeBytes, i) => ({
-    atMs: i * stepMs,
-    dbSizeBytes,
-    inUseBytes: dbSizeBytes,
-    revision: i,
-    latencyMs: 1,
-  }));
-
-describe('the forecast', () => {
-  test('extrapolates linear growth to the quota', () => {
-    const sizes = Array.from({ length: 13 }, (_, i) => 1_000 + 100 * i);
-    expect(forecast(samplesOf(sizes), 3_200)).toMatchObject({ kind: 'hits', overMs: 120_000 });
-    const { inMs, bytesPerHour } = forecast(samplesOf(sizes), 3_200) as {
-      inMs: number;
-      bytesPerHour: number;
-    };
-    // 1,000 bytes are free, and usage grows by 10 bytes per second.
-    expect(inMs).toBeCloseTo(100_000);
-    expect(bytesPerHour).toBeCloseTo(36_000);
-  });
-
-  test('reports the remaining wait if there are too few samples', () => {
-    const growing = samplesOf([1, 2, 3]);
-    expect(forecast(growing, 100)).toEqual({ kind: 'tooEarly', waitMs: 40_000 });
-    expect(forecast([], 100)).toEqual({ kind: 'tooEarly', waitMs: 60_000 });
-  });
-
-  test('reports no growth for a flat, shrinking or negligibly growing size', () => {
-    const flat = samplesOf(Array.from({ length: 20 }, () => 50));
-    expect(forecast(flat, 100)).toEqual({ kind: 'notGrowing', overMs: 190_000 });
-    const slow = samplesOf(Array.from({ length: 20 }, (_, i) => 1_000 + (i > 10 ? 1 : 0)));
-    expect(forecast(slow, 2 ** 40).kind).toBe('notGrowing');
-    const shrinking = samplesOf(Array.from({ length: 20 }, (_, i) => 1_000 - i));
-    expect(forecast(shrinking, 2_000).kind).toBe('notGrowing');
-  });
-
-  test('reports no growth while there are no writes, or while free pages are reused', () => {
-    const grew = samplesOf(Array.from({ length: 20 }, (_, i) => 1_000 + 100 * Math.min(i, 10)));
-    const idle = grew.map((sample, i) => ({ ...sample, revision: Math.min(i, 12) }));
-    expect(forecast(grew, 10_000).kind).toBe('hits');
-    expect(forecast(idle, 10_000)).toEqual({ kind: 'notGrowing', overMs: 70_000 });
-    const roomy = grew.map((sample) => ({ ...sample, inUseBytes: 100 }));
-    expect(forecast(roomy, 10_000).kind).toBe('notGrowing');
-  });
-
-  test('follows the size in use while the last free pages are filled', () => {
-    const file = samplesOf(Array.from({ length: 20 }, () => 3_000));
-    const filling = file.map((sample, i) => ({ ...sample, inUseBytes: 1_000 + 100 * i }));
-    expect(forecast(filling, 3_900)).toMatchObject({ kind: 'hits', inMs: expect.closeTo(100_000) });
-  });
-
-  test('reports no growth between regular compactions, until the earlier peak is exceeded', () => {
-    const cycling = samplesOf(Array.from({ length: 50 }, () => 9_000)).map((sample, i) => ({
-      ...sample,
-      inUseBytes: 1_000 + 100 * (i < 20 ? i : i - 20),
-    }));
-    expect(forecast(cycling.slice(0, 40), 10_000).kind).toBe('notGrowing');
-    expect(forecast(cycling, 10_000).kind).toBe('hits');
-  });
-
-  test('restarts after the size drops, and recognises a full member and a missing quota', () => {
-    const fell = samplesOf([...Array.from({ length: 20 }, (_, i) => 1_000 + 100 * i), 500, 600]);
-    expect(forecast(fell, 10_000).kind).toBe('tooEarly');
-    expect(forecast(samplesOf([100]), 100)).toEqual({ kind: 'full' });
-    expect(forecast(samplesOf([100]), null)).toEqual({ kind: 'noQuota' });
-  });
-});
 
 describe('compacting to a time', () => {
   const now = new Date(2026, 10, 23, 13, 0, 0).getTime();

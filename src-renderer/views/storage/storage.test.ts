@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { forecastLimitBytes } from '#common/storage/forecast.ts';
 import { points, revisionsPerSecond } from '#components/plots/samples.ts';
 import { CompactForm, type StoreRange } from './compaction/compact-form.svelte.ts';
 import { planCompaction, readableRevisions } from './compaction/compact-plan.ts';
-import { forecastLimitBytes, fullest, gauges, suggestedQuotaBytes } from './quota.ts';
+import { fullest, gauges, suggestedQuotaBytes } from './quota.ts';
 import { isQuotaVisible } from './size/growth.ts';
 import { member, view } from './testing/states.ts';
 
@@ -78,7 +79,7 @@ describe('the gauges', () => {
     ]);
     expect(fullest(gauges(mixed))?.name).toBe('b');
     // b has 10 bytes left, although the largest member is above the smallest quota.
-    expect(forecastLimitBytes(mixed)).toBe(310);
+    expect(forecastLimitBytes(members)).toBe(310);
   });
 });
 

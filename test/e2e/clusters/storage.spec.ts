@@ -44,8 +44,10 @@ async function showTab(page: Page, name: 'Members' | 'Revisions' | 'Prefixes'): 
 /** Uses the view's tools to measure, count, compare and save the displayed cluster. */
 async function useTools(page: Page, members: number, file: string): Promise<void> {
   await goTo(page, 'storage');
-  await expect(page.getByTestId('storage-say')).toHaveText('The database has enough space.');
-  await expect(page.getByTestId('storage-forecast')).toContainText(/Needs a minute|Not growing/);
+  await expect(page.getByTestId('storage-say')).toHaveText(/being measured|has enough space/);
+  await expect(page.getByTestId('storage-forecast')).toContainText(
+    /Needs a minute|Not growing|Not soon/,
+  );
   await expect(page.getByTestId('storage-compaction')).toContainText('Never');
   await showTab(page, 'Members');
   await expect(page.getByTestId('storage-member')).toHaveCount(members);

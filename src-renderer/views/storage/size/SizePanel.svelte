@@ -8,13 +8,13 @@ import Segments from '#components/controls/Segments.svelte';
 import type { Forecast } from '#components/plots/plot.ts';
 import SamplePlot from '#components/plots/SamplePlot.svelte';
 import { formatRate, revisionsPerSecond } from '#components/plots/samples.ts';
-import { NEAR_MS } from '#common/storage/quota-warning.ts';
+import { forecastLimitBytes, NEAR_MS } from '#common/storage/forecast.ts';
 import type { ClusterSample, StorageView } from '#contract/storage/view.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import { forecastOf, supportedMs } from '../figures.ts';
+import { supportedMs } from '../figures.ts';
 import { storageMessages } from '../messages.ts';
-import { forecastLimitBytes, hasMixedQuotas } from '../quota.ts';
+import { hasMixedQuotas } from '../quota.ts';
 import { isQuotaVisible } from './growth.ts';
 import MemberSizes from './MemberSizes.svelte';
 import RevisionFacts from './RevisionFacts.svelte';
@@ -43,7 +43,7 @@ const silent = $derived(view.unreachable.filter(({ why }) => why !== 'notStarted
 const forecast = $derived.by((): Forecast | null => {
   // An alarm stops the growth.
   if (!isLive || view.alarms.length > 0) return null;
-  const [inMs, limitBytes] = [supportedMs(forecastOf(view)), forecastLimitBytes(view)];
+  const [inMs, limitBytes] = [supportedMs(view.forecast), forecastLimitBytes(view.members)];
   if (last === undefined || inMs === null || limitBytes === null) return null;
   return { x: last.atMs + inMs, y: limitBytes, tone: inMs <= NEAR_MS ? 'warn' : 'plain' };
 });

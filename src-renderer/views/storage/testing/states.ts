@@ -24,6 +24,7 @@ export function view(change: Partial<StorageView> = {}): StorageView {
     autoCompaction: null,
     alarms: [],
     samples: [],
+    forecast: { kind: 'notGrowing', overMs: 60_000 },
     unreachable: [],
     atMs: 0,
     ...change,

@@ -20,6 +20,7 @@ import { KUBERNETES_STORE_STREAMS } from './kubernetes/kubernetes-store.ts';
 import { LEASE_STREAMS } from './leases/leases.ts';
 import { LOG_STREAMS } from './logs/logs.ts';
 import { EXPERIMENT_STREAMS } from './notes/experiments.ts';
+import { NOTE_STREAMS } from './notes/notes.ts';
 import { OVERVIEW_STREAMS } from './overview/overview.ts';
 import { RAFT_STREAMS } from './raft/raft.ts';
 import { READS_STREAMS } from './raft/reads.ts';
@@ -56,6 +57,7 @@ export const STREAMS = {
   ...SCENARIO_STREAMS,
   ...SAMPLE_STREAMS,
   ...LOG_STREAMS,
+  ...NOTE_STREAMS,
   ...EXPERIMENT_STREAMS,
 } as const satisfies Calls;
 

@@ -112,14 +112,11 @@ $effect(() => {
   const serving = app.clusters.list.filter(
     (one) => can(one, 'watch') && (one.health === 'healthy' || one.health === 'degraded'),
   );
-  untrack(() => {
-    for (const one of serving) resumeWatches(app, app.client, one);
-  });
+  for (const one of serving) resumeWatches(app, app.client, one);
 });
 // Reloads after every connection, because the main process may have been restarted.
 $effect(() => {
   if (app.connection.state !== 'open') return;
-  void app.settings.load();
   void app.loadInfo();
   void app.snapshotRestorer.run();
 });
@@ -266,7 +263,7 @@ onMount(() => {
 });
 </script>
 
-<svelte:window {onkeydown} onkeydowncapture={leaveToInputMethod} {ondragover} {ondrop} />
+<svelte:window onstorage={app.workspace.invalidate} {onkeydown} onkeydowncapture={leaveToInputMethod} {ondragover} {ondrop} />
 
 <div class="app" {@attach keepFocus} data-connection={app.connection.state}>
   <TitleBar {app} onjump={() => openPalette('')} />

@@ -16,7 +16,7 @@ const NARROW_WINDOW_PX = 800;
 
 const clamp = (px: number): number => Math.round(Math.max(MIN_PX, Math.min(MAX_PX, px)));
 
-let widthPx = $derived(
+const widthPx = $derived(
   clamp((app.workspace.isLoaded && Number(app.workspace.shared.getItem(ENTRY))) || USUAL_PX),
 );
 const windowPx = $derived(innerWidth.current ?? 0);
@@ -39,9 +39,6 @@ $effect(() => {
     step={STEP_PX / windowPx}
     label={app.i18n.t('app.sidebarWidth')}
     testid="sidebar-divider"
-    onchange={(share) => {
-      widthPx = clamp(share * windowPx);
-      app.workspace.shared.setItem(ENTRY, String(widthPx));
-    }}
+    onchange={(share) => app.workspace.shared.setItem(ENTRY, String(clamp(share * windowPx)))}
   />
 {/if}

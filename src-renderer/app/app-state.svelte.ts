@@ -457,6 +457,7 @@ export class AppState implements AppContext {
     this.snapshotOpener.cancel();
     this.#retained.dispose();
     this.router.dispose();
+    this.settings.dispose();
     this.workspace.dispose();
     this.clusters.dispose();
     this.overview.dispose();

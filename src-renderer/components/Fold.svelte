@@ -22,7 +22,13 @@ const storage = useApp().workspace.shared;
 const id = $props.id();
 
 const entry = untrack(() => `raftdeck.fold.${name}`);
-if (storage.getItem(entry) !== null) isOpen = true;
+const isSavedOpen = $derived(storage.getItem(entry) !== null);
+// The parent can open the section too, so only a change of the saved state overrides it.
+let wasSavedOpen = false;
+$effect.pre(() => {
+  if (isSavedOpen !== wasSavedOpen) isOpen = isSavedOpen;
+  wasSavedOpen = isSavedOpen;
+});
 
 function toggle(): void {
   isOpen = !isOpen;

@@ -4,13 +4,7 @@ import { fakeApp, renderInApp } from '#testing/app.ts';
 import Fold from './Fold.svelte';
 
 it('mounts its content only while it is open, and remembers its state by name', async () => {
-  const entries = new Map<string, string>();
-  const shared = {
-    getItem: (name: string) => entries.get(name) ?? null,
-    setItem: (name: string, value: string) => void entries.set(name, value),
-    removeItem: (name: string) => void entries.delete(name),
-  };
-  const app = fakeApp({ workspace: { of: () => shared, shared } });
+  const app = fakeApp();
   const children = createRawSnippet(() => ({ render: () => '<p>content</p>' }));
   const visit = (name: string) =>
     renderInApp(Fold, { name, title: 'Checks', children, testid: 'fold' }, app);
@@ -24,5 +18,6 @@ it('mounts its content only while it is open, and remembers its state by name', 
   const second = visit('checks');
   expect(second.view.textContent).toContain('content');
   await second.click('fold-toggle');
+  expect(first.view.textContent).not.toContain('content');
   expect(visit('checks').view.textContent).not.toContain('content');
 });

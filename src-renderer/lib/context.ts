@@ -65,7 +65,11 @@ export interface AppContext {
   /** Null until the main process has responded. */
   readonly info: AppInfo | null;
   /** State that survives a restart, per cluster or for the app. Never store a value of the cluster in it. */
-  readonly workspace: { of(cluster: ClusterSummary): TextStorage; readonly shared: TextStorage };
+  readonly workspace: {
+    of(cluster: ClusterSummary): TextStorage;
+    readonly shared: TextStorage;
+    readonly browser: TextStorage;
+  };
   readonly i18n: I18n;
   readonly toasts: Toasts;
   readonly shortcuts: Shortcuts;

@@ -1,44 +1,48 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { Settings } from '#contract/app/app.ts';
 import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
 
 const COPY_KEY = 'raftdeck.settings';
 
-/** The main process stores the settings. A copy in localStorage gives the first frame the right theme. */
+/** Follows the settings, which the main process owns. A copy in localStorage gives the first frame the right theme. */
 export class SettingsStore {
-  current = $state.raw<Settings>(DEFAULT_SETTINGS);
-  /** The latest load or change. */
+  /** The latest change. */
   readonly call = new Call();
-  readonly #client: Pick<ContractClient, 'call'>;
+  readonly #client: ContractClient;
   readonly #storage: Pick<Storage, 'getItem' | 'setItem'>;
+  readonly #task = new Task();
+  #saved = $state.raw<Settings>(DEFAULT_SETTINGS);
+  /** The changes that the main process has not confirmed, oldest first. */
+  #unsaved = $state.raw<readonly Partial<Settings>[]>([]);
+  readonly current: Settings = $derived(Object.assign({}, this.#saved, ...this.#unsaved));
 
-  constructor(client: Pick<ContractClient, 'call'>, storage: Pick<Storage, 'getItem' | 'setItem'>) {
+  constructor(client: ContractClient, storage: Pick<Storage, 'getItem' | 'setItem'>) {
     this.#client = client;
     this.#storage = storage;
-    this.current = readCopy(storage.getItem(COPY_KEY));
+    this.#saved = readCopy(storage.getItem(COPY_KEY));
+    this.#task.follow(client, 'settings.follow', {}, { onLatest: (saved) => this.#take(saved) });
   }
 
-  async load(): Promise<void> {
-    const result = await this.call.read(() => this.#client.call('settings.get', {}));
-    if (result.ok) this.#take(result.value);
+  dispose(): void {
+    this.#task.cancel();
   }
 
   /** Applies a change immediately, and rolls it back if it cannot be saved. */
   async set(change: Partial<Settings>): Promise<void> {
-    const before = this.current;
-    this.current = { ...before, ...change };
+    this.#unsaved = [...this.#unsaved, change];
     // An earlier change continues, and must not cause this one to be skipped.
     this.call.reset();
     const result = await this.call.write({ action: 'settings.set', clusterId: null }, () =>
       this.#client.call('settings.set', change),
     );
+    this.#unsaved = this.#unsaved.filter((other) => other !== change);
     if (result.ok) this.#take(result.value);
-    else this.current = before;
   }
 
   #take(settings: Settings): void {
-    this.current = settings;
+    this.#saved = settings;
     this.#storage.setItem(COPY_KEY, JSON.stringify(settings));
   }
 }

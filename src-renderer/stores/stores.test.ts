@@ -187,7 +187,7 @@ describe('SettingsStore', () => {
     expect(new SettingsStore(new FakeClient().client, memory).current.theme).toBe('system');
   });
 
-  it('applies a change immediately, and rolls it back if the main process rejects it', async () => {
+  it('applies a change immediately, follows other windows, and rolls back only a rejected change', async () => {
     const fake = new FakeClient();
     const memory = new Memory();
     const store = new SettingsStore(fake.client, memory);
@@ -197,9 +197,11 @@ describe('SettingsStore', () => {
     await kept;
     expect(memory.getItem('raftdeck.settings')).toContain('dark');
     const refused = store.set({ theme: 'light' });
+    fake.lastStream('settings.follow').push(dark);
+    expect(store.current).toEqual({ ...dark, theme: 'light' });
     fake.lastCall('settings.set').reject(new ContractCallError('DataDir', 'disk full'));
     await refused;
-    expect(store.current.theme).toBe('dark');
+    expect(store.current).toEqual(dark);
     expect(store.call.error).toMatchObject({ code: 'DataDir' });
   });
 });

@@ -1,5 +1,7 @@
+import { untrack } from 'svelte';
 import { asCallError, type ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
+import { mergeEntry } from '#common/workspace/merge.ts';
 import type { WorkspaceEntry } from '#contract/app/app.ts';
 import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -12,25 +14,46 @@ interface Entry {
   name: string;
 }
 
-interface Change extends Entry {
+interface Change {
+  entry: Entry;
+  base: string | null;
   value: string | null;
+  isSending: boolean;
+  /** The connection was lost after the change had been sent. */
+  mayBeSaved: boolean;
 }
 
 const storedId = ({ clusterId, name }: Omit<Entry, 'storageId'>): string => `${clusterId} ${name}`;
-const changeId = ({ storageId, name }: Entry): string => `${storageId} ${name}`;
 
-/** A copy of the workspace in the data folder, so that views can read and write it synchronously. */
+const applyChange = (saved: string | null, { base, value }: Change): string | null =>
+  mergeEntry({ base, changed: value, saved });
+
+/**
+ * Follows the workspace, which the main process owns, so that views can read and write it synchronously. Reads are
+ * reactive. A write is sent with the value that it replaces, so it changes only the fields and items that differ.
+ */
 export class WorkspaceStore {
   isLoaded = $state(false);
   /** The entries that belong to no cluster. */
   readonly shared = this.#storageOf(SHARED_WORKSPACE, SHARED_WORKSPACE);
+  /** The browser's local storage with reactive reads, for entries that do not belong in the data folder. */
+  readonly browser: TextStorage = {
+    getItem: (name) => {
+      void this.#version;
+      return this.#browser.getItem(name);
+    },
+    setItem: (name, value) => this.#setInBrowser(name, value),
+    removeItem: (name) => this.#setInBrowser(name, null),
+  };
   readonly #client: ContractClient;
   readonly #browser: TextStorage;
   readonly #onError: (error: unknown) => void;
   readonly #task = new Task();
   #stored = new Map<string, string>();
-  /** Changes that the main process has not confirmed. They are sent again after a lost connection. */
-  readonly #unsaved = new Map<string, Change>();
+  /** Changes that the main process has not confirmed, oldest first. They are sent again after a lost connection. */
+  readonly #unsaved = new Set<Change>();
+  /** Every read depends on this counter. */
+  #version = $state(0);
   #isInterrupted = false;
   #hasFailed = false;
 
@@ -54,7 +77,7 @@ export class WorkspaceStore {
 
   /** Returns a cluster's entries. A test cluster is not saved, so its entries stay in the browser. */
   of({ id, kind, storageId }: Pick<ClusterSummary, 'id' | 'kind' | 'storageId'>): TextStorage {
-    if (kind === 'test') return this.#browser;
+    if (kind === 'test') return this.browser;
     if (storageId === undefined) return this.#storageOf(id, id);
     // This cluster is too new to have entries in the browser. Those with its id belong to an earlier cluster.
     const getItem = (name: string) => this.#peek({ clusterId: id, storageId, name });
@@ -64,10 +87,15 @@ export class WorkspaceStore {
   #storageOf(clusterId: string, storageId: string): TextStorage {
     return {
       getItem: (name) => this.#get({ clusterId, storageId, name }),
-      setItem: (name, value) => this.#set({ clusterId, storageId, name, value }),
-      removeItem: (name) => this.#set({ clusterId, storageId, name, value: null }),
+      setItem: (name, value) => this.#set({ clusterId, storageId, name }, value),
+      removeItem: (name) => this.#set({ clusterId, storageId, name }, null),
     };
   }
+
+  /** Makes the views read their entries again. Call it when another window has changed the local storage. */
+  readonly invalidate = (): void => {
+    untrack(() => this.#version++);
+  };
 
   dispose(): void {
     this.#task.cancel();
@@ -76,48 +104,86 @@ export class WorkspaceStore {
   #take(entries: readonly WorkspaceEntry[]): void {
     this.#stored = new Map(entries.map((entry) => [storedId(entry), entry.value]));
     this.isLoaded = true;
-    if (this.#isInterrupted) for (const change of this.#unsaved.values()) void this.#save(change);
+    this.invalidate();
+    if (this.#isInterrupted) for (const change of this.#unsaved) void this.#save(change);
     this.#isInterrupted = false;
   }
 
+  #changesOf({ storageId, name }: Entry): Change[] {
+    return [...this.#unsaved].filter(
+      ({ entry }) => entry.storageId === storageId && entry.name === name,
+    );
+  }
+
   #peek(entry: Entry): string | null {
-    const change = this.#unsaved.get(changeId(entry));
-    return change === undefined ? (this.#stored.get(storedId(entry)) ?? null) : change.value;
+    void this.#version;
+    return this.#changesOf(entry).reduce(applyChange, this.#stored.get(storedId(entry)) ?? null);
   }
 
   /** Moves an entry of an earlier release to the data folder when it is first read. */
   #get(entry: Entry): string | null {
-    if (this.#unsaved.has(changeId(entry)) || this.#stored.has(storedId(entry)))
-      return this.#peek(entry);
+    const current = this.#peek(entry);
+    if (current !== null || this.#changesOf(entry).length > 0) return current;
     const value = this.#browser.getItem(entry.name);
     // Until the workspace has loaded, it may have a newer entry.
-    if (this.isLoaded) this.#set({ ...entry, value });
+    if (this.isLoaded && value !== null) this.#enqueue(entry, null, value);
     return value;
   }
 
-  #set(change: Change): void {
-    if (change.value === this.#peek(change)) return;
-    this.#unsaved.set(changeId(change), change);
-    void this.#save(change);
+  #set(entry: Entry, value: string | null): void {
+    const base = untrack(() => this.#peek(entry));
+    if (value === base) return;
+    this.#enqueue(entry, base, value);
+    this.invalidate();
+  }
+
+  #enqueue(entry: Entry, base: string | null, value: string | null): void {
+    const last = this.#changesOf(entry).at(-1);
+    // Extending a change that has failed keeps the queue short during an outage.
+    if (last?.value === base && !last.isSending && !last.mayBeSaved) last.value = value;
+    else this.#unsaved.add({ entry, base, value, isSending: false, mayBeSaved: false });
+    for (const change of this.#changesOf(entry)) void this.#save(change);
   }
 
   async #save(change: Change): Promise<void> {
-    const id = changeId(change);
+    if (change.isSending) return;
+    const { entry, base, value } = change;
+    change.isSending = true;
     try {
-      await this.#client.call('workspace.set', change);
+      await this.#client.call('workspace.set', { ...entry, base, value });
     } catch (error) {
-      const { code } = asCallError(error);
-      if (code === 'NotFound') this.#unsaved.delete(id);
-      if (code === 'NotFound' || code === 'Unavailable') return;
+      return this.#onFailed(change, error);
+    }
+    this.#hasFailed = false;
+    // The response precedes the stream's update.
+    const saved = applyChange(this.#stored.get(storedId(entry)) ?? null, change);
+    if (saved === null) this.#stored.delete(storedId(entry));
+    else this.#stored.set(storedId(entry), saved);
+    // An earlier change that has failed must not be applied after this one.
+    const changes = this.#changesOf(entry);
+    for (const done of changes.slice(0, changes.indexOf(change) + 1)) this.#unsaved.delete(done);
+    this.#setInBrowser(entry.name, null);
+  }
+
+  #onFailed(change: Change, error: unknown): void {
+    const { code, outcome } = asCallError(error);
+    change.isSending = false;
+    if (code === 'NotFound') this.#unsaved.delete(change);
+    else if (code === 'Unavailable') change.mayBeSaved ||= outcome !== 'notApplied';
+    else {
       // Opening a key is a change too, so a full disk is reported only once.
       if (!this.#hasFailed) this.#onError(error);
       this.#hasFailed = true;
-      return;
     }
-    this.#hasFailed = false;
-    this.#browser.removeItem(change.name);
-    if (change.value === null) this.#stored.delete(storedId(change));
-    else this.#stored.set(storedId(change), change.value);
-    if (this.#unsaved.get(id) === change) this.#unsaved.delete(id);
+  }
+
+  #setInBrowser(name: string, value: string | null): void {
+    try {
+      if (value === null) this.#browser.removeItem(name);
+      else this.#browser.setItem(name, value);
+    } catch {
+      // The local storage is full, which must not fail the action that is being remembered.
+    }
+    this.invalidate();
   }
 }

@@ -21,7 +21,13 @@ function setup(earlier: Record<string, string> = {}) {
   return { fake, local, onError, send, workspace, dev: workspace.of(summary({ id: 'dev' })) };
 }
 
-const stars = (value: string) => ({ clusterId: 'dev', storageId: 'dev', name: 'stars', value });
+const stars = (value: string) => ({
+  clusterId: 'dev',
+  storageId: 'dev',
+  name: 'stars',
+  base: null,
+  value,
+});
 
 it('migrates an entry from the browser, and deletes it there only after it is saved', async () => {
   const { fake, local, dev } = setup({ stars: 'old' });

@@ -6,6 +6,7 @@ import ToastHost from '#components/overlays/ToastHost.svelte';
 import { type AppContext, type RetainedState, setAppContext } from '#lib/context.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { Shortcuts } from '#lib/keyboard.ts';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { Toasts } from '#lib/toasts.svelte.ts';
 import { summary } from './fake-client.ts';
 import { render } from './render.ts';
@@ -13,7 +14,7 @@ import { render } from './render.ts';
 /** Returns a context whose only cluster is `change.cluster`, by default `summary()`. */
 export function fakeApp(change: Partial<AppContext> = {}): AppContext {
   const { cluster = summary() } = change;
-  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
+  const storage = memoryStorage();
   const kept = new Map<string, RetainedState>();
   const ignore = () => {};
   onTestFinished(() => {
@@ -24,7 +25,7 @@ export function fakeApp(change: Partial<AppContext> = {}): AppContext {
     clusters: { byId: (id) => (id === cluster?.id ? cluster : null) },
     faults: [],
     info: null,
-    workspace: { of: () => storage, shared: storage },
+    workspace: { of: () => storage, shared: storage, browser: storage },
     i18n: new I18n(),
     toasts: new Toasts(),
     shortcuts: new Shortcuts(false),

@@ -18,7 +18,7 @@ const PLACE =
  */
 const INSIDE_APP = [
   /^(?:workspace|settings|keys|diff|history|clients|values|notes|sample|scenarios|diagnosis)\./,
-  /^app\.(?:info|about|notices|commands|diagnostics|viewBroke)$/,
+  /^app\.(?:info|about|notices|commands|diagnostics|viewBroke|claimNotice)$/,
   /^clusters\.(?:list|follow|protected|undoData|checkStorageIds|pausedHolders|retry|setLook|arrange)$/,
   /^(?:secrets\.follow|ssh\.questions|kubernetes\.plugins|profiles\.get|profiles\.export|backups\.status)$/,
 ];

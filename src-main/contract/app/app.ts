@@ -80,6 +80,17 @@ export const APP_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'app',
   },
+  /** Decides which window shows a notification about the events in a range of revisions. */
+  'app.claimNotice': {
+    input: z.strictObject({
+      tag: z.string().max(MAX_ENTRY_CHARS),
+      windowId: z.string().max(64),
+      firstRevision: z.number().int(),
+      lastRevision: z.number().int(),
+    }),
+    output: gives<{ isGranted: boolean }>(),
+    effect: 'app',
+  },
   'settings.get': {
     input: none,
     output: gives<Settings>(),
@@ -95,6 +106,8 @@ export const APP_CALLS = {
     input: inCluster({
       name: z.string().min(1).max(200),
       value: z.string().max(MAX_ENTRY_CHARS).nullable(),
+      /** The value that the caller changed. If it is given, only the fields and items that differ from it are written. */
+      base: z.string().max(MAX_ENTRY_CHARS).nullable().optional(),
       /** The call fails with NotFound if `clusterId` now belongs to a cluster with another storage id. */
       storageId: z.string().max(200).optional(),
     }),
@@ -108,6 +121,12 @@ export const APP_STREAMS = {
   'app.commands': {
     input: none,
     output: gives<AppCommand>(),
+    effect: 'app',
+  },
+  /** The settings, immediately and after every change. */
+  'settings.follow': {
+    input: none,
+    output: gives<Settings>(),
     effect: 'app',
   },
   /** The entries of all clusters, immediately and after every change. */

@@ -117,3 +117,12 @@ export const NOTE_CALLS = {
     effect: 'app',
   },
 } as const satisfies Calls;
+
+export const NOTE_STREAMS = {
+  /** The user's own notes, immediately and after every change. */
+  'notes.followOwn': {
+    input: none,
+    output: gives<OwnNote[]>(),
+    effect: 'app',
+  },
+} as const satisfies Calls;

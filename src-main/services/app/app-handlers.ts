@@ -7,6 +7,7 @@ import type { AppLog } from './app-log.ts';
 import type { Commands } from './commands.ts';
 import { collectDiagnostics } from './diagnostics.ts';
 import { findNewer } from './new-version.ts';
+import { NoticeClaims } from './notice-claims.ts';
 import type { SettingsService } from './settings.ts';
 
 export interface AppServices {
@@ -24,6 +25,7 @@ export function appHandlers(
 ): FeatureHandlers<`${'app' | 'settings' | 'workspace'}.${string}`> {
   const { info, settings, clusters, commands } = services;
   const { workspace } = clusters.preferences;
+  const notices = new NoticeClaims();
   return {
     calls: {
       'app.info': () => info,
@@ -53,17 +55,25 @@ export function appHandlers(
           clusters: clusters.all(),
           nowMs: Date.now(),
         }),
+      'app.claimNotice': (input) => ({ isGranted: notices.claim(input) }),
       'settings.get': () => settings.get(),
       'settings.set': (input) => settings.set(input),
-      'workspace.set': async ({ clusterId, name, value, storageId }) => {
+      'workspace.set': async ({ clusterId, name, value, base, storageId }) => {
         if (storageId !== undefined) clusters.data.requireStorageId(clusterId, storageId);
         const id = clusterId === SHARED_WORKSPACE ? clusterId : clusters.connection(clusterId).id;
-        await workspace.set(id, name, value);
+        await workspace.set(id, name, value, base);
         return {};
       },
     },
     streams: {
       'app.commands': { mode: 'queue', open: (_, sink) => commands.follow(sink) },
+      'settings.follow': {
+        mode: 'latest',
+        open: (_, sink) => {
+          sink.push(settings.get());
+          return settings.onChange((next) => sink.push(next));
+        },
+      },
       'workspace.follow': {
         mode: 'latest',
         open: (_, sink) => workspace.follow((entries) => sink.push(entries)),

@@ -37,3 +37,25 @@ it('rejects a change that cannot be written, and does not publish it', async () 
   await expect(workspace.set('dev', 'stars', 'x')).rejects.toMatchObject({ code: 'DataDir' });
   expect(linesOf(workspace)).toEqual([]);
 });
+
+it.each([
+  [null, '["a"]', '["b"]', '["a","b"]'],
+  ['["a","b"]', '["b"]', '["a","b","c"]', '["b","c"]'],
+  ['["a"]', '["a","b"]', null, '["b"]'],
+  ['["a"]', null, '["a","b"]', '["b"]'],
+  ['[{"x":1,"y":2}]', '[]', '[{"y":2,"x":1},3]', '[3]'],
+  ['{"x":1,"y":1}', '{"x":2,"y":1}', '{"x":1,"y":null}', '{"x":2,"y":null}'],
+  ['{"l":[1]}', '{"l":[1,2]}', '{"l":[]}', '{"l":[2]}'],
+  ['200', '220', '240', '240'],
+  ['{', '["a"]', 'text', 'text'],
+])(
+  'merges two changes of %s, to %s and to %s, even if one is resent',
+  async (base, first, second, merged) => {
+    const workspace = await Workspace.open(await tempDir(), silentLogger);
+    await workspace.set('dev', 'list', base);
+    await Promise.all(
+      [first, second, second].map((value) => workspace.set('dev', 'list', value, base)),
+    );
+    expect(linesOf(workspace)).toEqual([`dev list ${merged}`]);
+  },
+);

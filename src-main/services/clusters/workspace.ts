@@ -4,6 +4,7 @@ import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
+import { mergeEntry } from '#common/workspace/merge.ts';
 import type { WorkspaceEntry } from '#contract/app/app.ts';
 import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import { JsonFile } from '../shared/json-file.ts';
@@ -46,10 +47,22 @@ export class Workspace {
     return this.#entries.filter((entry) => entry.name === name);
   }
 
-  /** A null value deletes the entry. Throws DataDir, in which case nothing has changed. */
-  set(clusterId: string, name: string, value: string | null): Promise<void> {
-    const added = value === null ? [] : [{ clusterId, name, value }];
-    return this.#replace((entry) => entry.clusterId === clusterId && entry.name === name, added);
+  /**
+   * A null value deletes the entry. With `base`, only the difference between it and the value is applied. Throws DataDir,
+   * in which case nothing has changed.
+   */
+  set(
+    clusterId: string,
+    name: string,
+    changed: string | null,
+    base?: string | null,
+  ): Promise<void> {
+    const isEntry = (entry: WorkspaceEntry) => entry.clusterId === clusterId && entry.name === name;
+    return this.#queue.take(() => {
+      const saved = this.#entries.find(isEntry)?.value ?? null;
+      const value = base === undefined ? changed : mergeEntry({ base, changed, saved });
+      return this.#replace(isEntry, value === null ? [] : [{ clusterId, name, value }]);
+    });
   }
 
   /** Deletes the entries of a removed cluster, because a new cluster may get its id. */
@@ -57,16 +70,16 @@ export class Workspace {
     // The last route is shared by all clusters, and may name a key.
     const isRoute = (entry: WorkspaceEntry) =>
       entry.clusterId === SHARED_WORKSPACE && entry.value.startsWith(`#/c/${clusterId}/`);
-    return this.#replace((entry) => entry.clusterId === clusterId || isRoute(entry), []);
+    return this.#queue.take(() =>
+      this.#replace((entry) => entry.clusterId === clusterId || isRoute(entry), []),
+    );
   }
 
-  #replace(isReplaced: (entry: WorkspaceEntry) => boolean, added: Entries): Promise<void> {
-    return this.#queue.take(async () => {
-      if (added.length === 0 && !this.#entries.some(isReplaced)) return;
-      const entries = [...this.#entries.filter((entry) => !isReplaced(entry)), ...added];
-      await this.#file.write({ schemaVersion: 1, entries });
-      this.#entries = entries;
-      this.#changes.emit(entries);
-    });
+  async #replace(isReplaced: (entry: WorkspaceEntry) => boolean, added: Entries): Promise<void> {
+    if (added.length === 0 && !this.#entries.some(isReplaced)) return;
+    const entries = [...this.#entries.filter((entry) => !isReplaced(entry)), ...added];
+    await this.#file.write({ schemaVersion: 1, entries });
+    this.#entries = entries;
+    this.#changes.emit(entries);
   }
 }

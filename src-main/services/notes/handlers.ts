@@ -21,6 +21,10 @@ export function noteHandlers({
       'notes.setOwn': (input) => ownNotes.set(input),
     },
     streams: {
+      'notes.followOwn': {
+        mode: 'latest',
+        open: (_, sink) => ownNotes.follow((all) => sink.push(all)),
+      },
       'notes.try': { mode: 'queue', open: (input, sink) => experiments.open(input, sink) },
     },
   };

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { CallParsed } from '#contract/calls.ts';
@@ -31,6 +33,7 @@ type File = z.infer<typeof schema>;
 export class OwnNotes {
   readonly #file: JsonFile<File>;
   readonly #wallClockMs: () => number;
+  readonly #changes = new Emitter<OwnNote[]>();
   /** Each change starts from the result of the previous one. */
   readonly #queue = new Sequencer();
   #notes: OwnNote[];
@@ -54,6 +57,12 @@ export class OwnNotes {
     return this.#notes;
   }
 
+  /** Sends all notes immediately and after every change. */
+  follow(listener: (notes: OwnNote[]) => void): Disposable {
+    listener(this.#notes);
+    return this.#changes.on(listener);
+  }
+
   /** Saves a note, or deletes it if the text is blank. Throws FailedPrecondition at the limit, or DataDir. */
   set(note: CallParsed<'notes.setOwn'>): Promise<OwnNote[]> {
     return this.#queue.take(() => this.#set(note));
@@ -71,6 +80,7 @@ export class OwnNotes {
   async #save(notes: OwnNote[]): Promise<OwnNote[]> {
     await this.#file.write({ schemaVersion: 1, notes });
     this.#notes = notes;
+    this.#changes.emit(notes);
     return notes;
   }
 }

@@ -20,9 +20,11 @@ const id = $props.id();
 
 const COLORS = ['none', 'blue', 'teal', 'amber', 'red', 'grey'] as const;
 
-let name = $state('');
-let color = $state<(typeof COLORS)[number]>('none');
-let group = $state('');
+// Each field follows the saved value, so that saving does not revert another window's change to another field.
+const { name: savedName, color: savedColor, group: savedGroup } = $derived(cluster);
+let name = $derived(savedName);
+let color: (typeof COLORS)[number] = $derived(savedColor ?? 'none');
+let group = $derived(savedGroup ?? '');
 /** True after the cluster was moved in the list. A move is saved immediately. */
 let isMoved = $state(false);
 

@@ -45,7 +45,7 @@ $effect(() => {
   if (open && !dialog.open) {
     query = untrack(() => app.paletteQuery);
     cursor = 0;
-    recents = loadRecents(app.workspace.shared);
+    recents = untrack(() => loadRecents(app.workspace.shared));
     recentKeys = untrack(() => recentKeyItems(app));
     dialog.showModal();
     input?.focus();

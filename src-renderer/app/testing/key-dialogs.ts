@@ -4,6 +4,7 @@ import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import type { StreamName } from '#contract/streams.ts';
 import { utf8Encode } from '#lib/bytes.ts';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { type Rendered, renderInApp } from '#testing/app.ts';
 import type { FakeClient } from '#testing/fake-client.ts';
 import ApplyDialog from '#views/diff/ApplyDialog.svelte';
@@ -108,7 +109,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
       const editor = new Editor(fake.client, clusterId);
       editor.deleteLater([DETAIL]);
       const review = new ChangeReview(fake.client, clusterId, editor);
-      const preferences = new Preferences(null);
+      const preferences = new Preferences(memoryStorage());
       const model = { operations: { client: fake.client } } as KeysModel;
       return submitted(
         renderInApp(ReviewDialog, { model, review, cluster, preferences, refusal: null }),

@@ -4,7 +4,6 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import { toHex } from '#lib/bytes.ts';
 import type { AppContext, RetainedState } from '#lib/context.ts';
-import type { TextStorage } from '#lib/text-storage.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { StoredDrafts } from './changes/stored-drafts.svelte.ts';
 import { keyDetailMessages } from './detail/messages.ts';
@@ -16,9 +15,15 @@ class CachedKeys implements RetainedState {
   readonly #access = new UserAccess();
   #cluster: ClusterSummary;
 
-  constructor(client: ContractClient, cluster: ClusterSummary, workspace: TextStorage) {
+  constructor(client: ContractClient, cluster: ClusterSummary, workspace: AppContext['workspace']) {
     this.#cluster = $state.raw(cluster);
-    this.model = new KeysModel(client, () => this.#cluster, this.#access, workspace);
+    this.model = new KeysModel(
+      client,
+      () => this.#cluster,
+      this.#access,
+      workspace.of(cluster),
+      workspace.browser,
+    );
   }
 
   update(cluster: ClusterSummary, { user, isLoaded }: UserAccess): void {
@@ -40,11 +45,7 @@ export function cacheKeys(
   // A connection that switches to another store or user must not show the keys of the previous one.
   const { etcdClusterId, databaseUrl, user, tls } = cluster;
   const name = `keys of ${JSON.stringify([etcdClusterId, databaseUrl, user, tls?.cert])}`;
-  const cached = app.keep(
-    cluster.id,
-    name,
-    () => new CachedKeys(client, cluster, app.workspace.of(cluster)),
-  );
+  const cached = app.keep(cluster.id, name, () => new CachedKeys(client, cluster, app.workspace));
   const drafts = app.keep(cluster.id, 'drafts', () => storeDrafts(storageIdOf(cluster)));
   void drafts.attach(cached.model.browser.editor).then((n) => {
     if (n > 0) app.toasts.done(app.i18n.messages(keyDetailMessages)('restoredDrafts', { n }));

@@ -94,6 +94,9 @@ $effect(() => {
   const { detail } = opened;
   if (detail !== null) untrack(() => browser.results.scan.renew(detail));
 });
+$effect(() => {
+  if (!model.readsLevels) untrack(() => model.listIfNeeded());
+});
 $effect(() => model.retryLater());
 onDestroy(() => model.deactivateView());
 

@@ -6,6 +6,7 @@ import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
+import { memoryStorage, type TextStorage } from '#lib/text-storage.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { type BulkKind, BulkModel } from './bulk/bulk-model.svelte.ts';
@@ -13,12 +14,11 @@ import { folderAround } from './bulk/common-folder.ts';
 import { ChangeReview } from './changes/change-review.svelte.ts';
 import { CreateForm } from './create-form.svelte.ts';
 import { DeletePlan } from './delete-plan.svelte.ts';
-import { browserStorage } from './detail/preferences.svelte.ts';
 import { KeyBrowser } from './key-browser.svelte.ts';
 import { KeyBookmarks } from './list/key-bookmarks.svelte.ts';
 import { KeyPreviews } from './list/key-previews.svelte.ts';
 import { KeyTree } from './list/key-tree.svelte.ts';
-import { type ListKind, ListMode, type TextStore } from './list/list-mode.svelte.ts';
+import { type ListKind, ListMode } from './list/list-mode.svelte.ts';
 import { END_OF_KEYS, type Listed, listedText } from './list/listed.ts';
 import { PastModel } from './past/past-model.svelte.ts';
 import { RestorePlan } from './past/restore-plan.svelte.ts';
@@ -86,7 +86,8 @@ export class KeysModel {
     client: ContractClient,
     cluster: () => ViewProps['cluster'],
     access = new UserAccess(),
-    workspace: TextStore | null = null,
+    workspace: TextStorage = memoryStorage(),
+    browserStorage: TextStorage = memoryStorage(),
   ) {
     const { id } = cluster();
     this.#source = [client, id];
@@ -115,7 +116,7 @@ export class KeysModel {
       can(cluster(), 'etcd'),
     );
     // Transactions contain values, which do not belong in the data folder.
-    this.recentTxns = new RecentTxns(browserStorage(), storageIdOf(cluster()));
+    this.recentTxns = new RecentTxns(browserStorage, storageIdOf(cluster()));
   }
 
   /** The cluster's outage state. `stale` means that there is no quorum, but a member can still serve its local data. */
@@ -170,7 +171,13 @@ export class KeysModel {
     this.mode.setKind(kind);
     const { results } = this.browser;
     if (kind === 'tree' && results.order !== null) void this.browser.sort(null);
-    else if (results.pages.isUnlisted) void results.show(results.query);
+    else this.listIfNeeded();
+  }
+
+  /** Lists the keys when the tree no longer reads them by level. Another window can cause that too. */
+  listIfNeeded(): void {
+    const { results } = this.browser;
+    if (results.pages.isUnlisted && !this.readsLevels) void results.show(results.query);
   }
 
   /** Returns whether a bulk action is offered, which it is unless it must fail. A copy only reads its scope. */

@@ -13,7 +13,7 @@ const text = $derived(own.textOf(noteKey));
 const saving = $derived(own.stateOf(noteKey));
 const isBad = $derived(saving === 'failed' || saving === 'tooLong');
 const statusText = $derived.by(() => {
-  if (own.loading.error !== null) return w('ownLoadFailed', { error: own.loading.errorText });
+  if (own.loadError !== '') return w('ownLoadFailed', { error: own.loadError });
   if (saving === 'tooLong') return w('ownLong', { n: text.length - MAX_OWN_NOTE_CHARS });
   if (saving === 'failed') return w('ownFailed', { error: own.errorOf(noteKey) ?? '' });
   if (saving === 'saving') return w('ownSaving');
@@ -36,7 +36,7 @@ export function focus(): void {
     spellcheck="true"
     placeholder={w('ownPlaceholder')}
     aria-invalid={isBad ? 'true' : undefined}
-    disabled={own.loading.error !== null}
+    readonly={!own.isLoaded}
     data-testid="own-note"
     bind:value={() => text, (value) => own.write(noteKey, value)}
     onblur={() => void own.save(noteKey)}

@@ -62,9 +62,9 @@ const systemItems: MenuItem[] = $derived(
 
 onMount(() => {
   void model.load();
-  void own.load();
+  own.follow();
   return () => {
-    own.flush();
+    own.close();
     runner.dispose();
   };
 });
@@ -217,11 +217,11 @@ async function showRow(key: string): Promise<void> {
           <RowDetail bind:this={detail} {model} {own} {runner} {entry} onleave={() => matrix?.focusRow(entry.key)} />
         {/snippet}
       </Matrix>
-    {:else if model.scope === 'own' && own.loading.error !== null}
-      <EmptyState title={w('ownLoadFailed', { error: own.loading.errorText })} testid="notes-own-failed">
-        <Button onclick={() => void own.load()}>{w('retry')}</Button>
+    {:else if model.scope === 'own' && own.loadError !== ''}
+      <EmptyState title={w('ownLoadFailed', { error: own.loadError })} testid="notes-own-failed">
+        <Button onclick={() => own.follow()}>{w('retry')}</Button>
       </EmptyState>
-    {:else if model.scope === 'own' && own.loading.isRunning}
+    {:else if model.scope === 'own' && !own.isLoaded}
       <Skeleton label={w('loading')} columns={['16%', '24%', '24%', '24%']} />
     {:else if model.isSearching || model.topicId !== ''}
       <EmptyState title={w('noMatchTitle')} testid="notes-none">

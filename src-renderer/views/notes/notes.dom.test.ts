@@ -70,11 +70,11 @@ test('moves between rows with the arrow keys, and opens and closes them in place
 
 test('reports a failure to load the personal notes, instead of an empty list', async () => {
   const { fake, page } = open({ page: 'table', show: 'own' });
-  fake.lastCall('notes.own').reject(new ContractCallError('Unavailable', 'lost'));
+  fake.lastStream('notes.followOwn').end(new ContractCallError('Unavailable', 'lost'));
   const failure = await page.find('notes-own-failed');
   expect(failure.textContent).toContain('Could not load your notes: lost.');
 
   failure.querySelector('button')?.click();
-  fake.lastCall('notes.own').resolve([]);
+  fake.lastStream('notes.followOwn').push([]);
   expect((await page.find('notes-no-own')).textContent).toContain('You have not written any notes');
 });

@@ -1,6 +1,7 @@
 import { SvelteMap } from 'svelte/reactivity';
 import { Call } from '#api/call.svelte.ts';
 import { type ContractClient, errorText } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { OwnNote } from '#contract/notes/notes.ts';
 import { MAX_OWN_NOTE_CHARS } from '#lib/limits.ts';
 
@@ -23,19 +24,33 @@ interface Draft {
 
 /** The user's own notes on the rows. They are saved automatically while the user types. */
 export class OwnNotesModel {
-  readonly loading = new Call();
+  readonly #task = new Task<'notes.followOwn'>();
   readonly #saved = new SvelteMap<string, string>();
   readonly #drafts = new SvelteMap<string, Draft>();
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
-  readonly #client: Pick<ContractClient, 'call'>;
+  readonly #client: ContractClient;
 
-  constructor(client: Pick<ContractClient, 'call'>) {
+  constructor(client: ContractClient) {
     this.#client = client;
   }
 
-  async load(): Promise<void> {
-    const result = await this.loading.read(() => this.#client.call('notes.own', {}));
-    if (result.ok) this.#take(result.value);
+  get isLoaded(): boolean {
+    return this.#task.latest !== null;
+  }
+
+  /** The reason that the notes have not loaded, or '' if there is none. */
+  get loadError(): string {
+    return this.isLoaded ? '' : this.#task.errorText;
+  }
+
+  /** Follows the saved notes until `close`. An update never replaces unsaved edits. */
+  follow(): void {
+    this.#task.follow(
+      this.#client,
+      'notes.followOwn',
+      {},
+      { onLatest: (notes) => this.#take(notes) },
+    );
   }
 
   /** Returns the current text, including unsaved edits. */
@@ -84,7 +99,8 @@ export class OwnNotesModel {
   }
 
   /** Saves all pending edits. Called when the view closes. */
-  flush(): void {
+  close(): void {
+    this.#task.cancel();
     for (const key of [...this.#timers.keys()]) void this.save(key);
   }
 
@@ -97,7 +113,8 @@ export class OwnNotesModel {
   }
 
   #take(notes: readonly OwnNote[]): void {
-    this.#saved.clear();
+    // A blank note is not stored, but the user may have begun one with a space or a line break.
+    for (const [key, text] of this.#saved) if (text.trim() !== '') this.#saved.delete(key);
     for (const { topicId, rowId, text } of notes) this.#saved.set(noteKey(topicId, rowId), text);
   }
 

@@ -13,9 +13,8 @@ describe('OwnNotesModel', () => {
   const begun = async (notes: unknown[] = []) => {
     const fake = new FakeClient();
     const own = new OwnNotesModel(fake.client);
-    const done = own.load();
-    fake.lastCall('notes.own').resolve(notes);
-    await done;
+    own.follow();
+    fake.lastStream('notes.followOwn').push(notes);
     const saves = () => fake.calls.filter(({ name }) => name === 'notes.setOwn');
     return { fake, own, saves };
   };
@@ -26,6 +25,16 @@ describe('OwnNotesModel', () => {
       { topicId: 'watch', rowId: 'missed', text: 'kept', updatedAtMs: 1 },
     ]);
     expect([own.textOf(KEY), own.stateOf(KEY)]).toEqual(['kept', 'saved']);
+    expect(own.textOf('watch/other')).toBe('');
+  });
+
+  it("shows another window's notes, except in a field with unsaved text", async () => {
+    const { fake, own } = await begun();
+    own.write(KEY, 'typing');
+    const notes = ['missed', 'other'].map((rowId) => ({ topicId: 'watch', rowId, text: 'theirs' }));
+    fake.lastStream('notes.followOwn').push(notes);
+    expect([own.textOf(KEY), own.textOf('watch/other')]).toEqual(['typing', 'theirs']);
+    fake.lastStream('notes.followOwn').push([]);
     expect(own.textOf('watch/other')).toBe('');
   });
 
@@ -86,11 +95,11 @@ describe('OwnNotesModel', () => {
     expect(saves()).toHaveLength(1);
   });
 
-  it('saves pending notes on flush', async () => {
+  it('saves pending notes when the view closes', async () => {
     const { own, saves } = await begun();
     own.write(KEY, 'a');
     own.write('watch/other', 'b');
-    own.flush();
+    own.close();
     expect(saves()).toHaveLength(2);
     vi.advanceTimersByTime(SAVE_AFTER_MS * 2);
     expect(saves()).toHaveLength(2);
@@ -99,9 +108,8 @@ describe('OwnNotesModel', () => {
   it('reports the error if the notes cannot be loaded', async () => {
     const fake = new FakeClient();
     const own = new OwnNotesModel(fake.client);
-    const done = own.load();
-    fake.lastCall('notes.own').reject(new ContractCallError('DataDir', 'no access'));
-    await done;
-    expect(own.loading.errorText).toBe('No access.');
+    own.follow();
+    fake.lastStream('notes.followOwn').end(new ContractCallError('DataDir', 'no access'));
+    expect(own.loadError).toBe('No access.');
   });
 });

@@ -42,8 +42,7 @@ const t = useT();
 const w = useMessages(watchMessages);
 const access = useAccess();
 // The view is remounted when the cluster changes.
-const host = untrack(() => keepWatchHost(app, client, cluster));
-const { board } = host;
+const { board } = untrack(() => keepWatchHost(app, client, cluster));
 const form = useKept('form', () => new WatchForm());
 
 const formBar = useKeptState('form bar', { isOpen: false });
@@ -273,7 +272,6 @@ async function exportEvents(session: WatchSession): Promise<void> {
   open={areRulesOpen}
   rules={board.rules}
   isWatched={(rule) => board.feeds(rule)}
-  onsave={() => host.saveRules()}
   onclose={() => (areRulesOpen = false)}
 />
 

@@ -1,12 +1,14 @@
+import { isRecord, parseEntry } from '#common/workspace/merge.ts';
 import { fromHex, toHex } from '#lib/bytes.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
+import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 import {
-  MAX_RULES,
   MAX_THRESHOLD,
   MAX_WINDOW_SECONDS,
   type NoticeRule,
+  type SavedRules,
 } from './notifications/notice-rules.svelte.ts';
-import { sameTarget, type WatchTarget } from './watch-target.ts';
+import type { WatchTarget } from './watch-target.ts';
 
 export interface SavedWatch extends WatchTarget {
   /** The number of events that are not replayed. */
@@ -41,19 +43,14 @@ export function takeWatches(
   return own.targets.length > 0 ? own : lost;
 }
 
-/** Adds the listed watches that have no saved position, such as those that had failed before a reload. */
-export function withListed(interrupted: SavedWatches, listed: SavedWatches): SavedWatches {
-  const hasPosition = (target: SavedWatch) =>
-    interrupted.targets.some((other) => sameTarget(other, target));
-  const others = listed.targets.filter((target) => !hasPosition(target));
-  return { targets: [...interrupted.targets, ...others], active: interrupted.active };
-}
-
-const watchesSlot = (clusterId: string) => `raftdeck.watches.${clusterId}`;
-const rulesSlot = (clusterId: string) => `raftdeck.watch-rules.${clusterId}`;
-
-/** The list that survives a restart, in the workspace. It has no positions, so its watches start at the current revision. */
 const listSlot = (clusterId: string) => `raftdeck.watch-list.${clusterId}`;
+const watchesSlot = (clusterId: string) => `raftdeck.watches.${clusterId}`;
+
+/** The watches that survive a restart, in the workspace. The list has no positions, so they start at the current revision. */
+export function loadWatchList(workspace: TextStorage, clusterId: string): WatchTarget[] {
+  const { targets } = readWatches(workspace, listSlot(clusterId), Infinity);
+  return targets.map(({ dropped, ...target }) => target);
+}
 
 export function saveWatchList(
   workspace: TextStorage,
@@ -62,14 +59,6 @@ export function saveWatchList(
 ): void {
   const fromNow = targets.map((target) => ({ ...target, startRevision: 0, dropped: 0 }));
   writeWatches(workspace, listSlot(clusterId), { targets: fromNow, active: 0 });
-}
-
-export function loadWatchList(
-  workspace: TextStorage,
-  clusterId: string,
-  max: number,
-): SavedWatches {
-  return readWatches(workspace, listSlot(clusterId), max);
 }
 
 export function saveWatches(store: TextStorage, clusterId: string, saved: SavedWatches): void {
@@ -91,7 +80,7 @@ export function loadWatches(store: TextStorage, clusterId: string, max: number):
 }
 
 function readWatches(store: TextStorage, slot: string, max: number): SavedWatches {
-  const raw = read(store, slot);
+  const raw = parseEntry(store.getItem(slot));
   if (!isRecord(raw) || !Array.isArray(raw.targets)) return NO_WATCHES;
   return {
     targets: raw.targets.flatMap(toTarget).slice(0, max),
@@ -99,18 +88,13 @@ function readWatches(store: TextStorage, slot: string, max: number): SavedWatche
   };
 }
 
-export function saveRules(
-  store: TextStorage,
-  clusterId: string,
-  rules: readonly NoticeRule[],
-): void {
-  const list = rules.map((rule) => ({ ...rule, prefix: toHex(rule.prefix) }));
-  write(store, rulesSlot(clusterId), list.length === 0 ? null : list);
-}
-
-export function loadRules(store: TextStorage, clusterId: string): NoticeRule[] {
-  const raw = read(store, rulesSlot(clusterId));
-  return Array.isArray(raw) ? raw.flatMap(toRule).slice(0, MAX_RULES) : [];
+export function savedRules(workspace: TextStorage, clusterId: string): SavedRules {
+  const entry = new SavedEntry(workspace, `raftdeck.watch-rules.${clusterId}`);
+  return {
+    read: () => entry.items.flatMap(toRule),
+    write: (rules) =>
+      entry.setItems(rules.map((rule) => ({ ...rule, prefix: toHex(rule.prefix) }))),
+  };
 }
 
 function write(store: TextStorage, slot: string, value: unknown): void {
@@ -120,18 +104,6 @@ function write(store: TextStorage, slot: string, value: unknown): void {
   } catch {
     // If storage is full or blocked, the only effect is that nothing is restored after a reload.
   }
-}
-
-function read(store: TextStorage, slot: string): unknown {
-  try {
-    return JSON.parse(store.getItem(slot) ?? 'null');
-  } catch {
-    return null;
-  }
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
 }
 
 function toBytes(raw: unknown): Uint8Array | null {

@@ -7,6 +7,7 @@ import {
   type NoticeRule,
   NoticeRules,
   type Notifier,
+  type SavedRules,
 } from './notifications/notice-rules.svelte.ts';
 import type { SavedWatches } from './saved-watches.ts';
 import { WatchSession } from './watch-session.svelte.ts';
@@ -22,6 +23,7 @@ export interface BoardOptions {
   clusterId: string;
   schedule: Schedule;
   nowMs: () => number;
+  savedRules: SavedRules;
   notifier?: Notifier | undefined;
 }
 
@@ -38,7 +40,7 @@ export class WatchBoard {
 
   constructor(options: BoardOptions) {
     this.#options = options;
-    this.rules = new NoticeRules(options.nowMs, options.notifier);
+    this.rules = new NoticeRules(options.savedRules, options.nowMs, options.notifier);
   }
 
   readonly active = $derived(this.sessions.find((session) => session.id === this.activeId) ?? null);
@@ -138,6 +140,24 @@ export class WatchBoard {
     this.activeId = (this.sessions[active] ?? this.sessions[0])?.id ?? null;
   }
 
+  /** Runs exactly these watches, as far as the limit allows, without changing which one is shown. */
+  follow(targets: readonly WatchTarget[]): void {
+    for (const session of this.sessions) {
+      const isListed = targets.some((target) => sameTarget(target, session.target));
+      if (isListed || session.status === 'stopped') continue;
+      // The user may be reading the events of the watch that is shown.
+      if (session.id === this.activeId) session.stop();
+      else this.close(session.id);
+    }
+    const { activeId } = this;
+    for (const target of targets) {
+      const same = this.sessions.filter((session) => sameTarget(session.target, target));
+      if (same.length === 0) this.start(target);
+      else if (same.every(({ status }) => status === 'stopped')) same[0]?.restart();
+    }
+    this.activeId = activeId ?? this.sessions[0]?.id ?? null;
+  }
+
   tick(): void {
     for (const session of this.sessions) session.tick();
     this.rules.tick();
@@ -165,7 +185,13 @@ export class WatchBoard {
       );
       if (isSeenBefore) continue;
       const deletion = isDelete ? toDeletion(batch.event(i)) : undefined;
-      this.rules.observe(key, isDelete, session.id, deletion);
+      this.rules.observe({
+        key,
+        isDelete,
+        revision: batch.modRevision(i),
+        sessionId: session.id,
+        deletion,
+      });
     }
   }
 }

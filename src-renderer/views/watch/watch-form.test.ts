@@ -2,18 +2,16 @@ import { describe, expect, test } from 'vitest';
 import type { TextStorage } from '#lib/text-storage.ts';
 import { RuleForm } from './notifications/rule-form.svelte.ts';
 import {
-  loadRules,
   loadWatches,
-  loadWatchList,
   NO_WATCHES,
-  saveRules,
+  savedRules,
   saveWatches,
   saveWatchList,
   takeWatches,
-  withListed,
 } from './saved-watches.ts';
 import { Bench, target, utf8 } from './testing/bench.ts';
 import { WatchForm } from './watch-form.svelte.ts';
+import { WatchListSync } from './watch-list-sync.ts';
 
 describe('WatchForm', () => {
   test('treats an empty prefix as all keys, and rejects an empty key', () => {
@@ -141,11 +139,11 @@ describe('watch persistence', () => {
     const store = new Memory();
     const rule = { prefix: new Uint8Array([255]), type: 'put', threshold: 3, seconds: 9 } as const;
     const rules = [rule, { ...rule, isOff: true } as const];
-    saveRules(store, 'dev', rules);
-    expect(loadRules(store, 'dev')).toEqual(rules);
-    expect(loadRules(store, 'other')).toEqual([]);
+    savedRules(store, 'dev').write(rules);
+    expect(savedRules(store, 'dev').read()).toEqual(rules);
+    expect(savedRules(store, 'other').read()).toEqual([]);
     store.values.set('raftdeck.watch-rules.dev', '[{"prefix":"","type":"any","threshold":0}]');
-    expect(loadRules(store, 'dev')).toEqual([]);
+    expect(savedRules(store, 'dev').read()).toEqual([]);
   });
 });
 
@@ -159,6 +157,9 @@ test('a listed watch starts at the current revision, unless the window has saved
     targets: [{ ...target('/a', { startRevision: 41 }), dropped: 0 }],
     active: 0,
   };
-  const { targets } = withListed(interrupted, loadWatchList(workspace, 'dev', 8));
+  const board = new Bench().board();
+  board.restore(interrupted);
+  new WatchListSync(board, workspace, 'dev').run();
+  const targets = board.sessions.map((session) => session.target);
   expect(targets).toMatchObject([target('/a', { startRevision: 41 }), target('/b')]);
 });

@@ -1,3 +1,4 @@
+import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { readDeletedLeases } from '#common/leases/deleted-leases.ts';
 import { describeDeletedLease, lookUpLeases } from '#components/leases/deleted-lease.ts';
@@ -6,22 +7,21 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { AppContext, RetainedState } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
+import { unowned } from '#lib/unowned.svelte.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { frameSchedule } from './frame-schedule.ts';
 import { watchMessages } from './messages.ts';
 import { DesktopNotifier } from './notifications/desktop-notifier.ts';
 import type { Notice } from './notifications/notice-rules.svelte.ts';
 import {
-  loadRules,
   loadWatchList,
   NO_WATCHES,
-  saveRules,
+  savedRules,
   saveWatches,
-  saveWatchList,
   takeWatches,
-  withListed,
 } from './saved-watches.ts';
 import { MAX_SESSIONS, WatchBoard } from './watch-board.svelte.ts';
+import { WatchListSync } from './watch-list-sync.ts';
 
 /** The update interval of the rates. */
 const TICK_MS = 1_000;
@@ -29,7 +29,6 @@ const TICK_MS = 1_000;
 /** Owns a cluster's watch board outside the view, so that watches and rules keep running in other views. */
 export interface WatchHost extends RetainedState {
   readonly board: WatchBoard;
-  saveRules(): void;
   /** Retries, once, the watches that were restored before the cluster could serve them. */
   onServing(): void;
 }
@@ -42,14 +41,14 @@ export function keepWatchHost(
   return app.keep(cluster.id, 'watch', () => createWatchHost(app, client, cluster));
 }
 
-/** Starts a cluster's saved watches and their rules, unless they have been started. */
+/** Starts a cluster's saved watches and their rules, unless they have been started. It reads the list reactively. */
 export function resumeWatches(
   app: AppContext,
   client: ContractClient,
   cluster: ClusterSummary,
 ): void {
-  const { targets } = loadWatchList(app.workspace.of(cluster), cluster.id, MAX_SESSIONS);
-  if (targets.length > 0) keepWatchHost(app, client, cluster).onServing();
+  const targets = loadWatchList(app.workspace.of(cluster), cluster.id);
+  if (targets.length > 0) untrack(() => keepWatchHost(app, client, cluster).onServing());
 }
 
 function createWatchHost(
@@ -74,7 +73,7 @@ function createWatchHost(
       return lease?.id ? `${event}\n${describeDeletedLease(lease, leaseText, Date.now())}` : event;
     },
   };
-  const notifier = new DesktopNotifier(messages, ({ sessionId }) => {
+  const notifier = new DesktopNotifier(client, storageId, messages, ({ sessionId }) => {
     void client.call('app.showWindow', {}).catch(() => {});
     if (board.sessions.some(({ id }) => id === sessionId)) board.activeId = sessionId;
     app.goTo(clusterId, 'watch', {});
@@ -84,21 +83,16 @@ function createWatchHost(
     clusterId,
     schedule: frameSchedule(),
     nowMs: Date.now,
+    savedRules: savedRules(workspace, clusterId),
     notifier,
   });
-  for (const rule of loadRules(workspace, clusterId)) board.rules.add(rule);
-  const interrupted = takeWatches(sessionStorage, localStorage, storageId, MAX_SESSIONS);
-  const listed = loadWatchList(workspace, clusterId, MAX_SESSIONS);
-  board.restore(withListed(interrupted, listed));
+  board.restore(takeWatches(sessionStorage, localStorage, storageId, MAX_SESSIONS));
+  const sync = new WatchListSync(board, workspace, clusterId);
+  sync.run();
   let restored = board.sessions;
-  // A failed watch stays in the list, because its cluster may only be stopped.
   $effect(() => {
-    const wanted = board.sessions.filter(({ status }) => status !== 'stopped');
-    saveWatchList(
-      workspace,
-      clusterId,
-      wanted.map(({ target }) => target),
-    );
+    sync.read();
+    unowned(() => sync.run());
   });
 
   const unlisten = client.onState((connection) => {
@@ -114,12 +108,6 @@ function createWatchHost(
     get navCount() {
       return board.running === 0 ? '' : formatInteger(board.running);
     },
-    saveRules: () =>
-      saveRules(
-        workspace,
-        clusterId,
-        board.rules.list.map(({ saved }) => saved),
-      ),
     onServing() {
       for (const session of restored) if (session.status === 'failed') session.restart();
       restored = [];

@@ -1,13 +1,12 @@
 import { toHex } from '#lib/bytes.ts';
 import { BrowserDraftClaims } from '../detail/drafts/draft-claims.ts';
-import { DraftJournal } from '../detail/drafts/draft-journal.ts';
+import { DraftJournal, type TextStore } from '../detail/drafts/draft-journal.ts';
 import {
   BrowserDraftStore,
   DraftPersister,
   type DraftStore,
 } from '../detail/drafts/draft-store.ts';
 import type { Editor } from '../detail/drafts/editor.svelte.ts';
-import { browserStorage } from '../detail/preferences.svelte.ts';
 
 /** Stores the drafts of one cluster in the browser, so that they survive a reload. */
 export class StoredDrafts {
@@ -52,5 +51,14 @@ export class StoredDrafts {
   /** Stores the drafts immediately, and lets other windows restore them. */
   dispose(): void {
     this.#persister.saveOnUnload();
+  }
+}
+
+/** Returns localStorage, or null if the browser denies access to it. */
+function browserStorage(): TextStore | null {
+  try {
+    return localStorage;
+  } catch {
+    return null;
   }
 }

@@ -1,10 +1,11 @@
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
+import { memoryStorage, type TextStorage } from '#lib/text-storage.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { type Content, inspectContent, type ViewKind } from './content.ts';
 import { Decoding } from './decoding.svelte.ts';
 import type { Draft } from './drafts/draft.svelte.ts';
-import { type TextStore, ViewerMemory } from './viewer-memory.ts';
+import { ViewerMemory } from './viewer-memory.ts';
 
 /** The state of the detail pane: the viewer and the draft of the open key. */
 export class DetailModel {
@@ -14,12 +15,10 @@ export class DetailModel {
   readonly decoding: Decoding;
   readonly #browser: KeyBrowser;
   readonly #memory: ViewerMemory;
-  /** Incremented when a viewer is chosen, because `ViewerMemory` is not reactive. */
-  #choices = $state(0);
   /** The key to edit as soon as its value has loaded. */
   #awaited: Uint8Array | null = null;
 
-  constructor(browser: KeyBrowser, clusterId: string, workspace: TextStore | null = null) {
+  constructor(browser: KeyBrowser, clusterId: string, workspace: TextStorage = memoryStorage()) {
     this.#browser = browser;
     this.decoding = new Decoding(browser.editor.decoder, () => browser.opened.detail);
     this.#memory = new ViewerMemory(workspace, clusterId);
@@ -60,7 +59,6 @@ export class DetailModel {
   });
   /** The viewer that the user chose, if it can show the value. */
   readonly chosen: ViewKind | null = $derived.by(() => {
-    void this.#choices;
     const kind = this.key === null ? null : this.#memory.kindFor(this.key);
     return kind !== null && this.content?.kinds.includes(kind) ? kind : null;
   });
@@ -107,6 +105,5 @@ export class DetailModel {
   choose(kind: ViewKind | null): void {
     if (this.key === null) return;
     this.#memory.choose(this.key, kind);
-    this.#choices++;
   }
 }

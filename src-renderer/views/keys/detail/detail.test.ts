@@ -144,6 +144,21 @@ describe('persisted drafts', () => {
     expect(journal(texts).read().size).toBe(0);
   });
 
+  it('stay in the journal while other tabs save and close', async () => {
+    const texts = new Texts();
+    const stuck: DraftStore = { load: async () => [], write: () => new Promise(() => {}) };
+    const tabs = [stuck, stuck, new Store()].map(
+      (store) => new DraftPersister(store, journal(texts), 'c'),
+    );
+    await Promise.all(tabs.map((tab) => tab.load()));
+    for (const [index, tab] of tabs.entries()) {
+      tab.sync([record(String(index), 'late')]);
+      tab.saveOnUnload();
+    }
+    await vi.runAllTimersAsync();
+    expect([...journal(texts).read().keys()]).toEqual(['30', '31']);
+  });
+
   it('are restored per tab if another tab edits the same key', async () => {
     const [store, all, tab] = [new Store(), new Texts(), new Texts()];
     const first = new DraftPersister(store, journal(all), 'c', journal(tab));

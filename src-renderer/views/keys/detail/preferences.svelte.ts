@@ -1,52 +1,24 @@
-import type { TextStore } from './viewer-memory.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
+import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 
-const NAME = 'raftdeck.value-view';
-
-/** The user's viewer preferences, stored on this machine. */
+/** The user's viewer preferences. */
 export class Preferences {
-  /** Whether long lines are wrapped. */
-  wrap = $state(true);
-  /** If false, a single edit is saved without a review while it is shown. */
-  reviewFirst = $state(true);
-  readonly #store: TextStore | null;
+  readonly #entry: SavedEntry;
 
-  constructor(store: TextStore | null) {
-    this.#store = store;
-    try {
-      const stored: unknown = JSON.parse(store?.getItem(NAME) ?? '{}');
-      if (typeof stored !== 'object' || stored === null) return;
-      if ('wrap' in stored) this.wrap = stored.wrap !== false;
-      if ('reviewFirst' in stored) this.reviewFirst = stored.reviewFirst !== false;
-    } catch {
-      // The stored entry is malformed, so use the defaults.
-    }
+  constructor(workspace: TextStorage) {
+    this.#entry = new SavedEntry(workspace, 'raftdeck.value-view');
   }
 
+  /** Whether long lines are wrapped. */
+  readonly wrap: boolean = $derived.by(() => this.#entry.fields.wrap !== false);
+  /** If false, a single edit is saved without a review while it is shown. */
+  readonly reviewFirst: boolean = $derived.by(() => this.#entry.fields.reviewFirst !== false);
+
   setWrap(wrap: boolean): void {
-    this.wrap = wrap;
-    this.#save();
+    this.#entry.setFields({ wrap });
   }
 
   setReviewFirst(reviewFirst: boolean): void {
-    this.reviewFirst = reviewFirst;
-    this.#save();
-  }
-
-  #save(): void {
-    const { wrap, reviewFirst } = this;
-    try {
-      this.#store?.setItem(NAME, JSON.stringify({ wrap, reviewFirst }));
-    } catch {
-      // Storage is full or unavailable, so the choice is kept in memory only.
-    }
-  }
-}
-
-/** Returns localStorage, or null if the browser denies access to it. */
-export function browserStorage(): TextStore | null {
-  try {
-    return localStorage;
-  } catch {
-    return null;
+    this.#entry.setFields({ reviewFirst });
   }
 }

@@ -1,4 +1,6 @@
 import { toHex } from '#lib/bytes.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
+import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 import type { ViewKind } from './content.ts';
 
 /** The number of prefixes remembered per cluster. The oldest choice is evicted first. */
@@ -6,74 +8,52 @@ export const MAX_REMEMBERED = 200;
 
 const SLASH = 0x2f;
 
-/** The subset of localStorage that is used, so that tests need no browser. */
-export interface TextStore {
-  getItem(name: string): string | null;
-  setItem(name: string, text: string): void;
-}
+/** The choices by folder in hex. `auto` overrides the choice of a parent folder with automatic detection. */
+type Choices = Map<string, ViewKind | 'auto'>;
 
 /**
  * Remembers the viewer chosen for each folder. Keys in a folder usually hold the same type of value, so a choice
  * applies to the folder and its subfolders.
  */
 export class ViewerMemory {
-  readonly #store: TextStore | null;
-  readonly #name: string;
-  /** `auto` overrides the choice of a parent folder with automatic detection. */
-  #kinds: Map<string, ViewKind | 'auto'>;
+  readonly #entry: SavedEntry;
 
-  constructor(store: TextStore | null, clusterId: string) {
-    this.#store = store;
-    this.#name = `raftdeck.viewers.${clusterId}`;
-    this.#kinds = this.#load();
+  constructor(workspace: TextStorage, clusterId: string) {
+    this.#entry = new SavedEntry(workspace, `raftdeck.viewers.${clusterId}`);
   }
 
   /** Returns the choice for the nearest enclosing folder, or null for automatic detection. */
   kindFor(key: Uint8Array): ViewKind | null {
-    if (this.#kinds.size === 0) return null;
-    for (let end = key.length; end >= 0; end--) {
-      if (end > 0 && key[end - 1] !== SLASH) continue;
-      const kind = this.#kinds.get(toHex(key.subarray(0, end)));
-      if (kind !== undefined) return kind === 'auto' ? null : kind;
-    }
-    return null;
+    return findChoice(this.#read(), key);
   }
 
   /** Sets the viewer for the key's folder. Null selects automatic detection. */
   choose(key: Uint8Array, kind: ViewKind | null): void {
     const folder = toHex(folderOf(key));
-    this.#kinds.delete(folder);
-    const isChosenAbove = this.kindFor(key) !== null;
-    if (kind !== null || isChosenAbove) this.#kinds.set(folder, kind ?? 'auto');
-    while (this.#kinds.size > MAX_REMEMBERED) {
-      const oldest = this.#kinds.keys().next();
-      if (oldest.done) break;
-      this.#kinds.delete(oldest.value);
-    }
-    this.#save();
+    const choices = this.#read();
+    choices.delete(folder);
+    const isChosenAbove = findChoice(choices, key) !== null;
+    if (kind !== null || isChosenAbove) choices.set(folder, kind ?? 'auto');
+    this.#entry.setItems([...choices].slice(-MAX_REMEMBERED));
   }
 
-  #load(): Map<string, ViewKind | 'auto'> {
-    try {
-      const stored: unknown = JSON.parse(this.#store?.getItem(this.#name) ?? '[]');
-      if (!Array.isArray(stored)) return new Map();
-      const pairs = stored.filter(
-        (pair): pair is [string, ViewKind] =>
-          Array.isArray(pair) && typeof pair[0] === 'string' && typeof pair[1] === 'string',
-      );
-      return new Map(pairs.slice(-MAX_REMEMBERED));
-    } catch {
-      return new Map();
-    }
+  #read(): Choices {
+    const pairs = this.#entry.items.filter(
+      (pair): pair is [string, ViewKind] =>
+        Array.isArray(pair) && typeof pair[0] === 'string' && typeof pair[1] === 'string',
+    );
+    return new Map(pairs);
   }
+}
 
-  #save(): void {
-    try {
-      this.#store?.setItem(this.#name, JSON.stringify([...this.#kinds]));
-    } catch {
-      // Storage is full or unavailable, so the choice is kept in memory only.
-    }
+function findChoice(choices: Choices, key: Uint8Array): ViewKind | null {
+  if (choices.size === 0) return null;
+  for (let end = key.length; end >= 0; end--) {
+    if (end > 0 && key[end - 1] !== SLASH) continue;
+    const kind = choices.get(toHex(key.subarray(0, end)));
+    if (kind !== undefined) return kind === 'auto' ? null : kind;
   }
+  return null;
 }
 
 /** Returns the key up to and including its last slash. A trailing slash counts as part of the key's name. */

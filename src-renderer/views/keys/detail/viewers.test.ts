@@ -3,10 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { packingOf } from '#common/values/packing.ts';
 import { decodeWire, guessOf, printWire } from '#common/values/wire.ts';
 import { fromHex, utf8Encode } from '#lib/bytes.ts';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { inspectContent, looksLikeYaml } from './content.ts';
 import { unpack } from './formats/unpack.ts';
 import { renderNow } from './render.ts';
-import { folderOf, MAX_REMEMBERED, type TextStore, ViewerMemory } from './viewer-memory.ts';
+import { folderOf, MAX_REMEMBERED, ViewerMemory } from './viewer-memory.ts';
 
 const hex = (text: string) => fromHex(text) ?? new Uint8Array();
 const best = (value: Uint8Array | string) =>
@@ -162,15 +163,10 @@ describe('unpack', () => {
 });
 
 describe('the remembered viewer', () => {
-  class Store implements TextStore {
-    readonly items = new Map<string, string>();
-    getItem = (name: string) => this.items.get(name) ?? null;
-    setItem = (name: string, text: string) => void this.items.set(name, text);
-  }
   const key = utf8Encode;
 
   it('applies to the folder and its subfolders, per cluster, and survives a reload', () => {
-    const store = new Store();
+    const store = memoryStorage();
     const memory = new ViewerMemory(store, 'c1');
     memory.choose(key('/config/a'), 'hex');
     expect(memory.kindFor(key('/config/b'))).toBe('hex');
@@ -188,12 +184,12 @@ describe('the remembered viewer', () => {
   });
 
   it('is evicted beyond the limit, and ignored if its storage is malformed', () => {
-    const store = new Store();
+    const store = memoryStorage();
     const memory = new ViewerMemory(store, 'c');
     for (let i = 0; i <= MAX_REMEMBERED; i++) memory.choose(key(`/${i}/k`), 'hex');
     expect(memory.kindFor(key('/0/k'))).toBeNull();
     expect(memory.kindFor(key('/1/k'))).toBe('hex');
-    store.items.set('raftdeck.viewers.c', '{not json');
+    store.setItem('raftdeck.viewers.c', '{not json');
     expect(new ViewerMemory(store, 'c').kindFor(key('/1/k'))).toBeNull();
     expect(folderOf(key('a'))).toEqual(new Uint8Array());
     expect(folderOf(key('a/b/'))).toEqual(key('a/'));

@@ -1,17 +1,10 @@
 import { expect, test } from 'vitest';
 import { utf8Encode } from '#lib/bytes.ts';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { KeyBookmarks, MAX_RECENT, MAX_STARRED } from './key-bookmarks.svelte.ts';
 
-function memory() {
-  const items = new Map<string, string>();
-  return {
-    getItem: (name: string) => items.get(name) ?? null,
-    setItem: (name: string, text: string) => void items.set(name, text),
-  };
-}
-
 test('stars are kept per cluster, and two tabs do not overwrite each other', () => {
-  const store = memory();
+  const store = memoryStorage();
   const [one, other] = [new KeyBookmarks(store, 'a'), new KeyBookmarks(store, 'a')];
   one.toggleStar(Uint8Array.of(0xff));
   other.toggleStar(utf8Encode('/b'));
@@ -22,7 +15,7 @@ test('stars are kept per cluster, and two tabs do not overwrite each other', () 
 });
 
 test('both lists are bounded, and a malformed entry is replaced', () => {
-  const store = memory();
+  const store = memoryStorage();
   store.setItem('raftdeck.keys-bookmarks.a', '{"starred":[4],"recent":7}');
   const bookmarks = new KeyBookmarks(store, 'a');
   for (let i = 0; i < MAX_STARRED; i++) {

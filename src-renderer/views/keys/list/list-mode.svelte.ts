@@ -1,3 +1,6 @@
+import type { TextStorage } from '#lib/text-storage.ts';
+import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
+
 const NAME = 'raftdeck.keys-list';
 export const DEFAULT_SEPARATOR = '/';
 /** Earlier versions stored this share as their default, so it is not a choice of the user. */
@@ -6,71 +9,58 @@ const FORMER_SHARE = 0.5;
 export type ListKind = 'flat' | 'tree';
 export type OptionalColumn = 'value' | 'size';
 export type Columns = Readonly<Record<OptionalColumn | 'modRevision' | 'version', boolean>>;
-export type TextStore = Pick<Storage, 'getItem' | 'setItem'>;
 
 /** The list preferences for one cluster, stored on this machine. */
 export class ListMode {
-  kind = $state<ListKind>('flat');
-  /** The folder separator. It is never empty. */
-  separator = $state(DEFAULT_SEPARATOR);
-  columns = $state.raw<Record<OptionalColumn, boolean>>({ value: true, size: false });
-  /** The list's share of the width while a key is open, or null for the width that its names need. */
-  share = $state<number | null>(null);
-  readonly #store: TextStore | null;
-  readonly #name: string;
+  readonly #entry: SavedEntry;
+  readonly #usual: ListKind;
 
-  constructor(store: TextStore | null, clusterId: string, usual: ListKind = 'flat') {
-    this.kind = usual;
-    this.#store = store;
-    this.#name = `${NAME}.${clusterId}`;
-    try {
-      const stored: unknown = JSON.parse(store?.getItem(this.#name) ?? '{}');
-      if (typeof stored !== 'object' || stored === null) return;
-      if ('kind' in stored) this.kind = stored.kind === 'tree' ? 'tree' : 'flat';
-      this.columns = {
-        // Earlier versions stored `value: false` as their default, so it is not a choice of the user.
-        value: !('hidesValues' in stored && stored.hidesValues === true),
-        size: 'size' in stored && stored.size === true,
-      };
-      const share = 'share' in stored ? Number(stored.share) : 0;
-      if (share > 0 && share < 1 && share !== FORMER_SHARE) this.share = share;
-      if ('separator' in stored && typeof stored.separator === 'string') {
-        this.separator = stored.separator || DEFAULT_SEPARATOR;
-      }
-    } catch {
-      // The stored entry is malformed, so use the defaults.
-    }
+  constructor(workspace: TextStorage, clusterId: string, usual: ListKind = 'flat') {
+    this.#entry = new SavedEntry(workspace, `${NAME}.${clusterId}`);
+    this.#usual = usual;
   }
 
+  readonly kind: ListKind = $derived.by(() => {
+    const { kind } = this.#entry.fields;
+    return kind === 'tree' || kind === 'flat' ? kind : this.#usual;
+  });
+
+  /** The folder separator. It is never empty. */
+  readonly separator: string = $derived.by(() => {
+    const { separator } = this.#entry.fields;
+    return typeof separator === 'string' && separator !== '' ? separator : DEFAULT_SEPARATOR;
+  });
+
+  // Earlier versions stored `value: false` as their default, so that field is not a choice of the user.
+  readonly #showsValue: boolean = $derived.by(() => this.#entry.fields.hidesValues !== true);
+  readonly #showsSize: boolean = $derived.by(() => this.#entry.fields.size === true);
+  readonly columns: Record<OptionalColumn, boolean> = $derived({
+    value: this.#showsValue,
+    size: this.#showsSize,
+  });
+
+  /** The list's share of the width while a key is open, or null for the width that its names need. */
+  readonly share: number | null = $derived.by(() => {
+    const share = Number(this.#entry.fields.share);
+    return share > 0 && share < 1 && share !== FORMER_SHARE ? share : null;
+  });
+
   setKind(kind: ListKind): void {
-    this.kind = kind;
-    this.#save();
+    this.#entry.setFields({ kind });
   }
 
   /** Sets the separator, ignoring an empty one. */
   setSeparator(separator: string): void {
-    if (separator === '') return;
-    this.separator = separator;
-    this.#save();
+    if (separator !== '') this.#entry.setFields({ separator });
   }
 
   toggleColumn(column: OptionalColumn): void {
-    this.columns = { ...this.columns, [column]: !this.columns[column] };
-    this.#save();
+    const { value, size } = this.columns;
+    this.#entry.setFields(column === 'size' ? { size: !size } : { hidesValues: value });
   }
 
   setShare(share: number | null): void {
-    this.share = share;
-    this.#save();
-  }
-
-  #save(): void {
-    const { kind, separator, share, columns } = this;
-    const stored = { kind, separator, share, size: columns.size, hidesValues: !columns.value };
-    try {
-      this.#store?.setItem(this.#name, JSON.stringify(stored));
-    } catch {
-      // Storage is full or unavailable, so the choice is kept in memory only.
-    }
+    // A chosen half must differ from the former default.
+    this.#entry.setFields({ share: share === FORMER_SHARE ? share + Number.EPSILON : share });
   }
 }

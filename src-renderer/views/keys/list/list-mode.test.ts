@@ -1,17 +1,9 @@
 import { expect, test } from 'vitest';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { ListMode } from './list-mode.svelte.ts';
 
-function memory() {
-  const items = new Map<string, string>();
-  return {
-    items,
-    getItem: (name: string) => items.get(name) ?? null,
-    setItem: (name: string, text: string) => void items.set(name, text),
-  };
-}
-
 test('the list mode is remembered per cluster', () => {
-  const store = memory();
+  const store = memoryStorage();
   const mode = new ListMode(store, 'a');
   expect([mode.kind, mode.separator]).toEqual(['flat', '/']);
   mode.setKind('tree');
@@ -27,24 +19,21 @@ test('the list mode is remembered per cluster', () => {
 });
 
 test('values are shown despite the default that an earlier version stored', () => {
-  const store = memory();
-  store.items.set('raftdeck.keys-list.a', '{"kind":"tree","value":false}');
+  const store = memoryStorage();
+  store.setItem('raftdeck.keys-list.a', '{"kind":"tree","value":false}');
   expect(new ListMode(store, 'a').columns.value).toBe(true);
 });
 
 test('the list is sized by its names despite the share that an earlier version stored by default', () => {
-  const store = memory();
-  store.items.set('raftdeck.keys-list.a', '{"kind":"flat","share":0.5}');
+  const store = memoryStorage();
+  store.setItem('raftdeck.keys-list.a', '{"kind":"flat","share":0.5}');
   expect(new ListMode(store, 'a').share).toBeNull();
 });
 
-test('the list mode falls back to defaults if storage is missing or malformed', () => {
-  const store = memory();
-  store.items.set('raftdeck.keys-list.a', '{"kind":4,"separator":""');
+test('the list mode falls back to defaults if storage is malformed', () => {
+  const store = memoryStorage();
+  store.setItem('raftdeck.keys-list.a', '{"kind":4,"separator":""');
   expect(new ListMode(store, 'a').kind).toBe('flat');
-  store.items.set('raftdeck.keys-list.a', '{"kind":"tree","separator":""}');
+  store.setItem('raftdeck.keys-list.a', '{"kind":"tree","separator":""}');
   expect(new ListMode(store, 'a').separator).toBe('/');
-  const without = new ListMode(null, 'a');
-  without.setKind('tree');
-  expect(without.kind).toBe('tree');
 });

@@ -1,5 +1,8 @@
+import { untrack } from 'svelte';
+import { itemsOf, mergeList } from '#common/workspace/merge.ts';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
+import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 import type { EditorMemory } from '../detail/code-editor/code-editor.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 
@@ -14,9 +17,10 @@ export interface KeyTab {
   readonly viewerMemory: EditorMemory;
 }
 
-type Store = Pick<TextStorage, 'getItem' | 'setItem'>;
-
-/** The open keys of one cluster. The browser must call `opened` and `closed`. Only names are stored in the workspace. */
+/**
+ * The open keys of one cluster. The browser must call `opened` and `closed`. Only names are stored in the workspace. Each
+ * window has its own tabs, and a new window restores the kept tabs of all of them.
+ */
 export class KeyTabs {
   list = $state.raw<readonly KeyTab[]>([]);
   /** The tab that the next opened key replaces. */
@@ -24,14 +28,14 @@ export class KeyTabs {
   /** The key that the active key is being compared with. */
   compared = $state.raw<Uint8Array | null>(null);
   readonly #browser: KeyBrowser;
-  readonly #store: Store | null;
-  readonly #entry: string;
+  readonly #entry: SavedEntry;
+  /** The names as this window last loaded or saved them. */
+  #savedNames: readonly unknown[] = [];
   #lastActive: KeyTab | null = null;
 
-  constructor(browser: KeyBrowser, store: Store | null, clusterId: string) {
+  constructor(browser: KeyBrowser, workspace: TextStorage, clusterId: string) {
     this.#browser = browser;
-    this.#store = store;
-    this.#entry = `raftdeck.keys.tabs.${clusterId}`;
+    this.#entry = new SavedEntry(workspace, `raftdeck.keys.tabs.${clusterId}`);
     this.#load();
   }
 
@@ -138,23 +142,23 @@ export class KeyTabs {
   }
 
   #load(): void {
-    try {
-      const stored: unknown = JSON.parse(this.#store?.getItem(this.#entry) ?? '{}');
-      const { names = [], preview, active } = Object(stored);
-      for (const name of names) {
-        if (typeof name !== 'string' || name === '' || this.#find(typedBytes(name))) continue;
-        const tab = this.#add(typedBytes(name));
-        if (name === preview) this.preview = tab;
-        if (name === active) this.#lastActive = tab;
-      }
-    } catch {
-      // A malformed entry is replaced at the next change.
+    const { names, preview, active } = this.#entry.fields;
+    this.#savedNames = itemsOf(names);
+    for (const name of [...this.#savedNames, preview]) {
+      if (typeof name !== 'string' || name === '' || this.#find(typedBytes(name))) continue;
+      const tab = this.#add(typedBytes(name));
+      if (name === preview) this.preview = tab;
+      if (name === active) this.#lastActive = tab;
     }
   }
 
   #save(): void {
-    const names = this.list.map(({ name }) => name);
-    const stored = { names, preview: this.preview?.name, active: this.#lastActive?.name };
-    this.#store?.setItem(this.#entry, JSON.stringify(stored));
+    const changed = this.list.filter((tab) => tab !== this.preview).map(({ name }) => name);
+    const saved = itemsOf(untrack(() => this.#entry.fields.names));
+    const names = mergeList({ base: this.#savedNames, changed, saved });
+    this.#savedNames = changed;
+    // A key that another window has kept must not be restored as a preview.
+    const preview = names.includes(this.preview?.name) ? undefined : this.preview?.name;
+    this.#entry.setFields({ names, preview, active: this.#lastActive?.name });
   }
 }

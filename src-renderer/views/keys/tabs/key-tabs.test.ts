@@ -1,19 +1,17 @@
 import { expect, test } from 'vitest';
 import { utf8Encode as bytes } from '#lib/bytes.ts';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { Draft } from '../detail/drafts/draft.svelte.ts';
 import { KeysModel } from '../keys-model.svelte.ts';
 import { MAX_TABS } from './key-tabs.svelte.ts';
 import { tabLabels } from './tab-label.ts';
 
-function setup(entries = new Map<string, string>()) {
+function setup(entries = memoryStorage()) {
   const fake = new FakeClient();
   fake.answer('keys.list', () => ({ rows: [], count: 0, revision: 10, next: null }));
   fake.answer('keys.get', () => null);
-  const model = new KeysModel(fake.client, summary, undefined, {
-    getItem: (name) => entries.get(name) ?? null,
-    setItem: (name, value) => void entries.set(name, value),
-  });
+  const model = new KeysModel(fake.client, summary, undefined, entries);
   const { tabs, browser } = model;
   return { model, tabs, browser, entries, names: () => tabs.list.map(({ name }) => name) };
 }
@@ -44,6 +42,16 @@ test('the workspace restores binary names, the preview and the active tab', asyn
   const { model, tabs, names } = setup(first.entries);
   await model.applyParams({});
   expect([names(), tabs.preview?.name, model.params.key]).toEqual([['\\xff', 'b'], 'b', 'b']);
+});
+
+test('a new window restores the kept tabs of two windows, and only the last preview', () => {
+  const first = setup();
+  const second = setup(first.entries);
+  first.tabs.keep(bytes('a'));
+  first.browser.openKey(bytes('preview'));
+  second.tabs.keep(bytes('b'));
+  second.browser.openKey(bytes('c'));
+  expect(setup(first.entries).names()).toEqual(['a', 'b', 'c']);
 });
 
 test('the limit closes the oldest tab that has no unsaved change', () => {

@@ -1,4 +1,5 @@
-import type { TextStore } from '../detail/viewer-memory.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
+import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 import type { TxnText } from './txn-draft.svelte.ts';
 
 export const MAX_RECENT = 20;
@@ -14,31 +15,21 @@ export interface RecentTxn {
 
 /** The last transactions that were run on a cluster from this machine, newest first. */
 export class RecentTxns {
-  list = $state.raw<readonly RecentTxn[]>([]);
-  readonly #store: TextStore | null;
-  readonly #name: string;
+  readonly #entry: SavedEntry;
 
-  constructor(store: TextStore | null, clusterId: string) {
-    this.#store = store;
-    this.#name = `raftdeck.txns.${clusterId}`;
-    try {
-      const stored: unknown = JSON.parse(store?.getItem(this.#name) ?? '[]');
-      if (Array.isArray(stored)) this.list = stored.filter(isRecent).slice(0, MAX_RECENT);
-    } catch {
-      // The stored entry is malformed, so start with an empty list.
-    }
+  constructor(storage: TextStorage, clusterId: string) {
+    this.#entry = new SavedEntry(storage, `raftdeck.txns.${clusterId}`);
   }
+
+  readonly list: readonly RecentTxn[] = $derived.by(() =>
+    this.#entry.items.filter(isRecent).slice(0, MAX_RECENT),
+  );
 
   add(one: RecentTxn): void {
     const text = JSON.stringify(one.text);
     if (text.length > MAX_CHARS) return;
     const others = this.list.filter((other) => JSON.stringify(other.text) !== text);
-    this.list = [one, ...others].slice(0, MAX_RECENT);
-    try {
-      this.#store?.setItem(this.#name, JSON.stringify(this.list));
-    } catch {
-      // Storage is full or unavailable, so the list is kept in memory only.
-    }
+    this.#entry.setItems([one, ...others].slice(0, MAX_RECENT));
   }
 }
 

@@ -1,19 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { utf8Encode } from '#lib/bytes.ts';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import type { TextStore } from '../detail/viewer-memory.ts';
 import { TxnDraft } from './txn-draft.svelte.ts';
 import { MAX_RECENT, RecentTxns } from './txn-recent.svelte.ts';
 import { TxnRun } from './txn-run.svelte.ts';
-
-function store(initial: Record<string, string> = {}): TextStore & { texts: Map<string, string> } {
-  const texts = new Map(Object.entries(initial));
-  return {
-    texts,
-    getItem: (name) => texts.get(name) ?? null,
-    setItem: (name, text) => void texts.set(name, text),
-  };
-}
 
 describe('TxnDraft', () => {
   it('builds a transaction from its rows, with bytes for values and numbers for revisions', () => {
@@ -60,7 +51,7 @@ describe('TxnDraft', () => {
 
 it('a transaction is sent as entered, and added to the recent list after it runs', async () => {
   const fake = new FakeClient();
-  const recent = new RecentTxns(null, 'c1');
+  const recent = new RecentTxns(memoryStorage(), 'c1');
   const run = new TxnRun(fake.client, 'c1', recent);
   const draft = new TxnDraft();
   draft.addOperation('failure', 'get', 'k');
@@ -87,7 +78,7 @@ describe('recent transactions', () => {
   };
 
   it('are stored newest first, deduplicated and limited', () => {
-    const kept = store();
+    const kept = memoryStorage();
     const recent = new RecentTxns(kept, 'c');
     for (let i = 0; i < MAX_RECENT + 5; i++) {
       recent.add({ atMs: i, succeeded: true, text: text(`k${i}`) });
@@ -103,7 +94,7 @@ describe('recent transactions', () => {
   it.each(['{', '{"a":1}', '[1, null, {"atMs": 1}]', '[{"atMs":1,"succeeded":true,"text":{}}]'])(
     'are empty if storage contains %s',
     (broken) => {
-      expect(new RecentTxns(store({ 'raftdeck.txns.c': broken }), 'c').list).toEqual([]);
+      expect(new RecentTxns(memoryStorage({ 'raftdeck.txns.c': broken }), 'c').list).toEqual([]);
     },
   );
 });

@@ -23,11 +23,10 @@ interface Props {
   open: boolean;
   rules: NoticeRules;
   isWatched: (rule: NoticeRule) => boolean;
-  onsave: () => void;
   onclose: () => void;
 }
 
-const { open, rules, isWatched, onsave, onclose }: Props = $props();
+const { open, rules, isWatched, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
@@ -67,7 +66,6 @@ function submit(event: SubmitEvent): void {
   if (rule === null) return;
   rules.add(rule);
   form.prefix = '';
-  onsave();
   if (permission === 'default') void requestPermission();
 }
 </script>
@@ -91,10 +89,7 @@ function submit(event: SubmitEvent): void {
           <Checkbox
             checked={running.isOn}
             label={w('ruleOn', { prefix: prefix === '' ? w('everyKey') : prefix })}
-            onchange={(on) => {
-              running.isOn = on;
-              onsave();
-            }}
+            onchange={(on) => rules.setOn(running.id, on)}
           />
           <div class="what">
             <p class="mono ell" title={prefix}>{prefix === '' ? w('everyKey') : `${prefix}*`}</p>
@@ -112,10 +107,7 @@ function submit(event: SubmitEvent): void {
             size="sm"
             label={w('ruleRemove', { prefix: prefix === '' ? w('everyKey') : prefix })}
             testid="rule-remove"
-            onclick={() => {
-              rules.remove(running.id);
-              onsave();
-            }}
+            onclick={() => rules.remove(running.id)}
           />
         </li>
       {/each}

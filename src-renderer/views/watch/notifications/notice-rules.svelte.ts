@@ -1,5 +1,5 @@
 import type { Deletion } from '#contract/leases/ended.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, toHex } from '#lib/bytes.ts';
 import { startsWith } from '../watch-target.ts';
 
 export const MAX_RULES = 20;
@@ -20,13 +20,28 @@ export interface NoticeRule {
   isOff?: true;
 }
 
+/** The rules in the workspace, which all windows share. */
+export interface SavedRules {
+  /** Reactive. */
+  read(): NoticeRule[];
+  write(rules: readonly NoticeRule[]): void;
+}
+
+/** Identifies a rule in every window, whether it is enabled or not. */
+function idOf({ prefix, type, threshold, seconds }: NoticeRule): string {
+  return `${type} ${threshold} ${seconds} ${toHex(prefix)}`;
+}
+
 export type Permission = 'default' | 'granted' | 'denied' | 'unsupported';
 
 export interface Notice {
-  ruleId: number;
+  ruleId: string;
   rule: NoticeRule;
   /** The number of matching events since the last notification. */
   count: number;
+  /** The revisions of the first and the last of those events. */
+  firstRevision: number;
+  revision: number;
   /** The key of the last matching event. */
   key: string;
   isDelete: boolean;
@@ -37,6 +52,7 @@ export interface Notice {
 
 interface MatchedEvent {
   key: Uint8Array;
+  revision: number;
   isDelete: boolean;
   deletion?: Deletion | undefined;
   sessionId: number;
@@ -52,9 +68,8 @@ export interface Notifier {
 
 /** A rule and its counters. */
 export class RunningRule {
-  readonly id: number;
+  readonly id: string;
   readonly rule: NoticeRule;
-  isOn = $state(true);
   /** The total number of matching events. */
   met = $state(0);
   /** The time of the last notification in Unix milliseconds, or 0 if there was none. */
@@ -65,18 +80,20 @@ export class RunningRule {
   #filled = 0;
   #seen = 0;
   #seenAtNotice = 0;
+  #firstRevision = 0;
+  readonly #isOn: () => boolean;
   /** The last event, if the rule has been met since the last notification. */
   #due: MatchedEvent | null = null;
 
-  constructor(id: number, { isOff, ...rule }: NoticeRule) {
-    this.id = id;
+  constructor({ isOff, ...rule }: NoticeRule, isOn: () => boolean) {
+    this.id = idOf(rule);
     this.rule = rule;
-    this.isOn = !isOff;
+    this.#isOn = isOn;
     this.#times = new Float64Array(rule.threshold);
   }
 
-  get saved(): NoticeRule {
-    return this.isOn ? this.rule : { ...this.rule, isOff: true };
+  get isOn(): boolean {
+    return this.#isOn();
   }
 
   matches(key: Uint8Array, isDelete: boolean): boolean {
@@ -90,6 +107,7 @@ export class RunningRule {
     this.#times[this.#at] = nowMs;
     this.#at = (this.#at + 1) % threshold;
     this.#filled = Math.min(threshold, this.#filled + 1);
+    if (this.#seen === this.#seenAtNotice) this.#firstRevision = event.revision;
     this.#seen++;
     // Once the ring is full, the next slot holds the oldest time.
     const spanMs = nowMs - (this.#times[this.#at] ?? 0);
@@ -107,7 +125,14 @@ export class RunningRule {
     this.#seenAtNotice = this.#seen;
     this.#filled = 0;
     this.notifiedMs = nowMs;
-    return { ...event, key: displayBytes(event.key), ruleId: this.id, rule: this.rule, count };
+    return {
+      ...event,
+      key: displayBytes(event.key),
+      ruleId: this.id,
+      rule: this.rule,
+      count,
+      firstRevision: this.#firstRevision,
+    };
   }
 
   /** Publishes the count to the UI. Call it about once a second. */
@@ -118,16 +143,34 @@ export class RunningRule {
 
 /** The notification rules of a cluster. They apply to the events of all open watches. */
 export class NoticeRules {
-  list = $state.raw<readonly RunningRule[]>([]);
+  readonly #saved: SavedRules;
   readonly #nowMs: () => number;
   readonly #notifier: Notifier | undefined;
-  #lastId = 0;
+  /** The previous `list`, whose counters survive a change of the saved rules. */
+  #running: readonly RunningRule[] = [];
 
-  constructor(nowMs: () => number, notifier?: Notifier) {
+  constructor(saved: SavedRules, nowMs: () => number, notifier?: Notifier) {
+    this.#saved = saved;
     this.#nowMs = nowMs;
     this.#notifier = notifier;
   }
 
+  readonly #byId: ReadonlyMap<string, NoticeRule> = $derived.by(() => {
+    const byId = new Map<string, NoticeRule>();
+    for (const rule of this.#saved.read()) {
+      // Earlier versions allowed equal rules. An enabled one takes precedence.
+      if (!rule.isOff || !byId.has(idOf(rule))) byId.set(idOf(rule), rule);
+    }
+    return byId;
+  });
+  readonly list: readonly RunningRule[] = $derived.by(() => {
+    this.#running = [...this.#byId].map(
+      ([id, rule]) =>
+        this.#running.find((running) => running.id === id) ??
+        new RunningRule(rule, () => !this.#byId.get(id)?.isOff),
+    );
+    return this.#running;
+  });
   readonly isAnyOn = $derived(this.list.some((rule) => rule.isOn));
   readonly isFull = $derived(this.list.length >= MAX_RULES);
 
@@ -140,12 +183,20 @@ export class NoticeRules {
   }
 
   add(rule: NoticeRule): void {
-    if (this.isFull) return;
-    this.list = [...this.list, new RunningRule(++this.#lastId, rule)];
+    if (!this.isFull) this.#put(rule);
   }
 
-  remove(id: number): void {
-    this.list = this.list.filter((rule) => rule.id !== id);
+  setOn(id: string, isOn: boolean): void {
+    const rule = this.list.find((running) => running.id === id)?.rule;
+    if (rule !== undefined) this.#put(isOn ? rule : { ...rule, isOff: true });
+  }
+
+  remove(id: string): void {
+    this.#saved.write(this.#saved.read().filter((rule) => idOf(rule) !== id));
+  }
+
+  #put(rule: NoticeRule): void {
+    this.#saved.write([...new Map(this.#byId).set(idOf(rule), rule).values()]);
   }
 
   matchesAny(key: Uint8Array, isDelete: boolean): boolean {
@@ -159,10 +210,10 @@ export class NoticeRules {
     }
   }
 
-  observe(key: Uint8Array, isDelete: boolean, sessionId: number, deletion?: Deletion): void {
+  observe(event: MatchedEvent): void {
     for (const running of this.list) {
-      if (!running.matches(key, isDelete)) continue;
-      running.count({ key, isDelete, sessionId, deletion }, this.#nowMs());
+      if (!running.matches(event.key, event.isDelete)) continue;
+      running.count(event, this.#nowMs());
       this.#notify(running);
     }
   }

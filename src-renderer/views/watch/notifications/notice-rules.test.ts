@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { memoryStorage } from '#lib/text-storage.ts';
+import { savedRules } from '../saved-watches.ts';
 import { Bench, batch, event, opened, target, utf8 } from '../testing/bench.ts';
 import {
   COOLDOWN_MS,
@@ -23,16 +25,16 @@ function rule(prefix: string, change: Partial<NoticeRule> = {}): NoticeRule {
 test('a rule notifies immediately, then only counts during the cooldown', () => {
   const desktop = new Desktop();
   let nowMs = 100_000;
-  const rules = new NoticeRules(() => nowMs, desktop);
+  const rules = new NoticeRules(savedRules(memoryStorage(), 'c1'), () => nowMs, desktop);
   rules.add(rule('/a', { type: 'delete' }));
-  rules.observe(utf8('/a/1'), false, 1);
-  rules.observe(utf8('/b'), true, 1);
+  rules.observe({ key: utf8('/a/1'), isDelete: false, revision: 1, sessionId: 1 });
+  rules.observe({ key: utf8('/b'), isDelete: true, revision: 1, sessionId: 1 });
   expect(desktop.shown).toEqual([]);
-  rules.observe(utf8('/a/1'), true, 7);
+  rules.observe({ key: utf8('/a/1'), isDelete: true, revision: 1, sessionId: 7 });
   expect(desktop.shown).toMatchObject([{ count: 1, key: '/a/1', isDelete: true, sessionId: 7 }]);
-  rules.observe(utf8('/a/2'), true, 7);
+  rules.observe({ key: utf8('/a/2'), isDelete: true, revision: 1, sessionId: 7 });
   nowMs += COOLDOWN_MS;
-  rules.observe(utf8('/a/3'), true, 7);
+  rules.observe({ key: utf8('/a/3'), isDelete: true, revision: 1, sessionId: 7 });
   expect(desktop.shown.map(({ count }) => count)).toEqual([1, 2]);
   rules.tick();
   expect(rules.list[0]?.met).toBe(3);
@@ -41,30 +43,30 @@ test('a rule notifies immediately, then only counts during the cooldown', () => 
 test('a threshold is met only by events within the time window', () => {
   const desktop = new Desktop();
   let nowMs = 100_000;
-  const rules = new NoticeRules(() => nowMs, desktop);
+  const rules = new NoticeRules(savedRules(memoryStorage(), 'c1'), () => nowMs, desktop);
   rules.add(rule('', { threshold: 3, seconds: 10 }));
   for (let i = 0; i < 6; i++) {
-    rules.observe(utf8('k'), false, 1);
+    rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
     nowMs += 6_000;
   }
   expect(desktop.shown).toEqual([]);
-  rules.observe(utf8('k'), false, 1);
-  rules.observe(utf8('k'), false, 1);
+  rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
+  rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
   expect(desktop.shown).toHaveLength(1);
 });
 
 test('without notification permission a rule only counts, and a disabled rule does nothing', () => {
   const desktop = new Desktop();
   desktop.leave = 'denied';
-  const rules = new NoticeRules(() => 100_000, desktop);
+  const rules = new NoticeRules(savedRules(memoryStorage(), 'c1'), () => 100_000, desktop);
   rules.add(rule(''));
-  rules.add(rule(''));
+  rules.add(rule('k'));
   const [first, second] = rules.list;
-  if (second !== undefined) second.isOn = false;
-  rules.observe(utf8('k'), false, 1);
+  if (second !== undefined) rules.setOn(second.id, false);
+  rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
   rules.tick();
   expect([first?.met, second?.met, desktop.shown.length]).toEqual([1, 0, 0]);
-  rules.remove(first?.id ?? 0);
+  rules.remove(first?.id ?? '');
   expect(rules.isAnyOn).toBe(false);
 });
 
@@ -85,16 +87,18 @@ test('overlapping watches count an event once, and ignore historical events', ()
   wide?.push(fresh);
   expect(desktop.shown).toEqual([]);
   wide?.push(batch(event(13, { name: '/b' })));
-  expect(desktop.shown).toMatchObject([{ count: 3, key: '/b', sessionId: 2 }]);
+  expect(desktop.shown).toMatchObject([
+    { count: 3, firstRevision: 11, revision: 13, key: '/b', sessionId: 2 },
+  ]);
 });
 
 test('an event during the cooldown is notified once, when the cooldown ends', () => {
   const desktop = new Desktop();
   let nowMs = 100_000;
-  const rules = new NoticeRules(() => nowMs, desktop);
+  const rules = new NoticeRules(savedRules(memoryStorage(), 'c1'), () => nowMs, desktop);
   rules.add(rule(''));
-  rules.observe(utf8('/a'), false, 1);
-  rules.observe(utf8('/b'), true, 1);
+  rules.observe({ key: utf8('/a'), isDelete: false, revision: 1, sessionId: 1 });
+  rules.observe({ key: utf8('/b'), isDelete: true, revision: 1, sessionId: 1 });
   rules.tick();
   expect(desktop.shown).toHaveLength(1);
   for (let i = 0; i < 2; i++) {
@@ -102,14 +106,6 @@ test('an event during the cooldown is notified once, when the cooldown ends', ()
     rules.tick();
   }
   expect(desktop.shown).toMatchObject([{ key: '/a' }, { key: '/b', isDelete: true, count: 1 }]);
-});
-
-test('a disabled rule is saved and restored as disabled', () => {
-  const rules = new NoticeRules(() => 0);
-  rules.add(rule('', { isOff: true }));
-  expect(rules.list).toMatchObject([{ isOn: false, saved: { isOff: true } }]);
-  for (const running of rules.list) running.isOn = true;
-  expect(rules.list[0]?.saved).toEqual(rule(''));
 });
 
 test('a watch keeps notifying after a compaction', () => {

@@ -3,9 +3,11 @@
 import type { StreamInput } from '#contract/streams.ts';
 import { EventBatch, packEvents } from '#contract/watch/batch.ts';
 import type { WatchEventView, WatchItem } from '#contract/watch/watch.ts';
+import { memoryStorage } from '#lib/text-storage.ts';
 import { FakeClient, type OpenedStream } from '#testing/fake-client.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Notifier } from '../notifications/notice-rules.svelte.ts';
+import { savedRules } from '../saved-watches.ts';
 import { WatchBoard } from '../watch-board.svelte.ts';
 import { WatchSession } from '../watch-session.svelte.ts';
 import type { WatchTarget } from '../watch-target.ts';
@@ -91,7 +93,11 @@ export class Bench {
   }
 
   board(notifier?: Notifier): WatchBoard {
-    return new WatchBoard({ ...this.#options, notifier });
+    return new WatchBoard({
+      ...this.#options,
+      savedRules: savedRules(memoryStorage(), 'c1'),
+      notifier,
+    });
   }
 
   send(...items: WatchItem[]): void {

@@ -3,7 +3,6 @@
  * committed by then, whereas Web Storage writes are synchronous.
  */
 import { fromBase64, toBase64 } from '#lib/bytes.ts';
-import type { TextStore } from '../viewer-memory.ts';
 import type { DraftMode, DraftRecord } from './draft.svelte.ts';
 
 /** Browsers limit Web Storage to 5 MiB per origin. */
@@ -11,6 +10,7 @@ export const MAX_JOURNAL_CHARS = 1024 * 1024;
 
 const MODES: readonly string[] = ['text', 'json', 'yaml', 'xml', 'hex', 'base64'];
 
+export type TextStore = Pick<Storage, 'getItem' | 'setItem'>;
 export type DraftChanges = Map<string, DraftRecord | null>;
 
 export class DraftJournal {
@@ -47,8 +47,12 @@ export class DraftJournal {
     }
   }
 
-  clear(): void {
-    if (this.read().size > 0) this.write(new Map());
+  /** Removes the changes to these drafts. The others may belong to another tab. */
+  remove(names: Iterable<string>): void {
+    const changes = this.read();
+    const { size } = changes;
+    for (const name of names) changes.delete(name);
+    if (changes.size < size) this.write(changes);
   }
 }
 

@@ -35,6 +35,8 @@ export class DraftPersister {
   readonly #claims: DraftClaims | null;
   readonly #clusterId: string;
   readonly #kept = new Map<string, DraftRecord>();
+  /** The drafts that this tab has taken from the journal, which all tabs share. */
+  #recovered: string[] = [];
   #wanted: readonly DraftRecord[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isLoaded = false;
@@ -56,7 +58,7 @@ export class DraftPersister {
   async load(): Promise<DraftRecord[]> {
     const own = this.#own.read();
     const late = [...this.#journal.read(), ...own];
-    this.#own.clear();
+    this.#own.remove(own.keys());
     const elsewhere = await this.#claims?.elsewhere();
     const isTheirs = (name: string) => !own.has(name) && elsewhere?.has(name) === true;
     const records = await this.#store.load(this.#clusterId);
@@ -69,6 +71,7 @@ export class DraftPersister {
       if (record === null) all.delete(name);
       else if (!isTheirs(name)) all.set(name, record);
     }
+    this.#recovered = late.map(([name]) => name);
     this.#isLoaded = true;
     return [...all.values()];
   }
@@ -97,15 +100,13 @@ export class DraftPersister {
     clearTimeout(this.#timer);
     if (!this.#isLoaded) return;
     const changes = this.#changes();
-    if (changes.size === 0) return this.#journal.clear();
+    const onStored = () => this.#journal.remove([...this.#recovered.splice(0), ...changes.keys()]);
+    if (changes.size === 0) return onStored();
     for (const [name, record] of changes) {
       if (record === null) this.#kept.delete(name);
       else this.#kept.set(name, record);
     }
-    await this.#store.write(this.#clusterId, changes).then(
-      () => this.#journal.clear(),
-      () => {},
-    );
+    await this.#store.write(this.#clusterId, changes).then(onStored, () => {});
   }
 
   /** Handles unloading: journals the pending changes synchronously, then starts a write that may not finish. */
@@ -113,7 +114,7 @@ export class DraftPersister {
     if (!this.#isLoaded) return;
     this.#own.write(new Map(this.#wanted.map((record) => [toHex(record.key), record])));
     const changes = this.#changes();
-    if (changes.size > 0) this.#journal.write(changes);
+    if (changes.size > 0) this.#journal.write(new Map([...this.#journal.read(), ...changes]));
     void this.flush();
     this.#claims?.hold(new Set());
   }

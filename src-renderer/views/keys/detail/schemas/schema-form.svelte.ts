@@ -1,7 +1,8 @@
 import { Call } from '#api/call.svelte.ts';
+import { mergeList } from '#common/workspace/merge.ts';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
-import { assignmentOf, type SchemaFile } from '#contract/values/decoded.ts';
-import { displayBytes, typedBytes } from '#lib/bytes.ts';
+import { type Assignment, assignmentOf, type SchemaFile } from '#contract/values/decoded.ts';
+import { displayBytes, toBase64, typedBytes } from '#lib/bytes.ts';
 import { folderOf } from '../viewer-memory.ts';
 
 export interface AssignmentRow {
@@ -9,6 +10,11 @@ export interface AssignmentRow {
   prefix: string;
   /** Empty until a type is chosen. */
   type: string;
+}
+
+interface Schemas {
+  files: readonly SchemaFile[];
+  assignments: readonly Assignment[];
 }
 
 /** The unsaved state of the protobuf schemas dialog. */
@@ -22,6 +28,7 @@ export class SchemaForm {
   isLoaded = $state(false);
   readonly saving = new Call();
   readonly #decoder: DecoderClient;
+  #loaded: Schemas = { files: [], assignments: [] };
 
   constructor(decoder: DecoderClient) {
     this.#decoder = decoder;
@@ -34,13 +41,13 @@ export class SchemaForm {
   /** Loads the saved schemas, and proposes the folder of `key` if no prefix covers that key. */
   async load(key: Uint8Array | null): Promise<void> {
     try {
-      const [files] = await Promise.all([this.#decoder.schemaFiles(), this.#decoder.refresh()]);
-      const { assignments } = this.#decoder.settings;
+      this.#loaded = await this.#readSaved();
+      const { files, assignments } = this.#loaded;
       this.rows = assignments.map(({ prefix, type }) => ({ prefix: displayBytes(prefix), type }));
       if (key !== null && assignmentOf(assignments, key) === undefined) {
         this.rows.push({ prefix: displayBytes(folderOf(key)), type: '' });
       }
-      await this.#setFiles(files);
+      await this.#setFiles([...files]);
       this.isLoaded = true;
     } catch (error) {
       this.error = error;
@@ -67,12 +74,33 @@ export class SchemaForm {
 
   /** Returns whether the schemas were saved. */
   async save(clusterId: string | null): Promise<boolean> {
-    const assignments = this.rows.map(({ prefix, type }) => ({ prefix: typedBytes(prefix), type }));
     const write = { action: 'values.setSchemas', clusterId } as const;
-    const result = await this.saving.write(write, () =>
-      this.#decoder.setSchemas([...this.files], assignments),
-    );
+    const result = await this.saving.write(write, () => this.#saveChanges());
     return result.ok;
+  }
+
+  async #readSaved(): Promise<Schemas> {
+    const [files] = await Promise.all([this.#decoder.schemaFiles(), this.#decoder.refresh()]);
+    return { files, assignments: this.#decoder.settings.assignments };
+  }
+
+  /** Keeps what another window has saved since the dialog opened. */
+  async #saveChanges(): Promise<void> {
+    const [base, saved] = [this.#loaded, await this.#readSaved()];
+    const rows = this.rows.map(({ prefix, type }) => ({ prefix: typedBytes(prefix), type }));
+    const files = mergeList(
+      { base: base.files, changed: this.files, saved: saved.files },
+      ({ name, content }) => `${name} ${toBase64(content)}`,
+    );
+    const assignments = mergeList({
+      base: base.assignments,
+      changed: rows,
+      saved: saved.assignments,
+    });
+    await this.#decoder.setSchemas(
+      preferOwn(files, this.files, ({ name }) => name),
+      preferOwn(assignments, rows, ({ prefix }) => toBase64(prefix)),
+    );
   }
 
   async #setFiles(files: SchemaFile[]): Promise<void> {
@@ -90,6 +118,12 @@ export class SchemaForm {
     const own = types?.filter((type) => !type.startsWith('google.protobuf.')) ?? [];
     if (own.length === 1) for (const row of this.rows) row.type ||= own[0] ?? '';
   }
+}
+
+/** Drops the other window's version of an item that both windows have changed. */
+function preferOwn<T>(merged: T[], own: readonly T[], nameOf: (item: T) => string): T[] {
+  const ownNames = new Set(merged.filter((item) => own.includes(item)).map(nameOf));
+  return merged.filter((item) => own.includes(item) || !ownNames.has(nameOf(item)));
 }
 
 function isOtherPackage(file: SchemaFile | undefined, content: Uint8Array): boolean {

@@ -27,3 +27,11 @@ test('focuses the enclosing region when an open menu is removed', async () => {
   main.replaceChildren();
   await expect.poll(() => document.activeElement).toBe(main);
 });
+
+test('keeps the focus in an open popover when its control removes itself', async () => {
+  const main = focusButtonIn('<div popover="auto"><button></button></div>');
+  const popover = main.firstElementChild as HTMLElement;
+  popover.checkVisibility = () => true;
+  popover.replaceChildren();
+  await expect.poll(() => document.activeElement).toBe(popover);
+});

@@ -30,6 +30,18 @@ export function focusPart(part: HTMLElement, byKeys = false): void {
   part.focus({ preventScroll: true });
 }
 
+/** Returns the ancestor of a lost control that takes the focus, if any. */
+function findStandIn(around: readonly HTMLElement[]): HTMLElement | undefined {
+  const overlay = around.find((one) =>
+    one.matches(one.isConnected ? 'dialog, [popover]' : 'dialog'),
+  );
+  if (overlay === undefined) {
+    return around.find((one) => one.matches(PARTS) && one.isConnected && one.checkVisibility());
+  }
+  // A dialog restores the focus itself, and so does a popover when it closes.
+  return overlay.matches('[popover]') && overlay.checkVisibility() ? overlay : undefined;
+}
+
 /**
  * An attachment that moves the focus to the enclosing region when the focused control is removed or hidden, so that Tab
  * continues from there. It never focuses another control, because a second Enter would activate that control.
@@ -50,11 +62,7 @@ export function keepFocus(page: HTMLElement): () => void {
     if (lost === undefined || (lost.isConnected && isShown(lost))) return;
     const at = document.activeElement;
     if (at !== document.body && at !== lost) return;
-    // Dialogs and menus restore the focus themselves, except for a menu that was removed while it was open.
-    if (path.some((one) => one.matches(one.isConnected ? 'dialog, [popover]' : 'dialog'))) return;
-    const part = around.find(
-      (element) => element.matches(PARTS) && element.isConnected && element.checkVisibility(),
-    );
+    const part = findStandIn(around);
     if (part === undefined) return;
     standIn = part;
     focusPart(part);

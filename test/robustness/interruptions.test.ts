@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { inFull } from '../support/full.ts';
 import { ROOT } from '../support/tools.ts';
+import { checkCommands } from './interruptions/commands/check.ts';
+import { ROUNDS_PER_CYCLE } from './interruptions/commands/rounds.ts';
 import { toCommand } from './interruptions/options.ts';
 import type { Rule } from './interruptions/oracles/verdict.ts';
 import { describeFinding, type Report } from './interruptions/report.ts';
@@ -70,6 +72,17 @@ for (const [serverName, seed] of [
     },
   );
 }
+
+test('commands on one data folder do not depend on each other', {
+  ...inFull,
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const target = toTarget(SERVER);
+  const report = await checkCommands(target, 1, ROUNDS_PER_CYCLE);
+  const command = toCommand({ serverName: SERVER, target, shape: LONG }, null);
+  expectNoViolation(report, `${command} --no-restraint --seed 1 --commands ${ROUNDS_PER_CYCLE}`);
+  expect(report.countPasses('own outcome')).toBeGreaterThanOrEqual(3 * ROUNDS_PER_CYCLE);
+});
 
 test('the app restrains its logins and dials', { ...inFull, timeout: TIMEOUT_MS }, async () => {
   const target = toTarget(SERVER);

@@ -1,3 +1,4 @@
+import { checkCommands } from './commands/check.ts';
 import { OPTIONS_HELP, type Options, parseOptions, toCommand } from './options.ts';
 import { describeFinding, type Finding, Report } from './report.ts';
 import { checkRestraint } from './restraint.ts';
@@ -49,6 +50,15 @@ async function runRestraint(options: Options): Promise<Report> {
   return report;
 }
 
+async function runCommands(options: Options): Promise<Report> {
+  const { target, seed, commandRounds } = options;
+  const report = await checkCommands(target, seed, commandRounds);
+  printReport(`concurrent commands of seed ${seed}`, report);
+  const flags = `--no-restraint --seed ${seed} --commands ${commandRounds}`;
+  if (report.violations.length > 0) console.log(`Repeat: ${toCommand(options, null)} ${flags}`);
+  return report;
+}
+
 async function main(): Promise<number> {
   const options = parseOptions(process.argv.slice(2));
   if (typeof options === 'string') {
@@ -67,6 +77,8 @@ async function main(): Promise<number> {
     runSeeds(),
   ]);
   if (restraint) total.add(restraint);
+  // These come last, because their many processes would stall the lanes.
+  if (options.commandRounds > 0) total.add(await runCommands(options));
   console.log(`total: ${total.describe()}`);
   const untested = total.findUntested();
   for (const finding of untested) console.log(describeFinding(finding));

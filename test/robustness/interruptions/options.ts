@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { errorMessage } from '#base/errors.ts';
 import { posixWord } from '#common/shell/posix.ts';
 import { ROOT } from '#test/support/tools.ts';
+import { ROUNDS_PER_CYCLE } from './commands/rounds.ts';
 import type { Target } from './run.ts';
 import { listParts, planSchedule, type Shape } from './schedule.ts';
 import { canRestore, findServer, NEWEST_SERIES } from './system/servers.ts';
@@ -21,6 +22,7 @@ export const OPTIONS_HELP = `usage: npm run interruptions -- [options]
   --only IDS        run only these episodes and faults of the seed, such as 17a,17c,23
   --lanes N, --cycles N, --round-seconds N
                     the shape of a seed (default: ${Object.values(DEFAULT_SHAPE).join(', ')})
+  --commands N      the rounds of concurrent commands (default: ${ROUNDS_PER_CYCLE}, or 0 with --only or --no-restraint)
   --no-restraint    skip the checks of logins and dials, which take four minutes
   --no-shrink       do not shorten a failing schedule
   --verbose         print each episode, with what the app reported`;
@@ -34,6 +36,7 @@ const OPTIONS = {
   lanes: { type: 'string' },
   cycles: { type: 'string' },
   'round-seconds': { type: 'string' },
+  commands: { type: 'string' },
   'no-restraint': { type: 'boolean' },
   'no-shrink': { type: 'boolean' },
   verbose: { type: 'boolean' },
@@ -48,6 +51,7 @@ export interface Options {
   shape: Shape;
   only: string[] | undefined;
   checksRestraint: boolean;
+  commandRounds: number;
   shrinks: boolean;
 }
 
@@ -74,6 +78,7 @@ export function parseOptions(args: string[]): Options | string {
     };
     const only = values.only?.split(',');
     if (only !== undefined) checkParts(only, seed, shape);
+    const checksRestraint = !values['no-restraint'] && only === undefined;
     return {
       seed,
       faults: toInteger('faults', 1, 0),
@@ -84,7 +89,8 @@ export function parseOptions(args: string[]): Options | string {
       },
       shape,
       only,
-      checksRestraint: !values['no-restraint'] && only === undefined,
+      checksRestraint,
+      commandRounds: toInteger('commands', checksRestraint ? ROUNDS_PER_CYCLE : 0, 0),
       shrinks: !values['no-shrink'] && only === undefined,
     };
   } catch (error) {

@@ -1,4 +1,4 @@
-/** The result of one check, and the rules that make up the six invariants. */
+/** The result of one check, and the rules that make up the invariants. */
 
 export type Verdict = { result: 'yes' } | { result: 'no' | 'unknown'; detail: string };
 
@@ -35,6 +35,8 @@ export const INVARIANT_OF = {
   'dial on demand': 'Restraint',
   'server streams': 'No leftovers',
   'app resources': 'No leftovers',
+  'own outcome': 'Independence',
+  'bounded wait': 'Independence',
 } as const;
 
 export type Rule = keyof typeof INVARIANT_OF;

@@ -9,6 +9,22 @@ export const keysMessage = defineMessages('keys', {
   },
   // services/keys/bulk
   alreadyUndone: { en: 'this operation has already been undone', zh: '此操作已经撤销' },
+  superseded: {
+    en: 'a later undo has superseded this operation',
+    zh: '此操作已被之后的撤销取代',
+  },
+  undoToRestore: {
+    en: 'To take back the original change, undo {id}.',
+    zh: '如需撤回最初的更改，请撤销 {id}。',
+  },
+  undoToApply: {
+    en: 'To apply the original change again, undo {id}.',
+    zh: '如需重新应用最初的更改，请撤销 {id}。',
+  },
+  seeOperations: {
+    en: 'Check the list of operations for its state and for any skipped keys.',
+    zh: '请在操作列表中查看其状态和被跳过的键。',
+  },
   nothingToResume: {
     en: 'this operation has nothing left to resume',
     zh: '此操作没有可继续的内容',

@@ -181,8 +181,10 @@ export interface BulkProgress {
    * have changed again, and the history was compacted before it could show who changed them.
    */
   unverified?: number;
+  /** How many of the `changed` keys are undone at present, if any, counted in the same way. */
+  undone?: number;
   canUndo: boolean;
-  /** For an undo: keys that were not restored because their lease has expired. */
+  /** Keys that were skipped because their lease has ended. */
   leaseEnded: number;
   /** Keys that were skipped because a request with only that key exceeds a size limit, if any. */
   tooLarge?: number;

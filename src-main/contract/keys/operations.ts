@@ -40,8 +40,23 @@ export const KEY_OPERATION_STREAMS = {
   },
 } as const satisfies Calls;
 
+/**
+ * `interrupted`: an error stopped it, or the app exited. `superseded`: it is an undo or a redo, and an earlier operation
+ * of its chain has been undone again since.
+ */
+export type OperationState =
+  | 'running'
+  | 'done'
+  | 'cancelled'
+  | 'interrupted'
+  | 'partlyUndone'
+  | 'undone'
+  | 'superseded'
+  | 'unreadable';
+
 export interface KeyOperation {
   id: string;
+  state: OperationState;
   /**
    * unreadable: the journal is corrupt or from a later version. `error` has the cause, and it can only be dismissed.
    */
@@ -73,7 +88,7 @@ export interface KeyOperation {
   isRunning: boolean;
   /** The process that runs the operation, if that is not the one that lists it. */
   pid?: number;
-  /** The operation can be resumed: it was cancelled, failed, or was interrupted when the app quit. */
+  /** The operation can be resumed: it was cancelled or interrupted, and none of its writes is undone. */
   canGoOn: boolean;
   /** The error that stopped the operation, if any. */
   error: string | null;
@@ -81,7 +96,7 @@ export interface KeyOperation {
 
 export interface LeftKey extends BulkSkippedKey {
   /**
-   * changed: another client modified the key. leaseEnded: its lease has expired. tooLarge: the cluster rejects its
+   * changed: the key was modified or deleted. leaseEnded: its lease has expired. tooLarge: the cluster rejects its
    * size.
    */
   why: 'changed' | 'leaseEnded' | 'tooLarge';

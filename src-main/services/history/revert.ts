@@ -8,7 +8,7 @@ import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { locate } from '../diff/scan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
-import { LeaseCheck } from '../keys/bulk/undo-check.ts';
+import { LeaseCheck } from '../keys/bulk/lease-check.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { guardReplay, type StoreCopy } from '../keys/history/replay-guard.ts';
 import { listedRange } from '../keys/key-list.ts';

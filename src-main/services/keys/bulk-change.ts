@@ -54,6 +54,11 @@ export function sizeOf({ changes }: BulkStep): number {
   return changes.reduce((sum, { put }) => sum + (put === 'stays' ? 0 : 1), 0);
 }
 
+/** Returns the lease that a put attaches its key to, or 0. */
+export function leaseOf(put: BulkChange['put']): bigint {
+  return put === 'stays' ? 0n : (put?.lease ?? 0n);
+}
+
 /** Groups steps into transactions without splitting a step. An oversized step gets its own transaction. */
 export class StepBatcher {
   #maxOps = MAX_BULK_OPS;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { LeaseCheck } from '../keys/bulk/undo-check.ts';
+import { LeaseCheck } from '../keys/bulk/lease-check.ts';
 import { planUndo } from '../keys/edit-undo.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
 import { LeaseRegister } from './lease-register.ts';

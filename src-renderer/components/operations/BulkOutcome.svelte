@@ -44,6 +44,7 @@ const hasLeft = $derived(
   {summary}
   {#if progress.ended === 'cancelled'}{w(isUndone ? 'cancelledBack' : 'cancelled')}{/if}
 </p>
+{#if progress.undone}<p>{w('undoneSince', { n: progress.undone / writesPerKey })}</p>{/if}
 {#if progress.isLeaseDropped}<p>{w('leaseDropped')}</p>{/if}
 {#if left > 0}<p data-testid="bulk-left-over">{w('left', { n: left })}</p>{/if}
 {#if progress.uncertain > 0}

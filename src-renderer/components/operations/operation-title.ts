@@ -33,13 +33,15 @@ export function operationTitle(
       const source = `${short(utf8Encode(name))} ${short(prefix)}`.trim();
       return w(revision === 0 ? 'applied' : 'appliedAt', { n: total, source, revision });
     }
-    let [isRedone, undone] = [false, all.find(({ id }) => id === undoes)];
+    let undone = all.find(({ id }) => id === undoes);
     while (undone?.kind === 'undo') {
       const { undoes } = undone;
-      [isRedone, undone] = [!isRedone, all.find(({ id }) => id === undoes)];
+      undone = all.find(({ id }) => id === undoes);
     }
     if (undone === undefined) return w('undoUnknown');
-    return w(isRedone ? 'redoOf' : 'undoOf', { what: operationTitle(w, undone, all, maxChars) });
+    return w(operation.isRedo ? 'redoOf' : 'undoOf', {
+      what: operationTitle(w, undone, all, maxChars),
+    });
   }
   if (action.kind === 'move' || action.kind === 'copy') {
     return w(action.kind, { from: prefixText(action.from), to: prefixText(action.to) });

@@ -4,10 +4,6 @@ import { isExpensive } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
-/** The state of an operation. `cutOff` means that it was interrupted by an error or by the app exiting. */
-export type OperationState =
-  'running' | 'done' | 'cancelled' | 'cutOff' | 'undone' | 'undoneInPart' | 'unreadable';
-
 /** The operations of one cluster, and the actions on them. */
 export class OperationsModel {
   /** The operation that the last action concerned. */
@@ -72,18 +68,17 @@ export class OperationsModel {
    */
   readonly announced: KeyOperation | null = $derived.by(() => {
     const all = this.all ?? [];
-    const isInPart = (one: KeyOperation) => one.progress.canUndo && this.stateOf(one) === 'cutOff';
+    const isInPart = (one: KeyOperation) => one.progress.canUndo && one.state === 'interrupted';
     // The undo of an edit is over before a notice could be read.
     return all.find(({ isRunning, edit }) => isRunning && !edit) ?? all.find(isInPart) ?? null;
   });
 
-  stateOf({ id, kind, isRunning, progress }: KeyOperation): OperationState {
-    if (kind === 'unreadable') return 'unreadable';
-    if (isRunning) return 'running';
-    const undoing = this.all?.find(({ undoes }) => undoes === id);
-    if (undoing !== undefined) return undoing.progress.ended === 'done' ? 'undone' : 'undoneInPart';
-    const { ended } = progress;
-    return ended === 'done' || ended === 'cancelled' ? ended : 'cutOff';
+  /** Returns whether an unfinished undo needs the journal of this operation. */
+  isNeeded({ id }: KeyOperation): boolean {
+    const undos = this.all?.filter(({ undoes }) => undoes === id) ?? [];
+    return undos.some(
+      ({ isRunning, canGoOn, progress }) => isRunning || (canGoOn && progress.canUndo),
+    );
   }
 
   /** Returns the progress of an operation in keys. */

@@ -30,6 +30,7 @@ function operation(
 ): KeyOperation {
   return {
     id,
+    state: ended === 'done' || ended === 'cancelled' ? ended : 'interrupted',
     kind: 'delete',
     action: { kind: 'delete' },
     places: [{ key: utf8Encode('/a/'), isPrefix: true }],
@@ -67,7 +68,7 @@ describe('bulk operations', () => {
     expect(model.announced?.id).toBe('b3');
     tell(operation('b4'), operation('b3', 'failed'), operation('b2', null, { isRunning: true }));
     expect(model.announced?.id).toBe('b2');
-    tell(undoing('b4', 'b3'), operation('b3', 'failed', { canGoOn: false }));
+    tell(undoing('b4', 'b3'), operation('b3', 'failed', { state: 'undone' }));
     expect(model.announced).toBeNull();
     // Nothing was changed, and the caller has already received the error.
     tell(operation('b4', 'failed', { progress: { ...PROGRESS, ended: 'failed', canUndo: false } }));
@@ -82,23 +83,6 @@ describe('bulk operations', () => {
     tell(operation('b1'));
     tell(operation('b1'));
     expect(onended).toHaveBeenCalledOnce();
-  });
-
-  it('report their state', () => {
-    const { model } = setup(
-      ...[undoing('b7', 'b6', 'cancelled'), operation('b6'), undoing('b5', 'b4')],
-      ...[operation('b4', null), operation('b3', null), operation('b2', 'cancelled')],
-      operation('b1', null, { isRunning: true }),
-    );
-    expect(model.all?.map((one) => model.stateOf(one))).toEqual([
-      'cancelled',
-      'undoneInPart',
-      'done',
-      'undone',
-      'cutOff',
-      'cancelled',
-      'running',
-    ]);
   });
 
   it('count a moved key once, although it takes two writes', () => {
@@ -153,7 +137,9 @@ it('the title of an operation names its action and its keys', () => {
   expect(title(operation('b1', null, { total: 0 }))).toBe('Delete keys under /a/');
   expect(title(move)).toBe('Move /m/ → …/folder/');
   expect(title(undoing('b2', 'b1'), move)).toBe('Undo: Move /m/ → …/folder/');
-  expect(title(undoing('b3', 'b2'), undoing('b2', 'b1'), operation('b1'))).toMatch(/^Redo: Delete/);
+  expect(
+    title({ ...undoing('b3', 'b2'), isRedo: true }, undoing('b2', 'b1'), operation('b1')),
+  ).toMatch(/^Redo: Delete/);
   expect(title(undoing('b2', 'b1'))).toBe('Undo an operation that was removed from the list');
   const places = [
     { key: from, isPrefix: false },
@@ -171,14 +157,4 @@ it('copies the names of all skipped keys verbatim', () => {
   expect([left.count, left.toText()]).toEqual([2, 'C:\\a\n/a\\x0ab\n']);
   left.cancel();
   expect(fake.lastStream('keys.leftAlone').closed).toBe(true);
-});
-
-it('shows an unreadable operation as such, and not as interrupted', () => {
-  const unreadable = operation('b7', 'failed', {
-    kind: 'unreadable',
-    action: null,
-    canGoOn: false,
-  });
-  const { model } = setup(unreadable);
-  expect([model.stateOf(unreadable), model.announced]).toEqual(['unreadable', null]);
 });

@@ -266,7 +266,7 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     );
     expect(await below('/u/')).toEqual({ '/u/a': 'since' });
     const left = await result('operations', (JSON.parse(undone.stdout) as { id: string }).id);
-    expect(left).toBe('/u/a: modified by another client\n');
+    expect(left).toBe('/u/a: modified by another client or operation\n');
   });
 
   it('attaches keys to a lease and detaches them', async () => {

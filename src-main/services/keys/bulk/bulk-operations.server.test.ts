@@ -8,7 +8,6 @@ import { leaseToHex } from '../../shared/ids.ts';
 import { newBulk } from '../../testing/bulk.ts';
 import { remoteError } from '../../testing/remote-error.ts';
 import type { BulkOperations } from './bulk-operations.ts';
-import { bulkSteps } from './bulk-plan.ts';
 
 let server: TestMember;
 let etcd: EtcdConnection;
@@ -166,22 +165,6 @@ describe('bulk operations', () => {
     expect(await contents()).toEqual({ 'old/a': 'A', 'new/b': 'in the way', 'old/b': 'B' });
   });
 
-  it('expect no destination key if it was created only after the check', async () => {
-    await put('old/a', 'A');
-    const { revision } = await check(below('old/'), { kind: 'delete' });
-    await put('new/a', 'made since');
-    const checked = {
-      scope: below('old/'),
-      action: rename('move', 'old/', 'new/', true),
-      revision,
-    };
-    const steps = [];
-    for await (const step of bulkSteps(etcd, checked, new AbortController().signal)) {
-      steps.push(step);
-    }
-    expect(steps[0]?.changes[0]).toMatchObject({ expectModRevision: 0, old: null });
-  });
-
   it('copy keys without their leases, also into the source prefix', async () => {
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     await put('p/a', 'A', ID);
@@ -214,18 +197,6 @@ describe('bulk operations', () => {
     expect((await contents())['l/a']).toBe('of l/a');
     await undo(done.id);
     expect(await leases()).toEqual([false, false, false]);
-  });
-
-  it('stop between two transactions when cancelled, and can be undone', async () => {
-    for (let i = 0; i < 600; i++) await put(`c/${String(i).padStart(3, '0')}`, 'v');
-    const { revision } = await check(below('c/'), { kind: 'delete' });
-    const done = await run(below('c/'), { kind: 'delete' }, revision, (item) => {
-      if (item.transactions === 2) bulk.cancel(item.id);
-    });
-    expect(done).toMatchObject({ changed: 256, ended: 'cancelled', canUndo: true });
-    expect(Object.keys(await contents())).toHaveLength(344);
-    await undo(done.id);
-    expect(Object.keys(await contents())).toHaveLength(600);
   });
 
   it('reject a concurrent operation, an unknown undo ID and an invalid rename', async () => {

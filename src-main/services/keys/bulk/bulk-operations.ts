@@ -29,18 +29,11 @@ import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './i
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import type { ImportChoice } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
-import { OperationFolder, type StoredOperation } from './operation-folder.ts';
+import { OperationFolder } from './operation-folder.ts';
 import { type ApplyWork, editOf, isRevert, type Work } from './operation-header.ts';
-import {
-  canResume,
-  placesOf,
-  toProgress,
-  toView,
-  undoneOf,
-  unreadableView,
-  writesPerKey,
-} from './operation-view.ts';
-import { remainingUndo, resolvePending, stepsOf, unsentUndo } from './operation-work.ts';
+import type { Operation } from './operation-state.ts';
+import { placesOf, toProgress, toView, unreadableView, writesPerKey } from './operation-view.ts';
+import { remainingWork, resolvePending, unsentUndo } from './operation-work.ts';
 import { countUncertain } from './pending-writes.ts';
 import { type RetryOptions, retryingReader, withRetries } from './retry.ts';
 import { checkSameCluster, recheckAfterOutage } from './same-cluster.ts';
@@ -154,14 +147,15 @@ export class BulkOperations implements Disposable {
     guard: UndoGuard = {},
   ) {
     return this.#start(sink, stays, async () => {
-      const undone = await this.#folder.get(id);
-      const before = await this.#unfinishedUndo(id);
-      if (before !== undefined) return { ...(await this.#reopen(before)), guard };
+      const undone = await this.#settled(id, (one) => one.undos.find(({ canResume }) => canResume));
+      const unfinished = undone.requireUndoable();
+      if (unfinished !== undefined) return { ...(await this.#reopen(unfinished)), guard };
       await this.#settle(id);
       const { firstKey, work } = undone.header;
       const edit = await this.#folder.planEditUndo(this.#startupReader, undone);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
       if (isRevert(work)) undo.isOfRevert = true;
+      if (undone.isReversal) undo.isRedo = true;
       return { ...(await this.#create(undo, firstKey)), guard, isNewUndo: true };
     });
   }
@@ -172,17 +166,17 @@ export class BulkOperations implements Disposable {
     await this.#folder.requireUnclaimed();
     const [etcd, folder] = [this.#startupReader, this.#folder];
     const undone = await folder.get(id);
-    const before = await this.#unfinishedUndo(id);
+    const before = undone.requireUndoable();
     const { journal } = await this.#open(id);
     await journal.close();
     const resumed = before && (await folder.open(before.id, { withPending: true }));
     await resumed?.close();
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, guard, retry: { ...this.#retry, signal } };
-    const work = { of: id, edit };
-    const steps = resumed ? unsentUndo(source, work, resumed) : remainingUndo(source, work, null);
+    const earlierUndos = before?.earlierUndos ?? undone.undos;
+    const steps = unsentUndo(source, { target: undone, earlierUndos, edit, journal: resumed });
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
-    const uncertain = countUncertain((resumed ?? journal).pending);
+    const uncertain = undone.tree.reduce((sum, { progress }) => sum + progress.uncertain, 0);
     return checkUndo(etcd, steps, uncertain, { signal, rejectsConflicts });
   }
 
@@ -200,12 +194,9 @@ export class BulkOperations implements Disposable {
     guard: UndoGuard = {},
   ) {
     return this.#start(sink, stays, async () => {
-      const all = await this.#folder.all();
-      const stored = await this.#folder.get(id);
-      if (!canResume(stored, all)) {
-        throw failure('FailedPrecondition', keysMessage('nothingToResume'));
-      }
-      return { ...(await this.#reopen(stored)), guard };
+      const operation = await this.#settled(id, (one) => one);
+      operation.requireResumable();
+      return { ...(await this.#reopen(operation)), guard };
     });
   }
 
@@ -215,26 +206,9 @@ export class BulkOperations implements Disposable {
     else this.#folder.cancelElsewhere(id);
   }
 
-  /**
-   * Deletes the record of an operation. Deleting a completed undo also deletes the operation that it undid, which
-   * cannot be undone again. Throws FailedPrecondition while the operation is running.
-   */
+  /** Deletes the record of an operation; see operation-retention.ts. Throws FailedPrecondition. */
   async dismiss(id: string): Promise<void> {
-    if (this.#running?.id === id) {
-      throw failure('FailedPrecondition', keysMessage('stillRunning'), keysMessage('cancelFirst'));
-    }
-    await this.#folder.requireUnclaimed(id);
-    const all = await this.#folder.all();
-    const stored = all.find((one) => one.id === id);
-    const undoing = all.find((one) => undoneOf(one) === id);
-    if (stored !== undefined && undoing !== undefined && undoing.progress.ended !== 'done') {
-      const hint = keysMessage('finishUndoFirst');
-      throw failure('FailedPrecondition', keysMessage('partlyUndone'), hint);
-    }
-    const undone = stored?.progress.ended === 'done' ? undoneOf(stored) : null;
-    await this.imports.closeFor(id);
-    await this.#folder.remove(id);
-    if (undone !== null) return this.dismiss(undone);
+    for (const dismissed of await this.#folder.dismiss(id)) await this.imports.closeFor(dismissed);
     this.#changes.emit();
   }
 
@@ -242,13 +216,11 @@ export class BulkOperations implements Disposable {
   follow(sink: StreamSink<KeyOperation[]>): StreamSource {
     const publish = async () => {
       const listed = await this.#folder.list();
-      const all = listed.filter((one) => 'header' in one);
       sink.push(
-        listed.map((one) => {
+        listed.flatMap((one) => {
           if (!('header' in one)) return unreadableView(one);
           const pid = this.#folder.runnerOf(one.id);
-          if (pid !== undefined) return { ...toView(one, all, true), pid };
-          return toView(one, all, this.#running?.id === one.id);
+          return one.isHidden ? [] : { ...toView(one), ...(pid !== undefined && { pid }) };
         }),
       );
     };
@@ -261,9 +233,8 @@ export class BulkOperations implements Disposable {
   }
 
   /** Passes the journal of an operation to `read`, which must not write to it. Throws NotFound or DataDir. */
-  async readJournal<T>(id: string, read: (journal: OperationFile) => Promise<T>): Promise<T> {
-    const journal = await this.#folder.open(id);
-    return read(journal).finally(() => journal.close());
+  readJournal<T>(id: string, read: (journal: OperationFile) => Promise<T>): Promise<T> {
+    return this.#folder.withJournal(id, read);
   }
 
   skippedKeys(id: string, sink: StreamSink<LeftKey[]>): StreamSource {
@@ -301,11 +272,36 @@ export class BulkOperations implements Disposable {
     }
   }
 
-  /** Throws NotFound if the operation has been undone completely. */
-  async #unfinishedUndo(id: string): Promise<StoredOperation | undefined> {
-    const undo = (await this.#folder.all()).find((one) => undoneOf(one) === id);
-    if (undo?.progress.ended === 'done') throw failure('NotFound', keysMessage('alreadyUndone'));
-    return undo;
+  /**
+   * Returns an operation after the lost writes of its tree have been checked, because its state depends on them. The
+   * operation that will be resumed checks its own.
+   */
+  async #settled(
+    id: string,
+    resumedOf: (one: Operation) => Operation | undefined,
+  ): Promise<Operation> {
+    const operation = await this.#folder.get(id);
+    const resumed = resumedOf(operation);
+    for (const one of operation.root.tree) {
+      if (one.progress.uncertain > 0 && one !== resumed) await this.#settle(one.id);
+    }
+    return this.#folder.get(id);
+  }
+
+  /**
+   * Checks the lost writes of other operations, which could later take the same writes of this one for their own, as
+   * when a killed command is repeated. A check that fails or is slow leaves them uncertain.
+   */
+  async #settleOthers(others: readonly Operation[], signal: AbortSignal): Promise<void> {
+    const reader = this.#startupReader;
+    const deadlineMs = this.#retry.clock.nowMs() + START_RETRY_FOR_MS;
+    const isOver = () => signal.aborted || this.#retry.clock.nowMs() > deadlineMs;
+    const txn: PlanEtcd['txn'] = (...request) =>
+      isOver() ? Promise.reject(new Error('out of time')) : reader.txn(...request);
+    for (const { id, progress } of others) {
+      if (progress.uncertain === 0 || isOver()) continue;
+      await this.#settle(id, { ...reader, txn }).catch(() => {});
+    }
   }
 
   async #start(
@@ -341,29 +337,38 @@ export class BulkOperations implements Disposable {
   ): Promise<void> {
     const folder = this.#folder;
     const all = await folder.all();
+    const operation = all.find((one) => one.id === id) as Operation;
     let deleted = 0;
     const publish = (progress: RunProgress) => {
       void folder.setProgress(id, progress);
-      const item = toProgress({ id, header: journal.header, progress }, all);
+      operation.progress = progress;
+      const item = toProgress(operation);
       sink.push(deleted === 0 ? item : { ...item, deleted });
       this.#changes.emit();
     };
     // Reporting the id now lets the caller cancel before the first transaction.
     publish({ ...journal.progress, ended: null, error: null });
+    await this.#settleOthers(
+      all.filter(({ root }) => root !== operation.root),
+      signal,
+    );
     const retry = { ...this.#retry, signal };
     const pinned = recheckAfterOutage(this.#etcd.pinnedTo(journal.header.etcdId), journal);
     const etcd = retryingReader(pinned, retry);
-    const steps = stepsOf({ etcd, connection: this.#etcd, folder, id, journal, retry, guard });
+    const source = { etcd, connection: this.#etcd, folder, id, journal, retry, guard };
+    const { steps, revise } = remainingWork(source, operation);
     const { progress: resumeFrom, pending } = journal;
     const options = { ...retry, journal, resumeFrom, startRevision, pending, onProgress: publish };
     const writer = Object.assign(pinned, { replayKey: guardedKeyReplay(this.#etcd, retry.clock) });
-    const rejectsConflicts = editOf(journal.header.work)?.keys !== undefined;
-    // The journal may have the only copy of a value that an undo restores.
-    const holdsOversized = journal.header.work.kind === 'undo';
+    const [edit, isUndo] = [editOf(journal.header.work), journal.header.work.kind === 'undo'];
+    const rejectsConflicts = edit?.keys !== undefined;
     const { thrown, ...end } = await runBulk(writer, steps, {
       ...options,
+      revise,
       rejectsConflicts,
-      holdsOversized,
+      deletesExpired: isUndo && edit === null,
+      // The journal may have the only copy of a value that an undo restores.
+      holdsOversized: isUndo,
     });
     const code = thrown instanceof CodedError ? thrown.code : null;
     const isRejected =
@@ -374,7 +379,7 @@ export class BulkOperations implements Disposable {
       try {
         // This write fails if the disk is full.
         await journal.recordStop(end);
-        if (journal.header.work.kind === 'undo') deleted = await countDeleted(journal);
+        if (isUndo) deleted = await countDeleted(journal);
       } finally {
         await journal.close();
       }
@@ -386,9 +391,7 @@ export class BulkOperations implements Disposable {
       folder.release();
       this.#running = null;
       publish(end);
-      sink.end(
-        thrown ?? (end.ended === 'done' ? findUnsettled(journal.header.work, all) : undefined),
-      );
+      sink.end(thrown ?? (end.ended === 'done' ? findUnsettled(operation) : undefined));
     }
   }
 
@@ -413,10 +416,9 @@ export class BulkOperations implements Disposable {
   }
 
   /** An undo that has changed nothing yet cannot identify its cluster, but the operation that it undoes can. */
-  async #reopen(stored: StoredOperation): Promise<Opened> {
-    const undone = undoneOf(stored);
-    if (undone !== null) await this.#settle(undone);
-    return this.#open(stored.id);
+  async #reopen({ id, parent }: Operation): Promise<Opened> {
+    if (parent !== undefined) await this.#settle(parent.id);
+    return this.#open(id);
   }
 
   /** Opens a journal. Throws FailedPrecondition if the cluster has been replaced since. */
@@ -431,12 +433,12 @@ export class BulkOperations implements Disposable {
   }
 
   /** Determines and records the outcomes of the transactions that were in flight when the operation was interrupted. */
-  async #settle(id: string): Promise<void> {
+  async #settle(id: string, reader: OutcomeSource = this.#startupReader): Promise<void> {
     const { journal } = await this.#open(id);
     try {
       const { pending } = journal;
       if (pending === null || countUncertain(pending) === 0) return;
-      const progress = await resolvePending(this.#startupReader, journal, pending);
+      const progress = await resolvePending(reader, journal, pending);
       await this.#folder.setProgress(id, progress);
     } finally {
       await journal.close();
@@ -445,9 +447,10 @@ export class BulkOperations implements Disposable {
 }
 
 /** An undo cannot revert writes whose outcome is still unknown, so it must not end as a plain success. */
-function findUnsettled(work: Work, all: readonly StoredOperation[]): Error | undefined {
-  const undone = work.kind === 'undo' ? all.find(({ id }) => id === work.of) : undefined;
-  const n = (undone?.progress.uncertain ?? 0) + (undone?.progress.unverifiedSkips ?? 0);
+function findUnsettled(undo: Operation): Error | undefined {
+  const n = (undo.parent?.tree ?? [])
+    .filter(({ isReversal }) => isReversal !== undo.isReversal)
+    .reduce((sum, { progress }) => sum + progress.uncertain + (progress.unverifiedSkips ?? 0), 0);
   if (n === 0) return undefined;
   return failure(
     'FailedPrecondition',

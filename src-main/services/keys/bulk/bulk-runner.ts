@@ -14,7 +14,7 @@ import { keysMessage } from '#messages/keys.ts';
 import { clusterReplaced, isOverLimit, type RemoteError } from '#remote/errors.ts';
 import type { Distance } from '../../shared/distance.ts';
 import { failure } from '../../shared/errors.ts';
-import { type BulkStep, requestBytes } from '../bulk-change.ts';
+import { type BulkChange, type BulkStep, requestBytes } from '../bulk-change.ts';
 import { blockedBy } from '../edit-undo.ts';
 import { BatchQueue } from './batch-queue.ts';
 import {
@@ -32,7 +32,7 @@ import {
   type PendingWrites,
 } from './pending-writes.ts';
 import { isTransient, type RetryOptions } from './retry.ts';
-import { type AttemptEtcd, keysOf, type SendResult, sendAttempt } from './send-attempt.ts';
+import { type AttemptEtcd, type SendResult, sendAttempt, skippedKey } from './send-attempt.ts';
 import { WriteWindow } from './write-window.ts';
 
 /** Every round journals the steps that stay pending again. After this many bytes, the run stops and can be resumed. */
@@ -57,6 +57,10 @@ export interface BulkOptions extends RetryOptions {
   startRevision?: number;
   /** The writes that were pending when the operation stopped. They are completed before any step is read. */
   pending?: PendingWrites | null;
+  /** Adapts the steps of those pending writes that were certainly not applied, before they are sent. */
+  revise?: ((steps: readonly BulkStep[]) => Promise<readonly BulkStep[]>) | undefined;
+  /** See withoutExpiredValues. */
+  deletesExpired?: boolean;
   /** Leaves an oversized step pending instead of skipping it, so that a resume sends it again. */
   holdsOversized?: boolean;
   /** Fails with Conflict instead of skipping a step, as long as nothing has been written. */
@@ -130,7 +134,18 @@ class BulkRun {
     return Math.max(this.#progress.revision, this.#options.startRevision ?? 0);
   }
 
+  async #revisePending(): Promise<void> {
+    const { revise } = this.#options;
+    if (this.#pending === null || revise === undefined) return;
+    const attempts: PendingAttempt[] = [];
+    for (const one of this.#pending.attempts) {
+      attempts.push(one.mayBeApplied ? one : { ...one, steps: await revise(one.steps) });
+    }
+    this.#pending = { ...this.#pending, attempts };
+  }
+
   async #writeAll(): Promise<void> {
+    await this.#revisePending();
     for (;;) {
       if (this.#pending?.attempts.every(({ steps }) => this.#held.has(steps)) ?? true) {
         this.#pending = (await this.#takeBatches()) ?? this.#pending;
@@ -221,7 +236,7 @@ class BulkRun {
         const isRetried = results.size > 1 && isTransient(result.error);
         return isRetried || canShrink(attempt, result) ? [] : [result.error];
       }
-      const [first] = [...result.refusals.values()].flat();
+      const [first] = result.refusals.values();
       return this.#options.rejectsConflicts && !hasWritten && first ? [blockedBy(first.key)] : [];
     });
   }
@@ -257,7 +272,8 @@ class BulkRun {
     if (result.kind === 'applied') return [attempt];
     if (result.kind === 'rejected') {
       const isBlocked = this.#options.rejectsConflicts && this.#progress.changed === 0;
-      return [isBlocked ? { ...attempt, mayBeApplied: false } : without(attempt, result.refusals)];
+      if (isBlocked) return [{ ...attempt, mayBeApplied: false }];
+      return [without({ ...attempt, steps: result.steps ?? attempt.steps }, result.refusals)];
     }
     // The error reports this, so the next resume searches only the later history. New steps make the journal record that.
     if (result.checkedAt !== undefined) {
@@ -286,10 +302,10 @@ class BulkRun {
     if (isOverLimit(error)) this.#sizeError = error;
     const [step] = attempt.steps as [BulkStep];
     // For a move, report the source key, which holds the value.
-    const big = step.changes.find(({ put }) => put === null) ?? step.changes[0];
-    if (big !== undefined) this.#tooLarge.push(big.key);
+    const big = step.changes.find(({ put }) => put === null) ?? (step.changes[0] as BulkChange);
+    this.#tooLarge.push(big.key);
     if (!this.#options.holdsOversized) {
-      return without(attempt, new Map([[step, keysOf(step, 'tooLarge')]]));
+      return without(attempt, new Map([[step, skippedKey(big, 'tooLarge')]]));
     }
     this.#held.add(attempt.steps);
     return { ...attempt, mayBeApplied: false };
@@ -304,9 +320,9 @@ function attemptOf(steps: readonly BulkStep[]): PendingAttempt {
 /** Moves steps from an attempt that was not applied to its skipped steps. */
 function without(
   { steps, skipped, position }: PendingAttempt,
-  refusals: ReadonlyMap<BulkStep, readonly LeftKey[]>,
+  refusals: ReadonlyMap<BulkStep, LeftKey>,
 ): PendingAttempt {
-  const keys = [...skipped.keys, ...[...refusals.values()].flat()];
+  const keys = [...skipped.keys, ...refusals.values()];
   return {
     steps: steps.filter((step) => !refusals.has(step)),
     skipped: { keys, size: skipped.size + sizeOfAll([...refusals.keys()]) },

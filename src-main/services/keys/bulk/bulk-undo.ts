@@ -10,33 +10,77 @@ interface UndoPosition {
   step: number;
 }
 
-/**
- * Yields the inverse steps. `since` maps keys that other clients deleted after the operation to the deletion's
- * revision.
- */
+/** What has happened to the keys of an operation since it wrote them. */
+export class LaterWrites {
+  /** The last write of each step by an undo or a redo. */
+  readonly #steps = new Map<string, { revision: number; isUndone: boolean }>();
+  readonly #deletions: ReadonlyMap<string, number>;
+
+  /** `deletions` has the revision at which each key was last deleted, except by the operation itself. */
+  constructor(deletions: ReadonlyMap<string, number> = new Map()) {
+    this.#deletions = deletions;
+  }
+
+  /** Adds the writes of an earlier undo of the operation or, without `isUndone`, of a redo. */
+  async add(journal: OperationFile, isUndone: boolean): Promise<void> {
+    for await (const { steps, revision } of journal.done()) {
+      const write = { revision, isUndone };
+      for (const name of steps.map(stepName)) {
+        if (revision > (this.#steps.get(name)?.revision ?? 0)) this.#steps.set(name, write);
+      }
+    }
+  }
+
+  lastWriteOf(step: BulkStep): { revision: number; isUndone: boolean } | undefined {
+    return this.#steps.size === 0 ? undefined : this.#steps.get(stepName(step));
+  }
+
+  /** A key that another client has deleted later stays deleted, so it gets a condition that no key can meet. */
+  guard(undo: BulkStep, writtenAt = this.lastWriteOf(undo)?.revision ?? 0): BulkStep {
+    const guarded = (change: BulkChange): BulkChange => {
+      const deletedAt = change.old === null ? (this.#deletions.get(nameOf(change.key)) ?? 0) : 0;
+      return deletedAt > writtenAt ? { ...change, expectModRevision: deletedAt } : change;
+    };
+    return this.#deletions.size === 0 ? undo : { ...undo, changes: undo.changes.map(guarded) };
+  }
+}
+
+/** Yields the inverse of each step that is in effect. */
 export async function* undoSteps(
   undone: OperationFile,
   { entry: first, step: firstStep }: UndoPosition = { entry: 1, step: 0 },
-  since: ReadonlyMap<string, number> = new Map(),
+  later = new LaterWrites(),
 ): AsyncGenerator<BulkStep> {
   for await (const { entry, steps, revision } of undone.done(first)) {
-    for (const [step, { changes }] of steps.entries()) {
-      if (entry === first && step < firstStep) continue;
-      const cursor = { entry, step: step + 1 };
-      yield { changes: changes.flatMap((change) => inverse(change, revision, since)), cursor };
+    for (const [index, step] of steps.entries()) {
+      const last = later.lastWriteOf(step);
+      if ((entry === first && index < firstStep) || last?.isUndone) continue;
+      const writtenAt = last?.revision ?? revision;
+      const changes = step.changes.flatMap((change) => inverse(change, writtenAt));
+      yield later.guard({ changes, cursor: { entry, step: index + 1 } }, writtenAt);
     }
   }
 }
 
-function inverse(
-  { key, put, old }: BulkChange,
-  revision: number,
-  since: ReadonlyMap<string, number>,
-): BulkChange[] {
+/**
+ * Adapts a step of an undo to leases that have ended. An overwritten value would have expired by now, so the value that
+ * replaced it is deleted. Other changes stay as they are and are skipped, because a key must not outlive its lease.
+ */
+export function withoutExpiredValues(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
+  const adapt = (change: BulkChange): BulkChange => {
+    const { put, old } = change;
+    if (old === null || put === null || put === 'stays' || put.value === null) return change;
+    return ended.has(put.lease ?? 0n) ? { ...change, put: null } : change;
+  };
+  return { ...step, changes: step.changes.map(adapt) };
+}
+
+function inverse({ key, put, old }: BulkChange, writtenAt: number): BulkChange[] {
   if (put === 'stays') return [];
-  if (put !== null) return [{ key, expectModRevision: revision, put: old, old: put }];
-  const deletedAt = since.get(nameOf(key)) ?? 0;
-  // A key that another client deleted later stays deleted: no key can meet this condition.
-  const expectModRevision = deletedAt > revision ? deletedAt : 0;
-  return [{ key, expectModRevision, put: old, old: null }];
+  return [{ key, expectModRevision: put === null ? 0 : writtenAt, put: old, old: put }];
+}
+
+/** Returns a name that a step shares with its inverse. */
+function stepName({ changes }: BulkStep): string {
+  return JSON.stringify(changes.flatMap(({ key, put }) => (put === 'stays' ? [] : nameOf(key))));
 }

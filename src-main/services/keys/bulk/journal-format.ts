@@ -71,6 +71,7 @@ type StoredWork =
       writesPerKey: 1 | 2;
       edit?: StoredEdit | undefined;
       isOfRevert?: true | undefined;
+      isRedo?: true | undefined;
     };
 
 interface StoredUndoPlan {
@@ -407,8 +408,15 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
       return { kind, format, count, isNew, overwrite, keepsLeases, except, revision, fileName };
     }
     case 'undo': {
-      const { kind, of, writesPerKey, edit, isOfRevert } = work;
-      return { kind, of, writesPerKey, edit: edit && copyEdit(edit), isOfRevert };
+      const { kind, of, writesPerKey, edit, isOfRevert, isRedo } = work;
+      return {
+        kind,
+        of,
+        writesPerKey,
+        edit: edit && copyEdit(edit),
+        isOfRevert,
+        ...(isRedo && { isRedo }),
+      };
     }
   }
 }

@@ -4,6 +4,7 @@
  *     b3.journal          the operation, see journal-format.ts
  *     b3.journal.pending  its transactions that have no outcome yet
  *     b3.import           the keys of an unfinished import
+ *     b3.hidden           an empty file for a dismissed undo whose journal is still needed, see operation-retention.ts
  *     b3.removed          an empty file that keeps the highest id from being used again
  *     claim-…/            the process that runs an operation, see operation-claim.ts
  *
@@ -17,11 +18,6 @@ import type { Disposable } from '#base/disposable.ts';
 import { type CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
-import {
-  MAX_EDIT_BYTES_KEPT,
-  MAX_EDITS_KEPT,
-  MAX_OPERATIONS_KEPT,
-} from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import { planUndo, planUndoOfAll, type RecordedEdit } from '../edit-undo.ts';
@@ -39,22 +35,12 @@ import {
   requestCancel,
 } from './operation-claim.ts';
 import { OperationFile, pendingPathOf } from './operation-file.ts';
-import {
-  type EditInfo,
-  editedKeys,
-  editOf,
-  isRevert,
-  type OperationHeader,
-} from './operation-header.ts';
+import { type EditInfo, editedKeys, editOf, type OperationHeader } from './operation-header.ts';
+import { deletableOf, dismissedWith, expiredOf } from './operation-retention.ts';
+import { Operation, type StoredOperation } from './operation-state.ts';
 
 /** How often a followed list checks for the changes of other processes. */
 const FOLLOW_POLL_MS = 250;
-
-export interface StoredOperation {
-  id: string;
-  header: OperationHeader;
-  progress: RunProgress;
-}
 
 /** An operation whose journal is damaged or was written by a later version. It can only be removed. */
 export interface UnreadableOperation {
@@ -149,24 +135,28 @@ export class OperationFolder {
     return { dispose: () => clearInterval(timer) };
   }
 
-  /** Returns every operation, newest first. */
-  async list(): Promise<(StoredOperation | UnreadableOperation)[]> {
-    return [...(await this.#all()).values()].sort((a, b) => numberOf(b.id) - numberOf(a.id));
+  /** Returns every operation, newest first, including hidden ones. */
+  async list(): Promise<(Operation | UnreadableOperation)[]> {
+    const newestFirst = (a: { id: string }, b: { id: string }) => numberOf(b.id) - numberOf(a.id);
+    const stored = [...(await this.#all()).values()].sort(newestFirst);
+    const readable = stored.filter((one) => 'header' in one);
+    const linked = Operation.link(readable, this.#own?.id ?? this.#other?.id);
+    return [...linked, ...stored.filter((one) => 'error' in one)].sort(newestFirst);
   }
 
   /** Returns the readable operations, newest first. */
-  async all(): Promise<StoredOperation[]> {
+  async all(): Promise<Operation[]> {
     return (await this.list()).filter((one) => 'header' in one);
   }
 
   /** Throws NotFound, or DataDir if its journal is unreadable. */
-  async get(id: string): Promise<StoredOperation> {
-    const stored = (await this.#all()).get(id);
-    if (stored === undefined) {
+  async get(id: string, { mayBeHidden = false } = {}): Promise<Operation> {
+    const found = (await this.list()).find((one) => one.id === id);
+    if (found !== undefined && 'error' in found) throw found.error;
+    if (found === undefined || (found.isHidden && !mayBeHidden)) {
       throw failure('NotFound', keysMessage('operationUnknown'));
     }
-    if ('error' in stored) throw stored.error;
-    return stored;
+    return found;
   }
 
   /** Creates a journal. `file` holds the keys of an import; it is hard-linked, so it must not change afterwards. */
@@ -272,7 +262,7 @@ export class OperationFolder {
 
   /** Opens a journal after checking all its records. Throws NotFound, or DataDir if it is unreadable. */
   async open(id: string, { withPending = false } = {}): Promise<OperationFile> {
-    await this.get(id);
+    await this.get(id, { mayBeHidden: true });
     try {
       return await OperationFile.open(this.#journalPath(id), { verifies: true, withPending });
     } catch (cause) {
@@ -281,6 +271,12 @@ export class OperationFolder {
       if (stored.has(id)) stored.set(id, unreadable);
       throw unreadable.error;
     }
+  }
+
+  /** Passes a journal to `read`, which must not write to it. Throws like `open`. */
+  async withJournal<T>(id: string, read: (journal: OperationFile) => Promise<T>): Promise<T> {
+    const journal = await this.open(id);
+    return read(journal).finally(() => journal.close());
   }
 
   /** Returns the path of the file that holds the keys of an import. */
@@ -308,26 +304,43 @@ export class OperationFolder {
     // Removing an operation must work on a full disk, too.
     await this.#reserve(id).catch(() => {});
     await rm(this.#journalPath(id), { recursive: true, force: true });
+    await cleanUp(this.#hiddenPath(id));
     stored.delete(id);
   }
 
-  /** Deletes completed operations beyond the limits, except those that an unfinished undo needs. */
+  /** Takes an operation off the list, and returns the ids of all that leave with it. Throws FailedPrecondition. */
+  async dismiss(id: string): Promise<string[]> {
+    await this.requireUnclaimed(id);
+    const all = await this.all();
+    const operation = all.find((one) => one.id === id);
+    if (operation === undefined) {
+      await this.remove(id);
+      return [id];
+    }
+    const dismissed = dismissedWith(operation);
+    const deletable = deletableOf(all, dismissed);
+    for (const one of deletable) await this.remove(one.id);
+    for (const one of dismissed.filter((other) => !deletable.includes(other))) {
+      await writeFile(this.#hiddenPath(one.id), '', { mode: 0o600 });
+    }
+    await this.#refresh();
+    return dismissed.map((one) => one.id);
+  }
+
+  /** Deletes old operations. */
   async prune(): Promise<void> {
     await this.#refresh();
     // The other process may be about to undo an old operation, and prunes when it has finished.
     if (this.#other !== undefined) return;
     const all = await this.all();
-    const isOpen = ({ header, progress }: StoredOperation) =>
-      progress.ended !== 'done' && header.work.kind !== 'edit';
-    const needed = new Set(
-      all
-        .filter(isOpen)
-        .flatMap(({ header }) => (header.work.kind === 'undo' ? header.work.of : [])),
-    );
-    const old = beyondLimits(all).filter((one) => !isOpen(one) && !needed.has(one.id));
-    for (const { id } of old) {
-      // An operation that cannot be deleted stays listed, so the next call retries it.
-      await this.remove(id).catch((error: unknown) => warnOfLeftover(this.#journalPath(id), error));
+    const blocked = new Set<Operation>();
+    for (const { id, root } of deletableOf(all, expiredOf(all))) {
+      if (blocked.has(root)) continue;
+      // An operation that cannot be deleted stays listed with its undos, so the next call retries it.
+      await this.remove(id).catch((error: unknown) => {
+        blocked.add(root);
+        warnOfLeftover(this.#journalPath(id), error);
+      });
     }
   }
 
@@ -380,6 +393,9 @@ export class OperationFolder {
       this.#versions.set(id, isRunning ? undefined : version);
     }
     for (const id of this.#versions.keys()) if (!stored.has(id)) this.#versions.delete(id);
+    for (const one of stored.values()) {
+      if ('header' in one) one.isHidden = names.includes(`${one.id}.hidden`);
+    }
     this.#other = other;
     return stored;
   }
@@ -410,6 +426,10 @@ export class OperationFolder {
     return { id, modifiedAtMs, error };
   }
 
+  #hiddenPath(id: string): string {
+    return join(this.#path, `${id}.hidden`);
+  }
+
   #journalPath(id: string): string {
     return join(this.#path, `${id}.journal`);
   }
@@ -423,18 +443,6 @@ function versionOf(path: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Takes the operations newest first. Edits, reverts and bulk operations are counted separately. */
-function beyondLimits(all: readonly StoredOperation[]): StoredOperation[] {
-  let [bulks, reverts, edits, bytes] = [0, 0, 0, 0];
-  return all.filter(({ header }) => {
-    const edit = editOf(header.work);
-    if (isRevert(header.work)) return ++reverts > MAX_OPERATIONS_KEPT;
-    if (edit === null) return ++bulks > MAX_OPERATIONS_KEPT;
-    bytes += edit.bytes;
-    return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);
-  });
 }
 
 /** Returns the number in an id or in the name of an operation's file, and 0 for other names. */

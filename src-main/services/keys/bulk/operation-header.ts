@@ -53,6 +53,8 @@ export type Work =
       writesPerKey: 1 | 2;
       edit?: EditInfo | undefined;
       isOfRevert?: true | undefined;
+      /** It applies the original change again. */
+      isRedo?: true | undefined;
     };
 
 /** Returns true for the revert of a revision, and for its undos and redos. */

@@ -2,18 +2,21 @@
 
 import { rename, rm } from 'node:fs/promises';
 import type { Clock } from '#base/clock.ts';
+import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { failure } from '../../shared/errors.ts';
 import { inParallel } from '../../shared/parallel.ts';
-import type { BulkStep, Cursor } from '../bulk-change.ts';
+import type { BulkStep } from '../bulk-change.ts';
 import { readInThread } from '../files/file-reader.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
 import { addUnverified, type RunProgress } from './bulk-progress.ts';
-import { undoSteps } from './bulk-undo.ts';
+import { LaterWrites, undoSteps } from './bulk-undo.ts';
 import { deletedSince, type UndoGuard } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
 import { adjustUndo, type EditInfo } from './operation-header.ts';
+import type { Operation } from './operation-state.ts';
 import {
   conclude,
   countUncertain,
@@ -37,7 +40,31 @@ interface Source {
   retry: RetryOptions & { signal: AbortSignal; clock: Clock };
 }
 
-export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
+/** The steps after the pending writes, and a function that adapts pending steps to what has happened since. */
+interface RemainingWork {
+  steps: AsyncGenerator<BulkStep, undefined>;
+  revise?: (steps: readonly BulkStep[]) => Promise<readonly BulkStep[]>;
+}
+
+interface UndoWork {
+  target: Operation;
+  /** The undos of the target that came before this one. */
+  earlierUndos: readonly Operation[];
+  edit: EditInfo | undefined;
+  /** The undo's own journal, unless it has not started. */
+  journal: Pick<OperationFile, 'progress' | 'pending'> | undefined;
+}
+
+type UndoSource = Pick<Source, 'connection' | 'folder' | 'retry' | 'guard'>;
+
+export function remainingWork(source: Source, operation: Operation): RemainingWork {
+  const { parent: target, earlierUndos, header } = operation;
+  if (header.work.kind !== 'undo' || target === undefined) return { steps: stepsOf(source) };
+  const { journal } = source;
+  return remainingUndo(source, { target, earlierUndos, edit: header.work.edit, journal });
+}
+
+async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
   const { etcd, folder, id, journal, retry } = source;
   const { signal } = retry;
   const { header, progress, pending } = journal;
@@ -53,35 +80,56 @@ export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefin
     const path = folder.importPath(id);
     if (work.isNew === undefined) await convertLegacyImport(path, work.format, signal);
     yield* importSteps(etcd, path, { ...work, done: (cursor as number | null) ?? 0 }, signal);
-  } else if (work.kind === 'undo') {
-    yield* remainingUndo(source, work, cursor);
+  } else {
+    // The operation was dismissed while its undo started.
+    throw failure('NotFound', keysMessage('operationUnknown'));
   }
 }
 
-/** Yields the steps that resuming an undo would send for the first time. */
+/** Yields the steps that an undo would send for the first time. */
 export async function* unsentUndo(
-  source: Pick<Source, 'connection' | 'folder' | 'retry' | 'guard'>,
-  work: { of: string; edit?: EditInfo | undefined },
-  { progress, pending }: Pick<OperationFile, 'progress' | 'pending'>,
+  source: UndoSource,
+  work: UndoWork,
 ): AsyncGenerator<BulkStep, undefined> {
-  for (const { steps, mayBeApplied } of pending?.attempts ?? []) if (!mayBeApplied) yield* steps;
-  yield* remainingUndo(source, work, pending?.end.cursor ?? progress.cursor);
+  const { steps, revise } = remainingUndo(source, work);
+  for (const attempt of work.journal?.pending?.attempts ?? []) {
+    if (!attempt.mayBeApplied) yield* await revise(attempt.steps);
+  }
+  yield* steps;
 }
 
-/** Yields the steps of an undo that follow the position `cursor`. */
-export async function* remainingUndo(
-  { connection, folder, retry, guard }: Pick<Source, 'connection' | 'folder' | 'retry' | 'guard'>,
-  { of, edit }: { of: string; edit?: EditInfo | undefined },
-  cursor: Cursor | null,
-): AsyncGenerator<BulkStep, undefined> {
-  const undone = await folder.open(of);
-  try {
-    const from = (cursor as { entry: number; step: number } | null) ?? undefined;
+function remainingUndo(
+  { connection, folder, retry, guard }: UndoSource,
+  { target, earlierUndos, edit, journal }: UndoWork,
+): Required<RemainingWork> {
+  let later: LaterWrites | undefined;
+  async function readLater(undone: OperationFile): Promise<LaterWrites> {
     const findDeletions = () => deletedSince(connection, undone, retry.signal, retry.clock, guard);
-    yield* adjustUndo(undoSteps(undone, from, await withRetries(findDeletions, retry)), edit);
-  } finally {
-    await undone.close();
+    const writes = new LaterWrites(await withRetries(findDeletions, retry));
+    for (const { id, isReversal } of earlierUndos.flatMap(({ tree }) => tree)) {
+      await folder.withJournal(id, (one) => writes.add(one, isReversal !== target.isReversal));
+    }
+    return writes;
   }
+  async function* steps(): AsyncGenerator<BulkStep, undefined> {
+    const cursor = journal?.pending?.end.cursor ?? journal?.progress.cursor;
+    const from = (cursor as { entry: number; step: number } | null) ?? undefined;
+    const undone = await folder.open(target.id);
+    try {
+      later ??= await readLater(undone);
+      yield* adjustUndo(undoSteps(undone, from, later), edit);
+    } finally {
+      await undone.close();
+    }
+  }
+  async function revise(pending: readonly BulkStep[]): Promise<readonly BulkStep[]> {
+    // The plan of an edit's undo also allows for the user's own later deletions.
+    if (edit !== undefined) return pending;
+    const writes = later ?? (await folder.withJournal(target.id, readLater));
+    later = writes;
+    return pending.map((step) => writes.guard(step));
+  }
+  return { steps: steps(), revise };
 }
 
 /**

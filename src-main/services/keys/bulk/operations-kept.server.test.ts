@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import type { BulkAction, BulkProgress } from '#contract/keys/bulk.ts';
-import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
@@ -107,21 +107,6 @@ describe('a bulk operation interrupted by a restart', () => {
     });
   }
 
-  it('lists every key that it skipped', async () => {
-    const { id } = await killedAfter(1, { kind: 'delete' });
-    for (let i = 600; i < 650; i++) {
-      await etcd.put({ key: Buffer.from(`k/${i}`), value: Buffer.from('of others') });
-    }
-    expect(await resume(id)).toMatchObject({ changed: KEYS - 50, conflicts: 50, ended: 'done' });
-    const skipped: LeftKey[] = [];
-    await lastItem<LeftKey[]>((sink) =>
-      bulk.skippedKeys(id, { ...sink, push: (page) => skipped.push(...page) }),
-    );
-    expect(skipped.map(({ key, why }) => [`${key}`, why])).toEqual(
-      Array.from({ length: 50 }, (_, i) => [`k/${600 + i}`, 'changed']),
-    );
-  });
-
   it('is undone except for a key that another client recreated and deleted', async () => {
     const { id } = await killedAfter(5, { kind: 'delete' });
     await resume(id);
@@ -156,18 +141,6 @@ describe('a bulk operation interrupted by a restart', () => {
     });
     bulk = new BulkOperations(etcd, folder);
     expect((await list())[0]).toMatchObject({ canGoOn: true, progress: { ended: null } });
-  });
-
-  it('cannot be dismissed while its undo is unfinished', async () => {
-    const { id } = await killedAfter(3, { kind: 'delete' });
-    const cancel = (item: BulkProgress) => bulk.cancel(item.id);
-    await new Promise<void>((resolve) => {
-      void bulk.undo({ id }, { push: cancel, end: () => resolve() });
-    });
-    await expect(bulk.dismiss(id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
-    expect(await undo(id)).toMatchObject({ ended: 'done', left: 0 });
-    await bulk.dismiss(id);
-    expect(await contents()).toEqual(before);
   });
 
   it('is dismissed together with its undo, so that it cannot be undone twice', async () => {

@@ -6,23 +6,26 @@ import type { TxnResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
-import { leaseTimeOf } from '../../shared/lease-time.ts';
-import { inParallel } from '../../shared/parallel.ts';
-import { type BulkChange, type BulkStep, toReads, toTxn } from '../bulk-change.ts';
+import { type BulkChange, type BulkStep, leaseOf, toReads, toTxn } from '../bulk-change.ts';
 import { sizeOfAll } from './bulk-progress.ts';
+import { withoutExpiredValues } from './bulk-undo.ts';
+import { LeaseCheck } from './lease-check.ts';
 import type { PendingAttempt } from './pending-writes.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { canApplyTwice, findOutcome, type OutcomeSource, type TxnOutcome } from './txn-outcome.ts';
-
-const CONCURRENT_LEASE_READS = 8;
 
 export type AttemptEtcd = OutcomeSource & Pick<EtcdConnection, 'leaseTimeToLive'>;
 
 export type SendResult =
   /** `error` is set if the server reported one although it applied the transaction. */
   | { kind: 'applied'; revision: number; isUnverified?: true; error?: unknown }
-  /** Nothing was applied because of these steps, each of which has the keys to report as skipped. */
-  | { kind: 'rejected'; refusals: ReadonlyMap<BulkStep, LeftKey[]>; isUnverified?: true }
+  /** Nothing was applied. Each refused step has the key to report as skipped. `steps` replaces those of the attempt. */
+  | {
+      kind: 'rejected';
+      refusals: ReadonlyMap<BulkStep, LeftKey>;
+      steps?: readonly BulkStep[];
+      isUnverified?: true;
+    }
   /** With `checkedAt`, the outcome up to that revision cannot be determined, and `error` reports that. */
   | { kind: 'failed'; error: unknown; mayBeApplied: boolean; checkedAt?: number };
 
@@ -30,7 +33,11 @@ export type SendResult =
 export async function sendAttempt(
   etcd: AttemptEtcd,
   attempt: PendingAttempt,
-  { retries, ...retry }: RetryOptions & { retries: boolean },
+  {
+    retries,
+    deletesExpired = false,
+    ...retry
+  }: RetryOptions & { retries: boolean; deletesExpired?: boolean },
 ): Promise<SendResult> {
   const { steps } = attempt;
   let { mayBeApplied } = attempt;
@@ -46,7 +53,7 @@ export async function sendAttempt(
     error = thrown;
   }
   if (!isRefusal(error)) return { kind: 'failed', error, mayBeApplied };
-  if (error.code === 'NotFound') return findExpiredLeases(etcd, steps, retry);
+  if (error.code === 'NotFound') return findExpiredLeases(etcd, steps, deletesExpired, retry);
   // If the quota is reached between its two checks, etcd applies the transaction and still reports NoSpace.
   const isFull = error.code === 'NoSpace';
   if (!isFull && !(mayBeApplied && isOverLimit(error))) {
@@ -65,11 +72,8 @@ export async function sendAttempt(
   }
 }
 
-/** Returns the keys that a skipped step would have changed. */
-export function keysOf({ changes }: BulkStep, why: LeftKey['why']): LeftKey[] {
-  return changes.flatMap(({ key, expectModRevision, put }) =>
-    put === 'stays' ? [] : [{ key, why, expectModRevision, modRevision: expectModRevision }],
-  );
+export function skippedKey({ key, expectModRevision }: BulkChange, why: LeftKey['why']): LeftKey {
+  return { key, why, expectModRevision, modRevision: expectModRevision };
 }
 
 function isRefusal(error: unknown): error is RemoteError {
@@ -79,7 +83,7 @@ function isRefusal(error: unknown): error is RemoteError {
 async function sendFirst(etcd: AttemptEtcd, steps: readonly BulkStep[]): Promise<SendResult> {
   const response = await etcd.txn(toTxn(changesOf(steps)), {});
   // Conflicts are rare, and including the reads in every transaction would cost a sixth more.
-  return response.succeeded ? resultOf(steps, response) : sendWithReads(etcd, steps);
+  return response.succeeded ? appliedBy(response) : sendWithReads(etcd, steps);
 }
 
 /** Sends a transaction that may have been applied before, unless it was or that cannot be ruled out. */
@@ -108,63 +112,68 @@ function toResult(
 
 async function sendWithReads(etcd: AttemptEtcd, steps: readonly BulkStep[]): Promise<SendResult> {
   const changes = changesOf(steps);
-  return resultOf(steps, await etcd.txn({ ...toTxn(changes), failure: toReads(changes) }, {}));
+  const response = await etcd.txn({ ...toTxn(changes), failure: toReads(changes) }, {});
+  if (response.succeeded) return appliedBy(response);
+  return { kind: 'rejected', refusals: await conflicting(etcd, steps, response) };
 }
 
-function resultOf(steps: readonly BulkStep[], response: TxnResponse): SendResult {
-  if (response.succeeded) return { kind: 'applied', revision: response.header?.revision ?? 0 };
-  return { kind: 'rejected', refusals: conflicting(steps, response) };
+function appliedBy({ header }: TxnResponse): SendResult {
+  return { kind: 'applied', revision: header?.revision ?? 0 };
 }
 
 function changesOf(steps: readonly BulkStep[]): BulkChange[] {
   return steps.flatMap((step) => step.changes);
 }
 
-/** Maps each step with a failed condition to its conflicting keys. */
-function conflicting(
+/** Maps each step with a failed condition to its first conflicting key, so that a moved key counts once. */
+async function conflicting(
+  etcd: AttemptEtcd,
   steps: readonly BulkStep[],
   { responses }: TxnResponse,
-): ReadonlyMap<BulkStep, LeftKey[]> {
+): Promise<ReadonlyMap<BulkStep, LeftKey>> {
   const found = responses.map(({ response }) =>
     response?.$case === 'responseRange' ? (response.value.kvs[0]?.modRevision ?? 0) : 0,
   );
-  const refusals = new Map<BulkStep, LeftKey[]>();
-  let at = 0;
-  for (const step of steps) {
-    const keys = step.changes.flatMap(({ key, expectModRevision }) => {
-      const modRevision = found[at++] ?? 0;
-      const conflict = { key, why: 'changed' as const, expectModRevision, modRevision };
-      return modRevision === expectModRevision ? [] : [conflict];
-    });
-    if (keys.length > 0) refusals.set(step, keys);
-  }
-  return refusals;
+  const conflicts = steps.flatMap((step) => {
+    const revisions = found.splice(0, step.changes.length);
+    const at = step.changes.findIndex((one, i) => one.expectModRevision !== (revisions[i] ?? 0));
+    const [change, modRevision = 0] = [step.changes[at], revisions[at]];
+    if (change === undefined) return [];
+    return { step, change, modRevision, lease: modRevision === 0 ? leaseOf(change.old) : 0n };
+  });
+  // If its lease cannot be read, a key is only reported as missing.
+  const ended = await new LeaseCheck(etcd)
+    .findExpired(conflicts.map(({ lease }) => lease))
+    .catch(() => new Set<bigint>());
+  return new Map(
+    conflicts.map(({ step, change, modRevision, lease }) => [
+      step,
+      { ...skippedKey(change, ended.has(lease) ? 'leaseEnded' : 'changed'), modRevision },
+    ]),
+  );
 }
 
 /** Finds the steps for which the server reported a missing lease. */
 async function findExpiredLeases(
   etcd: AttemptEtcd,
-  steps: readonly BulkStep[],
+  sent: readonly BulkStep[],
+  deletesExpired: boolean,
   retry: RetryOptions,
 ): Promise<SendResult> {
-  const expired = new Set<bigint>();
+  const leases = new LeaseCheck(etcd);
+  let ended: ReadonlySet<bigint>;
   try {
-    await inParallel([...new Set(steps.flatMap(leasesOf))], CONCURRENT_LEASE_READS, async (id) => {
-      const response = await withRetries(() => etcd.leaseTimeToLive(id, false), retry);
-      if (leaseTimeOf(response) === null) expired.add(id);
-    });
-    if (expired.size === 0) throw failure('NotFound', keysMessage('leaseNotFound'));
+    const ids = changesOf(sent).map(({ put }) => leaseOf(put));
+    ended = await withRetries(() => leases.findExpired(ids), retry);
+    if (ended.size === 0) throw failure('NotFound', keysMessage('leaseNotFound'));
   } catch (error) {
     return { kind: 'failed', error, mayBeApplied: false };
   }
-  const affected = steps.filter((step) => leasesOf(step).some((id) => expired.has(id)));
-  const refusals = new Map(affected.map((step) => [step, keysOf(step, 'leaseEnded')]));
-  return { kind: 'rejected', refusals };
-}
-
-/** Returns the leases that a step attaches keys to. */
-export function leasesOf({ changes }: BulkStep): bigint[] {
-  return changes.flatMap(({ put }) =>
-    put === null || put === 'stays' || !put.lease ? [] : put.lease,
-  );
+  const steps = deletesExpired ? sent.map((step) => withoutExpiredValues(step, ended)) : sent;
+  const refusals = new Map<BulkStep, LeftKey>();
+  for (const step of steps) {
+    const expired = step.changes.find(({ put }) => ended.has(leaseOf(put)));
+    if (expired !== undefined) refusals.set(step, skippedKey(expired, 'leaseEnded'));
+  }
+  return { kind: 'rejected', refusals, steps };
 }

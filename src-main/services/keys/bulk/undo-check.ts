@@ -1,35 +1,14 @@
 /** Counts the keys that an undo restores, deletes and skips. */
 
 import { MAX_BULK_SAMPLE, type UndoCheck } from '#contract/keys/bulk.ts';
-import { leaseTimeOf } from '../../shared/lease-time.ts';
-import { inParallel } from '../../shared/parallel.ts';
-import { type BulkChange, type BulkStep, StepBatcher } from '../bulk-change.ts';
+import { type BulkChange, type BulkStep, leaseOf, StepBatcher } from '../bulk-change.ts';
 import { blockedBy } from '../edit-undo.ts';
 import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
+import { withoutExpiredValues } from './bulk-undo.ts';
+import { LeaseCheck } from './lease-check.ts';
 import type { OperationFile } from './operation-file.ts';
 import { overlapReads } from './overlap-reads.ts';
-import { leasesOf } from './send-attempt.ts';
-
-const CONCURRENT_LEASE_READS = 32;
-
-/** Checks whether leases are gone, with one request for each lease. An overdue lease still accepts keys. */
-export class LeaseCheck {
-  readonly #etcd: PlanEtcd;
-  readonly #expired = new Map<bigint, boolean>([[0n, false]]);
-
-  constructor(etcd: PlanEtcd) {
-    this.#etcd = etcd;
-  }
-
-  async isExpired(lease: bigint): Promise<boolean> {
-    const isExpired =
-      this.#expired.get(lease) ??
-      leaseTimeOf(await this.#etcd.leaseTimeToLive(lease, false)) === null;
-    this.#expired.set(lease, isExpired);
-    return isExpired;
-  }
-}
 
 /** Evaluates the conditions of the steps with reads. With `rejectsConflicts`, it throws instead of skipping a step. */
 export async function checkUndo(
@@ -41,20 +20,19 @@ export async function checkUndo(
   const check: UndoCheck = { restores: 0, deletes: 0, skipped: 0, uncertain, sample: [] };
   const lookup = new KeyLookup(etcd, { keysOnly: true });
   const leases = new LeaseCheck(etcd);
-  const isExpired = ({ put }: BulkChange) => put !== 'stays' && leases.isExpired(put?.lease ?? 0n);
   const read = async (batch: BulkStep[]) => {
     const keys = batch.flatMap(({ changes }) => changes.map(({ key }) => key));
     return { batch, found: await lookup.find(keys, 0, { signal }) };
   };
   const pages = overlapReads(etcd, batchesOf(steps), read, ({ found }) => found);
   for await (const { batch, found } of pages) {
-    const ids = [...new Set(batch.flatMap(leasesOf))];
-    await inParallel(ids, CONCURRENT_LEASE_READS, async (id) => void (await leases.isExpired(id)));
-    for (const step of batch) {
+    const ids = batch.flatMap(({ changes }) => changes.map(({ put }) => leaseOf(put)));
+    const ended = await leases.findExpired(ids);
+    for (const step of batch.map((one) => withoutExpiredValues(one, ended))) {
       let isSkipped = false;
       for (const change of step.changes) {
         const isModified = (found.shift()?.modRevision ?? 0) !== change.expectModRevision;
-        isSkipped ||= isModified || (await isExpired(change));
+        isSkipped ||= isModified || ended.has(leaseOf(change.put));
         if (isSkipped && rejectsConflicts) throw blockedBy(change.key);
       }
       const isDeleted = isDeletion(step);

@@ -147,7 +147,7 @@ function menuItems(): MenuItem[] {
   {/if}
 {/snippet}
 
-<Drawer label={title} width="100%" testid="history-detail" state={operation && model.operations.stateOf(operation)} {onclose}>
+<Drawer label={title} width="100%" testid="history-detail" state={operation?.state ?? null} {onclose}>
   {#snippet header()}
     {#if change !== undefined && !hasKeyList}
       <DetailTitle>

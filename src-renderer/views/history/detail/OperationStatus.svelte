@@ -27,9 +27,8 @@ interface Props {
 const { model, operation, refusal }: Props = $props();
 const w = useMessages(keysOperationsMessages);
 
-const { id, action, places, placeCount, progress, isRunning } = $derived(operation);
+const { id, action, places, placeCount, progress, isRunning, state } = $derived(operation);
 const { looked, total } = $derived(model.progressOf(operation));
-const state = $derived(model.stateOf(operation));
 const needsConsent = $derived(model.actionId === id && isExpensive(model.actionError));
 const verb = $derived(outcomeVerb(operation));
 const retention = $derived.by(() => {
@@ -68,10 +67,12 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
       <span class="sm dim" data-testid="operation-looked">{w('looked', { looked, total })}</span>
     </div>
   {/if}
-  {#if state === 'cutOff' && !needsConsent}
+  {#if state === 'interrupted' && !needsConsent}
     <p class="t-warn" data-testid="operation-error">
       {operation.error === null ? w('cutOffText') : w('failed', { error: asSentence(operation.error) })}
     </p>
+  {:else if state === 'superseded'}
+    <p class="dim">{w('supersededText')}</p>
   {:else if state === 'unreadable'}
     <p class="t-warn">{w('unreadableText')}</p>
     <p class="sm dim key" data-testid="operation-error">{asSentence(operation.error ?? '')}</p>
@@ -109,8 +110,7 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
     {/if}
     {#if isRunning}
       <Button size="sm" testid="operation-cancel" onclick={() => void model.cancel(id)}>{w('cancel')}</Button>
-    {:else if state !== 'undoneInPart'}
-      <!-- Resuming an incomplete undo needs the journal of this operation. -->
+    {:else if !model.isNeeded(operation)}
       <Button size="sm" testid="operation-put-away" onclick={() => void model.forget(id)}>{w('forget')}</Button>
       <p class="xs faint">{retention}</p>
     {/if}

@@ -42,7 +42,7 @@ const operationText = useMessages(keysOperationsMessages);
 const { entry, operation } = $derived(row);
 const count = $derived(entry === null ? 0 : keyCount(entry));
 const kind = $derived(kindOf(row));
-const state = $derived(operation === null ? 'done' : operations.stateOf(operation));
+const state = $derived(operation?.state ?? 'done');
 const time = $derived(timeRangeOf(row));
 const when = (atMs: number) => formatWhen(atMs, app.nowMs);
 /** The deletion of the key that the row names. After a restore, an operation has no spans, and its revisions are void. */
@@ -66,7 +66,7 @@ const deletion = $derived.by(() => {
 </span>
 <span role="gridcell">
   {#if state !== 'done'}
-    <span class="med" class:t-warn={state === 'cutOff' || state === 'unreadable'}>{operationText(state)}</span>
+    <span class="med" class:t-warn={state === 'interrupted' || state === 'unreadable'}>{operationText(state)}</span>
   {/if}
   {#if operation?.isRunning}
     <span class="faint ell">{operationText('looked', operations.progressOf(operation))}</span>

@@ -158,7 +158,7 @@ function onrange(from: number, to: number): void {
         {@const shown = rows[index]}
         {@const label = labels[index]}
         {#if shown !== undefined && label !== undefined}
-          <div class="cells" data-testid="history-entry" data-state={shown.operation && model.operations.stateOf(shown.operation)}>
+          <div class="cells" data-testid="history-entry" data-state={shown.operation?.state}>
             <EntryCells row={shown} {label} {words} operations={model.operations} client={model.client} clusterId={model.clusterId} />
           </div>
         {/if}

@@ -17,7 +17,13 @@ test.each([
     const counts = { created: 0, changed: 0, deleted: changed };
     const entry: HistoryEntry = { revision: 4, counts, changes: [], summary: null, atMs: null };
     const progress = { changed, uncertain };
-    const operation = { kind: 'delete', startedAtMs: 0, isRunning: false, writesPerKey, progress };
+    const operation = {
+      kind: 'delete',
+      startedAtMs: 0,
+      state: 'interrupted',
+      writesPerKey,
+      progress,
+    };
     const row = { entry: changed > 0 ? entry : null, operation: operation as KeyOperation };
     renderInApp(EntryCells, {
       row: { ...row, id: 'b1', spans: [] },
@@ -25,7 +31,7 @@ test.each([
       words: [],
       client: new FakeClient().client,
       clusterId: 'c',
-      operations: { stateOf: () => 'cutOff' } as unknown as OperationsModel,
+      operations: {} as OperationsModel,
     });
     expect(document.querySelectorAll('[role=gridcell]')[3]?.textContent).toContain(text);
   },

@@ -29,10 +29,12 @@ export interface OperationFlags extends ClusterFlags, EscapeOptions {
 const STOP_WAIT_MS = 15_000;
 
 const WHY: Readonly<Record<LeftKey['why'], string>> = {
-  changed: 'modified by another client',
+  changed: 'modified by another client or operation',
   leaseEnded: 'its lease has expired or was revoked',
   tooLarge: 'too large for the cluster or its proxy',
 };
+
+const MISSING = 'deleted or expired in the meantime';
 
 /** Lists all operations or, given an id, the keys that this operation skipped. */
 export function listOperations(
@@ -68,10 +70,10 @@ async function listSkipped(
   output: Output,
 ): Promise<number> {
   await client.follow('keys.leftAlone', { clusterId, id }, async (keys) => {
-    const lines = keys.map(({ key, why }) =>
+    const lines = keys.map(({ key, why, modRevision }) =>
       flags.json === true
         ? jsonLine({ ...asText('key', key), why })
-        : `${formatBytes(key, flags)}: ${WHY[why]}\n`,
+        : `${formatBytes(key, flags)}: ${why === 'changed' && modRevision === 0 ? MISSING : WHY[why]}\n`,
     );
     return !(await output.write(lines.join('')));
   });
@@ -247,11 +249,11 @@ function rowOf(flags: EscapeOptions): (operation: KeyOperation) => string[] {
     const what =
       [verb, undoes ?? first ?? one.file].filter((part) => part !== undefined).join(' ') + more;
     const begun = new Date(startedAtMs).toISOString().slice(0, 19).replace('T', ' ');
-    const { changed, uncertain, unverified = 0 } = countsOf(one);
+    const { changed, uncertain, unverified = 0, undone } = countsOf(one);
     const least = Math.max(0, changed - unverified);
     const rest = changed - least + unverified + uncertain;
     const count = rest === 0 ? String(least) : `${least}, and up to ${rest} more`;
-    return [id, what, count, begun, stateOf(one)];
+    return [id, what, undone === 0 ? count : `${count} (${undone} undone)`, begun, stateOf(one)];
   };
 }
 
@@ -260,30 +262,35 @@ function countsOf({ progress, writesPerKey }: KeyOperation): {
   changed: number;
   uncertain: number;
   unverified: number | undefined;
+  undone: number;
 } {
-  const { changed, uncertain, unverified } = progress;
+  const { changed, uncertain, unverified, undone = 0 } = progress;
   return {
     changed: changed / writesPerKey,
     uncertain: uncertain / writesPerKey,
     unverified: unverified && unverified / writesPerKey,
+    undone: undone / writesPerKey,
   };
 }
 
-function stateOf({ kind, error, isRunning, canGoOn, progress }: KeyOperation): string {
-  if (kind === 'unreadable') return error ?? kind;
-  if (isRunning) return 'running';
-  const state = canGoOn ? 'interrupted' : 'done';
-  return progress.canUndo ? `${state}, can be undone` : state;
+function stateOf({ state, error, progress }: KeyOperation): string {
+  const labels: Partial<Record<KeyOperation['state'], string>> = {
+    cancelled: 'interrupted',
+    partlyUndone: 'partly undone',
+    unreadable: error ?? state,
+  };
+  const label = labels[state] ?? state;
+  return progress.canUndo && state !== 'running' ? `${label}, can be undone` : label;
 }
 
 function operationLine(one: KeyOperation): string {
   const { id, kind, undoes, startedAtMs, looked, total, isRunning, canGoOn, error } = one;
   const { conflicts, canUndo } = one.progress;
-  const { changed, uncertain, unverified } = countsOf(one);
+  const { changed, uncertain, unverified, undone } = countsOf(one);
   const startedAt = new Date(startedAtMs).toISOString();
   const places = one.places.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
-  const figures = { looked, total, changed, conflicts, uncertain, unverified };
-  const state = { isRunning, canGoOn, canUndo, error };
+  const figures = { looked, total, changed, conflicts, uncertain, unverified, undone };
+  const state = { state: one.state, isRunning, canGoOn, canUndo, error };
   const names = { edit: one.edit?.verb, file: one.file };
   return jsonLine({ id, kind, undoes, places, startedAt, ...figures, ...state, ...names });
 }

@@ -1,0 +1,71 @@
+/**
+ * Decides which journals are deleted. An undo that has written is never deleted before its parent, which would then
+ * count the undone writes as its progress again.
+ */
+import {
+  MAX_EDIT_BYTES_KEPT,
+  MAX_EDITS_KEPT,
+  MAX_OPERATIONS_KEPT,
+} from '#contract/keys/operations.ts';
+import { keysMessage } from '#messages/keys.ts';
+import { failure } from '../../shared/errors.ts';
+import { editOf, isRevert } from './operation-header.ts';
+import type { Operation } from './operation-state.ts';
+
+/** Returns an operation that the user dismisses, and those that it has finished undoing. Throws FailedPrecondition. */
+export function dismissedWith(operation: Operation): Operation[] {
+  if (operation.tree.some(({ isRunning }) => isRunning)) {
+    throw failure('FailedPrecondition', keysMessage('stillRunning'), keysMessage('cancelFirst'));
+  }
+  if (operation.undos.some((undo) => undo.canResume && undo.hasWritten)) {
+    throw failure(
+      'FailedPrecondition',
+      keysMessage('partlyUndone'),
+      keysMessage('finishUndoFirst'),
+    );
+  }
+  const { parent, isFinished, hasWritten, isSuperseded, unprocessed } = operation;
+  const coversParent = isFinished && hasWritten && !isSuperseded && unprocessed === 0;
+  const unstarted = operation.undos.filter((undo) => !undo.hasWritten);
+  return [operation, ...unstarted, ...(parent && coversParent ? dismissedWith(parent) : [])];
+}
+
+/** Returns the operations beyond the limits, except unfinished ones and what they need. Takes them newest first. */
+export function expiredOf(all: readonly Operation[]): Operation[] {
+  const isOpen = ({ canResume, isFinished, isHidden, state, tree }: Operation): boolean =>
+    canResume ||
+    tree.some(({ isRunning }) => isRunning) ||
+    (!isFinished && !isHidden && state === 'partlyUndone');
+  const old = beyondLimits(all.filter(({ isHidden }) => !isHidden));
+  return old.filter((one) => !isOpen(one) && !one.undos.some(isOpen));
+}
+
+/** Returns the unwanted and hidden operations that no other depends on, in the order in which to delete them. */
+export function deletableOf(
+  all: readonly Operation[],
+  unwanted: readonly Operation[],
+): Operation[] {
+  const isUnwanted = (one: Operation): boolean => one.isHidden || unwanted.includes(one);
+  const isEmpty = (one: Operation): boolean => isUnwanted(one) && !one.hasWritten;
+  const below = (top: Operation): Operation[] => {
+    if (!isUnwanted(top)) return [];
+    const undos = top.undos.filter((undo) => !isEmpty(undo));
+    const latest = undos.pop();
+    // Without their parent, superseded undos would count as current.
+    return [top, ...undos.flatMap(({ tree }) => tree), ...(latest ? below(latest) : [])];
+  };
+  const roots = all.filter(({ parent }) => parent === undefined);
+  return [...new Set([...all.filter(isEmpty), ...roots.flatMap(below)])];
+}
+
+/** Edits, reverts and bulk operations are counted separately. */
+function beyondLimits(all: readonly Operation[]): Operation[] {
+  let [bulks, reverts, edits, bytes] = [0, 0, 0, 0];
+  return all.filter(({ header }) => {
+    const edit = editOf(header.work);
+    if (isRevert(header.work)) return ++reverts > MAX_OPERATIONS_KEPT;
+    if (edit === null) return ++bulks > MAX_OPERATIONS_KEPT;
+    bytes += edit.bytes;
+    return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);
+  });
+}

@@ -78,6 +78,7 @@ export default defineConfig({
             'src-renderer/**/*.test.ts',
             'test/support/**/*.test.ts',
             'test/sim/**/*.test.ts',
+            'test/chains/*.test.ts',
             'test/bench/**/*.test.ts',
             'test/fuzz/**/*.test.ts',
             'test/electron/**/*.test.ts',

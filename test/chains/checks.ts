@@ -1,0 +1,104 @@
+/** Compares what commands print, and what History shows, with the model. */
+import assert from 'node:assert/strict';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import type { Model, Operation } from './model.ts';
+import type { Result } from './terminal.ts';
+
+/** The first words of the column STATE, for each state that History shows. */
+const LABELS: Record<string, string> = { cancelled: 'interrupted', partlyUndone: 'partly undone' };
+
+/** Checks the counts and the exit code of a command that ran an operation. `reasons` lists its skipped keys. */
+export function checkReport(
+  model: Model,
+  operation: Operation,
+  { out, err, code }: Result,
+  { reasons, excluded }: { reasons: string[]; excluded: number },
+): void {
+  assert.equal(
+    sumOf(out),
+    operation.inEffect.length,
+    'the count is not that of the keys in effect',
+  );
+  const skipped = Number(/Skipped (\d+) keys?\. For the reasons/.exec(err)?.[1] ?? 0);
+  assert.equal(reasons.length, skipped, 'the reasons do not match the skipped keys');
+  const isComplete = operation.isFinished && skipped + excluded === 0;
+  assert.equal(code, isComplete ? 0 : 1, 'the exit code is wrong');
+  if (!operation.isFinished) return;
+  assert.equal(model.due(operation).length, 0, 'it finished, but left keys that it could write');
+  if (operation.parent !== null) {
+    assert.equal(skipped, operation.parent.inEffect.length, 'the count of skipped keys is wrong');
+  }
+  const unwritten = operation.units.filter((unit) => !operation.written.has(unit));
+  const missed = unwritten.filter(({ isPlanned, isMoot }) => isPlanned && !isMoot);
+  assert(skipped <= unwritten.length, 'more keys are skipped than exist');
+  assert(operation.parent !== null || skipped >= missed.length, 'keys were skipped silently');
+  for (const unit of unwritten) {
+    for (const key of unit.keys.filter((one) => model.hasOnlyExpired(one, unit))) {
+      const isBlamed = reasons.some((line) => line.startsWith(`${key}: modified`));
+      assert(!isBlamed, `an expired key is reported as modified: ${key}`);
+    }
+  }
+}
+
+/** Adds the counts in the first line of a result, such as "3 keys restored, 1 key deleted". */
+export function sumOf(out: string): number {
+  const counts = out.split('\n')[0]?.match(/\d+/g) ?? [];
+  return counts.reduce((sum, count) => sum + Number(count), 0);
+}
+
+/** Returns whether the app cannot know yet what an operation or a related one has written. */
+export function isInDoubt(model: Model, { root }: Operation): boolean {
+  return model.operations.some((one) => one.root === root && one.isUnsettled);
+}
+
+/** Checks an operation as History receives it, and its row in `keys operations`. */
+export function checkRow(
+  model: Model,
+  operation: Operation,
+  shown: KeyOperation,
+  row: string,
+): void {
+  const { id, written, parent, isFinished, isSuperseded, reverted, inEffect } = operation;
+  const { progress, writesPerKey, canGoOn } = shown;
+  const [, title = '', count = '', , state = ''] = row.split(/ {2,}/);
+  const [least, most] = [Number.parseInt(count, 10), sumOf(count.replace(/\(.*/, ''))];
+  assert(least <= written.size && written.size <= most, `the listed count is wrong: ${row}`);
+  assert.equal(least, progress.changed / writesPerKey);
+  const verb = parent === null ? operation.change.kind : operation.applies ? 'redo' : 'undo';
+  assert(title.startsWith(verb), `the title is wrong: ${row}`);
+  assert(state.startsWith(LABELS[shown.state] ?? shown.state), `History differs: ${row}`);
+  assert.equal(state.endsWith('can be undone'), progress.canUndo);
+  if (isInDoubt(model, operation)) {
+    if (state.startsWith('done')) assert(isFinished && reverted === 0, `it is not done: ${row}`);
+    return;
+  }
+  if (isSuperseded) {
+    assert(/^(superseded|undone)$/.test(state) && !canGoOn, `it is superseded: ${row}`);
+    return;
+  }
+  const own = isFinished ? 'done' : 'interrupted';
+  const label = reverted === 0 ? own : inEffect.length === 0 ? 'undone' : 'partly undone';
+  assert(state.startsWith(label), `the label should be "${label}": ${row}`);
+  assert.equal((progress.undone ?? 0) / writesPerKey, reverted, `wrong undone count: ${id}`);
+  assert(reverted === 0 || count.endsWith(`(${reverted} undone)`), `wrong undone count: ${row}`);
+  if (parent === null || parent.isListed) {
+    assert.equal(canGoOn, !isFinished && reverted === 0, `Resume is wrong: ${row}`);
+  }
+  if (model.due(operation.planUndo()).length > 0) assert(progress.canUndo, `no Undo: ${row}`);
+  if (inEffect.length === 0) assert(!progress.canUndo, `there is nothing to undo: ${row}`);
+}
+
+/** Checks that a step was accepted if it was offered, and that the next steps that it names are possible. */
+export function checkOffers(
+  { out, err, error }: Result,
+  wasOffered: boolean | null,
+  list: readonly KeyOperation[],
+): void {
+  const isRefused = out === '';
+  if (wasOffered !== null) assert.equal(!isRefused, wasOffered, 'the list and the command differ');
+  if (isRefused) assert(error?.hint, `a refusal has no next step: ${error?.message}`);
+  for (const [step, verb, id] of `${err} ${error?.hint}`.matchAll(/(undo|resume) (b\d+)/g)) {
+    const named = list.find((one) => one.id === id);
+    assert(verb === 'undo' ? named?.progress.canUndo : named?.canGoOn, `impossible step: ${step}`);
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * What operations may write, must write and have written. Unlike the app, which derives an operation's state from
+ * counts, the model follows each key.
+ */
+import assert from 'node:assert/strict';
+import type { Commit, Row } from './cluster.ts';
+
+export type Change =
+  | { kind: 'delete'; from: string }
+  | { kind: 'copy' | 'move'; from: string; to: string; overwrite: boolean }
+  | { kind: 'import'; values: Record<string, string>; overwrite: boolean };
+
+/** What the user counts as one key. An operation and all its undos share it. */
+export interface Unit {
+  /** The keys that are written together: the destination, and the source if that is deleted. */
+  keys: string[];
+  source?: string;
+  target?: string;
+  /** The preview counted it as a change. */
+  isPlanned: boolean;
+  /** Its source has been deleted, or its destination has had the value, so it may be left out without a report. */
+  isMoot: boolean;
+  /** The revision of its last write or, before that, of the preview. */
+  revision: number;
+  /** True while the original change is in effect. */
+  isApplied: boolean;
+}
+
+export class Operation {
+  id = '';
+  readonly change: Change;
+  readonly units: Unit[];
+  readonly parent: Operation | null;
+  readonly undos: Operation[] = [];
+  /** True for the original and for a redo. */
+  readonly applies: boolean;
+  readonly written = new Map<Unit, { before: Row[]; after: Row[] }>();
+  /** Keys that the preview excluded because their destination exists. */
+  occupied = 0;
+  isFinished = false;
+  isListed = true;
+  wasKilled = false;
+  /** It was killed, and the app has not checked its last transactions yet. */
+  isUnsettled = false;
+
+  constructor(change: Change, units: Unit[], parent: Operation | null = null) {
+    this.change = change;
+    this.units = units;
+    this.parent = parent;
+    this.applies = !parent?.applies;
+  }
+
+  get root(): Operation {
+    return this.parent?.root ?? this;
+  }
+
+  get inEffect(): Unit[] {
+    return [...this.written.keys()].filter(({ isApplied }) => isApplied === this.applies);
+  }
+
+  get reverted(): number {
+    return this.written.size - this.inEffect.length;
+  }
+
+  get isSuperseded(): boolean {
+    if (this.parent === null || !this.parent.#matters) return false;
+    const later = this.parent.undos.slice(this.parent.undos.indexOf(this) + 1);
+    return this.parent.isSuperseded || later.some((one) => one.#matters);
+  }
+
+  get #matters(): boolean {
+    return this.isListed || this.written.size > 0;
+  }
+
+  planUndo(): Operation {
+    return new Operation(this.change, this.units, this);
+  }
+}
+
+export class Model {
+  readonly operations: Operation[] = [];
+  readonly #rows = new Map<string, Row>();
+  /** The commits that changed each key, oldest first. */
+  readonly #commits = new Map<string, Commit[]>();
+  readonly #endedLeases = new Set<bigint>();
+  #revision = 0;
+
+  plan(change: Change): Operation {
+    const operation = new Operation(change, []);
+    for (const names of this.#namesOf(change)) {
+      const { source, target } = names;
+      const keys = [target, change.kind === 'copy' ? undefined : source].flatMap(
+        (key) => key ?? [],
+      );
+      const state = { isPlanned: false, isMoot: false, isApplied: false, revision: this.#revision };
+      const unit: Unit = { ...names, keys, ...state };
+      operation.units.push(unit);
+      if (this.#isUpToDate(change, unit)) continue;
+      unit.isPlanned = change.kind === 'delete' || change.overwrite || !this.#row(target);
+      if (!unit.isPlanned) operation.occupied += 1;
+    }
+    return operation;
+  }
+
+  add(operation: Operation, id: string): void {
+    operation.id = id;
+    operation.parent?.undos.push(operation);
+    this.operations.push(operation);
+  }
+
+  /** Throws if the app has written anything that `running` may not write. */
+  apply(commit: Commit, running: Operation | null): void {
+    if (commit.isByApp) {
+      assert(running, 'keys were written although no operation ran');
+      this.#attribute(commit, running);
+    }
+    if (commit.endedLease) this.#endedLeases.add(commit.endedLease);
+    this.#revision = commit.revision;
+    for (const [key, row] of commit.rows) {
+      this.#rows.set(key, row);
+      this.#commits.set(key, [...(this.#commits.get(key) ?? []), commit]);
+    }
+    for (const { change, units } of this.operations.filter(({ isFinished }) => !isFinished)) {
+      for (const unit of units) {
+        const isGone = unit.source !== undefined && !this.#row(unit.source);
+        unit.isMoot ||= isGone || this.#isUpToDate(change, unit);
+      }
+    }
+  }
+
+  /** Returns the units that the operation must still write, because nothing stands in their way. */
+  due(operation: Operation): Unit[] {
+    return operation.units.filter(
+      (unit) =>
+        (unit.isPlanned || operation.parent !== null) &&
+        unit.keys.every((key) => this.#isUntouched(key, unit)) &&
+        this.#allowedRows(operation, unit) !== null,
+    );
+  }
+
+  /** Returns whether the end of a lease is all that has happened to a key since its unit was written. */
+  hasOnlyExpired(key: string, unit: Unit): boolean {
+    const later = this.#commits.get(key)?.filter(({ revision }) => revision > unit.revision);
+    return later?.length === 1 && later[0]?.endedLease !== undefined;
+  }
+
+  #attribute({ rows, revision }: Commit, running: Operation): void {
+    const units = running.units.filter(({ keys }) => keys.some((key) => rows.has(key)));
+    assert.equal(units.flatMap(({ keys }) => keys).length, rows.size, 'an unplanned write');
+    for (const unit of units) {
+      const after = unit.keys.map((key) => rows.get(key) as Row);
+      assert.deepEqual(after, this.#allowedRows(running, unit), `a wrong write: ${unit.keys}`);
+      running.written.set(unit, { before: unit.keys.map((key) => this.#row(key)), after });
+      Object.assign(unit, { revision, isApplied: running.applies });
+    }
+  }
+
+  /** Returns what the operation may write to the keys of a unit now, or null. */
+  #allowedRows(operation: Operation, unit: Unit): Row[] | null {
+    if (operation.written.has(unit) || unit.isApplied === operation.applies) return null;
+    if (operation.parent !== null) return this.#restoredRows(operation, unit);
+    const { change } = operation;
+    const { source, target = '' } = unit;
+    if (source !== undefined && !this.#isUntouched(source, unit)) return null;
+    if (change.kind === 'delete') return [null];
+    const present = this.#row(target);
+    // A destination that was deleted after the preview is created again.
+    if (present && !(unit.isPlanned && this.#isUntouched(target, unit))) return null;
+    if (change.kind === 'move') return [this.#row(source), null];
+    const lease = change.kind === 'import' ? (present?.lease ?? 0n) : 0n;
+    return [{ value: this.#valueOf(change, unit), lease }];
+  }
+
+  #restoredRows({ parent, wasKilled }: Operation, unit: Unit): Row[] | null {
+    const write = parent?.written.get(unit);
+    if (write === undefined) return null;
+    const rows: Row[] = [];
+    for (const [i, key] of unit.keys.entries()) {
+      const [before = null, exists] = [write.before[i], this.#row(key) !== null];
+      if (exists !== (write.after[i] !== null)) return null;
+      // A transaction that was in flight at a kill is sent again unchanged, and requires only that the key is missing.
+      if (!this.#isUntouched(key, unit) && (exists || !wasKilled)) return null;
+      const hasExpired = before !== null && this.#endedLeases.has(before.lease);
+      if (hasExpired && !exists) return null;
+      rows.push(hasExpired ? null : before);
+    }
+    return rows;
+  }
+
+  #namesOf(change: Change): Pick<Unit, 'source' | 'target'>[] {
+    if (change.kind === 'import') return Object.keys(change.values).map((target) => ({ target }));
+    return [...this.#rows]
+      .filter(([key, row]) => row !== null && key.startsWith(change.from))
+      .map(([source]) =>
+        change.kind === 'delete'
+          ? { source }
+          : { source, target: source.replace(change.from, change.to) },
+      );
+  }
+
+  #isUpToDate(change: Change, unit: Unit): boolean {
+    const present = this.#row(unit.target);
+    if (present?.value !== this.#valueOf(change, unit)) return false;
+    return change.kind === 'import' || (change.kind === 'copy' && present.lease === 0n);
+  }
+
+  #valueOf(change: Change, { source, target = '' }: Unit): string {
+    return (change.kind === 'import' ? change.values[target] : this.#row(source)?.value) ?? '';
+  }
+
+  #isUntouched(key: string, { revision }: Unit): boolean {
+    return (this.#commits.get(key)?.at(-1)?.revision ?? 0) <= revision;
+  }
+
+  #row(key = ''): Row {
+    return this.#rows.get(key) ?? null;
+  }
+}

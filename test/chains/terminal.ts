@@ -1,0 +1,121 @@
+/** Runs the real commands on the real service and its journals, without processes, threads or sockets. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { vi } from 'vitest';
+import { CodedError } from '#base/errors.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import * as targets from '#hosts/cli/keys/target/cluster.ts';
+import { EXIT_FAILURE, type Output } from '#hosts/cli/output/output.ts';
+import type { ContractClient } from '#hosts/control/client.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { BulkOperations } from '#services/keys/bulk/bulk-operations.ts';
+import { bulkHandlers } from '#services/keys/bulk/handlers.ts';
+import * as reader from '#services/keys/files/file-reader.ts';
+import { readKeyFile } from '#services/keys/files/read-file.ts';
+import type { StreamSink, StreamSource } from '#services/session/stream.ts';
+
+export type Command = (output: Output) => Promise<number>;
+
+export interface Result {
+  code: number;
+  out: string;
+  err: string;
+  error: CodedError | null;
+}
+
+interface Handlers {
+  calls: Record<string, (input: unknown, context: object) => unknown>;
+  streams: Record<string, { open(input: unknown, sink: StreamSink<unknown>): StreamSource }>;
+}
+
+export class Terminal {
+  readonly scratch: string = mkdtempSync(join(tmpdir(), 'raftdeck-chain-'));
+  readonly clock = new FakeClock();
+  readonly #etcd: EtcdConnection;
+  #folder = join(this.scratch, 'operations');
+  #bulk: BulkOperations;
+  readonly #handlers = bulkHandlers(
+    () => ({ bulk: this.#bulk }) as never,
+    () => ({}) as never,
+  ) as unknown as Handlers;
+  readonly #client = {
+    call: async (name: string, input: unknown) =>
+      this.#handlers.calls[name]?.(input, { signal: new AbortController().signal }),
+    follow: this.#follow.bind(this),
+  } as unknown as ContractClient;
+  readonly #spies = [
+    vi
+      .spyOn(targets, 'withCluster')
+      .mockImplementation((_flags, _output, work) =>
+        work({ client: this.#client, clusterId: 'c', again: '' }),
+      ),
+    vi.spyOn(reader, 'readInThread').mockImplementation(async (job) => readKeyFile(job, () => {})),
+  ];
+
+  constructor(etcd: EtcdConnection) {
+    this.#etcd = etcd;
+    this.#bulk = new BulkOperations(etcd, this.#folder, { clock: this.clock });
+  }
+
+  /** Replaces the app with one that knows only what is on disk. */
+  restart(): void {
+    this.#bulk = new BulkOperations(this.#etcd, this.#folder, { clock: this.clock });
+  }
+
+  /** Makes the next app find the files as they are now, as after a kill, which also ends the claim. */
+  freezeFiles(): void {
+    const copy = `${this.#folder}+`;
+    cpSync(this.#folder, copy, { recursive: true, filter: (path) => !path.includes('claim-') });
+    this.#folder = copy;
+  }
+
+  async run(command: Command, onMessage = () => {}): Promise<Result> {
+    const result: Result = { code: EXIT_FAILURE, out: '', err: '', error: null };
+    const out = (text: string | Uint8Array): true => {
+      result.out += text;
+      return true;
+    };
+    const err = (text: string): void => {
+      result.err += text;
+      onMessage();
+    };
+    try {
+      result.code = await command({ out, err, write: async (text) => out(text) });
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      result.error = error;
+    }
+    return result;
+  }
+
+  /** Returns the operations as History receives them. */
+  async list(): Promise<KeyOperation[]> {
+    let all: KeyOperation[] = [];
+    await this.#client.follow('keys.operations', { clusterId: 'c' }, (item) => {
+      all = item;
+      return true;
+    });
+    return all;
+  }
+
+  dispose(): void {
+    for (const spy of this.#spies) spy.mockRestore();
+    rmSync(this.scratch, { recursive: true, force: true });
+  }
+
+  async #follow(name: string, input: unknown, take: (item: unknown) => unknown): Promise<void> {
+    let source: StreamSource | undefined;
+    await new Promise<void>((resolve, reject) => {
+      const opened = this.#handlers.streams[name]?.open(input, {
+        push: (item) => take(item) === true && resolve(),
+        end: (error) => (error === undefined ? resolve() : reject(error)),
+      });
+      Promise.resolve(opened).then((one) => {
+        source = one;
+      }, reject);
+    });
+    source?.dispose();
+  }
+}

@@ -51,6 +51,10 @@ export const keysMessage = defineMessages('keys', {
     en: 'That process runs on the host {host}. If you are sure that it has exited, delete {path}.',
     zh: '该进程运行在主机 {host} 上。如果确定它已退出，请删除 {path}。',
   },
+  unwritableHint: {
+    en: 'Free space on that disk, or make the folder writable.',
+    zh: '请释放该磁盘的空间，或将该文件夹设为可写。',
+  },
   waitOrCancel: {
     en: 'Wait for it to finish, or cancel it. In a terminal, run: raftdeck keys cancel',
     zh: '请等待其完成或将其取消。终端命令：raftdeck keys cancel',

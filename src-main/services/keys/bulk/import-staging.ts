@@ -1,16 +1,15 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
-import { isDiskFull, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import { keysMessage } from '#messages/keys.ts';
-import { unwritable } from '#supervisor/data-dir.ts';
 import { failure } from '../../shared/errors.ts';
 import { scratchName } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReadFile } from '../files/read-file.ts';
+import { explainWriteError } from './write-error.ts';
 
 export const STAGING_FOLDER = 'staged';
 
@@ -154,7 +153,7 @@ export class ImportStaging implements Disposable {
       await mkdir(this.#folder, { recursive: true, mode: 0o700 });
       return await work(path);
     } catch (error) {
-      throw this.#explain(error);
+      throw explainWriteError(this.#folder, error);
     } finally {
       await this.#delete(path);
     }
@@ -176,12 +175,6 @@ export class ImportStaging implements Disposable {
     if (await cleanUp(path)) this.#paths.delete(path);
   }
 
-  /** A full or read-only disk is not a bug, so its error names the folder instead of having a stack trace. */
-  #explain(error: unknown): unknown {
-    const isDenied = ['EACCES', 'EPERM', 'EROFS'].includes(systemErrorCode(error) ?? '');
-    return isDenied || isDiskFull(error) ? unwritable(this.#folder, error) : error;
-  }
-
   #closeLater(id: string): void {
     // Files that cannot be deleted now are deleted when the app exits or starts.
     this.close(id).catch(() => {});
@@ -195,7 +188,7 @@ export class ImportStaging implements Disposable {
     return staged.sequencer
       .take(() => (staged.writeError === null ? work(staged) : Promise.reject(staged.writeError)))
       .catch((error: unknown) => {
-        throw this.#explain(error);
+        throw explainWriteError(this.#folder, error);
       });
   }
 }

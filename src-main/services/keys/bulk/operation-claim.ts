@@ -14,9 +14,9 @@ import { cleanUpSync } from '#base/fs/clean-up.ts';
 import { createLock, isOnOtherHost, LockCandidate, readLock } from '#base/fs/file-lock.ts';
 import { processStat } from '#base/fs/process-stat.ts';
 import { keysMessage } from '#messages/keys.ts';
-import { unwritable } from '#supervisor/data-dir.ts';
 import { folderLock } from '#supervisor/folder-lock.ts';
 import { failure } from '../../shared/errors.ts';
+import { explainWriteError } from './write-error.ts';
 
 const PREFIX = 'claim-';
 const CONTINUE_FILE = 'continue';
@@ -50,11 +50,11 @@ export class OperationClaim {
       createLock(join(this.path, 'LOCK'), JSON.stringify(holder));
     } catch (error) {
       if (existsSync(this.path)) this.release();
-      throw unwritable(folder, error);
+      throw explainWriteError(folder, error);
     }
   }
 
-  /** Throws FailedPrecondition, which names the other process, or DataDirUnwritable. */
+  /** Throws FailedPrecondition, which names the other process, or DataDir. */
   static async acquire(folder: string, onCancel: () => void): Promise<OperationClaim> {
     for (let polls = 0; ; polls++) {
       const claim = new OperationClaim(folder);

@@ -72,7 +72,7 @@ export class OperationFolder {
 
   /**
    * Keeps other processes from running an operation until `release`, and reads their changes. `onCancel` is called if
-   * one of them cancels the operation. Throws FailedPrecondition, DataDirUnwritable.
+   * one of them cancels the operation. Throws FailedPrecondition, DataDir.
    */
   async claim(onCancel: () => void): Promise<void> {
     this.#own = { claim: await OperationClaim.acquire(this.#path, onCancel) };

@@ -112,7 +112,8 @@ async function followToEnd<N extends OperationStream>(
   const cancel = async () => {
     if (last !== undefined) await client.call('keys.bulkCancel', { clusterId, id: last.id });
   };
-  void shutdown.requested.then(cancel);
+  // If the app does not respond, the stream reports that too.
+  shutdown.requested.then(cancel).catch(() => {});
   // The journal is on disk, so the operation can be resumed even after a forced exit.
   void shutdown.forced.then(() => {
     status.clear();

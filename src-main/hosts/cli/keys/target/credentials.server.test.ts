@@ -285,6 +285,23 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect(await run(['keys', 'undo', 'b100001', ...limited])).toMatchObject({ code: 0 });
   });
 
+  it('undo an operation of the saved login, and each list names the other', async () => {
+    const keys = (...args: string[]) => run(['keys', ...args, '--cluster', 'saved']);
+    const remove = async (...user: string[]): Promise<string> =>
+      JSON.parse((await keys('delete', '--prefix', '/app/l/', '--yes', '--json', ...user)).stdout)
+        .id;
+    await keys('put', '/app/l/a', 'v');
+    const id = await remove();
+    expect((await keys('operations', ...LIMITED)).stderr).toContain(`of operations, up to ${id}.`);
+    expect(await keys('undo', id, ...LIMITED)).toMatchObject({
+      code: 0,
+      stdout: '1 key restored\n',
+    });
+    expect((await keys('operations')).stdout).toContain(`undo ${id}`);
+    const separate = await remove(...LIMITED);
+    expect((await keys('undo', separate)).stderr).toContain(`up to ${separate}. To use it, pass`);
+  });
+
   it('are not replaced by those of another running command', async () => {
     const dataDir = join(dir, 'shared');
     const first = {

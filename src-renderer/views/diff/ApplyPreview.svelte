@@ -1,6 +1,7 @@
 <script lang="ts">
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
+import JoinNotice from '#components/operations/JoinNotice.svelte';
 import type { SideName } from '#contract/diff/diff.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -21,6 +22,8 @@ const w = useMessages(diffMessages);
 
 const MAX_SHOWN = 8;
 
+const from = $derived(to === 'left' ? 'right' : 'left');
+const created = $derived(run.check?.[from].sample.map(({ name }) => result.keyOf(to, name)) ?? []);
 const leaseHint = $derived.by(() => {
   const { left, right } = result.sides;
   const isRevert =
@@ -28,7 +31,7 @@ const leaseHint = $derived.by(() => {
   return isRevert ? 'revertLeaseHint' : 'leaseHint';
 });
 const offered = $derived(
-  ([to === 'left' ? 'right' : 'left', 'changed', to] as const).flatMap((kind) => {
+  ([from, 'changed', to] as const).flatMap((kind) => {
     const [effect, tally] = [run.effectOf(kind), run.check?.[kind]];
     return tally?.keys && run.effects[effect] !== undefined ? { effect, ...tally } : [];
   }),
@@ -49,6 +52,7 @@ const sample = $derived(
 {#if offered.length === 0}
   <p data-testid="apply-nothing">{w('nothingToDo')}</p>
 {:else}
+  <JoinNotice join={{ from: result.sides[from].prefix, to: result.sides[to].prefix }} results={created} />
   <div class="choices">
     {#each offered as { effect, keys, leased } (effect)}
       <Checkbox

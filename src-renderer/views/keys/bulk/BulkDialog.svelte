@@ -6,6 +6,7 @@ import TextField from '#components/controls/TextField.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
+import JoinNotice from '#components/operations/JoinNotice.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { type CommandTarget, changeCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
@@ -147,6 +148,9 @@ $effect(() => {
     {/if}
   {/if}
   {#if phase === 'checked' && check !== null}
+    {#if 'to' in model.action}
+      <JoinNotice join={model.action} results={check.sample.map(({ key, target }) => target ?? key)} />
+    {/if}
     <BulkCheckTable {check} kind={model.kind} skipsLeased={model.kind === 'copy' && model.skipLeased} />
   {/if}
   {#snippet actions()}

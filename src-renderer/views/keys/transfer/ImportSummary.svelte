@@ -5,9 +5,10 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
+import JoinNotice from '#components/operations/JoinNotice.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
@@ -45,6 +46,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
   </ul>
   <Checkbox bind:checked={run.skipFaults} testid="import-skip">{w('skipFaults')}</Checkbox>
 {/if}
+<JoinNotice join={{ from: new Uint8Array(), to: typedBytes(run.prefix) }} results={check.sample.map(({ key }) => key)} />
 {#if isEmpty}
   <p data-testid="import-empty">{w('empty')}</p>
 {:else}

@@ -43,6 +43,8 @@ export function execCommand(
           : findMember((await surveyMembers(target)).nodes, flags.node);
       const env = await environmentOf(await borrow(target, member?.name, output));
       await checkIdentity(target, connection, flags, output);
+      // The program's tunnel and certificates last only as long as this client.
+      target.client.warnOfSilence = (problem) => output.err(`Warning: ${problem}.\n`);
       return child.run(env);
     });
   });

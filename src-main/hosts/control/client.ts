@@ -36,6 +36,8 @@ export class ContractClient {
     | undefined;
   /** Returns an error that names the app's process if that is not responding at the moment. */
   findObstacle: () => CodedError | undefined = () => undefined;
+  /** If set, a silent app is reported here instead of failing the requests, for a command that outlasts outages. */
+  warnOfSilence: ((problem: string) => void) | undefined;
   readonly #send: (frame: ClientFrame) => void;
   readonly #close: () => void;
   readonly #waiting = new Map<number, Waiting>();
@@ -268,7 +270,11 @@ async function connect(
   const heartbeat = new Heartbeat({
     received: () => connection.bytesRead,
     ping: () => isOpen && socket.ping(),
-    onSilence: () => client.fail(new SilentAppError(pid, isOpen)),
+    onSilence: (isFirst) => {
+      const error = new SilentAppError(pid, isOpen);
+      if (client.warnOfSilence === undefined) client.fail(error);
+      else if (isFirst) client.warnOfSilence(error.message);
+    },
   });
   client.findObstacle = () =>
     isOpen && !heartbeat.isSilent ? undefined : new SilentAppError(pid, isOpen);

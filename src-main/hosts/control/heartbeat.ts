@@ -10,7 +10,8 @@ export interface HeartbeatOptions {
   /** Returns the number of bytes that have arrived so far. */
   received(): number;
   ping(): void;
-  onSilence(): void;
+  /** Called after each `MAX_SILENCE_MS` of silence. */
+  onSilence(isFirst: boolean): void;
 }
 
 /** It counts beats instead of time, so that the suspension of this process is not taken for the app's. */
@@ -23,8 +24,9 @@ export class Heartbeat implements Disposable {
     this.#timer = setInterval(() => {
       this.#silentBeats = received() === before ? this.#silentBeats + 1 : 0;
       before = received();
-      if (this.#silentBeats * BEAT_MS >= MAX_SILENCE_MS) onSilence();
-      else ping();
+      const silentMs = this.#silentBeats * BEAT_MS;
+      if (silentMs < MAX_SILENCE_MS) ping();
+      else if (silentMs % MAX_SILENCE_MS === 0) onSilence(silentMs === MAX_SILENCE_MS);
     }, BEAT_MS);
   }
 

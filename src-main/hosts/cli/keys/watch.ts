@@ -64,6 +64,7 @@ export async function watchKeys(
       await follow(watch);
     } finally {
       shutdown.dispose();
+      target.client.warnOfSilence = undefined;
     }
     if (shutdown.isRequested && position.next > 0 && flags.resume === undefined) {
       output.err(`To continue from here, add --rev ${position.next}\n`);
@@ -120,6 +121,7 @@ async function follow(watch: Watch): Promise<void> {
     if (item.kind === 'opened') {
       const isFirst = !position.isOpen;
       if (isFirst) await open(watch, item.revision);
+      client.warnOfSilence = (problem) => output.err(`Warning: ${problem}. Waiting for it.\n`);
       if (item.isUnchecked) position.warnUnchecked();
       // A stream that only renewed its token was not interrupted.
       if (isInterrupted || isFirst) output.err(`Watching from revision ${position.next}.\n`);

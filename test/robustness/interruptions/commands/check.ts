@@ -74,18 +74,28 @@ class RoundCheck {
     send(round.signal);
     for (const one of after) this.#start(one, victim === undefined);
     const others = this.#started.filter((one) => one !== victim);
-    await Promise.all(
-      others.map(async (one) => {
-        if (await this.#finish(one)) this.#record('own outcome', await this.#judge(one));
-      }),
+    // A watch outlasts a suspended app, as it does any outage, but must report it.
+    const watches = others.filter(
+      ({ job, route }) => !victim && job.finish && route.list === 'saved',
     );
+    await this.#checkOutcomes(others.filter((one) => !watches.includes(one)));
+    for (const one of watches) await this.#waitFor(one, () => this.#namesObstacle(one));
     send('SIGCONT');
+    await this.#checkOutcomes(watches);
     if (victim && (await this.#finish(victim)) && round.signal === 'SIGSTOP') {
       // Its requests may have timed out meanwhile, so only a success is checked.
       if ((await victim.command.exit) === 0) this.#record('own outcome', await this.#judge(victim));
     }
     for (const one of this.#started) if (one.job.needs === 'list') await this.#checkUndo(one);
     return hasStruck;
+  }
+
+  async #checkOutcomes(commands: readonly Started[]): Promise<void> {
+    await Promise.all(
+      commands.map(async (one) => {
+        if (await this.#finish(one)) this.#record('own outcome', await this.#judge(one));
+      }),
+    );
   }
 
   async #prepare(parts: readonly Part[], group: string): Promise<Prepared[]> {

@@ -5,7 +5,7 @@ import type { Command } from '../system/app.ts';
 import type { CommandRoute, Stage } from './stage.ts';
 
 /** Enough for several transactions. */
-const BULK_KEYS = 1_000;
+const BULK_KEYS = 3_000;
 /** An export of these overflows a pipe that is not read. */
 const EXPORT_KEYS = 200;
 const LARGE_VALUE = 'x'.repeat(3_000);

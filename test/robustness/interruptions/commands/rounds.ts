@@ -41,12 +41,17 @@ export function planRounds(seed: number, count: number): Round[] {
       job: pick(from),
       route: random.below(4) === 0 ? pick(ROUTES) : usual,
     });
-    const delayMs = random.below(4) === 0 ? random.below(MAX_DELAY_MS) : undefined;
-    const victim = delayMs === undefined ? pick([0, 0, 1]) : 1;
+    // Other jobs may be over before the fault, so each signal also strikes a command that waits for its reader.
+    const isPaged = step < SIGNALS.length;
+    const delayMs = !isPaged && random.below(3) === 0 ? random.below(MAX_DELAY_MS) : undefined;
+    const victim = isPaged || (delayMs === undefined && random.below(3) === 0) ? 0 : 1;
     return {
       id,
       hasApp: step >= 2 * SIGNALS.length,
-      before: [part(LONG_JOBS), part(delayMs === undefined ? LONG_JOBS : jobs)],
+      before: [
+        part(isPaged ? ['export'] : LONG_JOBS),
+        part(delayMs === undefined ? LONG_JOBS : jobs),
+      ],
       delayMs,
       victim: step === ROUNDS_PER_CYCLE - 1 ? 'app' : victim,
       signal: SIGNALS[step % SIGNALS.length] as Round['signal'],

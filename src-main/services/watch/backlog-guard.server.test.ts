@@ -92,6 +92,16 @@ it.each([
   expect(await finish()).toEqual([wanted]);
 });
 
+it('replays a small backlog although the first request for its size is lost', async () => {
+  const { cable, write, readSize, untilReopened, finish } = await startWatch();
+  cable.cut(true);
+  await write(1_000);
+  readSize.mockResolvedValueOnce({ databaseBytes: null });
+  cable.heal();
+  await untilReopened();
+  expect(await finish()).toEqual(['during']);
+});
+
 it('skips a backlog whose size a compaction has hidden', async () => {
   const { member, cable, write, untilReopened, finish } = await startWatch();
   cable.cut(true);

@@ -114,8 +114,11 @@ export class BacklogGuard implements ResumeGuard, Disposable {
   async #sample(options: CallOptions): Promise<number> {
     const { key, getWatch } = this.#options;
     const growth = this.#growth;
-    const { databaseBytes, ...status } = await readStoreSize(this.#etcd, options);
+    const status = await readStoreSize(this.#etcd, options);
     const revision = status.revision || (await revisionNow(this.#etcd, key, options));
+    // An outage that has just ended may have hidden the size, and an unknown size makes a small backlog expensive.
+    const { databaseBytes } =
+      status.databaseBytes === null ? await readStoreSize(this.#etcd, options) : status;
     const known = growth.last?.compactedAt ?? null;
     const isLarge = (databaseBytes ?? 0) > SMALL_DATABASE_BYTES;
     const bounds = isLarge ? await historyBounds(this.#etcd, known, options, key) : null;

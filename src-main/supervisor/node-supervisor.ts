@@ -4,7 +4,7 @@ import { type Clock, settlesWithin } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { rotateIfLarger, sizeOf } from '#base/fs/log-rotation.ts';
 import type { Logger } from '#base/logger.ts';
-import { CONTROL_FLAG } from '#base/node-control.ts';
+import { CONTROL_FLAG, controlFiles } from '#base/node-control.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
@@ -275,7 +275,7 @@ export class NodeSupervisor {
       const launched = await launcher.launch(spec);
       this.#command = command;
       this.#hasControl = command.includes(CONTROL_FLAG);
-      this.#attach(launched);
+      this.#attach(launched, this.#hasControl ? controlFiles(paths.controlDir).listening : null);
       return launched;
     });
     await this.#tolerate(writePidFile(paths.pidFile, child.pid, command));
@@ -326,14 +326,15 @@ export class NodeSupervisor {
     this.#command = orphan.command;
     this.#hasControl = orphan.hasControl;
     this.#enter('starting');
-    this.#attach(new AdoptedChild(orphan.pid, orphan.identity, clock));
+    // A node of an earlier release does not report that it listens.
+    this.#attach(new AdoptedChild(orphan.pid, orphan.identity, clock), null);
     this.#adopted = true;
     this.#paused = orphan.paused;
     this.#startedAtMs = orphan.launchedAtMs;
     this.#options.onChange();
   }
 
-  #attach(child: ChildHandle): void {
+  #attach(child: ChildHandle, reportFile: string | null): void {
     const { clock, node, wallClockMs } = this.#options;
     this.#child = child;
     this.#adopted = false;
@@ -348,10 +349,11 @@ export class NodeSupervisor {
       child.release?.();
       return;
     }
-    this.#cancelReadiness = whenListening(node.clientPort, clock, () => {
+    const onListening = (): void => {
       this.#servingSinceMs = clock.nowMs();
       if (this.#state === 'starting') this.#enter('running');
-    });
+    };
+    this.#cancelReadiness = whenListening(node.clientPort, clock, onListening, reportFile);
     this.#options.onChange();
   }
 

@@ -24,7 +24,7 @@ import {
   overviewOf,
   statusJson,
   statusTable,
-  waitForLeader,
+  waitForStart,
 } from './cluster-state.ts';
 import { isUnused } from './unused-folder.ts';
 import { warnOfUntold } from './up-pause.ts';
@@ -129,7 +129,7 @@ export function startCluster(
     const { clientHost: host, otherPorts } = options;
     if (host !== undefined) await client.call('clusters.setClientHost', { clusterId, host });
     await client.call('clusters.start', { clusterId, otherPorts });
-    const overview = await waitForLeader(client, clusterId, cluster);
+    const overview = await waitForStart(client, clusterId, cluster);
     warnIfExposed(overview.cluster, output);
     return overview;
   });
@@ -190,7 +190,7 @@ export async function createCluster(
         output.err(`Warning: ${error.message}.\n`);
         return client.call('clusters.createLocal', input);
       });
-    const made = await (start ? waitForLeader(client, id, id) : overviewOf(client, id));
+    const made = await (start ? waitForStart(client, id, id) : overviewOf(client, id));
     if (start && restoreFrom !== undefined) await warnAboutLogin(client, id, output);
     warnIfExposed(made.cluster, output);
     return made;

@@ -30,19 +30,23 @@ interface Usage {
 export class Driver {
   readonly page: Page;
   readonly gateway: Gateway;
-  readonly steps: string[] = [];
+  /** The steps of all windows. */
+  steps: string[] = [];
   /** The page after the last step. */
   screen: Screen = { isChinese: false, hasOverlay: false, lostFocus: null, loading: [], texts: [] };
   readonly #errors: string[] = [];
   readonly #translations: Translations;
   readonly #devTools: CDPSession;
-  readonly #settleTimeoutMs: number;
+  readonly settleTimeoutMs: number;
+  readonly #options: DriverOptions;
+  #stepPrefix = '';
 
   private constructor(page: Page, texts: Translations, tools: CDPSession, options: DriverOptions) {
     this.page = page;
     this.#translations = texts;
     this.#devTools = tools;
-    this.#settleTimeoutMs = options.settleTimeoutMs ?? SETTLE_TIMEOUT_MS;
+    this.#options = options;
+    this.settleTimeoutMs = options.settleTimeoutMs ?? SETTLE_TIMEOUT_MS;
     this.gateway = new Gateway(options.reach, (text) => this.#errors.push(`Exception: ${text}`));
     page.on('pageerror', (error) =>
       this.#errors.push(`Exception: ${error.stack || error.message}`),
@@ -54,24 +58,38 @@ export class Driver {
   }
 
   /** Confines the page. That takes effect with the first `reload`. */
-  static async attach(page: Page, options: DriverOptions): Promise<Driver> {
+  static async attach(page: Page, options: DriverOptions, appUrl = page.url()): Promise<Driver> {
     const devTools = await page.context().newCDPSession(page);
     const driver = new Driver(page, await Translations.load(), devTools, options);
-    await driver.gateway.attach(page);
+    await driver.gateway.attach(page, appUrl);
     await page.addInitScript(installMemory);
     return driver;
   }
 
+  /** Opens the same address in another tab of the browser. */
+  async openSecondWindow(): Promise<Driver> {
+    const page = await this.page.context().newPage();
+    const second = await Driver.attach(page, this.#options, this.page.url());
+    second.steps = this.steps;
+    second.#stepPrefix = 'second window: ';
+    await second.#load('open', () => page.goto(this.page.url()));
+    return second;
+  }
+
   async step(description: string, act: () => Promise<unknown>): Promise<void> {
-    this.steps.push(description);
+    this.steps.push(this.#stepPrefix + description);
     this.gateway.startStep();
     await act();
     await this.#settle();
   }
 
   reload(): Promise<void> {
-    return this.step('reload', async () => {
-      await this.page.reload();
+    return this.#load('reload', () => this.page.reload());
+  }
+
+  #load(description: string, navigate: () => Promise<unknown>): Promise<void> {
+    return this.step(description, async () => {
+      await navigate();
       const timeout = SETTLE_TIMEOUT_MS;
       await this.page.waitForFunction(
         () => document.querySelector('[data-connection=open]') !== null,
@@ -118,7 +136,7 @@ export class Driver {
 
   /** Waits until the page has loaded and passes all checks. */
   async #settle(): Promise<void> {
-    const deadlineMs = performance.now() + this.#settleTimeoutMs;
+    const deadlineMs = performance.now() + this.settleTimeoutMs;
     for (let badFrames = 0; ; ) {
       const isLate = performance.now() > deadlineMs;
       const pending = this.gateway.listPending();

@@ -8,6 +8,9 @@ import { isAllowed, type Reach } from '../../support/walk-confinement.ts';
 /** A stream may have nothing to send, so the walk waits only this long for its first item. */
 const FIRST_ITEM_MS = 1_000;
 
+/** The streams through which a window follows the saved state. */
+const SAVED_STATE = /^(?:workspace|settings|notes)\.follow/;
+
 const REFUSAL: ContractError = {
   code: 'FailedPrecondition',
   message: 'refused-by-the-walk',
@@ -17,6 +20,7 @@ const REFUSAL: ContractError = {
 interface Request {
   name: string;
   isStream: boolean;
+  hasResponse?: true;
   /** The walk waits for a response until this time. */
   awaitedUntilMs: number;
 }
@@ -30,6 +34,8 @@ export class Gateway {
   #requests = new Map<number, Request>();
   /** The requests since the start of the step, with their input. */
   readonly #sent = new Set<string>();
+  /** The delayed frames, or null if none are being delayed. */
+  #delayed: (() => void)[] | null = null;
 
   constructor(reach: Reach, onException: (text: string) => void) {
     this.#reach = reach;
@@ -37,12 +43,17 @@ export class Gateway {
   }
 
   /** Takes effect with the next load of the page. */
-  async attach(page: Page): Promise<void> {
+  async attach(page: Page, appUrl: string): Promise<void> {
     const context = page.context();
-    const { origin } = new URL(page.url());
+    const { origin } = new URL(appUrl);
     // Each frame is a call to Playwright, which must belong to a test step; see `Walk.run`.
     const scope = await test.step('relay', () => new AsyncResource('relay'));
-    await context.routeWebSocket(/./, (socket) => this.#relay(socket, scope));
+    // The context's route confines popups. The route of a page takes precedence over it.
+    await context.routeWebSocket(/./, (socket) => this.#relay(socket, scope, new Map()));
+    await page.routeWebSocket(/./, (socket) => {
+      this.#requests = new Map();
+      this.#relay(socket, scope, this.#requests);
+    });
     await context.route(
       (url) => url.origin !== origin,
       (route) => {
@@ -52,6 +63,16 @@ export class Gateway {
     );
     // A listener keeps the file chooser closed. Playwright saves downloads in its own temporary folder.
     page.on('filechooser', () => {});
+  }
+
+  /** Withholds changes of the saved state from the page during `work`, as a slow connection would. */
+  async delaySavedState<T>(work: () => Promise<T>): Promise<T> {
+    const delayed: (() => void)[] = [];
+    this.#delayed = delayed;
+    const result = await work();
+    this.#delayed = null;
+    for (const send of delayed) send();
+    return result;
   }
 
   startStep(): void {
@@ -71,9 +92,7 @@ export class Gateway {
       .map((one) => one.name);
   }
 
-  #relay(renderer: WebSocketRoute, scope: AsyncResource): void {
-    const requests = new Map<number, Request>();
-    this.#requests = requests;
+  #relay(renderer: WebSocketRoute, scope: AsyncResource, requests: Map<number, Request>): void {
     const app = renderer.connectToServer();
     renderer.onMessage((bytes) => {
       const frame = decode(bytes as Buffer) as ClientFrame;
@@ -97,10 +116,14 @@ export class Gateway {
       scope.runInAsyncScope(() => app.send(bytes));
     });
     app.onMessage((bytes) => {
-      scope.runInAsyncScope(() => renderer.send(bytes));
       const frame = decode(bytes as Buffer) as ServerFrame;
       const request = requests.get(frame.id);
+      const send = () => scope.runInAsyncScope(() => renderer.send(bytes));
+      const isUpdate = request?.hasResponse === true && SAVED_STATE.test(request.name);
+      if (isUpdate && this.#delayed !== null) this.#delayed.push(send);
+      else send();
       if (request === undefined) return;
+      request.hasResponse = true;
       request.awaitedUntilMs = 0;
       if (frame.t !== 'items') requests.delete(frame.id);
       if ('error' in frame && frame.error?.code === 'Internal') {

@@ -143,3 +143,16 @@ export function readShortcutSheet(): string[][] {
     [...group.querySelectorAll('kbd')].map((key) => key.textContent ?? ''),
   );
 }
+
+/** Returns the page's appearance, and those of the words that are in its text or its fields. */
+export function readShown(words: string[]): string {
+  const fields = [...document.querySelectorAll<HTMLInputElement>('input, textarea')];
+  const text = [document.body.textContent, ...fields.map(({ value }) => value)].join();
+  const { lang, dataset } = document.documentElement;
+  return [
+    lang,
+    dataset.theme,
+    dataset.density,
+    ...words.filter((word) => text.includes(word)),
+  ].join(' ');
+}

@@ -188,7 +188,8 @@ export class User {
     const { page } = this.#driver;
     switch (controls[index]?.kind) {
       case 'field':
-        return this.#type(name, index);
+        await this.type(name, index, this.choose(TEXTS));
+        return this.choose([true, false]) ? this.press('Enter') : undefined;
       case 'select':
         this.#countUse(name);
         await this.#driver.step(`focus ${name}`, () => page.evaluate(focusControl, index));
@@ -228,14 +229,13 @@ export class User {
     });
   }
 
-  async #type(name: string, index: number): Promise<void> {
-    const text = this.choose(TEXTS);
+  /** Replaces the text of a field, which is at `index` in the last list of controls. */
+  async type(name: string, index: number, text: string): Promise<void> {
     const { keyboard } = this.#driver.page;
     await this.#click(name, index, 'click');
     await this.#driver.step(`type ${JSON.stringify(text.slice(0, 30))}`, async () => {
       await keyboard.press('ControlOrMeta+a');
       await (text === '' ? keyboard.press('Backspace') : keyboard.insertText(text));
     });
-    if (this.choose([true, false])) await this.press('Enter');
   }
 }

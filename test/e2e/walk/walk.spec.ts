@@ -104,6 +104,24 @@ test('a walk through every view finds no problem', { tag: [ownApp.tag, inFull.ta
     expect(visited).toMatch(part);
 });
 
+test('a walk in two windows finds no problem', { tag: [ownApp.tag, inFull.tag] }, async ({
+  app: { page },
+  dataDir,
+}) => {
+  await healthy(page);
+  const driver = await Driver.attach(page, { reach: 'keys' });
+  const walk = new Walk(driver, {
+    ...QUICK_PLAN,
+    activeViews: ['watch', 'notes'],
+    twoWindows: { dataDir, controls: 12, skipsRest: true },
+    command: `${RUN} -g "two windows"`,
+    prepareClusters: async () => ['dev'],
+  });
+  await walk.run();
+  for (const part of [/watch-list/, /watch-rules/, /^note /m])
+    expect(walk.sharedValues.join('\n')).toMatch(part);
+});
+
 test.describe(() => {
   test.use({ isLong: true });
   const { WALK_SEED, WALK_SEEDS = '1' } = process.env;
@@ -112,11 +130,12 @@ test.describe(() => {
     test(
       `a long walk with seed ${seed} finds no problem`,
       ownApp,
-      async ({ app, prepareClusters }) => {
+      async ({ app, dataDir, prepareClusters }) => {
         const driver = await Driver.attach(app.page, { reach: 'clusters' });
         const command = `WALK_SEED=${seed} ${RUN} -g "long walk"`;
         const plan = { seed, repeatedViews: 4, actions: 50, isThorough: true };
-        await new Walk(driver, { ...plan, command, prepareClusters }).run();
+        const twoWindows = { dataDir, controls: 6 };
+        await new Walk(driver, { ...plan, twoWindows, command, prepareClusters }).run();
         console.log(
           `${driver.steps.length} steps. Refused: ${[...driver.gateway.refused].join(', ')}`,
         );

@@ -1,5 +1,6 @@
 import { test } from '@playwright/test';
 import type { Driver } from './driver.ts';
+import { TwoWindows } from './two-windows.ts';
 import { User } from './user.ts';
 
 /** This page mounts no view, so whatever a view leaves behind can be counted there. */
@@ -20,6 +21,8 @@ export interface WalkPlan {
   actions: number;
   /** Also chooses every item of each menu and of the palette, and looks for leaks in every view and its dialogs. */
   isThorough: boolean;
+  /** Starts with two windows in the first cluster. `controls` limits the choices at each level of a view. */
+  twoWindows?: { dataDir: string; controls: number; skipsRest?: true };
   /** The shell command that repeats the walk. */
   command: string;
   /** Returns the IDs of the clusters, and makes them usable again if the walk has stopped or locked them. */
@@ -30,6 +33,8 @@ export interface WalkPlan {
 export class Walk {
   /** Each visit as `cluster/view language`. */
   readonly visits: string[] = [];
+  /** The saved values that survived a write of the second window. */
+  readonly sharedValues: string[] = [];
   readonly #driver: Driver;
   readonly #user: User;
   readonly #plan: WalkPlan;
@@ -75,8 +80,11 @@ export class Walk {
     const user = this.#user;
     await user.goTo(`#/c/${id}/overview`);
     const items = (await user.openPalette()).filter((name) => name.startsWith(VIEW_ITEM));
+    const views = items.map((item) => item.slice(VIEW_ITEM.length));
     // A remote cluster's ID is random, so it must not affect the choices.
     const seed = `${this.#plan.seed} ${index}`;
+    if (index === 0) await this.#visitInTwoWindows(id, views);
+    if (this.#plan.twoWindows?.skipsRest) return;
     user.reseed(seed);
     let repeats = 0;
     for (const view of user.shuffle(items).map((item) => item.slice(VIEW_ITEM.length))) {
@@ -85,6 +93,20 @@ export class Walk {
       user.reseed(`${seed} ${view}`);
       await this.#visit(id, view);
     }
+  }
+
+  async #visitInTwoWindows(clusterId: string, views: readonly string[]): Promise<void> {
+    const { twoWindows, activeViews = views, seed } = this.#plan;
+    if (twoWindows === undefined) return;
+    const second = await this.#driver.openSecondWindow();
+    const windows = new TwoWindows(this.#driver, second, twoWindows.dataDir);
+    for (const view of activeViews) {
+      await this.#plan.prepareClusters();
+      await windows.visit(`#/c/${clusterId}/${view}`, `${seed} ${view}`, twoWindows.controls);
+    }
+    await windows.changeAppearance();
+    this.sharedValues.push(...windows.checked);
+    await second.page.close();
   }
 
   async #visit(clusterId: string, view: string): Promise<void> {

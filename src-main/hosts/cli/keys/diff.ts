@@ -5,10 +5,12 @@ import { CodedError } from '#base/errors.ts';
 import type { DiffRows, SideName } from '#contract/diff/diff.ts';
 import type { DiffKind } from '#contract/diff/kinds.ts';
 import { type Difference, kindOf, locateSides, mergeScans } from '#services/diff/merge.ts';
+import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
 import { countKeys, StatusLine } from './bulk/operation.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
+import { warnOfJoin } from './join-warning.ts';
 import { jsonLine } from './read.ts';
 import type { Target } from './target/cluster.ts';
 import { noOldValues } from './target/store.ts';
@@ -94,6 +96,8 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
   );
   const counts = { left: 0, right: 0, changed: 0, leased: 0, same: 0, excluded: 0 };
   const status = new StatusLine(output);
+  const join = { from: sides.left.prefix, to: sides.right.prefix };
+  let hasWarned = false;
   for await (const { differences, read, total, same, excluded } of batches) {
     Object.assign(counts, { same, excluded });
     let text = '';
@@ -105,6 +109,10 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
       text += flags.json === true ? jsonOf(difference) : lineOf(difference, flags);
     }
     if (text !== '') status.clear();
+    const counterparts = differences.flatMap(({ left, right }) =>
+      left && !right ? [destinationOf(left.key, join)] : [],
+    );
+    if (!hasWarned) hasWarned = warnOfJoin(join, counterparts, flags, output);
     if (text !== '' && !(await output.write(text))) return EXIT_DIFFERENT;
     status.show('Comparing', read, total);
   }

@@ -16,6 +16,7 @@ import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { countKeys, type OperationPlan, runOperation, StatusLine } from './bulk/operation.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
+import { warnOfJoin } from './join-warning.ts';
 import { jsonLine } from './read.ts';
 import type { ScopeFlags } from './scope.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
@@ -103,6 +104,8 @@ async function importStaged(
     if (!skipFaults) throw invalidFile(check);
     output.err(`Skipped: ${errorsOf(check)}\n`);
   }
+  const results = check.sample.map(({ key }) => key);
+  warnOfJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
   if (flags.dryRun === true) {
     const overwrites = overwrite
       ? check.changes - except.length

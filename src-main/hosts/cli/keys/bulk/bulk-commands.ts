@@ -119,7 +119,8 @@ async function changeKeys(
     const check = await checked(place, scope, action, output);
     const areSkipped = action.kind === 'copy' && action.skipLeased === true;
     const leased = { keys: areSkipped ? check.onLease : (check.permanent ?? 0), areSkipped };
-    const plan: Plan = { kind: action.kind, scope, check, leased };
+    const join = 'to' in action ? action : null;
+    const plan: Plan = { kind: action.kind, scope, check, join, leased };
     const run = reviewPlan(plan, flags, output);
     if (run === null) return EXIT_OK;
     if (check.changes > 1 && action.kind === 'delete') await confirmed(plan, flags, output);

@@ -178,7 +178,15 @@ async function write(
   const check = asBulkCheck(await compare(target, id, rules, output), file, copy);
   // The obstacles of ZooKeeper and Consul already name the keys that can expire.
   const leased = details ? undefined : { keys: onLease, areSkipped: flags.skipLeased === true };
-  const plan: Plan = { kind: 'copy', scope: copy.scope, check, leased, isAcross: true, details };
+  const plan: Plan = {
+    kind: 'copy',
+    scope: copy.scope,
+    check,
+    join: copy,
+    leased,
+    isAcross: true,
+    details,
+  };
   const run = reviewPlan(plan, flags, output);
   if (run === null) return EXIT_OK;
   output.err(notesOf(plan));

@@ -13,6 +13,7 @@ import { KeyBookmarks } from '#views/keys/list/key-bookmarks.svelte.ts';
 import { ListMode } from '#views/keys/list/list-mode.svelte.ts';
 import { COOLDOWN_MS } from '#views/watch/notifications/notice-rules.svelte.ts';
 import { batch, event, opened, target, utf8 } from '#views/watch/testing/bench.ts';
+import { MAX_SESSIONS } from '#views/watch/watch-board.svelte.ts';
 import { keepWatchHost } from '#views/watch/watch-host.svelte.ts';
 import { AppState } from './app-state.svelte.ts';
 import { fakeHost } from './testing/host.ts';
@@ -135,6 +136,15 @@ test('simultaneous changes of two preferences are both kept', async () => {
   windows[1].mode.setSeparator(':');
   await deliver();
   for (const { mode } of windows) expect([mode.kind, mode.separator]).toEqual(['tree', ':']);
+});
+
+test('both windows run both watches that were started for the last free place', async () => {
+  const { windows, deliver } = setup();
+  for (let i = 1; i < MAX_SESSIONS; i++) windows[0].board.start(target(`${i}/`));
+  await deliver();
+  for (const [index, { board }] of windows.entries()) board.start(target(`last-${index}/`));
+  await deliver();
+  for (const { board } of windows) expect(board.running).toBe(MAX_SESSIONS + 1);
 });
 
 test('a rule notifies once, in whichever window receives the event', async () => {

@@ -25,6 +25,9 @@ export interface SavedWatches {
   active: number;
 }
 
+/** This exceeds the limit of one window, because several windows can add watches at the same time. */
+const MAX_LISTED = 16;
+
 export const NO_WATCHES: SavedWatches = { targets: [], active: -1 };
 
 /**
@@ -48,7 +51,7 @@ const watchesSlot = (clusterId: string) => `raftdeck.watches.${clusterId}`;
 
 /** The watches that survive a restart, in the workspace. The list has no positions, so they start at the current revision. */
 export function loadWatchList(workspace: TextStorage, clusterId: string): WatchTarget[] {
-  const { targets } = readWatches(workspace, listSlot(clusterId), Infinity);
+  const { targets } = readWatches(workspace, listSlot(clusterId), MAX_LISTED);
   return targets.map(({ dropped, ...target }) => target);
 }
 

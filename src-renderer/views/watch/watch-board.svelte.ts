@@ -63,6 +63,12 @@ export class WatchBoard {
   /** Opens and shows a new watch. Returns null if the limit is reached. */
   start(target: WatchTarget, dropped = 0): WatchSession | null {
     if (this.isFull) return null;
+    const session = this.#open(target, dropped);
+    this.activeId = session.id;
+    return session;
+  }
+
+  #open(target: WatchTarget, dropped = 0): WatchSession {
     const session = new WatchSession({
       ...this.#options,
       id: ++this.#lastId,
@@ -72,7 +78,6 @@ export class WatchBoard {
       observe: (from, arrival) => this.#observe(from, arrival),
     });
     this.sessions = [...this.sessions, session];
-    this.activeId = session.id;
     return session;
   }
 
@@ -140,7 +145,7 @@ export class WatchBoard {
     this.activeId = (this.sessions[active] ?? this.sessions[0])?.id ?? null;
   }
 
-  /** Runs exactly these watches, as far as the limit allows, without changing which one is shown. */
+  /** Runs exactly these watches, without changing which one is shown. Two windows together can exceed the limit. */
   follow(targets: readonly WatchTarget[]): void {
     for (const session of this.sessions) {
       const isListed = targets.some((target) => sameTarget(target, session.target));
@@ -149,13 +154,12 @@ export class WatchBoard {
       if (session.id === this.activeId) session.stop();
       else this.close(session.id);
     }
-    const { activeId } = this;
     for (const target of targets) {
       const same = this.sessions.filter((session) => sameTarget(session.target, target));
-      if (same.length === 0) this.start(target);
+      if (same.length === 0) this.#open(target);
       else if (same.every(({ status }) => status === 'stopped')) same[0]?.restart();
     }
-    this.activeId = activeId ?? this.sessions[0]?.id ?? null;
+    this.activeId ??= this.sessions[0]?.id ?? null;
   }
 
   tick(): void {

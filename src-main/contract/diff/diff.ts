@@ -185,7 +185,14 @@ export interface DiffTally {
 export type DiffPreview = Record<DiffKind, DiffTally>;
 
 export interface DiffRows {
-  rows: { key: Uint8Array; value: Uint8Array; modRevision: number; isLeased: boolean }[];
+  /** `lease` is the ID in hex, if the key has one. */
+  rows: {
+    key: Uint8Array;
+    value: Uint8Array;
+    modRevision: number;
+    isLeased: boolean;
+    lease?: string | undefined;
+  }[];
   revision: number;
   /** The number of keys left, including this page. */
   remaining: number;

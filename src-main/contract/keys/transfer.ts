@@ -29,6 +29,9 @@ const importId = z.string().regex(/^i[0-9]{1,9}$/);
 /** Whether existing keys are overwritten or skipped. */
 const overwrite = z.boolean();
 
+/** The file holds this cluster's own past, so a key that had a lease then keeps its present one, despite `keepsLeases`. */
+const isOwnPast = z.boolean().optional();
+
 export const KEY_TRANSFER_CALLS = {
   /**
    * Starts staging a file and deletes an earlier one of this cluster. The format is detected unless it is given. The
@@ -64,6 +67,7 @@ export const KEY_TRANSFER_STREAMS = {
       id: importId,
       overwrite,
       keepsLeases,
+      isOwnPast,
       format: importFormat.optional(),
       /** Prepended to each key. */
       prefix: keyBytes.optional(),
@@ -83,6 +87,7 @@ export const KEY_TRANSFER_STREAMS = {
       id: importId,
       overwrite,
       keepsLeases,
+      isOwnPast,
       /** Existing keys for which `overwrite` is inverted. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).default([]),
       revision,
@@ -185,6 +190,8 @@ export interface ImportCheck {
   kept: number;
   /** Overwritten keys that lose their leases. */
   detached?: number;
+  /** Keys that have a lease in the file, and that keep their lease in the cluster. */
+  stillLeased?: number;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
   faults: ImportError[];

@@ -15,6 +15,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
 import { failure } from '../shared/errors.ts';
+import { leaseToHex } from '../shared/ids.ts';
 import { type ComparedSide, Comparison, comparisonClosed, otherSide } from './comparison.ts';
 import { etcdSource, findObstacles } from './obstacles.ts';
 import { explained, locate } from './scan.ts';
@@ -151,6 +152,7 @@ async function* rowsOf(
         value,
         modRevision,
         isLeased: lease !== 0n,
+        lease: leaseToHex(lease) ?? undefined,
       }));
       yield markPartial<DiffRows>({ rows, revision, remaining: page.remaining }, cluster, ranges);
     }

@@ -27,7 +27,7 @@ import { runBulk } from './bulk-runner.ts';
 import type { UndoGuard } from './deleted-since.ts';
 import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
-import type { ImportChoice } from './key-import.ts';
+import type { ImportChoice, ImportRules } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
 import { type ApplyWork, editOf, isRevert, type Work } from './operation-header.ts';
@@ -87,14 +87,21 @@ export class BulkOperations implements Disposable {
     {
       id,
       overwrite,
-      keepsLeases = true,
+      keepsLeases,
+      isOwnPast,
       ...choice
-    }: Pick<ImportRunInput, 'id' | 'overwrite' | 'keepsLeases'> & ReadingChoice,
+    }: { id: string } & ImportRules & ReadingChoice,
     sink: StreamSink<ImportCheck>,
   ): StreamSource {
     const read = this.imports.read.bind(this.imports, id, choice);
     return pausable(sink, (signal) =>
-      readAndCheck(this.#etcd, read, { overwrite, keepsLeases }, signal, this.#retry.clock),
+      readAndCheck(
+        this.#etcd,
+        read,
+        { overwrite, keepsLeases, isOwnPast },
+        signal,
+        this.#retry.clock,
+      ),
     );
   }
 

@@ -8,9 +8,8 @@ import { failure } from '../../shared/errors.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import type { CopyRules } from './copy-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
-import { checkImport, type ImportChoice, importSteps } from './key-import.ts';
+import { checkImport, type ImportChoice, type ImportRules, importSteps } from './key-import.ts';
 
 const PROGRESS_EVERY_MS = 100;
 const NOTHING_READ: ImportCheck = {
@@ -35,7 +34,7 @@ type Reading = (signal: AbortSignal, onRead: (share: number) => void) => Promise
 export async function* readAndCheck(
   etcd: PlanEtcd,
   start: Reading,
-  rules: CopyRules,
+  rules: ImportRules,
   signal: AbortSignal,
   clock: Clock,
 ): AsyncGenerator<ImportCheck, undefined> {

@@ -61,6 +61,7 @@ type StoredWork =
       isNew?: Uint8Array | undefined;
       overwrite: boolean;
       keepsLeases?: boolean | undefined;
+      isOwnPast?: boolean | undefined;
       except: readonly Uint8Array[];
       revision: number;
       fileName?: string | undefined;
@@ -404,8 +405,19 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
     }
     case 'import': {
       const { kind, format, count, isNew, overwrite, keepsLeases, except, revision } = work;
-      const { fileName } = work;
-      return { kind, format, count, isNew, overwrite, keepsLeases, except, revision, fileName };
+      const { fileName, isOwnPast } = work;
+      return {
+        kind,
+        format,
+        count,
+        isNew,
+        overwrite,
+        keepsLeases,
+        except,
+        revision,
+        fileName,
+        ...(isOwnPast && { isOwnPast }),
+      };
     }
     case 'undo': {
       const { kind, of, writesPerKey, edit, isOfRevert, isRedo } = work;

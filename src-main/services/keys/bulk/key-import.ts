@@ -23,11 +23,14 @@ export interface ImportChoice {
   overwrite: boolean;
   /** See CopyRules. Defaults to true. */
   keepsLeases?: boolean | undefined;
+  isOwnPast?: boolean | undefined;
   /** Keys for which `overwrite` is inverted. */
   except: readonly Uint8Array[];
   /** The revision of the preview. */
   revision: number;
 }
+
+export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOwnPast'>;
 
 interface ImportWork extends ImportChoice {
   /** Number of entries in the file; `done` of them are already processed. */
@@ -47,11 +50,20 @@ interface Found {
 export async function* checkImport(
   etcd: PlanEtcd,
   file: StagedKeys,
-  rules: CopyRules,
+  choice: ImportRules,
   signal: AbortSignal,
 ): AsyncGenerator<ImportCheck, undefined> {
   let revision = 0;
-  const counts = { looked: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0, detached: 0 };
+  const counts = {
+    looked: 0,
+    adds: 0,
+    changes: 0,
+    conflicts: 0,
+    same: 0,
+    kept: 0,
+    detached: 0,
+    stillLeased: 0,
+  };
   const samples = new Samples();
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   const { path: _path, isNew: _isNew, faults, faultCount, count: total, ...described } = file;
@@ -73,6 +85,9 @@ export async function* checkImport(
   const pages = overlapReads(etcd, readStaged(file.path), read, ({ all }) => rowsOf(all));
   for await (const { at, all } of pages) {
     for (const [i, found] of all.entries()) {
+      const rules = rulesFor(found.entry, choice);
+      if (found.entry.isLeased && found.present?.lease && rules.keepsLeases)
+        counts.stillLeased += 1;
       const what =
         found.present === null ? 'add' : copyVerdict(found.entry.value, found.present, rules);
       if (what === 'change' && losesLease(found.present, rules)) counts.detached += 1;
@@ -88,6 +103,14 @@ export async function* checkImport(
   }
   file.isNew = isNew;
   yield report(true);
+}
+
+/** A key that had a lease in the cluster's own past, such as a leader's, must not become permanent. */
+function rulesFor(
+  { isLeased = false }: FileEntry,
+  { overwrite, keepsLeases = true, isOwnPast = false }: ImportRules,
+): CopyRules {
+  return { overwrite, keepsLeases: keepsLeases || (isOwnPast && isLeased) };
 }
 
 function setBit(bits: Uint8Array, at: number): void {
@@ -131,15 +154,7 @@ class Samples {
 export async function* importSteps(
   etcd: PlanEtcd,
   path: string,
-  {
-    overwrite,
-    keepsLeases = true,
-    except,
-    revision,
-    count,
-    done,
-    isNew = new Uint8Array(),
-  }: ImportWork,
+  { except, revision, count, done, isNew = new Uint8Array(), ...choice }: ImportWork,
   signal: AbortSignal,
 ): AsyncGenerator<BulkStep, undefined> {
   const others = new Set(except.map(nameOf));
@@ -153,7 +168,8 @@ export async function* importSteps(
     for (const [i, entry] of entries.entries()) {
       const found =
         entry === present[0]?.entry ? (present.shift() as Found) : { entry, present: null };
-      const rules = { overwrite: overwrite !== others.has(nameOf(entry.key)), keepsLeases };
+      const overwrite = choice.overwrite !== others.has(nameOf(entry.key));
+      const rules = { ...rulesFor(entry, choice), overwrite };
       const verdict = copyVerdict(entry.value, found.present, rules);
       if (!needsStep(verdict, found.present, revision)) continue;
       const next = at + i + 1;

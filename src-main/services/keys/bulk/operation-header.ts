@@ -39,6 +39,7 @@ export type Work =
       format: 'jsonl' | 'yaml';
       overwrite: boolean;
       keepsLeases?: boolean | undefined;
+      isOwnPast?: boolean | undefined;
       except: readonly Uint8Array[];
       revision: number;
       fileName?: string | undefined;

@@ -44,7 +44,7 @@ export class EntryWriter {
       return;
     }
     const { modRevision } = one;
-    const entry = { ...asText('key', key), ...asText('value', one.value) };
+    const entry = { ...asText('key', key), ...asText('value', one.value), lease: one.isLeased };
     const line = JSON.stringify(modRevision === 0 ? entry : { ...entry, modRevision });
     this.count++;
     this.#run.push({ name, line });

@@ -9,7 +9,8 @@ import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
 import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '#contract/keys/transfer.ts';
 import { namedKeys } from '#services/keys/bulk/bulk-plan.ts';
-import { type CopyRules, destinationOf } from '#services/keys/bulk/copy-plan.ts';
+import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
+import type { ImportRules } from '#services/keys/bulk/key-import.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { nameOf } from '#services/keys/key-lookup.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
@@ -19,6 +20,7 @@ import type { Target } from '../target/cluster.ts';
 import { readRows, type SecondClusterFlags, withBothClusters } from '../target/two-clusters.ts';
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
 import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
+import { isOwnPast } from './own-past.ts';
 import { notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
 
 export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
@@ -38,6 +40,8 @@ interface Copy {
 interface Staged {
   looked: number;
   onLease: number;
+  /** The leases of the staged keys. */
+  leases: Set<string>;
   missing: number;
 }
 
@@ -57,12 +61,19 @@ export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): 
       product && !given.includeEphemeral ? { ...given, skipLeased: true as const } : given;
     const withFile = <T>(work: (file: StagedFile) => Promise<T>) =>
       withStaged({ from, to }, copy, flags, output, work);
-    const isRevert = from === to && equalBytes(copy.from, copy.to);
-    const rules = {
-      overwrite: flags.overwrite === true,
-      keepsLeases: flags.keepLeases ?? isRevert,
+    const keepsNames = product === undefined && equalBytes(copy.from, copy.to);
+    const source = { scope: copy.scope, revision: flags.rev ?? 0 };
+    const run = async (file: StagedFile) => {
+      const rules = {
+        overwrite: flags.overwrite === true,
+        keepsLeases: flags.keepLeases ?? (keepsNames && from === to),
+        isOwnPast:
+          keepsNames &&
+          file.leases.size > 0 &&
+          (await isOwnPast({ from, to }, source, file.leases)),
+      };
+      return write(to, file, { ...copy, rules }, flags, output);
     };
-    const run = (file: StagedFile) => write(to, file, { ...copy, rules }, flags, output);
     if (product === undefined) return withFile(run);
     const found = await reportObstacles(from, product, copy.scope, flags, output);
     if (product === 'zookeeper') await noteParentData(from, copy.scope, output);
@@ -116,7 +127,7 @@ async function stage(
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<Staged> {
-  const staged = { looked: 0, onLease: 0 };
+  const staged = { looked: 0, onLease: 0, leases: new Set<string>() };
   const unseen = namedKeys(copy.scope);
   const status = new StatusLine(output);
   for await (const { rows, remaining } of readRows(source, copy.scope, flags.rev ?? 0)) {
@@ -124,11 +135,11 @@ async function stage(
     staged.looked += rows.length;
     for (const { key } of rows) unseen.delete(nameOf(key));
     staged.onLease += rows.filter((row) => row.isLeased).length;
-    const lines = rows
-      .filter((row) => !(row.isLeased && flags.skipLeased))
-      .map(({ key, value }) =>
-        jsonLine({ ...asText('key', renamed(key, copy)), ...asText('value', value) }),
-      );
+    const copied = rows.filter((row) => !(row.isLeased && flags.skipLeased));
+    for (const { lease } of copied) if (lease !== undefined) staged.leases.add(lease);
+    const lines = copied.map(({ key, value, lease }) =>
+      jsonLine({ ...asText('key', renamed(key, copy)), ...asText('value', value), lease }),
+    );
     const bytes = Buffer.from(lines.join(''));
     for (let at = 0; at < bytes.length; at += MAX_IMPORT_CHUNK_BYTES) {
       await upload(bytes.subarray(at, at + MAX_IMPORT_CHUNK_BYTES));
@@ -150,7 +161,7 @@ function renamed(key: Uint8Array, copy: Copy): Buffer {
 async function compare(
   { client, clusterId }: Target,
   id: string,
-  rules: CopyRules,
+  rules: ImportRules,
   output: Output,
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
@@ -170,14 +181,16 @@ async function compare(
 async function write(
   target: Target,
   file: StagedFile,
-  { rules, ...copy }: Copy & { rules: CopyRules },
+  { rules, ...copy }: Copy & { rules: ImportRules },
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<number> {
   const { id, name, details, onLease, onError } = file;
-  const check = asBulkCheck(await compare(target, id, rules, output), file, copy);
+  const compared = await compare(target, id, rules, output);
+  const check = asBulkCheck(compared, file, copy);
+  const keys = onLease - (compared.stillLeased ?? 0);
   // The obstacles of ZooKeeper and Consul already name the keys that can expire.
-  const leased = details ? undefined : { keys: onLease, areSkipped: flags.skipLeased === true };
+  const leased = details ? undefined : { keys, areSkipped: flags.skipLeased === true };
   const plan: Plan = {
     kind: 'copy',
     scope: copy.scope,

@@ -1,5 +1,6 @@
 /** Runs one table of cases through every way to copy keys. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { DiffKind } from '#contract/diff/kinds.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
@@ -164,6 +165,49 @@ describe.runIf(hasEtcd)('a copy', () => {
       stderr: expect.stringContaining(reason),
     });
     expect(await stateOf('/c/x')).toBe('kept');
+  });
+
+  describe('from a snapshot', () => {
+    const run = (...args: string[]) => runInProcess([...args, '--data-dir', dataDir]);
+    const file = join(dataDir, 'past.db');
+    const restore = (...flags: string[]) =>
+      run('keys', 'copy', '--prefix=/pg/', `--snapshot=${file}`, ...flags);
+    const leader = { key: Buffer.from('/pg/leader'), value: Buffer.from('one') };
+    beforeAll(async () => {
+      await set('/pg/leader', 'one*');
+      await set('/pg/member', 'old*');
+      await set('/pg/config', 'good');
+      expect(await run('clusters', 'snapshot', 'one', file)).toMatchObject({ code: 0 });
+    });
+
+    it('of the same cluster keeps the leases of the keys that had one', async () => {
+      expect(await restore('--to-cluster=one')).toMatchObject({ code: 0 });
+      await set('/pg/member', 'new*');
+      await set('/pg/config', 'bad*');
+      const { stdout, stderr } = await restore('--to-cluster=one', '--overwrite');
+      expect(stdout).toBe('2 keys copied\n');
+      expect(stderr).not.toContain('will not expire');
+      const states = await Promise.all(['/pg/leader', '/pg/member', '/pg/config'].map(stateOf));
+      expect(states).toEqual(['one*', 'old*', 'good']);
+    });
+
+    it('of the same cluster keeps a lease that was granted later', async () => {
+      await set('/pg/member', '');
+      await etcd.put({ ...leader, lease: (await etcd.leaseGrant({ ID: 2n, TTL: 3_600 })).ID });
+      await restore('--to-cluster=one', '--overwrite');
+      expect(await stateOf('/pg/leader')).toBe('one*');
+    });
+
+    it('of another cluster is permanent', async () => {
+      const other = await startMember('etcd');
+      const connection = new EtcdConnection([other.clientUrl]);
+      onTestFinished(() => other.dispose());
+      onTestFinished(() => connection.dispose());
+      await connection.leaseGrant({ ID: 3n, TTL: 3_600 });
+      await connection.put({ ...leader, lease: 3n });
+      await restore(`--to-endpoints=${other.clientUrl}`, '--overwrite');
+      expect((await connection.range({ key: leader.key })).kvs).toMatchObject([{ lease: 0n }]);
+    });
   });
 
   it('within a snapshot is rejected', async () => {

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import type { DiffKind } from '#contract/diff/kinds.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { bytes } from '#services/testing/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
@@ -177,7 +178,7 @@ describe.runIf(hasEtcd)('a copy', () => {
       await set('/pg/leader', 'one*');
       await set('/pg/member', 'old*');
       await set('/pg/config', 'good');
-      expect(await run('clusters', 'snapshot', 'one', file)).toMatchObject({ code: 0 });
+      etcdctl('--endpoints', member.clientUrl, 'snapshot', 'save', file);
     });
 
     it('of the same cluster keeps the leases of the keys that had one', async () => {

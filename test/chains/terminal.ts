@@ -1,5 +1,5 @@
 /** Runs the real commands on the real service and its journals, without processes, threads or sockets. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { vi } from 'vitest';
@@ -15,6 +15,7 @@ import { bulkHandlers } from '#services/keys/bulk/handlers.ts';
 import * as reader from '#services/keys/files/file-reader.ts';
 import { readKeyFile } from '#services/keys/files/read-file.ts';
 import type { StreamSink, StreamSource } from '#services/session/stream.ts';
+import { copyAsIfKilled } from '#services/testing/bulk.ts';
 
 export type Command = (output: Output) => Promise<number>;
 
@@ -64,10 +65,10 @@ export class Terminal {
     this.#bulk = new BulkOperations(this.#etcd, this.#folder, { clock: this.clock });
   }
 
-  /** Makes the next app find the files as they are now, as after a kill, which also ends the claim. */
+  /** Makes the next app find the files as they are now, as after a kill. */
   freezeFiles(): void {
     const copy = `${this.#folder}+`;
-    cpSync(this.#folder, copy, { recursive: true, filter: (path) => !path.includes('claim-') });
+    copyAsIfKilled(this.#folder, copy);
     this.#folder = copy;
   }
 

@@ -1,5 +1,5 @@
 /** Creates bulk operations whose files are deleted when the test process exits. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -22,6 +22,11 @@ export function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'raftdeck-operations-'));
   folders.push(folder);
   return folder;
+}
+
+/** Copies a folder of operations as the next process would find it if this one were killed now, which ends its claim. */
+export function copyAsIfKilled(folder: string, copy: string): void {
+  cpSync(folder, copy, { recursive: true, filter: (path) => !path.includes('claim-') });
 }
 
 export function newBulk(

@@ -1,5 +1,5 @@
 /** Tests bulk operations on a distant cluster, where several transactions are in flight. */
-import { cpSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Clock } from '#base/clock.ts';
@@ -12,7 +12,7 @@ import { ANY_ENGINE, hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
-import { creations, DistantConnection, newFolder } from '../../testing/bulk.ts';
+import { copyAsIfKilled, creations, DistantConnection, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
 import { remoteError } from '../../testing/remote-error.ts';
 import { MAX_BULK_OPS } from '../bulk-change.ts';
@@ -115,7 +115,7 @@ async function killDuring(run: () => Promise<unknown>): Promise<void> {
   const copy = newFolder();
   etcd.intercept(async (n, send) => {
     if (n < 5) return send();
-    if (n === 5) cpSync(folder, copy, { recursive: true });
+    if (n === 5) copyAsIfKilled(folder, copy);
     if (n === 5 || n === 7) await send();
     return lost();
   });

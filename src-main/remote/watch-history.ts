@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import type { KeyVersion, RangeState, WatchCheckpoint, Witness } from '#contract/watch/watch.ts';
 import { type Event, Event_EventType, type KeyValue } from '#proto/etcd/kv.ts';
 import {
+  MaintenanceService,
   RangeRequest_SortOrder,
   RangeRequest_SortTarget,
   type ResponseHeader,
@@ -13,15 +14,20 @@ import {
 import type { EtcdConnection } from './connection.ts';
 import { RemoteError } from './errors.ts';
 import type { CallOptions } from './fail-over.ts';
+import { classifyError } from './retry-policy.ts';
 
 /** To find the newest key, the server loads every value of the range. Any watch may cause that for this many keys. */
 const MAX_SORTED_KEYS = 1_000;
+/** Their values must also be certain to fit into this size. */
+const MAX_SORTED_BYTES = 32 * 1024 * 1024;
+/** etcd's default request limit. */
+const MAX_VALUE_BYTES = 1.5 * 1024 * 1024;
 /** These errors show that the server cannot provide the evidence, so another attempt would fail too. */
 const NO_EVIDENCE = ['Compacted', 'Unsupported', 'InvalidArgument'];
 
 export const NO_WITNESS: Witness = { count: null, last: null };
 
-type Reader = Pick<EtcdConnection, 'range' | 'isKine'>;
+type Reader = Pick<EtcdConnection, 'range' | 'read' | 'isKine'>;
 
 interface WatchedKeys {
   key: Buffer;
@@ -162,12 +168,26 @@ export async function readState(
   const isNeverDeleted = countBefore === 0;
   const state = { count, newest: null, witness, ...(isNeverDeleted && { isNeverDeleted }) };
   if (count === 0 || count > maxSortedKeys) return { state, header };
+  if (!(await areValuesSmall(etcd, count, options))) return { state, header };
   const order = {
     sortTarget: RangeRequest_SortTarget.MOD,
     sortOrder: RangeRequest_SortOrder.DESCEND,
   };
   const { kvs } = await etcd.range({ ...range, ...order, limit: 1 }, options);
   return { state: { ...state, newest: versionOf(kvs[0]) }, header };
+}
+
+/** etcd does not report the size of a range, so only the number of its keys or the size of the database can bound it. */
+async function areValuesSmall(etcd: Reader, count: number, options: CallOptions): Promise<boolean> {
+  if (count * MAX_VALUE_BYTES <= MAX_SORTED_BYTES) return true;
+  try {
+    const { dbSizeInUse, dbSize } = await etcd.read(MaintenanceService.status, {}, options);
+    return (dbSizeInUse || dbSize || Number.POSITIVE_INFINITY) <= MAX_SORTED_BYTES;
+  } catch (error) {
+    // Some versions report their status only to root.
+    if (error instanceof RemoteError && classifyError(error) === 'rejected') return false;
+    throw error;
+  }
 }
 
 /** Returns whether the history was compacted at exactly this revision. Throws RemoteError if the key cannot be read. */

@@ -66,6 +66,36 @@ describe.skipIf(!hasEtcd)('a lease ID', inFull, () => {
   });
 });
 
+it.skipIf(!hasEtcd)(
+  'reads only the leases of a prefix, or all if they are fewer than its keys',
+  async () => {
+    const member = await start('etcd');
+    onTestFinished(() => member.dispose());
+    const { run, call } = clientsOf(member);
+    for (let ID = 1; ID <= 20; ID++) {
+      await call('lease/grant', { ID, TTL: 600 });
+      await call('kv/put', { key: btoa(`${ID <= 2 ? '/a/' : '/b/'}${ID}`), lease: ID });
+    }
+    const list = async () => {
+      const { stdout } = await run('leases', '--prefix', '/a/', '--json');
+      const ids = stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line).id);
+      const metrics = await (await fetch(`${member.clientUrl}/metrics`)).text();
+      const queries = /started_total\{grpc_method="LeaseTimeToLive".* (\d+)/.exec(metrics)?.[1];
+      return { ids: ids.sort(), queries: Number(queries) };
+    };
+    const few = await list();
+    expect(few.ids).toEqual(['1', '2']);
+    expect(few.queries).toBeLessThan(10);
+    for (let i = 0; i < 100; i++) await member.client.put(`/a/permanent-${i}`, 'v');
+    const many = await list();
+    expect(many.ids).toEqual(['1', '2']);
+    expect(many.queries).toBeGreaterThan(20);
+  },
+);
+
 it(
   'exits with 0 if every lease is listed, although a lock has more waiters than are shown',
   inFull,

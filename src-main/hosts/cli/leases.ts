@@ -1,6 +1,6 @@
 /** Implements `raftdeck leases`. */
 
-import { startsWith } from '#base/bytes.ts';
+import { prefixEnd, startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { clientText } from '#common/clients/wording.ts';
 import { isLockKey } from '#common/leases/lock-keys.ts';
@@ -17,6 +17,8 @@ import { table } from './output/table.ts';
 
 /** Enough to hide the round trips to a distant cluster, and below the 512 calls that the app accepts at a time. */
 const CONCURRENCY = 500;
+/** Up to this many keys of a prefix are read without comparing their number with that of the leases. */
+const FEW_KEYS = 100;
 const OVERDUE_NOTE =
   'An overdue lease keeps its keys and locks until the server revokes it. If it stays overdue, check the cluster for alarms.\n';
 
@@ -31,6 +33,12 @@ interface Lease extends LeaseTime {
   keys: Uint8Array[] | null;
 }
 
+interface LeaseIds {
+  ids: string[];
+  /** Exceeds the number of `ids` if the list is incomplete. */
+  total: number;
+}
+
 /** A lease's place in the queue of a lock or election. The holder is at position 0. */
 interface Claim {
   lock: Lock;
@@ -42,7 +50,7 @@ interface Claim {
 export function listLeases(flags: LeasesFlags, output: Output): Promise<number> {
   const prefix = flags.prefix === undefined ? null : parseArgument(flags.prefix, flags);
   return withCluster(flags, output, async (target) => {
-    const { ids, total } = await readIds(target);
+    const { ids, total } = await (prefix?.length ? readIdsBelow(target, prefix) : readIds(target));
     const all = await readLeases(target, ids);
     const { locks, isPartial } = await readLocks(target, all);
     const leases = all.filter(
@@ -70,7 +78,28 @@ export function listLeases(flags: LeasesFlags, output: Output): Promise<number> 
   });
 }
 
-async function readIds({ client, clusterId }: Target): Promise<{ ids: string[]; total: number }> {
+/** Returns the leases of the keys with a prefix, or all leases if they are fewer than those keys or the keys are unreadable. */
+async function readIdsBelow(target: Target, prefix: Uint8Array): Promise<LeaseIds> {
+  const { client, clusterId } = target;
+  // This sends no request, but fails for a store without leases.
+  await client.call('leases.ofDeletions', { clusterId, deletions: [] });
+  const { count } = await client
+    .call('keys.count', { clusterId, key: prefix, rangeEnd: prefixEnd(prefix) })
+    .catch((error: unknown) => {
+      if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') throw error;
+      return { count: Number.POSITIVE_INFINITY };
+    });
+  const all = count > FEW_KEYS ? await readIds(target) : null;
+  if (all !== null && all.total < count) return all;
+  const ids = new Set<string>();
+  await client.follow('keys.scan', { clusterId, prefix, detail: 'leases' }, ({ rows }) => {
+    for (const { lease } of rows) if (lease !== null) ids.add(lease);
+    return false;
+  });
+  return { ids: [...ids], total: ids.size };
+}
+
+async function readIds({ client, clusterId }: Target): Promise<LeaseIds> {
   let found = { ids: [] as string[], total: 0 };
   await client.follow('leases.follow', { clusterId, read: 'none' }, ({ added, total }) => {
     found = { ids: added.split(' ').filter(Boolean), total };

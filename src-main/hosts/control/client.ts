@@ -86,12 +86,13 @@ export class ContractClient {
 
   /**
    * Passes each item to `take` until the stream ends or `take` returns true. Items are queued while `take` is busy.
-   * Resolves with whether `take` stopped the stream.
+   * `onArrival` sees each item before it is queued. Resolves with whether `take` stopped the stream.
    */
   async follow<N extends StreamName>(
     name: N,
     input: StreamInput<N>,
     take: (item: StreamItem<N>) => boolean | Promise<boolean>,
+    onArrival?: (item: StreamItem<N>) => void,
   ): Promise<boolean> {
     const before = this.beforeRequest?.(name, input);
     if (before !== undefined) await before;
@@ -111,6 +112,7 @@ export class ContractClient {
         };
       },
       (frame, resolve, reject) => {
+        if (frame.t === 'items') for (const item of frame.items) onArrival?.(item as StreamItem<N>);
         taking = taking.then(async (isDone) => {
           if (isDone) return true;
           if (frame.t === 'end') {

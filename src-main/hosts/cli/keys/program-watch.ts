@@ -32,6 +32,7 @@ export function addWatch(command: Command, output: Output, report: (code: number
     .addOption(resume.argParser(nonEmpty))
     .option('--diff', 'print the lines that changed instead of the value')
     .addOption(new Option('--prev-kv', 'also print the previous value').conflicts('diff'))
+    .option('--no-prev-kv', 'with --json, download no previous values, and omit the lease fields')
     .addHelpText('after', HELP)
     .action(async (args: string[], flags: WatchFlags) => {
       const { watchKeys } = await import('./watch.ts');

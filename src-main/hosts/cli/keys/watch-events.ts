@@ -1,7 +1,7 @@
 /** Formats the events of `raftdeck keys watch`. */
 import { structuredPatch } from 'diff';
 import { utf8Decode } from '#common/escapes.ts';
-import { readEventLeases, toLeaseFields } from '#common/leases/deleted-leases.ts';
+import { toLeaseFields } from '#common/leases/deleted-leases.ts';
 import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { DecodedValue } from '#contract/values/decoded.ts';
@@ -10,17 +10,17 @@ import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../output/output.ts';
 import { decodedJson, decoderFor, notesOf } from './decode.ts';
 import type { DecodeFlags } from './decode-options.ts';
-import { lookUpLeases } from './deleted-leases.ts';
 import { type EscapeOptions, formatBytes, valueLine } from './escaping.ts';
 import { jsonLine, rowJson } from './read.ts';
 import type { Target } from './target/cluster.ts';
+import type { WatchLeases } from './watch-leases.ts';
 
 /** The cost of a diff grows quadratically, so texts that differ more are shown as one replacement. */
 const MAX_EDITS = 1_500;
 
 export interface EventFlags extends DecodeFlags, EscapeOptions {
   diff?: true;
-  prevKv?: true;
+  prevKv?: boolean;
   json?: true;
 }
 
@@ -35,6 +35,7 @@ export async function eventPrinter(
   target: Target,
   flags: EventFlags,
   output: Output,
+  leases: WatchLeases | null,
 ): Promise<(events: readonly WatchEventView[]) => Promise<boolean>> {
   const decode = flags.decode === undefined ? null : await decoderFor(target, flags);
   const notes = new Set(['']);
@@ -49,13 +50,13 @@ export async function eventPrinter(
   return async (events) => {
     const parts: Buffer[] = [];
     let json = '';
-    const leases = flags.json ? await readEventLeases(events, lookUpLeases(target)) : null;
     for (const event of events) {
       const { key, value } = event;
       const prevValue = flags.diff || flags.prevKv ? event.prevValue : null;
       const before = decode === null ? undecoded(prevValue) : await versionOf(key, prevValue);
       const after = decode === null ? undecoded(value) : await versionOf(key, value);
-      if (flags.json) json += toJson(event, before, after, leases?.get(event), flags);
+      const lease = event.type === 'delete' ? await leases?.leaseOf(event) : null;
+      if (flags.json) json += toJson(event, before, after, lease, flags);
       else parts.push(...toLines(event, before, after, flags));
     }
     return output.write(json || Buffer.concat(parts));

@@ -64,6 +64,8 @@ describe.skipIf(!hasEtcd)('raftdeck keys watch', () => {
     const { stdout } = await watch(`/l/a --json --rev ${rev}`, 'delete').ended;
     const lease = { prevLease, leaseState: 'exists', leaseOutlivedKey: true };
     expect(JSON.parse(stdout)).toEqual({ type: 'delete', key: '/l/a', modRevision: rev, ...lease });
+    const plain = await watch(`/l/a --json --no-prev-kv --rev ${rev}`, 'delete').ended;
+    expect(JSON.parse(plain.stdout)).toEqual({ type: 'delete', key: '/l/a', modRevision: rev });
     const target = ['--json', '--endpoints', member.clientUrl, '--data-dir', join(dir, 'data')];
     for (const line of ['history /l/a --limit 1', 'list --prefix /l/ --deleted']) {
       const result = await runInProcess(['keys', ...line.split(' '), ...target]);

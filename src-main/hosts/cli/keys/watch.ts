@@ -15,10 +15,12 @@ import type { WitnessQuery } from '#remote/watch-history.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { checkCommand } from '../run/child-command.ts';
 import { Shutdown } from '../shutdown.ts';
+import { lookUpLeases } from './deleted-leases.ts';
 import { warnIfExpensive } from './expensive-replay.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 import { type EventFlags, eventPrinter } from './watch-events.ts';
+import { WatchLeases } from './watch-leases.ts';
 import { type KeyRange, Position } from './watch-position.ts';
 import { type Program, runForChange } from './watch-program.ts';
 
@@ -105,11 +107,16 @@ async function stop({ target, range, position, flags }: Watch): Promise<void> {
 async function follow(watch: Watch): Promise<void> {
   const { target, range, position, flags, output, shutdown } = watch;
   const { client, clusterId } = target;
+  const leases =
+    flags.json && flags.prevKv !== false ? new WatchLeases(lookUpLeases(target)) : null;
+  const onArrival = (item: WatchItem): void => {
+    if (item.kind === 'events') leases?.start(item.events);
+  };
   const input = {
     clusterId,
     ...range,
     // Only the previous version has the lease of a deleted key, which JSON includes.
-    prevValue: flags.diff === true || flags.prevKv === true || flags.json === true,
+    prevValue: flags.diff === true || flags.prevKv === true || leases !== null,
     progress: true,
     skipsBacklog: true,
   };
@@ -149,15 +156,20 @@ async function follow(watch: Watch): Promise<void> {
     if (!shutdown.isRequested || !['Unavailable', 'ProgramFailed'].includes(code)) throw error;
   };
   try {
-    const print = await eventPrinter(target, flags, output);
+    const print = await eventPrinter(target, flags, output, leases);
     for (let start = starts.pop(); start; start = starts.pop()) {
       const request = { ...input, ...start, startRevision: position.startStream() };
       const isStopped = await warnIfExpensive(output, (ifExpensive) =>
-        client.follow('watch.open', { ...request, ifExpensive }, (item) => {
-          const taken = take(item, print);
-          handling = taken;
-          return taken;
-        }),
+        client.follow(
+          'watch.open',
+          { ...request, ifExpensive },
+          (item) => {
+            const taken = take(item, print);
+            handling = taken;
+            return taken;
+          },
+          onArrival,
+        ),
       );
       if (!isStopped)
         throw new CodedError<ContractErrorCode>('Unavailable', 'the watch was closed');

@@ -14,6 +14,7 @@ import { ROOT } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { unpack, withPaths } from './data-folder.ts';
 import { backupCommand, backupFolder, readLaterData } from './later-data.ts';
+import { LOSSY_KEYS, lossyFlags, readLossyKeys, startLossyCluster } from './lossy-data.ts';
 import { distantFlags, OVERLAPPED, readKeptFolder } from './overlap-data.ts';
 import { AppProgram, command, type Reply, startCommand, startUp } from './program.ts';
 import {
@@ -154,6 +155,28 @@ function describeData(release: string): void {
     it('accepts the password of a user', async () => {
       await app.call('users.logIn', { clusterId, name: 'ann', password: 'änn' });
       expect(await app.call('users.table', { clusterId })).toMatchObject({ me: 'ann' });
+    });
+  });
+
+  describe.runIf(Number(release) >= 6)('journals with lost and oversized writes', () => {
+    beforeAll(async () => (await until(() => startLossyCluster(ROOT, home))).stop);
+
+    it.each([
+      ['undoes a deletion whose count is unverified', 'undo', 'b1', '/unverified/', LOSSY_KEYS],
+      ['resumes a copy with an undecided write', 'resume', 'b2', '/undecided/', LOSSY_KEYS],
+      ['undoes a deletion that skipped an oversized key', 'undo', 'b3', '/skipped/', LOSSY_KEYS],
+      ['resumes an undo that holds an oversized key', 'resume', 'b5', '/held/', LOSSY_KEYS],
+      ['completes a half-finished undo', 'undo', 'b6', '/half/', LOSSY_KEYS],
+      ['undoes the undo of a half-finished undo', 'undo', 'b10', '/reverted/', 128],
+    ])('%s', async (_, verb, id, prefix, count) => {
+      await command(ROOT, ['keys', verb, id, ...lossyFlags(home)]);
+      expect(await readLossyKeys(prefix)).toEqual(numberedKeys(prefix, count));
+    });
+
+    it('does not repeat a lost write whose keys another client has deleted', async () => {
+      await command(ROOT, ['keys', 'resume', 'b11', ...lossyFlags(home)]);
+      const keys = Object.keys(await readLossyKeys('/consumed/'));
+      expect(keys).toEqual(Object.keys(numberedKeys('/consumed/', LOSSY_KEYS)).slice(128));
     });
   });
 

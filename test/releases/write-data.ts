@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeLaterData } from './later-data.ts';
+import { writeLossyJournals } from './lossy-data.ts';
 import { writeKeptFolder } from './overlap-data.ts';
 import { AppProgram, command, type Reply, startUp } from './program.ts';
 import { writeProgressData } from './progress-data.ts';
@@ -28,6 +29,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   const dataDir = join(home, 'app');
   const files = join(home, 'files');
   await mkdir(files, { recursive: true });
+  await writeLossyJournals(checkout, home);
   const inApp = (...args: string[]) => command(checkout, [...args, '--data-dir', dataDir]);
   await inApp('clusters', 'create', 'Orders', '--base-port', String(PORTS.orders));
   const app = await AppProgram.start(checkout, dataDir);

@@ -5,12 +5,12 @@ import type { Outcome } from './outcome.ts';
 const TYPE_ONLY = [
   /Ms$|^(pid|token|expiration|startTime|uptime|ttl|TTL|\w+RequestCnt)$/,
   /^(cluster_id|member_id|ID|memberId|clusterIdHex|etcdClusterId)$/,
-  /^(raft_term|raftTerm|term|(raft|raftApplied|commit|applied|last)Index)$/,
+  /^(raft_term|raftTerm|term|(raft|raftApplied|commit|applied|last|survivor)Index)$/,
   /^(bytes|(max|total|free|overhead|before|after)Bytes|dbSize\w*|blob|remaining_bytes|hash|sha256)$/,
   /^(commit|applied|progress|memstats|file_descriptor_limit)$/,
 ];
 /** `raftdeck nodes` prints the status immediately, so these fields may not have settled yet. */
-const WHILE_STARTING = /^(health|leader|upCount|term|revision|role|version|error)$/;
+const WHILE_STARTING = /^(health|leader|upCount|term|revision|role|version|error|examined)$/;
 /** The commands that print a diagnosis. */
 const DIAGNOSES = /^raftdeck (doctor|clusters|nodes) /;
 /** The checks that can run depend on the number of samples, and the texts of findings, steps and notes are for people. */

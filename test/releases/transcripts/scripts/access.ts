@@ -110,6 +110,13 @@ export const ACCESS: Record<string, Script> = {
       raftdeck connections edit prod ${LOGIN} ${DISTINCT} --json --data-dir .other
       raftdeck exec --node one ${LOGIN} ${DISTINCT} --data-dir .other -- '$NODE' -e process.exitCode=7`,
   },
+  'access-6': {
+    since: 6,
+    steps: `${SECURED_NODE}
+      raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
+      raftdeck members add --peer-urls $URL6 --name two --deployment kubeadm ${LOGIN} --json
+      raftdeck members update $URL6 --peer-urls $URL7 --force ${LOGIN} --confirm any --json --data-dir .other ${LIMITS} ${DISTINCT}`,
+  },
   variables: {
     since: 2,
     isInGate: true,

@@ -28,7 +28,7 @@ export const CLUSTERS: Record<string, Script> = {
     isInGate: true,
     steps: `
       raftdeck --version
-      differs from 1 2 3 4 5 in stdout: the version has changed
+      differs from 1 2 3 4 5 6 in stdout: the version has changed
       raftdeck clusters create dev --nodes 1 --base-port $PORT0 ${COMMON}
       ${VERSION}
       observe $URL0
@@ -176,6 +176,14 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck up --engine '$ETCD' --nodes 1 --base-port $PORT0 --data-dir .up &
       stop
       raftdeck doctor --member-dir .up/nodes/n1/data --json`,
+  },
+  'clusters-6': {
+    since: 6,
+    files: { 'etcd.log': `${JSON.stringify(PORT_IN_USE)}\n` },
+    steps: `
+      raftdeck doctor --log etcd.log --deployment systemd --json
+      raftdeck clusters create dev --nodes 1 --base-port $PORT0
+      raftdeck members update n1 --peer-urls $URL6 --cluster dev --json`,
   },
   'app-5': {
     since: 5,

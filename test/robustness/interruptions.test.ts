@@ -78,9 +78,9 @@ test('commands on one data folder do not depend on each other', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const target = toTarget(SERVER);
-  const report = await checkCommands(target, 1, ROUNDS_PER_CYCLE);
+  const report = await checkCommands(target, 2, ROUNDS_PER_CYCLE);
   const command = toCommand({ serverName: SERVER, target, shape: LONG }, null);
-  expectNoViolation(report, `${command} --no-restraint --seed 1 --commands ${ROUNDS_PER_CYCLE}`);
+  expectNoViolation(report, `${command} --no-restraint --seed 2 --commands ${ROUNDS_PER_CYCLE}`);
   expect(report.countPasses('own outcome')).toBeGreaterThanOrEqual(3 * ROUNDS_PER_CYCLE);
 });
 

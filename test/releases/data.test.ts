@@ -176,7 +176,8 @@ function describeData(release: string): void {
     it('does not repeat a lost write whose keys another client has deleted', async () => {
       await command(ROOT, ['keys', 'resume', 'b11', ...lossyFlags(home)]);
       const keys = Object.keys(await readLossyKeys('/consumed/'));
-      expect(keys).toEqual(Object.keys(numberedKeys('/consumed/', LOSSY_KEYS)).slice(128));
+      // One transaction copies 64 keys, because each takes two conditions.
+      expect(keys).toEqual(Object.keys(numberedKeys('/consumed/', LOSSY_KEYS)).slice(64));
     });
   });
 

@@ -120,7 +120,7 @@ describe('the stored journal', () => {
     expect(encodeRecord(toStoredHeader(header)).includes('added')).toBe(false);
   });
 
-  it.each(['2', '3', '4'])('loses nothing that release %s wrote', async (release) => {
+  it.each(['2', '3', '4', '5', '6'])('loses nothing that release %s wrote', async (release) => {
     const home = newFolder();
     execFileSync('tar', ['-xzf', join(RELEASES, release, 'data.tar.gz'), '-C', home]);
     const names = readdirSync(home, { recursive: true, encoding: 'utf8' });

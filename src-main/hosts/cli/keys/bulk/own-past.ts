@@ -13,7 +13,7 @@ export async function isOwnPast(
   leases: ReadonlySet<string>,
 ): Promise<boolean> {
   if (from === to) return true;
-  const clusters = await from.client.call('clusters.list', {});
+  const clusters = await from.client.call('clusters.list', { snapshots: true });
   const { snapshot } = clusters.find(({ id }) => id === from.clusterId) ?? {};
   if (snapshot === undefined && revision === 0) return false;
   let hasLeases = false;

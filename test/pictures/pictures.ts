@@ -220,7 +220,7 @@ test('storage and incident-quota', ownApp, async ({ page }) => {
   try {
     await addRemote(page, etcd.address, 'prod-eu-west-1');
     await goTo(page, 'storage');
-    await collectSamples(page, 15);
+    await collectSamples(page, 60);
     // Faulty jobs rewrite their results in a loop.
     const results = [
       ...Array<string>(5).fill(KEYS.large),

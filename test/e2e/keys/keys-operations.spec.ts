@@ -68,7 +68,7 @@ test(
     await expect(page.getByTestId('left-keys')).toContainText('/new/7');
     await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
     const rows = page.getByTestId('history-entry');
-    await expect(rows.nth(1)).toHaveAttribute('data-state', 'undone');
+    await expect(rows.nth(1)).toHaveAttribute('data-state', 'partlyUndone');
     await page.getByTestId('operation-put-away').click();
     await expect(rows).toHaveCount(0);
   },

@@ -27,16 +27,16 @@ import { runBulk } from './bulk-runner.ts';
 import type { UndoGuard } from './deleted-since.ts';
 import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
+import { findUnsettled, JournalRecovery, type OpenJournal } from './journal-recovery.ts';
 import type { ImportChoice, ImportRules } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
 import { type ApplyWork, editOf, isRevert, type Work } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 import { placesOf, toProgress, toView, unreadableView, writesPerKey } from './operation-view.ts';
-import { remainingWork, resolvePending, unsentUndo } from './operation-work.ts';
-import { countUncertain } from './pending-writes.ts';
+import { remainingWork, unsentUndo } from './operation-work.ts';
 import { type RetryOptions, retryingReader, withRetries } from './retry.ts';
-import { checkSameCluster, recheckAfterOutage } from './same-cluster.ts';
+import { recheckAfterOutage } from './same-cluster.ts';
 import { stageChanges } from './staged-changes.ts';
 import { guardedKeyReplay, type OutcomeSource } from './txn-outcome.ts';
 import { checkUndo, countDeleted } from './undo-check.ts';
@@ -154,10 +154,12 @@ export class BulkOperations implements Disposable {
     guard: UndoGuard = {},
   ) {
     return this.#start(sink, stays, async () => {
-      const undone = await this.#settled(id, (one) => one.undos.find(({ canResume }) => canResume));
+      const undone = await this.#recovery.settleTree(id, (one) =>
+        one.undos.find(({ canResume }) => canResume),
+      );
       const unfinished = undone.requireUndoable();
       if (unfinished !== undefined) return { ...(await this.#reopen(unfinished)), guard };
-      await this.#settle(id);
+      await this.#recovery.settle(id);
       const { firstKey, work } = undone.header;
       const edit = await this.#folder.planEditUndo(this.#startupReader, undone);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
@@ -174,7 +176,7 @@ export class BulkOperations implements Disposable {
     const [etcd, folder] = [this.#startupReader, this.#folder];
     const undone = await folder.get(id);
     const before = undone.requireUndoable();
-    const { journal } = await this.#open(id);
+    const { journal } = await this.#recovery.open(id);
     await journal.close();
     const resumed = before && (await folder.open(before.id, { withPending: true }));
     await resumed?.close();
@@ -201,7 +203,7 @@ export class BulkOperations implements Disposable {
     guard: UndoGuard = {},
   ) {
     return this.#start(sink, stays, async () => {
-      const operation = await this.#settled(id, (one) => one);
+      const operation = await this.#recovery.settleTree(id, (one) => one);
       operation.requireResumable();
       return { ...(await this.#reopen(operation)), guard };
     });
@@ -279,38 +281,6 @@ export class BulkOperations implements Disposable {
     }
   }
 
-  /**
-   * Returns an operation after the lost writes of its tree have been checked, because its state depends on them. The
-   * operation that will be resumed checks its own.
-   */
-  async #settled(
-    id: string,
-    resumedOf: (one: Operation) => Operation | undefined,
-  ): Promise<Operation> {
-    const operation = await this.#folder.get(id);
-    const resumed = resumedOf(operation);
-    for (const one of operation.root.tree) {
-      if (one.progress.uncertain > 0 && one !== resumed) await this.#settle(one.id);
-    }
-    return this.#folder.get(id);
-  }
-
-  /**
-   * Checks the lost writes of other operations, which could later take the same writes of this one for their own, as
-   * when a killed command is repeated. A check that fails or is slow leaves them uncertain.
-   */
-  async #settleOthers(others: readonly Operation[], signal: AbortSignal): Promise<void> {
-    const reader = this.#startupReader;
-    const deadlineMs = this.#retry.clock.nowMs() + START_RETRY_FOR_MS;
-    const isOver = () => signal.aborted || this.#retry.clock.nowMs() > deadlineMs;
-    const txn: PlanEtcd['txn'] = (...request) =>
-      isOver() ? Promise.reject(new Error('out of time')) : reader.txn(...request);
-    for (const { id, progress } of others) {
-      if (progress.uncertain === 0 || isOver()) continue;
-      await this.#settle(id, { ...reader, txn }).catch(() => {});
-    }
-  }
-
   async #start(
     sink: StreamSink<BulkProgress>,
     stays: boolean | undefined,
@@ -326,7 +296,10 @@ export class BulkOperations implements Disposable {
       const opened = await open();
       this.#folder.announce(opened.id);
       running.id = opened.id;
-      this.#run(opened, controller.signal, sink).catch((error: unknown) => sink.end(error));
+      const operation = await this.#folder.get(opened.id);
+      this.#run(operation, opened, controller.signal, sink).catch((error: unknown) =>
+        sink.end(error),
+      );
     } catch (error) {
       this.#folder.release();
       this.#running = null;
@@ -338,13 +311,12 @@ export class BulkOperations implements Disposable {
   }
 
   async #run(
+    operation: Operation,
     { id, journal, startRevision, guard = {}, isNewUndo }: Opened,
     signal: AbortSignal,
     sink: StreamSink<BulkProgress>,
   ): Promise<void> {
     const folder = this.#folder;
-    const all = await folder.all();
-    const operation = all.find((one) => one.id === id) as Operation;
     let deleted = 0;
     const publish = (progress: RunProgress) => {
       void folder.setProgress(id, progress);
@@ -355,10 +327,7 @@ export class BulkOperations implements Disposable {
     };
     // Reporting the id now lets the caller cancel before the first transaction.
     publish({ ...journal.progress, ended: null, error: null });
-    await this.#settleOthers(
-      all.filter(({ root }) => root !== operation.root),
-      signal,
-    );
+    await this.#recovery.settleOthers(operation, signal);
     const retry = { ...this.#retry, signal };
     const pinned = recheckAfterOutage(this.#etcd.pinnedTo(journal.header.etcdId), journal);
     const etcd = retryingReader(pinned, retry);
@@ -409,6 +378,10 @@ export class BulkOperations implements Disposable {
     return Object.assign(retryingReader(this.#etcd, retry), { replayKey });
   }
 
+  get #recovery(): JournalRecovery {
+    return new JournalRecovery(this.#startupReader, this.#folder, this.#retry.clock);
+  }
+
   async #create(work: Work, firstKey: Uint8Array, file?: string): Promise<Opened> {
     const key = Buffer.from(firstKey.length === 0 ? [0] : firstKey);
     const probe = await this.#startupReader.range({ key, countOnly: true }, {});
@@ -424,53 +397,12 @@ export class BulkOperations implements Disposable {
 
   /** An undo that has changed nothing yet cannot identify its cluster, but the operation that it undoes can. */
   async #reopen({ id, parent }: Operation): Promise<Opened> {
-    if (parent !== undefined) await this.#settle(parent.id);
-    return this.#open(id);
-  }
-
-  /** Opens a journal. Throws FailedPrecondition if the cluster has been replaced since. */
-  async #open(id: string): Promise<Opened> {
-    const journal = await this.#folder.open(id, { withPending: true });
-    try {
-      return { id, journal, startRevision: await checkSameCluster(this.#startupReader, journal) };
-    } catch (error) {
-      await journal.close();
-      throw error;
-    }
-  }
-
-  /** Determines and records the outcomes of the transactions that were in flight when the operation was interrupted. */
-  async #settle(id: string, reader: OutcomeSource = this.#startupReader): Promise<void> {
-    const { journal } = await this.#open(id);
-    try {
-      const { pending } = journal;
-      if (pending === null || countUncertain(pending) === 0) return;
-      const progress = await resolvePending(reader, journal, pending);
-      await this.#folder.setProgress(id, progress);
-    } finally {
-      await journal.close();
-    }
+    if (parent !== undefined) await this.#recovery.settle(parent.id);
+    return this.#recovery.open(id);
   }
 }
 
-/** An undo cannot revert writes whose outcome is still unknown, so it must not end as a plain success. */
-function findUnsettled(undo: Operation): Error | undefined {
-  const n = (undo.parent?.tree ?? [])
-    .filter(({ isReversal }) => isReversal !== undo.isReversal)
-    .reduce((sum, { progress }) => sum + progress.uncertain + (progress.unverifiedSkips ?? 0), 0);
-  if (n === 0) return undefined;
-  return failure(
-    'FailedPrecondition',
-    keysMessage('outcomeUnknown', { n }),
-    keysMessage('notUndone'),
-  );
-}
-
-interface Opened {
-  id: string;
-  journal: OperationFile;
-  /** The cluster's revision when the journal was opened. */
-  startRevision: number;
+interface Opened extends OpenJournal {
   guard?: UndoGuard;
   isNewUndo?: true;
 }

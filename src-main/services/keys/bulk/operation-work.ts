@@ -5,11 +5,9 @@ import type { Clock } from '#base/clock.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
-import { inParallel } from '../../shared/parallel.ts';
 import type { BulkStep } from '../bulk-change.ts';
 import { readInThread } from '../files/file-reader.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
-import { addUnverified, type RunProgress } from './bulk-progress.ts';
 import { LaterWrites, undoSteps } from './bulk-undo.ts';
 import { deletedSince, type UndoGuard } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
@@ -17,18 +15,8 @@ import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
 import { adjustUndo, type EditInfo } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
-import {
-  conclude,
-  countUncertain,
-  type PendingAttempt,
-  type PendingWrites,
-} from './pending-writes.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
-import { findOutcome, type OutcomeSource } from './txn-outcome.ts';
-
-/** Each check reads all keys of a transaction. */
-const CONCURRENT_CHECKS = 4;
 
 interface Source {
   etcd: PlanEtcd;
@@ -142,37 +130,4 @@ async function convertLegacyImport(path: string, kept: 'jsonl' | 'yaml', signal:
   const job = { from: path, to, format: kept === 'yaml' ? null : kept, prefix: new Uint8Array() };
   await readInThread(job, signal, () => {});
   await rename(to, path);
-}
-
-/**
- * Determines which pending writes were applied, and journals that. The others stay pending, for a resume. A write whose
- * outcome cannot be determined stays uncertain.
- */
-export async function resolvePending(
-  etcd: OutcomeSource,
-  journal: OperationFile,
-  pending: PendingWrites,
-): Promise<RunProgress> {
-  const revisions = new Map<PendingAttempt, number>();
-  const unknown = new Set<PendingAttempt>();
-  const unverified: { attempt: PendingAttempt; isApplied: boolean }[] = [];
-  const sent = pending.attempts.filter(({ mayBeApplied }) => mayBeApplied);
-  await inParallel(sent, CONCURRENT_CHECKS, async (attempt) => {
-    const outcome = await findOutcome(etcd, attempt);
-    if (outcome.kind === 'applied') revisions.set(attempt, outcome.revision);
-    else if (outcome.kind === 'unknown' || attempt.isUndecided) unknown.add(attempt);
-    if ('isUnverified' in outcome) unverified.push({ attempt, isApplied: revisions.has(attempt) });
-  });
-  const before = addUnverified(journal.progress, unverified);
-  const { outcomes, rest } = conclude(pending, revisions, before);
-  await journal.recordOutcomes(outcomes);
-  const remaining = rest && {
-    ...rest,
-    attempts: rest.attempts.map((one) => ({ ...one, mayBeApplied: unknown.has(one) })),
-  };
-  if (remaining !== null) await journal.recordPending(remaining);
-  const confirmed = outcomes.at(-1)?.progress ?? before;
-  const progress = { ...confirmed, uncertain: countUncertain(remaining) };
-  await journal.recordStop(progress);
-  return progress;
 }

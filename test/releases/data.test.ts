@@ -167,7 +167,7 @@ function describeData(release: string): void {
       ['undoes a deletion that skipped an oversized key', 'undo', 'b3', '/skipped/', LOSSY_KEYS],
       ['resumes an undo that holds an oversized key', 'resume', 'b5', '/held/', LOSSY_KEYS],
       ['completes a half-finished undo', 'undo', 'b6', '/half/', LOSSY_KEYS],
-      ['undoes the undo of a half-finished undo', 'undo', 'b10', '/reverted/', 128],
+      ['restores all keys after a reverted half undo', 'undo', 'b8', '/reverted/', LOSSY_KEYS],
     ])('%s', async (_, verb, id, prefix, count) => {
       await command(ROOT, ['keys', verb, id, ...lossyFlags(home)]);
       expect(await readLossyKeys(prefix)).toEqual(numberedKeys(prefix, count));

@@ -1,10 +1,12 @@
 /** Runs the jobs that read the history against a real etcd with 250 MB of it, and counts what etcd sends to watches. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { bytes, openApp, TestClient } from '#services/testing/client.ts';
+import { Relay } from '#test/robustness/interruptions/network/relay.ts';
 import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { runInProcess } from '../testing/in-process.ts';
@@ -142,5 +144,38 @@ it.skipIf(!hasEtcd)(
     const undo = await keys('undo', id).finally(() => vi.unstubAllEnvs());
     expect(undo).toMatchObject({ code: 1, stdout: '1 key restored\n' });
     expect(undo.stderr).toMatch(/^Warning: replaying .* has failed: .*missing/m);
+  },
+);
+
+it.skipIf(!hasEtcd)(
+  'a snapshot whose connection is reset is downloaded again',
+  { ...inFull, timeout: 300_000 },
+  async () => {
+    const { member, dir, countEvents } = await startLargeStore();
+    const [port = 0] = await freePorts(1);
+    let downloads = 0;
+    const relay: Relay = await Relay.open({
+      port,
+      target: () => member.clientUrl,
+      intercept: ({ method }) =>
+        method === 'Snapshot' && ++downloads === 1
+          ? { after: async () => relay.cable.cut() }
+          : undefined,
+      rewriteMembers: (response) =>
+        Buffer.from(response.toString('latin1').replace(member.clientUrl, relay.url), 'latin1'),
+      latencyMs: 0,
+      maxStreams: 100,
+    });
+    onTestFinished(() => relay.close());
+    const usage = await runInProcess([
+      'keys',
+      'usage',
+      '--data-dir',
+      dir,
+      '--endpoints',
+      relay.url,
+    ]);
+    expect(usage.stderr).not.toMatch(WARNING);
+    expect([usage.code, downloads, await countEvents()]).toEqual([0, 2, 0]);
   },
 );

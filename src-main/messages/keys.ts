@@ -9,6 +9,10 @@ export const keysMessage = defineMessages('keys', {
   },
   // services/keys/bulk
   alreadyUndone: { en: 'this operation has already been undone', zh: '此操作已经撤销' },
+  restSkipped: {
+    en: 'an undo of this operation has finished, and had to skip the remaining keys',
+    zh: '此操作的撤销已结束，其余的键均被跳过',
+  },
   superseded: {
     en: 'a later undo has superseded this operation',
     zh: '此操作已被之后的撤销取代',

@@ -25,7 +25,9 @@ export function dismissedWith(operation: Operation): Operation[] {
     );
   }
   const { parent, isFinished, hasWritten, isSuperseded, unprocessed } = operation;
-  const coversParent = isFinished && hasWritten && !isSuperseded && unprocessed === 0;
+  const isComplete = isFinished && !isSuperseded && unprocessed === 0;
+  // An undo that has skipped every key leaves its parent resumable.
+  const coversParent = isComplete && (hasWritten || parent?.isFinished);
   const unstarted = operation.undos.filter((undo) => !undo.hasWritten);
   return [operation, ...unstarted, ...(parent && coversParent ? dismissedWith(parent) : [])];
 }

@@ -133,7 +133,8 @@ export class Operation {
     const latest = this.undos.at(-1);
     if (latest?.canResume) return latest;
     if (this.canUndo || !(this.hasWritten || this.isSuperseded)) return undefined;
-    const message = keysMessage(this.state === 'superseded' ? 'superseded' : 'alreadyUndone');
+    const reason = this.isSuperseded ? 'superseded' : 'restSkipped';
+    const message = keysMessage(this.state === 'undone' ? 'alreadyUndone' : reason);
     throw failure('NotFound', message, this.#hintAtUndo(this.isReversal));
   }
 
@@ -176,7 +177,7 @@ export class Operation {
   /** True if the writes that remain are those that a finished undo had to skip. */
   get #isExhausted(): boolean {
     const latest = this.undos.at(-1);
-    return latest?.state === 'done' && latest.hasWritten && latest.unprocessed === 0;
+    return latest?.state === 'done' && latest.unprocessed === 0;
   }
 }
 

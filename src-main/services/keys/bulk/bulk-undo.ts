@@ -62,19 +62,6 @@ export async function* undoSteps(
   }
 }
 
-/**
- * Adapts a step of an undo to leases that have ended. An overwritten value would have expired by now, so the value that
- * replaced it is deleted. Other changes stay as they are and are skipped, because a key must not outlive its lease.
- */
-export function withoutExpiredValues(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
-  const adapt = (change: BulkChange): BulkChange => {
-    const { put, old } = change;
-    if (old === null || put === null || put === 'stays' || put.value === null) return change;
-    return ended.has(put.lease ?? 0n) ? { ...change, put: null } : change;
-  };
-  return { ...step, changes: step.changes.map(adapt) };
-}
-
 function inverse({ key, put, old }: BulkChange, writtenAt: number): BulkChange[] {
   if (put === 'stays') return [];
   return [{ key, expectModRevision: put === null ? 0 : writtenAt, put: old, old: put }];

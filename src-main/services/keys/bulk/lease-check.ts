@@ -1,6 +1,8 @@
+/** Finds the leases that have ended, and adapts an undo to them. */
 import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseTimeOf } from '../../shared/lease-time.ts';
 import { inParallel } from '../../shared/parallel.ts';
+import type { BulkChange, BulkStep } from '../bulk-change.ts';
 
 const CONCURRENT_LEASE_READS = 32;
 
@@ -28,4 +30,17 @@ export class LeaseCheck {
     });
     return expired;
   }
+}
+
+/**
+ * Adapts a step of an undo to leases that have ended. An overwritten value would have expired by now, so the value that
+ * replaced it is deleted. Other changes stay as they are and are skipped, because a key must not outlive its lease.
+ */
+export function withoutExpiredValues(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
+  const adapt = (change: BulkChange): BulkChange => {
+    const { put, old } = change;
+    if (old === null || put === null || put === 'stays' || put.value === null) return change;
+    return ended.has(put.lease ?? 0n) ? { ...change, put: null } : change;
+  };
+  return { ...step, changes: step.changes.map(adapt) };
 }

@@ -5,8 +5,7 @@ import { type BulkChange, type BulkStep, leaseOf, StepBatcher } from '../bulk-ch
 import { blockedBy } from '../edit-undo.ts';
 import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import { withoutExpiredValues } from './bulk-undo.ts';
-import { LeaseCheck } from './lease-check.ts';
+import { LeaseCheck, withoutExpiredValues } from './lease-check.ts';
 import type { OperationFile } from './operation-file.ts';
 import { overlapReads } from './overlap-reads.ts';
 

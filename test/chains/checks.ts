@@ -69,6 +69,9 @@ export function checkRow(
   assert(state.startsWith(LABELS[shown.state] ?? shown.state), `History differs: ${row}`);
   assert.equal(state.endsWith('can be undone'), progress.canUndo);
   if (isInDoubt(model, operation)) {
+    const { undone = 0, undoneUncertain = 0 } = progress;
+    const isInMargin = Math.abs(reverted * writesPerKey - undone) <= undoneUncertain;
+    assert(isSuperseded || isInMargin, `the undone count hides lost writes: ${row}`);
     if (state.startsWith('done')) assert(isFinished && reverted === 0, `it is not done: ${row}`);
     return;
   }

@@ -183,6 +183,8 @@ export interface BulkProgress {
   unverified?: number;
   /** How many of the `changed` keys are undone at present, if any, counted in the same way. */
   undone?: number;
+  /** By how many keys `undone` may be wrong, because an undo or a redo has stopped with writes in flight. */
+  undoneUncertain?: number;
   canUndo: boolean;
   /** Keys that were skipped because their lease has ended. */
   leaseEnded: number;

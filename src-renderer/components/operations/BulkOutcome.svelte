@@ -43,8 +43,11 @@ const hasLeft = $derived(
 <p class="med" role="status" data-testid="bulk-outcome" data-ended={progress.ended}>
   {summary}
   {#if progress.ended === 'cancelled'}{w(isUndone ? 'cancelledBack' : 'cancelled')}{/if}
+  {#if progress.undone}{w('undoneSince', { n: progress.undone / writesPerKey })}{/if}
 </p>
-{#if progress.undone}<p>{w('undoneSince', { n: progress.undone / writesPerKey })}</p>{/if}
+{#if progress.undoneUncertain}
+  <Notice tone="warn">{w('undoneUncertain', { n: progress.undoneUncertain / writesPerKey })}</Notice>
+{/if}
 {#if progress.isLeaseDropped}<p>{w('leaseDropped')}</p>{/if}
 {#if left > 0}<p data-testid="bulk-left-over">{w('left', { n: left })}</p>{/if}
 {#if progress.uncertain > 0}

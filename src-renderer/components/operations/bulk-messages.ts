@@ -80,9 +80,10 @@ const en = {
   done_change: { one: '{n} key changed', other: '{n} keys changed' },
   done_redo: { one: 'Redone for {n} key.', other: 'Redone for {n} keys.' },
   leaseDropped: 'Its lease had expired, so the key has no lease now.',
-  undoneSince: {
-    one: 'This has since been undone for {n} key.',
-    other: 'This has since been undone for {n} keys.',
+  undoneSince: { one: '{n} was undone later.', other: '{n} were undone later.' },
+  undoneUncertain: {
+    one: 'It is unknown whether {n} key is undone. The next undo checks it.',
+    other: 'It is unknown whether {n} keys are undone. The next undo checks them.',
   },
   noneConfirmed: 'No change is confirmed.',
   doneNone: 'No keys were changed.',
@@ -194,6 +195,7 @@ const zh: Translation<typeof en> = {
   done_redo: '已对 {n} 个键重做。',
   leaseDropped: '其租约已过期，因此该键现在没有租约。',
   undoneSince: '其中 {n} 个键的更改之后已被撤销。',
+  undoneUncertain: '无法确认 {n} 个键的更改是否已撤销，下次撤销时会检查。',
   noneConfirmed: '没有已确认的更改。',
   doneNone: '没有更改任何键。',
   cancelled: '已取消，其余的键未被更改。',

@@ -185,7 +185,7 @@ export class BulkOperations implements Disposable {
     const earlierUndos = before?.earlierUndos ?? undone.undos;
     const steps = unsentUndo(source, { target: undone, earlierUndos, edit, journal: resumed });
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
-    const uncertain = undone.tree.reduce((sum, { progress }) => sum + progress.uncertain, 0);
+    const uncertain = undone.progress.uncertain + undone.undoneUncertain;
     return checkUndo(etcd, steps, uncertain, { signal, rejectsConflicts });
   }
 

@@ -8,7 +8,10 @@ import { type BulkStep, type Cursor, sizeOf } from '../bulk-change.ts';
 export const MAX_CONFLICTS_NAMED = 20;
 
 export interface RunProgress
-  extends Omit<BulkProgress, 'id' | 'canUndo' | 'left' | 'undone' | 'deleted' | 'isLeaseDropped'> {
+  extends Omit<
+    BulkProgress,
+    'id' | 'canUndo' | 'left' | 'undone' | 'undoneUncertain' | 'deleted' | 'isLeaseDropped'
+  > {
   /** Null before the first step. */
   cursor: Cursor | null;
   /** Number of keys processed, including skipped keys. */

@@ -100,6 +100,11 @@ export class Operation {
     return countInEffect(this.undos);
   }
 
+  /** By how many writes `undone` may be wrong. */
+  get undoneUncertain(): number {
+    return this.tree.slice(1).reduce((sum, { progress }) => sum + progress.uncertain, 0);
+  }
+
   /** For an undo: the number of its parent's writes that it has not processed yet. */
   get unprocessed(): number {
     const { parent, earlierUndos, progress } = this;
@@ -161,17 +166,13 @@ export class Operation {
     return this.tree.some((one) => one !== this && one.isRunning);
   }
 
-  get #hasUncertainUndo(): boolean {
-    return this.tree.some((one) => one !== this && one.progress.uncertain > 0);
-  }
-
   get #isIntact(): boolean {
-    return this.undone === 0 && !this.#hasUncertainUndo;
+    return this.undone === 0 && this.undoneUncertain === 0;
   }
 
   get #isFullyUndone(): boolean {
     const { changed, uncertain } = this.progress;
-    return this.hasWritten && this.undone >= changed + uncertain && !this.#hasUncertainUndo;
+    return this.hasWritten && this.undone >= changed + uncertain && this.undoneUncertain === 0;
   }
 
   /** True if the writes that remain are those that a finished undo had to skip. */

@@ -12,7 +12,17 @@ export function writesPerKey(work: Work): 1 | 2 {
 }
 
 export function toProgress(operation: Operation): BulkProgress {
-  const { id, header, progress, parent, canUndo, undone, isFinished, isSuperseded } = operation;
+  const {
+    id,
+    header,
+    progress,
+    parent,
+    canUndo,
+    undone,
+    undoneUncertain,
+    isFinished,
+    isSuperseded,
+  } = operation;
   const { cursor, unread, total, processed, error, unverifiedSkips, ...counts } = progress;
   const left = isFinished || isSuperseded ? 0 : operation.unprocessed + undone;
   const lease = editOf(header.work)?.dropsLease ? { isLeaseDropped: true } : {};
@@ -20,6 +30,7 @@ export function toProgress(operation: Operation): BulkProgress {
     ...counts,
     ...(parent && { left }),
     ...(undone > 0 && { undone }),
+    ...(undoneUncertain > 0 && { undoneUncertain }),
     ...lease,
     id,
     canUndo,

@@ -249,11 +249,13 @@ function rowOf(flags: EscapeOptions): (operation: KeyOperation) => string[] {
     const what =
       [verb, undoes ?? first ?? one.file].filter((part) => part !== undefined).join(' ') + more;
     const begun = new Date(startedAtMs).toISOString().slice(0, 19).replace('T', ' ');
-    const { changed, uncertain, unverified = 0, undone } = countsOf(one);
+    const { changed, uncertain, unverified = 0, undone, undoneUncertain } = countsOf(one);
     const least = Math.max(0, changed - unverified);
     const rest = changed - least + unverified + uncertain;
     const count = rest === 0 ? String(least) : `${least}, and up to ${rest} more`;
-    return [id, what, undone === 0 ? count : `${count} (${undone} undone)`, begun, stateOf(one)];
+    const margin = undoneUncertain ? `, ${undoneUncertain} uncertain` : '';
+    const undoneText = undone > 0 || margin ? ` (${undone} undone${margin})` : '';
+    return [id, what, count + undoneText, begun, stateOf(one)];
   };
 }
 
@@ -263,13 +265,15 @@ function countsOf({ progress, writesPerKey }: KeyOperation): {
   uncertain: number;
   unverified: number | undefined;
   undone: number;
+  undoneUncertain: number | undefined;
 } {
-  const { changed, uncertain, unverified, undone = 0 } = progress;
+  const { changed, uncertain, unverified, undone = 0, undoneUncertain } = progress;
   return {
     changed: changed / writesPerKey,
     uncertain: uncertain / writesPerKey,
     unverified: unverified && unverified / writesPerKey,
     undone: undone / writesPerKey,
+    undoneUncertain: undoneUncertain && undoneUncertain / writesPerKey,
   };
 }
 
@@ -286,10 +290,10 @@ function stateOf({ state, error, progress }: KeyOperation): string {
 function operationLine(one: KeyOperation): string {
   const { id, kind, undoes, startedAtMs, looked, total, isRunning, canGoOn, error } = one;
   const { conflicts, canUndo } = one.progress;
-  const { changed, uncertain, unverified, undone } = countsOf(one);
+  const { changed, uncertain, unverified, ...undoCounts } = countsOf(one);
   const startedAt = new Date(startedAtMs).toISOString();
   const places = one.places.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
-  const figures = { looked, total, changed, conflicts, uncertain, unverified, undone };
+  const figures = { looked, total, changed, conflicts, uncertain, unverified, ...undoCounts };
   const state = { state: one.state, isRunning, canGoOn, canUndo, error };
   const names = { edit: one.edit?.verb, file: one.file };
   return jsonLine({ id, kind, undoes, places, startedAt, ...figures, ...state, ...names });

@@ -116,6 +116,17 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     expect((await run('connections test far', env)).code).toBe(0);
   });
 
+  it('saves a missing password that another command is given, if a passphrase is in use', async () => {
+    const env = { RAFTDECK_PASSPHRASE_FILE: file('passphrase', 'long enough') };
+    const access = `--endpoints ${locked.clientUrl} --user root:secret`;
+    await run(`connections add far ${access}`);
+    await run(`connections add other ${access}`, env);
+    expect((await run('keys put /k v --cluster far', env)).code).not.toBe(0);
+    const given = await run('keys put /k v --cluster far --user root:secret', env);
+    expect(given).toMatchObject({ code: 0, stderr: expect.not.stringContaining('Warning') });
+    expect((await run('keys put /k v --cluster far', env)).code).toBe(0);
+  });
+
   it('exports connections, and imports them into an open app', async () => {
     await run(`connections add far --endpoints ${locked.clientUrl} --user root:secret`);
     const { stdout } = await run('connections export -o -');

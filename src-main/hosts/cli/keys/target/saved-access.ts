@@ -1,15 +1,19 @@
 /** Applies the credentials of a command to a saved cluster, without changing the login of a running app. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { CodedError } from '#base/errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 import { hasTlsScheme } from '#contract/clusters/address.ts';
 import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
 import { withStoreTls } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
+import { withDataFolder } from '../../data-folder.ts';
+import { Deadline } from '../../deadline.ts';
 import { type Output, UsageError } from '../../output/output.ts';
 import { type Credentials, type Login, tlsOf } from './credentials.ts';
+
+const SAVE_TIMEOUT_MS = 5_000;
 
 export interface AccessRequest {
   client: ContractClient;
@@ -96,6 +100,7 @@ async function canShareLogin(
   if (!isSavedUser) return false;
   if (isOwn && (await lacksPassword(client, cluster))) {
     await client.call('users.logIn', { clusterId, ...user });
+    if (process.env.RAFTDECK_PASSPHRASE_FILE) await savePassword(client, clusterId, user, output);
     return true;
   }
   // Without a password, the app tests its saved one.
@@ -107,6 +112,22 @@ async function canShareLogin(
     'Unauthenticated',
     `the app runs operations on ${name} and has no valid password for ${user.name}`,
     { hint: 'log in to this cluster in the app, then run the command again' },
+  );
+}
+
+/** Saves a missing password for later commands. That needs the folder's lock, without which the command only warns. */
+async function savePassword(
+  client: ContractClient,
+  clusterId: string,
+  user: Login,
+  output: Output,
+): Promise<void> {
+  const { dataDir } = await client.call('app.info', {});
+  const deadlines = [new Deadline(SAVE_TIMEOUT_MS, 'saving', '')];
+  await withDataFolder({ dataDir, deadlines }, (holder) =>
+    holder.call('users.logIn', { clusterId, ...user }),
+  ).catch((error: unknown) =>
+    output.err(`Warning: the password was not saved: ${errorMessage(error)}.\n`),
   );
 }
 

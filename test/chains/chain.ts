@@ -64,6 +64,7 @@ export class Chain {
       // A long chain outgrows the number of operations that are kept.
       for (let steps = this.#random.below(10) === 0 ? 30 : 8; steps > 0; steps--) {
         this.#absorb(null);
+        this.#model.beginStep();
         await this.#step();
       }
     } finally {

@@ -84,6 +84,11 @@ export class Model {
   readonly #commits = new Map<string, Commit[]>();
   readonly #endedLeases = new Set<bigint>();
   #revision = 0;
+  #stepStart = 0;
+
+  beginStep(): void {
+    this.#stepStart = this.#revision;
+  }
 
   plan(change: Change): Operation {
     const operation = new Operation(change, []);
@@ -178,8 +183,12 @@ export class Model {
     for (const [i, key] of unit.keys.entries()) {
       const [before = null, exists] = [write.before[i], this.#row(key) !== null];
       if (exists !== (write.after[i] !== null)) return null;
-      // A transaction that was in flight at a kill is sent again unchanged, and requires only that the key is missing.
-      if (!this.#isUntouched(key, unit) && (exists || !wasKilled)) return null;
+      if (exists && !this.#isUntouched(key, unit)) return null;
+      // etcd can only require that a key is missing. An undo therefore cannot notice a deletion while it runs, nor one
+      // before a transaction that was in flight at a kill is sent again.
+      const isKnownDeletion = ({ revision, rows }: Commit): boolean =>
+        revision > unit.revision && revision <= this.#stepStart && rows.get(key) === null;
+      if (!wasKilled && this.#commits.get(key)?.some(isKnownDeletion)) return null;
       const hasExpired = before !== null && this.#endedLeases.has(before.lease);
       if (hasExpired && !exists) return null;
       rows.push(hasExpired ? null : before);

@@ -18,7 +18,7 @@ export const keysMessage = defineMessages('keys', {
     zh: '此操作已被之后的撤销取代',
   },
   undoToRestore: {
-    en: 'To take back the original change, undo {id}.',
+    en: 'To revert the original change, undo {id}.',
     zh: '如需撤回最初的更改，请撤销 {id}。',
   },
   undoToApply: {

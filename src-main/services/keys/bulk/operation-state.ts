@@ -1,9 +1,9 @@
 /**
  * The one definition of an operation's state, from which its label, its counts and its possible next steps follow.
  *
- * An undo is an operation too, so an operation and its undos form a tree. An undo takes back writes of its parent, and
+ * An undo is an operation too, so an operation and its undos form a tree. An undo reverts writes of its parent, and
  * its own undos return them. An operation gets a second undo if the first cannot be resumed. The second supersedes the
- * first and everything below it, so no write is taken back twice, and the counts need no list of keys.
+ * first and everything below it, so no write is reverted twice, and the counts need no list of keys.
  */
 import type { OperationState } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
@@ -95,7 +95,7 @@ export class Operation {
     return parent !== undefined && (parent.undos.at(-1) !== this || parent.isSuperseded);
   }
 
-  /** The number of its writes that are taken back at present. */
+  /** The number of its writes that are reverted at present. */
   get undone(): number {
     return countInEffect(this.undos);
   }

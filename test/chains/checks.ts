@@ -14,11 +14,10 @@ export function checkReport(
   { out, err, code }: Result,
   { reasons, excluded }: { reasons: string[]; excluded: number },
 ): void {
-  assert.equal(
-    sumOf(out),
-    operation.inEffect.length,
-    'the count is not that of the keys in effect',
-  );
+  // A resume that is refused leaves the writes of an earlier kill uncertain.
+  const uncertain = operation.isUnsettled ? Number(/Up to (\d+) key/.exec(err)?.[1] ?? 0) : 0;
+  const unreported = operation.inEffect.length - sumOf(out);
+  assert(unreported >= 0 && unreported <= uncertain, 'the count is not that of the keys in effect');
   const skipped = Number(/Skipped (\d+) keys?\. For the reasons/.exec(err)?.[1] ?? 0);
   assert.equal(reasons.length, skipped, 'the reasons do not match the skipped keys');
   const isComplete = operation.isFinished && skipped + excluded === 0;

@@ -51,7 +51,12 @@ test('explains the expiry of a lease that was never renewed', async ({ page, tar
 test('explains why a watch on the wrong prefix gets no events', async ({ page, target }) => {
   await startRecording(page);
   await examples.start('wrong-prefix', target.nodes[0]);
-  await page.getByTestId('client-row').filter({ hasText: '1 watch' }).click();
+  // A client gets another row once its process is known.
+  await page
+    .getByTestId('client-row')
+    .filter({ hasText: '1 watch' })
+    .filter({ hasText: named('wrong-prefix') })
+    .click();
 
   await expect(page.getByTestId('client-watch')).toHaveText(
     /shop\/settings\/\*\s+No events, and no key exists in this range/,

@@ -1,4 +1,5 @@
 /** Runs the jobs that read the history against a real etcd with 250 MB of it, and counts what etcd sends to watches. */
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
@@ -6,7 +7,6 @@ import { until } from '#base/testing/wait.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { bytes, openApp, TestClient } from '#services/testing/client.ts';
-import { Relay } from '#test/robustness/interruptions/network/relay.ts';
 import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { runInProcess } from '../testing/in-process.ts';
@@ -20,8 +20,8 @@ const WARNING = /^Warning: replaying \d+ revisions of history can take up to \d+
 type Keys = (...args: string[]) => ReturnType<typeof runInProcess>;
 
 /** `prepare` runs before the large history is written. */
-async function startLargeStore(prepare?: (keys: Keys) => Promise<void>) {
-  const [member, dir] = [await startMember('etcd'), tempDir()];
+async function startLargeStore(prepare?: (keys: Keys) => Promise<void>, flags: string[] = []) {
+  const [member, dir] = [await startMember('etcd', flags), tempDir()];
   const etcd = new EtcdConnection([member.clientUrl]);
   onTestFinished(async () => {
     etcd.dispose();
@@ -151,31 +151,25 @@ it.skipIf(!hasEtcd)(
   'a snapshot whose connection is reset is downloaded again',
   { ...inFull, timeout: 300_000 },
   async () => {
-    const { member, dir, countEvents } = await startLargeStore();
     const [port = 0] = await freePorts(1);
-    let downloads = 0;
-    const relay: Relay = await Relay.open({
-      port,
-      target: () => member.clientUrl,
-      intercept: ({ method }) =>
-        method === 'Snapshot' && ++downloads === 1
-          ? { after: async () => relay.cable.cut() }
-          : undefined,
-      rewriteMembers: (response) =>
-        Buffer.from(response.toString('latin1').replace(member.clientUrl, relay.url), 'latin1'),
-      latencyMs: 0,
-      maxStreams: 100,
-    });
-    onTestFinished(() => relay.close());
-    const usage = await runInProcess([
-      'keys',
-      'usage',
-      '--data-dir',
-      dir,
-      '--endpoints',
-      relay.url,
-    ]);
+    const advertised = ['--advertise-client-urls', `http://127.0.0.1:${port}`];
+    const { member, dir, countEvents } = await startLargeStore(undefined, advertised);
+    let resets = 0;
+    const proxy = createServer((near) => {
+      const far = connect(Number(new URL(member.clientUrl).port), '127.0.0.1');
+      near.on('error', () => {}).on('close', () => far.destroy());
+      far.on('error', () => {}).on('close', () => near.destroy());
+      near.pipe(far).pipe(near);
+      far.on('data', () => {
+        if (resets > 0 || far.bytesRead < 10 * VALUE_BYTES) return;
+        resets += 1;
+        near.resetAndDestroy();
+      });
+    }).listen(port, '127.0.0.1');
+    onTestFinished(() => void proxy.close());
+    const target = ['--data-dir', dir, '--endpoints', `127.0.0.1:${port}`];
+    const usage = await runInProcess(['keys', 'usage', ...target]);
     expect(usage.stderr).not.toMatch(WARNING);
-    expect([usage.code, downloads, await countEvents()]).toEqual([0, 2, 0]);
+    expect([usage.code, resets, await countEvents()]).toEqual([0, 1, 0]);
   },
 );

@@ -40,6 +40,10 @@ test(
       etcd3.role(`role-${i}`).create(),
     ];
     await Promise.all(Array.from({ length: 40 }, (_, i) => add(i)).flat());
+    // On Linux, the text of a request changes once the client's process is known.
+    if (process.platform === 'linux') {
+      await expect(page.getByTestId('client-row').filter({ hasText: 'playwright' })).toBeVisible();
+    }
     await page.setViewportSize({ width: 1280, height: 600 });
     // A view without steps is still visited, which checks its route.
     const views = new Set([...Object.keys(VIEW_STATES), ...(await sidebarViews(page))]);

@@ -5,13 +5,15 @@ import { useSyncFiles } from './sync-files.ts';
 
 const FIRST_SEED = Number(process.env.SEED ?? 1);
 const TRIALS = Number(process.env.TRIALS ?? 100);
+/** Rare chains that have failed before. They reproduce that only while the random choices stay the same. */
+const RARE_SEEDS = process.env.SEED ? [] : [827, 1_582, 5_958];
 
 it('keeps keys, counts, exit codes and labels true in random chains of operations', {
   timeout: 60_000 + TRIALS * 2_000,
 }, async () => {
   await useSyncFiles();
   const failures = new Map<string, { seeds: number[]; shortest: string }>();
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + TRIALS; seed++) {
+  for (const seed of [...Array.from({ length: TRIALS }, (_, i) => FIRST_SEED + i), ...RARE_SEEDS]) {
     const chain = new Chain(seed);
     await chain.run().catch((error: unknown) => {
       const [kind = ''] = errorMessage(error).split(/[:\n]/);

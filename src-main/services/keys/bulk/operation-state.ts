@@ -178,7 +178,9 @@ export class Operation {
   /** True if the writes that remain are those that a finished undo had to skip. */
   get #isExhausted(): boolean {
     const latest = this.undos.at(-1);
-    return latest?.state === 'done' && latest.unprocessed === 0;
+    // After an undo that skipped everything, a resume may have sent more writes.
+    const mayHaveGrown = this.undone === 0 && this.progress.uncertain > 0;
+    return latest?.state === 'done' && latest.unprocessed === 0 && !mayHaveGrown;
   }
 }
 

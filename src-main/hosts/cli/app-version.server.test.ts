@@ -35,6 +35,9 @@ async function appOf(version: string, hostKind: AppInfo['host'] = 'browser') {
       if ('name' in frame) {
         names.set(frame.id, frame.name);
         requests.push(frame.name);
+        // An older app does not know this option, so it fails the validation as any unknown field does.
+        const { skipChecksum, ...known } = frame.input as Record<string, unknown>;
+        if (skipChecksum) return receive({ ...frame, input: { ...known, unknownField: true } });
       }
       return receive(frame);
     };
@@ -117,6 +120,9 @@ it('makes a scheduled backup through 0.4.0, with requests that it accepts', inFu
   const file = join(ROOT, 'test/releases/4/promises.json');
   const then = JSON.parse(readFileSync(file, 'utf8')) as PublicInterfaces;
   const now = await readInterfaces();
+  // The backup has repeated its request without the rejected option.
+  expect(requests.filter((name) => name === 'storage.snapshot')).toHaveLength(2);
+  delete (now.streams['storage.snapshot'] as Record<string, unknown>)['skipChecksum?'];
   const inputs = ({ calls, streams }: PublicInterfaces) => ({ ...calls, ...streams });
   for (const name of new Set(requests)) {
     expect(narrowed(inputs(now)[name] ?? 'unknown', inputs(then)[name] ?? [], name)).toBeNull();

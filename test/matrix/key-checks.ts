@@ -183,11 +183,9 @@ async function showsHistory(scene: Scene): Promise<void> {
   expect(page.end).toBe('created');
   const { revision } = await scene.call('keys.delete', { keys: [key('past/a')] });
   const deletions = await scene.call('keys.deletions', { key: key('past/a') });
-  // Through a proxy, the app cannot know whether the history is complete.
-  const isComplete = scene.topologyName !== 'proxy';
-  expect(deletions).toMatchObject({ revisions: [revision], isComplete });
+  expect(deletions).toMatchObject({ revisions: [revision], isComplete: true });
   const trash = await scene.call('keys.trash', { prefix: prefix('past/') });
-  expect(trash).toMatchObject({ keys: [{ deletedRevision: revision }], isComplete });
+  expect(trash).toMatchObject({ keys: [{ deletedRevision: revision }], isComplete: true });
   const old = await scene.call('keys.get', { key: key('past/a'), revision: revision - 1 });
   expect(text(old?.value)).toBe('3');
   const bounds = await scene.call('keys.bounds', { prefix: prefix('past/') });

@@ -133,6 +133,22 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       await upgrader.finish(await upgrader.check(), '3.7');
     });
 
+    test('removes a member that may be stale from 3.6 only with the printed confirmation', async () => {
+      // With this flag, the client port does not serve /debug/vars.
+      const flags = { 'listen-client-http-urls': 'http://127.0.0.1:0' };
+      const upgrader = await Upgrader.start('3.6', 3, flags);
+      const { shell, members } = upgrader;
+      const dead = members.pop() as Member;
+      await dead.stop();
+      await upgrader.lab.keys(members[0]);
+      shell.typedPassword = 'never-requested';
+      const { stderr } = await shell.paste(upgrader.line(`members remove ${dead.name}`));
+      const [command = ''] = /members remove \w+ --prepared/.exec(stderr) ?? [];
+      expect(command, stderr).not.toBe('');
+      await shell.succeed(upgrader.line(command));
+      await upgrader.expectIntact('3.6');
+    });
+
     test('waits for the cure of promotions that were not stored', async () => {
       const upgrader = await Upgrader.start('3.5.4', 1);
       while (upgrader.members.length < 3) {

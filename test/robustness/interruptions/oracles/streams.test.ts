@@ -121,6 +121,11 @@ describe('Honest streams', () => {
       expect.stringContaining('across a restore'),
     ]);
   });
+
+  test('accepts a batch with events from before and after a restore, unless one was rolled back', () => {
+    expect(judge([later(events(A, AFTER_RESTORE))])).toEqual([]);
+    expect(judge([later(events(A, B, C, AFTER_RESTORE))])).toHaveLength(1);
+  });
 });
 
 describe('a read', () => {

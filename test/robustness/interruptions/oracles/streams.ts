@@ -71,12 +71,11 @@ export class WatchOracle {
     return YES;
   }
 
-  /** A silent link can hold the next event of the old history until after the restore. */
+  /** A silent link can hold the next events of the old history until after the restore. */
   #wasInTransit(report: WatchReport): boolean {
-    const [first] = report.kind === 'events' ? report.events : [];
-    return (
-      first !== undefined && describe(first) === describe(this.#listPending(first.revision)[0])
-    );
+    const events = report.kind === 'events' ? report.events : [];
+    const pending = this.#listPending(events.at(-1)?.revision ?? 0);
+    return events.length > 0 && events.every((one, i) => describe(one) === describe(pending[i]));
   }
 
   #judgeEvents(events: readonly Event[]): Verdict {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { IdleScale } from './idle.ts';
-import type { WindowScale } from './ui/window.ts';
+import type { WindowScale } from './ui/page-cost.ts';
 import type { Scale } from './workloads.ts';
 
 export interface BenchArguments {
@@ -16,9 +16,7 @@ export interface BenchArguments {
   remote: boolean;
   commands: boolean;
   large: boolean;
-  start: boolean;
   idle: boolean;
-  liveRows: boolean;
   page: boolean;
   scale: Scale;
   idleScale: IdleScale;
@@ -50,7 +48,7 @@ export const HELP = `npm run bench -- [options]
                     etcd's Go client, whose durations are fixed
   --rounds N        number of rounds per workload and server
   --seconds S       measured duration of each run
-  --keys N          number of keys for the restart, live rows or large cluster benchmark
+  --keys N          number of keys for the restart or large cluster benchmark
   --json FILE       write the results and a description of the machine to FILE
   --commands        time get, list, export and backup on loopback, against etcdctl and an empty Node.
                     --only takes get, list, export or backup-nearby
@@ -59,11 +57,8 @@ export const HELP = `npm run bench -- [options]
   --remote          time commands against etcdctl behind a slow link, and count the round trips of the views.
                     --only takes a job, "view", or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
                     --quick runs the small jobs once at 100 ms
-  --all             with --remote, run every job on all twelve links; with --idle, open more views
-  --idle            measure the cost of an idle cluster, the time to replace a lost leader, and the app's cost
-                    with each view open (--only window)
-  --start           measure the time to start a test cluster, and to reset it
-  --live-rows       measure the UI's tasks while the key list follows 5,000 writes a second
+  --all             with --remote, run every job on all twelve links
+  --idle            measure the CPU time, wake-ups and memory of an idle cluster
   --page            measure the app's start, and the renderer's CPU time: idle, with the sample application, and
                     per event of a live list. --only takes page-start, page-idle, page-sample, or a view
   --before DIR      compare with another built checkout: its node, with --commands, --large or --remote its commands
@@ -80,7 +75,6 @@ const FULL: Scale = {
   durationMs: 3000,
   keys: 10_000,
   restartKeys: 1_000_000,
-  memoryPuts: 100_000,
 };
 const QUICK: Scale = {
   rounds: 2,
@@ -88,19 +82,18 @@ const QUICK: Scale = {
   durationMs: 500,
   keys: 10_000,
   restartKeys: 100_000,
-  memoryPuts: 10_000,
 };
 
 /** The duration is a multiple of the app's polling intervals. */
-const WINDOW: WindowScale = { rounds: 1, restMs: 10_000, durationMs: 30_000 };
-const QUICK_WINDOW: WindowScale = { rounds: 1, restMs: 5_000, durationMs: 10_000 };
+const WINDOW: WindowScale = { rounds: 1, durationMs: 30_000 };
+const QUICK_WINDOW: WindowScale = { rounds: 1, durationMs: 10_000 };
 
 /** The link or the amount of data dominates these times, so they vary less than a node's. */
 const REMOTE: Scale = { ...FULL, rounds: 3 };
 const QUICK_REMOTE: Scale = { ...QUICK, rounds: 1 };
 
-const IDLE: IdleScale = { restMs: 20_000, durationMs: 30_000, tries: 20 };
-const QUICK_IDLE: IdleScale = { restMs: 5_000, durationMs: 10_000, tries: 3 };
+const IDLE: IdleScale = { restMs: 20_000, durationMs: 30_000 };
+const QUICK_IDLE: IdleScale = { restMs: 5_000, durationMs: 10_000 };
 
 /** Parses the command line. Throws on an unknown option. */
 export function parseArguments(args: string[]): BenchArguments {
@@ -109,14 +102,12 @@ export function parseArguments(args: string[]): BenchArguments {
     options: {
       help: { type: 'boolean', default: false },
       publish: { type: 'boolean', default: false },
-      start: { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
       all: { type: 'boolean', default: false },
       commands: { type: 'boolean', default: false },
       large: { type: 'boolean', default: false },
       remote: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
-      'live-rows': { type: 'boolean', default: false },
       page: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       rounds: { type: 'string' },
@@ -147,9 +138,7 @@ export function parseArguments(args: string[]): BenchArguments {
     remote: values.remote,
     commands: values.commands,
     large: values.large,
-    start: values.start,
     idle: values.idle,
-    liveRows: values['live-rows'],
     page: values.page,
     scale: {
       ...base,
@@ -160,7 +149,6 @@ export function parseArguments(args: string[]): BenchArguments {
     idleScale: {
       ...idle,
       ...(seconds !== undefined && { durationMs }),
-      tries: rounds ?? idle.tries,
     },
     windowScale: {
       ...window,

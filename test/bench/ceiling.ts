@@ -4,7 +4,6 @@ import type { LoadGenerator } from './load-generator.ts';
 import type { Scale } from './workloads.ts';
 
 const SHAPES = [
-  { clients: 1, connections: 1 },
   { clients: 100, connections: 10 },
   { clients: 1000, connections: 100 },
 ];

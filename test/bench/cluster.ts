@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
@@ -176,16 +175,6 @@ export class Cluster {
   /** Returns the total wake-ups of all members. */
   wakeUps(): number {
     return this.#sum(wakeUps);
-  }
-
-  /** Sends a signal to one member. A killed member can be launched again. */
-  async signal(address: Address, signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Promise<void> {
-    const at = this.addresses.indexOf(address);
-    const child = this.#processes[at];
-    child?.kill(signal);
-    if (signal !== 'SIGKILL' || child === undefined) return;
-    await once(child, 'exit');
-    this.#processes[at] = undefined;
   }
 
   /** Stops the members, gracefully by default, and keeps their data. */

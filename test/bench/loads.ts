@@ -3,7 +3,7 @@ import type { Address } from './client/call.ts';
 /** The requests and results exchanged with the load generator's process. */
 
 /** The JSON operations use HTTP/1.1, with one connection per client. */
-export type Operation = 'put' | 'range' | 'rangeSerializable' | 'putJson' | 'rangeJson';
+export type Operation = 'put' | 'range' | 'putJson' | 'rangeJson';
 
 export interface ClosedLoop {
   kind: 'closedLoop';

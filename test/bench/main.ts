@@ -60,7 +60,7 @@ async function main(args: string[]): Promise<void> {
   const say = (line: string) => console.log(line);
   const results = new Results();
   const plan = { engines, scale, results, wants, say };
-  const { tables = [], details } = await runMode(wanted, plan, go?.client);
+  const { tables, details } = await runMode(wanted, plan, go?.client);
   for (const { head, rows } of tables.filter(isComplete)) say(`\n${markdown(head, rows)}`);
   save(json, { machine, scale, samples: results.toJson(), ...details });
 

@@ -1,5 +1,4 @@
 /** Runs the benchmark that the options select, and prints its detailed results. */
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
 import type { BenchArguments } from './arguments.ts';
@@ -9,21 +8,19 @@ import { developmentTable, runDevelopment } from './development.ts';
 import { runIdle } from './idle.ts';
 import { BASELINE, tabulateLarge } from './large/jobs.ts';
 import { LoadGenerator } from './load-generator.ts';
-import { idleTable, sustainedTable, windowCpuTable } from './report/node-tables.ts';
+import { idleTable, sustainedTable } from './report/node-tables.ts';
 import type { PageTable } from './report/publish.ts';
 import { tabulateRenderer } from './report/renderer-tables.ts';
 import { compact, markdownTable } from './report/table.ts';
 import { type Plan, runPlan } from './run.ts';
-import { runStart, startTable } from './start.ts';
 
-const LIVE_ROWS_KEYS = 1_000_000;
 const LARGE_KEYS = 500_000;
 
 type BasePlan = Omit<Plan, 'generator'>;
 
 export interface Outcome {
-  /** The tables that can be published. The other benchmarks only print. */
-  tables?: PageTable[];
+  /** The tables that can be published. */
+  tables: PageTable[];
   /** The fields that --json writes besides the machine and the samples. */
   details?: object;
 }
@@ -49,27 +46,17 @@ export async function runMode(
     plan.say(`\n${markdownTable(plan.results, [...builds.keys(), BASELINE])}`);
     return { tables: [tabulateLarge(plan.results)] };
   }
-  if (wanted.liveRows) {
-    if (etcd === undefined) throw new Error('--live-rows needs etcd');
-    const { runLiveRows } = await import('./ui/live-rows.ts');
-    plan.say(`\n${await runLiveRows(etcd, wanted.keys ?? LIVE_ROWS_KEYS)}`);
-    return {};
-  }
   if (wanted.page) {
     const { runPageCost } = await import('./ui/page-cost.ts');
     await runPageCost({ ...plan, ...wanted.windowScale, builds: await listBuilds(wanted) });
     printResults(plan);
-    if (wanted.before === undefined) return {};
-    const { version } = JSON.parse(await readFile(join(wanted.before, 'package.json'), 'utf8'));
-    return { tables: tabulateRenderer(plan.results, version) };
+    return { tables: tabulateRenderer(plan.results) };
   }
-  if (wanted.start) {
-    if (etcd === undefined) throw new Error('--start needs etcd');
-    const times = await runStart(etcd, plan.scale.rounds);
-    plan.say(`\n${startTable(times)}`);
-    return { details: { times: Object.fromEntries(times) } };
+  if (wanted.idle) {
+    await runIdle({ ...plan, scale: wanted.idleScale });
+    printResults(plan);
+    return { tables: [idleTable(plan.results)], details: { scale: wanted.idleScale } };
   }
-  if (wanted.idle) return runWithoutLoad(wanted, plan);
   const generator = new LoadGenerator();
   try {
     return await runWithLoad(wanted, { ...plan, generator }, goClient);
@@ -125,19 +112,6 @@ async function runRemote(wanted: BenchArguments, plan: BasePlan, etcd: Engine): 
     plan.say(`\n${table}`);
   }
   return { tables: remoteTables(plan.results) };
-}
-
-async function runWithoutLoad(wanted: BenchArguments, plan: BasePlan): Promise<Outcome> {
-  await runIdle({ ...plan, scale: wanted.idleScale });
-  printResults(plan);
-  // Imported lazily, because most benchmarks need no browser.
-  const { runWindow, windowTable } = await import('./ui/window.ts');
-  const windows = await runWindow({ ...plan, scale: wanted.windowScale, all: wanted.all });
-  if (windows.size > 0) plan.say(`\n${windowTable(windows)}`);
-  return {
-    tables: [idleTable(plan.results), windowCpuTable(windows)],
-    details: { scale: wanted.idleScale, windows: Object.fromEntries(windows) },
-  };
 }
 
 async function runWithLoad(

@@ -45,7 +45,7 @@ async function runGroup(plan: Plan, group: Group): Promise<void> {
   const clusters: Cluster[] = [];
   try {
     for (const engine of plan.engines) {
-      const cluster = await Cluster.start(engine, group.nodes);
+      const cluster = await Cluster.start(engine, 1);
       clusters.push(cluster);
       const address = await cluster.leader();
       await generator.run({ kind: 'fill', address, keys: scale.keys, rounds: 1 });

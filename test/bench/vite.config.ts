@@ -16,7 +16,6 @@ export default defineConfig({
         loader: 'test/bench/loader.ts',
         'replay-memory': 'test/bench/replay-memory.ts',
         'null-server': 'test/bench/null-server.ts',
-        week: 'test/bench/week.ts',
       },
       // Child processes are loaded from files next to the module that starts them.
       output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },

@@ -16,8 +16,6 @@ export interface Scale {
   keys: number;
   /** The number of keys in the restart benchmark. */
   restartKeys: number;
-  /** The number of puts before each memory measurement. */
-  memoryPuts: number;
 }
 
 /** The result of one run of a workload on one server. */
@@ -49,38 +47,22 @@ interface LoopShape {
   operation: Operation;
   clients: number;
   connections: number;
-  /** Sends requests to all members instead of only the leader. */
-  toAll?: boolean;
 }
 
-/** Several workloads that run one after the other on the same cluster. */
+/** Several workloads that run one after the other on the same node. */
 export interface Group {
-  id: string;
-  nodes: number;
   workloads: Workload[];
 }
 
-/** A single client needs a longer warm-up: it makes few calls, and the JIT only compiles hot code. */
-const LONE_WARM_UP_MS = 1_500;
-/** Kept short, so that all servers end up with about the same number of puts. */
-const SLICE_MS = 250;
 const WATCH_CONNECTIONS = 10;
 const WATCH_STREAMS_PER_CONNECTION = 10;
 
 export const GROUPS: readonly Group[] = [
   {
-    id: '1',
-    nodes: 1,
     workloads: [
-      loop('put-1-1', '1 node, put, 1 client', shape('put', 1, 1)),
       loop('put-1-100', '1 node, put, 100 clients', shape('put', 100, 10)),
       loop('put-1-1000', '1 node, put, 1,000 clients', shape('put', 1000, 100)),
       loop('range-1', '1 node, linearizable get, 100 clients', shape('range', 100, 10)),
-      loop(
-        'range-1-serializable',
-        '1 node, serializable get, 100 clients',
-        shape('rangeSerializable', 100, 10),
-      ),
       loop(
         'json-put',
         '1 node, put over the JSON gateway, 100 clients',
@@ -94,28 +76,6 @@ export const GROUPS: readonly Group[] = [
     ],
   },
   {
-    id: '3',
-    nodes: 3,
-    workloads: [
-      loop('put-3-1', '3 nodes, put to the leader, 1 client', shape('put', 1, 1)),
-      loop('put-3-100', '3 nodes, put to the leader, 100 clients', shape('put', 100, 10)),
-      loop('put-3-1000', '3 nodes, put to all, 1,000 clients', {
-        ...shape('put', 1000, 100),
-        toAll: true,
-      }),
-      loop('range-3', '3 nodes, linearizable get, 100 clients', shape('range', 100, 10)),
-      loop(
-        'range-3-serializable',
-        '3 nodes, serializable get, 100 clients',
-        shape('rangeSerializable', 100, 10),
-      ),
-    ],
-  },
-  { id: 'memory-1', nodes: 1, workloads: [memory('memory-1', '1 node, memory')] },
-  { id: 'memory-3', nodes: 3, workloads: [memory('memory-3', '3 nodes, memory of a node')] },
-  {
-    id: 'watch',
-    nodes: 1,
     workloads: [
       fanOut('watch-1000', '1 put to 1,000 watchers', 1000),
       fanOut('watch-10000', '1 put to 10,000 watchers', 10_000),
@@ -143,20 +103,15 @@ function shape(operation: Operation, clients: number, connections: number): Loop
   return { operation, clients, connections };
 }
 
-function loop(
-  id: string,
-  title: string,
-  { operation, clients, connections, toAll = false }: LoopShape,
-): Workload {
+function loop(id: string, title: string, { operation, clients, connections }: LoopShape): Workload {
   const writes = operation.startsWith('put');
   return {
     id,
     title,
     unit: '/s',
-    run: (cluster, generator, { durationMs, keys, ...scale }, seed) =>
+    run: (cluster, generator, { durationMs, keys, warmupMs }, seed) =>
       measured(cluster, writes, async () => {
-        const warmupMs = Math.max(scale.warmupMs, clients === 1 ? LONE_WARM_UP_MS : 0);
-        const addresses = toAll ? cluster.addresses : [await cluster.leader()];
+        const addresses = [await cluster.leader()];
         if (!writes) await settle(await cluster.leader());
         const loop = { kind: 'closedLoop', operation, clients, connections, addresses } as const;
         return generator.run({ ...loop, keys, warmupMs, durationMs, seed });
@@ -180,28 +135,6 @@ function fanOut(id: string, title: string, watchers: number): Workload {
           durationMs,
         }),
       ),
-  };
-}
-
-/**
- * Measures memory after a fixed number of puts, followed by reads. The count is fixed rather than the duration, because
- * each put adds a revision to keep.
- */
-function memory(id: string, title: string): Workload {
-  return {
-    id,
-    title,
-    unit: 'MiB',
-    run: async (cluster, generator, { keys, memoryPuts }, seed) => {
-      const addresses = [await cluster.leader()];
-      const load = { kind: 'closedLoop', clients: 100, connections: 10, addresses, keys } as const;
-      const times = { warmupMs: 0, durationMs: SLICE_MS, seed };
-      for (let puts = 0; puts < memoryPuts; ) {
-        puts += (await generator.run({ ...load, ...times, operation: 'put' })).succeeded;
-      }
-      await generator.run({ ...load, ...times, operation: 'range' });
-      return { value: cluster.residentMib() };
-    },
   };
 }
 

@@ -111,7 +111,7 @@ class PutClient extends Client {
 }
 
 class RangeClient extends Client {
-  protected readonly request: Buffer = rangeTemplate(this.load.operation === 'rangeSerializable');
+  protected readonly request: Buffer = rangeTemplate();
 
   protected aim(): void {
     writeKey(this.request, KEY_AT, this.random.below(this.load.keys));
@@ -156,7 +156,6 @@ const GRPC = ClientConnection;
 const KINDS = {
   put: { make: PutClient, path: Path.put, over: GRPC },
   range: { make: RangeClient, path: Path.range, over: GRPC },
-  rangeSerializable: { make: RangeClient, path: Path.range, over: GRPC },
   putJson: { make: JsonPutClient, path: '/v3/kv/put', over: HttpConnection },
   rangeJson: { make: JsonRangeClient, path: '/v3/kv/range', over: HttpConnection },
 } as const;

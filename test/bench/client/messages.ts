@@ -84,10 +84,8 @@ export function aimPut(template: Buffer, number: number): void {
 }
 
 /** Builds a single-key read. The caller overwrites the key at KEY_AT. */
-export function rangeTemplate(serializable: boolean): Buffer {
-  return framed(
-    RangeRequest.encode(RangeRequest.fromPartial({ key: keyOf(0), serializable })).finish(),
-  );
+export function rangeTemplate(): Buffer {
+  return framed(RangeRequest.encode(RangeRequest.fromPartial({ key: keyOf(0) })).finish());
 }
 
 /** Builds one transaction that puts the keys [from, to), to fill a store. */

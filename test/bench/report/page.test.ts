@@ -9,7 +9,7 @@ import { select } from '../remote/selection.ts';
 import { START } from '../ui/actions.ts';
 import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
-import { idleTable, PUBLISHED_WINDOWS, sustainedTable, windowCpuTable } from './node-tables.ts';
+import { idleTable, sustainedTable } from './node-tables.ts';
 import { type Cell, isComplete, PAGE, type PageTable } from './publish.ts';
 import {
   ACTION_DELAYS_MS,
@@ -60,8 +60,7 @@ function tablesOf(rounds: Record<string, number[]>): PageTable[] {
     developmentTable(results),
     sustainedTable(results),
     idleTable(results),
-    windowCpuTable(new Map(PUBLISHED_WINDOWS.map((name) => [name, { cpu: { nodes: 1, app: 1 } }]))),
-    ...tabulateRenderer(results, '0.5.0'),
+    ...tabulateRenderer(results),
   ];
 }
 
@@ -92,19 +91,22 @@ test('the page has the tables, rows, columns and units that the default runs wri
     [ETCDCTL]: [1],
     [EMPTY_NODE]: [1],
     [BASELINE]: [1],
-    before: [1],
   });
   expect(published.map(({ name }) => name)).toEqual(completeNames(written));
   expect(formsOf(published)).toEqual(formsOf(written));
 });
 
 test('a table is incomplete without the program that it compares with', () => {
-  expect(completeNames(tablesOf({ raftdeck: [1] }))).toEqual(['remote-views', 'window']);
+  expect(completeNames(tablesOf({ raftdeck: [1] }))).toEqual([
+    'remote-views',
+    'renderer-window',
+    'renderer-lists',
+  ]);
 });
 
 test('a table is incomplete if a round failed or a row was not measured', () => {
   const failed = resultsOf({ raftdeck: [1, Number.NaN, 1], [ETCDCTL]: [1, 1, 1] });
-  expect(completeNames([...remoteTables(failed), windowCpuTable(new Map())])).toEqual([]);
+  expect(completeNames([...remoteTables(failed), ...tabulateRenderer(new Results())])).toEqual([]);
 });
 
 test('a ratio next to both results is their quotient, even if the rounds disagree', () => {

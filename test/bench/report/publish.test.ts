@@ -42,7 +42,7 @@ describe('publishing', () => {
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 
-  test.each(['--quick', '--seconds=1', '--rounds=2', '--tls', '--before=old', '--page'])(
+  test.each(['--quick', '--seconds=1', '--rounds=2', '--tls', '--before=old'])(
     'declines a run with %s',
     (option) => {
       expect(() => checkOptions(parseArguments([option]))).toThrow('cannot publish');

@@ -21,17 +21,14 @@ export interface PageTable {
   rows: Cell[][];
 }
 
-/** Throws if the options shorten the run, change the conditions that the page describes, or select no table of it. */
+/** Throws if the options shorten the run, or change the conditions that the page describes. */
 export function checkOptions(wanted: BenchArguments): void {
   const rejected = {
     '--quick or --seconds': wanted.hasCustomDuration,
     [`fewer than ${MIN_ROUNDS} rounds`]: wanted.scale.rounds < MIN_ROUNDS,
     '--tls': wanted.tls,
-    '--before': wanted.before !== undefined && !wanted.page && !wanted.large,
+    '--before': wanted.before !== undefined,
     '--large and --keys': wanted.large && wanted.keys !== undefined,
-    '--live-rows': wanted.liveRows,
-    '--page but without --before': wanted.page && wanted.before === undefined,
-    '--start': wanted.start,
   };
   for (const [option, isUsed] of Object.entries(rejected)) {
     if (isUsed) throw new Error(`cannot publish a run with ${option}`);
@@ -56,7 +53,6 @@ export function checkIdle(busyCores: number): void {
 /** Returns the line below a table. It omits local paths. */
 export function captionOf(args: readonly string[], machine: Machine): string {
   const placeholders: Record<string, string> = {
-    '--before': 'DIR',
     '--etcd': 'FILE',
     '--json': 'FILE',
   };

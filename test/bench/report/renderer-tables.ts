@@ -1,7 +1,7 @@
 /** The rows and layouts of the published tables about an open window. */
 import type { Measurement } from '../workloads.ts';
 import { Cells } from './cells.ts';
-import type { PageTable } from './publish.ts';
+import type { Cell, PageTable } from './publish.ts';
 import type { Results } from './table.ts';
 
 export const LIVE_VIEWS = ['watch', 'clients', 'history', 'logs', 'keys'] as const;
@@ -43,28 +43,19 @@ export const RENDERER_ROWS: readonly Measurement[] = [
   ...LIVE_VIEWS.flatMap((view) => LIST_STATES.map((state) => describeListRow(view, state))),
 ];
 
-/** `release` is the version of the build that was measured as "before". */
-export function tabulateRenderer(results: Results, release: string): PageTable[] {
-  const windowRows = Object.values(WINDOW_ROWS).map(({ id, title, unit }) => {
-    const cells = new Cells(results, id);
-    const figures = ['raftdeck', 'before'].map((build) => {
-      const text = cells.median(build);
-      return unit === SHARE ? text?.replace(` ${SHARE}`, '%') : text;
-    });
-    return [title, ...figures, cells.ratioOfMedians('raftdeck', 'before')];
-  });
+export function tabulateRenderer(results: Results): PageTable[] {
+  const formatMedian = ({ id }: Measurement): Cell =>
+    new Cells(results, id).median()?.replace(` ${SHARE}`, '%');
+  const windowRows = Object.values(WINDOW_ROWS).map((row) => [row.title, formatMedian(row)]);
   const listRows = LIVE_VIEWS.map((view) => [
     labelOf(view),
-    ...LIST_STATES.flatMap((state) => {
-      const cells = new Cells(results, describeListRow(view, state).id);
-      return [cells.median(), cells.median('before')];
-    }),
+    ...LIST_STATES.map((state) => formatMedian(describeListRow(view, state))),
   ]);
   return [
-    { name: 'renderer-window', head: ['window', 'Raftdeck', release, 'ratio'], rows: windowRows },
+    { name: 'renderer-window', head: ['window', 'Raftdeck'], rows: windowRows },
     {
       name: 'renderer-lists',
-      head: ['view', 'short list', release, 'full list', release, 'fast stream', release],
+      head: ['view', 'short list', 'full list', 'fast stream'],
       rows: listRows,
     },
   ];

@@ -20,11 +20,14 @@ import {
 import type { Results } from '../report/table.ts';
 import type { Measurement } from '../workloads.ts';
 
-export interface PagePlan {
-  /** The command of each build, by its name. */
-  builds: ReadonlyMap<string, string>;
+export interface WindowScale {
   rounds: number;
   durationMs: number;
+}
+
+export interface PagePlan extends WindowScale {
+  /** The command of each build, by its name. */
+  builds: ReadonlyMap<string, string>;
   results: Results;
   wants: (id: string) => boolean;
   say: (line: string) => void;
@@ -199,7 +202,7 @@ async function measureList(scene: Scene, view: LiveView): Promise<void> {
   await measure('fast', FAST_SECONDS * FAST_EVENTS_PER_SECOND, FAST_EVENTS_PER_SECOND);
 }
 
-export async function watchEverything(page: Page): Promise<void> {
+async function watchEverything(page: Page): Promise<void> {
   await page.getByTestId('watch-new').click();
   await page.getByTestId('watch-key').fill('/');
   await page.getByTestId('watch-key').press('Enter');
@@ -209,11 +212,8 @@ export async function watchEverything(page: Page): Promise<void> {
 async function clearLogs(page: Page): Promise<void> {
   // The existing lines must have arrived.
   await sleep(2 * REST_MS);
-  const more = page.getByTestId('logs-more');
-  const button = page.getByRole('button', { name: 'Clear', exact: true });
-  await more.or(button).click();
-  // Release 0.5.0 has the button instead of the menu.
-  if (await more.isVisible()) await page.getByRole('menuitem', { name: 'Clear' }).click();
+  await page.getByTestId('logs-more').click();
+  await page.getByRole('menuitem', { name: 'Clear' }).click();
 }
 
 function putKey({ etcd }: Scene, key: string): Promise<unknown> {

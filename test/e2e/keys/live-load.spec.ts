@@ -1,4 +1,4 @@
-/** Checks that the key list recovers from many writes. `npm run bench -- --live-rows` measures the same workloads. */
+/** Checks that the key list recovers from many writes. */
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember } from '../../support/cluster.ts';

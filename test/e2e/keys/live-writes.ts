@@ -1,4 +1,4 @@
-/** Fills a store and writes to it at a steady rate. The test and the benchmark of live rows share these workloads. */
+/** Fills a store and writes to it at a steady rate. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, type Page } from '@playwright/test';
 import { PutRequest } from '#proto/etcd/rpc.ts';
@@ -14,8 +14,6 @@ const WRITERS = 64;
 const FOLDER_KEYS = 5_000;
 const VISIBLE_KEYS = 40;
 const WRITES_PER_NEW_KEY = 1_000;
-/** The benchmark runs without the test configuration and its timeouts. */
-const WAIT = { timeout: 20_000 };
 
 type KeyOf = (write: number) => string;
 
@@ -85,7 +83,7 @@ export async function write(etcd: EtcdConnection, keyOf: KeyOf, seconds: number)
 export async function startWorkload(page: Page, workload: LiveWorkload): Promise<void> {
   await workload.prepare?.(page);
   await page.mouse.move(0, 0);
-  await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live', WAIT);
+  await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live');
 }
 
 /** Writes the first key once more, and waits until its row shows the value. */
@@ -96,5 +94,5 @@ export async function expectCaughtUp(
 ): Promise<void> {
   const value = `after ${workload.title}`;
   await etcd.put({ key: Buffer.from(nameOf(0)), value: Buffer.from(value) });
-  await expect(page.getByTestId('key-row-value').first()).toHaveText(value, WAIT);
+  await expect(page.getByTestId('key-row-value').first()).toHaveText(value);
 }

@@ -63,7 +63,7 @@ $effect(() =>
 <div class="host" aria-live="polite" role="status">
   {#if toast}
     {#key toast.id}
-      <div class="toast" data-testid="toast" data-kind={toast.kind}>
+      <div class="toast" data-testid="toast" data-toast-id={toast.id} data-kind={toast.kind}>
         <span class={TONES[toast.kind]}>
           <Icon name={toast.kind === 'done' ? 'check' : 'alert'} size={14} />
         </span>

@@ -22,14 +22,15 @@ interface Memory {
   focused: string | null;
   /** The elements of the last `listControls`. Weak references do not count as a leak. */
   controls: WeakRef<HTMLElement>[];
-  englishToasts: WeakSet<Element>;
+  /** Their IDs, because a toast gets a new element when a newer one stops covering it. */
+  englishToasts: Set<string>;
 }
 
 declare const walkMemory: Memory;
 
 /** Runs before the app's own scripts. */
 export function installMemory(): void {
-  const memory: Memory = { focused: null, controls: [], englishToasts: new WeakSet() };
+  const memory: Memory = { focused: null, controls: [], englishToasts: new Set() };
   Object.assign(window, { walkMemory: memory });
   const onFocus = ({ target }: Event): void => {
     if (!(target instanceof Element)) return;
@@ -54,14 +55,15 @@ export async function readScreen(): Promise<Screen> {
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
   const isChinese = document.documentElement.lang.startsWith('zh');
   // A toast keeps the language in which it appeared.
-  const toasts = document.querySelectorAll('[data-testid=toast]');
-  if (!isChinese) for (const toast of toasts) walkMemory.englishToasts.add(toast);
+  const toast = document.querySelector<HTMLElement>('[data-testid=toast]');
+  const toastId = toast?.dataset.toastId ?? '';
+  if (!isChinese && toast !== null) walkMemory.englishToasts.add(toastId);
 
   const texts = new Set<string>();
   const collectTexts = (element: Element): void => {
     const data = '.mono, code, pre, kbd, textarea, datalist, [translate=no]';
     if (element.matches(`${data}, [hidden], [aria-live].sr-only`)) return;
-    if (isChinese && walkMemory.englishToasts.has(element)) return;
+    if (isChinese && element === toast && walkMemory.englishToasts.has(toastId)) return;
     const own = [...element.childNodes].map((node) => (node instanceof Text ? node.data : ''));
     const labels = ['aria-label', 'title'].map((name) => element.getAttribute(name) ?? '');
     const found = [own.join(''), ...labels].map((text) => text.trim()).filter(Boolean);

@@ -1,26 +1,22 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import { asCallError, type ContractClient, errorText } from '#api/client.ts';
-import { isExpensive } from '#api/errors.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import SearchField from '#components/controls/SearchField.svelte';
-import EmptyState from '#components/EmptyState.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import DeletedLease from '#components/leases/DeletedLease.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import DiffBody from '#components/values/DiffBody.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
-import RevealButton from '#components/values/RevealButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayShort } from '#lib/bytes.ts';
-import { useApp, useMessages, useT } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { formatDateTime, formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
 import { isTextField } from '#lib/keyboard.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
@@ -29,10 +25,12 @@ import { undoAction } from '#lib/undo-edit.ts';
 import { keysMessages } from '../messages.ts';
 import { commandChoice } from './command-choice.ts';
 import type { ViewKind } from './content.ts';
+import HistoryEnd from './HistoryEnd.svelte';
 import { KeyHistory } from './key-history.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
 import { useRevisionTimes } from './revision-times.svelte.ts';
 import VersionChange from './VersionChange.svelte';
+import VersionDiff from './VersionDiff.svelte';
 import { VersionSearch } from './version-search.svelte.ts';
 import { VersionValues } from './version-values.ts';
 
@@ -73,7 +71,6 @@ const {
   onback,
 }: Props = $props();
 const app = useApp();
-const t = useT();
 const w = useMessages(keyDetailMessages);
 const viewMessages = useMessages(keysMessages);
 
@@ -94,7 +91,7 @@ let confirmButton: HTMLButtonElement | undefined = $state();
 let listPx = $state(0);
 let filterText = $state('');
 
-const { entries, end, entry, comparison } = $derived(history);
+const { entries, end, entry } = $derived(history);
 const search = $derived.by(() => {
   const words = parseSearchWords(filterText);
   const decoder = untrack(() => decoderOf(client, clusterId));
@@ -112,14 +109,6 @@ const restoreRefusal = $derived.by(() => {
   if (isOutdated) return w('restoreOutdated');
   if (entry === null || entry.kind === 'delete') return w('restoreDeletion');
   return entry.revision === modRevision ? w('restoreCurrent') : null;
-});
-
-const comparedText = $derived.by(() => {
-  if (comparison.kind !== 'ready') return '';
-  const { from, to } = comparison;
-  if (from !== null) return w('compared', { to, from });
-  const isFirst = entry?.kind !== 'put' || entry.version.version === 1;
-  return isFirst ? w('comparedNothing', { to }) : w('comparedCompacted', { to });
 });
 
 onMount(() => {
@@ -209,7 +198,7 @@ function onkey(event: KeyboardEvent): void {
 </script>
 
 {#if entries.length >= MIN_FILTERED_VERSIONS}
-  <div class="bar-line filter">
+  <div class="filter">
     <SearchField bind:value={filterText} label={w('historyFilter')} placeholder={w('historyFilter')} width="min(45%, 280px)" testid="versions-filter" onkeydown={onFilterKey} />
     {#if search}
       <span class="dim" data-testid="versions-matching">{w('historyMatching', { n: listed.length, searched: search.searched, total: entries.length })}</span>
@@ -288,67 +277,11 @@ function onkey(event: KeyboardEvent): void {
           {/snippet}
         </VirtualList>
       {/if}
-      <div class="end sm dim" role="status" data-testid="history-end" data-end={end}>
-        {#if isExpensive(history.error)}
-          <span class="t-warn" data-testid="replay-prompt">{errorText(history.error)}</span>
-          <Button size="sm" testid="replay-confirm" onclick={() => void history.searchAnyway()}>{t('common.replayAnyway')}</Button>
-        {:else if history.error !== null}
-          <span class="t-danger">{w('historyFailed', { error: errorText(history.error) })}</span>
-          <Button
-            size="sm"
-            onclick={() => void (end === 'created' ? history.searchBefore() : history.loadMore())}
-          >{w('retry')}</Button>
-        {:else if end === 'searching'}
-          {w('historySearching')}
-        {:else if history.loading}
-          {w('loadingVersions')}
-        {:else if end === 'more'}
-          <Button size="sm" onclick={() => void history.loadMore()}>{w('historyMore')}</Button>
-        {:else if end === 'created'}
-          {w('historyCreated', { revision: entries.at(-1)?.revision ?? 0 })}
-          <Button size="sm" testid="history-search" onclick={searchBefore}>
-            {w('historySearch')}
-          </Button>
-        {:else if end === 'compacted'}
-          {history.compactedAt > 0
-            ? w('historyCompactedAt', { revision: history.compactedAt })
-            : w('historyCompacted')}
-        {:else if end === 'incomplete'}
-          {w('historyIncomplete')}
-        {:else if entries.length > 0}
-          {w('historyNothing')}
-        {/if}
-      </div>
+      <HistoryEnd {history} onsearch={searchBefore} />
     {/if}
   </div>
   <div class="difference">
-    {#if entry?.kind === 'delete'}
-      <div class="lease"><DeletedLease {client} {clusterId} deletion={{ key, revision: entry.revision }} /></div>
-    {/if}
-    {#if entry === null && !history.loading}
-      <EmptyState title={w('historyEmpty')} text={w('historyEmptyText')} testid="history-empty" />
-    {:else if comparison.kind === 'failed'}
-      <EmptyState title={w('diffFailed', { error: errorText(comparison.error) })} />
-    {:else if comparison.kind === 'ready'}
-      <div class="bar-line">
-        <span class="dim ell" role="status" data-testid="history-compared">
-          {comparedText}
-        </span>
-        <span class="t-put">+{comparison.added}</span>
-        <span class="t-danger">−{comparison.removed}</span>
-        {#if comparison.sides.some((side) => side.isSensitive)}
-          <RevealButton isRevealed={comparison.isRevealed} onchange={(on) => history.reveal(on)} />
-        {/if}
-      </div>
-      <DiffBody
-        diff={comparison}
-        label={w('diffLabel')}
-        equalText={entry?.kind === 'delete' ? w('emptyBoth') : w('noDifference')}
-        testid="history-diff"
-      />
-    {:else if comparison.kind === 'loading'}
-      <Skeleton rows={6} columns={['60%']} />
-    {/if}
+    <VersionDiff {history} {client} {clusterId} />
   </div>
 </div>
 {#if isOutdated}
@@ -488,47 +421,19 @@ function onkey(event: KeyboardEvent): void {
   .pin.on {
     opacity: 1;
   }
-  .end {
-    display: flex;
-    align-items: center;
-    flex-wrap: wrap;
-    gap: var(--s-2);
-    flex: none;
-    min-height: 36px;
-    padding: 6px var(--s-3) 6px var(--gutter);
-    border-top: 1px solid var(--line-1);
-  }
-  .end:empty {
-    display: none;
-  }
   .change :global(.short) {
     flex-shrink: 1;
     overflow: hidden;
     text-overflow: ellipsis;
   }
-  .lease :global(p) {
-    padding: var(--s-1) var(--s-3) var(--s-1) var(--edge);
-    border-bottom: 1px solid var(--line-1);
-  }
-  .bar-line {
+  .filter {
     display: flex;
     align-items: center;
     gap: var(--s-3);
     flex: none;
-    min-height: 28px;
-    padding: 1px var(--s-3) 1px var(--edge);
+    padding: var(--s-1) var(--gutter);
     border-bottom: 1px solid var(--line-1);
     font-size: var(--text-sm);
-  }
-  .filter {
-    padding: var(--s-1) var(--gutter);
-  }
-  .bar-line .ell {
-    flex: 1;
-    min-width: 0;
-  }
-  .t-put {
-    color: var(--put);
   }
   .wrap {
     white-space: normal;

@@ -1,0 +1,82 @@
+<!-- Compares the selected version of a key with the previous or the pinned one. -->
+<script lang="ts">
+import { type ContractClient, errorText } from '#api/client.ts';
+import EmptyState from '#components/EmptyState.svelte';
+import DeletedLease from '#components/leases/DeletedLease.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import DiffBody from '#components/values/DiffBody.svelte';
+import RevealButton from '#components/values/RevealButton.svelte';
+import { useMessages } from '#lib/context.ts';
+import type { KeyHistory } from './key-history.svelte.ts';
+import { keyDetailMessages } from './messages.ts';
+
+interface Props {
+  history: KeyHistory;
+  client: ContractClient;
+  clusterId: string;
+}
+
+const { history, client, clusterId }: Props = $props();
+const w = useMessages(keyDetailMessages);
+const { key, entry, comparison } = $derived(history);
+
+const comparedText = $derived.by(() => {
+  if (comparison.kind !== 'ready') return '';
+  const { from, to } = comparison;
+  if (from !== null) return w('compared', { to, from });
+  const isFirst = entry?.kind !== 'put' || entry.version.version === 1;
+  return isFirst ? w('comparedNothing', { to }) : w('comparedCompacted', { to });
+});
+</script>
+
+{#if entry?.kind === 'delete'}
+  <div class="lease"><DeletedLease {client} {clusterId} deletion={{ key, revision: entry.revision }} /></div>
+{/if}
+{#if entry === null && !history.loading}
+  <EmptyState title={w('historyEmpty')} text={w('historyEmptyText')} testid="history-empty" />
+{:else if comparison.kind === 'failed'}
+  <EmptyState title={w('diffFailed', { error: errorText(comparison.error) })} />
+{:else if comparison.kind === 'ready'}
+  <div class="bar-line">
+    <span class="dim ell" role="status" data-testid="history-compared">
+      {comparedText}
+    </span>
+    <span class="t-put">+{comparison.added}</span>
+    <span class="t-danger">−{comparison.removed}</span>
+    {#if comparison.sides.some((side) => side.isSensitive)}
+      <RevealButton isRevealed={comparison.isRevealed} onchange={(on) => history.reveal(on)} />
+    {/if}
+  </div>
+  <DiffBody
+    diff={comparison}
+    label={w('diffLabel')}
+    equalText={entry?.kind === 'delete' ? w('emptyBoth') : w('noDifference')}
+    testid="history-diff"
+  />
+{:else if comparison.kind === 'loading'}
+  <Skeleton rows={6} columns={['60%']} />
+{/if}
+
+<style>
+  .lease :global(p) {
+    padding: var(--s-1) var(--s-3) var(--s-1) var(--edge);
+    border-bottom: 1px solid var(--line-1);
+  }
+  .bar-line {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+    flex: none;
+    min-height: 28px;
+    padding: 1px var(--s-3) 1px var(--edge);
+    border-bottom: 1px solid var(--line-1);
+    font-size: var(--text-sm);
+  }
+  .bar-line .ell {
+    flex: 1;
+    min-width: 0;
+  }
+  .t-put {
+    color: var(--put);
+  }
+</style>

@@ -43,7 +43,9 @@ function readOverflows(page: Page): Promise<Overflows> {
       if (!parent.checkVisibility({ visibilityProperty: true })) return;
       const boundary = boundaryOf(box, parent);
       if (boundary === null) return;
-      const { textOverflow, display } = getComputedStyle(boundary);
+      const { textOverflow, display, clipPath } = getComputedStyle(boundary);
+      // A container query has left this text to screen readers, as .sr-only does.
+      if (clipPath === 'inset(50%)') return;
       // A flex or grid container draws no ellipsis.
       const hasEllipsis = textOverflow === 'ellipsis' && !/flex|grid/.test(display);
       if (!hasEllipsis || !mayShorten) found.spilled.push(text);

@@ -144,7 +144,11 @@ test('Kubernetes objects are YAML in the key pane and in a watch', {
   await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2' }));
   await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2hunter2' }));
   const rows = page.getByTestId('watch-event');
-  await expect(rows).toHaveText([/Deployment\s*spec: \{/, /Secret · masked/, /password: <masked/]);
+  await expect(rows).toHaveText([
+    /Deployment\s*spec: \{/,
+    /Secret · masked/,
+    /password:\s+<masked/,
+  ]);
   await rows.last().click();
   await expect(page.getByTestId('watch-diff')).toContainText('password: <masked');
   await expect(page.locator('body')).not.toContainText(LEAK);

@@ -61,7 +61,7 @@ const title = $derived.by(() => {
 
 {#if (title !== '' || isSensitive) && !(locked !== null && isDecoded)}
   <div class="facts sm" data-testid="value-decoded">
-    <span class="dim ell" {title}>{title}</span>
+    <span class="dim ell" {title} translate={decoded?.encryption === null ? 'no' : undefined}>{title}</span>
     {#if isDecoded && decoded?.hasManagedFields}
       <Button
         variant="quiet"

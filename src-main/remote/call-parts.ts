@@ -29,6 +29,8 @@ export interface CallLimits {
   signal?: AbortSignal;
   /** Called when the call has been sent. */
   onCall?: (call: ClientUnaryCall, progress: CallProgress) => void;
+  /** Set for a call that checks the connection. Its response has a few bytes, so it gets no extra time for a transfer. */
+  isCheck?: boolean;
   /** Fails immediately with NoLeader if the member has no leader, instead of timing out. */
   requireLeader?: boolean;
   /** Whether other members can be tried, which shortens the wait for a hung member. */

@@ -165,7 +165,7 @@ export class EndpointChannel implements Disposable {
     this.#link.renew();
     const { transport } = this.#link;
     const interceptors = [
-      this.#liveness.heartbeat,
+      this.#liveness.heartbeat(transport),
       this.#link.streams.track,
       ...this.#interceptors('watch'),
     ];

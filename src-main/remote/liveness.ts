@@ -5,8 +5,10 @@ import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
 import type { Access } from './access.ts';
 import { type CallLimits, notSent, timeLeft } from './call-parts.ts';
 import { isAbandoned, RemoteError } from './errors.ts';
-import type { CallProgress } from './flow/traffic.ts';
+import type { CallProgress, Flow } from './flow/traffic.ts';
 import { FAIL_OVER_MS } from './retry-policy.ts';
+import { interruptStream } from './stream-interceptors.ts';
+import type { Transport } from './transport.ts';
 import type { UnaryCall } from './unary-call.ts';
 import { MIN_AGE_MS, READS, type VerifiedLink } from './verified-link.ts';
 
@@ -17,6 +19,8 @@ const PROBE_TIMEOUT_MS = 600;
 const HEARTBEAT_INTERVAL_MS = 2_000;
 /** The limit for the check that follows when another connection to the cluster has gone silent. */
 const SUSPECT_TIMEOUT_MS = 1_000;
+/** After GOAWAY a connection accepts no probe or heartbeat, so this much silence is the only sign that it has died. */
+const DRAINING_SILENCE_MS = 1_500;
 /** Every member responds to this request immediately, with a result or an error, even without a leader. */
 const PROBE: RangeRequest = {
   ...RangeRequest.create(),
@@ -33,45 +37,52 @@ const MOVED = Symbol('moved');
 export class LivenessGuard implements Disposable {
   readonly #link: VerifiedLink;
   readonly #access: Access;
-  readonly #streams = new Set<InterceptingCall>();
+  readonly #streams = new Map<InterceptingCall, Transport>();
   readonly #silences: Disposable;
   #isProbing = false;
   #isSuspect = false;
+  /** When any connection to the cluster was last found to be dead. */
+  #silenceAtMs = Number.NEGATIVE_INFINITY;
   #cancelHeartbeat: (() => void) | null = null;
 
   constructor(link: VerifiedLink, access: Access) {
     this.#link = link;
     this.#access = access;
-    // Otherwise a stream would fail over to each dead connection in turn, and wait for each to time out.
-    this.#silences = access.silences.on(() => void this.#checkSuspect());
+    this.#silences = access.silences.on(() => {
+      this.#silenceAtMs = access.clock.nowMs();
+      // Otherwise a stream would fail over to each dead connection in turn, and wait for each to time out.
+      void this.#checkSuspect();
+    });
   }
 
   /**
    * Checks the connection regularly while this stream is open, because a quiet stream looks the same as a dead one.
    * HTTP/2 pings cannot do that, since etcd allows only one every five seconds.
    */
-  readonly heartbeat: Interceptor = (options, nextCall) => {
-    const forget = (): void => {
-      this.#streams.delete(call);
-      if (this.#streams.size === 0) this.#stopHeartbeat();
+  heartbeat(transport: Transport): Interceptor {
+    return (options, nextCall) => {
+      const forget = (): void => {
+        this.#streams.delete(call);
+        if (this.#streams.size === 0) this.#stopHeartbeat();
+      };
+      const call: InterceptingCall = new InterceptingCall(nextCall(options), {
+        start: (metadata, _listener, next) =>
+          next(metadata, {
+            onReceiveStatus: (status, pass) => {
+              forget();
+              pass(status);
+            },
+          }),
+        cancel: (next) => {
+          forget();
+          next();
+        },
+      });
+      this.#streams.set(call, transport);
+      if (this.#cancelHeartbeat === null) this.#scheduleHeartbeat();
+      return call;
     };
-    const call: InterceptingCall = new InterceptingCall(nextCall(options), {
-      start: (metadata, _listener, next) =>
-        next(metadata, {
-          onReceiveStatus: (status, pass) => {
-            forget();
-            pass(status);
-          },
-        }),
-      cancel: (next) => {
-        forget();
-        next();
-      },
-    });
-    this.#streams.add(call);
-    if (this.#cancelHeartbeat === null) this.#scheduleHeartbeat();
-    return call;
-  };
+  }
 
   dispose(): void {
     this.#silences.dispose();
@@ -90,7 +101,14 @@ export class LivenessGuard implements Disposable {
     this.#cancelHeartbeat = clock.setTimer(HEARTBEAT_INTERVAL_MS * roundTrip.factor, () => {
       this.#scheduleHeartbeat();
       void this.#link.sendHeartbeat();
+      for (const [call, { flow }] of [...this.#streams]) {
+        if (this.#isSilentWhileDraining(flow)) interruptStream(call);
+      }
     });
+  }
+
+  #isSilentWhileDraining(flow: Flow | null | undefined): boolean {
+    return (flow?.drainingSilenceMs ?? 0) > DRAINING_SILENCE_MS * this.#access.roundTrip.factor;
   }
 
   #stopHeartbeat(): void {
@@ -119,9 +137,13 @@ export class LivenessGuard implements Disposable {
     const startedAtMs = clock.nowMs();
     const isRead = READS.has(call.method.path);
     let isMoved = false;
+    let hasHeaders = false;
     let sent: { call: ClientUnaryCall; progress: CallProgress } | undefined;
     const onCall = (call: ClientUnaryCall, progress: CallProgress): void => {
       sent = { call, progress };
+      call.once('metadata', () => {
+        hasHeaders = true;
+      });
     };
     const move = (): void => {
       // A large response may pause on a lossy link, and is too costly to repeat.
@@ -131,6 +153,9 @@ export class LivenessGuard implements Disposable {
     };
     if (isRead) this.#link.onReplaced.add(move);
     const stopProbing = this.#repeat(() => {
+      // A slow read is silent too, and repeating it would waste its time.
+      const mayBeSlow = !hasHeaders && this.#silenceAtMs < startedAtMs;
+      if (isRead && !mayBeSlow && this.#isSilentWhileDraining(sent?.progress.flow)) move();
       const { lastResponseAtMs } = this.#link;
       const isQuiet = clock.nowMs() - lastResponseAtMs > this.#probeIntervalMs;
       if (lastResponseAtMs <= startedAtMs) void this.#probe(startedAtMs, token);
@@ -203,5 +228,5 @@ export class LivenessGuard implements Disposable {
 }
 
 function probe(limits: CallLimits, token: string | null): UnaryCall<RangeRequest, unknown> {
-  return { method: KVService.range, request: PROBE, limits, token };
+  return { method: KVService.range, request: PROBE, limits: { ...limits, isCheck: true }, token };
 }

@@ -15,6 +15,11 @@ export const cancelAgain: Interceptor = (options, nextCall) =>
     },
   });
 
+/** Ends a stream with an error after which its owner opens it again. */
+export function interruptStream(call: InterceptingCall): void {
+  call.cancelWithStatus(GrpcStatus.UNAVAILABLE, 'the connection was replaced');
+}
+
 /** Tracks open streams, so that they can be interrupted and reopen on another connection. */
 export class OpenStreams {
   readonly #interrupts = new Set<() => void>();
@@ -22,8 +27,7 @@ export class OpenStreams {
   /** A listener on the stream would not work, because callers remove all listeners when they drop a stream. */
   readonly track: Interceptor = (options, nextCall) => {
     const call = cancelAgain(options, nextCall);
-    const interrupt = () =>
-      call.cancelWithStatus(GrpcStatus.UNAVAILABLE, 'the connection was replaced');
+    const interrupt = () => interruptStream(call);
     this.#interrupts.add(interrupt);
     return new InterceptingCall(call, {
       start: (metadata, _listener, next) =>

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { constants, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { Socket } from 'node:net';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
 import { MaintenanceService, StatusRequest, WatchService } from '#proto/etcd/rpc.ts';
@@ -28,7 +28,14 @@ async function setUp(mode: StatusServer['mode']) {
   const status = (on = channel) =>
     on.unary(MaintenanceService.status, StatusRequest.create(), { timeoutMs: 60_000 });
   const accepted = (count: number) => until(`connection ${count}`, () => server.sockets[count - 1]);
-  return { server, clock, access, channel, open, status, accepted };
+  /** Lets the sockets run between the timers. */
+  const advance = async (totalMs: number) => {
+    for (let ms = 0; ms < totalMs; ms += 100) {
+      clock.advance(100);
+      await nextTick();
+    }
+  };
+  return { server, clock, access, channel, open, status, accepted, advance };
 }
 
 it('dials again after three seconds if a server accepts the connection and stays silent', async () => {
@@ -171,6 +178,73 @@ it('repeats a read that is reset after GOAWAY on a new connection', async () => 
     return server.sockets[1];
   });
   await expect(call).resolves.toMatchObject({ header: { clusterId: 1n } });
+});
+
+it('times out an identification whose response stops after its headers', async () => {
+  const { server, channel, advance } = await setUp('serve');
+  await channel.ready(1_000);
+  const [session] = server.sessions as [ServerHttp2Session];
+  server.stuck.add(session);
+  const failure = channel.identify({ timeoutMs: 1_000 }).catch((error) => error);
+  await once(session, 'stream');
+  await nextTick();
+  // The client has the headers once it has acknowledged a later ping.
+  await new Promise((resolve) => session.ping(resolve));
+  await advance(2_000);
+  expect(await failure).toMatchObject({ code: 'Timeout' });
+});
+
+describe('when a connection goes silent after GOAWAY', () => {
+  type Context = Awaited<ReturnType<typeof setUp>>;
+
+  async function retireDuring(
+    start: (context: Context) => Promise<unknown>,
+    behaviour: 'muted' | 'stuck',
+  ) {
+    const context = await setUp('serve');
+    const { server, channel, status } = context;
+    await status();
+    const [session] = server.sessions as [ServerHttp2Session];
+    server[behaviour].add(session);
+    const call = start(context);
+    const [stream] = (await once(session, 'stream')) as [ServerHttp2Stream];
+    await nextTick();
+    session.goaway();
+    await until('the connection is retired', () => !channel.isReady);
+    return { ...context, call, stream };
+  }
+
+  it('repeats a read whose response has started, and closes the connection', async () => {
+    const { server, call, advance } = await retireDuring(({ status }) => status(), 'stuck');
+    await advance(2_000);
+    await expect(call).resolves.toMatchObject({ header: { clusterId: 1n } });
+    await until('the connection is closed', () => server.sessions[0]?.destroyed);
+  });
+
+  it('keeps a read that may only be slow', async () => {
+    const { call, stream, advance } = await retireDuring(({ status }) => status(), 'muted');
+    await advance(10_000);
+    stream.respond(
+      { 'grpc-status': '7', 'grpc-message': 'the slow response' },
+      { endStream: true },
+    );
+    await expect(call).rejects.toThrow('the slow response');
+  });
+
+  it('repeats a waiting read once another connection has died', async () => {
+    const { access, call, advance } = await retireDuring(({ status }) => status(), 'muted');
+    access.silences.emit();
+    await advance(2_000);
+    await expect(call).resolves.toMatchObject({ header: { clusterId: 1n } });
+  });
+
+  it('interrupts the streams within two heartbeats', async () => {
+    const watch = ({ channel }: Context) =>
+      once(channel.duplex(WatchService.watch, { requireLeader: true }).resume(), 'error');
+    const { call, advance } = await retireDuring(watch, 'muted');
+    await advance(4_000);
+    expect(await call).toMatchObject([{ details: 'the connection was replaced' }]);
+  });
 });
 
 it("controls grpc-js's HTTP/2 session, which it finds through an undocumented property", async () => {

@@ -127,6 +127,11 @@ export class Transport {
     return this.#phase === 'ready';
   }
 
+  /** Null until the transport has connected. */
+  get flow(): Flow | null {
+    return this.#flow;
+  }
+
   /** When a large request or response last made progress on this connection. */
   get transferAtMs(): number {
     this.#flow?.poll();

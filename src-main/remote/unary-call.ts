@@ -60,7 +60,7 @@ export async function sendUnary<Request, Response>(
     let cancelDeadline = traffic.setDeadline(timeoutMs, onLate, () => progressAtMs(progress));
     call.once('metadata', () => {
       cancelDeadline();
-      const pauseMs = Math.max(MAX_PAUSE_MS, timeoutMs);
+      const pauseMs = limits.isCheck ? timeoutMs : Math.max(MAX_PAUSE_MS, timeoutMs);
       cancelDeadline = traffic.setDeadline(pauseMs, onLate, () => progressAtMs(progress));
       onData();
     });

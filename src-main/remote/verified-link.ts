@@ -161,7 +161,7 @@ export class VerifiedLink implements Disposable {
 
   #requestHeader(transport: Transport, { timeoutMs, signal }: CallLimits): Promise<ResponseHeader> {
     const limits = signal === undefined ? { timeoutMs } : { timeoutMs, signal };
-    const send = this.#anonymously(transport, limits);
+    const send = this.#anonymously(transport, { ...limits, isCheck: true });
     return identify({
       client: transport.client,
       status: async () => {
@@ -328,7 +328,7 @@ export class VerifiedLink implements Disposable {
   /** Sends a request that needs no login, leader or disk, and replaces the transport if nothing comes back. */
   async #check(transport: Transport, timeoutMs = HEARTBEAT_TIMEOUT_MS): Promise<void> {
     const call = { method: HealthService.check, request: { service: '' }, token: null };
-    const limits = { timeoutMs: timeoutMs * this.#heartbeatFactor };
+    const limits = { timeoutMs: timeoutMs * this.#heartbeatFactor, isCheck: true };
     // Any response proves that the connection works, even an error.
     await this.#sendOn(transport, { ...call, limits }).catch(() => {});
   }

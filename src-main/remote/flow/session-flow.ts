@@ -126,6 +126,12 @@ class SessionFlow implements Flow {
     return this.#session.closed ? Number.POSITIVE_INFINITY : this.#clearedAtMs;
   }
 
+  get drainingSilenceMs(): number {
+    if (!this.#session.closed) return 0;
+    this.poll();
+    return this.#nowMs() - this.#receivedAtMs;
+  }
+
   poll(): void {
     const bytes = this.#socket.bytesRead - this.#receivedBytes;
     if (bytes <= 0 || this.#session.destroyed) return;

@@ -10,7 +10,13 @@ const NEVER = Number.NEGATIVE_INFINITY;
 function start(progressAtMs?: (nowMs: number) => number) {
   const clock = new FakeClock();
   const traffic = new Traffic(clock);
-  const flow = { transferAtMs: NEVER, responseAtMs: NEVER, clearedAtMs: NEVER, poll() {} };
+  const flow = {
+    transferAtMs: NEVER,
+    responseAtMs: NEVER,
+    clearedAtMs: NEVER,
+    drainingSilenceMs: 0,
+    poll() {},
+  };
   traffic.flows.add(flow);
   const startMs = clock.nowMs();
   let lateAfterMs: number | null = null;

@@ -20,6 +20,8 @@ export interface Flow {
   readonly responseAtMs: number;
   /** When the newest request or ping that has had a response was sent. Nothing older is still queued on the link. */
   readonly clearedAtMs: number;
+  /** For how long nothing has arrived on a connection that takes no more calls, as after GOAWAY. It is 0 for any other. */
+  readonly drainingSilenceMs: number;
   /** Updates the fields from the socket. */
   poll(): void;
 }

@@ -132,10 +132,10 @@ test("a command's second ratio leaves out the start of an empty Node", () => {
 });
 
 test.each([
-  ['exclude its CPU time', 1_100, 1_700, '3.0'],
+  ['exclude its CPU time', 1_100, 3_500, '3.0'],
   ['are zero if it is slightly faster with more delay', 60, 40, '0.0'],
   ['are unknown if it is much faster with more delay', 2_000, 1_000, 'unknown'],
-  ['are unknown if they would take longer than the action did', 100, 900, 'unknown'],
+  ['are unknown if they would take longer than the action did', 100, 3_300, 'unknown'],
 ])("an action's round trips %s", (_, shortMs, longMs, expected) => {
   const results = new Results();
   const [short, long] = ACTION_DELAYS_MS;

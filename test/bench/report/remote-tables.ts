@@ -12,8 +12,11 @@ import { markdown, type Results } from './table.ts';
 export const ETCDCTL = 'etcdctl';
 export const EMPTY_NODE = 'node';
 const OURS = 'raftdeck';
-/** An action is timed with both round trips. Its CPU time is the same in both, so the difference excludes it. */
-export const ACTION_DELAYS_MS = [200, 400] as const;
+/**
+ * An action is timed with both round trips, and the difference excludes its CPU time. They are far apart, because
+ * that time varies by up to a second on a shared machine.
+ */
+export const ACTION_DELAYS_MS = [200, 1_000] as const;
 
 const MAX_NOISE_ROUND_TRIPS = 0.5;
 

@@ -258,7 +258,7 @@ function onkey(event: KeyboardEvent): void {
                     <span class="faint note" title={formatLeaseId(item.version.lease)}>· {w('changeLease')}</span>
                   {/if}
                 </span>
-                <span role="gridcell" class="dim" title={time && describeRange(app.i18n, time, formatDateTime)} data-testid="version-time">
+                <span role="gridcell" class="dim time" title={time && describeRange(app.i18n, time, formatDateTime)} data-testid="version-time">
                   {time && formatLatest(app.i18n, time, formatTime)}
                 </span>
                 <span role="gridcell" class="pin compare" class:on={isPinned}>
@@ -406,12 +406,13 @@ function onkey(event: KeyboardEvent): void {
   .narrow :global(.summary ~ .note) {
     display: none;
   }
-  /* The button covers the time while it is shown. */
+  /* The button takes space only while it is shown. */
   .narrow .compare {
     position: absolute;
     right: var(--s-1);
-    border-radius: var(--s-1);
-    background: var(--bg-0);
+  }
+  .narrow .version:is(:hover, :has(.pin.on, .pin:focus-within)) .time {
+    margin-right: 24px;
   }
   .pin {
     opacity: 0;

@@ -194,6 +194,33 @@ it('times out an identification whose response stops after its headers', async (
   expect(await failure).toMatchObject({ code: 'Timeout' });
 });
 
+it.each([
+  ['heartbeat', '/grpc.health.v1.Health/Check'],
+  ['probe', '/etcdserverpb.KV/Range'],
+])('cancels a %s whose response stops after its headers', async (check, path) => {
+  const { server, clock, channel, status, advance } = await setUp('serve');
+  await status();
+  // A new connection is not probed.
+  await advance(10_000);
+  const [session] = server.sessions as [ServerHttp2Session];
+  server.muted.add(session);
+  const checks: ServerHttp2Stream[] = [];
+  session.on('stream', (stream, headers) => {
+    if (headers[':path'] !== path) return;
+    stream.respond({ 'content-type': 'application/grpc' });
+    checks.push(stream);
+  });
+  if (check === 'probe') status().catch(() => {});
+  else channel.duplex(WatchService.watch, { requireLeader: true }).on('error', () => {});
+  const stream = await until(`the first ${check}`, () => {
+    clock.advance(100);
+    return checks[0];
+  });
+  await new Promise((resolve) => session.ping(resolve));
+  await advance(5_000);
+  await until(`the ${check} is cancelled`, () => stream.closed);
+});
+
 describe('when a connection goes silent after GOAWAY', () => {
   type Context = Awaited<ReturnType<typeof setUp>>;
 

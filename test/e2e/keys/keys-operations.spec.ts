@@ -3,13 +3,25 @@ import { TestClient } from '../../support/client.ts';
 import { removeDir, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { stumbles } from '../a11y.ts';
-import { endpoints, expect, goTo, healthy, putMany, screenshots, test } from '../fixtures.ts';
+import {
+  endpoints,
+  expect,
+  goTo,
+  healthy,
+  ownApp,
+  putMany,
+  screenshots,
+  test,
+} from '../fixtures.ts';
 import { openInBrowser, serve } from '../hosts.ts';
 import { keyAction, saveChanges } from './editing.ts';
 
 const KEYS = 3_000;
-/** Delays each transaction, which leaves time to close the page or kill the app during the operation. */
-const SYNC_MS = 40;
+/**
+ * Delays each of the move's 47 transactions, so that it outlasts a reload on a busy machine by far. The tests remove
+ * the delay as soon as the move may finish.
+ */
+const SYNC_MS = 700;
 
 /** Injects a disk sync delay on all nodes. A delay of 0 removes it. */
 async function slowDown(nodes: readonly string[], syncDelayMs: number): Promise<void> {
@@ -37,42 +49,40 @@ async function counts(client: TestClient): Promise<number[]> {
   return [(await client.local('/old/')).size, (await client.local('/new/')).size];
 }
 
-test(
-  'a move continues after its tab closes, and can be undone from History',
-  inFull,
-  async ({ page, target: { nodes, client } }) => {
-    await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
-    await slowDown(nodes, SYNC_MS);
-    await beginToMove(page);
-    await page.reload();
-    await healthy(page);
-    await expect(page.getByTestId('operations-notice')).toContainText(
-      '“Move /old/ → /new/” is running',
-    );
-    await page.getByTestId('operations-show').click();
-    const operation = page.getByTestId('history-detail');
-    await expect(operation).toHaveAttribute('data-state', 'running');
-    expect(await stumbles(page)).toEqual([]);
-    await screenshots(page, 'operations');
-    await slowDown(nodes, 0);
-    await expect(operation).toHaveAttribute('data-state', 'done');
-    await expect.poll(() => counts(client)).toEqual([0, KEYS]);
+// The test has its own app, because the slow disks are still reported after the delay is removed.
+test('a move continues after its tab closes, and can be undone from History', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, target: { nodes, client } }) => {
+  await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
+  await slowDown(nodes, SYNC_MS);
+  await beginToMove(page);
+  await page.reload();
+  await expect(page.getByTestId('operations-notice')).toContainText(
+    '“Move /old/ → /new/” is running',
+  );
+  await page.getByTestId('operations-show').click();
+  const operation = page.getByTestId('history-detail');
+  await expect(operation).toHaveAttribute('data-state', 'running');
+  expect(await stumbles(page)).toEqual([]);
+  await screenshots(page, 'operations');
+  await slowDown(nodes, 0);
+  await expect(operation).toHaveAttribute('data-state', 'done');
+  await expect.poll(() => counts(client)).toEqual([0, KEYS]);
 
-    await client.put('/new/7', 'changed since');
-    await page.getByTestId('operation-undo').click();
-    await expect(page.getByTestId('revert-skipped')).toContainText('1 key');
-    await page.getByTestId('revert-run').click();
-    await page.getByTestId('revert-close').click();
-    await expect(operation).toContainText('Undo: Move /old/ → /new/');
-    await expect(operation).toHaveAttribute('data-state', 'done');
-    await expect(page.getByTestId('left-keys')).toContainText('/new/7');
-    await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
-    const rows = page.getByTestId('history-entry');
-    await expect(rows.nth(1)).toHaveAttribute('data-state', 'partlyUndone');
-    await page.getByTestId('operation-put-away').click();
-    await expect(rows).toHaveCount(0);
-  },
-);
+  await client.put('/new/7', 'changed since');
+  await page.getByTestId('operation-undo').click();
+  await expect(page.getByTestId('revert-skipped')).toContainText('1 key');
+  await page.getByTestId('revert-run').click();
+  await page.getByTestId('revert-close').click();
+  await expect(operation).toContainText('Undo: Move /old/ → /new/');
+  await expect(operation).toHaveAttribute('data-state', 'done');
+  await expect(page.getByTestId('left-keys')).toContainText('/new/7');
+  await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
+  const rows = page.getByTestId('history-entry');
+  await expect(rows.nth(1)).toHaveAttribute('data-state', 'partlyUndone');
+  await page.getByTestId('operation-put-away').click();
+  await expect(rows).toHaveCount(0);
+});
 
 test('a move can be resumed after the app was killed', inFull, async () => {
   const dataDir = tempDir();
@@ -97,7 +107,11 @@ test('a move can be resumed after the app was killed', inFull, async () => {
   await page.context().close();
 
   const app = await openInBrowser(await serve(dataDir));
-  await healthy(app.page);
+  // The nodes survived with their slow disks, which the app may already report.
+  await expect(app.page.getByTestId('cluster-health')).toHaveAttribute(
+    'data-health',
+    /^(healthy|degraded)$/,
+  );
   await slowDown(nodes, 0);
   await app.page.getByTestId('cluster-menu').click();
   await app.page.getByTestId('menu-guard').click();

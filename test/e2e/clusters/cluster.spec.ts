@@ -42,7 +42,10 @@ test(
   async ({ page }) => {
     await goTo(page, 'overview');
     const readout = page.getByTestId('plot-readout');
-    await page.getByTestId('figure-database').getByRole('slider').hover();
+    // The line has gaps where the shared app had no window, but it always ends with a sample.
+    const chart = page.getByTestId('figure-database').getByRole('slider');
+    const position = await chart.evaluate(({ clientWidth }) => ({ x: clientWidth - 2, y: 5 }));
+    await chart.hover({ position });
     await expect(readout).toHaveText(/\d\d:\d\d:\d\d · [\d.]+ [KM]iB/);
     await page.getByTestId('plots-toggle').click();
     await page.getByTestId('plot-watchers').getByRole('slider').press('Home');

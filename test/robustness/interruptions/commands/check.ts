@@ -1,11 +1,13 @@
 /** Runs several commands on one data folder while one of them, or the app, is interrupted, suspended or killed. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readAddress } from '#hosts/control/address.ts';
+import { canMakeContainers } from '#test/support/containers.ts';
 import { fail, type RecordVerdict, type Verdict, YES } from '../oracles/verdict.ts';
 import { Report } from '../report.ts';
 import type { Target } from '../run.ts';
 import type { Command } from '../system/app.ts';
 import { countKeys, JOBS, type Job, type JobContext } from './jobs.ts';
+import { ownPidOf, type Place, sendSignal, wrapperFor } from './places.ts';
 import { describeRound, type Part, planRounds, type Round } from './rounds.ts';
 import { type Stage, withStage } from './stage.ts';
 
@@ -16,6 +18,7 @@ const LIMIT_SECONDS = 3;
 
 interface Prepared extends JobContext {
   job: Job;
+  place: Place;
   keysBefore: number;
 }
 
@@ -29,13 +32,17 @@ export function checkCommands(target: Target, seed: number, rounds: number): Pro
     const report = new Report();
     stage.app.onCrash = (problem) => report.record('app survives', fail(problem));
     let hasApp = false;
-    for (const round of planRounds(seed, rounds)) {
+    const hasContainers = canMakeContainers();
+    if (!hasContainers) console.log('Skipped the commands in containers, because unshare failed.');
+    for (const round of planRounds(seed, rounds, hasContainers)) {
       if (round.hasApp !== hasApp) await (hasApp ? stage.app.stop('SIGTERM') : stage.app.start());
       hasApp = round.hasApp;
       const notes = [describeRound(round)];
       target.log?.(describeRound(round));
-      for (const { job } of [...round.before, ...round.after])
+      for (const { job, place } of [...round.before, ...round.after]) {
         report.countAction(`concurrent ${job}`);
+        if (place !== 'host') report.countAction(`command in a ${place}`);
+      }
       const record: RecordVerdict = (rule, verdict) =>
         report.record(rule, verdict, undefined, notes);
       const hasStruck = await new RoundCheck(stage, round, record).run();
@@ -70,7 +77,7 @@ class RoundCheck {
     const victim = round.victim === 'app' ? undefined : this.#started[round.victim];
     const hasStruck = victim?.command.isRunning ?? true;
     const send = (signal: NodeJS.Signals) =>
-      victim ? victim.command.process.kill(signal) : this.#stage.app.signal(signal);
+      victim ? sendSignal(victim.command, signal) : this.#stage.app.signal(signal);
     send(round.signal);
     for (const one of after) this.#start(one, victim === undefined);
     const others = this.#started.filter((one) => one !== victim);
@@ -83,8 +90,10 @@ class RoundCheck {
     send('SIGCONT');
     await this.#checkOutcomes(watches);
     if (victim && (await this.#finish(victim)) && round.signal === 'SIGSTOP') {
-      // Its requests may have timed out meanwhile, so only a success is checked.
-      if ((await victim.command.exit) === 0) this.#record('own outcome', await this.#judge(victim));
+      // Its requests may have timed out meanwhile, but nothing may have cancelled it or deleted its files.
+      const { stderr, exit } = victim.command;
+      const isExcused = (await exit) !== 0 && /^raftdeck: /m.test(stderr) && !/ENOENT/.test(stderr);
+      if (!isExcused) this.#record('own outcome', await this.#judge(victim));
     }
     for (const one of this.#started) if (one.job.needs === 'list') await this.#checkUndo(one);
     return hasStruck;
@@ -105,7 +114,7 @@ class RoundCheck {
       const name = `job-${this.#round.id}${group}${index}`;
       const context = { stage, route: stage.routes[part.route], name, prefix: `/${name}/` };
       const job = await JOBS[part.job](context);
-      prepared.push({ ...context, job, keysBefore: countKeys(context) });
+      prepared.push({ ...context, job, place: part.place, keysBefore: countKeys(context) });
     }
     return prepared;
   }
@@ -116,6 +125,7 @@ class RoundCheck {
     const hasLimit = isLimited && limit !== undefined && one.route.list !== 'unsaved';
     const command = this.#stage.run(
       hasLimit ? [...args, limit[0], LIMIT_SECONDS + limit[1]] : args,
+      wrapperFor(one.place, one.name),
     );
     if (isPaged) command.process.stdout?.pause();
     const started = { ...one, command, hasLimit };
@@ -136,7 +146,7 @@ class RoundCheck {
     await job.finish?.(command);
     await this.#waitFor(one, () => !command.isRunning);
     const hasExited = !command.isRunning;
-    command.process.kill('SIGKILL');
+    sendSignal(command, 'SIGKILL');
     await command.exit;
     return hasExited;
   }
@@ -169,7 +179,7 @@ class RoundCheck {
       this.#round.hasApp &&
       route.list === 'saved' &&
       command.stderr.includes('another bulk operation');
-    return rivals.some((other) => isInApp || names(other.command.process.pid));
+    return rivals.some((other) => isInApp || names(ownPidOf(other.command)));
   }
 
   /** Whatever became of a bulk command, a later one finds its operation and undoes all of it. */

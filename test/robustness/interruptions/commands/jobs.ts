@@ -2,6 +2,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Command } from '../system/app.ts';
+import { sendSignal } from './places.ts';
 import type { CommandRoute, Stage } from './stage.ts';
 
 /** Enough for several transactions. */
@@ -80,7 +81,7 @@ export const JOBS = {
       async finish(command) {
         command.process.stdout?.on(
           'data',
-          () => isComplete(command) && command.process.kill('SIGINT'),
+          () => isComplete(command) && sendSignal(command, 'SIGINT'),
         );
         await createKeys(context, 1, 'last');
       },

@@ -20,13 +20,14 @@ export interface Stage {
   app: AppProcess;
   stalls: Stalls;
   routes: Record<RouteName, CommandRoute>;
-  run(args: readonly string[]): Command;
+  run(args: readonly string[], wrapper?: readonly string[]): Command;
 }
 
 export async function withStage<T>(target: Target, work: (stage: Stage) => Promise<T>): Promise<T> {
   const stalls = new Stalls();
   const app = new AppProcess(target.app, stalls);
-  const run: Stage['run'] = (args) => app.run([...args, '--data-dir', app.dataDir]);
+  const run: Stage['run'] = (args, wrapper) =>
+    app.run([...args, '--data-dir', app.dataDir], wrapper);
   const started: Servers[] = [];
   let cable: Cable | undefined;
   const save = async (name: string, hasAuth: boolean) => {

@@ -31,8 +31,16 @@ export class Command {
   readonly exit: Promise<number | null>;
   readonly process: ChildProcess;
 
-  constructor(args: readonly string[], path = process.env.PATH, hasChannel = false) {
-    this.process = spawn(process.execPath, args, {
+  /** `wrapper` is a program with its arguments that runs Node.js. It leads a new process group. */
+  constructor(
+    args: readonly string[],
+    path = process.env.PATH,
+    hasChannel = false,
+    wrapper: readonly string[] = [],
+  ) {
+    const [program = process.execPath, ...rest] = [...wrapper, process.execPath, ...args];
+    this.process = spawn(program, rest, {
+      detached: wrapper.length > 0,
       env: { ...ENV, PATH: path },
       stdio: ['ignore', 'pipe', 'pipe', ...(hasChannel ? ['ipc' as const] : [])],
     });
@@ -115,8 +123,8 @@ export class AppProcess {
     return this.#sessions[lane % SESSIONS] as Session;
   }
 
-  run(args: readonly string[]): Command {
-    return this.#track(new Command([this.#program, ...args]));
+  run(args: readonly string[], wrapper?: readonly string[]): Command {
+    return this.#track(new Command([this.#program, ...args], undefined, false, wrapper));
   }
 
   signal(signal: NodeJS.Signals): void {

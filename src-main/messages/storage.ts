@@ -94,6 +94,22 @@ export const storageMessage = defineMessages('storage', {
   repairFirst: { en: 'repair {names}, and try again', zh: '请修复 {names}，然后重试' },
   alarmReturned: { en: 'the NOSPACE alarm was raised again', zh: 'NOSPACE 告警再次触发' },
   findFull: { en: 'find the member that is full', zh: '请找出已写满的成员' },
+  sampleDenied: {
+    en: 'this user may not read any keys, so their writes cannot be watched',
+    zh: '当前用户无权读取任何键，因此无法监听写入',
+  },
+  sampleLogin: {
+    en: 'log in as a user who may read the keys, such as root',
+    zh: '请以有权读取这些键的用户（例如 root）登录',
+  },
+  sampleRejected: {
+    en: 'the cluster rejected the watch: {reason}',
+    zh: '集群拒绝了监听：{reason}',
+  },
+  sampleCut: {
+    en: 'the watch was interrupted before it had measured the writes',
+    zh: '监听在测得写入量之前被中断',
+  },
   scanDenied: {
     en: 'this user may not read all keys in the scanned range',
     zh: '当前用户无权读取扫描范围内的所有键',

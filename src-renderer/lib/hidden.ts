@@ -1,4 +1,5 @@
 /** What the user has hidden from a live list, in Watch, History and Clients. */
+import { foldersOf } from '#common/changes/busy-places.ts';
 import type { HiddenKeys } from '#common/clients/spans.ts';
 import { displayBytes, displayShort, typedBytes } from './bytes.ts';
 
@@ -13,7 +14,6 @@ export interface Hidden {
 const MAX_HIDDEN = 100;
 const MAX_OFFERED_FOLDERS = 5;
 const MAX_LABEL_CHARS = 80;
-const [SLASH, COLON] = [0x2f, 0x3a];
 
 export function addHidden(all: readonly Hidden[], one: Hidden): readonly Hidden[] {
   return [...removeHidden(all, one), one].slice(-MAX_HIDDEN);
@@ -32,16 +32,6 @@ export function toHiddenKeys(all: readonly Hidden[]): HiddenKeys {
     hiddenKeys: listHidden(all, 'key').map(typedBytes),
     hiddenPrefixes: listHidden(all, 'prefix').map(typedBytes),
   };
-}
-
-/** Returns the folders of a key, outermost first. Keys in the style of Redis use colons. */
-export function foldersOf(key: Uint8Array): Uint8Array[] {
-  const separator = key.includes(SLASH) ? SLASH : COLON;
-  const folders: Uint8Array[] = [];
-  for (let end = 2; end < key.length; end++) {
-    if (key[end - 1] === separator) folders.push(key.subarray(0, end));
-  }
-  return folders;
 }
 
 /** Returns the key or prefix itself, and then its folders from the innermost. */

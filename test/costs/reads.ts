@@ -216,6 +216,7 @@ export const READS: Read[] = [
   call('storage.hashes', {}),
   call('storage.reclaimPlan', {}),
   call('storage.samples', { afterMs: 0 }),
+  stream('storage.sampleWrites', { durationMs: 500 }),
   stream('storage.scanUsage', { prefix: ALL }),
   stream('storage.snapshot', {}),
   stream('storage.space', { prefix: ALL }),

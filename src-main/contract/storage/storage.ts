@@ -15,6 +15,7 @@ import {
   type UsageReport,
 } from './usage.ts';
 import type { ClusterSample, StorageView } from './view.ts';
+import { SAMPLE_MS, type WriteSample } from './writes.ts';
 
 export type { AutoCompaction } from './auto-compaction.ts';
 
@@ -146,6 +147,17 @@ export const STORAGE_STREAMS = {
     effect: 'read',
     cost: 'store',
     needs: 'usage',
+  },
+  /**
+   * Watches the writes for `durationMs`, and reports the keys and prefixes that receive the bytes, every few seconds.
+   * The watch closes earlier once it has received a few MiB. The stream ends after the item with `isDone`.
+   */
+  'storage.sampleWrites': {
+    input: inCluster({ durationMs: z.number().int().min(100).max(SAMPLE_MS).default(SAMPLE_MS) }),
+    output: gives<WriteSample>(),
+    effect: 'read',
+    cost: 'constant',
+    needs: 'watch',
   },
   /** Measures only the current values below a prefix, page by page. Closing the stream cancels the scan. */
   'storage.space': {

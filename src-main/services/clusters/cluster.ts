@@ -180,6 +180,7 @@ export class Cluster implements Disposable {
         etcd: this.etcd,
         monitor: this.monitor,
         clock: times.clock,
+        wallClockMs: times.wallClockMs,
         access,
         supervisor,
       }),

@@ -42,6 +42,13 @@ export function storageHandlers(
         mode: 'latest',
         open: (input, sink) => cluster(input).storage.usage.open(input, sink),
       },
+      'storage.sampleWrites': {
+        mode: 'latest',
+        open: (input, sink) => {
+          const { writes } = cluster(input).storage;
+          return pausable(sink, (signal) => writes.sample(input.durationMs, signal));
+        },
+      },
       'storage.space': {
         mode: 'latest',
         open: ({ clusterId, prefix }, sink) => {

@@ -61,7 +61,14 @@ describe.skipIf(!hasEtcd)('storage inspection of a real etcd', () => {
         group: null,
       }),
     });
-    storage = new StorageInspector({ etcd, monitor, clock, access, supervisor: null });
+    storage = new StorageInspector({
+      etcd,
+      monitor,
+      clock,
+      wallClockMs: Date.now,
+      access,
+      supervisor: null,
+    });
   });
   afterAll(async () => {
     storage?.dispose();

@@ -36,6 +36,7 @@ import { findSafeRevision } from './safe-compaction.ts';
 import type { CopyRequest } from './store-copy.ts';
 import { unreachableReason } from './unreachable-reason.ts';
 import { UsageInspector } from './usage.ts';
+import { WriteSampler } from './writes/write-sampler.ts';
 
 const POLL_MS = 2_000;
 /** Counting all keys takes linear time in etcd, so it gets at most this share of the time. */
@@ -70,6 +71,7 @@ export class StorageInspector implements Disposable {
   #inUseLag = new InUseLag();
   #compactionTime = new CompactionTime();
   readonly usage: UsageInspector;
+  readonly writes: WriteSampler;
   readonly #observing: Disposable;
   readonly #observingRevisions: Disposable;
   #keyCount: number | null = null;
@@ -86,6 +88,7 @@ export class StorageInspector implements Disposable {
     etcd: EtcdConnection;
     monitor: ClusterMonitor;
     clock: Clock;
+    wallClockMs: () => number;
     access: Access;
     supervisor: ClusterSupervisor | null;
   }) {
@@ -106,6 +109,14 @@ export class StorageInspector implements Disposable {
       timeline: () => this.timeline(),
       user: () => options.access.tokens?.user ?? null,
       isInUseStale: (bounds) => this.#isInUseStale(bounds),
+    });
+    this.writes = new WriteSampler({
+      etcd: options.etcd,
+      clock,
+      wallClockMs: options.wallClockMs,
+      points: () => this.samples.after(0),
+      user: () => options.access.tokens?.user ?? null,
+      certificateUser: () => options.access.tls().commonName ?? null,
     });
     this.#observingRevisions = monitor.observeRevisions(({ atMs, revision }) => {
       if (revision !== null) this.#timeline.record(atMs, revision);
@@ -140,6 +151,7 @@ export class StorageInspector implements Disposable {
     this.#inUseLag = new InUseLag();
     this.#compactionTime = new CompactionTime();
     this.usage.forget();
+    this.writes.forget();
     this.#lastRead = null;
   }
 

@@ -1,0 +1,175 @@
+/** Finds what is growing from a short watch, without reading the stored keys. README.md explains the limits. */
+import { type Clock, sleep } from '#base/clock.ts';
+import { untilAborted } from '#base/until-aborted.ts';
+import { contains, type Span, spansWith } from '#common/users/spans.ts';
+import type { SampleGap, WriteSample } from '#contract/storage/writes.ts';
+import { storageMessage } from '#messages/storage.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { readStoreSize } from '../../keys/history/replay-cost.ts';
+import { FIRST_KEY, revisionNow } from '../../keys/keys.ts';
+import { failure } from '../../shared/errors.ts';
+import { currentUser } from '../../users/users.ts';
+import { BoundedWatch } from './bounded-watch.ts';
+import { findRecentBurst, type StorePoint } from './recent-burst.ts';
+import { covers } from './write-tally.ts';
+
+/** The time between two results of a sample. */
+const STEP_MS = 2_500;
+/** A step that takes this much longer spans a sleep. */
+const OVERDUE_MS = 10_000;
+/** A restricted user's other ranges are not watched. */
+const MAX_WATCHES = 32;
+/** A sample names its targets in later ones and in the plan for this long. */
+const REMEMBERED_MS = 300_000;
+const ALL_KEYS: Span = { start: FIRST_KEY, end: null };
+
+export interface SamplerSources {
+  etcd: EtcdConnection;
+  clock: Clock;
+  wallClockMs(): number;
+  /** Returns the recent sizes, oldest first. */
+  points(): StorePoint[];
+  /** The logged-in user, and the one that the client certificate names. */
+  user(): string | null;
+  certificateUser(): string | null;
+}
+
+/** The part of the history that a sample describes. */
+interface Period {
+  start: StorePoint;
+  end: StorePoint;
+  /** The first revision that the watch was to receive. */
+  fromRevision: number;
+  /** The watch has fallen behind the writers. */
+  isBehind: boolean;
+  isRestricted: boolean;
+}
+
+export class WriteSampler {
+  readonly #sources: SamplerSources;
+  #last: { sample: WriteSample; user: string | null } | null = null;
+
+  constructor(sources: SamplerSources) {
+    this.#sources = sources;
+  }
+
+  /** Returns the last result, unless it is old or another user has logged in, who may have fewer permissions. */
+  recent(): WriteSample | null {
+    const last = this.#last;
+    if (last === null || last.user !== this.#sources.user()) return null;
+    return this.#sources.wallClockMs() - last.sample.atMs <= REMEMBERED_MS ? last.sample : null;
+  }
+
+  forget(): void {
+    this.#last = null;
+  }
+
+  /** Yields the result so far after every step. The last one has `isDone`. */
+  async *sample(durationMs: number, signal: AbortSignal): AsyncGenerator<WriteSample> {
+    const { etcd, clock, wallClockMs } = this.#sources;
+    const user = this.#sources.user();
+    const previous = this.recent();
+    const spans = await this.#readableSpans(user ?? this.#sources.certificateUser());
+    const isRestricted = !contains(spans, ALL_KEYS);
+    const readPoint = () => this.#readPoint(spans[0] ?? ALL_KEYS, signal);
+    let end = await readPoint();
+    const unsampled = this.#sources.points().filter(({ atMs }) => atMs > (previous?.atMs ?? 0));
+    const burst = findRecentBurst([...unsampled, end]);
+    signal.throwIfAborted();
+    const watch = new BoundedWatch(etcd, spans, burst?.fromRevision ?? 0, clock);
+    // The timer closes the watch even if the caller stops reading.
+    const cancelTimer = clock.setTimer(durationMs + OVERDUE_MS, () => watch.interrupt());
+    try {
+      const revision = await untilAborted(watch.opened, signal);
+      const openedAtMs = wallClockMs();
+      const start = burst?.before ?? { ...end, revision, atMs: openedAtMs };
+      const fromRevision = burst?.fromRevision ?? revision + 1;
+      let sample: WriteSample | undefined;
+      while (!sample?.isDone) {
+        const leftMs = openedAtMs + durationMs - wallClockMs();
+        await untilAborted(sleep(Math.min(STEP_MS, leftMs), clock), signal);
+        const earlier = end;
+        end = await readPoint();
+        if (end.atMs - earlier.atMs > STEP_MS + OVERDUE_MS) watch.interrupt();
+        // A restricted watch does not advance with the other keys' revisions.
+        const isBehind =
+          !isRestricted && Math.max(watch.revision, start.revision) < earlier.revision;
+        if (watch.state === 'interrupted') {
+          // The writes since the last result belong to a period of unknown length.
+          if (sample === undefined) throw failure('Unavailable', storageMessage('sampleCut'));
+          sample = { ...sample, gaps: [...sample.gaps, 'interrupted'], isDone: true };
+        } else {
+          const measured = measure(watch, { start, end, fromRevision, isBehind, isRestricted });
+          const isDone = leftMs <= STEP_MS;
+          sample = { ...measured, earlier: findEarlier(previous, measured), isDone };
+        }
+        this.#last = { sample, user };
+        yield sample;
+      }
+    } finally {
+      cancelTimer();
+      watch.dispose();
+    }
+  }
+
+  async #readableSpans(name: string | null): Promise<Span[]> {
+    const user = await currentUser(this.#sources.etcd, name);
+    if (user === null || user.isRoot) return [ALL_KEYS];
+    const spans = spansWith(user.permissions, 'read');
+    if (spans.length > 0) return spans.slice(0, MAX_WATCHES);
+    throw failure(
+      'PermissionDenied',
+      storageMessage('sampleDenied'),
+      storageMessage('sampleLogin'),
+    );
+  }
+
+  async #readPoint({ start }: Span, signal: AbortSignal): Promise<StorePoint> {
+    const { etcd, wallClockMs } = this.#sources;
+    const status = await readStoreSize(etcd, { signal });
+    const revision = status.revision || (await revisionNow(etcd, Buffer.from(start), { signal }));
+    return { atMs: wallClockMs(), revision, inUseBytes: status.databaseBytes };
+  }
+}
+
+type Measured = Omit<WriteSample, 'earlier' | 'isDone'>;
+
+function measure({ tally, state, revision }: BoundedWatch, period: Period): Measured {
+  const { start, end, fromRevision } = period;
+  const isEstimated = state === 'full' || period.isBehind || fromRevision > start.revision + 1;
+  const received = Math.max(1, revision - fromRevision + 1);
+  const byRevisions = isEstimated ? Math.max(1, (end.revision - start.revision) / received) : 1;
+  // The revisions after a burst are smaller than its own, so the growth of the database limits the estimate.
+  const grownBytes = (end.inUseBytes ?? 0) - (start.inUseBytes ?? Number.POSITIVE_INFINITY);
+  const scale =
+    grownBytes > 0 ? Math.min(byRevisions, Math.max(1, grownBytes / tally.bytes)) : byRevisions;
+  const periodMs = Math.max(1, end.atMs - start.atMs);
+  const perSecond = (1_000 * scale) / periodMs;
+  const gaps: SampleGap[] = [];
+  if (isEstimated) gaps.push('estimated');
+  if (period.isRestricted) gaps.push('restricted');
+  return {
+    atMs: end.atMs,
+    periodMs,
+    writes: tally.writes,
+    bytes: tally.bytes,
+    bytesPerSecond: tally.bytes * perSecond,
+    writesPerSecond: tally.writes * perSecond,
+    targets: tally.targets(perSecond),
+    gaps,
+  };
+}
+
+/** Keeps a writer named between its bursts. */
+function findEarlier(previous: WriteSample | null, now: Measured): WriteSample['earlier'] {
+  const [top] = previous?.targets ?? [];
+  const candidates = [previous?.earlier, previous && top && { ...top, atMs: previous.atMs }];
+  const found = candidates.find(
+    (one) =>
+      one &&
+      now.atMs - one.atMs <= REMEMBERED_MS &&
+      one.bytesPerSecond > now.bytesPerSecond &&
+      !now.targets.some((target) => target.kind !== 'rest' && covers(target, one.key)),
+  );
+  return found ?? null;
+}

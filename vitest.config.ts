@@ -80,6 +80,7 @@ export default defineConfig({
             'test/sim/**/*.test.ts',
             'test/chains/*.test.ts',
             'test/costs/coverage.test.ts',
+            'test/thresholds/*.test.ts',
             'test/bench/**/*.test.ts',
             'test/fuzz/**/*.test.ts',
             'test/electron/**/*.test.ts',

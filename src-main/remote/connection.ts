@@ -1,4 +1,5 @@
 import { OWN_HEALTH_SERVICE } from '#base/etcd-release.ts';
+import { crosses } from '#base/threshold.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import {
   AlarmRequest,
@@ -192,7 +193,7 @@ export class EtcdConnection extends FailOver {
     concurrency: number,
     signal: AbortSignal,
   ): Promise<(LeaseTimeToLiveResponse | undefined)[]> {
-    if (ids.length <= MAX_FORWARDED) return [];
+    if (!crosses('leases: burst of queries', ids.length > MAX_FORWARDED)) return [];
     const timeoutMs = this.allowingForDistance(FAIL_OVER_MS);
     const leader = await this.#leaseQueries.findLeader(timeoutMs);
     const channel = this.route({}, leader).channels.find(({ isReady }) => isReady);

@@ -2,7 +2,9 @@
  * Combines many single-key reads, as bulk operations and imports send them, into one range. That is about ten times as
  * fast.
  */
+
 import { compareBytes, successor } from '#base/bytes.ts';
+import { crosses } from '#base/threshold.ts';
 import { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 
 /** Combining fewer reads gains nothing. */
@@ -16,7 +18,8 @@ const MAX_NAMES = 2_000;
  */
 export function spanOf(ranges: readonly RangeRequest[]): RangeRequest | null {
   const [first, last] = [ranges[0], ranges.at(-1)];
-  if (first === undefined || last === undefined || ranges.length < MIN_KEYS) return null;
+  if (first === undefined || last === undefined) return null;
+  if (!crosses('reads: many single keys', ranges.length >= MIN_KEYS)) return null;
   const { revision, keysOnly, countOnly } = first;
   const plain = shapeOf({ ...RangeRequest.create(), revision, keysOnly, countOnly });
   const areAlike = ranges.every(

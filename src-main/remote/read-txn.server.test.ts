@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import {
   type Compare,
   KVService,
@@ -72,6 +73,7 @@ describe.skipIf(!hasEtcd)('a read-only transaction against a real etcd', () => {
     ['out of order', (i: number) => 100 - i],
     ['twice', (i: number) => i >> 1],
   ])('looks up many keys %s', async (_, which) => {
+    expectToCross('reads: many single keys');
     const { connection, real } = await start();
     const name = (i: number) => bytes(`k/${String(i).padStart(3, '0')}`);
     for (let i = 0; i < 100; i++) await connection.put({ key: name(i), value: bytes(`${i}`) });

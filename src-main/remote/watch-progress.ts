@@ -12,8 +12,10 @@
  * Some servers do not respond: grpc-proxy never does, and a new etcd does not before the watch's start revision exists. A
  * silent stream therefore gets a probe too, to which every server responds.
  */
+
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { crosses } from '#base/threshold.ts';
 import type { WatchRequest, WatchResponse } from '#proto/etcd/rpc.ts';
 import { createRequest, ONLY, PROGRESS } from './watch-stream.ts';
 
@@ -107,7 +109,8 @@ export class ProgressRequests implements Disposable {
   }
 
   #detectSuspension(): void {
-    if (Date.now() - this.#intervalAtMs >= SUSPENDED_MS) this.#stream.onSuspended();
+    if (crosses('watch: suspended process', Date.now() - this.#intervalAtMs >= SUSPENDED_MS))
+      this.#stream.onSuspended();
   }
 
   #onInterval(): void {

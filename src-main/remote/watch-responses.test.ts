@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { Event, KeyValue } from '#proto/etcd/kv.ts';
 import { WatchResponse } from '#proto/etcd/rpc.ts';
 import { readInFragments } from './watch-responses.ts';
@@ -12,6 +13,7 @@ const value = Buffer.alloc(600_000);
 it.each([false, true])(
   'splits responses in order, with a bounded buffer (pausing: %s)',
   async (pauses) => {
+    expectToCross('watch: large response');
     let sent = 0;
     const nextEvent = () => ({
       ...Event.create(),

@@ -3,7 +3,9 @@
  * every event that it adds, which takes a minute of CPU time for 100,000 small events. A watch therefore requests
  * fragments only after a response has exceeded the message size limit.
  */
+
 import type { Readable } from 'node:stream';
+import { crosses } from '#base/threshold.ts';
 import type { Event, KeyValue } from '#proto/etcd/kv.ts';
 import type { WatchResponse } from '#proto/etcd/rpc.ts';
 
@@ -20,7 +22,7 @@ export function readInFragments(
   stream.on('data', (response: WatchResponse) => {
     const { events } = response;
     const count = fragmentLength(events);
-    if (count === events.length) return listener(response);
+    if (!crosses('watch: large response', count < events.length)) return listener(response);
     listener({ ...response, events: events.slice(0, count), fragment: true });
     stream.unshift({ ...response, events: events.slice(count) });
   });

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
@@ -60,6 +61,7 @@ describe('KeyLookup', () => {
   });
 
   it('finds keys that are far apart with at most one range request', async () => {
+    expectToCross('reads: scattered keys');
     const names = Array.from({ length: 30 }, (_, i) => name(i * 99 + 1));
     expect(await lookUpAll(names)).toEqual(names);
     expect(ranges).toBeLessThanOrEqual(1);

@@ -1,4 +1,5 @@
 import { compareBytes, successor } from '#base/bytes.ts';
+import { crosses } from '#base/threshold.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { RangeRequest, type RequestOp } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -79,7 +80,7 @@ export class KeyLookup {
       }
       if (!more) return [];
       const rowsPerKey = kvs.length / Math.max(1, at - before);
-      if (rowsPerKey > MAX_ROWS_PER_KEY) break;
+      if (crosses('reads: scattered keys', rowsPerKey > MAX_ROWS_PER_KEY)) break;
       limit = nextLimit(kvs, (sorted.length - at) * rowsPerKey * SLACK);
     }
     return sorted.slice(at);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { KeyValue } from '#proto/etcd/kv.ts';
 import { RangeResponse } from '#proto/etcd/rpc.ts';
 import { previewKeys } from './key-previews.ts';
@@ -25,6 +26,7 @@ async function preview(sizes: number[], mayStop: boolean, roundTripMs = 0) {
 }
 
 test('a screen of large values is read only until its third value', async () => {
+  expectToCross('reads: large previews');
   const expected = { previewed: repeat(3, LARGE), bytes: 3 * LARGE };
   expect(await preview(repeat(30, LARGE), true)).toMatchObject(expected);
   expect(await preview(repeat(30, LARGE), true, 100)).toMatchObject(expected);
@@ -41,6 +43,7 @@ test('two large values do not hide the small ones after them', async () => {
 });
 
 test('a screen of small values takes two round trips on a distant cluster', async () => {
+  expectToCross('reads: distant cluster');
   const sizes = repeat(40, SMALL);
   expect(await preview(sizes, true, 100)).toMatchObject({ previewed: sizes, rounds: 2 });
 });

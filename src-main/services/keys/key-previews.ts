@@ -1,4 +1,5 @@
 /** Reads the values of the visible rows, and returns only their sizes and previews. */
+import { crosses } from '#base/threshold.ts';
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -50,7 +51,8 @@ async function readUntilLarge(
     previews.push(...round);
     const large = largeSizesOf(previews);
     const largeBytes = large.reduce((sum, bytes) => sum + bytes, 0);
-    if (large.length >= MIN_LARGE_VALUES && largeBytes >= MAX_BYTES) break;
+    const isEnough = large.length >= MIN_LARGE_VALUES && largeBytes >= MAX_BYTES;
+    if (crosses('reads: large previews', isEnough)) break;
     const hasLarge = largeSizesOf(round).length > 0;
     count = hasLarge ? MIN_LARGE_VALUES : concurrencyFor(link, MIN_LARGE_VALUES);
   }

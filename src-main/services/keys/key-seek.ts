@@ -3,7 +3,9 @@
  * start to differ, all pieces are counted in one transaction, and the piece that contains the offset is split again. A
  * million keys take about ten requests instead of two hundred pages.
  */
+
 import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import { crosses } from '#base/threshold.ts';
 import { RangeRequest, type RequestOp } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
@@ -55,7 +57,7 @@ export async function seekOffset(
   };
   const position = { key, left: skip };
   let until = end;
-  while (position.left > FEW_KEYS) {
+  while (crosses('reads: distant offset', position.left > FEW_KEYS)) {
     const request = { key: position.key, rangeEnd: until, limit: 1, revision, keysOnly: true };
     const first = (await etcd.range(request, options)).kvs[0]?.key;
     if (first === undefined) break;

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { KeyValue } from '#proto/etcd/kv.ts';
 import type { RangeRequest, RangeResponse, TxnRequest, TxnResponse } from '#proto/etcd/rpc.ts';
 import { listKeys } from './key-list.ts';
@@ -104,6 +105,7 @@ for (const [name, make] of Object.entries(SPACES)) {
 
     it('seeks to any offset with a limited number of requests', async () => {
       const { length } = keys.all;
+      if (length > 1_000) expectToCross('reads: distant offset');
       for (const part of [0, 0.001, 0.3, 0.77, 0.9999, 1]) {
         const skip = Math.floor(part * Math.max(0, length - 1));
         keys.requests = 0;

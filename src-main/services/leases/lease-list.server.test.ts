@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import type { ListedLease } from '#contract/leases/leases.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -48,6 +49,7 @@ describe.skipIf(!hasEtcd)('listing all leases', () => {
   }
 
   it('needs no ordinary call on a healthy connection', async () => {
+    expectToCross('leases: burst of queries');
     const { list, ordinaryCalls } = await connect();
     expect(await list()).toEqual(ALL);
     expect(ordinaryCalls).not.toHaveBeenCalled();

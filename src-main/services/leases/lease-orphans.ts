@@ -1,5 +1,7 @@
 /** Finds leases without keys, either by scanning all keys or by querying each lease, whichever is cheaper. */
+
 import { setImmediate } from 'node:timers/promises';
+import { crosses } from '#base/threshold.ts';
 import type { OrphanCheck } from '#contract/leases/leases.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -62,7 +64,7 @@ export async function areKeysQuicker(
   leases: number,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (leases <= FEW_LEASES) return false;
+  if (!crosses('leases: scan instead of queries', leases > FEW_LEASES)) return false;
   const { count } = await etcd.range({ ...ALL_KEYS, countOnly: true }, { signal });
   return count < leases * KEYS_PER_LEASE;
 }

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import type { LeaseSearch } from '#contract/leases/leases.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
@@ -97,6 +98,7 @@ it('reads no lease again for the next word, and follows a replaced key', async (
 const MANY = new Map(Array.from({ length: 600 }, (_, i) => [BigInt(i + 1), [`/pod/${i + 1}/`]]));
 
 it('searches many leases with one scan if the cluster has few keys', async () => {
+  expectToCross('leases: scan instead of queries');
   const { search, reads } = searching(MANY);
   const result = await search('600')();
   expect([found(result), result?.searched, reads]).toEqual([['258 /pod/600/'], 600, []]);

@@ -1,4 +1,5 @@
 /** Decides how far requests overlap. On a nearby cluster, overlapping saves no time and only adds load. */
+import { crosses } from '#base/threshold.ts';
 
 /** From this round trip on, waiting for a response takes longer than serving it. */
 const DISTANT_MS = 10;
@@ -12,7 +13,7 @@ export interface Distance {
 }
 
 export function isDistant({ roundTripMs }: Distance): boolean {
-  return (roundTripMs ?? 0) >= DISTANT_MS;
+  return crosses('reads: distant cluster', (roundTripMs ?? 0) >= DISTANT_MS);
 }
 
 /** Returns how many small requests may be in flight. `nearby` is the number for a nearby cluster. */

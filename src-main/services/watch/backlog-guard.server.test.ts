@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type Clock, systemClock } from '#base/clock.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
 import type { EndpointChannel } from '#remote/channel.ts';
@@ -103,6 +104,7 @@ it('replays a small backlog although the first request for its size is lost', as
 });
 
 it('skips a backlog whose size a compaction has hidden', async () => {
+  expectToCross('watch: backlog in a large database', 'watch: long backlog');
   const { member, cable, write, untilReopened, finish } = await startWatch();
   cable.cut(true);
   await write(1_000);
@@ -113,6 +115,7 @@ it('skips a backlog whose size a compaction has hidden', async () => {
 });
 
 it('skips the large backlog of a slow reader', async () => {
+  expectToCross('replay: expensive history');
   const { watch, write, seen, finish } = await startWatch();
   watch.pause?.();
   await write(GIB);
@@ -132,6 +135,7 @@ it('keeps the small backlog of a slow reader on a large database', async () => {
 });
 
 it('checks a stream that has stayed open while the machine slept', async () => {
+  expectToCross('watch: suspended process');
   const { cable, write, untilReopened, finish } = await startWatch();
   cable.hold();
   await write(GIB);

@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { crosses } from '#base/threshold.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
 import { ATTEMPT_TIMEOUT_MS } from '#remote/retry-policy.ts';
@@ -60,7 +61,8 @@ export class BacklogGuard implements ResumeGuard, Disposable {
 
   async check(from: number, reported: number, signal: AbortSignal): Promise<number> {
     // A lower revision proves nothing: the member may lag, and grpc-proxy can report 0.
-    if (reported >= from - 1 && reported - from < CHEAP_REVISIONS) return from;
+    const isLong = crosses('watch: long backlog', reported - from >= CHEAP_REVISIONS);
+    if (reported >= from - 1 && !isLong) return from;
     const newest = await this.#sample({ ...this.#callOptions, signal });
     return (await this.#isExpensive(from, newest)) ? newest + 1 : from;
   }
@@ -124,7 +126,10 @@ export class BacklogGuard implements ResumeGuard, Disposable {
     const { databaseBytes } =
       status.databaseBytes === null ? await readStoreSize(this.#etcd, options) : status;
     const known = growth.last?.compactedAt ?? null;
-    const isLarge = (databaseBytes ?? 0) > SMALL_DATABASE_BYTES;
+    const isLarge = crosses(
+      'watch: backlog in a large database',
+      (databaseBytes ?? 0) > SMALL_DATABASE_BYTES,
+    );
     const bounds = isLarge ? await historyBounds(this.#etcd, known, options, key) : null;
     growth.record({ revision, databaseBytes, compactedAt: bounds?.compactedAt ?? null });
     growth.discardBefore(getWatch().position);

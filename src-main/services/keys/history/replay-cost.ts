@@ -5,6 +5,7 @@
  * watch's position to the current revision, and blocks writes meanwhile. It keeps the versions of the watched keys in
  * memory, even if a filter then drops them, and etcd 3.6 keeps those of all keys. Closing the watch early saves nothing.
  */
+import { crosses } from '#base/threshold.ts';
 import { MaintenanceService } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
@@ -29,7 +30,8 @@ export interface ReplayCost {
 /** Returns null for a cheap replay. */
 export function boundCost(revisions: number, databaseBytes: number | null): ReplayCost | null {
   const maxBytes = Math.min(revisions * MAX_REVISION_BYTES, databaseBytes ?? Infinity);
-  if (maxBytes <= CHEAP_BYTES && revisions <= MAX_REVISIONS) return null;
+  const isExpensive = maxBytes > CHEAP_BYTES || revisions > MAX_REVISIONS;
+  if (!crosses('replay: expensive history', isExpensive)) return null;
   return { revisions, maxMemoryBytes: databaseBytes === null ? null : MEMORY_PER_BYTE * maxBytes };
 }
 

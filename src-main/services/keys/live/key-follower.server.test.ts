@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import type { FollowedKeys } from '#contract/keys/live.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -60,6 +61,7 @@ it('counts a folder again after a deletion', async () => {
 });
 
 it('polls after a flood of events', async () => {
+  expectToCross('live rows: flood of events');
   const { etcd, next } = await follow({ '/flood/': 5 });
   const keys = Array.from({ length: 3 * MAX_EVENTS }, (_, i) => `/flood/${i}`);
   await runBulk(etcd, creations(keys));

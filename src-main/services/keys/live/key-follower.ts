@@ -1,5 +1,6 @@
 import { successor } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
+import { crosses } from '#base/threshold.ts';
 import type { FollowedKeys, KeySpan, SpanContent } from '#contract/keys/live.ts';
 import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
 import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
@@ -129,7 +130,8 @@ export class KeyFollower implements StreamSource {
     const received = this.#received;
     received.events += events.length;
     for (const { kv } of events) received.bytes += kv?.value.length ?? 0;
-    if (received.events > MAX_EVENTS || received.bytes > MAX_EVENT_BYTES) {
+    const isFlood = received.events > MAX_EVENTS || received.bytes > MAX_EVENT_BYTES;
+    if (crosses('live rows: flood of events', isFlood)) {
       this.#unwatch();
       this.#invalidate(this.#spans);
     } else {

@@ -1,0 +1,20 @@
+/**
+ * The sizes, counts and periods at which the client and the services switch to another method, each with the check that
+ * takes the other branch. A check is a test file that calls `expectToCross`, or the interruption checker.
+ * A page size, a timeout or a limit that only truncates a result does not belong here.
+ */
+export const THRESHOLDS: Record<string, string> = {
+  'leases: burst of queries': 'src-main/services/leases/lease-list.server.test.ts',
+  'leases: scan instead of queries': 'src-main/services/leases/lease-search.test.ts',
+  'live rows: flood of events': 'src-main/services/keys/live/key-follower.server.test.ts',
+  'reads: distant cluster': 'src-main/services/keys/key-previews.test.ts',
+  'reads: distant offset': 'src-main/services/keys/range-cursor.test.ts',
+  'reads: large previews': 'src-main/services/keys/key-previews.test.ts',
+  'reads: many single keys': 'src-main/remote/read-txn.server.test.ts',
+  'reads: scattered keys': 'src-main/services/keys/key-lookup.server.test.ts',
+  'replay: expensive history': 'src-main/services/watch/backlog-guard.server.test.ts',
+  'watch: backlog in a large database': 'src-main/services/watch/backlog-guard.server.test.ts',
+  'watch: large response': 'src-main/remote/watch-responses.test.ts',
+  'watch: long backlog': 'src-main/services/watch/backlog-guard.server.test.ts',
+  'watch: suspended process': 'src-main/services/watch/backlog-guard.server.test.ts',
+};

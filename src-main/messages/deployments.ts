@@ -9,7 +9,7 @@ export const deploymentMessage = defineMessages('deployment', {
   },
   'etcd.start': { en: 'Then start the member.', zh: '然后启动该成员。' },
   'etcd.clear': {
-    en: 'Move the folder member out of its data folder, and empty any --wal-dir likewise. Keep that data, but never start etcd with it again.',
+    en: 'Move the folder member out of its data folder, and move the contents out of any --wal-dir too. Keep that data, but never start etcd with it again.',
     zh: '将 member 文件夹移出数据目录；如果设置了 --wal-dir，也请移走其中的内容。保留这些数据，但切勿再用它们启动 etcd。',
   },
   'etcd.join': {

@@ -28,8 +28,8 @@ export const startupStep = defineMessages('startupStep', {
     zh: '如果修改了设置，请逐个重启受影响的成员，并等待每个成员重新加入。如果集群没有领导者，则无需等待。',
   },
   raiseQuota: {
-    en: 'Only if the server exits before you can reclaim space: on each server in turn, set quota-backend-bytes well above the size of db/etcd/member/snap/db, such as quota-backend-bytes=4294967296 for twice the default. Reclaim the space once the servers stay up.',
-    zh: '仅当服务器在回收空间之前就退出时：依次在每台服务器上将 quota-backend-bytes 设为明显大于 db/etcd/member/snap/db 的大小，例如 quota-backend-bytes=4294967296（默认值的两倍）。服务器能持续运行后再回收空间。',
+    en: 'Only if the server exits before you can reclaim space: on each server in turn, set quota-backend-bytes well above the size of db/etcd/member/snap/db, such as quota-backend-bytes=4294967296 for twice the default. Once the servers stay up, follow the plan of raftdeck doctor to reclaim the space.',
+    zh: '仅当服务器在回收空间之前就退出时：依次在每台服务器上将 quota-backend-bytes 设为明显大于 db/etcd/member/snap/db 的大小，例如 quota-backend-bytes=4294967296（默认值的两倍）。服务器能持续运行后，再按 raftdeck doctor 的计划回收空间。',
   },
   startIfExited: {
     en: 'Only if the member has exited: start it.',
@@ -179,8 +179,8 @@ export const startupStep = defineMessages('startupStep', {
     zh: '请比较所有成员主机的时钟，并用 NTP 同步。Raft 不依赖时钟，因此如果请求失败，请另找原因。如果时钟一致，则是另一个成员响应缓慢，这也会产生同样的警告。',
   },
   'fix.overloaded': {
-    en: 'Run raftdeck doctor on the cluster while it is slow, which shows whether the disk, the CPU or large requests are the reason. A slow disk is the most common one. Also check CPU limits and swapping, and compact and defragment a large database. A restart does not reduce the load.',
-    zh: '请在集群缓慢时对其运行 raftdeck doctor，它会显示原因是磁盘、CPU 还是大请求，其中磁盘缓慢最为常见。另请检查 CPU 限制和内存交换，并对较大的数据库进行压缩和碎片整理。重启不会降低负载。',
+    en: 'Run raftdeck doctor on the cluster while it is slow, which shows whether the disk, the CPU or large requests are the reason. A slow disk is the most common one. Also check CPU limits and swapping, and follow any steps of its plan that shrink the database. A restart does not reduce the load.',
+    zh: '请在集群缓慢时对其运行 raftdeck doctor，它会显示原因是磁盘、CPU 还是大请求，其中磁盘缓慢最为常见。另请检查 CPU 限制和内存交换，并执行其计划中缩小数据库的步骤（如有）。重启不会降低负载。',
   },
   'fix.permission-denied': {
     en: 'Give the user that runs etcd access to the path in the line. That user must own the whole data folder, with mode 700, and be able to read the certificates and execute the program. Check SELinux labels too.',
@@ -291,8 +291,8 @@ export const startupStep = defineMessages('startupStep', {
     zh: '请先检查另一成员的日志，因为成员宕机或过载也会产生同样的日志行。否则请检查两者之间的网络是否存在丢包、延迟、MTU 错误或带宽饱和。',
   },
   'fix.snapshot-unsent': {
-    en: 'Check that the receiving member runs, and has free space for a second copy of the database. If the transfer times out, check the network and any proxy between the members, and compact and defragment the database to make it smaller. The leader retries automatically.',
-    zh: '请检查接收方成员是否在运行，以及是否有足够空间存放数据库的第二份副本。如果传输超时，请检查成员之间的网络和代理，并对数据库进行压缩和碎片整理以减小其体积。领导者会自动重试。',
+    en: 'Check that the receiving member runs, and has free space for a second copy of the database. If the transfer times out, check the network and any proxy between the members, and run raftdeck doctor, whose plan shrinks a database that has too much history or unused space. The leader retries automatically.',
+    zh: '请检查接收方成员是否在运行，以及是否有足够空间存放数据库的第二份副本。如果传输超时，请检查成员之间的网络和代理，并运行 raftdeck doctor；如果数据库的历史或未使用空间过多，其计划会缩小数据库。领导者会自动重试。',
   },
   'fix.quorum-missing': {
     en: "Keep this member running, and start it if it has stopped. Start the other members, or examine their logs if they fail. If they run, their logs and this member's warnings show whether the network, a certificate or the member list keeps them apart. Do not use --force-new-cluster while they can be brought back.",

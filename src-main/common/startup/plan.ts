@@ -162,7 +162,7 @@ function draftsFor(cause: CauseId, situation: Situation): Draft[] {
   const key = `fix.${reason}`;
   const fix: Draft = ['fix', isReasonKey(key) ? startupReason(key) : text(`fix.${cause}`)];
   if (reason === 'discovery-registered') {
-    return [['keep-data', text('keepUnknown')], fix, ...replace(situation, true), verify()];
+    return [...saveData(situation), fix, ...replace(situation, true), verify()];
   }
   switch (cause) {
     case 'database-damaged':

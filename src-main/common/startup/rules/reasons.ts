@@ -3,7 +3,7 @@ import type { CauseId, ReasonId } from '#contract/startup/verdict.ts';
 import { anyOf } from './rule.ts';
 
 /** The first match counts. A pattern only sees lines that already have the cause, so it can be short. */
-const REASONS: Partial<Record<CauseId, [ReasonId, RegExp][]>> = {
+export const REASONS: Partial<Record<CauseId, [ReasonId, RegExp][]>> = {
   'discovery-unusable': [
     ['discovery-waiting', /waiting for (?:\d+ )?more/],
     [

@@ -48,6 +48,8 @@ export function addAgain(draft: Draft, serves: Findings, member: Member): void {
   if (draft.situation.isLocal) {
     const text = planMessage('add-node', { name });
     draft.add(serves, 'add-member', text, { members, command: write('members', 'add') });
+    // The command promotes the new node, even if it replaces a learner.
+    draft.markPromoted(name);
     return;
   }
   const { managesMembers, join, start } = draft.deployment;

@@ -1,22 +1,25 @@
 /** Runs the plans of a log and of a diagnosis like programs, on the effects that their sentences declare. */
 import { describe, expect, test } from 'vitest';
 import type { MessageRef } from '#base/message.ts';
-import { planFor as planForLog } from '#common/startup/plan.ts';
+import { type Situation as LogSituation, planFor as planForLog } from '#common/startup/plan.ts';
+import { REASONS } from '#common/startup/rules/reasons.ts';
 import { DEPLOYMENT_IDS, type DeploymentId } from '#contract/diagnosis/deployments.ts';
 import { CHECK_IDS } from '#contract/diagnosis/findings.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import { CAUSE_IDS, type CauseId } from '#contract/startup/verdict.ts';
-import { deploymentMessage } from '#messages/deployments.ts';
-import { planMessage } from '#messages/plan.ts';
-import { startupStep } from '#messages/startup-steps.ts';
 import { findPath } from '../rules/upgrade-path.ts';
-import { arbitraryCase, Dice } from '../testing/arbitrary-cases.ts';
+import { arbitraryCase, Dice, detection } from '../testing/arbitrary-cases.ts';
 import { EFFECTS, type Fact } from '../testing/effects.ts';
 import { planFor } from './plan.ts';
+import type { Situation } from './situation.ts';
 import { planUpgrade } from './upgrade.ts';
 
-const CASES = Array.from({ length: 300 }, (_, seed) => arbitraryCase(seed)).filter(
-  ({ situation }) => !situation.isLocal,
+type Case = ReturnType<typeof arbitraryCase>;
+type Place = DeploymentId | 'local';
+
+const PLACES: readonly Place[] = [...DEPLOYMENT_IDS, 'local'];
+const CASES = Array.from({ length: 500 }, (_, seed) => arbitraryCase(seed)).map((one, seed) =>
+  seed % 20 === 0 ? onDatabase(one) : one,
 );
 const AT_START: readonly Fact[] = ['the log', 'the data folder', 'the history', 'the StatefulSet'];
 const LAST_RESORT = ['last-resort', 'end-forced-start', 'rejoin-others'];
@@ -32,6 +35,24 @@ interface Path {
 
 function when(holds: boolean, ...facts: Fact[]): Fact[] {
   return holds ? facts : [];
+}
+
+/** Nodes on an SQL database have no members to repair, but they have a history. */
+function onDatabase({ situation }: Case): Case {
+  return {
+    situation: { ...situation, isOnDatabase: true, hasQuorum: true, hasNoSpaceAlarm: false },
+    findings: [detection('no-database', null), detection('no-compaction', null)],
+  };
+}
+
+function placed(place: Place): Pick<Situation, 'isLocal' | 'deployment'> {
+  return { isLocal: place === 'local', deployment: place === 'local' ? null : place };
+}
+
+function casesOf(place: Place): Case[] {
+  return CASES.filter(({ situation }) => situation.isLocal === (place === 'local')).map(
+    ({ situation, findings }) => ({ situation: { ...situation, ...placed(place) }, findings }),
+  );
 }
 
 function listSentences({ id, params = {} }: MessageRef): string[] {
@@ -51,6 +72,7 @@ function findViolations({ steps, facts }: Path, hasAuth: boolean): string[] {
   };
   for (const step of steps) {
     if (step.command?.access === 'write') check(step.id, ['a quorum', 'a login'], []);
+    const hadHistory = state.has('the history');
     for (const sentence of listSentences(step.text.ref)) {
       const at = `${step.id} (${sentence})`;
       const { needs = [], forbids = [], saves = [], ...changes } = EFFECTS[sentence] ?? {};
@@ -60,6 +82,9 @@ function findViolations({ steps, facts }: Path, hasAuth: boolean): string[] {
       for (const fact of destroys) if (!saved.has(fact)) violations.push(`${at} destroys ${fact}`);
       for (const fact of [...destroys, ...removes]) state.delete(fact);
       for (const fact of provides) state.add(fact);
+    }
+    if (hadHistory && state.has('the history') === (step.loses === 'history')) {
+      violations.push(`${step.id} has the wrong warning about the history`);
     }
   }
   const isComplete = steps.at(-1)?.id === 'verify';
@@ -92,46 +117,56 @@ function listBranches(cause: CauseId, steps: Step[]): Omit<Path, 'title'>[] {
   ];
 }
 
-function* pathsOfLogs(deployment: DeploymentId): Generator<Path> {
+function* pathsOfLogs(place: Place): Generator<Path> {
   for (const cause of CAUSE_IDS) {
-    for (const membership of ['single', 'cluster', 'unknown'] as const) {
-      for (const outcome of ['failed', 'serving', 'unknown'] as const) {
-        const situation = { member: 'a', membership, outcome, isLocal: false, deployment };
-        const left = [
-          ...when(outcome !== 'failed', 'a running member'),
-          ...when(cause === 'restore-failed', 'a rejected file', 'an unfinished restore'),
-          ...when(deployment === 'bitnami', 'an automatic restore'),
-        ];
-        for (const { steps, facts } of listBranches(cause, planForLog(cause, situation))) {
-          yield { title: `${cause}, ${membership}, ${outcome}`, steps, facts: [...left, ...facts] };
+    const reasons = (REASONS[cause] ?? [])
+      .map(([reason]) => reason)
+      .filter((reason) => `startupReason.fix.${reason}` in EFFECTS);
+    for (const reason of [null, ...reasons]) {
+      for (const membership of ['single', 'cluster', 'unknown'] as const) {
+        for (const outcome of ['failed', 'serving', 'unknown'] as const) {
+          yield* pathsOfLog(cause, { member: 'a', membership, outcome, reason, ...placed(place) });
         }
       }
     }
   }
 }
 
-function* pathsOfDiagnoses(deployment: DeploymentId): Generator<Path> {
-  for (const { situation, findings } of CASES) {
-    const { steps } = planFor({ ...situation, deployment }, findings);
+function* pathsOfLog(cause: CauseId, situation: LogSituation): Generator<Path> {
+  const { membership, outcome, reason, deployment } = situation;
+  const title = `${reason ?? cause}, ${membership}, ${outcome}`;
+  const left = [
+    ...when(outcome !== 'failed', 'a running member'),
+    ...when(cause === 'restore-failed', 'a rejected file', 'an unfinished restore'),
+    ...when(deployment === 'bitnami', 'an automatic restore'),
+  ];
+  for (const { steps, facts } of listBranches(cause, planForLog(cause, situation))) {
+    yield { title, steps, facts: [...left, ...facts] };
+  }
+}
+
+function* pathsOfDiagnoses(place: Place): Generator<Path> {
+  for (const { situation, findings } of casesOf(place)) {
+    const { steps } = planFor(situation, findings);
     const title = findings.map(({ id }) => id).join(', ');
     // Each side of a split brain has a leader.
     const hasQuorum = situation.hasQuorum || findings.some(({ id }) => id === 'split-brain');
     const facts: Fact[] = [
       'a running member',
       ...when(hasQuorum, 'a quorum'),
-      ...when(!hasQuorum && deployment === 'bitnami', 'an automatic restore'),
+      ...when(!hasQuorum && place === 'bitnami', 'an automatic restore'),
     ];
     yield { title, steps, facts };
     yield { title, steps: steps.filter(({ isFallback }) => !isFallback), facts };
   }
 }
 
-function* pathsOfUpgrades(deployment: DeploymentId): Generator<Path> {
+function* pathsOfUpgrades(place: Place): Generator<Path> {
   const dice = new Dice(1);
   const judge = (result = dice.pick(['yes', 'yes', 'yes', 'no', 'unknown'] as const)) => [
     { member: 'm0', result },
   ];
-  for (const { situation } of CASES) {
+  for (const { situation } of casesOf(place)) {
     const { upgrade } = findPath(situation.members);
     if (upgrade === undefined) continue;
     const health = situation.hasQuorum ? judge() : judge('no');
@@ -145,19 +180,20 @@ function* pathsOfUpgrades(deployment: DeploymentId): Generator<Path> {
     };
     const stale = dice.oneIn(2) ? [{ id: 'a', name: 'old', isLearner: false }] : [];
     const checked = { upgrade, judgements, stale, needsDownload: false };
-    const steps = planUpgrade({ ...situation, deployment }, checked);
+    const steps = planUpgrade(situation, checked);
     const facts: Fact[] = ['a running member', ...when(situation.hasQuorum, 'a quorum')];
     yield { title: `the upgrade to ${upgrade.to}`, steps, facts };
   }
 }
 
-describe.each(DEPLOYMENT_IDS)('every plan for %s', (deployment) => {
-  const paths = [
-    ...pathsOfLogs(deployment),
-    ...pathsOfDiagnoses(deployment),
-    ...pathsOfUpgrades(deployment),
-  ];
+const PATHS = new Map(
+  PLACES.map((place) => [
+    place,
+    [...pathsOfLogs(place), ...pathsOfDiagnoses(place), ...pathsOfUpgrades(place)],
+  ]),
+);
 
+describe.each([...PATHS])('every plan for %s', (_place, paths) => {
   test.each([false, true])('can be followed to its end (authentication: %s)', (hasAuth) => {
     const examples = paths.flatMap((path) =>
       findViolations(path, hasAuth).map((violation) => [violation, path.title]),
@@ -171,9 +207,8 @@ test('walks a plan for every finding', () => {
   expect(new Set(walked)).toEqual(new Set(CHECK_IDS));
 });
 
-test('has effects for every sentence of a deployment, and for no sentence that is gone', () => {
-  const { templates } = deploymentMessage;
-  const all = { ...templates, ...planMessage.templates, ...startupStep.templates };
-  expect(Object.keys(templates).filter((id) => !(id in EFFECTS))).toEqual([]);
-  expect(Object.keys(EFFECTS).filter((id) => !(id in all))).toEqual([]);
+test('reaches every sentence that has an effect', () => {
+  const steps = [...PATHS.values()].flat().flatMap((path) => path.steps);
+  const reached = new Set(steps.flatMap(({ text }) => listSentences(text.ref)));
+  expect(Object.keys(EFFECTS).filter((id) => !reached.has(id))).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { DEPLOYMENT_IDS } from '#contract/diagnosis/deployments.ts';
 import type { Facts } from '#contract/diagnosis/facts.ts';
 import { CHECK_IDS, type CheckId, type Detection } from '#contract/diagnosis/findings.ts';
 import { planMessage } from '#messages/plan.ts';
-import type { Member, Situation } from '../plan/situation.ts';
+import type { Member, MemberSizes, Situation } from '../plan/situation.ts';
 
 const NOT_WORKING: readonly CheckId[] = [
   ...(['member-down', 'member-stalled', 'member-isolated'] as const),
@@ -15,7 +15,15 @@ export const OF_CLUSTER: readonly CheckId[] = [
   ...(['leader-flapping', 'lease-leak', 'no-compaction', 'version-skew', 'even-voters'] as const),
 ];
 /** The releases that the members of one cluster run. */
-const VERSIONS = [['3.7.4'], ['3.6.4', '3.6.17'], ['3.5.21', '3.6.4'], ['3.4.23', '3.5.37']];
+const VERSIONS = [
+  ['3.7.4'],
+  ['3.6.4', '3.6.17'],
+  ['3.5.21', '3.6.4'],
+  ['3.4.23', '3.5.37'],
+  ['3.4.23', '3.6.4'],
+];
+const DOWN_CAUSES = ['refused', 'refused', 'silent', 'waiting', 'onlyForApp'] as const;
+const STALL_CAUSES = ['unknown', 'unknown', 'network', 'snapshot', 'defragmentation'] as const;
 
 export class Dice {
   #state: number;
@@ -68,6 +76,8 @@ export function soundMember(i: number, dice: Dice): Member {
 function factsFor(id: CheckId, names: readonly string[], dice: Dice): Facts | undefined {
   if (id === 'no-compaction') return { kind: 'history', revision: 1, isConfirmed: dice.oneIn(2) };
   if (id === 'peer-url') return { kind: 'peerUrl', urls: ['http://n:1'], isCertain: dice.oneIn(2) };
+  if (id === 'member-down') return { kind: 'down', cause: dice.pick(DOWN_CAUSES), url: '' };
+  if (id === 'member-stalled') return { kind: 'stall', cause: dice.pick(STALL_CAUSES) };
   if (id !== 'split-brain' || names.length < 2) return undefined;
   const size = Math.ceil(names.length / 2);
   const sides = [names.slice(0, size), names.slice(size)].map((members) => {
@@ -83,6 +93,11 @@ function factsFor(id: CheckId, names: readonly string[], dice: Dice): Facts | un
   return { kind: 'sides', sides };
 }
 
+function quorumFacts(dice: Dice): Facts {
+  const addresses = dice.oneIn(2) ? [{ url: 'n:1', member: null, state: 'refused' as const }] : [];
+  return { kind: 'quorum', addresses, isConfirmed: !dice.oneIn(5) };
+}
+
 export function arbitraryCase(seed: number): { situation: Situation; findings: Detection[] } {
   const dice = new Dice(seed);
   const members = Array.from({ length: dice.pick([1, 2, 3, 3, 3, 4, 5, 5]) }, (_, i) =>
@@ -90,7 +105,8 @@ export function arbitraryCase(seed: number): { situation: Situation; findings: D
   );
   const names = members.map(({ name }) => name);
   const ids = new Set(Array.from({ length: 1 + dice.below(5) }, () => dice.pick(CHECK_IDS)));
-  if (dice.oneIn(4)) ids.add('diverged');
+  // These have the most branches.
+  for (const id of ['diverged', 'quota', 'member-down'] as const) if (dice.oneIn(4)) ids.add(id);
   const findings: Detection[] = [];
   for (const id of ids) {
     const member = dice.pick(members);
@@ -98,20 +114,19 @@ export function arbitraryCase(seed: number): { situation: Situation; findings: D
     if (NOT_WORKING.includes(id)) member.isWorking = false;
     if (id === 'member-down' || id === 'member-foreign') member.reach = 'silent';
     if (id === 'member-unstarted') Object.assign(member, { isUnstarted: true, reach: 'unseen' });
-    findings.push(
-      detection(id, OF_CLUSTER.includes(id) ? null : member.name, factsFor(id, names, dice)),
-    );
+    const isShared = OF_CLUSTER.includes(id) || (id === 'certificate-expiry' && dice.oneIn(2));
+    findings.push(detection(id, isShared ? null : member.name, factsFor(id, names, dice)));
   }
   const voters = members.filter(({ isLearner }) => !isLearner);
   const hasQuorum = 2 * voters.filter(({ isWorking }) => isWorking).length > voters.length;
-  if (!hasQuorum) findings.unshift(detection('no-quorum', null));
+  if (!hasQuorum) findings.unshift(detection('no-quorum', null, quorumFacts(dice)));
   const differing = findings.find(({ id }) => id === 'diverged')?.member ?? undefined;
   const source = differing && dice.pick(['minority', 'minority', 'tie', 'alarm', 'stale'] as const);
   const minority = source === 'minority' ? [differing as string] : [];
   const isLocal = dice.oneIn(5);
   for (const member of isLocal ? members : []) {
     member.process =
-      member.reach === 'silent' ? dice.pick(['stopped', 'crashed'] as const) : 'running';
+      member.reach === 'silent' ? dice.pick(['stopped', 'crashed', 'paused'] as const) : 'running';
   }
   const situation: Situation = {
     isLocal,
@@ -127,6 +142,12 @@ export function arbitraryCase(seed: number): { situation: Situation; findings: D
     difference: source === 'minority' || source === 'tie' ? { minority, compared: names } : null,
   };
   const versions = dice.pick(VERSIONS);
-  for (const { state } of members) if (state !== null) state.version = dice.pick(versions);
+  const downgrade = dice.oneIn(8) && { downgradeTarget: versions[0] as string };
+  const isQuotaKnown = !dice.oneIn(3);
+  for (const member of members) {
+    const state = { ...(member.state as MemberSizes), version: dice.pick(versions), ...downgrade };
+    if (!isQuotaKnown && dice.oneIn(2)) state.quotaBytes = null;
+    member.state = member.reach !== 'answers' && dice.oneIn(2) ? null : state;
+  }
   return { situation, findings };
 }

@@ -89,8 +89,9 @@ export class WriteSampler {
         const leftMs = openedAtMs + durationMs - wallClockMs();
         await untilAborted(sleep(Math.min(STEP_MS, leftMs), clock), signal);
         const earlier = end;
-        end = await readPoint();
-        if (end.atMs - earlier.atMs > STEP_MS + OVERDUE_MS) watch.interrupt();
+        end = await readPoint().catch(() => earlier);
+        signal.throwIfAborted();
+        if (end === earlier || end.atMs - earlier.atMs > STEP_MS + OVERDUE_MS) watch.interrupt();
         // A restricted watch does not advance with the other keys' revisions.
         const isBehind =
           !isRestricted && Math.max(watch.revision, start.revision) < earlier.revision;
@@ -102,8 +103,8 @@ export class WriteSampler {
           const measured = measure(watch, { start, end, fromRevision, isBehind, isRestricted });
           const isDone = leftMs <= STEP_MS;
           sample = { ...measured, earlier: findEarlier(previous, measured), isDone };
+          this.#last = { sample, user };
         }
-        this.#last = { sample, user };
         yield sample;
       }
     } finally {

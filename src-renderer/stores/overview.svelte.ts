@@ -1,12 +1,14 @@
 import type { ContractCallError, ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
+import { hasFewKeys } from '#common/overview/few-keys.ts';
 import { isServed } from '#common/overview/served.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 
 /** The minimum interval between key counts. A count also needs a new revision. */
 export const COUNT_KEYS_MS = 250;
-/** etcd visits every key to count them. Above MANY_KEYS, counting is throttled to COUNT_SHARE of the time. */
-const MANY_KEYS = 20_000;
+/** Many keys are counted at most this often, and for this share of the time. */
+const COUNT_MANY_KEYS_MS = 1_000;
 const COUNT_SHARE = 0.02;
 
 /** The current cluster's overview and its key and lease counts, shared by the shell and the views. */
@@ -108,29 +110,34 @@ export class OverviewStore {
     });
   }
 
+  #hasFewKeys(): boolean {
+    return hasFewKeys(this.keyCount, this.current?.nodes ?? []);
+  }
+
   async #countKeys(clusterId: string): Promise<void> {
     const { signal } = this.#abort;
     // A zero byte for both ends selects all keys.
     const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
     const startedAtMs = performance.now();
     const wanted = this.current?.revision ?? -1;
+    const isShared =
+      this.current !== null && can(this.current.cluster, 'maintenance') && !this.#hasFewKeys();
     try {
-      const { count, revision } = await this.#client.call(
-        'keys.count',
-        { clusterId, ...all },
-        { signal },
-      );
+      const { count, revision } = await (isShared
+        ? this.#client.call('storage.keyCount', { clusterId }, { signal })
+        : this.#client.call('keys.count', { clusterId, ...all }, { signal }));
       if (clusterId !== this.#clusterId) return;
       this.keyCount = count;
-      this.#countedRevision = Math.max(revision, wanted);
+      // A shared count may be older than the request.
+      this.#countedRevision = isShared ? revision : Math.max(revision, wanted);
     } catch {
       // The count is optional. The next revision triggers a retry, and the views report their own errors.
       this.#countedRevision = wanted;
     }
     if (signal.aborted) return;
     const tookMs = performance.now() - startedAtMs;
-    const isLong = (this.keyCount ?? 0) > MANY_KEYS;
-    this.#nextCountAtMs = startedAtMs + (isLong ? tookMs / COUNT_SHARE : COUNT_KEYS_MS);
+    const longPauseMs = Math.max(COUNT_MANY_KEYS_MS, tookMs / COUNT_SHARE);
+    this.#nextCountAtMs = startedAtMs + (this.#hasFewKeys() ? COUNT_KEYS_MS : longPauseMs);
     this.#countTimer = undefined;
     // Counts again if keys were written in the meantime.
     this.#scheduleCount(clusterId);

@@ -115,11 +115,25 @@ describe('OverviewStore', () => {
     expect(fake.calls).toHaveLength(1);
     await vi.advanceTimersByTimeAsync(100);
     expect(fake.calls).toHaveLength(2);
-    fake.lastCall('keys.count').resolve({ count: 7, revision: 60 });
+    fake.lastCall('storage.keyCount').resolve({ count: 7, revision: 60 });
     await vi.advanceTimersByTimeAsync(COUNT_KEYS_MS);
     stream.push({ ...led(), revision: 2 });
     await vi.advanceTimersByTimeAsync(0);
     expect(fake.calls).toHaveLength(3);
+    store.dispose();
+  });
+
+  it('takes the shared count for a large database, and repeats it while that is outdated', async () => {
+    const fake = new FakeClient();
+    const store = new OverviewStore(fake.client);
+    store.followCluster('c1');
+    const nodes = [node('n1', { dbSizeInUseBytes: 1e9 })];
+    fake.lastStream('cluster.overview').push({ ...led(), nodes, revision: 60 });
+    await vi.advanceTimersByTimeAsync(0);
+    fake.lastCall('storage.keyCount').resolve({ count: 220_000, revision: 50 });
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(store.keyCount).toBe(220_000);
+    expect(fake.calls.map(({ name }) => name)).toEqual(['storage.keyCount', 'storage.keyCount']);
     store.dispose();
   });
 

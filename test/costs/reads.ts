@@ -214,6 +214,7 @@ export const READS: Read[] = [
   call('storage.compactionEffect', newest),
   live('storage.follow', {}),
   call('storage.hashes', {}),
+  call('storage.keyCount', {}),
   call('storage.reclaimPlan', {}),
   call('storage.samples', { afterMs: 0 }),
   stream('storage.sampleWrites', { durationMs: 500 }),

@@ -49,6 +49,14 @@ export const STORAGE_CALLS = {
     effect: 'read',
     cost: 'constant',
   },
+  /** Returns the number of all keys without delaying writes. For many keys, it may be some seconds old. */
+  'storage.keyCount': {
+    input: inCluster({}),
+    output: gives<KeyCount>(),
+    effect: 'read',
+    cost: 'constant',
+    needs: 'maintenance',
+  },
   /** Returns what `storage.scanUsage` would read. */
   'storage.usagePlan': {
     input: inCluster({ prefix: keyBytes }),
@@ -216,6 +224,12 @@ export interface CompactionEffect {
   keysKept: number;
   /** A lower bound for the number of versions and tombstones removed. It is exact if each revision changed one key. */
   versionsRemovedAtLeast: number;
+}
+
+export interface KeyCount {
+  count: number;
+  /** The count is from this revision or a later one. */
+  revision: number;
 }
 
 export interface RevisionAt {

@@ -3,6 +3,7 @@
  * and reads the value of a key whose name looks like an object's.
  */
 import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import { MANY_KEYS } from '#common/overview/few-keys.ts';
 import type { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
@@ -19,20 +20,23 @@ const MAX_VALUES = 32;
 const MAX_COUNTED_KEYS = 3_000_000;
 /** After this many pages without a store, the rest of a top-level folder is skipped. */
 const MAX_PAGES_PER_FOLDER = 4;
+/** In a range with many keys, a page ends at the next of these, so that etcd does not count a large folder for each page. */
+const SECTION_ENDS = [...'dgjmpsv'].map((letter) => Buffer.from(`/${letter}`));
+
+/** Sends one request of the search, and may delay it. */
+export type Pacer = (send: () => Promise<RangeResponse>) => Promise<RangeResponse>;
 
 /** Returns the prefixes in order. A restricted user's search covers the ranges that the user may read. */
 export async function findPrefixes(
   etcd: EtcdConnection,
   user: string | null,
   signal: AbortSignal,
-  onCounted?: (keys: number) => void,
+  pace: Pacer = (send) => send(),
 ): Promise<string[]> {
   const options = { signal, requireLeader: false };
-  const search = new Search(async (request) => {
-    const response = await etcd.range({ ...request, serializable: true }, options);
-    onCounted?.(response.count);
-    return response;
-  });
+  const search = new Search((request) =>
+    pace(() => etcd.range({ ...request, serializable: true }, options)),
+  );
   // The default prefix comes first, so that other folders cannot use up the limits.
   const searchAll = async (ranges: readonly KeyRange[]): Promise<void> => {
     for (const range of ranges.flatMap((one) => intersect(one, DEFAULT_STORE))) {
@@ -65,13 +69,20 @@ class Search {
   async walk({ key, end }: KeyRange): Promise<void> {
     const misses = new Map<string, number>();
     let from = key;
+    let isLarge = false;
     while (compareBytes(from, end) < 0) {
-      if (this.#pages++ >= MAX_PAGES || this.#countedKeys >= MAX_COUNTED_KEYS) return;
-      const page = await this.#read({ key: from, rangeEnd: end, limit: PAGE_KEYS, keysOnly: true });
+      if (this.#pages >= MAX_PAGES || this.#countedKeys >= MAX_COUNTED_KEYS) return;
+      const rangeEnd: Buffer = isLarge ? sectionEnd(from, end) : end;
+      const page = await this.#read({ key: from, rangeEnd, limit: PAGE_KEYS, keysOnly: true });
+      isLarge ||= page.count > MANY_KEYS;
+      if (page.more || rangeEnd === end) this.#pages++;
       this.#countedKeys += page.count;
       for (const row of page.kvs) await this.#check(row.key);
       const last = page.kvs.at(-1)?.key;
-      if (last === undefined || !page.more) return;
+      if (last === undefined || !page.more) {
+        from = rangeEnd;
+        continue;
+      }
       const store = this.#storeOf(last);
       if (store !== undefined) {
         from = prefixEnd(Buffer.from(store));
@@ -107,6 +118,11 @@ class Search {
     const found = ordered.find(({ path }) => isStoredAt(path, value));
     if (found !== undefined) this.prefixes.push(found.prefix);
   }
+}
+
+function sectionEnd(from: Buffer, end: Buffer): Buffer {
+  const next = SECTION_ENDS.find((one) => compareBytes(from, one) < 0);
+  return next !== undefined && compareBytes(next, end) < 0 ? next : end;
 }
 
 /** A manifest that another application keeps in etcd has no UID, or is not where the API server would put it. */

@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
-import { RangeResponse } from '#proto/etcd/rpc.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
+import { type RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 import { StoreFinder, type StoreSource } from './store-finder.ts';
 
 it.each([
@@ -19,4 +20,40 @@ it.each([
     clock.advance(1_000);
   }
   expect(find).toHaveBeenCalledTimes(searches);
+});
+
+/** Returns a finder for a store with 200,000 keys in its last folder, in which every count takes 100 ms. */
+function inLargeStore() {
+  const clock = new FakeClock();
+  const observe = vi.fn();
+  const folders = ['/audit/a/', '/cache/a/', '/jobs/a/', '/locks/a/', '/runs/a/'];
+  const counts: { atMs: number; count: number }[] = [];
+  const range = async ({ key, rangeEnd = Buffer.of() }: RangeRequest) => {
+    const inside = folders.filter((one) => one >= String(key) && one < String(rangeEnd));
+    const count = inside.includes('/runs/a/') ? 200_000 : 100 * inside.length;
+    counts.push({ atMs: clock.nowMs(), count });
+    clock.advance(100);
+    const kvs = inside.slice(0, 1).map((one) => KeyValue.create({ key: Buffer.from(`${one}1`) }));
+    return RangeResponse.create({ count, kvs, more: count > 0 });
+  };
+  const source = { etcd: { range }, monitor: { observe }, user: null };
+  const finder = new StoreFinder(source as unknown as StoreSource, clock);
+  return { clock, observe, counts, finder };
+}
+
+it('counts a large folder only twice, and lets writes catch up after each count', async () => {
+  const { clock, observe, counts } = inLargeStore();
+  observe.mock.lastCall?.[0]({ cluster: { upCount: 1 }, revision: 2 });
+  for (let i = 0; i < 100; i++) {
+    await setImmediate();
+    clock.advance(50);
+  }
+  const pausesMs = counts.flatMap(({ atMs, count }, i) =>
+    count === 200_000 ? (counts[i + 1]?.atMs ?? 0) - atMs - 100 : [],
+  );
+  expect(pausesMs).toEqual([500, 500]);
+});
+
+it('does not pause while a caller waits for the search', async () => {
+  expect(await inLargeStore().finder.find()).toBeNull();
 });

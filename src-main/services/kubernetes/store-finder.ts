@@ -1,10 +1,12 @@
-import type { Clock } from '#base/clock.ts';
+import { type Clock, sleep } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { untilAborted } from '#base/until-aborted.ts';
+import { MANY_KEYS } from '#common/overview/few-keys.ts';
 import type { KubernetesStore } from '#contract/kubernetes/store.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
-import { findPrefixes } from './find-store.ts';
+import { findPrefixes, type Pacer } from './find-store.ts';
 
 /** The pause between searches doubles from the first value to the second. */
 const FIRST_PAUSE_MS = 2_000;
@@ -13,6 +15,11 @@ const MAX_PAUSE_MS = 300_000;
 const SEARCH_SHARE = 0.01;
 /** Writes wait while etcd counts, so every counted key lengthens the pause, even if the search fails or finds nothing. */
 const PAUSE_MS_PER_COUNTED_KEY = 0.1;
+/**
+ * After etcd has counted many keys, a search in the background pauses this many times as long. Otherwise the writes
+ * that waited for one page are still queued at the next, and their delays add up.
+ */
+const PAGE_PAUSE_FACTOR = 5;
 
 export interface StoreSource {
   readonly etcd: EtcdConnection;
@@ -34,6 +41,8 @@ export class StoreFinder implements Disposable {
   #revision: number | null | undefined;
   #nextAtMs = Number.NEGATIVE_INFINITY;
   #pauseMs = FIRST_PAUSE_MS;
+  /** A caller waits for the running search. */
+  #isAwaited = false;
 
   constructor(source: StoreSource, clock: Clock, isOnDemand = false) {
     this.#source = source;
@@ -48,7 +57,8 @@ export class StoreFinder implements Disposable {
   }
 
   /** Searches now, or joins the running search. Throws RemoteError. */
-  find(): Promise<KubernetesStore | null> {
+  find({ isInBackground = false } = {}): Promise<KubernetesStore | null> {
+    this.#isAwaited = !isInBackground;
     if (this.#searching !== null) return this.#searching;
     const search = this.#search().finally(() => {
       if (this.#searching === search) this.#searching = null;
@@ -76,9 +86,7 @@ export class StoreFinder implements Disposable {
   async #search(): Promise<KubernetesStore | null> {
     const { etcd, user, monitor } = this.#source;
     const { signal } = this.#abort;
-    const current = await findPrefixes(etcd, user, signal, (keys) => {
-      this.#nextAtMs += keys * PAUSE_MS_PER_COUNTED_KEY;
-    });
+    const current = await findPrefixes(etcd, user, signal, this.#createPacer(signal));
     const prefixes = [...new Set([...this.#found, ...current])];
     if (!signal.aborted) this.#found = prefixes;
     if (prefixes.join('\n') !== (this.#store?.prefixes.join('\n') ?? '')) {
@@ -86,6 +94,19 @@ export class StoreFinder implements Disposable {
       monitor.poke();
     }
     return this.#store ?? null;
+  }
+
+  #createPacer(signal: AbortSignal): Pacer {
+    let pauseMs = 0;
+    return async (send) => {
+      if (pauseMs > 0 && !this.#isAwaited) await untilAborted(sleep(pauseMs, this.#clock), signal);
+      const startedAtMs = this.#clock.nowMs();
+      const response = await send();
+      const tookMs = this.#clock.nowMs() - startedAtMs;
+      pauseMs = response.count > MANY_KEYS ? PAGE_PAUSE_FACTOR * tookMs : 0;
+      this.#nextAtMs += response.count * PAUSE_MS_PER_COUNTED_KEY;
+      return response;
+    };
   }
 
   #searchIfDue({ cluster, revision }: ClusterOverview): void {
@@ -96,7 +117,7 @@ export class StoreFinder implements Disposable {
     if (startedAtMs < this.#nextAtMs) return;
     this.#nextAtMs = startedAtMs + this.#pauseMs;
     this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
-    this.find().then(
+    this.find({ isInBackground: true }).then(
       () => {
         this.#revision = revision;
         if (this.#found.length === 0) return;

@@ -21,8 +21,9 @@ import type {
   Comparison,
   Observations,
 } from '../diagnosis/rules/observations.ts';
+import { KeyCounter } from '../shared/key-counter.ts';
 import { MetricsSource } from '../shared/metrics-source.ts';
-import { availabilityOf, snapshotOf } from './cluster-snapshot.ts';
+import { availabilityOf, countedMembers, snapshotOf } from './cluster-snapshot.ts';
 import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
 import type { NewEvent } from './event-log.ts';
@@ -60,6 +61,7 @@ export interface MonitorOptions extends SamplerOptions {
 export class ClusterMonitor implements Disposable {
   /** Every service reads the members' metrics through this source. */
   readonly metrics: MetricsSource;
+  readonly keys: KeyCounter;
   readonly #clock: Clock;
   readonly #roundTrip: RoundTrip;
   readonly #sampler: MemberSampler;
@@ -95,6 +97,8 @@ export class ClusterMonitor implements Disposable {
     const sampler = new MemberSampler({ kind, engine: options.traits().engine }, options);
     const state = new ClusterState({ sampler, clock, wallClockMs, isPolled, onChange });
     this.metrics = new MetricsSource(options.access);
+    const members = () => countedMembers(sampler.facts());
+    this.keys = new KeyCounter({ etcd: sampler.toCluster, metrics: this.metrics, clock, members });
     this.#clock = clock;
     this.#roundTrip = options.access.roundTrip;
     this.#sampler = sampler;
@@ -109,6 +113,7 @@ export class ClusterMonitor implements Disposable {
       toCluster: sampler.toCluster,
       access: options.access,
       metrics: this.metrics,
+      keys: this.keys,
       clock,
       wallClockMs,
       snapshot: () => snapshotOf(this.#sources, sampler.facts()),
@@ -249,6 +254,7 @@ export class ClusterMonitor implements Disposable {
   reconnect(): void {
     this.#sampler.reconnect();
     this.#state.reconnected();
+    this.keys.forget();
     this.#collector.reset();
     this.#schedule.expireMemberList();
     this.poke();

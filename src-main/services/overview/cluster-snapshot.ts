@@ -7,6 +7,7 @@ import type {
   MemberSnapshot,
   MemberState,
 } from '../diagnosis/rules/observations.ts';
+import type { CountedMember } from '../shared/key-counter.ts';
 import { isLeaderUnknown, type OverviewSources, rulesOf } from './compose-overview.ts';
 import {
   alarmsIn,
@@ -49,6 +50,14 @@ export function availabilityOf(sources: OverviewSources, members: MemberFacts[])
   const isFailing = ['noQuorum', 'noDatabase', 'unreachable'].includes(availability);
   // A member that has not been polled yet is not missing.
   return isFailing && state.isPolled && !state.isComplete ? 'starting' : availability;
+}
+
+export function countedMembers(members: readonly MemberFacts[]): CountedMember[] {
+  return members.flatMap(({ memberId, clientUrl, status }) => {
+    if (status === null) return [];
+    const revision = status.header?.revision ?? 0;
+    return { memberId, clientUrl, revision, dbSizeInUseBytes: status.dbSizeInUse };
+  });
 }
 
 function memberOf(member: MemberFacts, leader: Leadership | null): MemberSnapshot {

@@ -28,6 +28,7 @@ export function storageHandlers(
         compactionEffect(cluster(input).etcd, cluster(input).storage, input, context),
       'storage.timeline': (input) => cluster(input).storage.timeline(),
       'storage.samples': (input) => cluster(input).storage.samples.after(input.afterMs),
+      'storage.keyCount': (input) => cluster(input).monitor.keys.read(),
       'storage.usagePlan': (input, { signal }) =>
         cluster(input).storage.usage.plan(input.prefix, signal),
       'storage.usage': (input) => cluster(input).storage.usage.report(input),

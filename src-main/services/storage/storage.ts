@@ -39,11 +39,8 @@ import { UsageInspector } from './usage.ts';
 import { WriteSampler } from './writes/write-sampler.ts';
 
 const POLL_MS = 2_000;
-/** Counting all keys takes linear time in etcd, so it gets at most this share of the time. */
-const COUNT_SHARE = 0.02;
 /** The polling interval while the members apply no entries. */
 const IDLE_POLL_MS = 10_000;
-const COUNT_TIMEOUT_MS = 3_000;
 /** A smaller database is far from any practical quota, so only its growth can cause a warning. */
 const MIN_WARNED_BYTES = 1024 * 1024;
 
@@ -75,7 +72,6 @@ export class StorageInspector implements Disposable {
   readonly #observing: Disposable;
   readonly #observingRevisions: Disposable;
   #keyCount: number | null = null;
-  #nextCountAtMs = Number.NEGATIVE_INFINITY;
   #largestBytes = 0;
   #defragNeedsRoom = false;
   /** The time of the last round, and what the members had applied by then. */
@@ -372,16 +368,7 @@ export class StorageInspector implements Disposable {
   }
 
   async #readCount(): Promise<void> {
-    const startedAtMs = this.#clock.nowMs();
-    if (startedAtMs < this.#nextCountAtMs) return;
-    const all = Buffer.from([0]);
-    const { count } = await this.#etcd.range(
-      { key: all, rangeEnd: all, countOnly: true, serializable: true },
-      { timeoutMs: COUNT_TIMEOUT_MS },
-    );
-    this.#keyCount = count;
-    const tookMs = this.#clock.nowMs() - startedAtMs;
-    this.#nextCountAtMs = startedAtMs + tookMs / COUNT_SHARE;
+    this.#keyCount = (await this.#monitor.keys.read()).count;
   }
 
   #autoCompaction(): StorageView['autoCompaction'] {

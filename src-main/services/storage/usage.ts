@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.ts';
+import { hasFewKeys } from '#common/overview/few-keys.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
@@ -55,8 +56,11 @@ export class UsageInspector {
     const { etcd, monitor } = this.#sources;
     const { key, end } = listedRange({ prefix });
     const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
+    const known = monitor.overview();
+    const isShared =
+      prefix.length === 0 && can(known.cluster, 'maintenance') && !hasFewKeys(null, known.nodes);
     const [{ count }, { compactedAt, newest }, { cluster, nodes }] = await Promise.all([
-      etcd.range({ key, rangeEnd: end, countOnly: true }, limits),
+      isShared ? monitor.keys.read() : etcd.range({ key, rangeEnd: end, countOnly: true }, limits),
       historyBounds(etcd, null, limits, prefix),
       monitor.freshOverview(),
     ]).catch((error: unknown) => Promise.reject(explained(error)));

@@ -9,6 +9,7 @@ import { remoteMessage } from '#messages/remote.ts';
 import type { Access } from '#remote/access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { hostAndPort, isLoopback, parseEndpoint } from '#remote/endpoint.ts';
+import type { KeyCounter } from '../../shared/key-counter.ts';
 import type { MetricsSource } from '../../shared/metrics-source.ts';
 import { readText } from '../../shared/prometheus-text.ts';
 import { isExpiring } from '../rules/certificates.ts';
@@ -51,6 +52,7 @@ export interface SampleSources {
   toCluster: Pick<EtcdConnection, 'leases' | 'range'>;
   access: Access;
   metrics: MetricsSource;
+  keys: KeyCounter;
   clock: Clock;
   wallClockMs: () => number;
 }
@@ -317,9 +319,9 @@ export class Sample implements Disposable {
   }
 
   async #countLeases(): Promise<number> {
-    const { toCluster, clock } = this.#sources;
+    const { toCluster, keys, clock } = this.#sources;
     const startedAtMs = clock.nowMs();
-    this.leases = await countLeases(toCluster, this.#abort.signal).catch(() => null);
+    this.leases = await countLeases(toCluster, keys, this.#abort.signal).catch(() => null);
     return Math.min(RARE_MS, Math.max(OCCASIONAL_MS, (clock.nowMs() - startedAtMs) / COUNT_SHARE));
   }
 

@@ -113,8 +113,20 @@ export const UPKEEP_STEPS = {
     zh: '请查明成员的环境变量或配置文件中是否启用了自动压缩。在此之前请勿压缩，历史可能是有意保留的。',
   },
   'find-growth': {
-    en: 'Find the keys that are written most, and the client that writes them.',
-    zh: '请找出写入最频繁的键，以及写入它们的客户端。',
+    en: 'If the database is still growing, find the keys that receive the bytes, and stop the client that writes them. Do that before any snapshot, because compaction frees no space during a download.',
+    zh: '如果数据库仍在增长，请找出写入量最大的键，并停止写入它们的客户端。请先完成这一步再下载快照，因为下载期间压缩不会释放空间。',
+  },
+  'stop-writer': {
+    en: 'Stop or throttle the client that writes {writtenKeys}, which received the most bytes in a recent sample: {rate} per second.',
+    zh: '请停止写入 {writtenKeys} 的客户端或对其限流。在最近的采样中，该处的写入量最大：每秒 {rate}。',
+  },
+  'stop-if-growing': {
+    en: 'If the database then grows quickly again, find the keys that receive the bytes with raftdeck storage growth, and stop the client that writes them.',
+    zh: '如果之后数据库再次快速增长，请用 raftdeck storage growth 找出写入量最大的键，并停止写入它们的客户端。',
+  },
+  'download-too-slow': {
+    en: 'Do not start it while the growth continues: the space lasts about {minutes} min, so its {size} would have to download faster than {rate} per second.',
+    zh: '增长仍在持续时请勿开始：剩余空间约可维持 {minutes} 分钟，{size} 的快照须以每秒 {rate} 以上的速度下载才能及时完成。',
   },
 
   // Versions, speed and clients.

@@ -43,6 +43,7 @@ export const READING_COMMANDS: ReadingCommand[] = [
   { line: 'leases', cost: 'store' },
   { line: 'leases --prefix /app/', cost: 'result' },
   { line: 'storage defragment --dry-run', cost: 'store' },
+  { line: 'storage growth', cost: 'store' },
   { line: 'storage reclaim --dry-run', cost: 'store' },
 ];
 

@@ -32,6 +32,7 @@ const STILL_CONSTANT: Record<string, (keyof Spent)[]> = {
   'clusters status': LISTS_LEASE_IDS,
   'doctor --no-hash': LISTS_LEASE_IDS,
   'storage defragment --dry-run': LISTS_LEASE_IDS,
+  'storage growth': LISTS_LEASE_IDS,
   'storage reclaim --dry-run': LISTS_LEASE_IDS,
   'keys watch --prefix /expired/ --rev $massDeletion --json': ['requests'],
 };

@@ -2,6 +2,8 @@
 
 /** A sample watches for this long, unless its caller chooses a shorter period. */
 export const SAMPLE_MS = 10_000;
+/** An older sample no longer describes the present. */
+const STALE_MS = 90_000;
 
 /** Sizes count the bytes of keys and values, without the storage engine's overhead. */
 export interface WriteRate {
@@ -44,4 +46,8 @@ export interface WriteSample extends WriteRate {
   /** Empty if the sample has every write of its period. */
   gaps: SampleGap[];
   isDone: boolean;
+}
+
+export function isStale({ atMs }: WriteSample, nowMs: number): boolean {
+  return nowMs - atMs > STALE_MS;
 }

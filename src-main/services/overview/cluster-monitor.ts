@@ -274,6 +274,13 @@ export class ClusterMonitor implements Disposable {
     this.#publishSoon();
   }
 
+  /** Sets what the plan for a filling database states about its writer. */
+  setGrowth(growth: ClusterSnapshot['growth']): void {
+    if (isDeepStrictEqual(growth, this.#sources.growth)) return;
+    this.#sources.growth = growth;
+    this.#publishSoon();
+  }
+
   /** Logs an event that the app itself caused, such as a compaction. */
   record(event: NewEvent): void {
     this.#state.log.add(event);

@@ -32,6 +32,7 @@ export function snapshotOf(sources: OverviewSources, members: MemberFacts[]): Cl
     leader: leader?.name ?? null,
     alarms: alarmsIn([...errors]),
     fullInMinutes: sources.quotaWarning?.fullInMinutes ?? null,
+    growth: sources.growth,
     members: members.map((member) => memberOf(member, leader)),
     givenUrls: sampler.toCluster.endpoints,
     strayUrls: sampler.strayUrls(),

@@ -3,6 +3,7 @@ import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { Access } from '#remote/access.ts';
 import type { Assessment, MemberAssessment } from '../diagnosis/rules/diagnose.ts';
+import type { GrowthEvidence } from '../diagnosis/rules/observations.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { databaseRules } from './database-nodes.ts';
 import type { MemberSampler } from './member-sampler.ts';
@@ -25,6 +26,7 @@ export interface OverviewSources {
   sampler: MemberSampler;
   state: ClusterState;
   quotaWarning: QuotaWarning | null;
+  growth?: GrowthEvidence | undefined;
   hasAutoCompaction?: (() => boolean) | undefined;
 }
 

@@ -36,6 +36,7 @@ import { findSafeRevision } from './safe-compaction.ts';
 import type { CopyRequest } from './store-copy.ts';
 import { unreachableReason } from './unreachable-reason.ts';
 import { UsageInspector } from './usage.ts';
+import { growthEvidence } from './writes/growth-evidence.ts';
 import { WriteSampler } from './writes/write-sampler.ts';
 
 const POLL_MS = 2_000;
@@ -120,6 +121,7 @@ export class StorageInspector implements Disposable {
     this.#observing = monitor.observe((overview) => {
       this.samples.record(overview);
       this.#checkQuota(overview);
+      this.#reportGrowth(overview);
     });
   }
 
@@ -316,6 +318,14 @@ export class StorageInspector implements Disposable {
         ? quotaWarning(fullest.dbSizeBytes ?? 0, fullest.quotaBytes, forecast)
         : null,
     );
+  }
+
+  /** Only the plan for a filling database needs it, and every change causes a new diagnosis. */
+  #reportGrowth(overview: ClusterOverview): void {
+    const evidence =
+      overview.cluster.quotaWarning &&
+      growthEvidence(overview, this.samples.forecast(overview.nodes), this.writes.recent());
+    this.#monitor.setGrowth(evidence);
   }
 
   /** Raftdeck's own nodes and snapshot files report an exact size. */

@@ -5,6 +5,7 @@ import { addConnection, integer, severalNonEmpty } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import type { DefragmentFlags } from './defragment.ts';
 import type { DisarmFlags } from './disarm.ts';
+import type { GrowthFlags } from './growth.ts';
 import type { ReclaimFlags } from './reclaim.ts';
 
 const RECLAIM_HELP = `
@@ -37,13 +38,29 @@ Examples:
   raftdeck storage disarm nospace --cluster prod
   raftdeck storage disarm corrupt --cluster prod`;
 
+const GROWTH_HELP = `
+The command watches the writes for ten seconds or 8 MiB, and reads no stored keys.
+
+Examples:
+  raftdeck storage growth --cluster prod`;
+
 const YES_HELP = 'do not prompt on a terminal';
 const DRY_RUN_HELP = 'show the steps, without writing';
 const JSON_HELP = 'print the result as one line of JSON';
 
 export function addStorage(program: Command, output: Output, report: (code: number) => void): void {
-  const storage = program.command('storage').description('free space, and disarm alarms');
+  const storage = program
+    .command('storage')
+    .description('find what is growing, free space, and disarm alarms');
   const revisions = integer(0, Number.MAX_SAFE_INTEGER);
+  addConnection(storage.command('growth'))
+    .description('show the keys and prefixes that receive the most bytes per second')
+    .option('--json', JSON_HELP)
+    .addHelpText('after', GROWTH_HELP)
+    .action(async (flags: GrowthFlags) => {
+      const { showGrowth } = await import('./growth.ts');
+      report(await showGrowth(flags, output));
+    });
   addConnection(storage.command('reclaim'))
     .description('compact the history, defragment each member, and disarm the NOSPACE alarm')
     .option('--keep-revisions <n>', 'keep the history of the last n revisions', revisions, 0)

@@ -40,7 +40,7 @@ test.each([
     'a full database',
     [expect.stringMatching(/^backup --node/), 'storage reclaim', 'make-space?', 'doctor'],
   ],
-  ['a smaller quota on one member', ['raise-quota', 'doctor']],
+  ['a smaller quota on one member', ['storage growth', 'raise-quota', 'doctor']],
   ['a hung disk on the leader', ['find-stall', 'restart-stalled?', 'doctor']],
   ['a voter that never started', [expect.stringMatching(/^members remove \w+$/), 'doctor']],
   ['a learner that never started', ['start-added', 'doctor']],

@@ -18,7 +18,7 @@ import { replaceForeign } from './membership.ts';
 import { recoverQuorum, reviveMembers } from './revive.ts';
 import { separateClusters, settleSplitBrain, suspectSplit } from './sides.ts';
 import { findDeployment, type Situation, situationOf } from './situation.ts';
-import { freeSpace } from './space.ts';
+import { freeSpace, stopWriter } from './space.ts';
 import { reconfigure, relieveLoad } from './upkeep.ts';
 import { removeStale, upgrade } from './versions.ts';
 
@@ -70,6 +70,7 @@ function writeSteps(draft: Draft): boolean {
     removeStale(draft);
     return false;
   }
+  stopWriter(draft);
   // A full database rejects writes, so it cannot wait. Otherwise it is safer to defragment on the newer version.
   const stages = draft.situation.hasNoSpaceAlarm ? [freeSpace, upgrade] : [upgrade, freeSpace];
   for (const stage of [...stages, relieveLoad, reconfigure, completeJoins]) stage(draft);

@@ -7,7 +7,7 @@ import type { MemberObservations, MemberSnapshot, Observations } from '../rules/
 import { cutFrom, hasQuorum, isWorking } from '../rules/progress.ts';
 
 export interface Situation
-  extends Pick<Observations, 'isLocal' | 'isOnDatabase' | 'hasMemberList' | 'leader'> {
+  extends Pick<Observations, 'isLocal' | 'isOnDatabase' | 'hasMemberList' | 'leader' | 'growth'> {
   /** null if it is unknown. */
   deployment: DeploymentId | null;
   hasQuorum: boolean;
@@ -60,6 +60,7 @@ export function situationOf(seen: Observations): Situation {
     isOnDatabase,
     hasMemberList,
     leader,
+    growth: seen.growth,
     deployment: findDeployment(seen),
     hasQuorum: hasQuorum(seen),
     members: seen.members.map((member) => memberOf(seen, member)),

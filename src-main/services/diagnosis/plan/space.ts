@@ -26,6 +26,20 @@ const KEPT_REVISIONS = 10_000;
 
 type Findings = readonly Detection[];
 
+/** Every other remedy takes time, during which the writer would fill the database or the space that has been freed. */
+export function stopWriter(draft: Draft): void {
+  const { growth, hasNoSpaceAlarm } = draft.situation;
+  const writer = growth?.writer;
+  // The alarm rejects all puts, so only an earlier sample can show the writer.
+  if (hasNoSpaceAlarm && !writer) return;
+  const text = writer ? planMessage('stop-writer', writer) : planMessage('find-growth');
+  draft.add(draft.find('quota'), 'find-growth', text, {
+    members: [],
+    action: 'openStorage',
+    command: hasNoSpaceAlarm ? null : read('storage', 'growth'),
+  });
+}
+
 export function freeSpace(draft: Draft): void {
   const full = draft.find('quota').filter(isProblem);
   const history = draft.find('no-compaction');
@@ -105,10 +119,12 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
     reclaimWithLearners(draft, serves, namesOf(learners), keptRevisions);
     return;
   }
-  const text =
+  const reclaim =
     keptRevisions === 0
       ? planMessage(draft.situation.hasNoSpaceAlarm ? 'reclaim-full' : 'reclaim')
       : planMessage('reclaim-old', { n: formatCount(keptRevisions) });
+  const hidesWriter = draft.situation.hasNoSpaceAlarm && !draft.has('find-growth');
+  const text = hidesWriter ? joinMessages(reclaim, planMessage('stop-if-growing')) : reclaim;
   const kept = keptRevisions === 0 ? [] : ['--keep-revisions', String(keptRevisions)];
   draft.add(serves, 'reclaim', text, {
     members: namesOf(draft.voters),
@@ -202,7 +218,9 @@ function saveHistory(draft: Draft, serves: Findings): void {
   const sources = draft.voters.filter(({ reach, isWorking }) => reach === 'answers' && isWorking);
   const source = sources.find(({ name }) => name !== leader) ?? sources[0];
   const members = hasMemberList && source !== undefined ? [source.name] : [];
-  const text = planMessage('save-history', { folder: SNAPSHOT_FOLDER });
+  const save = planMessage('save-history', { folder: SNAPSHOT_FOLDER });
+  const download = draft.situation.hasNoSpaceAlarm ? null : draft.situation.growth?.download;
+  const text = download ? joinMessages(save, planMessage('download-too-slow', download)) : save;
   draft.add(serves, 'save-history', text, { members, command: snapshotsOf(members) });
 }
 
@@ -258,9 +276,4 @@ function preventGrowth(draft: Draft, uncompacted: Findings, history: Findings): 
   });
   const unconfirmed = history.filter((finding) => !uncompacted.includes(finding));
   draft.add(unconfirmed, 'check-compaction', planMessage('check-compaction'));
-  const filling = draft.find('quota').filter((finding) => !isProblem(finding));
-  draft.add(filling, 'find-growth', planMessage('find-growth'), {
-    action: 'openStorage',
-    command: read('keys', 'usage', '--sort', 'writes'),
-  });
 }

@@ -62,11 +62,20 @@ export interface ClusterSnapshot {
   alarms: Alarm[];
   /** Set if the database will reach its quota within an hour at its current rate. */
   fullInMinutes: number | null;
+  growth?: GrowthEvidence | undefined;
   members: MemberSnapshot[];
   /** The addresses of the connection. */
   givenUrls: string[];
   /** The addresses of the connection that do not respond and are not known to belong to a member. */
   strayUrls: string[];
+}
+
+/** What is known about the writes that fill the database. Sizes are formatted, and rates are per second. */
+export interface GrowthEvidence {
+  /** The key, or the prefix with an asterisk, that received the most bytes in a recent sample. */
+  writer: { writtenKeys: string; rate: string } | null;
+  /** Set if a snapshot may outlast the free space: its size, the rate that it needs, and the time that is left. */
+  download: { size: string; rate: string; minutes: number } | null;
 }
 
 export interface Alarm {

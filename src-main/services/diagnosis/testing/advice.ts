@@ -16,7 +16,8 @@ const KEYS_BY_CATALOGUE = {
     renew-certificate renew-client replace-certificate free-descriptors check-compaction find-growth add-metrics
     find-delay relieve-disk relieve-cpu measure-network find-pauses limit-reads cancel-watches read-events
     revoke-leases upgrade-with-auth check-upgrade check-download resolve-unknown repair-first prepare-removal
-    remove-through feature-gates compare-flags check-v2 if-v2 verify-upgrade`,
+    remove-through feature-gates compare-flags check-v2 if-v2 verify-upgrade stop-writer stop-if-growing
+    download-too-slow`,
   startupStep: `
     onlyFirst onlyEarlier raiseQuota verify findFailure findWait findKill findSignal find.no-leader find.other-log
     find.slow findQuorum findQuorumLocal skipToLastResort skipLastResort repeatRestore confirmSingle findMembers

@@ -4,6 +4,7 @@ import type { StepCommand } from '#contract/diagnosis/steps.ts';
 import type { ClusterEvent } from '#contract/overview/overview.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { planMessage } from '#messages/plan.ts';
 import { downNode, node, overview, summary } from '#testing/fake-client.ts';
 import { diagnosis, evidence, finding, phrase, planStep } from '#testing/findings.ts';
 import { codeSpan, escaped } from './markdown.ts';
@@ -58,7 +59,7 @@ it('has the time, the verdict, the findings, the plan, the members, the skipped 
   expect(reportOf(o, '', new I18n('zh'))).toContain('### 警告：成员已宕机');
 });
 
-it('omits everything that can quote a user name, a password or the URL of a proxy or database', () => {
+it('omits everything that can quote a key, a user name, a password or the URL of a proxy or database', () => {
   const error = 'user "SECRET" cannot connect through socks5://SECRET:1080';
   const certificate = diagnosisMessage('certificate.client', { subject: 'CN=SECRET' });
   const findings = [
@@ -77,13 +78,15 @@ it('omits everything that can quote a user name, a password or the URL of a prox
     member: null,
     reason,
   }));
+  const stop = planMessage('stop-writer', { writtenKeys: '/SECRET/*', rate: '1 MiB' });
+  const steps = [{ ...planStep('find-growth'), text: phrase(stop) }];
   const o = overview([{ ...downNode('n1', 'crashed', error), error, warnings: [error] }], {
     cluster: summary({
       user: 'SECRET',
       refusedUser: 'SECRET',
       databaseUrl: 'postgres://SECRET/db',
     }),
-    diagnosis: diagnosis(findings, [{ id: 'slow-disk', result: 'skipped', gaps }]),
+    diagnosis: { ...diagnosis(findings, [{ id: 'slow-disk', result: 'skipped', gaps }]), steps },
     events: [
       event('crashed', 'n1', { exit: error }),
       event('restarting', 'n1', { exit: error }),

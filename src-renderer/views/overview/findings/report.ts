@@ -28,6 +28,7 @@ import { codeSpan, escaped, table } from './markdown.ts';
 import { findingsMessages } from './messages.ts';
 
 const MAX_EVENTS = 30;
+const PRIVATE_PARAMS = ['error', 'writtenKeys'];
 /** The messages whose parameter is the name of a user. */
 const NAMES_USER = ['diagnosis.certificate.client', 'diagnosis.part.user'];
 
@@ -85,7 +86,7 @@ function lineText({ members, phrase }: MembersPhrase, i18n: I18n): string {
   return prefixed(members, publicText(phrase.ref, i18n), i18n);
 }
 
-/** Returns the text of a message without errors from elsewhere, and without the names of users. */
+/** Returns the text of a message without errors from elsewhere, and without the names of users and keys. */
 function publicText({ id, params = {} }: MessageRef, i18n: I18n): string {
   const omitted = i18n.messages(findingsMessages)('omitted');
   const template = /^(diagnosis|plan|deployment)\./.test(id)
@@ -95,7 +96,7 @@ function publicText({ id, params = {} }: MessageRef, i18n: I18n): string {
   return fillTemplate(template, (name) => {
     const value = params[name] ?? '';
     if (typeof value !== 'string') return publicText(value, i18n);
-    return name === 'error' || NAMES_USER.includes(id) ? omitted : value;
+    return PRIVATE_PARAMS.includes(name) || NAMES_USER.includes(id) ? omitted : value;
   });
 }
 

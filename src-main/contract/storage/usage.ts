@@ -64,6 +64,7 @@ export interface UsageScan {
   prefix: Uint8Array;
   revision: number;
   compactRevision: number;
+  /** When the scan or its download started. The result describes the database at that time. */
   atMs: number;
   /** The period of `observedWrites`. null if the app has not monitored the cluster, because etcd stores no times. */
   observedMs: number | null;

@@ -43,6 +43,11 @@ export interface UsageSources {
   isInUseStale(bounds: ScanBounds): boolean;
 }
 
+interface MemberSize {
+  member: string;
+  status: StatusResponse;
+}
+
 /** Scans a cluster's retained versions on request, and keeps the last result, which outlives a compaction. */
 export class UsageInspector {
   readonly #sources: UsageSources;
@@ -112,9 +117,15 @@ export class UsageInspector {
     const user = this.#sources.user();
     const isLive = can(monitor.summary(), 'live');
     let period = { atMs: 0, observedMs: null as number | null };
-    const options = { prefix, isPaced: isLive, clock, signal, onProgress, policy };
+    let start = monitor.overview();
+    let startSize: Promise<MemberSize | null> = Promise.resolve(null);
+    const onStart = (): void => {
+      start = monitor.overview();
+      if (isLive && prefix.length === 0) startSize = this.#readSize(signal);
+    };
+    const options = { prefix, isPaced: isLive, clock, signal, onProgress, onStart, policy };
     const { collector: tree, ...bounds } = await scanVersions(etcd, options, (scanned) => {
-      const { atMs } = monitor.overview();
+      const { atMs } = start;
       const since = isLive ? observedSince(timeline(), scanned, atMs) : undefined;
       period = { atMs, observedMs: since === undefined ? null : atMs - since.atMs };
       const created = new UsageTree(prefix, { ...scanned, observedRevision: since?.revision });
@@ -122,7 +133,8 @@ export class UsageInspector {
       return created;
     });
     const { totals, maxErrorBytes } = tree;
-    const file = prefix.length === 0 ? await this.#measureFile(totals, bounds, signal) : null;
+    const file =
+      prefix.length === 0 ? await this.#measureFile(totals, bounds, startSize, signal) : null;
     signal.throwIfAborted();
     const scan = { prefix, ...bounds, ...period, totals, file, maxErrorBytes };
     this.#last = { tree, scan, user };
@@ -131,15 +143,28 @@ export class UsageInspector {
   async #measureFile(
     totals: UsageTotals,
     bounds: ScanBounds,
+    startSize: Promise<MemberSize | null>,
     signal: AbortSignal,
   ): Promise<FileSplit | null> {
+    const [first, last] = await Promise.all([startSize, this.#readSize(signal)]);
+    // Later writes are not in the scan, and would count as overhead. Without any, the later size is better, because
+    // etcd updates it with a delay.
+    const hasLaterWrites = (last?.status.header?.revision ?? 0) > bounds.revision;
+    for (const size of hasLaterWrites ? [first, last] : [last]) {
+      const parts = size && splitFile(size.status, totals);
+      if (parts)
+        return { ...parts, member: size.member, isStale: this.#sources.isInUseStale(bounds) };
+    }
+    return null;
+  }
+
+  async #readSize(signal: AbortSignal): Promise<MemberSize | null> {
     const { etcd, monitor } = this.#sources;
     const node = largestOf((await monitor.freshOverview()).nodes);
     if (node === undefined) return null;
     // The ranking is useful even if the size is unavailable.
     const status = await etcd.status(node.clientUrl, { signal }).catch(() => null);
-    const parts = status && splitFile(status, totals);
-    return parts && { ...parts, member: node.name, isStale: this.#sources.isInUseStale(bounds) };
+    return status && { member: node.name, status };
   }
 }
 

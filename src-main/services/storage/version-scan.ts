@@ -41,6 +41,8 @@ export interface VersionScanOptions {
   signal: AbortSignal;
   /** Called for every response. */
   onProgress?: (progress: ScanProgress) => void;
+  /** Called when the scan or its download starts, which is the moment that the result describes. */
+  onStart?: () => void;
   policy?: ReplayPolicy;
 }
 
@@ -53,17 +55,22 @@ export async function scanVersions<Collector extends VersionCollector>(
   options: VersionScanOptions,
   createCollector: (bounds: ScanBounds) => Collector,
 ): Promise<ScanBounds & { collector: Collector }> {
-  const { prefix, signal, policy, onProgress } = options;
+  const { prefix, signal, policy, onProgress, onStart } = options;
   const readBounds = async (source: EtcdConnection): Promise<ScanBounds> => {
     const { compactedAt, newest } = await historyBounds(source, null, { signal }, prefix);
     return { compactRevision: compactedAt, revision: newest };
   };
-  const onCopied = (done: number, total: number): void =>
-    onProgress?.({ phase: 'history', done, total, bytesRead: done, isCopying: true });
+  let isCopying = false;
+  const onCopied = (done: number, total: number): void => {
+    if (!isCopying) onStart?.();
+    isCopying = true;
+    onProgress?.({ phase: 'history', done, total, bytesRead: done, isCopying });
+  };
   const guard = { signal, policy, onCopied };
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     try {
       const live = await readBounds(etcd);
+      onStart?.();
       return await guardReplay(etcd, replayedSpan(prefix, live), guard, async (source) => {
         const bounds = source === etcd ? live : await readBounds(source);
         const collector = createCollector(bounds);

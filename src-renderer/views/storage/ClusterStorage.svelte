@@ -2,6 +2,7 @@
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import { differingNames, divergenceOf } from '#common/members/divergence.ts';
+import { type DownloadRisk, downloadRisk } from '#common/snapshots/download-risk.ts';
 import { quotaUse } from '#common/storage/quota-warning.ts';
 import Figures from '#components/Figures.svelte';
 import Notice from '#components/Notice.svelte';
@@ -40,6 +41,8 @@ import Remedies from './usage/Remedies.svelte';
 import { futileBytes, reclaimableOf } from './usage/reclaim-estimate.ts';
 import UsageMap from './usage/UsageMap.svelte';
 import UsageTable from './usage/UsageTable.svelte';
+import DownloadPrompt from './writes/DownloadPrompt.svelte';
+import GrowthSection from './writes/GrowthSection.svelte';
 
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
@@ -52,7 +55,7 @@ const figureText = useMessages(figureMessages);
 const scroll = useScroll('page');
 const kept = useKeptState('size', { tab: 'time' as SizeTab });
 const model = untrack(() => new StorageModel(client, cluster.id));
-const { usage } = model;
+const { usage, writes } = model;
 keepFields('usage', usage, ['scope', 'folder', 'order', 'autoStop']);
 const snapshot = untrack(() => new SnapshotRun(client, cluster.id));
 const hashes = untrack(() => new HashCheck(client, cluster.id));
@@ -63,6 +66,8 @@ const ALARMS: readonly AlarmType[] = ['CORRUPT', 'NOSPACE'];
 
 let dialog = $state<StorageDialog | null>(null);
 let map: ReturnType<typeof UsageMap> | undefined = $state();
+/** A download that waits for the user's answer to a warning. */
+let riskyDownload = $state.raw<{ risk: DownloadRisk; start: () => void } | null>(null);
 let windowPx = $state(0);
 
 const chartPx = $derived(Math.min(380, Math.max(200, Math.round(0.29 * windowPx))));
@@ -161,7 +166,7 @@ const actions = $derived.by((): [MenuItem, ...MenuItem[]] => {
       icon: 'refresh',
       separated: true,
       refusal: readReason,
-      run: () => usage.scan(),
+      run: scanUsage,
     },
     hasFiles && { ...opens('hashes', tools('hashesOpen'), rootReadReason), icon: 'check' },
     {
@@ -170,7 +175,7 @@ const actions = $derived.by((): [MenuItem, ...MenuItem[]] => {
       icon: 'download',
       separated: true,
       refusal: rootReadReason,
-      run: () => snapshot.start(cluster.name, Date.now()),
+      run: () => download(() => snapshot.start(cluster.name, Date.now())),
     },
   ];
   const reclaimReason = reclaim.task.isRunning ? '' : rootWriteReason;
@@ -188,7 +193,7 @@ const stepActions: StorageSteps = $derived({
   defragment: () => open('defragment'),
   disarm: (type) => void disarm(type, true),
   isDisarming: (type) => model.disarming[type].isRunning,
-  saveSnapshot: (member) => snapshot.start(cluster.name, Date.now(), member),
+  saveSnapshot: (member) => download(() => snapshot.start(cluster.name, Date.now(), member)),
   isSaving: snapshot.isRunning,
 });
 
@@ -240,6 +245,30 @@ $effect(() => {
   if (view !== null && isLive && !isBusy && !document.hidden) usage.scanIfDue(view);
 });
 
+$effect(() => {
+  const current = model.view;
+  if (current !== null && isLive && !document.hidden) untrack(() => writes.update(current));
+});
+
+/** Starts a download, after a prompt if it may outlast the free space. */
+function download(start: () => void): void {
+  const evidence = { sample: writes.sample, isLocal: can(cluster, 'processes') };
+  const risk = view && !isFull ? downloadRisk({ ...view, ...evidence, nowMs: view.atMs }) : null;
+  riskyDownload = risk && { risk, start };
+  if (risk === null) start();
+}
+
+function answerDownload(isAccepted: boolean): void {
+  if (isAccepted) riskyDownload?.start();
+  riskyDownload = null;
+}
+
+function scanUsage(): void {
+  // Without a plan, it is unknown whether the scan needs a snapshot.
+  if (usage.plan?.isHeavy === false) usage.scan();
+  else download(() => usage.scan());
+}
+
 function open(name: StorageDialog): void {
   if (name === 'reclaim') void reclaim.prepare();
   if (name === 'reclaim' || name === 'compact') void model.readTimeline();
@@ -263,6 +292,7 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
 </script>
 
 <svelte:window bind:innerHeight={windowPx} />
+<svelte:document onvisibilitychange={() => document.hidden && writes.stop()} />
 
 {#snippet tables()}
   <p class="sm"><button type="button" class="link" onclick={() => app.navigate('database')}>{w('databaseTables')}</button></p>
@@ -296,6 +326,7 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
       onretry={() => model.followStorage()}
     />
   {/if}
+  {#if riskyDownload !== null}<DownloadPrompt risk={riskyDownload.risk} onanswer={answerDownload} />{/if}
   {#if view !== null && reclaimable !== null}
     {@const figures = figuresOf(view, reclaimable, figureText)}
     <div class="content" {@attach scroll.attach}>
@@ -334,15 +365,16 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
         label={figureText('label')}
         figures={figures.map((figure) => (figure.id === 'database' ? { ...figure, below: tables } : figure))}
       />
+      {#if writes.isRelevant}<GrowthSection model={writes} disabledReason={readReason} />{/if}
       <div class="panels">
-        <UsageMap bind:this={map} model={usage} {view} heightPx={chartPx} disabledReason={readReason} />
+        <UsageMap bind:this={map} model={usage} {view} heightPx={chartPx} disabledReason={readReason} onscan={scanUsage} />
         <SizePanel {view} bind:tab={kept.tab} {isLive} heightPx={chartPx} />
       </div>
       {#if usage.report !== null && usage.report.totals.versions > 0}
         <UsageTable model={usage} report={usage.report} onopen={(entry) => map?.open(entry)} />
       {/if}
     </div>
-    <BackupsSection {cluster} {client} {snapshot} command={saveCommand} refusal={rootReason} onrestore={() => open('restore')} />
+    <BackupsSection {cluster} {client} {snapshot} command={saveCommand} refusal={rootReason} {download} onrestore={() => open('restore')} />
     <!-- A dialog must not start from the sizes of an earlier visit. -->
     {#if earlier === null}
       <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {clientSettings} {reclaim} {hashes} />

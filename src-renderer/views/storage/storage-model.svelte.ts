@@ -11,6 +11,7 @@ import type {
 import type { StorageView } from '#contract/storage/view.ts';
 import { DefragRun } from './defrag/defrag-run.svelte.ts';
 import { UsageModel } from './usage/usage-model.svelte.ts';
+import { WriteModel } from './writes/write-model.svelte.ts';
 
 /** The live storage status of a cluster, and its maintenance actions. */
 export class StorageModel {
@@ -25,6 +26,7 @@ export class StorageModel {
   readonly #timelineCall = new Call();
   defragRun = $state.raw<DefragRun | null>(null);
   readonly usage: UsageModel;
+  readonly writes: WriteModel;
 
   /** The revision over time. The latest status is appended, because the record lags by two seconds. */
   readonly timeline: readonly RevisionAt[] = $derived(
@@ -42,6 +44,7 @@ export class StorageModel {
     this.#clusterId = clusterId;
     this.#nowMs = nowMs;
     this.usage = new UsageModel(client, clusterId);
+    this.writes = new WriteModel(client, clusterId);
   }
 
   /** Subscribes to updates until `dispose`. Call it again to retry after a failure. */
@@ -125,6 +128,7 @@ export class StorageModel {
 
   dispose(): void {
     this.usage.dispose();
+    this.writes.stop();
     this.#task.cancel();
   }
 }

@@ -32,11 +32,21 @@ interface Props {
   command: ShellText;
   /** The reason why this user cannot make a backup, or empty. */
   refusal: string;
+  /** Starts a download, possibly after a prompt. */
+  download?: (start: () => void) => void;
   /** Opens the dialog that restores a backup as a new local cluster. */
   onrestore: () => void;
 }
 
-const { cluster, client, snapshot, command, refusal, onrestore }: Props = $props();
+const {
+  cluster,
+  client,
+  snapshot,
+  command,
+  refusal,
+  download = (start) => start(),
+  onrestore,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(backupMessages);
 
@@ -137,7 +147,7 @@ $effect(() =>
       busy={run.isRunning}
       busyLabel={w('running')}
       testid="backup-now"
-      onclick={() => void backUp()}
+      onclick={() => download(() => void backUp())}
     >{w('now')}</Button>
     <Button bind:element={anchor} haspopup="menu" expanded={opened === 'menu'} testid="restore-open" onclick={() => (opened = 'menu')}>
       {w('restore')}

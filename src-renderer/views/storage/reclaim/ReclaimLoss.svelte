@@ -30,9 +30,10 @@ const w = useMessages(reclaimMessages);
 
 const { compactTo } = $derived(run);
 const oldest = $derived(Math.max(1, plan.compactRevision ?? 1));
-const culprits = $derived(
-  summary?.scan.compactRevision === plan.compactRevision ? culpritsOf(summary) : null,
+const isScanCompacted = $derived(
+  summary !== null && summary.scan.compactRevision < (plan.compactRevision ?? 0),
 );
+const culprits = $derived(summary === null || isScanCompacted ? null : culpritsOf(summary));
 const grownBytes = $derived(summary && unscannedBytes(summary.scan, view));
 
 function lossText(revision: number): string {
@@ -66,7 +67,7 @@ function periodText(revision: number): string {
       <p class="med">{lossText(compactTo)}</p>
       <p class="sm dim">{joinSentences(periodText(compactTo), w('lossWatches'))}</p>
       {#if culprits === null}
-        <p class="sm dim" data-testid="reclaim-unscanned">{w('unscanned')}</p>
+        <p class="sm dim" data-testid="reclaim-unscanned">{w(isScanCompacted ? 'compacted' : 'unscanned')}</p>
       {:else if grownBytes !== null}
         <p class="sm dim" data-testid="reclaim-unscanned">{w('grown', { size: formatBytes(grownBytes) })}</p>
       {:else if culprits.length > 0}

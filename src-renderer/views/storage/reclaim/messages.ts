@@ -22,6 +22,8 @@ const en = {
   periodUnknown: 'Raftdeck has not observed when this history was written.',
   unscanned:
     'This history has not been scanned. To learn which keys filled the database, cancel and choose Scan first.',
+  compacted:
+    'The history has been compacted since the last scan, so the scan does not show which keys fill it now.',
   grown:
     'The database has grown by {size} since the last scan. To learn which keys filled it, cancel and scan again.',
   culprits: 'Keys and prefixes with the most history',
@@ -82,6 +84,7 @@ const zh: Translation<typeof en> = {
   period: '这是 {from} 至 {to} 的历史。',
   periodUntil: '这段历史最晚到 {to}，开始于 Raftdeck 观测此集群之前。',
   periodUnknown: 'Raftdeck 未观测到这段历史的写入时间。',
+  compacted: '上次扫描之后历史已被压缩，因此扫描结果无法说明现在是哪些键占用了它。',
   unscanned: '这段历史尚未扫描。要查明是哪些键占满了数据库，请先取消，然后选择“扫描”。',
   grown: '上次扫描后数据库又增长了 {size}。要查明是哪些键占满了它，请先取消，然后重新扫描。',
   culprits: '历史最多的键和前缀',

@@ -75,6 +75,11 @@ test('names no keys from a scan that lacks most of the database', async () => {
   expect(dialog.textContent).not.toContain('/r/a/x/hot');
 });
 
+test('says that a compaction has outdated the scan, and not that there is none', async () => {
+  const { text } = await opened({ compactRevision: 20 });
+  expect(await text('reclaim-unscanned')).toContain('compacted since the last scan');
+});
+
 test('does not count the lost revisions if the last compaction is unknown', async () => {
   const { text } = await opened({ compactRevision: null });
   expect(await text('reclaim-loss')).toContain('The revisions before 50');

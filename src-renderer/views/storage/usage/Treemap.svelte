@@ -10,7 +10,7 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes, formatPercent } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
-import { layoutTiles, type Tile } from './treemap.ts';
+import { layoutTiles, MIN_LABEL_PX, type Tile } from './treemap.ts';
 
 interface Props {
   report: UsageOutline;
@@ -26,7 +26,9 @@ const w = useMessages(usageMessages);
 /** A narrower tile is too small a target for a pointer. The table below lists its entry. */
 const MIN_TARGET_PX = 24;
 /** Smaller tiles have only a tooltip. */
-const LABEL = { width: 60, height: 22, twoLinesHeight: 40, wrappedHeight: 72 };
+const LABEL = { width: MIN_LABEL_PX, height: 22, twoLinesHeight: 40, wrappedHeight: 72 };
+/** A narrow tile of at least this size has its label along its height. */
+const UPRIGHT_LABEL = { width: 16, height: 60 };
 const STEPS: Record<string, number> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
 
 let width = $state(0);
@@ -38,6 +40,10 @@ let focused = $derived(entries[0]);
 
 function isTarget(tile: Tile): boolean {
   return tile.entry !== null && Math.min(tile.width, tile.height) >= MIN_TARGET_PX;
+}
+
+function isUpright({ width, height }: Tile): boolean {
+  return width < MIN_LABEL_PX && width >= UPRIGHT_LABEL.width && height >= UPRIGHT_LABEL.height;
 }
 
 function amount({ value }: Tile): string {
@@ -69,11 +75,12 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
 </script>
 
 {#snippet label(tile: Tile, name: string)}
-  {#if tile.width >= LABEL.width && tile.height >= LABEL.height}
-    {@const isWrapped = !tile.isGroup && tile.height >= LABEL.wrappedHeight}
+  {#if isUpright(tile) || (tile.width >= LABEL.width && tile.height >= LABEL.height)}
+    {@const across = isUpright(tile) ? tile.width : tile.height}
+    {@const isWrapped = !tile.isGroup && across >= LABEL.wrappedHeight}
     <span class={[isWrapped ? 'wrapped' : 'ell', { mono: tile.entry !== null, key: !isWrapped && tile.entry?.isFolder === false, deleted: tile.entry?.isDeleted }]}
       ><bdi dir="ltr"><ExactText shown={name} /></bdi></span>
-    {#if tile.isGroup || tile.height >= LABEL.twoLinesHeight}
+    {#if tile.isGroup || across >= LABEL.twoLinesHeight}
       <span class="amount">{amount(tile)}</span>
     {/if}
   {/if}
@@ -91,7 +98,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   {#each tiles as tile, index (index)}
     {@const { entry } = tile}
     <div
-      class={['tile', { group: tile.isGroup, rest: entry === null, partial: !onopen && !tile.isGroup }]}
+      class={['tile', { group: tile.isGroup, upright: isUpright(tile), rest: entry === null, partial: !onopen && !tile.isGroup }]}
       style:left="{tile.x}px"
       style:top="{tile.y}px"
       style:width="{tile.width}px"
@@ -103,7 +110,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
       {:else if onopen === undefined}
         <span class="face" title="{displayBytes(entry.key)} {amount(tile)}">{@render label(tile, displayBytes(tile.name))}</span>
       {:else if !isTarget(tile)}
-        <span class="face" title={describe(tile, entry)}></span>
+        <span class="face" title={describe(tile, entry)}>{#if isUpright(tile)}{@render label(tile, displayBytes(tile.name))}{/if}</span>
       {:else}
         <button
           type="button"
@@ -171,6 +178,15 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
     line-break: anywhere;
     white-space: normal;
     text-align: left;
+  }
+  .upright .face {
+    justify-content: center;
+    padding: 0;
+    writing-mode: vertical-rl;
+  }
+  .upright .face > span {
+    max-height: 100%;
+    padding: 6px 0;
   }
   .group .face {
     flex-direction: row;

@@ -24,9 +24,10 @@ interface Props {
   view: StorageView | null;
   heightPx: number;
   disabledReason?: string | undefined;
+  onscan?: () => void;
 }
 
-const { model, view, heightPx, disabledReason = '' }: Props = $props();
+const { model, view, heightPx, disabledReason = '', onscan = () => model.scan() }: Props = $props();
 const app = useApp();
 const access = useAccess();
 const w = useMessages(usageMessages);
@@ -70,7 +71,7 @@ export async function open({ key, isFolder }: UsageEntry): Promise<void> {
 const toggle = $derived({
   testid: isRunning ? 'space-cancel' : 'space-start',
   disabled: !isRunning && disabledReason !== '',
-  onclick: () => (isRunning ? model.cancel() : model.scan()),
+  onclick: () => (isRunning ? model.cancel() : onscan()),
 });
 </script>
 

@@ -13,6 +13,8 @@ const GAP_PX = 2;
 const MIN_AREA_PX = 1_200;
 /** A folder shows its own entries if it has this much area. */
 const NESTING_AREA_PX = 16_000;
+/** A narrower tile has no space for a horizontal label, and therefore none for a folder's title. */
+export const MIN_LABEL_PX = 60;
 const SLASH = 0x2f;
 const NO_NAME = new Uint8Array();
 
@@ -74,7 +76,9 @@ export function layoutTiles(
     .paddingTop(({ depth }) => (depth === 0 ? 0 : TITLE_PX));
   const tiles: Tile[] = [];
   layout(root).eachBefore((node) => {
-    if (node.depth > 0 && node.x1 > node.x0 && node.y1 > node.y0) tiles.push(tileOf(node));
+    const isInNarrow = node.depth === 2 && node.parent !== null && isNarrow(node.parent);
+    const isVisible = node.depth > 0 && node.x1 > node.x0 && node.y1 > node.y0;
+    if (isVisible && !isInNarrow) tiles.push(tileOf(node));
   });
   return tiles;
 }
@@ -86,11 +90,16 @@ function folderOf(entry: UsageEntry, [first]: readonly UsageEntry[]): Uint8Array
   return length > entry.key.length ? first.key.subarray(0, length) : entry.key;
 }
 
-function tileOf({ data, x0, y0, x1, y1 }: HierarchyRectangularNode<Item>): Tile {
+function isNarrow({ x0, x1 }: HierarchyRectangularNode<Item>): boolean {
+  return x1 - x0 < MIN_LABEL_PX;
+}
+
+function tileOf(node: HierarchyRectangularNode<Item>): Tile {
+  const { data, x0, y0, x1, y1 } = node;
   const { children, ...item } = data;
   return {
     ...item,
-    isGroup: children !== undefined,
+    isGroup: children !== undefined && !isNarrow(node),
     x: x0,
     y: y0,
     width: x1 - x0,

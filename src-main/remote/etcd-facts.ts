@@ -29,6 +29,11 @@ export const ETCD_FACTS = {
     versions: [['3.7.0', null]],
     workaround: 'Sorting by value makes the server report leases, still without sending values.',
   },
+  keysOnlyLoadsValues: {
+    behaviour: 'A range with keys_only loads the value of every key that it sorts or returns.',
+    versions: [['0.0.0', '3.6.99']],
+    workaround: 'A watch sorts its keys only if their values are known to be small.',
+  },
   statusForRootOnly: {
     behaviour: 'With authentication enabled, only root may call Status.',
     versions: [

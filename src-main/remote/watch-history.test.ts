@@ -1,32 +1,90 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
 import { RemoteError } from './errors.ts';
-import { readState } from './watch-history.ts';
+import { MAX_SORTED_KEYS, readState } from './watch-evidence.ts';
+import { compareHistory, witnessOf } from './watch-history.ts';
 
 const MIB = 1024 * 1024;
 const KEYS = { key: Buffer.from('a'), rangeEnd: Buffer.from('b') };
+const ROW = { key: KEYS.key, value: Buffer.from('v'), modRevision: 5 };
+const OLD_ETCD = {
+  count: 900,
+  databaseMib: 450,
+  keysOnlyLoadsValues: true,
+  revision: 100,
+  raftIndex: 120,
+  raftTerm: 2,
+  /** Member 1 serves the ranges. */
+  statusMemberId: 1n,
+  statusError: null as 'PermissionDenied' | 'Unavailable' | null,
+};
+type Server = Partial<typeof OLD_ETCD>;
 
-async function isSorted(count: number, status: number | 'PermissionDenied' | 'Unavailable') {
-  const range = vi.fn(async (_request: object) => ({ count, kvs: [] }));
-  const read = async () => {
-    if (typeof status === 'number') return { dbSizeInUse: status * MIB };
-    throw new RemoteError(
-      { code: status, outcome: 'refused', elsewhere: false, endpoint: '' },
-      status,
-    );
+async function read(changes: Server) {
+  const { count, revision, raftIndex, raftTerm, statusError, ...server } = {
+    ...OLD_ETCD,
+    ...changes,
   };
-  await readState({ range, read } as never, KEYS, { revision: 5 });
-  return range.mock.calls.some(([request]) => 'sortTarget' in request);
+  let sorted = 'nothing';
+  const range = async (request: Partial<RangeRequest>) => {
+    const { sortTarget, keysOnly } = RangeRequest.create(request);
+    if (sortTarget) sorted = keysOnly ? 'keys' : 'values';
+    return { count, kvs: [ROW], header: { revision, memberId: 1n } };
+  };
+  const readStatus = async () => {
+    if (statusError !== null) {
+      const rule = {
+        code: statusError,
+        outcome: 'refused',
+        elsewhere: false,
+        endpoint: '',
+      } as const;
+      throw new RemoteError(rule, statusError);
+    }
+    const header = { revision, memberId: server.statusMemberId };
+    const dbSizeInUse = server.databaseMib * MIB;
+    return { header, dbSizeInUse, raftIndex, raftAppliedIndex: raftIndex, raftTerm };
+  };
+  const etcd = { range, read: readStatus, mayBe: async () => server.keysOnlyLoadsValues };
+  const { state } = await readState(etcd as never, KEYS, { revision: 5 });
+  return { state, sorted };
 }
 
-it.each([
-  [900, 450, false],
-  [900, 4, true],
-  [10, 450, true],
-  [900, 'PermissionDenied', false],
-] as const)('sorts %i watched keys in a database of %s MiB: %s', async (count, status, sorts) => {
-  expect(await isSorted(count, status)).toBe(sorts);
+it.each<[string, string, Server]>([
+  ['values', 'a few keys', { count: 21 }],
+  ['values', 'a small database', { databaseMib: 32 }],
+  ['nothing', 'a large database', { count: 22, databaseMib: 33 }],
+  ['nothing', 'an unknown size', { statusError: 'PermissionDenied' }],
+  ['keys', 'a large database on a new etcd', { keysOnlyLoadsValues: false }],
+])('makes the server sort %s for %s', async (wanted, _, server) => {
+  expect((await read(server)).sorted).toBe(wanted);
+});
+
+it('does not sort very many keys, but still compares the log', async () => {
+  expectToCross('watch: too many keys to sort');
+  const { state, sorted } = await read({ count: MAX_SORTED_KEYS + 1, keysOnlyLoadsValues: false });
+  expect([sorted, compareHistory(witnessOf(state), state)]).toEqual(['nothing', 'same']);
 });
 
 it('fails instead of accepting weaker evidence during an outage', async () => {
-  await expect(isSorted(900, 'Unavailable')).rejects.toMatchObject({ code: 'Unavailable' });
+  await expect(read({ statusError: 'Unavailable' })).rejects.toMatchObject({ code: 'Unavailable' });
+});
+
+it.each<[string, string, Server]>([
+  ['same', 'nothing has changed', {}],
+  ['same', 'the log has grown across an election', { revision: 150, raftIndex: 171, raftTerm: 3 }],
+  ['replaced', 'the log has started again', { revision: 102, raftIndex: 7 }],
+  ['replaced', 'a new log has passed the old index', { revision: 900, raftIndex: 805 }],
+  ['replaced', 'the restored database is small', { raftIndex: 7, databaseMib: 1 }],
+  [
+    'unknown',
+    'a member that may lag reports a lower index',
+    { raftIndex: 110, statusMemberId: 2n },
+  ],
+  ['unknown', 'the status is denied', { statusError: 'PermissionDenied' }],
+  ['unknown', 'the server has no Raft log', { raftIndex: 7, raftTerm: 1 }],
+])('judges an equal count of unsorted keys as %s if %s', async (wanted, _, later) => {
+  const witness = witnessOf((await read({})).state);
+  expect(compareHistory(witness, (await read(later)).state)).toBe(wanted);
 });

@@ -2,43 +2,32 @@
  * Detects that a watch has reconnected to another history. A wiped or restored cluster can have the same ID and a high
  * enough revision, but then its keys at the watch's position differ from what the watch has seen.
  */
-import { createHash } from 'node:crypto';
-import type { KeyVersion, RangeState, WatchCheckpoint, Witness } from '#contract/watch/watch.ts';
-import { type Event, Event_EventType, type KeyValue } from '#proto/etcd/kv.ts';
-import {
-  MaintenanceService,
-  RangeRequest_SortOrder,
-  RangeRequest_SortTarget,
-  type ResponseHeader,
-} from '#proto/etcd/rpc.ts';
-import type { EtcdConnection } from './connection.ts';
+import type { LogLead, RangeState, WatchCheckpoint, Witness } from '#contract/watch/watch.ts';
+import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
 import { RemoteError } from './errors.ts';
-import type { CallOptions } from './fail-over.ts';
-import { classifyError } from './retry-policy.ts';
+import {
+  type KeyRange,
+  type Reader,
+  readState,
+  valueHash,
+  type WitnessQuery,
+} from './watch-evidence.ts';
 
-/** To find the newest key, the server loads every value of the range. Any watch may cause that for this many keys. */
-const MAX_SORTED_KEYS = 1_000;
-/** Their values must also be certain to fit into this size. */
-const MAX_SORTED_BYTES = 32 * 1024 * 1024;
-/** etcd's default request limit. */
-const MAX_VALUE_BYTES = 1.5 * 1024 * 1024;
 /** These errors show that the server cannot provide the evidence, so another attempt would fail too. */
 const NO_EVIDENCE = ['Compacted', 'Unsupported', 'InvalidArgument'];
 
 export const NO_WITNESS: Witness = { count: null, last: null };
 
-type Reader = Pick<EtcdConnection, 'range' | 'read' | 'isKine'>;
-
-interface WatchedKeys {
-  key: Buffer;
-  rangeEnd: Buffer;
+interface WatchedKeys extends KeyRange {
   /** With a filter, the events do not show every change. */
   only?: 'put' | 'delete' | undefined;
 }
 
+/** `unknown` if there was too little to compare, or if that revision has been compacted. */
+type Comparison = 'same' | 'replaced' | 'unknown';
+
 export interface HistoryVerdict {
-  /** `unknown` if there was nothing to compare, or if that revision has been compacted. */
-  history: 'same' | 'replaced' | 'unknown';
+  history: Comparison;
   /** The cluster's current revision. */
   revision: number;
 }
@@ -97,7 +86,7 @@ export class WatchHistory {
       this.#keys.only === undefined && position >= Math.max(revision, last?.revision ?? 0);
     if (witness !== null && hasSeenAll) {
       const count = witness.count === null ? null : witness.count + this.#growth;
-      return { revision: position, witness: { count, last: last ?? witness.last } };
+      return { revision: position, witness: { ...witness, count, last: last ?? witness.last } };
     }
     if (last !== null) return { revision: last.revision, witness: { count: null, last } };
     return witness === null ? this.#inherited : { revision, witness };
@@ -120,16 +109,13 @@ export class WatchHistory {
     return { history: checkpoint ? await this.#compare(checkpoint, signal) : 'unknown', revision };
   }
 
-  async #compare(
-    { revision, witness }: WatchCheckpoint,
-    signal: AbortSignal,
-  ): Promise<HistoryVerdict['history']> {
+  async #compare({ revision, witness }: WatchCheckpoint, signal: AbortSignal): Promise<Comparison> {
     const { count, last } = witness;
     if (count === null && last === null) return 'unknown';
     try {
       const query = { revision, signal, ...toWitnessQuery(witness) };
       const { state } = await readState(this.#etcd, this.#keys, query);
-      return contradicts(witness, state) ? 'replaced' : 'same';
+      return compareHistory(witness, state);
     } catch (error) {
       if (error instanceof RemoteError && NO_EVIDENCE.includes(error.code)) return 'unknown';
       throw error;
@@ -137,89 +123,27 @@ export class WatchHistory {
   }
 }
 
-export interface WitnessQuery {
-  /** A key of the range, whose version is read too. */
-  witness?: Uint8Array | undefined;
-  /** The revision that deleted this key, which must therefore have existed just before. */
-  deletedAt?: number | undefined;
-}
-
-interface StateQuery extends WitnessQuery {
-  revision: number;
-  maxSortedKeys?: number;
-  signal?: AbortSignal;
-}
-
-/** Reads what identifies the history of a range up to a revision. Throws Compacted. */
-export async function readState(
-  etcd: Reader,
-  { key, rangeEnd }: WatchedKeys,
-  { revision, witness: named, deletedAt, maxSortedKeys = MAX_SORTED_KEYS, ...options }: StateQuery,
-): Promise<{ state: RangeState; header?: ResponseHeader | undefined }> {
-  const found = named && (await etcd.range({ key: Buffer.from(named), revision }, options));
-  const witness = versionOf(found?.kvs[0]);
-  // kine cannot sort, and not all of its versions count at an old revision.
-  if (etcd.isKine) return { state: { count: null, newest: null, witness } };
-  const range = { key, rangeEnd, revision };
-  const [{ count, header }, countBefore] = await Promise.all([
-    etcd.range({ ...range, countOnly: true }, options),
-    named && deletedAt ? countAt(etcd, named, deletedAt - 1, options) : null,
-  ]);
-  const isNeverDeleted = countBefore === 0;
-  const state = { count, newest: null, witness, ...(isNeverDeleted && { isNeverDeleted }) };
-  if (count === 0 || count > maxSortedKeys) return { state, header };
-  if (!(await areValuesSmall(etcd, count, options))) return { state, header };
-  const order = {
-    sortTarget: RangeRequest_SortTarget.MOD,
-    sortOrder: RangeRequest_SortOrder.DESCEND,
-  };
-  const { kvs } = await etcd.range({ ...range, ...order, limit: 1 }, options);
-  return { state: { ...state, newest: versionOf(kvs[0]) }, header };
-}
-
-/** etcd does not report the size of a range, so only the number of its keys or the size of the database can bound it. */
-async function areValuesSmall(etcd: Reader, count: number, options: CallOptions): Promise<boolean> {
-  if (count * MAX_VALUE_BYTES <= MAX_SORTED_BYTES) return true;
-  try {
-    const { dbSizeInUse, dbSize } = await etcd.read(MaintenanceService.status, {}, options);
-    return (dbSizeInUse || dbSize || Number.POSITIVE_INFINITY) <= MAX_SORTED_BYTES;
-  } catch (error) {
-    // Some versions report their status only to root.
-    if (error instanceof RemoteError && classifyError(error) === 'rejected') return false;
-    throw error;
-  }
-}
-
-/** Returns whether the history was compacted at exactly this revision. Throws RemoteError if the key cannot be read. */
-export async function isCompactedAt(
-  etcd: Reader,
-  key: Uint8Array,
-  revision: number,
-  options: CallOptions = {},
-): Promise<boolean> {
-  const isGone = async (at: number) => (await countAt(etcd, key, at, options)) === null;
-  // Not all versions of kine count at an old revision.
-  return !etcd.isKine && (await isGone(revision - 1)) && !(await isGone(revision));
-}
-
-/** Returns 1 if the key existed at that revision, 0 if it did not, and null if the revision has been compacted. */
-async function countAt(
-  etcd: Reader,
-  key: Uint8Array,
-  revision: number,
-  options: CallOptions,
-): Promise<number | null> {
-  try {
-    const request = { key: Buffer.from(key), revision, countOnly: true };
-    return (await etcd.range(request, options)).count;
-  } catch (error) {
-    if (error instanceof RemoteError && error.code === 'Compacted') return null;
-    throw error;
-  }
-}
-
 /** `state` is what the server has at the witness's revision, with the key of its last change. */
-export function contradicts({ count, last }: Witness, state: RangeState): boolean {
+export function compareHistory(witness: Witness, state: RangeState): Comparison {
+  if (contradicts(witness, state)) return 'replaced';
+  const log = compareLog(witness.minLogLead, state.logLead);
+  // An equal number of keys proves nothing, because a restore may have taken back only updates.
+  const hasComparedKeys = witness.last !== null || witness.count === 0;
+  return log === 'unknown' && hasComparedKeys ? 'same' : log;
+}
+
+/**
+ * Each revision needs an entry in the Raft log, so the lead of the index over the revision never shrinks. A snapshot's
+ * restore starts a new log at the snapshot's revision: index 5,200 at revision 5,000 (a lead of 200) becomes index 4 at
+ * revision 4,990 (a lead of -4,986), and later writes raise both.
+ */
+function compareLog(minBefore: number | undefined, now: LogLead | undefined): Comparison {
+  if (minBefore === undefined || now === undefined) return 'unknown';
+  if (now.max >= minBefore) return 'same';
+  return now.isCurrent ? 'replaced' : 'unknown';
+}
+
+function contradicts({ count, last }: Witness, state: RangeState): boolean {
   if (count !== null && state.count !== null && count !== state.count) return true;
   if (last === null) return false;
   if (state.newest !== null && state.newest.modRevision > last.revision) return true;
@@ -227,8 +151,8 @@ export function contradicts({ count, last }: Witness, state: RangeState): boolea
   return state.witness?.modRevision !== last.revision || state.witness.valueHash !== last.valueHash;
 }
 
-export function witnessOf({ count, newest }: RangeState): Witness {
-  if (newest === null) return { count, last: null };
+export function witnessOf({ count, newest, logLead }: RangeState): Witness {
+  if (newest === null) return { count, last: null, minLogLead: logLead?.min };
   const { key, modRevision: revision, valueHash } = newest;
   return { count, last: { key: Buffer.from(key).toString('base64'), revision, valueHash } };
 }
@@ -240,18 +164,8 @@ export function toWitnessQuery({ last }: Witness): WitnessQuery {
   return last.valueHash === null ? { witness, deletedAt: last.revision } : { witness };
 }
 
-/** The hash is short, because it is saved to a file and the value may be a secret. */
-export function valueHash(value: Uint8Array): string {
-  return createHash('sha256').update(value).digest('hex').slice(0, 8);
-}
-
 function changeOf({ type, kv }: Event): Witness['last'] {
   if (kv === undefined) return null;
   const hash = type === Event_EventType.PUT ? valueHash(kv.value) : null;
   return { key: kv.key.toString('base64'), revision: kv.modRevision, valueHash: hash };
-}
-
-function versionOf(row: KeyValue | undefined): KeyVersion | null {
-  if (row === undefined) return null;
-  return { key: row.key, modRevision: row.modRevision, valueHash: valueHash(row.value) };
 }

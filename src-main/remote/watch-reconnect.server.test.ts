@@ -3,8 +3,10 @@ import { cp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import { Cable } from '#services/testing/cable.ts';
+import { etcdctlAlone } from '#test/compat/support/etcdctl.ts';
 import { type ClusterOptions, TestCluster } from '#test/support/cluster.ts';
 import { builtEtcd } from '#test/support/etcd-versions.mjs';
 import { inFull } from '#test/support/full.ts';
@@ -12,7 +14,7 @@ import { builtSqliteKine } from '#test/support/kine.mjs';
 import { TestKine } from '#test/support/kine-server.ts';
 import type { EndpointChannel } from './channel.ts';
 import { EtcdConnection } from './connection.ts';
-import { hasEtcd } from './testing/etcd.ts';
+import { hasEtcd, hasOldEtcd } from './testing/etcd.ts';
 import { WatchSubscription } from './watch.ts';
 import type { WatchOptions, WatchReport } from './watch-types.ts';
 
@@ -217,6 +219,43 @@ describe.each<[string, ClusterOptions | undefined]>([
     await quiet.reaches(await put('/other'));
     await restore();
     await member.client.delete('/a/1');
+    cable.heal();
+    await quiet.sees('replaced');
+  });
+
+  test('distinguishes a restart from the restore of an unseen update in a large database', {
+    ...inFull,
+    skip: !hasOldEtcd,
+  }, async () => {
+    expectToCross('watch: keys in a large database');
+    const { member, cable, put, watch } = await start();
+    for (let i = 0; i < 40; i++) await put(`/ballast/${i}`, 'x'.repeat(1024 * 1024));
+    for (let i = 0; i < 30; i++) await put(`/a/${i}`);
+    const snapshot = join(member.dir, 'snapshot.db');
+    await etcdctlAlone(['--endpoints', member.address, 'snapshot', 'save', snapshot]);
+    await put('/a/29', 'changed');
+    await put('/other');
+    const quiet = watch();
+    await quiet.hasBaseline();
+    await member.kill();
+    await member.start();
+    await quiet.reaches(await put('/other'));
+    expect(quiet.seen()).toEqual([]);
+    expect(quiet.reports.filter((report) => 'isUnchecked' in report)).toEqual([]);
+
+    cable.cut(true);
+    await member.kill();
+    await rm(member.dataDir, { recursive: true });
+    await etcdctlAlone([
+      ...['snapshot', 'restore', snapshot, '--name', member.name, '--data-dir', member.dataDir],
+      ...['--initial-cluster', `${member.name}=${member.peerUrl}`],
+      ...['--initial-advertise-peer-urls', member.peerUrl],
+    ]);
+    await member.start();
+    // Neither the term nor the revision must reveal the restore.
+    await member.kill();
+    await member.start();
+    for (let i = 0; i < 5; i++) await put('/other');
     cable.heal();
     await quiet.sees('replaced');
   });

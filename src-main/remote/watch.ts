@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { errorMessage } from '#base/errors.ts';
+import { WatchCursor } from '#common/watch/watch-cursor.ts';
 import type { WatchCheckpoint } from '#contract/watch/watch.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import type { Event } from '#proto/etcd/kv.ts';
@@ -11,8 +12,8 @@ import type { EtcdConnection } from './connection.ts';
 import { RemoteError, toRemoteError } from './errors.ts';
 import { ATTEMPT_TIMEOUT_MS, Backoff, isRejectedLogin } from './retry-policy.ts';
 import { CatchUp } from './watch-catch-up.ts';
-import { WatchCursor } from './watch-cursor.ts';
-import { isCompactedAt, WatchHistory } from './watch-history.ts';
+import { isCompactedAt } from './watch-evidence.ts';
+import { WatchHistory } from './watch-history.ts';
 import { ProgressRequests, type ProgressStream } from './watch-progress.ts';
 import { createRequest, ONLY, WatchStream } from './watch-stream.ts';
 import type { ResumeGuard, WatchOptions, WatchReport } from './watch-types.ts';
@@ -267,7 +268,7 @@ export class WatchSubscription implements Disposable {
   }
 
   #onEvents(all: Event[], isFragment: boolean): void {
-    const events = this.#cursor.acceptEvents(all, isFragment);
+    const events = this.#cursor.acceptEvents(all, ({ kv }) => kv?.modRevision ?? 0, isFragment);
     for (const event of events) this.#history.record(event);
     if (events.length > 0) this.#onReport({ kind: 'events', events, isFragment });
   }

@@ -14,7 +14,10 @@ export const THRESHOLDS: Record<string, string> = {
   'reads: scattered keys': 'src-main/services/keys/key-lookup.server.test.ts',
   'replay: expensive history': 'src-main/services/watch/backlog-guard.server.test.ts',
   'watch: backlog in a large database': 'src-main/services/watch/backlog-guard.server.test.ts',
+  'watch: keys in a large database': 'test/robustness/interruptions/ballast.ts',
   'watch: large response': 'src-main/remote/watch-responses.test.ts',
   'watch: long backlog': 'src-main/services/watch/backlog-guard.server.test.ts',
+  'watch: more than a few keys': 'test/robustness/interruptions/ballast.ts',
   'watch: suspended process': 'src-main/services/watch/backlog-guard.server.test.ts',
+  'watch: too many keys to sort': 'src-main/remote/watch-history.test.ts',
 };

@@ -12,6 +12,8 @@ export const witnessSchema = z.object({
   last: z
     .object({ key: z.base64().min(1), revision: z.number(), valueHash: z.string().nullable() })
     .nullable(),
+  /** The least by which the Raft index exceeded the revision. It is set only if the keys could not be sorted. */
+  minLogLead: z.number().optional(),
 });
 export type Witness = z.output<typeof witnessSchema>;
 
@@ -94,6 +96,17 @@ export interface RangeState {
   witness: KeyVersion | null;
   /** The witness did not exist just before `deletedAt`, as if it was created after a restored snapshot. */
   isNeverDeleted?: true;
+  /** Absent for a few keys, and if the server does not report a Raft index. */
+  logLead?: LogLead | undefined;
+}
+
+/** By how much a member's Raft index exceeds its revision now. The two cannot be read atomically. */
+export interface LogLead {
+  /** Absent if the keys were sorted, which saves a request. */
+  min?: number | undefined;
+  max: number;
+  /** Whether the member has just served a linearizable read. Otherwise it may lag, and report an old lead. */
+  isCurrent: boolean;
 }
 
 export interface HistoryEvidence {

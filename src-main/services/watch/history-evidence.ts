@@ -5,14 +5,12 @@ import type { HistoryEvidence } from '#contract/watch/watch.ts';
 import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
-import { isCompactedAt, readState } from '#remote/watch-history.ts';
+import { isCompactedAt, readState } from '#remote/watch-evidence.ts';
 import { toRange } from '../keys/keys.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { readOrigin, readStartTimes } from '../storage/snapshot-origin.ts';
 
-/** To find the newest key, the server loads every value of the range. */
-const MAX_SORTED_KEYS = 10_000;
 const LEADER_TIMEOUT_MS = 2_000;
 
 export async function readEvidence(
@@ -20,7 +18,7 @@ export async function readEvidence(
   input: CallParsed<'watch.evidence'>,
 ): Promise<HistoryEvidence> {
   const { revision, witness, deletedAt } = input;
-  const query = { revision, witness, deletedAt, maxSortedKeys: MAX_SORTED_KEYS };
+  const query = { revision, witness, deletedAt };
   const [state, origin] = await Promise.all([
     readState(etcd, toRange(input), query).then((found) => found.state, nullIfCompacted),
     // Some users and proxies cannot read a member's status. The keys are evidence without it.

@@ -1,7 +1,7 @@
 /** The evidence of the history that `keys watch --resume` keeps in its position file, between two runs. */
 import { z } from 'zod';
 import { type WatchEventView, type Witness, witnessSchema } from '#contract/watch/watch.ts';
-import { valueHash } from '#remote/watch-history.ts';
+import { valueHash } from '#remote/watch-evidence.ts';
 import { originSchema } from '../backups/origins.ts';
 
 /** The form in which a position file stores the witness. */
@@ -20,6 +20,7 @@ export function afterEvents(before: Witness, events: readonly WatchEventView[]):
   const created = events.filter((one) => one.createRevision === one.modRevision).length;
   const deleted = events.filter(({ type }) => type === 'delete').length;
   return {
+    ...before,
     count: before.count === null ? null : before.count + created - deleted,
     last: {
       key: Buffer.from(newest.key).toString('base64'),

@@ -14,7 +14,7 @@ const en = {
   revisionPlaceholder: 'revision',
   start: 'Start watch',
   copyKey: 'Copy key',
-  lost: 'Lost the connection to Raftdeck. The watch resumes without missing events once it reconnects.',
+  lost: 'Lost the connection to Raftdeck. The watch resumes once it reconnects, and marks any missed events.',
   revisionBad: 'Enter a whole number, 1 or higher.',
   tooMany: 'You can open at most {max} watches. Close one first.',
   everyKey: 'all keys',
@@ -60,8 +60,7 @@ const en = {
     'Revisions {from} to {to} were skipped to protect etcd’s memory. To replay them, watch from {from}.',
   gapReplaced: 'The store’s history was replaced here. Events continue after revision {revision}.',
   showHeld: { one: 'Show 1 new event', other: 'Show {n} new events' },
-  reconnecting:
-    'The stream was interrupted: {error}. Resuming from revision {revision} without missing events.',
+  reconnecting: 'The stream was interrupted: {error}. Trying to resume from revision {revision}.',
   replaced:
     'The watch resumed at the latest revision, {revision}. The cluster may have been restored from a snapshot; earlier changes are not shown.',
   unchecked:
@@ -210,7 +209,7 @@ const zh: Translation<typeof en> = {
   revisionPlaceholder: '修订版本',
   start: '开始监听',
   copyKey: '复制键',
-  lost: '与 Raftdeck 的连接已断开。恢复后监听会无遗漏地继续。',
+  lost: '与 Raftdeck 的连接已断开。恢复后监听会继续，并标出遗漏的事件。',
   revisionBad: '请输入不小于 1 的整数。',
   tooMany: '已打开 {max} 个监听，达到上限。请先关闭一个。',
   everyKey: '所有键',
@@ -251,7 +250,7 @@ const zh: Translation<typeof en> = {
   gapSkipped: '为保护 etcd 的内存，已跳过修订版本 {from} 至 {to}。如需回放，请从 {from} 开始监听。',
   gapReplaced: '存储的历史在此处被替换。事件从修订版本 {revision} 之后继续。',
   showHeld: '显示 {n} 个新事件',
-  reconnecting: '事件流中断：{error}。将从修订版本 {revision} 继续，不会遗漏。',
+  reconnecting: '事件流中断：{error}。正在尝试从修订版本 {revision} 继续。',
   replaced: '监听现在从最新的修订版本 {revision} 继续。存储可能已从快照恢复：之前的变化不会显示。',
   unchecked: '监听已重新连接，但相关历史已被压缩或无法读取，无法检查集群在此期间是否从快照恢复过。',
   replacedRead: '知道了',

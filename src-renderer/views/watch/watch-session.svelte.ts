@@ -1,6 +1,7 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
 import { isExpensive } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
+import { WatchCursor } from '#common/watch/watch-cursor.ts';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { EventBatch } from '#contract/watch/batch.ts';
 import type { WatchCheckpoint, WatchItem } from '#contract/watch/watch.ts';
@@ -12,7 +13,6 @@ import { type Arrival, Hold, type HoldReason } from './hold.svelte.ts';
 import { Lag, ObservedRevisions } from './lag.svelte.ts';
 import { RateHistory } from './rate-history.svelte.ts';
 import type { SavedWatch } from './saved-watches.ts';
-import { StreamPosition } from './stream-position.ts';
 import { targetEnd, type WatchTarget } from './watch-target.ts';
 
 /** Flushes without waiting for a frame at this many events, because a background tab gets no frames. */
@@ -76,7 +76,8 @@ export class WatchSession {
   selectedSeq = $state<number | null>(null);
 
   readonly #options: SessionOptions;
-  readonly #position: StreamPosition;
+  #cursor: WatchCursor;
+  #openedRevision = 0;
   #task = new Task();
   #cancelFrame: (() => void) | null = null;
   #incoming: Arrival[] = [];
@@ -96,8 +97,8 @@ export class WatchSession {
     this.events = new EventList(options.schedule, options.log, options.dropped, decoder);
     this.lag = new Lag(options.seen ?? new ObservedRevisions());
     this.rate = new RateHistory(options.nowMs());
-    this.#position = new StreamPosition(options.target.startRevision);
-    this.#connect(options.target.startRevision);
+    this.#cursor = new WatchCursor(options.target.startRevision);
+    this.#connect();
   }
 
   /** The revision of the last event or gap, or the revision at which the watch opened. */
@@ -105,12 +106,12 @@ export class WatchSession {
     // Reactive to the status and the list rather than to every batch.
     void this.status;
     void this.events.kept;
-    return this.#position.lastRevision;
+    return Math.max(0, this.#cursor.startedRevision);
   }
 
   /** The store's revision when the watch first opened. Events up to it are history. */
   get openedRevision(): number {
-    return this.#position.openedRevision;
+    return this.#openedRevision;
   }
 
   get selected(): LogEvent | undefined {
@@ -172,7 +173,7 @@ export class WatchSession {
     this.selectedSeq = null;
     this.#atEnd = true;
     this.events.push(this.hold.end());
-    if (wasFull) this.#connect(this.#position.resume());
+    if (wasFull) this.#connect();
   }
 
   /** Discards the listed and buffered events without stopping the stream. */
@@ -192,18 +193,19 @@ export class WatchSession {
 
   /** Resumes after `stop` or a failure. Missed events leave a gap row. */
   restart(): void {
-    if (!this.isOpen) this.#connect(this.#position.resume());
+    if (!this.isOpen) this.#connect();
   }
 
   /** Resumes after a refusal. The consent covers only this replay. */
   replayAnyway(): void {
-    if (!this.isOpen) this.#connect(this.#position.resume(), true);
+    if (!this.isOpen) this.#connect(true);
   }
 
   /** Returns the state that reopens this watch and replays about `events` of its latest events. */
   saved(events: number): SavedWatch {
+    const { nextRevision, position, startedRevision } = this.#cursor;
     const { revision, dropped } = this.events.tail(events) ?? {
-      revision: this.#position.next,
+      revision: nextRevision === 0 ? 0 : Math.max(position, startedRevision) + 1,
       dropped: this.events.dropped,
     };
     return { ...this.target, startRevision: revision, dropped };
@@ -232,7 +234,9 @@ export class WatchSession {
     this.hold.begin(reason, this.#options.nowMs());
   }
 
-  #connect(startRevision: number, mayReplay = false): void {
+  #connect(mayReplay = false): void {
+    this.#cursor.endStream();
+    const startRevision = this.#cursor.nextRevision;
     // A watch that was running resumes without a prompt.
     const followsOutage = this.status === 'lost' && this.openedRevision > 0;
     this.#task.cancel();
@@ -286,7 +290,8 @@ export class WatchSession {
         this.node = item.node;
         if (item.isUnchecked) this.isUnchecked = true;
         this.error = '';
-        this.#position.opened(item.revision);
+        this.#openedRevision ||= item.revision;
+        if (this.#cursor.nextRevision === 0) this.#cursor.advance(item.revision + 1);
         this.lag.opened(item.revision);
         this.#pastTo = item.revision;
         return;
@@ -304,7 +309,8 @@ export class WatchSession {
       case 'replaced':
         this.replacedRevision = item.revision;
         this.#checkpoint = undefined;
-        this.#position.replaced(item.revision);
+        this.#cursor = new WatchCursor(item.revision + 1);
+        this.#openedRevision = item.revision;
         this.#pastTo = item.revision;
         this.#leaveGap({ from: 0, to: item.revision });
         return;
@@ -319,7 +325,7 @@ export class WatchSession {
         return;
       case 'progress':
         this.#checkpoint = item.checkpoint;
-        this.#position.passQuiet(item.revision);
+        this.#cursor.acceptProgress(item.revision);
         return;
       case 'events':
         // This view requests packed events.
@@ -330,25 +336,31 @@ export class WatchSession {
   /** Records the gap before the revision at which the stream continues. */
   #compacted(compactRevision: number, mayLackDeletions = false): void {
     const to = mayLackDeletions ? compactRevision : compactRevision - 1;
-    const gap = { from: this.#position.firstIncomplete, to };
-    this.#position.pass(compactRevision - 1);
+    const gap = { from: this.#skipTo(compactRevision), to };
     if (gap.from <= gap.to) this.#leaveGap(gap);
   }
 
   #skipped(to: number): void {
-    const from = this.#position.firstIncomplete;
-    this.#position.pass(to);
-    this.#leaveGap({ from, to, isSkipped: true });
+    this.#leaveGap({ from: this.#skipTo(to + 1), to, isSkipped: true });
+  }
+
+  /** Moves the cursor across a gap, and returns the first revision of that gap. */
+  #skipTo(nextRevision: number): number {
+    const from = this.#cursor.position + 1;
+    this.#cursor.discardProgress();
+    this.#cursor.advance(nextRevision);
+    return from;
   }
 
   #arrived(batch: EventBatch, isComplete: boolean): void {
     if (this.status === 'reconnecting') this.status = 'live';
-    const arrival = { batch, from: this.#position.advancePast(batch), pastTo: this.#pastTo };
-    if (isComplete) this.#position.pass(batch.modRevision(batch.length - 1));
+    const indexes = Array(batch.length).keys();
+    const accepted = this.#cursor.acceptEvents(indexes, (i) => batch.modRevision(i), !isComplete);
+    const arrival = { batch, from: accepted[0] ?? batch.length, pastTo: this.#pastTo };
     const count = batch.length - arrival.from;
     if (count === 0) return;
     const nowMs = this.#options.nowMs();
-    this.rate.add(nowMs, count, this.lag.arrived(nowMs, this.#position.lastRevision));
+    this.rate.add(nowMs, count, this.lag.arrived(nowMs, this.#cursor.startedRevision));
     this.#options.observe?.(this, arrival);
     this.#keep(arrival);
   }

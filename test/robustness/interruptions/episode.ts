@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '#base/testing/wait.ts';
 import { actionOf } from './actions/actions.ts';
+import { rushRevisions } from './ballast.ts';
 import { type FaultSite, kindOf } from './faults.ts';
 import { type Counts, Injector } from './injector.ts';
 import type { Lane } from './lane.ts';
@@ -17,6 +18,8 @@ const ACTION_MS = 45_000;
 /** The views send a request at least this often, at which a remaining fault can start. */
 const LAST_FAULT_WAIT_MS = 3_000;
 const MAX_FAULT_MS = 300_000;
+/** On the large side, the faults of one episode in this many span a long history. */
+const RUSH_ODDS = 4;
 
 export interface EpisodeContext {
   world: World;
@@ -25,6 +28,7 @@ export interface EpisodeContext {
   /** Names the keys and files of this run of the episode. */
   name: string;
   rehearsed: Counts;
+  isLarge: boolean;
   record: RecordVerdict;
   /** Resolves when the other lanes are ready too, if they must be. */
   waitForStart(): Promise<void>;
@@ -136,13 +140,21 @@ export class EpisodeRun {
     for (const one of affected) one.noteFaultStart(fault);
     try {
       if (this.counts.writes > 0) await this.#scene.interfere();
-      await kindOf(fault).inject(this.#describeSite(fault, request, release));
+      const site = this.#describeSite(fault, request, release);
+      await Promise.all([kindOf(fault).inject(site), this.#rush(fault)]);
       onInjected(fault);
     } catch (error) {
       this.#error ??= error;
     } finally {
       for (const one of affected) one.noteFaultEnd();
     }
+  }
+
+  async #rush(fault: Fault): Promise<void> {
+    const { isLarge, world } = this.#context;
+    const isOutage = kindOf(fault).scope === 'link' && fault.ms > 0;
+    if (isLarge && isOutage && this.#episode.seed % RUSH_ODDS === 0)
+      await rushRevisions(world.witness);
   }
 
   #describeSite(fault: Fault, request: Request, release: () => void): FaultSite {

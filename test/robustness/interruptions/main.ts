@@ -67,7 +67,10 @@ async function main(): Promise<number> {
   }
   const total = new Report();
   const runSeeds = async (): Promise<void> => {
-    for (let seed = options.seed; total.faultCount < options.faults; seed++) {
+    const isMostlySmall = () => 2 * (total.sizes.get('large') ?? 0) < total.faultCount;
+    const needsMore = () =>
+      total.faultCount < options.faults || (options.faults > 1 && isMostlySmall());
+    for (let seed = options.seed; needsMore(); seed++) {
       total.add(await runSeed(options, seed));
       if (options.only) return;
     }

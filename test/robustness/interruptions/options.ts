@@ -16,7 +16,8 @@ const DEFAULT_SHAPE: Shape = { lanes: 4, cycles: 3, roundSeconds: 30 };
 
 export const OPTIONS_HELP = `usage: npm run interruptions -- [options]
   --seed S          the first seed (default: from the clock)
-  --faults N        run seeds until N faults have been injected (default: 1, which is one seed)
+  --faults N        run seeds until N faults have been injected, at least half of them in a large database
+                    (default: 1, which is one seed)
   --server NAME     an etcd series such as 3.4, or raftdeck (default: ${NEWEST_SERIES})
   --app DIR         the built checkout to check (default: this one)
   --only IDS        run only these episodes and faults of the seed, such as 17a,17c,23

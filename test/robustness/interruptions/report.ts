@@ -3,6 +3,9 @@ import { judgeUnknowns } from './oracles/limits.ts';
 import { INVARIANT_OF, type Rule, type Verdict } from './oracles/verdict.ts';
 import type { Episode } from './schedule.ts';
 
+const SIDES = ['below', 'beyond'] as const;
+type Side = (typeof SIDES)[number];
+
 /** A check that failed, or whose result is unknown. */
 export interface Finding {
   rule: Rule;
@@ -17,6 +20,13 @@ export class Report {
   readonly findings: Finding[] = [];
   readonly faults = new Map<string, number>();
   readonly actions = new Map<string, number>();
+  /** The number of faults in a small and in a large database. */
+  readonly sizes = new Map([
+    ['small', 0],
+    ['large', 0],
+  ]);
+  /** The number of seeds in which the app ran below and beyond each threshold. */
+  readonly thresholds = { below: new Map<string, number>(), beyond: new Map<string, number>() };
   readonly #passes = new Map<string, number>();
 
   get faultCount(): number {
@@ -45,6 +55,13 @@ export class Report {
     increase(this.faults, name, 1);
   }
 
+  /** Call it once, at the end of a seed. */
+  countSides(isLarge: boolean, reported: Record<Side, ReadonlySet<string>>): void {
+    increase(this.sizes, isLarge ? 'large' : 'small', this.faultCount);
+    for (const side of SIDES)
+      for (const name of reported[side]) increase(this.thresholds[side], name, 1);
+  }
+
   countAction(name: string): void {
     increase(this.actions, name, 1);
   }
@@ -58,6 +75,11 @@ export class Report {
     this.findings.push(...other.findings);
     for (const [name, count] of other.faults) increase(this.faults, name, count);
     for (const [name, count] of other.actions) increase(this.actions, name, count);
+    for (const [name, count] of other.sizes) increase(this.sizes, name, count);
+    for (const side of SIDES) {
+      for (const [name, count] of other.thresholds[side])
+        increase(this.thresholds[side], name, count);
+    }
     for (const [name, count] of other.#passes) increase(this.#passes, name, count);
   }
 
@@ -78,6 +100,11 @@ export class Report {
     const lists = [
       `  faults: ${listCounts(this.faults)}`,
       `  actions: ${listCounts(this.actions)}`,
+      `  faults by database size: ${listCounts(this.sizes)}`,
+      ...SIDES.map(
+        (side) =>
+          `  seeds ${side} a threshold: ${listCounts(this.thresholds[side]) || 'none reported'}`,
+      ),
     ];
     return [this.describeBriefly(), ...rules, ...lists].join('\n');
   }

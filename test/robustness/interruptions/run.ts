@@ -1,10 +1,13 @@
 /** Runs a schedule on a new cluster and a new app. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterOptions } from '#test/support/cluster.ts';
+import { ROOT } from '#test/support/tools.ts';
 import { actionOf } from './actions/actions.ts';
+import { addBallast, judgeThresholds } from './ballast.ts';
 import { type EpisodeContext, EpisodeRun } from './episode.ts';
 import type { Counts } from './injector.ts';
 import { Lane } from './lane.ts';
+import { LateWatch } from './late-watch.ts';
 import { findLeftovers, RECOVERY_MS, type Resources } from './oracles/limits.ts';
 import { fail, type RecordVerdict, YES } from './oracles/verdict.ts';
 import { describeFinding, Report } from './report.ts';
@@ -49,7 +52,16 @@ export async function runSchedule(
   try {
     const [servers] = await Promise.all([starting, app.startFirst()]);
     const world = { app, servers, witness: servers.witness, stalls };
-    return await new Run(world, schedule, rehearsals, target.log).run();
+    if (schedule.isLarge) await addBallast(servers.witness);
+    const report = await new Run(world, schedule, rehearsals, target.log).run();
+    report.countSides(schedule.isLarge, app.thresholds);
+    // A part of a schedule may lack the restore, and an older app reports no thresholds.
+    const hasRestore = schedule.rounds.some((round) => findShared(round)?.name === 'restore');
+    const isReporting = target.app === ROOT || app.thresholds.below.size > 0;
+    if (schedule.isLarge && hasRestore && isReporting) {
+      report.record('thresholds crossed', judgeThresholds(app.thresholds.beyond));
+    }
+    return report;
   } finally {
     stalls.dispose();
     await app.dispose();
@@ -131,16 +143,22 @@ class Run {
   /** All actions start together, so that the shared fault strikes in the middle of several. */
   async #runSharedRound(round: Round, needsSnapshot: boolean): Promise<void> {
     await Promise.all(round.map((episode) => this.#rehearse(episode)));
+    const lateWatches = needsSnapshot
+      ? this.#lanes.map((lane) => new LateWatch(this.#world, lane))
+      : [];
+    await Promise.all(lateWatches.map((watch) => watch.createKeys()));
     const waiting: (() => void)[] = [];
     const waitForStart = async (): Promise<void> => {
       const started = new Promise<void>((resolve) => waiting.push(resolve));
       if (waiting.length === round.length) {
         if (needsSnapshot) await this.#world.servers.saveSnapshot();
+        await Promise.all(lateWatches.map((watch) => watch.open()));
         for (const start of waiting) start();
       }
       return started;
     };
     await Promise.all(round.map((episode) => this.#runEpisode(episode, { waitForStart })));
+    await Promise.all(lateWatches.map((watch) => watch.finish()));
     await Promise.all(this.#lanes.map((lane) => lane.finishEpisode()));
   }
 
@@ -165,6 +183,7 @@ class Run {
       lane: this.#lanes.find(({ index }) => index === episode.lane) as Lane,
       name: `episode-${episode.id}`,
       rehearsed: this.#rehearsals.get(nameVariant(episode)) ?? NO_COUNTS,
+      isLarge: this.#schedule.isLarge,
       record,
       waitForStart: async () => {},
       onInjected: ({ name }) => report.countFault(name),

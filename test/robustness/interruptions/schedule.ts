@@ -64,6 +64,8 @@ export interface Shape {
 export interface Schedule {
   seed: number;
   hasAuth: boolean;
+  /** The database is large, and some faults span many revisions; see ballast.ts. */
+  isLarge: boolean;
   rounds: readonly Round[];
 }
 
@@ -77,12 +79,15 @@ export function findShared(round: Round): Fault | undefined {
 
 export function planSchedule(seed: number, shape: Shape): Schedule {
   const hasAuth = seed % 2 === 1;
+  const isLarge = seed % 3 !== 0;
   const planner = new Planner(seededRandom(seed), hasAuth, shape);
-  const rounds = Array.from({ length: shape.cycles }, () => [
+  const rounds = Array.from({ length: shape.cycles }, (_, cycle) => [
     planner.planIndependentRound(),
-    ...Array.from({ length: SHARED_ROUNDS }, () => planner.planSharedRound()),
+    ...Array.from({ length: SHARED_ROUNDS }, (_, round) =>
+      planner.planSharedRound(isLarge && cycle === 0 && round === 0),
+    ),
   ]);
-  return { seed, hasAuth, rounds: rounds.flat() };
+  return { seed, hasAuth, isLarge, rounds: rounds.flat() };
 }
 
 /** Keeps the named episodes and faults. The ID of a fault also keeps its episode. */
@@ -143,12 +148,15 @@ class Planner {
     });
   }
 
-  planSharedRound(): Round {
+  /** A hidden restore catches up, and precedes any election, so that neither the revision nor the term reveals it. */
+  planSharedRound(isHiddenRestore: boolean): Round {
     const maxMs = this.#roundMs / 3;
     const episodes = this.#lanes.map((lane) => this.#planEpisode(lane, maxMs / 2));
     const carrier = this.#pick(episodes);
-    const name = this.#pickFault(({ scope }) => scope === 'shared');
-    carrier.faults = [this.#planFault(`${carrier.id}s`, name, maxMs, true), ...carrier.faults];
+    const name = isHiddenRestore ? 'restore' : this.#pickFault(({ scope }) => scope === 'shared');
+    const fault = this.#planFault(`${carrier.id}s`, name, maxMs, true);
+    if (isHiddenRestore) fault.isPartial = false;
+    carrier.faults = [fault, ...carrier.faults];
     return episodes;
   }
 

@@ -12,6 +12,8 @@ export class Watcher {
   liveSinceMs: number | null = null;
   hasOpened = false;
   hasEnded = false;
+  /** Only a watch that reports its progress sends checkpoints. */
+  hasCheckpoint = false;
   /** The revision at which the watch resumed after its last gap, or 0. */
   resumedRevision = 0;
   /** Why the watch last stopped being live. */
@@ -32,13 +34,17 @@ export class Watcher {
   }
 
   /** Opens the watch through the contract. Without a revision, it starts at the current one. */
-  open(session: Session, clusterId: string, startRevision?: number): this {
+  open(
+    session: Session,
+    clusterId: string,
+    { startRevision, progress }: { startRevision?: number; progress?: true } = {},
+  ): this {
     const key = Buffer.from(this.#prefix);
     const input = { clusterId, key, rangeEnd: prefixEnd(key), startRevision, prevValue: false };
     if (startRevision !== undefined) this.startAt(startRevision);
     this.close = session.open(
       'watch.open',
-      { ...input, skipsBacklog: true },
+      { ...input, progress, skipsBacklog: true },
       (item) => this.take(item),
       (error) => this.take({ kind: 'failed', error: error?.message ?? 'the stream ended' }),
     );
@@ -52,6 +58,8 @@ export class Watcher {
 
   take(item: WatchItem): void {
     const { epoch } = this.#history;
+    // Progress is not judged, because a silent link can hold that of the old history until after a restore.
+    if (item.kind === 'progress' && item.checkpoint !== undefined) this.hasCheckpoint = true;
     if (item.kind === 'opened') {
       this.startAt(item.revision + 1);
       if (item.isUnchecked) this.noteUnchecked();
@@ -65,8 +73,8 @@ export class Watcher {
     else if (item.kind === 'compacted') {
       this.resumedRevision = item.compactRevision;
       this.#reports.push({ ...item, revision: item.compactRevision, epoch });
-    } else if (item.kind === 'replaced' || item.kind === 'skipped' || item.kind === 'progress') {
-      if (item.kind !== 'progress') this.resumedRevision = item.revision + 1;
+    } else if (item.kind === 'replaced' || item.kind === 'skipped') {
+      this.resumedRevision = item.revision + 1;
       this.#reports.push({ kind: item.kind, revision: item.revision, epoch });
     }
   }

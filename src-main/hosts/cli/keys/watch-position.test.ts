@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { HistoryEvidence, RangeState, WatchEventView } from '#contract/watch/watch.ts';
-import { valueHash } from '#remote/watch-history.ts';
+import { valueHash } from '#remote/watch-evidence.ts';
 import type { Output } from '../output/output.ts';
-import { Position } from './watch-position.ts';
+import { PositionFile } from './watch-position.ts';
 
 const bytes = (text: string) => Buffer.from(text);
 const version = (key: string, modRevision: number, value = 'v') => ({
@@ -42,7 +42,7 @@ async function scene() {
   const messages: string[] = [];
   const output: Output = { out() {}, err: (text) => messages.push(text), write: async () => true };
   const resume = async (evidence: HistoryEvidence, key = '/') => {
-    const position = await Position.load({ resume: file }, { key: bytes(key) }, output);
+    const position = await PositionFile.load({ resume: file }, { key: bytes(key) }, output);
     await position.open(1, 'c1', async () => evidence);
     return position;
   };
@@ -83,6 +83,25 @@ it('warns if a restart and a compaction leave nothing to compare', async () => {
   expect(messages.join()).toContain('cannot check');
 });
 
+it.each([
+  ['resumes silently', 20, ''],
+  ['fails', -5, 'restored or replaced'],
+  ['warns', undefined, 'cannot check'],
+])(
+  '%s if unsorted keys have the same count, and the lead of the log goes from 20 to %s',
+  async (_, lead, wanted) => {
+    const { file, resume, messages } = await scene();
+    const unsorted = (max?: number): HistoryEvidence => {
+      const logLead = max === undefined ? undefined : { min: max, max, isCurrent: true };
+      return { state: { count: 30, newest: null, witness: null, logLead } };
+    };
+    rmSync(file);
+    await resume(unsorted(20));
+    await resume(unsorted(lead)).catch((error: Error) => messages.push(error.message));
+    expect(messages).toEqual(wanted ? [expect.stringContaining(wanted)] : []);
+  },
+);
+
 it('does not compare the keys of another range', async () => {
   const { resume } = await scene();
   expect((await resume({ state: EMPTY }, '/other')).next).toBe(10);
@@ -112,17 +131,4 @@ it('does not record a position whose output cannot be synced', async () => {
   output.flush = () => Promise.reject(new Error('the disk is full'));
   await expect(position.passEvents([creation('/c', 10)], false)).rejects.toThrow('full');
   expect(readFileSync(file, 'utf8')).toMatch(/^10 /);
-});
-
-it('drops the events that a new stream repeats from an incomplete revision', async () => {
-  const { position } = await scene();
-  const events = ['/c', '/d', '/e'].map((key) => creation(key, 12));
-  await position.passEvents([creation('/x', 11), ...events.slice(0, 1)], true);
-  await position.passEvents(events.slice(1, 2), true);
-  expect(position.startStream()).toBe(12);
-  expect(position.dropRepeated(events.slice(0, 1))).toEqual([]);
-  expect(position.dropRepeated(events.slice(1))).toEqual(events.slice(2));
-  await position.passEvents(events.slice(2), false);
-  expect(position.startStream()).toBe(13);
-  expect(position.dropRepeated([creation('/f', 13)])).toHaveLength(1);
 });

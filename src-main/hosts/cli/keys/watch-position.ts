@@ -7,13 +7,8 @@ import { readFile } from 'node:fs/promises';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { HistoryEvidence, WatchEventView, Witness } from '#contract/watch/watch.ts';
-import {
-  contradicts,
-  NO_WITNESS,
-  toWitnessQuery,
-  type WitnessQuery,
-  witnessOf,
-} from '#remote/watch-history.ts';
+import type { WitnessQuery } from '#remote/watch-evidence.ts';
+import { compareHistory, NO_WITNESS, toWitnessQuery, witnessOf } from '#remote/watch-history.ts';
 import { refineLineage } from '#services/backups/origins.ts';
 import { afterEvents, type Evidence, parseEvidence } from '#services/watch/witness.ts';
 import { writeFileAtomic } from '#supervisor/atomic-file.ts';
@@ -31,8 +26,11 @@ export interface KeyRange {
 /** Reads the server's evidence at a revision, including the version of the key `witness`. */
 export type ReadEvidence = (revision: number, witness: WitnessQuery) => Promise<HistoryEvidence>;
 
-/** The next revision to print. The file is written after the output, so a crash repeats changes and loses none. */
-export class Position {
+/**
+ * The next revision to print, which is saved if there is a file. The file is written after the output, so a crash repeats
+ * changes and loses none.
+ */
+export class PositionFile {
   /** 0 until the watch has opened at the current revision. */
   next: number;
   isOpen = false;
@@ -47,9 +45,6 @@ export class Position {
   #witness: Witness = NO_WITNESS;
   /** Also includes the events of the revision `next` that were printed. */
   #partial: Witness = NO_WITNESS;
-  /** The number of those events, and how many of them the current stream has yet to repeat. */
-  #printedOfNext = 0;
-  #toRepeat = 0;
 
   private constructor(next: number, file: string | undefined, range: KeyRange, output: Output) {
     this.next = next;
@@ -65,8 +60,8 @@ export class Position {
     { resume: file, rev = 0 }: { resume?: string; rev?: number },
     range: KeyRange,
     output: Output,
-  ): Promise<Position> {
-    const position = new Position(rev, file, range, output);
+  ): Promise<PositionFile> {
+    const position = new PositionFile(rev, file, range, output);
     const saved = file === undefined ? undefined : await readPosition(file);
     if (saved === undefined) return position;
     const { next, clusterId, evidence } = saved;
@@ -97,20 +92,6 @@ export class Position {
     await this.#save();
   }
 
-  /** Returns the start revision of a new stream, whose events must pass `dropRepeated`. */
-  startStream(): number {
-    this.#toRepeat = this.#printedOfNext;
-    return this.next;
-  }
-
-  /** Removes the events that were printed before an earlier stream ended in the middle of their revision. */
-  dropRepeated(events: readonly WatchEventView[]): readonly WatchEventView[] {
-    let count = 0;
-    while (count < this.#toRepeat && events[count]?.modRevision === this.next) count += 1;
-    this.#toRepeat -= count;
-    return events.slice(count);
-  }
-
   /** Records events that were handled. With `isFragment`, their last revision may have more. */
   async passEvents(events: readonly WatchEventView[], isFragment: boolean): Promise<void> {
     const newest = events.at(-1)?.modRevision;
@@ -122,7 +103,6 @@ export class Position {
       this.#partial = afterEvents(this.#partial, events);
     }
     await this.#advance(next);
-    this.#printedOfNext += events.filter(({ modRevision }) => modRevision === next).length;
   }
 
   /** Records that the keys had no further changes up to this revision. */
@@ -152,18 +132,15 @@ export class Position {
   }
 
   async #verify(read: ReadEvidence): Promise<void> {
-    const { count, last } = this.#witness;
     // Revision 0 would read the current keys. Revision 1 is the empty store before it.
     const { state, origin, mayLackDeletions } = await read(
       Math.max(1, this.next - 1),
       toWitnessQuery(this.#witness),
     );
     const lineage = refineLineage('unknown', this.#origin, origin);
-    if (lineage === 'diverged' || (state !== null && contradicts(this.#witness, state))) {
-      throw this.replaced();
-    }
-    const isCompared = state !== null && (count !== null || last !== null);
-    if (this.#hasPast && !isCompared && lineage !== 'continues') this.warnUnchecked();
+    const history = state === null ? 'unknown' : compareHistory(this.#witness, state);
+    if (lineage === 'diverged' || history === 'replaced') throw this.replaced();
+    if (this.#hasPast && history === 'unknown' && lineage !== 'continues') this.warnUnchecked();
     if (this.#hasPast && mayLackDeletions) {
       this.#output.err(
         `Warning: a compaction may have removed the deletions of revision ${this.next}.\n`,
@@ -172,15 +149,13 @@ export class Position {
     this.#origin = origin ?? this.#origin;
     if (state === null) return;
     const found = witnessOf(state);
-    this.#witness = { count: found.count, last: last ?? found.last };
+    this.#witness = { ...found, last: this.#witness.last ?? found.last };
     this.#partial = this.#witness;
   }
 
   async #advance(next: number): Promise<void> {
     if (next === this.next) return;
     this.next = next;
-    this.#printedOfNext = 0;
-    this.#toRepeat = 0;
     await this.#save();
   }
 

@@ -3,6 +3,7 @@
 import { prefixEnd } from '#base/bytes.ts';
 import { settlesWithin, sleep, systemClock } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { WatchCursor } from '#common/watch/watch-cursor.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type {
   HistoryEvidence,
@@ -11,7 +12,7 @@ import type {
   WatchItem,
 } from '#contract/watch/watch.ts';
 import { Backoff } from '#remote/retry-policy.ts';
-import type { WitnessQuery } from '#remote/watch-history.ts';
+import type { WitnessQuery } from '#remote/watch-evidence.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { checkCommand } from '../run/child-command.ts';
 import { Shutdown } from '../shutdown.ts';
@@ -21,7 +22,7 @@ import { type ScopeFlags, scopeOf } from './scope.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 import { type EventFlags, eventPrinter } from './watch-events.ts';
 import { WatchLeases } from './watch-leases.ts';
-import { type KeyRange, Position } from './watch-position.ts';
+import { type KeyRange, PositionFile } from './watch-position.ts';
 import { type Program, runForChange } from './watch-program.ts';
 
 /** After a signal, the watch waits this long for a last progress notification. */
@@ -40,7 +41,7 @@ export interface WatchFlags extends ClusterFlags, ScopeFlags, EventFlags {
 interface Watch {
   target: Target;
   range: KeyRange;
-  position: Position;
+  position: PositionFile;
   flags: WatchFlags;
   output: Output;
   shutdown: Shutdown;
@@ -56,7 +57,7 @@ export async function watchKeys(
 ): Promise<number> {
   const range = rangeOf(args, flags);
   if (flags.program !== undefined) await checkCommand(flags.program[0]);
-  const position = await Position.load(flags, range, output);
+  const position = await PositionFile.load(flags, range, output);
   const connection = { ...flags, runsUntilStopped: true };
   await withCluster(connection, output, async (target) => {
     const shutdown = new Shutdown();
@@ -122,6 +123,7 @@ async function follow(watch: Watch): Promise<void> {
   };
   // A skipped backlog is read by a new watch, so that its warning is current and comes before the replay.
   const starts: { checkpoint?: WatchCheckpoint | undefined }[] = [{}];
+  const cursor = new WatchCursor(position.next);
   let isInterrupted = false;
   let handling: Promise<unknown> = Promise.resolve();
   const take = async (item: WatchItem, print: Print): Promise<boolean> => {
@@ -138,8 +140,9 @@ async function follow(watch: Watch): Promise<void> {
       if (!isInterrupted) output.err(`Warning: ${item.error}. Reconnecting.\n`);
       isInterrupted = true;
     } else if (item.kind === 'events') {
-      const events = position.dropRepeated(item.events);
-      return !(await handle(watch, events, item.isFragment === true, print));
+      const isFragment = item.isFragment === true;
+      const events = cursor.acceptEvents(item.events, (event) => event.modRevision, isFragment);
+      return !(await handle(watch, events, isFragment, print));
     } else if (item.kind === 'progress') await position.passQuiet(item.revision);
     else if (item.kind === 'skipped') {
       if (item.checkpoint === undefined) position.warnUnchecked();
@@ -158,7 +161,9 @@ async function follow(watch: Watch): Promise<void> {
   try {
     const print = await eventPrinter(target, flags, output, leases);
     for (let start = starts.pop(); start; start = starts.pop()) {
-      const request = { ...input, ...start, startRevision: position.startStream() };
+      cursor.advance(position.next);
+      cursor.endStream();
+      const request = { ...input, ...start, startRevision: position.next };
       const isStopped = await warnIfExpensive(output, (ifExpensive) =>
         client.follow(
           'watch.open',

@@ -19,7 +19,7 @@ export async function watchKeys(scene: Scene, quietMs: number): Promise<void> {
   const watcher = new Watcher(world, prefix);
   const open = (): Command | undefined => {
     if (scene.episode.driver !== 'contract') return startCommand(scene, watcher, startRevision);
-    watcher.open(lane.session, scene.clusterId, startRevision);
+    watcher.open(lane.session, scene.clusterId, { startRevision });
     return undefined;
   };
   lane.watchers.add(watcher);

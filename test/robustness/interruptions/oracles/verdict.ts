@@ -37,6 +37,7 @@ export const INVARIANT_OF = {
   'app resources': 'No leftovers',
   'own outcome': 'Independence',
   'bounded wait': 'Independence',
+  'thresholds crossed': 'Coverage',
 } as const;
 
 export type Rule = keyof typeof INVARIANT_OF;

@@ -5,6 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
+import type { ThresholdSide } from '#base/threshold.ts';
 import { readAddress } from '#hosts/control/address.ts';
 import { ROOT, removeDir, tempDir } from '#test/support/tools.ts';
 import { type Blockage, judgeBlockage, RECOVERY_MS, type Resources } from '../oracles/limits.ts';
@@ -71,6 +72,8 @@ export class AppProcess {
   onCrash: (problem: string) => void = () => {};
   /** Receives the verdict on each long blockage of the app's event loop. */
   onBlocked: (verdict: Verdict) => void = () => {};
+  /** The thresholds that the app has reported on each side. Version 0.7.0 and older report none. */
+  readonly thresholds = { below: new Set<string>(), beyond: new Set<string>() };
   readonly #program: string;
   readonly #stalls: Stalls;
   readonly #path: string | undefined;
@@ -170,9 +173,13 @@ export class AppProcess {
     const serving = this.#track(
       new Command([...args, '--data-dir', this.dataDir], this.#path, true),
     );
-    serving.process.on('message', ({ blockage }: { blockage?: Blockage }) => {
-      if (blockage !== undefined) this.#noteBlockage(blockage);
-    });
+    serving.process.on(
+      'message',
+      ({ blockage, side }: { blockage?: Blockage; side?: ThresholdSide }) => {
+        if (side !== undefined) this.thresholds[side.isBeyond ? 'beyond' : 'below'].add(side.name);
+        if (blockage !== undefined) this.#noteBlockage(blockage);
+      },
+    );
     return serving;
   }
 

@@ -1,4 +1,6 @@
-// Loaded into the app under test. It reports when the event loop was blocked, and counts timers and sockets on request.
+// Loaded into the app under test. It reports when the event loop was blocked, and which thresholds the app
+// crosses. It counts timers and sockets on request.
+import { subscribe } from 'node:diagnostics_channel';
 import { existsSync, readFileSync } from 'node:fs';
 
 const SCHEDSTAT = '/proc/thread-self/schedstat';
@@ -37,6 +39,14 @@ setInterval(() => {
   prune();
   send({ isAlive: true });
 }, ALIVE_EVERY_MS).unref();
+
+// The channel of src-main/base/threshold.ts. Each side of a threshold is reported once.
+const sides = new Set();
+subscribe('raftdeck:threshold', (side) => {
+  const id = `${side.isBeyond} ${side.name}`;
+  if (!sides.has(id)) send({ side });
+  sides.add(id);
+});
 
 // Node lists only the timers that keep the process alive, so the others must be recorded as they are set.
 for (const name of ['setTimeout', 'setInterval']) {

@@ -1,5 +1,3 @@
-import type { Event } from '#proto/etcd/kv.ts';
-
 /**
  * The position of a watch in the history, which outlives its streams. Pass it every response, and call `endStream`
  * before another stream starts at `nextRevision`. It then accepts each event exactly once.
@@ -36,11 +34,11 @@ export class WatchCursor {
   }
 
   /** Returns the events of a response that are new. */
-  acceptEvents(events: readonly Event[], isFragment: boolean): Event[] {
-    const accepted: Event[] = [];
+  acceptEvents<T>(events: Iterable<T>, revisionOf: (event: T) => number, isFragment: boolean): T[] {
+    const accepted: T[] = [];
     this.discardProgress();
     for (const event of events) {
-      const revision = event.kv?.modRevision ?? 0;
+      const revision = revisionOf(event);
       if (revision < this.#nextRevision) continue;
       this.advance(revision);
       if (this.#toSkip > 0) {

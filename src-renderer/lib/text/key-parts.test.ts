@@ -68,6 +68,26 @@ describe('keys with the same ending', () => {
     ]);
   });
 
+  test('shorten a UUID before they lose a named folder', () => {
+    const ids = ['3f2a9c1e-77b0-4757-d785-0c1d2e3f4a5b', '9b41d07c-12aa-4c3e-8f10-5e6f7a8b9c0d'];
+    const keys = ids.map((id) => `/jobs/billing/${id}/state`);
+    expect(drawAll(keys, 30)).toEqual([
+      '/jobs/billing/3f2a9c1e-…/state',
+      '/jobs/billing/9b41d07c-…/state',
+    ]);
+    expect(drawAll(keys, 25)).toEqual(['/jobs/…/3f2a9c1e-…/state', '/jobs/…/9b41d07c-…/state']);
+  });
+
+  test('keep the group in which two UUIDs differ', () => {
+    const keys = ['77b0', '12aa'].map(
+      (group) => `/jobs/3f2a9c1e-${group}-4757-d785-0c1d2e3f4a5b/state`,
+    );
+    expect(drawAll(keys, 28)).toEqual([
+      '/jobs/3f2a9c1e-77b0-…/state',
+      '/jobs/3f2a9c1e-12aa-…/state',
+    ]);
+  });
+
   test('get a second cut if they differ only in the middle of 1 KB', () => {
     const keys = ['A', 'B'].map((middle) => `${'x'.repeat(512)}${middle}${'y'.repeat(511)}`);
     for (const text of drawAll(keys, 40)) expect(text).toMatch(/^x+…[AB]y+…y+$/);

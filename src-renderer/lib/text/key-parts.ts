@@ -2,8 +2,9 @@
  * Decides how a key is cut when its column is too narrow. The layout does not depend on the width: it gives each part
  * of the key the width below which that part is hidden, and CSS applies these thresholds without any measurement.
  *
- * One gap opens in the middle and grows folder by folder. It stops at the last segment, and at the folders that tell
- * the key from the other keys shown. Only if that is not enough does a second gap open, and the last segment shorten.
+ * A folder that is a UUID first shrinks to its first group. Then one gap opens in the middle and grows folder by
+ * folder. It stops at the last segment, and at the folders that tell the key from the other keys shown. Only if that is
+ * not enough does a second gap open, and the last segment shorten.
  */
 import { cellsOf } from './key-width.ts';
 
@@ -55,6 +56,7 @@ const MAX_KEPT_WORDS = 6;
 /** Matches a separator and a word. A long word is split, but never inside an escape or a surrogate pair. */
 const WORD =
   /([/:._ -]?)(?:\\x[c-f][0-9a-f](?:\\x[89ab][0-9a-f]){1,3}|\\x[0-9a-f]{2}|[^/:._ \\-]{1,16}(?![^/:._ \\-])|[^/:._ \\-]{1,8}|.)/gsu;
+const UUID_FOLDER = /^[/:]?[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 export function endingOf(name: string): string {
   return name.slice(-ENDING_CHARS);
@@ -136,6 +138,10 @@ function stagesOf(
   others: readonly string[],
 ): Unit[][] {
   const isFolder = (unit: Unit) => endOf(unit) <= lastStart;
+  const uuids = units.filter(
+    (unit) => isFolder(unit) && UUID_FOLDER.test(name.slice(startOf(unit), endOf(unit))),
+  );
+  const rivals = keepFirstGroups(name, uuids, others);
   const [first] = units;
   const hasFolders = first !== undefined && isFolder(first);
   const keepsLast = hasFolders && name.length - lastStart <= LONG_SEGMENT_CHARS;
@@ -144,7 +150,7 @@ function stagesOf(
   );
   // Without folders the first word stays, so that the cut is in the middle.
   if (!hasFolders) for (const word of first ?? []) word.isKept = true;
-  const [from, to] = widestGap(name, units, [hasFolders ? 0 : 1, end], others);
+  const [from, to] = widestGap(name, units, [hasFolders ? 0 : 1, end], rivals);
 
   const gap = units.slice(from, to);
   const gapFolders = gap.filter(isFolder);
@@ -160,6 +166,7 @@ function stagesOf(
     (word) => startOf(word) >= startOf(units[Math.max(from, to)]),
   );
   return [
+    uuids.flatMap((unit) => unit.slice(1).reverse()).map((word) => [word]),
     // The first folder goes last, so that the left edge stays the same for as long as possible.
     from === 0 ? [...gapFolders.slice(1), ...gapFolders.slice(0, 1)] : gapFolders,
     gap,
@@ -169,6 +176,18 @@ function stagesOf(
     folderWords,
     singleWords,
   ].map((stage) => stage.filter(isFree));
+}
+
+/** Keeps the first group of each UUID that a rival lacks, and returns the rivals that this does not distinguish. */
+function keepFirstGroups(name: string, uuids: Unit[], others: readonly string[]): string[] {
+  return others.filter((other) => {
+    if (!other.endsWith(endingOf(name))) return false;
+    const group = uuids
+      .flatMap((unit) => unit.slice(0, 1))
+      .find(({ body, to }) => !other.includes(name.slice(body, to)));
+    if (group !== undefined) group.isKept = true;
+    return group === undefined;
+  });
 }
 
 /**

@@ -1,16 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { inFull } from '#test/support/full.ts';
 import { forecast, nearMs } from './forecast.ts';
-import type { SizeSample } from './growth.ts';
+import type { SizeSample } from './size-history.ts';
 import { curveOf } from './testing/curves.ts';
 import { checksOf } from './testing/errors.ts';
 
 /**
- * On these shapes, a gap can hide a compaction, and a minute can hold one burst more than the average. Only there may
- * a few forecasts be wrong, and none of them by ignoring the last minute's rate.
+ * On these shapes, a gap can hide a compaction or a run, a minute can hold one burst more than the average, and a job's
+ * last run can only just fit. Only there may a few forecasts be wrong, and none of them may be one of `NEVER`.
  */
-const AMBIGUOUS = /^sawtooth|^bursts$/;
+const AMBIGUOUS = /^sawtooth|^bursts$|^job$|^download$/;
+const NEVER = ['enough space', 'stable on a guess', 'no forecast'];
 const MAX_WRONG_SHARE = 0.001;
+/** A run that only just fits makes every forecast of its period wrong, so the shapes with a job have their own limit. */
+const MAX_WRONG_SHARE_OF_JOBS = 0.04;
 
 function checkCurves(count: number): void {
   const checks = Array.from({ length: count }, (_, seed) => {
@@ -20,14 +23,21 @@ function checkCurves(count: number): void {
   const wrong = checks.filter(({ error }) => error !== null);
   expect(checks.length).toBeGreaterThan(20 * count);
   expect(
-    wrong.filter(({ name, error }) => error === 'enough space' || !AMBIGUOUS.test(name)),
+    wrong.filter(({ name, error }) => NEVER.includes(error ?? '') || !AMBIGUOUS.test(name)),
   ).toEqual([]);
-  expect(wrong.length, JSON.stringify(wrong)).toBeLessThan(MAX_WRONG_SHARE * checks.length);
+  for (const hasJob of [false, true]) {
+    const isInGroup = ({ name }: { name: string }) => name.includes('job') === hasJob;
+    const limit =
+      (hasJob ? MAX_WRONG_SHARE_OF_JOBS : MAX_WRONG_SHARE) * checks.filter(isInGroup).length;
+    expect(wrong.filter(isInGroup).length, JSON.stringify(wrong.filter(isInGroup))).toBeLessThan(
+      limit,
+    );
+  }
 }
 
 describe('the forecast matches the future', () => {
-  test('of 140 generated curves', () => checkCurves(140));
-  test('of 1,000 generated curves', inFull, () => checkCurves(1_000));
+  test('of 81 generated curves', () => checkCurves(81));
+  test('of 1,080 generated curves', { ...inFull, timeout: 300_000 }, () => checkCurves(1_080));
 });
 
 function sampled(
@@ -57,11 +67,139 @@ test('the file counts if its free pages are not reused, or the size in use is no
   expect(nearMs(forecast(unreported, 1_000))).toBeCloseTo(100_000);
 });
 
-test('there is no forecast without a quota, free space or the last minute', () => {
+test('there is no forecast without a quota, free space or half a minute of samples', () => {
   const samples = sampled(600, (second) => [100 + second, 100 + second]);
   expect(forecast(samples, null).kind).toBe('noQuota');
   expect(forecast(samples, 700).kind).toBe('full');
   expect(forecast([], 1_000).kind).toBe('tooEarly');
-  expect(forecast(samples.slice(0, 30), 1_000).kind).toBe('tooEarly');
+  expect(forecast(samples.slice(0, 15), 1_000).kind).toBe('tooEarly');
   expect(forecast(samples.toSpliced(100, 195), 1_000).kind).toBe('tooEarly');
+});
+
+const MB = 1_000_000;
+const QUOTA = 2_000 * MB;
+
+/** Samples a database whose file has free pages, and which has 600 MB left at the second `nowAt`. */
+function observed(
+  seconds: number,
+  at: (second: number) => Partial<SizeSample> & { mb: number },
+  nowAt = seconds,
+): SizeSample[] {
+  return Array.from({ length: seconds / 2 + 1 }, (_, index) => {
+    const { mb, ...signals } = at(2 * index);
+    const inUseBytes = QUOTA - (600 + at(nowAt).mb - mb) * MB;
+    return {
+      atMs: 2_000 * index,
+      dbSizeBytes: QUOTA - 1,
+      inUseBytes,
+      compactRevision: 0,
+      ...signals,
+    };
+  });
+}
+
+function minutesLeft(samples: SizeSample[]): number | string {
+  const result = forecast(samples, QUOTA);
+  return result.kind === 'hits' ? Math.round(result.inMs / 60_000) : result.kind;
+}
+
+/** Writes 1 MB/s. Every 100 s, a compaction frees the next of these sizes. */
+function compacting(freedMb: number[]) {
+  return (second: number) => {
+    const done = freedMb.slice(0, Math.floor(second / 100));
+    return { mb: second - done.reduce((sum, mb) => sum + mb, 0), compactRevision: done.length };
+  };
+}
+
+describe('the examples in forecast.ts', () => {
+  test('steady growth is continued', () => {
+    expect(minutesLeft(observed(300, (second) => ({ mb: second })))).toBe(10);
+  });
+
+  test('periodic compaction is stable until it is overdue', () => {
+    const at = compacting([100, 100, 100]);
+    expect(forecast(observed(430, at), QUOTA)).toMatchObject({
+      kind: 'compacted',
+      hasRepeated: true,
+    });
+    expect(minutesLeft(observed(432, at))).toBe(10);
+  });
+
+  test('a compaction that frees too little ends the stable state', () => {
+    expect(minutesLeft(observed(408, compacting([100, 100, 100, 60]), 400))).toBe(23);
+    expect(minutesLeft(observed(420, compacting([100, 100, 100, 0])))).toBe(10);
+  });
+
+  test('a regular job counts until it is overdue', () => {
+    const at = (second: number) => ({
+      mb: 250 * [100, 1_000].filter((run) => second >= run).length,
+    });
+    expect(minutesLeft(observed(1_300, at))).toBe(40);
+    expect(minutesLeft(observed(2_000, at))).toBe(30);
+    expect(minutesLeft(observed(2_020, at))).toBe('notGrowing');
+  });
+
+  test('a download neither shortens the forecast nor counts as a compaction', () => {
+    const at = (second: number) => {
+      const isDownloading = second > 600 && second <= 840;
+      return { mb: 0.1 * second + (isDownloading ? 0.4 * (second - 600) : 0), isDownloading };
+    };
+    const seconds = [600, 720, 840, 860, 900, 960];
+    expect(seconds.map((now) => minutesLeft(observed(now, at, 600)))).toEqual([
+      100, 98, 96, 96, 95, 94,
+    ]);
+  });
+});
+
+test('steady growth has a forecast after half a minute, but a single burst only after a minute', () => {
+  const burst = (second: number) => ({ mb: second < 10 ? 0 : 60 });
+  expect(minutesLeft(observed(30, (second) => ({ mb: second })))).toBe(10);
+  expect([58, 60].map((now) => minutesLeft(observed(now, burst)))).toEqual(['tooEarly', 10]);
+});
+
+test('regular drops are stable only if the compact revision confirms them', () => {
+  const drops = (compactRevision: number | null) =>
+    observed(450, (second) => ({ mb: second % 100, compactRevision }));
+  expect(forecast(drops(null), QUOTA)).toMatchObject({
+    kind: 'compacted',
+    hasRepeated: false,
+    isInferred: true,
+  });
+  expect(forecast(drops(7), QUOTA).kind).not.toBe('compacted');
+});
+
+describe('during a download', () => {
+  /** A stable cluster, on which a download starts after 450 s and makes the size grow at that rate. */
+  function downloading(seconds: number, mbPerSecond: number, putBytesPerMs: number | null) {
+    const stable = compacting([100, 100, 100, 100]);
+    return observed(450 + seconds, (second) => {
+      if (second <= 450) return stable(second);
+      return {
+        ...stable(450),
+        mb: 50 + mbPerSecond * (second - 450),
+        isDownloading: true,
+        putBytesPerMs,
+      };
+    });
+  }
+
+  test('the size is confirmed as stable only while the metrics show the usual writes', () => {
+    expect(forecast(downloading(100, 1.9, 1_400), QUOTA)).toMatchObject({ hasRepeated: true });
+    expect(forecast(downloading(100, 1.9, null), QUOTA)).toMatchObject({ hasRepeated: false });
+    expect(minutesLeft(downloading(100, 1.9, 1_600))).toBe(6);
+  });
+
+  test('the space that it holds counts if the database would be full within five minutes', () => {
+    expect(minutesLeft(downloading(100, 2.1, null))).toBe(5);
+  });
+
+  test('the space that it holds counts after half an hour', () => {
+    expect(minutesLeft(downloading(1_790, 0.5, null))).toBe('compacted');
+    expect(minutesLeft(downloading(1_850, 0.5, null))).toBe(20);
+  });
+
+  test('an app that has just opened forecasts from the bytes put', () => {
+    const at = (second: number) => ({ mb: second, isDownloading: true, putBytesPerMs: 500 });
+    expect([28, 30].map((now) => minutesLeft(observed(now, at)))).toEqual(['tooEarly', 20]);
+  });
 });

@@ -26,11 +26,19 @@ export interface ClusterSample {
 /** When the first member will reach its quota. `bytesPerHour` was measured over the last `overMs`. */
 export type Forecast =
   | { kind: 'noQuota' }
-  /** The last minute has too few samples. */
+  /** Less than half of the last minute has been measured. */
   | { kind: 'tooEarly' }
   | { kind: 'notGrowing'; overMs: number }
-  /** Periodic compaction frees the growth before it reaches the quota. Until it has repeated, that is an assumption. */
-  | { kind: 'compacted'; hasRepeated: boolean; bytesPerHour: number; overMs: number }
+  /** Periodic compaction frees the growth before it reaches the quota. */
+  | {
+      kind: 'compacted';
+      /** The compact revision has moved at least twice, and the current load is known. Otherwise this is an assumption. */
+      hasRepeated: boolean;
+      /** The compact revision is unknown, so only the drops of the size suggest a compaction. */
+      isInferred?: boolean;
+      bytesPerHour: number;
+      overMs: number;
+    }
   | { kind: 'full' }
   | {
       kind: 'hits';

@@ -309,6 +309,14 @@ export class ClusterMonitor implements Disposable {
     return this.overview().cluster;
   }
 
+  /** Returns when the oldest of the members' current responses was requested, on the monotonic clock. */
+  requestedAtMs(): number {
+    const times = this.#sampler.facts().map(({ respondedAtMs, latencyMs }) => {
+      return (respondedAtMs ?? Number.POSITIVE_INFINITY) - (latencyMs ?? 0);
+    });
+    return Math.min(...times);
+  }
+
   /** See ClusterState.applied. */
   applied(): string | null {
     return this.#state.applied();

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 
+const UNKNOWN = { read: () => ({ monotonicMs: 0, requestedAtMs: 0 }) };
+
 function overview(atMs: number, ...sizes: (number | null)[]): ClusterOverview {
   const nodes = sizes.map((dbSizeBytes, i) => ({
     name: `m${i}`,
@@ -14,7 +16,7 @@ function overview(atMs: number, ...sizes: (number | null)[]): ClusterOverview {
 }
 
 test('samples the largest size and latency every two seconds, if any member responds', () => {
-  const samples = new ClusterSamples();
+  const samples = new ClusterSamples(UNKNOWN);
   samples.record(overview(1_000, null, null));
   for (let atMs = 2_000; atMs <= 6_000; atMs += 500) samples.record(overview(atMs, 10, 30, null));
   expect(samples.after(0).map(({ atMs }) => atMs)).toEqual([2_000, 4_000, 6_000]);
@@ -24,20 +26,35 @@ test('samples the largest size and latency every two seconds, if any member resp
 });
 
 test('keeps only the newest 600 samples', () => {
-  const samples = new ClusterSamples();
+  const samples = new ClusterSamples(UNKNOWN);
   for (let i = 0; i < 1_000; i++) samples.record(overview(i * 2_000, 1));
   expect(samples.after(-1)).toHaveLength(600);
   expect(samples.after(-1).at(-1)?.atMs).toBe(999 * 2_000);
+});
+
+test('leaves a response that spans a sleep out of the plot', () => {
+  const times = { monotonicMs: 2_000, requestedAtMs: 1_900 };
+  const samples = new ClusterSamples({ read: () => times });
+  samples.record(overview(2_000, 10));
+  Object.assign(times, { monotonicMs: 3_100, requestedAtMs: 3_000 });
+  samples.record(overview(122_000, 10));
+  Object.assign(times, { monotonicMs: 4_100, requestedAtMs: 4_000 });
+  samples.record(overview(123_000, 90));
+  expect(samples.after(0).map(({ dbSizeBytes }) => dbSizeBytes)).toEqual([10, 90]);
 });
 
 /** Records these sizes every two seconds, and returns the kind of forecast in each minute after the first. */
 function forecasts(
   minutes: number,
   sizesAt: (second: number, samples: ClusterSamples) => (number | null)[],
+  compactRevisionAt: (second: number) => number | null = () => null,
 ): string[] {
-  const samples = new ClusterSamples();
+  let second = 0;
+  const samples = new ClusterSamples({
+    read: () => ({ ...UNKNOWN.read(), compactRevision: compactRevisionAt(second) }),
+  });
   const kinds: string[] = [];
-  for (let second = 0; second <= 60 * minutes; second += 2) {
+  for (; second <= 60 * minutes; second += 2) {
     const seen = overview(1_000 * second, ...sizesAt(second, samples));
     // The file keeps its size, and only the size in use changes.
     for (const node of seen.nodes) node.dbSizeBytes &&= 7e7;
@@ -61,9 +78,11 @@ test.each([
   [false, 'compacted'],
   [true, 'hits'],
 ])('expects a compaction to be repeated unless it was manual: %s', (isManual, kind) => {
-  const kinds = forecasts(7, (second, samples) => {
+  const sizesAt = (second: number, samples: ClusterSamples) => {
     if (isManual && second === 298) samples.noteManualCompaction(1_000 * second);
     return [1e7 + 300_000 * (second % 300)];
-  });
-  expect(kinds.at(-1)).toBe(kind);
+  };
+  expect(forecasts(7, sizesAt).at(-1)).toBe(kind);
+  // The metrics report the compaction late.
+  expect(forecasts(7, sizesAt, (second) => (second < 316 ? 0 : 9)).at(-1)).toBe(kind);
 });

@@ -1,26 +1,31 @@
 import { forecast, forecastLimitBytes } from '#common/storage/forecast.ts';
-import type { SizeSample } from '#common/storage/growth.ts';
+import { REPORT_LAG_MS, SizeHistory } from '#common/storage/size-history.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { ClusterSample, Forecast } from '#contract/storage/view.ts';
+import type { Signals, SizeSignals } from './size-signals.ts';
 
 const STEP_MS = 2_000;
 /** Allows for poll jitter. */
 const SLACK_MS = 200;
 /** Twenty minutes. */
 const MAX_SAMPLES = 600;
-/** The forecast also gets older samples at this interval, for long enough to see three hourly compactions. */
-const OLD_STEP_MS = 9_000;
-const OLD_SPAN_MS = 3 * 3_600_000;
-/** The size in use starts to drop within this time after a compaction, if clients write. */
-const COMPACTION_SHOWS_MS = 15_000;
+/** The compact revision shows a compaction within this time, which includes the poll that records it. */
+const MANUAL_SHOWS_MS = REPORT_LAG_MS + 5_000;
 
 /** Records the size, revision and latency of a cluster while any view monitors it. */
 export class ClusterSamples {
   #samples: ClusterSample[] = [];
-  #sizes: SizeSample[] = [];
+  readonly #sizes = new SizeHistory();
+  readonly #signals: Pick<SizeSignals, 'read'>;
+  /** The forecast for the current samples, which every overview and view requests. */
+  #cached: { limitBytes: number | null; forecast: Forecast } | null = null;
   /** The members that responded for the last sample. */
   #sampled: NodeView[] = [];
   #manualCompactionAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(signals: Pick<SizeSignals, 'read'>) {
+    this.#signals = signals;
+  }
 
   record({ atMs, revision, nodes }: ClusterOverview): void {
     const last = this.#samples.at(-1);
@@ -35,7 +40,9 @@ export class ClusterSamples {
       revision: revision ?? 0,
       latencyMs: last === undefined ? null : Math.max(...up.map((node) => node.latencyMs ?? 0)),
     };
-    this.#recordSize(sample, up);
+    if (!this.#recordSize(sample, up, this.#signals.read({ nodes, revision }))) return;
+    this.#sampled = up;
+    this.#cached = null;
     this.#samples.push(sample);
     if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
   }
@@ -51,18 +58,30 @@ export class ClusterSamples {
   }
 
   forecast(nodes: readonly NodeView[]): Forecast {
-    return forecast(this.#sizes, forecastLimitBytes(nodes));
+    const limitBytes = forecastLimitBytes(nodes);
+    if (this.#cached?.limitBytes !== limitBytes) {
+      this.#cached = { limitBytes, forecast: forecast(this.#sizes.samples, limitBytes) };
+    }
+    return this.#cached.forecast;
   }
 
-  #recordSize({ atMs, dbSizeBytes, inUseBytes }: ClusterSample, up: NodeView[]): void {
-    const sizes = this.#sizes.filter((size) => atMs - size.atMs <= OLD_SPAN_MS);
-    const shiftBytes = (sizes.at(-1)?.shiftBytes ?? 0) + shiftBetween(this.#sampled, up);
-    const isAfterManualCompaction = atMs - this.#manualCompactionAtMs <= COMPACTION_SHOWS_MS;
-    const [old, ageing] = [sizes.at(-MAX_SAMPLES - 1), sizes.at(-MAX_SAMPLES)];
-    if (old && ageing && ageing.atMs - old.atMs < OLD_STEP_MS) sizes.splice(-MAX_SAMPLES, 1);
-    sizes.push({ atMs, dbSizeBytes, inUseBytes, shiftBytes, isAfterManualCompaction });
-    this.#sizes = sizes;
-    this.#sampled = up;
+  /** Returns false if the responses were requested before a sleep. */
+  #recordSize(
+    { atMs, dbSizeBytes, inUseBytes }: ClusterSample,
+    up: NodeView[],
+    signals: Signals,
+  ): boolean {
+    const shiftBytes =
+      (this.#sizes.samples.at(-1)?.shiftBytes ?? 0) + shiftBetween(this.#sampled, up);
+    const isAfterManualCompaction = atMs - this.#manualCompactionAtMs <= MANUAL_SHOWS_MS;
+    return this.#sizes.add({
+      ...signals,
+      atMs,
+      dbSizeBytes,
+      inUseBytes,
+      shiftBytes,
+      isAfterManualCompaction,
+    });
   }
 }
 

@@ -23,6 +23,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
+import { currentUser } from '../users/users.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { CompactionTime } from './compaction-time.ts';
 import { defragment } from './defragment.ts';
@@ -33,6 +34,7 @@ import type { ScanBounds } from './retained-version.ts';
 import { RevisionTimeline } from './revision-timeline.ts';
 import { RollingRestart } from './rolling-restart.ts';
 import { findSafeRevision } from './safe-compaction.ts';
+import { type SignalSources, SizeSignals } from './size-signals.ts';
 import type { CopyRequest } from './store-copy.ts';
 import { unreachableReason } from './unreachable-reason.ts';
 import { UsageInspector } from './usage.ts';
@@ -64,7 +66,8 @@ export class StorageInspector implements Disposable {
   #probe: CompactionProbe;
   #monitorInterest: Disposable | null = null;
   /** Recorded while any view monitors the cluster. */
-  samples = new ClusterSamples();
+  samples: ClusterSamples;
+  readonly #signalSources: SignalSources;
   #timeline = new RevisionTimeline();
   #inUseLag = new InUseLag();
   #compactionTime = new CompactionTime();
@@ -98,6 +101,18 @@ export class StorageInspector implements Disposable {
     this.#probe = new CompactionProbe(options.etcd);
     const { clock } = options;
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
+    this.#signalSources = {
+      etcd: options.etcd,
+      clock,
+      members: () => monitor.observations().members,
+      requestedAtMs: () => monitor.requestedAtMs(),
+      isCopied: (memberId) => this.work.isRunning('snapshot', memberId),
+      permissions: async () => {
+        const user = options.access.tokens?.user ?? options.access.tls().commonName ?? null;
+        return (await currentUser(options.etcd, user))?.permissions ?? [];
+      },
+    };
+    this.samples = new ClusterSamples(new SizeSignals(this.#signalSources));
     this.usage = new UsageInspector({
       etcd: options.etcd,
       monitor,
@@ -143,7 +158,7 @@ export class StorageInspector implements Disposable {
 
   /** Discards the sizes and revisions recorded so far, because they belong to another cluster. */
   forgetHistory(): void {
-    this.samples = new ClusterSamples();
+    this.samples = new ClusterSamples(new SizeSignals(this.#signalSources));
     this.#timeline = new RevisionTimeline();
     this.#probe = new CompactionProbe(this.#etcd);
     this.#inUseLag = new InUseLag();

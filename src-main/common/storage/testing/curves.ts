@@ -1,7 +1,9 @@
 /** Generates size curves whose future is known. */
 import { type Random, seededRandom } from '#base/prng.ts';
+import type { SizeReading } from '../size-history.ts';
 import { EMPTY, type Sizes, simulate } from './database-model.ts';
-import { HEARTBEAT, MIB, type Workload, type Writer } from './workload.ts';
+import { type Dice, type Scenario, SHAPES, type Shape } from './shapes.ts';
+import { HEARTBEAT, isDownloadingAt, MIB } from './workload.ts';
 
 /** A forecast of one hour is right if the quota is reached within two. */
 const FUTURE_SECONDS = 7_200;
@@ -10,132 +12,26 @@ const CHECKED_SECONDS = 600;
 export interface Curve {
   name: string;
   quotaBytes: number;
-  samples: (Sizes & { atMs: number })[];
+  readings: SizeReading[];
   /** From this time, the samples show enough to predict the future. */
   knownFromMs: number;
+  /** In this period, a download runs that nothing has reported, so it cannot be told from a new load. */
+  unreportedMs?: [from: number, until: number];
   /** Infinite if the quota is never reached. */
   fullAtMs: number;
-  /** Until this time, the samples show no compaction. */
-  firstCompactionMs: number;
+  /** Until this time, nothing is a reason to ignore the last minute's rate. */
+  plainUntilMs: number;
 }
 
-interface Dice {
-  /** Returns a whole number, with each order of magnitude equally likely. */
-  between(min: number, max: number): number;
-  /** Returns a writer that would use up the initial space in that time. */
-  filling(seconds: number, options?: Partial<Writer>): Writer;
-  /** The second at which the workload changes. */
-  change: number;
-  /** The second from which the database is sampled. Compaction has reached its steady state by then. */
-  start: number;
+/** How the app observes a cluster. */
+interface Observer {
+  pollSeconds: number;
+  /** The source of the compact revision. Metrics also show the bytes put and the downloads of other tools. */
+  source: 'metrics' | 'probe' | 'none';
+  /** The interval at which that source is read. */
+  sourceSeconds: number;
+  isOwnDownload: boolean;
 }
-
-type Shape = (dice: Dice) => Workload & { knownFrom: number };
-
-function periodic({ between }: Dice): NonNullable<Workload['compaction']> {
-  const everySeconds = between(40, 450);
-  return { everySeconds, keptSeconds: everySeconds * (between(1, 2) - 1) };
-}
-
-const SHAPES: Record<string, Shape> = {
-  heartbeats: ({ start }) => ({ writers: [], knownFrom: start }),
-  steady: ({ between, filling, start }) => ({
-    writers: [filling(between(200, 6_000))],
-    knownFrom: start + 60,
-  }),
-  rise: ({ between, filling, change }) => ({
-    writers: [filling(between(3_000, 1e6)), filling(between(150, 3_000), { fromSecond: change })],
-    knownFrom: change + 60,
-  }),
-  fall: ({ between, filling, change, start }) => ({
-    writers: [
-      filling(between(2_000, 8_000)),
-      filling(between(2, 6) * (change - start), { untilSecond: change }),
-    ],
-    knownFrom: change + 60,
-  }),
-  stop: ({ between, filling, change }) => {
-    const seconds = between(10, 120);
-    const burst = { fromSecond: change - seconds, untilSecond: change };
-    return {
-      writers: [filling((seconds * between(12, 50)) / 10, burst)],
-      knownFrom: change + 120,
-    };
-  },
-  bursts: ({ between, filling, start }) => {
-    const burstSeconds = between(5, 110);
-    return {
-      writers: [filling(between(900, 5_000), { burstSeconds })],
-      knownFrom: start + 60 + 2 * burstSeconds,
-    };
-  },
-  'bursts that stop': ({ between, filling, change }) => ({
-    writers: [
-      filling(between(1_500, 4_000), { burstSeconds: between(5, 110), untilSecond: change }),
-    ],
-    knownFrom: change + 120,
-  }),
-  defragmentation: ({ between, filling, change }) => ({
-    writers: [filling(between(1_200, 4_000))],
-    compaction: { everySeconds: change, keptSeconds: 0, untilSecond: change },
-    defragmentAtSecond: change + between(1, 50),
-    knownFrom: change + 60,
-  }),
-  'reuse of free pages': ({ between, filling, change, start }) => ({
-    writers: [
-      filling(between(130, 500), { fromSecond: start - 50, untilSecond: start + 50 }),
-      filling(between(200, 3_000), { fromSecond: change }),
-    ],
-    compaction: { everySeconds: change, keptSeconds: 0, untilSecond: change },
-    knownFrom: change + 60,
-  }),
-  sawtooth: (dice) => {
-    const { between, filling, start } = dice;
-    const compaction = periodic(dice);
-    const options = { fromSecond: 0, burstSeconds: between(1, 20) };
-    return {
-      writers: [filling(between(3, 30) * compaction.everySeconds, options)],
-      compaction,
-      knownFrom: start + compaction.everySeconds,
-    };
-  },
-  'sawtooth whose load falls': (dice) => {
-    const { between, filling, change } = dice;
-    const compaction = periodic(dice);
-    const churn = filling(between(6, 30) * compaction.everySeconds, { fromSecond: 0 });
-    const untilSecond = change + compaction.everySeconds;
-    return { writers: [churn, { ...churn, untilSecond }], compaction, knownFrom: untilSecond };
-  },
-  'sawtooth with a leak': (dice) => {
-    const { between, filling, start } = dice;
-    const compaction = periodic(dice);
-    const churn = filling(between(6, 30) * compaction.everySeconds, { fromSecond: 0 });
-    return {
-      writers: [churn, filling(between(1_500, 4_000), { createsKeys: true })],
-      compaction,
-      knownFrom: start + 2 * compaction.everySeconds + 60,
-    };
-  },
-  'sawtooth with a runaway': (dice) => {
-    const { between, filling, change } = dice;
-    const compaction = periodic(dice);
-    const churn = filling(between(8, 40) * compaction.everySeconds, { fromSecond: 0 });
-    return {
-      writers: [churn, filling(between(150, 900), { fromSecond: change, createsKeys: true })],
-      compaction,
-      knownFrom: change + 60,
-    };
-  },
-  'sawtooth that ends': (dice) => {
-    const { between, filling, change } = dice;
-    const compaction = { ...periodic(dice), untilSecond: change };
-    return {
-      writers: [filling(between(8, 30) * compaction.everySeconds, { fromSecond: 0 })],
-      compaction,
-      knownFrom: change + compaction.everySeconds + 60,
-    };
-  },
-};
 
 function diceOf(random: Random, spaceBytes: number): Dice {
   const between: Dice['between'] = (min, max) =>
@@ -150,7 +46,44 @@ function diceOf(random: Random, spaceBytes: number): Dice {
   return { between, filling, start, change: start + between(130, 1_000) };
 }
 
-/** Any shape may also have free pages at its start, a file that grows in large steps, slow polling and a gap. */
+function observerOf(random: Random): Observer {
+  const isInBackground = random.below(4) === 0;
+  const source = (['metrics', 'metrics', 'probe', 'none'] as const)[random.below(4)] ?? 'none';
+  return {
+    pollSeconds: isInBackground ? 5 : 2,
+    source,
+    sourceSeconds: isInBackground ? 15 : 5,
+    isOwnDownload: random.below(2) === 0,
+  };
+}
+
+function readingAt(second: number, sizes: Sizes[], scenario: Scenario, observer: Observer) {
+  const { source, sourceSeconds, isOwnDownload } = observer;
+  const { dbSizeBytes, inUseBytes } = sizes[second] as Sizes;
+  const readAt = second - (second % sourceSeconds);
+  const [earlier, read] = [sizes[readAt - 60], sizes[readAt]] as [Sizes, Sizes];
+  const hasMetrics = source === 'metrics';
+  return {
+    dbSizeBytes,
+    inUseBytes,
+    compactRevision: source === 'none' ? null : read.compactRevision,
+    putBytesPerMs: hasMetrics ? (read.putBytes - earlier.putBytes) / 60_000 : null,
+    isDownloading:
+      (isOwnDownload && isDownloadingAt(scenario, second)) ||
+      (hasMetrics && isDownloadingAt(scenario, readAt)),
+  };
+}
+
+function unreportedMs({ download }: Scenario, observer: Observer): [number, number] {
+  if (download === undefined || observer.isOwnDownload) return [0, 0];
+  const { fromSecond, untilSecond } = download;
+  const { source, sourceSeconds, pollSeconds } = observer;
+  // Without metrics, a download shows only by its drop, once no compaction has explained that.
+  const knownAt = source === 'metrics' ? fromSecond + sourceSeconds : untilSecond + 30;
+  return [1_000 * fromSecond, 1_000 * (knownAt + pollSeconds)];
+}
+
+/** Any shape may also have free pages at its start, a file that grows in large steps, slow polling and a sleep. */
 export function curveOf(seed: number): Curve {
   const random = seededRandom(seed);
   const shapes = Object.entries(SHAPES);
@@ -158,32 +91,47 @@ export function curveOf(seed: number): Curve {
   const quotaBytes = 64 * MIB * 2 ** random.below(8);
   const liveBytes = (quotaBytes * (1 + random.below(60))) / 100;
   const dice = diceOf(random, quotaBytes - liveBytes);
-  const { knownFrom, ...workload } = shape(dice);
-  workload.writers.push({ ...HEARTBEAT, putsPerSecond: dice.between(1, quotaBytes / MIB / 32) });
+  const scenario = shape(dice);
+  const { knownFrom, checkedSeconds = CHECKED_SECONDS, writers, compaction, download } = scenario;
+  writers.push({ ...HEARTBEAT, putsPerSecond: dice.between(1, quotaBytes / MIB / 32) });
   const database = {
     liveBytes,
     freeBytes: random.below(2) * random.below(0.75 * quotaBytes - liveBytes),
     stepBytes: random.below(4) === 0 ? quotaBytes / 128 : EMPTY.stepBytes,
   };
-  const end = knownFrom + CHECKED_SECONDS;
-  const sizes = simulate(workload, database, end + FUTURE_SECONDS);
+  const end = Math.round(knownFrom + checkedSeconds);
+  const sizes = simulate(scenario, database, end + FUTURE_SECONDS);
 
-  const pollSeconds = random.below(4) === 0 ? 5 : 2;
-  const gapStart = dice.start + 60 + random.below(end - dice.start);
-  const gapEnd = gapStart + (random.below(3) === 0 ? dice.between(10, 240) : 0);
-  const samples: Curve['samples'] = [];
+  const observer = observerOf(random);
+  const { pollSeconds } = observer;
+  const fromSecond = dice.start + 60 + random.below(end - dice.start);
+  const untilSecond = fromSecond + (random.below(3) === 0 ? dice.between(10, 240) : 0);
+  const sleep = scenario.sleep ?? { fromSecond, untilSecond };
+  const readings: SizeReading[] = [];
+  let requestedAt = dice.start;
   for (let second = dice.start; second <= end; second += pollSeconds) {
-    if (second >= gapStart && second < gapEnd) continue;
-    samples.push({ atMs: 1_000 * second + random.below(200), ...(sizes[second] as Sizes) });
+    if (second >= sleep.fromSecond && second < sleep.untilSecond) continue;
+    // The first response after a sleep was requested before it.
+    requestedAt = second - requestedAt > 2 * pollSeconds ? requestedAt + 1 : second;
+    const atMs = 1_000 * second + random.below(200);
+    const times = { atMs, monotonicMs: atMs, requestedAtMs: 1_000 * requestedAt };
+    readings.push({ ...times, ...readingAt(requestedAt, sizes, scenario, observer) });
+    requestedAt = second;
   }
   const fullAt = sizes.findIndex(({ dbSizeBytes }) => dbSizeBytes >= quotaBytes);
+  const plainUntil = Math.min(
+    compaction?.everySeconds ?? Infinity,
+    download?.fromSecond ?? Infinity,
+    writers.some(({ job }) => job !== undefined) ? 0 : Infinity,
+  );
   return {
     name,
     quotaBytes,
-    samples,
+    readings,
     // An event shows only in the sample after its commit.
     knownFromMs: 1_000 * (knownFrom + pollSeconds + 1),
+    unreportedMs: unreportedMs(scenario, observer),
     fullAtMs: fullAt < 0 ? Infinity : 1_000 * fullAt,
-    firstCompactionMs: 1_000 * (workload.compaction?.everySeconds ?? Infinity),
+    plainUntilMs: 1_000 * plainUntil,
   };
 }

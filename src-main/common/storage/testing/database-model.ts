@@ -1,5 +1,5 @@
 /** Models the sizes that etcd reports for its bbolt file. It reuses every free page, which large values prevent in part. */
-import { compactionAt, putsAt, type Workload } from './workload.ts';
+import { compactionAt, isDownloadingAt, putsAt, type Workload } from './workload.ts';
 
 const PAGE_BYTES = 4_096;
 const RECORD_OVERHEAD_BYTES = 70;
@@ -12,6 +12,9 @@ export interface Sizes {
   dbSizeBytes: number;
   inUseBytes: number;
   revision: number;
+  compactRevision: number;
+  /** The total size of all values that were put. */
+  putBytes: number;
 }
 
 export interface Database {
@@ -35,7 +38,10 @@ export function simulate(workload: Workload, database: Database, seconds: number
   let compactedBytes = 0;
   let pendingBytes = 0;
   let inUseBytes = liveBytes;
+  let pinnedBytes = 0;
   let revision = 1;
+  let compactRevision = 0;
+  let putBytes = 0;
   for (let second = 0; second <= seconds; second++) {
     let largestValueBytes = 0;
     for (const writer of workload.writers) {
@@ -45,19 +51,28 @@ export function simulate(workload: Workload, database: Database, seconds: number
       else historyBytes += bytes;
       if (puts > 0) largestValueBytes = Math.max(largestValueBytes, writer.valueBytes);
       revision += puts;
+      putBytes += puts * writer.valueBytes;
+      pinnedBytes += bytes * (workload.download?.pinnedShare ?? 0);
     }
     overwritten.push(historyBytes);
-    compactedBytes = Math.min(compactableBytes, compactedBytes + COMPACTED_BYTES_PER_SECOND);
+    if (!isDownloadingAt(workload, second)) {
+      pinnedBytes = 0;
+      compactedBytes = Math.min(compactableBytes, compactedBytes + COMPACTED_BYTES_PER_SECOND);
+    }
     if (largestValueBytes > 0) {
-      inUseBytes = roundUp(liveBytes + historyBytes - compactedBytes + pendingBytes, PAGE_BYTES);
+      const dataBytes = liveBytes + historyBytes - compactedBytes;
+      inUseBytes = roundUp(dataBytes + pendingBytes + pinnedBytes, PAGE_BYTES);
       // The next commit copies the last leaf, whose old pages count as used until the commit after that.
       pendingBytes = (1 + (revision % 3)) * largestValueBytes;
     }
     dbSizeBytes = Math.max(dbSizeBytes, roundUp(inUseBytes, database.stepBytes));
-    sizes.push({ dbSizeBytes, inUseBytes, revision });
+    sizes.push({ dbSizeBytes, inUseBytes, revision, compactRevision, putBytes });
 
     const compacted = compactionAt(workload, second);
-    if (compacted !== null) compactableBytes = overwritten[compacted] as number;
+    if (compacted !== null) {
+      compactableBytes = overwritten[compacted] as number;
+      compactRevision = (sizes[compacted] as Sizes).revision;
+    }
     if (second === workload.defragmentAtSecond) {
       liveBytes *= DEFRAGMENTED_SHARE;
       dbSizeBytes = 0;

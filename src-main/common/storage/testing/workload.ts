@@ -10,6 +10,8 @@ export interface Writer {
   untilSecond?: number;
   /** The writer saves up its puts, and sends them together at this interval. */
   burstSeconds?: number;
+  /** The writer is a job that runs for `forSeconds` at the start of each period. `putsPerSecond` is its average. */
+  job?: { everySeconds: number; forSeconds: number };
   /** Each put creates a key, so no compaction frees it. By default, the writer overwrites one key. */
   createsKeys?: boolean;
 }
@@ -19,6 +21,15 @@ export interface Workload {
   /** Each compaction keeps the revisions of the last `keptSeconds`. */
   compaction?: { everySeconds: number; keptSeconds: number; untilSecond?: number };
   defragmentAtSecond?: number;
+  download?: Download;
+}
+
+/** A snapshot download. Its read transaction keeps bbolt from reusing any page that is freed meanwhile. */
+export interface Download {
+  fromSecond: number;
+  untilSecond: number;
+  /** The size of the pages that commits replace, as a multiple of the bytes written. */
+  pinnedShare: number;
 }
 
 export const HEARTBEAT: Writer = { valueBytes: 100, putsPerSecond: 1 };
@@ -28,7 +39,20 @@ export function putsAt(writer: Writer, second: number): number {
   const { putsPerSecond, fromSecond = 0, untilSecond = Infinity, burstSeconds = 1 } = writer;
   const elapsed = second - fromSecond;
   if (elapsed <= 0 || second > untilSecond || elapsed % burstSeconds !== 0) return 0;
-  return Math.floor(putsPerSecond * elapsed) - Math.floor(putsPerSecond * (elapsed - burstSeconds));
+  const putsUntil = (seconds: number) => Math.floor(putsPerSecond * workedSeconds(writer, seconds));
+  return putsUntil(elapsed) - putsUntil(elapsed - burstSeconds);
+}
+
+/** Returns how many seconds' worth of its average load a writer has sent after that time. */
+function workedSeconds({ job }: Writer, seconds: number): number {
+  if (job === undefined) return seconds;
+  const { everySeconds, forSeconds } = job;
+  const doneShare = Math.min(1, (seconds % everySeconds) / forSeconds);
+  return everySeconds * (Math.floor(seconds / everySeconds) + doneShare);
+}
+
+export function isDownloadingAt({ download }: Workload, second: number): boolean {
+  return download !== undefined && second >= download.fromSecond && second < download.untilSecond;
 }
 
 /** Returns the second up to which the history is compacted now, or null if no compaction is due. */

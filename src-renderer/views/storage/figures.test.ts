@@ -112,9 +112,24 @@ test('the time until full names the effect of periodic compaction', () => {
   );
 });
 
+test('the size reads as stable only after repeated compactions were observed', () => {
+  const once = { kind: 'compacted', hasRepeated: false, ...BASIS } as const;
+  const inferred = { members: [member('a', 8)], forecast: { ...once, isInferred: true } };
+  expect(read(2, { forecast: once })).toMatch(/^Unconfirmed; .*if compacted again$/);
+  expect(read(2, inferred)).toMatch(/^Unconfirmed; .*if it drops again$/);
+  expect(sentenceOf(view(inferred), w).lead).toMatch(/if the size keeps dropping/);
+});
+
+test('a time that causes a warning is shown after half a minute of measurements', () => {
+  const after = (inMs: number) =>
+    read(2, { forecast: { kind: 'hits', inMs, observedMs: 30_000, isNet: false, ...BASIS } });
+  expect(after(3_600_000)).toMatch(/^about 1 hour/);
+  expect(after(3_600_001)).toMatch(/^Not soon/);
+});
+
 test('the time until full is unknown without a quota or enough measurements', () => {
   expect(read(2, { forecast: { kind: 'tooEarly' } })).toBe(
-    'unknown; Needs a minute of measurements',
+    'unknown; Needs up to a minute of measurements',
   );
   expect(read(2, { forecast: { kind: 'noQuota' } })).toMatch(/^unknown; The quota/);
 });

@@ -1,6 +1,6 @@
 /** The sentence and the four figures that summarise a cluster's storage. */
 
-import { nearMs } from '#common/storage/forecast.ts';
+import { NEAR_MS, nearMs } from '#common/storage/forecast.ts';
 import { quotaUse } from '#common/storage/quota-warning.ts';
 import type { Figure } from '#components/Figures.svelte';
 import { splitUnit } from '#components/figure-unit.ts';
@@ -29,9 +29,12 @@ export interface Sentence {
 
 /** Returns the time until the database is full, if the measurements are long enough to support it. */
 export function supportedMs(trend: Forecast): number | null {
-  return trend.kind === 'hits' && trend.inMs <= MAX_EXTRAPOLATION * trend.observedMs
-    ? trend.inMs
-    : null;
+  return trend.kind === 'hits' && trend.inMs <= horizonMs(trend.observedMs) ? trend.inMs : null;
+}
+
+/** A time that causes a warning is always shown. */
+function horizonMs(observedMs: number): number {
+  return Math.max(NEAR_MS, MAX_EXTRAPOLATION * observedMs);
 }
 
 export function sentenceOf(view: StorageView, w: Lookup): Sentence {
@@ -60,7 +63,7 @@ export function sentenceOf(view: StorageView, w: Lookup): Sentence {
   const caveat = unchecked.length === 0 ? '' : w('sayUnchecked', { names });
   if (view.forecast.kind === 'tooEarly') return plain(w('sayMeasuring'), caveat);
   if (view.forecast.kind === 'compacted' && !view.forecast.hasRepeated) {
-    return plain(w('sayCompactedOnce'), caveat);
+    return plain(w(view.forecast.isInferred ? 'sayInferred' : 'sayCompactedOnce'), caveat);
   }
   return plain(w(unchecked.length === 0 ? 'sayFine' : 'sayPartly'), caveat);
 }
@@ -138,14 +141,14 @@ function untilFull(view: StorageView, w: Lookup): Content {
   if (trend.kind === 'notGrowing') return { value: w('flat'), note: w('measured', { span }) };
   const basis = { rate: rateText(trend.bytesPerHour, w), span };
   if (trend.kind === 'compacted') {
-    return {
-      value: w('stable'),
-      note: w(trend.hasRepeated ? 'rateCompacted' : 'rateCompactedOnce', basis),
-    };
+    if (trend.hasRepeated) return { value: w('stable'), note: w('rateCompacted', basis) };
+    const value = w('unconfirmed');
+    if (!trend.isInferred) return { value, note: w('rateCompactedOnce', basis) };
+    return { value, note: w('rateInferred', basis), title: w('inferredTitle') };
   }
   const note = w(trend.isNet ? 'rateNet' : 'rate', basis);
   if (supportedMs(trend) === null) {
-    const time = durationText(MAX_EXTRAPOLATION * trend.observedMs, w);
+    const time = durationText(horizonMs(trend.observedMs), w);
     return { value: w('far'), note, title: w('farTitle', { time }) };
   }
   return {

@@ -46,7 +46,7 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   await goTo(page, 'storage');
   await expect(page.getByTestId('storage-say')).toHaveText(/being measured|has enough space/);
   await expect(page.getByTestId('storage-forecast')).toContainText(
-    /Needs a minute|Not growing|Not soon/,
+    /Needs up to a minute|Not growing|Not soon/,
   );
   await expect(page.getByTestId('storage-compaction')).toContainText('Never');
   await showTab(page, 'Members');

@@ -17,7 +17,9 @@ it.runIf(hasEtcd)(
   async () => {
     const member = await startMember('etcd', ['--quota-backend-bytes', String(QUOTA_BYTES)]);
     onTestFinished(() => member.dispose());
-    for (let i = 0; i < 53; i++) await member.client.put(`/large/${i}`, 'v'.repeat(1024 ** 2));
+    for (let i = 0; (await member.client.status()).dbSize < 0.81 * QUOTA_BYTES; i++) {
+      await member.client.put(`/large/${i}`, 'v'.repeat(50_000));
+    }
     const upload = () =>
       void member.client.put(`/uploads/${randomUUID()}`, 'v'.repeat(2_000)).catch(() => {});
     const writer = setInterval(upload, 50);

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { Access, type AccessSettings } from './access.ts';
 
 function setUp(settings: AccessSettings = {}) {
@@ -23,6 +24,7 @@ it('keeps the timeouts of a nearby cluster, even while a member stalls', () => {
 });
 
 it('lengthens the timeouts when the link stays slow, and shortens them with one fast response', () => {
+  expectToCross('timeouts: distant cluster');
   const { access, poll } = setUp();
   poll(1, 2_100, 2_000, 2_300);
   expect(access.timeoutFactor).toBe(8);

@@ -1,5 +1,7 @@
 /** Measures the distance to a cluster, so that timeouts can follow it. */
+
 import type { Clock } from '#base/clock.ts';
+import { crosses } from '#base/threshold.ts';
 
 /**
  * The timeouts are written for round trips up to this. The shortest, a poll's second, then covers the four steps of a
@@ -36,7 +38,8 @@ export class RoundTrip {
 
   /** The factor by which the distance lengthens timeouts. It is at least 1. */
   get factor(): number {
-    return Math.max(1, (this.#ms ?? 0) / NEAR_MS);
+    const ms = this.#ms ?? 0;
+    return crosses('timeouts: distant cluster', ms > NEAR_MS) ? ms / NEAR_MS : 1;
   }
 
   /** Takes the duration of a request that the server responds to without doing any work. */

@@ -10,6 +10,7 @@ import {
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import { type AuthenticateRequest, AuthenticateResponse, AuthService } from '#proto/etcd/auth.ts';
 import { Event, type KeyValue } from '#proto/etcd/kv.ts';
@@ -263,6 +264,7 @@ describe('WatchSubscription', () => {
   });
 
   it('requests fragments only after an oversized response, and fails if they do not help', async () => {
+    expectToCross('watch: oversized response');
     const oversized = (call: ServerDuplexStream<WatchRequest, WatchResponse>) => {
       call.write(response({ created: true }, 4));
       const error = new Error('trying to send message larger than max');

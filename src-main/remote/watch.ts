@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { errorMessage } from '#base/errors.ts';
+import { crosses } from '#base/threshold.ts';
 import { WatchCursor } from '#common/watch/watch-cursor.ts';
 import type { WatchCheckpoint } from '#contract/watch/watch.ts';
 import { remoteMessage } from '#messages/remote.ts';
@@ -410,7 +411,10 @@ export class WatchSubscription implements Disposable {
   #onBroken(channel: EndpointChannel, cause: unknown, isCreated = false): void {
     const error = toRemoteError(cause, { endpoint: channel.endpoint.address, method: 'Watch' });
     this.#dropStream();
-    if (error.code === 'TooLarge' && !this.#next.needsFragments) {
+    if (
+      crosses('watch: oversized response', error.code === 'TooLarge') &&
+      !this.#next.needsFragments
+    ) {
       this.#reopen('oversized');
       return;
     }

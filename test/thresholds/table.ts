@@ -4,6 +4,9 @@
  * A page size, a timeout or a limit that only truncates a result does not belong here.
  */
 export const THRESHOLDS: Record<string, string> = {
+  'bulk: lost write in a long history': 'src-main/services/keys/bulk/bulk-lost.server.test.ts',
+  'diff: large values': 'src-main/services/diff/diff.server.test.ts',
+  'diff: many differences': 'src-main/services/diff/differences.test.ts',
   'leases: burst of queries': 'src-main/services/leases/lease-list.server.test.ts',
   'leases: scan instead of queries': 'src-main/services/leases/lease-search.test.ts',
   'live rows: flood of events': 'src-main/services/keys/live/key-follower.server.test.ts',
@@ -13,11 +16,14 @@ export const THRESHOLDS: Record<string, string> = {
   'reads: many single keys': 'src-main/remote/read-txn.server.test.ts',
   'reads: scattered keys': 'src-main/services/keys/key-lookup.server.test.ts',
   'replay: expensive history': 'src-main/services/watch/backlog-guard.server.test.ts',
+  'storage: usage tree over its budget': 'src-main/services/storage/usage.test.ts',
+  'timeouts: distant cluster': 'src-main/remote/round-trip.test.ts',
   'watch: backlog in a large database': 'src-main/services/watch/backlog-guard.server.test.ts',
   'watch: keys in a large database': 'test/robustness/interruptions/ballast.ts',
   'watch: large response': 'src-main/remote/watch-responses.test.ts',
   'watch: long backlog': 'src-main/services/watch/backlog-guard.server.test.ts',
   'watch: more than a few keys': 'test/robustness/interruptions/ballast.ts',
+  'watch: oversized response': 'src-main/remote/watch.server.test.ts',
   'watch: suspended process': 'src-main/services/watch/backlog-guard.server.test.ts',
   'watch: too many keys to sort': 'src-main/remote/watch-history.test.ts',
 };

@@ -1,7 +1,9 @@
 /** Compares and applies between a real etcd and a Raftdeck node, through the dispatcher. */
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import type { DiffProgress } from '#contract/diff/diff.ts';
 import { DIFF_KINDS } from '#contract/diff/kinds.ts';
@@ -82,6 +84,23 @@ describe('a comparison', () => {
       skipsLeased: false,
       ...more,
     });
+
+  it('compares two revisions on a distant cluster, with large values after small ones', async () => {
+    expectToCross('diff: large values', 'reads: distant cluster');
+    const distance = vi.spyOn(EtcdConnection.prototype, 'roundTripMs', 'get').mockReturnValue(50);
+    onTestFinished(() => distance.mockRestore());
+    const keys = Array.from({ length: 600 }, (_, i) => `/distant/${1_000 + i}`);
+    const write = (valueAt: (i: number) => string) =>
+      Promise.all(
+        keys.map((key, i) => two.put(key, valueAt(i).repeat(i % 200 === 199 ? 20_000 : 1))),
+      );
+    await write(() => 'a');
+    const { header } = await two.put('/distant-mark', '');
+    await write((i) => (i % 2 === 0 ? 'a' : 'b'));
+    const left = side(ids.two, '/distant/', header?.revision);
+    const found = await compare({ left, right: side(ids.two, '/distant/') });
+    expect(found).toMatchObject({ counts: { left: 0, right: 0, changed: 300 }, same: 300 });
+  });
 
   it('applies across clusters, skips keys that changed since, and can be undone', async () => {
     for (const name of ['new', 'raced', 'same', 'value']) await one.put(`/a/${name}`, '1');

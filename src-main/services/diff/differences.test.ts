@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { DIFF_KINDS, DIFF_PAGE_ROWS } from '#contract/diff/kinds.ts';
 import { KeyValue } from '#proto/etcd/kv.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
@@ -39,6 +40,7 @@ it('lists the keys of a folder together, although a subfolder sorts between them
 });
 
 it('counts a folder that spans many blocks, and finds each value', async () => {
+  expectToCross('diff: many differences');
   const differences = await added(Array.from({ length: 12_000 }, (_, i) => `a/${100_000 + i}`));
   const lines = await grouped(differences);
   expect([lines.length, lines[0], lines.at(-1)]).toEqual([12_001, 'a/ (12000)', 'a/111999']);

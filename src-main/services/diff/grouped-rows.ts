@@ -1,4 +1,5 @@
 /** Arranges differences for the list: a heading for each folder, followed by the keys directly in it. */
+import { crosses } from '#base/threshold.ts';
 import type { DiffFolder } from '#contract/diff/diff.ts';
 import { DIFF_PAGE_ROWS, folderOf } from '#contract/diff/kinds.ts';
 import type { StoredDifference } from './differences.ts';
@@ -27,7 +28,9 @@ export class GroupedRows {
     try {
       const pending: StoredDifference[] = [];
       for await (const block of blocks) {
-        if (pending.push(...block) >= REGROUP_KEYS) await rows.#add(pending.splice(0));
+        pending.push(...block);
+        if (crosses('diff: many differences', pending.length >= REGROUP_KEYS))
+          await rows.#add(pending.splice(0));
       }
       await rows.#add(pending);
       await rows.#list.finish();

@@ -1,5 +1,7 @@
 /** Reads the two sides of a comparison from etcd. */
+
 import { successor } from '#base/bytes.ts';
+import { crosses } from '#base/threshold.ts';
 import type { SideName, StorePosition } from '#contract/diff/diff.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { diffMessage } from '#messages/diff.ts';
@@ -102,7 +104,7 @@ async function* inLookups(
 }
 
 function isSmall(row: KeyValue | null): boolean {
-  return row === null || row.value.length <= SMALL_VALUE_BYTES;
+  return row === null || !crosses('diff: large values', row.value.length > SMALL_VALUE_BYTES);
 }
 
 function isSameValue(left: KeyValue, right: KeyValue): boolean {

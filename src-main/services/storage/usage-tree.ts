@@ -2,6 +2,7 @@
  * Sums retained versions by folder and by key, so that one scan serves every drill-down. When the tree exceeds its
  * memory budget, it drops the least significant entries. Their totals stay in their ancestors.
  */
+import { crosses } from '#base/threshold.ts';
 import {
   rankedValue,
   retainedBytes,
@@ -77,7 +78,8 @@ export class UsageTree implements VersionCollector {
       node = child;
       start = end;
     }
-    if (this.#memoryBytes > this.#budgetBytes) this.#prune();
+    if (crosses('storage: usage tree over its budget', this.#memoryBytes > this.#budgetBytes))
+      this.#prune();
   }
 
   /** Ranks the entries below a prefix. A prefix that is not in the tree gives its closest ancestor. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { retainedBytes, type UsageEntry } from '#contract/storage/usage.ts';
 import { CurrentRevisions } from './current-revisions.ts';
 import { InUseLag } from './in-use-lag.ts';
@@ -50,6 +51,7 @@ describe('the usage tree', () => {
   });
 
   it('drops small entries to stay within its budget, and keeps the totals and the top keys', () => {
+    expectToCross('storage: usage tree over its budget');
     const tree = new UsageTree(ALL, { compactRevision: 0 }, 100_000);
     tree.add(version('/config/tiny', 12));
     for (let i = 0; i < 20_000; i++) {

@@ -1,7 +1,9 @@
 /** Tests bulk operations that lose their connection or are overtaken by a compaction. */
+
 import { cp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import type { BulkAction, BulkProgress } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
@@ -240,6 +242,7 @@ describe('an interrupted bulk operation', () => {
       [MAX_REVISIONS_READ, true],
       [MAX_REVISIONS_READ, false],
     ])('writes each key once, after %i other writes (applied: %s)', async (others, isDone) => {
+      if (others > 0) expectToCross('bulk: lost write in a long history');
       etcd.cut(1, { isDone });
       etcd.meanwhile = async () => {
         await consume();

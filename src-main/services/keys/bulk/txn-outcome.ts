@@ -2,7 +2,9 @@
  * Determines the outcome of a transaction whose response was lost. The current keys often show it. If other clients have
  * changed them since, only the history does: keys that were created and deleted again look as if nothing had happened.
  */
+
 import type { Clock } from '#base/clock.ts';
+import { crosses } from '#base/threshold.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -116,8 +118,8 @@ async function searchHistory(
 ): Promise<number | null | 'unknown'> {
   const existing = changes.find(({ expectModRevision }) => expectModRevision > 0);
   const { key } = existing ?? (changes[0] as BulkChange);
-  const history =
-    now - after <= MAX_REVISIONS_READ ? 'read' : await etcd.replayKey?.(key, after, now);
+  const isLong = crosses('bulk: lost write in a long history', now - after > MAX_REVISIONS_READ);
+  const history = isLong ? await etcd.replayKey?.(key, after, now) : 'read';
   const upTo = Math.min(now, after + MAX_REVISIONS_SEARCHED);
   const pages =
     history === 'read' ? readVersions(etcd, key, after, upTo) : [history?.versions ?? []];

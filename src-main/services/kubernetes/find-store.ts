@@ -11,6 +11,8 @@ import { BUILT_IN_KINDS, type ObjectPath, possiblePrefixes } from './object-keys
 import { below, hasCode, intersect, type KeyRange, readableRanges } from './readable-ranges.ts';
 
 const DEFAULT_STORE = below('/registry/');
+/** Every store has this small folder, so it identifies a large default store without a count of all its keys. */
+const DEFAULT_NAMESPACES = below('/registry/namespaces/');
 /** The API server puts a slash before every prefix. */
 const ANY_STORE = below('/');
 const PAGE_KEYS = 50;
@@ -31,16 +33,16 @@ export async function findPrefixes(
   etcd: EtcdConnection,
   user: string | null,
   signal: AbortSignal,
-  pace: Pacer = (send) => send(),
+  { pace = (send) => send(), isLarge = false }: { pace?: Pacer; isLarge?: boolean } = {},
 ): Promise<string[]> {
   const options = { signal, requireLeader: false };
-  const search = new Search((request) =>
-    pace(() => etcd.range({ ...request, serializable: true }, options)),
-  );
+  const read = (request: Partial<RangeRequest>) =>
+    pace(() => etcd.range({ ...request, serializable: true }, options));
+  const search = new Search(read, isLarge);
   // The default prefix comes first, so that other folders cannot use up the limits.
   const searchAll = async (ranges: readonly KeyRange[]): Promise<void> => {
-    for (const range of ranges.flatMap((one) => intersect(one, DEFAULT_STORE))) {
-      await search.walk(range);
+    for (const first of isLarge ? [DEFAULT_NAMESPACES, DEFAULT_STORE] : [DEFAULT_STORE]) {
+      for (const range of ranges.flatMap((one) => intersect(one, first))) await search.walk(range);
     }
     for (const range of ranges) await search.walk(range);
   };
@@ -61,20 +63,26 @@ class Search {
   readonly #checked = new Set<string>();
   #pages = 0;
   #countedKeys = 0;
+  #isLarge: boolean;
 
-  constructor(read: (request: Partial<RangeRequest>) => Promise<RangeResponse>) {
+  constructor(read: (request: Partial<RangeRequest>) => Promise<RangeResponse>, isLarge: boolean) {
     this.#read = read;
+    this.#isLarge = isLarge;
   }
 
   async walk({ key, end }: KeyRange): Promise<void> {
     const misses = new Map<string, number>();
     let from = key;
-    let isLarge = false;
     while (compareBytes(from, end) < 0) {
       if (this.#pages >= MAX_PAGES || this.#countedKeys >= MAX_COUNTED_KEYS) return;
-      const rangeEnd: Buffer = isLarge ? sectionEnd(from, end) : end;
+      const known = this.#storeOf(from);
+      if (known !== undefined) {
+        from = prefixEnd(Buffer.from(known));
+        continue;
+      }
+      const rangeEnd = this.#isLarge ? this.#sectionEnd(from, end) : end;
       const page = await this.#read({ key: from, rangeEnd, limit: PAGE_KEYS, keysOnly: true });
-      isLarge ||= page.count > MANY_KEYS;
+      this.#isLarge ||= page.count > MANY_KEYS;
       if (page.more || rangeEnd === end) this.#pages++;
       this.#countedKeys += page.count;
       for (const row of page.kvs) await this.#check(row.key);
@@ -83,9 +91,8 @@ class Search {
         from = rangeEnd;
         continue;
       }
-      const store = this.#storeOf(last);
-      if (store !== undefined) {
-        from = prefixEnd(Buffer.from(store));
+      if (this.#storeOf(last) !== undefined) {
+        from = last;
         continue;
       }
       const top = folderOf(last, 1)?.toString('latin1') ?? '';
@@ -96,6 +103,12 @@ class Search {
       const first = isGivenUp ? prefixEnd(last.subarray(0, 2)) : successor(last);
       from = skipped === null ? first : prefixEnd(skipped);
     }
+  }
+
+  /** A section also ends before a store that has been found. */
+  #sectionEnd(from: Buffer, end: Buffer): Buffer {
+    const ends = [end, ...SECTION_ENDS, ...this.prefixes.map((prefix) => Buffer.from(prefix))];
+    return ends.sort(compareBytes).find((one) => compareBytes(from, one) < 0) ?? end;
   }
 
   #storeOf(key: Buffer): string | undefined {
@@ -118,11 +131,6 @@ class Search {
     const found = ordered.find(({ path }) => isStoredAt(path, value));
     if (found !== undefined) this.prefixes.push(found.prefix);
   }
-}
-
-function sectionEnd(from: Buffer, end: Buffer): Buffer {
-  const next = SECTION_ENDS.find((one) => compareBytes(from, one) < 0);
-  return next !== undefined && compareBytes(next, end) < 0 ? next : end;
 }
 
 /** A manifest that another application keeps in etcd has no UID, or is not where the API server would put it. */

@@ -26,7 +26,7 @@ import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { openApp, TestClient, text } from '../testing/client.ts';
-import { findPrefixes } from './find-store.ts';
+import { findPrefixes, type Pacer } from './find-store.ts';
 import { StoreFinder } from './store-finder.ts';
 import { fillStore, storedValue } from './testing/fill-store.ts';
 
@@ -138,6 +138,24 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     ]);
     expect(range.mock.calls.length).toBeLessThan(25);
     range.mockRestore();
+    expect(await findPrefixes(etcd, null, signal, { isLarge: true })).toHaveLength(4);
+  });
+
+  it('is found in a large database without a count of its keys', async () => {
+    await fillStore(etcd);
+    const { count: storeKeys } = await etcd.range({
+      key: Buffer.from('/registry/'),
+      rangeEnd: Buffer.from('/registry0'),
+      countOnly: true,
+    });
+    let counted = 0;
+    const pace: Pacer = async (send) => {
+      const response = await send();
+      counted += response.count;
+      return response;
+    };
+    expect(await findPrefixes(etcd, null, signal, { isLarge: true, pace })).toContain('/registry/');
+    expect(counted).toBeLessThan(storeKeys);
   });
 
   it('has the same inventory in its snapshot', async () => {

@@ -15,7 +15,7 @@ it.each([
   const source = { etcd: { range }, monitor: { observe }, user: null };
   const find = vi.spyOn(new StoreFinder(source as unknown as StoreSource, clock), 'find');
   for (let second = 0; second < 60; second++) {
-    observe.mock.lastCall?.[0]({ cluster: { upCount: 1 }, revision: 2 + second });
+    observe.mock.lastCall?.[0]({ cluster: { upCount: 1 }, revision: 2 + second, nodes: [] });
     await setImmediate();
     clock.advance(1_000);
   }
@@ -41,18 +41,28 @@ function inLargeStore() {
   return { clock, observe, counts, finder };
 }
 
-it('counts a large folder only twice, and lets writes catch up after each count', async () => {
-  const { clock, observe, counts } = inLargeStore();
-  observe.mock.lastCall?.[0]({ cluster: { upCount: 1 }, revision: 2 });
-  for (let i = 0; i < 100; i++) {
-    await setImmediate();
-    clock.advance(50);
-  }
-  const pausesMs = counts.flatMap(({ atMs, count }, i) =>
-    count === 200_000 ? (counts[i + 1]?.atMs ?? 0) - atMs - 100 : [],
-  );
-  expect(pausesMs).toEqual([500, 500]);
-});
+it.each([
+  ['twice if the database looks small', 1e6, [500, 500]],
+  ['once in a large database', 1e9, [500]],
+])(
+  'counts a large folder only %s, and then lets writes catch up',
+  async (_name, dbSizeInUseBytes, pauses) => {
+    const { clock, observe, counts } = inLargeStore();
+    observe.mock.lastCall?.[0]({
+      cluster: { upCount: 1 },
+      revision: 2,
+      nodes: [{ dbSizeInUseBytes }],
+    });
+    for (let i = 0; i < 100; i++) {
+      await setImmediate();
+      clock.advance(50);
+    }
+    const pausesMs = counts.flatMap(({ atMs, count }, i) =>
+      count === 200_000 ? (counts[i + 1]?.atMs ?? 0) - atMs - 100 : [],
+    );
+    expect(pausesMs).toEqual(pauses);
+  },
+);
 
 it('does not pause while a caller waits for the search', async () => {
   expect(await inLargeStore().finder.find()).toBeNull();

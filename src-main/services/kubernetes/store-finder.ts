@@ -1,7 +1,7 @@
 import { type Clock, sleep } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { untilAborted } from '#base/until-aborted.ts';
-import { MANY_KEYS } from '#common/overview/few-keys.ts';
+import { hasFewKeys, MANY_KEYS } from '#common/overview/few-keys.ts';
 import type { KubernetesStore } from '#contract/kubernetes/store.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -43,6 +43,7 @@ export class StoreFinder implements Disposable {
   #pauseMs = FIRST_PAUSE_MS;
   /** A caller waits for the running search. */
   #isAwaited = false;
+  #isLarge = false;
 
   constructor(source: StoreSource, clock: Clock, isOnDemand = false) {
     this.#source = source;
@@ -86,7 +87,8 @@ export class StoreFinder implements Disposable {
   async #search(): Promise<KubernetesStore | null> {
     const { etcd, user, monitor } = this.#source;
     const { signal } = this.#abort;
-    const current = await findPrefixes(etcd, user, signal, this.#createPacer(signal));
+    const options = { pace: this.#createPacer(signal), isLarge: this.#isLarge };
+    const current = await findPrefixes(etcd, user, signal, options);
     const prefixes = [...new Set([...this.#found, ...current])];
     if (!signal.aborted) this.#found = prefixes;
     if (prefixes.join('\n') !== (this.#store?.prefixes.join('\n') ?? '')) {
@@ -109,7 +111,8 @@ export class StoreFinder implements Disposable {
     };
   }
 
-  #searchIfDue({ cluster, revision }: ClusterOverview): void {
+  #searchIfDue({ cluster, revision, nodes }: ClusterOverview): void {
+    this.#isLarge = !hasFewKeys(null, nodes);
     const isEmpty = revision === 1 && this.#store === undefined;
     const isReachable = cluster.upCount > 0 && cluster.refusedUser === undefined;
     if (!isReachable || isEmpty || revision === this.#revision || this.#searching !== null) return;

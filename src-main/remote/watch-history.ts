@@ -5,6 +5,8 @@
 import type { LogLead, RangeState, WatchCheckpoint, Witness } from '#contract/watch/watch.ts';
 import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
 import { RemoteError } from './errors.ts';
+import { readNewestPut } from './newest-put.ts';
+import { classifyError } from './retry-policy.ts';
 import {
   type KeyRange,
   type Reader,
@@ -12,6 +14,7 @@ import {
   valueHash,
   type WitnessQuery,
 } from './watch-evidence.ts';
+import type { WatchStream } from './watch-stream.ts';
 
 /** These errors show that the server cannot provide the evidence, so another attempt would fail too. */
 const NO_EVIDENCE = ['Compacted', 'Unsupported', 'InvalidArgument'];
@@ -53,7 +56,7 @@ export class WatchHistory {
   }
 
   /** Reads the keys at a revision that the watch has not passed, unless it has a baseline. Never rejects. */
-  async readBaseline(revision: number, signal: AbortSignal): Promise<void> {
+  async readBaseline(revision: number, { channel, signal }: WatchStream): Promise<void> {
     if (this.#baseline?.witness) return;
     const baseline = { revision, witness: null };
     this.#baseline = baseline;
@@ -62,8 +65,12 @@ export class WatchHistory {
       const { state, header } = await readState(this.#etcd, this.#keys, { revision, signal });
       // After the stream has closed, the response may be from another history.
       if (signal.aborted) return;
-      this.#baseline = { revision, witness: witnessOf(state) };
+      const witness = witnessOf(state);
+      this.#baseline = { revision, witness };
       this.#term = Math.max(this.#term, header?.raftTerm ?? 0);
+      if (!header?.revision || hasKeyEvidence(witness)) return;
+      const put = await readNewestPut(channel, header.revision, signal);
+      witness.marker = (put && changeOf(put)) ?? undefined;
     } catch {
       // The last event is evidence too, and the next stream reads the baseline again.
     }
@@ -102,7 +109,8 @@ export class WatchHistory {
     const revision = Math.max(opened, header?.revision ?? 0);
     const term = header?.raftTerm || this.#term;
     const checkpoint = this.checkpointAt(position);
-    if (revision < Math.max(position, checkpoint?.revision ?? 0) || term < this.#term) {
+    const seen = [position, checkpoint?.revision ?? 0, checkpoint?.witness.marker?.revision ?? 0];
+    if (revision < Math.max(...seen) || term < this.#term) {
       return { history: 'replaced', revision };
     }
     this.#term = term;
@@ -115,21 +123,41 @@ export class WatchHistory {
     try {
       const query = { revision, signal, ...toWitnessQuery(witness) };
       const { state } = await readState(this.#etcd, this.#keys, query);
-      return compareHistory(witness, state);
+      const history = compareHistory(witness, state);
+      if (history === 'replaced' || last !== null) return history;
+      return (await this.#compareMarker(witness, signal)) ?? history;
     } catch (error) {
       if (error instanceof RemoteError && NO_EVIDENCE.includes(error.code)) return 'unknown';
       throw error;
     }
   }
+
+  /** Unlike the log, the marker also reveals a copied data folder, and a second restore of the same snapshot. */
+  async #compareMarker({ marker }: Witness, signal: AbortSignal): Promise<Comparison | undefined> {
+    if (marker === undefined) return undefined;
+    const request = { key: Buffer.from(marker.key, 'base64'), revision: marker.revision };
+    try {
+      const [row] = (await this.#etcd.range(request, { signal })).kvs;
+      const isSame =
+        row?.modRevision === marker.revision && valueHash(row.value) === marker.valueHash;
+      return isSame ? 'same' : 'replaced';
+    } catch (error) {
+      if (error instanceof RemoteError && classifyError(error) === 'rejected') return undefined;
+      throw error;
+    }
+  }
+}
+
+/** An equal number of keys proves nothing, because a restore may have taken back only updates. */
+function hasKeyEvidence({ count, last }: Witness): boolean {
+  return last !== null || count === 0;
 }
 
 /** `state` is what the server has at the witness's revision, with the key of its last change. */
 export function compareHistory(witness: Witness, state: RangeState): Comparison {
   if (contradicts(witness, state)) return 'replaced';
   const log = compareLog(witness.minLogLead, state.logLead);
-  // An equal number of keys proves nothing, because a restore may have taken back only updates.
-  const hasComparedKeys = witness.last !== null || witness.count === 0;
-  return log === 'unknown' && hasComparedKeys ? 'same' : log;
+  return log === 'unknown' && hasKeyEvidence(witness) ? 'same' : log;
 }
 
 /**

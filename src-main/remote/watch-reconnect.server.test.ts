@@ -90,7 +90,13 @@ async function scene(options: ClusterOptions) {
       await member.start();
     };
   }
-  return { member, cable, connection, put, watch, backUp };
+
+  /** Writes more watched keys than may be sorted with their values in a large database, and makes it large. */
+  async function fill(): Promise<void> {
+    for (let i = 0; i < 40; i++) await put(`/ballast/${i}`, 'x'.repeat(1024 * 1024));
+    for (let i = 0; i < 30; i++) await put(`/a/${i}`);
+  }
+  return { member, cable, connection, put, watch, backUp, fill };
 }
 
 describe.each<[string, ClusterOptions | undefined]>([
@@ -228,9 +234,8 @@ describe.each<[string, ClusterOptions | undefined]>([
     skip: !hasOldEtcd,
   }, async () => {
     expectToCross('watch: keys in a large database');
-    const { member, cable, put, watch } = await start();
-    for (let i = 0; i < 40; i++) await put(`/ballast/${i}`, 'x'.repeat(1024 * 1024));
-    for (let i = 0; i < 30; i++) await put(`/a/${i}`);
+    const { member, cable, put, watch, fill } = await start();
+    await fill();
     const snapshot = join(member.dir, 'snapshot.db');
     await etcdctlAlone(['--endpoints', member.address, 'snapshot', 'save', snapshot]);
     await put('/a/29', 'changed');
@@ -239,7 +244,8 @@ describe.each<[string, ClusterOptions | undefined]>([
     await quiet.hasBaseline();
     await member.kill();
     await member.start();
-    await quiet.reaches(await put('/other'));
+    const position = await put('/other');
+    await quiet.reaches(position);
     expect(quiet.seen()).toEqual([]);
     expect(quiet.reports.filter((report) => 'isUnchecked' in report)).toEqual([]);
 
@@ -256,9 +262,32 @@ describe.each<[string, ClusterOptions | undefined]>([
     await member.kill();
     await member.start();
     for (let i = 0; i < 5; i++) await put('/other');
+    // This leaves no evidence from the revision at which the watch opened.
+    await member.client.compact(position);
     cable.heal();
     await quiet.sees('replaced');
   });
+
+  test(
+    'reports a copied data folder that lacks an unseen update in a large database',
+    inFull,
+    async () => {
+      const { cable, put, watch, fill, backUp } = await start();
+      await fill();
+      const restore = await backUp();
+      await put('/a/29', 'changed');
+      await put('/other', 'old');
+      const quiet = watch();
+      await until('it has its evidence', () => {
+        const { last, marker } = quiet.subscription.checkpoint?.witness ?? {};
+        return Boolean(last ?? marker);
+      });
+      await restore();
+      for (let i = 0; i < 3; i++) await put('/other', 'new');
+      cable.heal();
+      await quiet.sees('replaced');
+    },
+  );
 
   test('keeps a stream active although the cluster is idle', inFull, async () => {
     const { connection, put, watch } = await start();

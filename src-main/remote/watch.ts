@@ -324,7 +324,7 @@ export class WatchSubscription implements Disposable {
     if (cursor.nextRevision === 0) cursor.advance(revision + 1);
     this.#progress ??= this.#startProgress(created);
     if (!this.#options.skipsBaseline) {
-      void this.#history.readBaseline(Math.max(revision, cursor.startedRevision), stream.signal);
+      void this.#history.readBaseline(Math.max(revision, cursor.startedRevision), stream);
     }
     this.#onReport({
       kind: 'opened',

@@ -4,16 +4,23 @@ import { inCluster, keyBytes, revision } from '../fields.ts';
 import { ifExpensive } from '../history/replay.ts';
 import type { SnapshotOrigin } from '../storage/storage.ts';
 
+/** The key is in base64, and a deletion has no hash. */
+const changeSchema = z.object({
+  key: z.base64().min(1),
+  revision: z.number(),
+  valueHash: z.string().nullable(),
+});
+
 /** What a watch knows about its keys at one revision. Position files store it, so it may only gain optional fields. */
 export const witnessSchema = z.object({
   /** The number of keys, or null if it is unknown. */
   count: z.number().nullable(),
-  /** The newest change, if it is known. The key is in base64, and a deletion has no hash. */
-  last: z
-    .object({ key: z.base64().min(1), revision: z.number(), valueHash: z.string().nullable() })
-    .nullable(),
+  /** The newest change, if it is known. */
+  last: changeSchema.nullable(),
   /** The least by which the Raft index exceeded the revision. It is set only if the keys could not be sorted. */
   minLogLead: z.number().optional(),
+  /** The cluster's newest put of any key when the watch opened. It is set only if the keys could not be sorted. */
+  marker: changeSchema.optional(),
 });
 export type Witness = z.output<typeof witnessSchema>;
 

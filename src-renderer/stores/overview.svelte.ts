@@ -7,8 +7,9 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 
 /** The minimum interval between key counts. A count also needs a new revision. */
 export const COUNT_KEYS_MS = 250;
-/** Many keys are counted at most this often, and for this share of the time. */
-const COUNT_MANY_KEYS_MS = 1_000;
+/** The interval for the shared count, which the main process throttles further. */
+const SHARED_COUNT_MS = 1_000;
+/** Any other count of many keys gets at most this share of the time. */
 const COUNT_SHARE = 0.02;
 
 /** The current cluster's overview and its key and lease counts, shared by the shell and the views. */
@@ -136,7 +137,7 @@ export class OverviewStore {
     }
     if (signal.aborted) return;
     const tookMs = performance.now() - startedAtMs;
-    const longPauseMs = Math.max(COUNT_MANY_KEYS_MS, tookMs / COUNT_SHARE);
+    const longPauseMs = isShared ? SHARED_COUNT_MS : tookMs / COUNT_SHARE;
     this.#nextCountAtMs = startedAtMs + (this.#hasFewKeys() ? COUNT_KEYS_MS : longPauseMs);
     this.#countTimer = undefined;
     // Counts again if keys were written in the meantime.

@@ -12,7 +12,8 @@ const COUNT_TIMEOUT_MS = 3_000;
 const SCRAPE_TIMEOUT_MS = 10_000;
 /** Reading the number of many keys gets at most this share of the time. */
 const COUNT_SHARE = 0.02;
-const MAX_PAUSE_MS = 60_000;
+/** A scrape delays no write, so it may be repeated sooner. */
+const MAX_PAUSE_MS = { count: 60_000, metric: 10_000 };
 
 export interface CountedMember extends MemberAddress {
   dbSizeInUseBytes: number;
@@ -31,6 +32,7 @@ interface Sources {
 export class KeyCounter {
   readonly #sources: Sources;
   #lastCount: number | null = null;
+  #method: keyof typeof MAX_PAUSE_MS = 'count';
   /** The running or last read, and the time until which callers get its result or its error. */
   #shared: { result: Promise<KeyCount>; untilMs: number } | null = null;
 
@@ -47,7 +49,10 @@ export class KeyCounter {
     const finish = (count: number | null): void => {
       if (this.#shared !== shared) return;
       this.#lastCount = count ?? this.#lastCount;
-      const pauseMs = Math.min(MAX_PAUSE_MS, (clock.nowMs() - startedAtMs) / COUNT_SHARE);
+      const pauseMs = Math.min(
+        MAX_PAUSE_MS[this.#method],
+        (clock.nowMs() - startedAtMs) / COUNT_SHARE,
+      );
       shared.untilMs = startedAtMs + (hasFewKeys(this.#lastCount, members()) ? 0 : pauseMs);
     };
     this.#shared = shared;
@@ -68,8 +73,10 @@ export class KeyCounter {
     const members = this.#sources.members();
     if (!hasFewKeys(this.#lastCount, members)) {
       const [reported] = await Promise.all([this.#readMetric(members), this.#requirePermission()]);
+      this.#method = 'metric';
       if (reported !== null && reported.count > MANY_KEYS) return reported;
     }
+    this.#method = 'count';
     const limits = { timeoutMs: COUNT_TIMEOUT_MS };
     const { count, header } = await this.#sources.etcd.range(ALL_KEYS, limits);
     return { count, revision: header?.revision ?? 0 };

@@ -1,4 +1,4 @@
-import type { Clock } from '#base/clock.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { differingNames, divergenceOf } from '#common/members/divergence.ts';
@@ -44,6 +44,8 @@ import { WriteSampler } from './writes/write-sampler.ts';
 const POLL_MS = 2_000;
 /** The polling interval while the members apply no entries. */
 const IDLE_POLL_MS = 10_000;
+/** A slower count of the keys appears in a later view. */
+const COUNT_WAIT_MS = 1_000;
 /** A smaller database is far from any practical quota, so only its growth can cause a warning. */
 const MIN_WARNED_BYTES = 1024 * 1024;
 
@@ -375,7 +377,7 @@ export class StorageInspector implements Disposable {
     // Each read may fail independently, and the sizes are still shown.
     await Promise.allSettled([
       this.#readVersionFacts(),
-      isLeaderless ? null : this.#readCount(),
+      isLeaderless ? null : settlesWithin(COUNT_WAIT_MS, this.#readCount(), this.#clock),
       // Another client may have compacted since the metrics were read.
       isLeaderless ? null : this.#readCompaction(revision ?? 0),
     ]);

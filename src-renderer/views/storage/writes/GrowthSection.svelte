@@ -82,7 +82,7 @@ const rowAttributes = ({ key }: Row) => ({
   {#if row.atMs !== undefined}<span class="t-warn nowrap" title={w('earlierTitle')}>{w('earlier', { age: ageOf(row.atMs) })}</span>{/if}
 {/snippet}
 
-<section aria-labelledby="storage-growth-title" data-testid="storage-writes">
+<section class:empty={rows.length === 0} aria-labelledby="storage-growth-title" data-testid="storage-writes">
   <div class="section-head">
     <h2 id="storage-growth-title">{w('title')}</h2>
     <span class="note ell" data-testid="growth-note"><span class:t-warn={isOutdated}>{note}</span></span>
@@ -104,7 +104,8 @@ const rowAttributes = ({ key }: Row) => ({
 </section>
 
 <style>
-  section {
+  /* A table ends with a line of its own. */
+  .empty {
     padding-bottom: var(--s-2);
     border-bottom: 1px solid var(--line-1);
   }

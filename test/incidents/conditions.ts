@@ -15,18 +15,19 @@ import type { TestMember } from '../support/cluster.ts';
 import { url } from '../support/tools.ts';
 import { issue, withCertificates } from './certificates.ts';
 import { rewriteBucket } from './incidents.ts';
-import type { Incident } from './name-causes.ts';
+import type { Incident, StagedIncident } from './name-causes.ts';
 import { ETCD_3_7, type Report, Scene, type SceneOptions } from './scene.ts';
 
 /** etcd then accepts 250 client connections. */
 const DESCRIPTOR_LIMIT = 400;
 
-const titled =
+export const titled =
   (...titles: string[]) =>
   ({ findings }: Report) =>
     expect(findings.map(({ title }) => title)).toEqual(titles);
 
-export const CONDITIONS = {
+/** The tests in plans/ check the causes of these before they repair them. */
+export const REPAIRED = {
   'a split brain': {
     options: { hasRelays: true },
     async cause(scene) {
@@ -42,12 +43,6 @@ export const CONDITIONS = {
       return ['split-brain'];
     },
   },
-  'a crash loop': {
-    async cause(scene) {
-      await crashLoop(scene, scene.followers[0]);
-      return [`crash-loop ${scene.followers[0].name}`];
-    },
-  },
   'a member that waits for a quorum': {
     async cause(scene) {
       await scene.cluster.kill();
@@ -60,6 +55,27 @@ export const CONDITIONS = {
       expect(finding?.evidence.summary).toContain(`${followers[0].clientUrl} refuses`);
     },
   },
+  'a role that differs on one member': {
+    options: { flags: ['--bcrypt-cost=4'] },
+    async cause(scene) {
+      const [member] = scene.followers;
+      enableAuth((...args) => etcdctl('--endpoints', member.clientUrl, ...args));
+      scene.user = { name: 'root', password: 'secret' };
+      const moved = (value: Buffer) =>
+        Buffer.from(value.toString('latin1').replaceAll('/app', '/zoo'), 'latin1');
+      await rewriteBucket(member, 'authRoles', (rows) =>
+        rows.map(({ key, value }) => ({ key, value: moved(Buffer.from(value)) })),
+      );
+      return [`auth-diverged ${member.name}`];
+    },
+    check: ({ findings }) => expect(findings[0]?.evidence.summary).toMatch(/: the role app\.$/),
+  },
+  'a wiped member that formed its own cluster': {
+    cause: ({ followers: [member] }) => formOwnCluster(member),
+  },
+} satisfies Record<string, Incident>;
+
+export const CONDITIONS = {
   'a member that waits for a quorum, seen through its metrics port': {
     async cause(scene) {
       await scene.cluster.kill();
@@ -129,24 +145,6 @@ export const CONDITIONS = {
     },
     cause: async () => ['advertised-url m1'],
   },
-  'a role that differs on one member': {
-    options: { flags: ['--bcrypt-cost=4'] },
-    async cause(scene) {
-      const [member] = scene.followers;
-      enableAuth((...args) => etcdctl('--endpoints', member.clientUrl, ...args));
-      scene.user = { name: 'root', password: 'secret' };
-      const moved = (value: Buffer) =>
-        Buffer.from(value.toString('latin1').replaceAll('/app', '/zoo'), 'latin1');
-      await rewriteBucket(member, 'authRoles', (rows) =>
-        rows.map(({ key, value }) => ({ key, value: moved(Buffer.from(value)) })),
-      );
-      return [`auth-diverged ${member.name}`];
-    },
-    check: ({ findings }) => expect(findings[0]?.evidence.summary).toMatch(/: the role app\.$/),
-  },
-  'a wiped member that formed its own cluster': {
-    cause: ({ followers: [member] }) => formOwnCluster(member),
-  },
   'a wiped member whose address was not given': {
     cause(scene) {
       scene.endpoints = [scene.leader.clientUrl];
@@ -173,14 +171,12 @@ export const CONDITIONS = {
     },
     check: titled("Member's messages do not reach the leader"),
   },
-  'a defragmentation that waits for a download': {
-    async cause(scene) {
-      await blockDefragmentation(scene, scene.followers[0]);
-      return [`member-stalled ${scene.followers[0].name}`];
-    },
-    check: titled('Defragmentation is held up by a snapshot download'),
-  },
 } satisfies Record<string, Incident>;
+
+export async function stage(name: keyof typeof REPAIRED, scene: Scene): Promise<StagedIncident> {
+  const { cause, check }: Incident = REPAIRED[name];
+  return { name, scene, causes: await cause(scene), check };
+}
 
 function succeeds(action: Promise<unknown>): Promise<boolean> {
   return action.then(

@@ -32,16 +32,6 @@ const INCIDENTS: Record<string, Incident> = {
       return [`slow-member ${scene.leader.name}`];
     },
   },
-  'a slow link to one follower and another without CPU time': {
-    options: { hasRelays: true },
-    async cause(scene) {
-      const [far, starved] = scene.followers;
-      scene.network.delayMs = (...ends) => (ends.includes(scene.idOf(far)) ? 200 : 0);
-      scene.repeat(() => scene.pause(starved, 400), 50);
-      scene.keepWriting();
-      return [`slow-member ${starved.name}`, `slow-peer ${far.name}`];
-    },
-  },
   'slow disks without metrics on the client port': {
     isPossible: canDelaySyncs,
     options: {

@@ -6,10 +6,8 @@ import { WatchRequest } from '#proto/etcd/rpc.ts';
 import { callOn } from '../bench/client/call.ts';
 import { ClientConnection } from '../bench/client/connection.ts';
 import { fillRequest, Path } from '../bench/client/messages.ts';
-import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { MIB } from './incidents.ts';
-import { type Incident, onAll, testIncidents } from './name-causes.ts';
+import { type Incident, testIncidents } from './name-causes.ts';
 
 const INCIDENTS: Record<string, Incident> = {
   'no compaction': {
@@ -31,19 +29,6 @@ const INCIDENTS: Record<string, Incident> = {
       const list = () => once(scene.etcdctl('get', '/big/', '--prefix', '-w', 'protobuf'), 'exit');
       for (let i = 0; i < 4; i++) scene.repeat(list, 2_000);
       return [`large-reads ${scene.leader.name}`];
-    },
-  },
-  'a fragmented database': {
-    async cause(scene) {
-      await scene.times(300, () => scene.put('/big', 500_000), 4);
-      const { header } = await scene.leader.client.status();
-      await scene.etcd.compact({ revision: header?.revision ?? 0, physical: true });
-      scene.keepWriting();
-      const isFreed = async ({ client }: TestMember) =>
-        (await client.status()).dbSizeInUse < 40 * MIB;
-      for (const member of scene.cluster.members)
-        await until('pages are free', () => isFreed(member));
-      return onAll('fragmented', scene);
     },
   },
   'watches that are never cancelled': {

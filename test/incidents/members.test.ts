@@ -41,12 +41,6 @@ const INCIDENTS: Record<string, Incident> = {
       return [`member-down ${frozen.name}`];
     },
   },
-  'a lost quorum': {
-    async cause({ followers }) {
-      await Promise.all(followers.map((member) => member.kill()));
-      return ['no-quorum', ...followers.map(({ name }) => `member-down ${name}`)];
-    },
-  },
 };
 
 describe('doctor names the cause', inFull, () => testIncidents(INCIDENTS));

@@ -16,25 +16,35 @@ export interface Incident {
   check?: (report: Report, scene: Scene) => void;
 }
 
+export interface StagedIncident {
+  /** Also names its recording. */
+  name: string;
+  scene: Scene;
+  /** Each as "id" or "id member". */
+  causes: string[];
+  check?: Incident['check'] | undefined;
+}
+
 /** Returns the cause `id` for every member. */
 export const onAll = (id: string, { cluster }: Scene): string[] =>
   cluster.members.map(({ name }) => `${id} ${name}`);
 
 export function testIncidents(incidents: Record<string, Incident>): void {
-  for (const [name, incident] of Object.entries(incidents)) {
-    test.skipIf(ETCD_3_7 === undefined || incident.isPossible === false)(`of ${name}`, () =>
-      expectCauses(name, incident),
-    );
+  for (const [name, { options, isPossible, start, cause, check }] of Object.entries(incidents)) {
+    test.skipIf(ETCD_3_7 === undefined || isPossible === false)(`of ${name}`, async () => {
+      const scene = await (start?.() ?? Scene.start(options));
+      await expectCauses({ name, scene, causes: await cause(scene), check }, scene.doctor());
+    });
   }
 }
 
-async function expectCauses(
-  name: string,
-  { options, start, cause, check }: Incident,
+/** Checks the report of a `doctor` that has just been started, and records the incident meanwhile. */
+export async function expectCauses(
+  { name, scene, causes: unsorted, check }: StagedIncident,
+  examination: Promise<Report>,
 ): Promise<void> {
-  const scene = await (start?.() ?? Scene.start(options));
-  const causes = (await cause(scene)).sort();
-  const [report] = await Promise.all([scene.doctor(), record(name, scene, causes)]);
+  const causes = unsorted.toSorted();
+  const [report] = await Promise.all([examination, record(name, scene, causes)]);
   const { findings, skipped, error } = report;
   const details = `${name}: ${JSON.stringify({ findings, skipped, error })}`;
   expect(causesOf(findings), details).toEqual(causes);

@@ -11,7 +11,7 @@ import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { programPath } from '../support/programs/find.mjs';
 import { removeDir, tempDir } from '../support/tools.ts';
-import { CONDITIONS } from './conditions.ts';
+import { REPAIRED } from './conditions.ts';
 import { damageFollower } from './incidents.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene, type SceneOptions } from './scene.ts';
 
@@ -113,7 +113,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the commands of a repair', inFull, () =>
 
   it('save both sides of a split brain, although one side lists only itself', async () => {
     const { scene, dir, at } = await start(ETCD_3_7, { hasRelays: true });
-    await CONDITIONS['a split brain']?.cause(scene);
+    await REPAIRED['a split brain'].cause(scene);
     const [forced] = scene.followers;
     const run = at(`--endpoints ${forced.clientUrl},${scene.leader.clientUrl}`);
     const nodes = `--node ${forced.name} --node ${scene.leader.name} --node m9`;

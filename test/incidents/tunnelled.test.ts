@@ -6,7 +6,7 @@ import { hasSshd, startSshd } from '#remote/testing/sshd.ts';
 import { causesOf } from '#services/diagnosis/testing/recordings.ts';
 import { openApp, TestClient } from '#services/testing/client.ts';
 import { inFull } from '../support/full.ts';
-import { CONDITIONS } from './conditions.ts';
+import { CONDITIONS, REPAIRED } from './conditions.ts';
 import { folder } from './incidents.ts';
 import type { Incident } from './name-causes.ts';
 import { ETCD_3_7, Scene } from './scene.ts';
@@ -30,7 +30,7 @@ describe.skipIf(ETCD_3_7 === undefined || !hasSshd)(
         vi.unstubAllEnvs();
         await sshd.close();
       });
-      const { start, options, cause }: Incident = CONDITIONS[name];
+      const { start, options, cause }: Incident = { ...CONDITIONS, ...REPAIRED }[name];
       const scene = await (start?.() ?? Scene.start(options));
       const causes = await cause(scene);
       const app = await openApp(folder());

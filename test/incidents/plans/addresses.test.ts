@@ -11,7 +11,7 @@ import type { TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { url } from '../../support/tools.ts';
 import { issue, withCertificates } from '../certificates.ts';
-import { balance, CONDITIONS, holdConnections, withDescriptorLimit } from '../conditions.ts';
+import { balance, holdConnections, stage, withDescriptorLimit } from '../conditions.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
 import { type Hand, Operator, REJOIN } from './operator.ts';
 import { WRITTEN } from './writer.ts';
@@ -31,7 +31,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7 && hasSshd)('the plan repairs', inFull, ()
   ])('a split brain, and keeps the writes of both sides, %s', async (_, etcd, isTunnelled) => {
     const scene = await Scene.start({ hasRelays: true, command: [etcd as string] });
     const [forced] = scene.followers;
-    await CONDITIONS['a split brain'].cause(scene);
+    const incident = await stage('a split brain', scene);
     const operator = new Operator(scene.cluster.members);
     const { shell, writer } = operator;
     await awaitWrites(forced);
@@ -41,6 +41,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7 && hasSshd)('the plan repairs', inFull, ()
       await shell.succeed(shell.line(`connections add far ${direct} ${route} --no-test`));
     }
     const taken = await operator.follow({
+      incident: isTunnelled ? undefined : incident,
       flags: isTunnelled ? '--cluster far' : direct,
       hands: {
         'keep-apart': () => {},
@@ -62,12 +63,12 @@ describe.runIf(OLDER_ETCD && ETCD_3_7 && hasSshd)('the plan repairs', inFull, ()
   test('a wiped member that formed its own cluster, and keeps the writes to it', async () => {
     const scene = await Scene.start();
     const [wiped] = scene.followers;
-    await CONDITIONS['a wiped member that formed its own cluster'].cause(scene);
+    const incident = await stage('a wiped member that formed its own cluster', scene);
     const operator = new Operator(scene.cluster.members);
     await awaitWrites(wiped);
     const file = join(`${wiped.dataDir}.aside`, 'member', 'snap', 'db');
     const hands = { 'copy-writes': () => operator.copyWrites(file, scene.leader.clientUrl) };
-    expect(await operator.follow({ hands })).toEqual([
+    expect(await operator.follow({ incident, hands })).toEqual([
       ...['set-aside', 'copy-writes', 'remove-member'],
       ...REJOIN,
     ]);

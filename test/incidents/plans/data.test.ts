@@ -7,7 +7,7 @@ import { hasSshd } from '#remote/testing/sshd.ts';
 import { removeMember } from '#services/testing/members.ts';
 import type { TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { CONDITIONS } from '../conditions.ts';
+import { REPAIRED, stage } from '../conditions.ts';
 import { damageFollower } from '../incidents.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
 import { Operator, REJOIN } from './operator.ts';
@@ -76,13 +76,13 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
   test.runIf(existsSync('/usr/bin/script'))(
     'a role that differs, with the password in a flag, on a terminal',
     async () => {
-      const condition = CONDITIONS['a role that differs on one member'];
-      const scene = await Scene.start(condition.options);
-      await condition.cause(scene);
+      const name = 'a role that differs on one member';
+      const scene = await Scene.start(REPAIRED[name].options);
+      const incident = await stage(name, scene);
       const operator = new Operator(scene.cluster.members, undefined, { user: scene.user });
       operator.shell.typedPassword = 'secret';
       const flags = `--endpoints ${scene.endpoints.join()} --user root:secret`;
-      expect(await operator.follow({ flags })).toEqual([
+      expect(await operator.follow({ incident, flags })).toEqual([
         'save-snapshots',
         'remove-member',
         'set-aside',

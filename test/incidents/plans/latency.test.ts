@@ -17,6 +17,11 @@ describe.runIf(ETCD_3_7)('the plan repairs', inFull, () => {
       if (members.includes(starved)) isStarved = false;
     };
     const hands = { 'measure-network': repair, 'relieve-cpu': repair, 'find-delay': repair };
-    expect(await operator.follow({ hands })).toHaveLength(2);
+    const incident = {
+      name: 'a slow link to one follower and another without CPU time',
+      scene,
+      causes: [`slow-member ${starved.name}`, `slow-peer ${far.name}`],
+    };
+    expect(await operator.follow({ incident, hands })).toHaveLength(2);
   });
 });

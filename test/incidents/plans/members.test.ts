@@ -4,7 +4,7 @@ import { until } from '#base/testing/wait.ts';
 import { addMember } from '#services/testing/members.ts';
 import { TestCluster } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { blockDefragmentation, crashLoop } from '../conditions.ts';
+import { blockDefragmentation, crashLoop, stage, titled } from '../conditions.ts';
 import { canDelaySyncs, ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
 import { type Hand, Operator } from './operator.ts';
 
@@ -53,10 +53,8 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
   test('a restarted member that waits for a quorum, without touching it', async () => {
     const scene = await Scene.start();
     const operator = await operatorOf(scene);
-    await scene.cluster.kill();
-    scene.leader.run();
-    await scene.leader.process.waitForLog('serving peer traffic');
-    expect(await operator.follow()).toEqual(['start-others']);
+    const incident = await stage('a member that waits for a quorum', scene);
+    expect(await operator.follow({ incident })).toEqual(['start-others']);
     // The third start is the one with which every test ends.
     expect(scene.leader.log.match(/^--- process/gm)).toHaveLength(3);
   });
@@ -85,7 +83,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
   test.each([
     ['an isolated member', true],
     ['a cut link between the followers', false],
-  ])('%s', async (_, isIsolated) => {
+  ])('%s', async (name, isIsolated) => {
     const scene = await Scene.start({ hasRelays: true });
     const operator = await operatorOf(scene);
     const [first, second] = scene.followers;
@@ -95,28 +93,40 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
       others.map((member) => scene.idOf(member)),
     );
     const hands = { reconnect: () => scene.network.cutWhere(() => false) };
-    expect(await operator.follow({ hands })).toEqual(['reconnect']);
+    const causes = [`${isIsolated ? 'member-isolated' : 'peer-disconnected'} ${first.name}`];
+    const incident = { name, scene, causes };
+    expect(await operator.follow({ incident, hands })).toEqual(['reconnect']);
   });
 
   test('a crash loop', async () => {
     const scene = await Scene.start();
     const operator = await operatorOf(scene);
     const hands = { 'stop-restarts': await crashLoop(scene, scene.followers[0]) };
-    expect(await operator.follow({ hands, lingers: true })).toEqual(['stop-restarts']);
+    const causes = [`crash-loop ${scene.followers[0].name}`];
+    const incident = { name: 'a crash loop', scene, causes };
+    expect(await operator.follow({ incident, hands, lingers: true })).toEqual(['stop-restarts']);
   });
 
   test('a defragmentation that waits for a download, without a restart', async () => {
     const scene = await Scene.start();
     const operator = await operatorOf(scene);
     const hands = { 'end-download': await blockDefragmentation(scene, scene.followers[0]) };
-    expect(await operator.follow({ hands })).toEqual(['end-download']);
+    const incident = {
+      name: 'a defragmentation that waits for a download',
+      scene,
+      causes: [`member-stalled ${scene.followers[0].name}`],
+      check: titled('Defragmentation is held up by a snapshot download'),
+    };
+    expect(await operator.follow({ incident, hands })).toEqual(['end-download']);
   });
 
   test.runIf(canDelaySyncs)('a hung disk that needs a restart', async () => {
     const scene = await Scene.start();
     const operator = await operatorOf(scene);
     const release = await scene.delaySyncs(scene.followers[0], '600s', 'wal');
+    const causes = [`member-stalled ${scene.followers[0].name}`];
     const taken = await operator.follow({
+      incident: { name: 'a hung disk on a follower', scene, causes },
       hands: {
         'find-stall': () => {},
         'restart-stalled': async ([member]) => {

@@ -10,6 +10,7 @@ import { posixWord } from '#common/shell/posix.ts';
 import type { stepsJson } from '#hosts/cli/doctor/steps-report.ts';
 import type { AccessSettings } from '#remote/access.ts';
 import type { TestMember } from '../../support/cluster.ts';
+import { expectCauses, type StagedIncident } from '../name-causes.ts';
 import { readFlags, readSwitch } from '../printed-settings.ts';
 import type { Report } from '../scene.ts';
 import { Shell } from './shell.ts';
@@ -28,6 +29,8 @@ interface Printed extends Report {
 export interface Following {
   /** The flags of `doctor`. Default: the addresses of all members. */
   flags?: string;
+  /** The first `doctor` must name exactly its causes. */
+  incident?: StagedIncident | undefined;
   /** By the step's id. They replace the usual ones. A fallback is taken only if it has one. */
   hands?: Record<string, Hand>;
   /** The finding outlasts its cause, so the last step is repeated until it has gone. */
@@ -61,7 +64,9 @@ export class Operator {
   /** Resolves with the ids of the steps that were taken. */
   async follow(following: Following = {}): Promise<string[]> {
     const { flags = `--endpoints ${this.urls.join()}` } = following;
-    let report = await this.#examine(this.shell.line(`doctor ${flags}`));
+    const first = this.#examine(this.shell.line(`doctor ${flags}`));
+    if (following.incident !== undefined) await expectCauses(following.incident, first);
+    let report = await first;
     for (const note of report.notes) {
       const command = /: (\S*raftdeck connections edit .*)$/.exec(note)?.[1];
       if (command !== undefined) await this.shell.succeed(command);

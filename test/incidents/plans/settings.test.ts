@@ -27,7 +27,9 @@ describe.runIf(OLDER_ETCD && ETCD_3_7).each(VERSIONS)(
       const { scene, operator } = await start();
       await Promise.all(scene.followers.map((member) => member.kill()));
       const hands = { 'start-member': () => {}, ...operator.lastResortOn(scene.leader) };
-      const taken = await operator.follow({ hands });
+      const causes = ['no-quorum', ...scene.followers.map(({ name }) => `member-down ${name}`)];
+      const incident = etcd === ETCD_3_7 ? { name: 'a lost quorum', scene, causes } : undefined;
+      const taken = await operator.follow({ incident, hands });
       expect(taken.slice(-4)).toEqual([
         'save-survivors',
         'force-new-cluster',

@@ -7,6 +7,7 @@ import { addLearner, type TestMember } from '../../support/cluster.ts';
 import { builtEtcdutl } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { MIB } from '../incidents.ts';
+import { onAll } from '../name-causes.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
 import { Operator, type PrintedStep } from './operator.ts';
 import { Shell } from './shell.ts';
@@ -177,7 +178,8 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
     const isFreed = async ({ client }: TestMember) => (await client.status()).dbSizeInUse < 4 * MIB;
     for (const one of scene.cluster.members) await until('pages are free', () => isFreed(one));
     const leader = await scene.cluster.leader();
-    expect(await operator.follow()).toEqual(['defragment']);
+    const incident = { name: 'a fragmented database', scene, causes: onAll('fragmented', scene) };
+    expect(await operator.follow({ incident })).toEqual(['defragment']);
     const timeOf = ({ log }: TestMember, message: string) =>
       Date.parse(new RegExp(`"ts":"([^"]+)".*"msg":"${message}"`).exec(log)?.[1] ?? '');
     const inOrder = [...scene.cluster.others(leader), leader];

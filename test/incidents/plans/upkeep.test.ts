@@ -59,7 +59,10 @@ describe.runIf(ETCD_3_7)('the plan repairs', inFull, () => {
       await pausing;
       await operator.restart(scene.cluster.members, () => {});
     };
-    expect(await operator.follow({ hands: { 'find-pauses': end } })).toEqual(['find-pauses']);
+    const incident = { name: 'a leader that keeps pausing', scene, causes: ['leader-flapping'] };
+    expect(await operator.follow({ incident, hands: { 'find-pauses': end } })).toEqual([
+      'find-pauses',
+    ]);
   });
 
   test('clients that leak leases and watches, read no events, and list too much', async () => {

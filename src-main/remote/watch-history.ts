@@ -148,7 +148,7 @@ export class WatchHistory {
   }
 }
 
-/** An equal number of keys proves nothing, because a restore may have taken back only updates. */
+/** An equal number of keys proves nothing, because a restore may have rolled back only updates. */
 function hasKeyEvidence({ count, last }: Witness): boolean {
   return last !== null || count === 0;
 }

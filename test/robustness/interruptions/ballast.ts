@@ -19,7 +19,7 @@ export async function addBallast(witness: Witness): Promise<void> {
   for (let i = 0; i < BALLAST_MIB; i++) await witness.write([[`ballast/${i}`, value]]);
 }
 
-/** Writes many revisions at once, as other clients do during an outage. */
+/** Writes many revisions concurrently, as other clients do during an outage. */
 export async function rushRevisions(witness: Witness): Promise<void> {
   await Promise.all(Array.from({ length: RUSH_REVISIONS }, () => witness.sync()));
 }

@@ -1,5 +1,5 @@
 /**
- * A watch that opens between a snapshot and its restore, and receives no event before that. The restore takes back one
+ * A watch that opens between a snapshot and its restore, and receives no event before that. The restore rolls back one
  * update from before its start, so neither an event nor the number of its keys reveals it.
  */
 import { until } from '#base/testing/wait.ts';

@@ -10,11 +10,11 @@ import { SUSPENDED_MS } from '#remote/watch-progress.ts';
 import { startMember } from '#test/support/cluster.ts';
 import * as replayCost from '../keys/history/replay-cost.ts';
 import type { ReplayPolicy } from '../keys/history/replay-policy.ts';
+import { StoreGrowth } from '../keys/history/store-growth.ts';
 import { KeyFollower } from '../keys/live/key-follower.ts';
 import { scanVersions } from '../storage/version-scan.ts';
 import { Cable } from '../testing/cable.ts';
 import { SAMPLE_INTERVAL_MS } from './backlog-guard.ts';
-import { StoreGrowth } from './store-growth.ts';
 import { openWatch } from './watch.ts';
 
 const key = Buffer.from('k');

@@ -13,14 +13,12 @@ import {
   loadsAllHistory,
   readStoreSize,
 } from '../keys/history/replay-cost.ts';
+import { SMALL_DATABASE_BYTES, StoreGrowth } from '../keys/history/store-growth.ts';
 import { revisionNow } from '../keys/keys.ts';
-import { StoreGrowth } from './store-growth.ts';
 
 export const SAMPLE_INTERVAL_MS = 2_000;
 /** A watch that receives less in one interval is not limited by its link or its reader. */
 const BUSY_BYTES = 64 * 1024;
-/** A compaction of a smaller database hides too little growth to be worth the requests that detect it. */
-const SMALL_DATABASE_BYTES = 32 * 1024 * 1024;
 
 interface Options {
   key: Buffer;
@@ -118,7 +116,7 @@ export class BacklogGuard implements ResumeGuard, Disposable {
 
   /** Records the size of the database, and returns its revision. */
   async #sample(options: CallOptions): Promise<number> {
-    const { key, getWatch } = this.#options;
+    const { key, getWatch, clock } = this.#options;
     const growth = this.#growth;
     const status = await readStoreSize(this.#etcd, options);
     const revision = status.revision || (await revisionNow(this.#etcd, key, options));
@@ -131,7 +129,8 @@ export class BacklogGuard implements ResumeGuard, Disposable {
       (databaseBytes ?? 0) > SMALL_DATABASE_BYTES,
     );
     const bounds = isLarge ? await historyBounds(this.#etcd, known, options, key) : null;
-    growth.record({ revision, databaseBytes, compactedAt: bounds?.compactedAt ?? null });
+    const compactedAt = bounds?.compactedAt ?? null;
+    growth.record({ atMs: clock.nowMs(), revision, databaseBytes, compactedAt });
     growth.discardBefore(getWatch().position);
     return revision;
   }

@@ -134,7 +134,7 @@ const LAYERS = {
     ['notes/*', 'sample/*'],
     ['notes/experiments', 'raft/scenarios'],
     ['clusters/(connections/)?*'],
-    ['history/*'],
+    ['history/(net/)?*'],
     ['diagnosis/*', 'diff/*'],
     ['clients/*', 'kubernetes/*', 'watch/*'],
     ['clusters/secrets'],

@@ -28,6 +28,10 @@ export const historyMessage = defineMessages('history', {
     en: '{cost}; reading a snapshot instead has failed: {reason}',
     zh: '{cost}；改为读取快照也已失败：{reason}',
   },
+  longReplay: {
+    en: 'replaying {n} revisions of history can keep an etcd member busy for minutes, and delays its writes',
+    zh: '回放 {n} 个修订版本的历史可能使一个 etcd 成员繁忙数分钟，并会延迟其写入',
+  },
   expensiveUnknown: {
     en: 'replaying {n} revisions of history can take three times the size of the database in memory on an etcd member, and that size is unknown',
     zh: '回放 {n} 个修订版本的历史可能占用一个 etcd 成员三倍于数据库大小的内存，而数据库大小未知',

@@ -29,8 +29,9 @@ const reverted = {
   filter,
   revision: changeRevision,
   includesLeased: z.boolean(),
-  /** The keys that pass the filter, if all are known. They save a replay, which also sends up to 1,000 later revisions. */
+  /** The keys that pass the filter, if all are known. They save a replay, or a list of the filter's range. */
   keys: z.array(nonEmptyKey).min(1).max(MAX_CHANGES_NAMED).optional(),
+  /** Has no effect, because an old revision is read from two lists of keys. */
   ifExpensive,
 };
 
@@ -51,10 +52,31 @@ export const HISTORY_CALLS = {
       mayEndEarly: z.boolean().optional(),
       /** The page ends before the revisions that are expensive to read, and fails only if it starts with them. */
       ifExpensive,
+      /** With `ifExpensive`, also counts a replay as expensive if it is merely long. `history.netPage` is quicker then. */
+      refusesLong: z.boolean().optional(),
     }),
     output: gives<HistoryPage>(),
     effect: 'read',
     // A filter that few changes pass reads further back, for as long as that is cheap.
+    cost: 'store',
+    needs: 'history',
+  },
+  /**
+   * Like `history.page` without summaries and without a replay. It lists only the last write of each key, and the
+   * deletions. The deletion of a key that was created after revision `after` may be missing.
+   */
+  'history.netPage': {
+    input: inCluster({
+      filter,
+      search: search.optional(),
+      after: revision.default(0),
+      upTo: revision,
+      /** The `upTo` of the first page. Keys that were written again by then are not listed again. */
+      listedAt: revision.optional(),
+      compactedAt: revision.default(0),
+    }),
+    output: gives<HistoryPage>(),
+    effect: 'read',
     cost: 'store',
     needs: 'history',
   },
@@ -156,6 +178,10 @@ export interface HistoryEntry {
   counts: Record<ChangeKind, number>;
   /** The first few changes. */
   changes: KeyChange[];
+  /** The deepest folder that contains all keys, which may be empty. It is absent for a single change. */
+  folder?: Uint8Array;
+  /** The entry is from `history.netPage`, so it lacks the keys that were written again later. */
+  isNet?: true;
   /** Describes the first change. Null if its values are unknown. */
   summary: ValueSummary | null;
   /** With `omitsSummaries`, the size of the value that the first change wrote. It estimates the cost of the summary. */
@@ -186,6 +212,8 @@ export interface HistoryPage extends RevisionSpan, HistoryBounds {
   isConfirmed: boolean;
   /** The number of unlisted revisions with a value that `search` could not read. It is absent if there are none. */
   unsearched?: number;
+  /** The page is not full, but the revisions before it are expensive to replay. */
+  isBeforeExpensive?: true | undefined;
   /** When the page's oldest revision was first seen, if that is known. */
   reachesMs?: number | undefined;
 }

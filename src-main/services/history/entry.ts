@@ -11,6 +11,10 @@ import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
+import { folderOf } from './folder.ts';
+
+/** The revision of an empty store, which has no event. */
+export const EMPTY_REVISION = 1;
 
 export function emptyEntry(): HistoryEntry {
   const counts = { created: 0, changed: 0, deleted: 0 };
@@ -20,9 +24,23 @@ export function emptyEntry(): HistoryEntry {
 export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChange): void {
   entry.revision = revision;
   entry.counts[kind] += 1;
+  const others = entry.folder ?? entry.changes[0]?.key;
+  if (others !== undefined) entry.folder = folderOf(others, key);
   if (entry.changes.length < MAX_CHANGES_NAMED) {
     entry.changes.push({ key: new Uint8Array(key), kind, revision });
   }
+}
+
+/** Puts the matching change first, because the row names and summarises that one. */
+export function markMatch(
+  entry: HistoryEntry,
+  { key, kind, revision }: KeyChange,
+  valueBytes: number,
+): void {
+  const index = entry.changes.findIndex((other) => Buffer.compare(other.key, key) === 0);
+  entry.changes.splice(index < 0 ? MAX_CHANGES_NAMED - 1 : index, 1);
+  entry.changes.unshift({ key: new Uint8Array(key), kind, revision });
+  entry.valueBytes = valueBytes;
 }
 
 /** Throws Compacted if the previous value is unknown. */

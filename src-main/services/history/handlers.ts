@@ -1,19 +1,19 @@
-import type { StreamParsed } from '#contract/streams.ts';
+import type { HistoryPage } from '#contract/history/history.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
-import { type OpenCopy, replayPolicy } from '../keys/history/replay-policy.ts';
+import { replayPolicy } from '../keys/history/replay-policy.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
 import { readValues } from './entry.ts';
+import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
 import { type PageSource, readPage } from './page.ts';
 import { PreviewedKeys } from './previewed-keys.ts';
-import { checkRevert, type RevertSource, revertChanges } from './revert.ts';
+import { checkRevert, revertChanges } from './revert.ts';
 import type { RevisionTimes } from './revision-times.ts';
 import { readSummaries } from './summaries.ts';
 
 interface HistoryCluster extends PageSource {
-  storage: { openCopy: OpenCopy };
   name: string;
   bulk: BulkOperations;
   monitor: ClusterMonitor;
@@ -25,26 +25,13 @@ export function historyHandlers(
 ): FeatureHandlers<`history.${string}`> {
   const knownTimes: ClusterLookup<Promise<RevisionTimes>> = (input) =>
     cluster(input).revisionTimes.ready(cluster(input).monitor);
-  const revertSource = (input: StreamParsed<'history.revertCheck'>): RevertSource => {
-    const { etcd, values, times, storage } = cluster(input);
-    return { etcd, values, times, policy: replayPolicy(input, storage) };
-  };
   const previewed = new PreviewedKeys();
   return {
     calls: {
-      'history.page': async (input, { signal }) => {
-        const [page, known] = await Promise.all([
-          readPage(cluster(input), input, signal, replayPolicy(input)),
-          knownTimes(input),
-        ]);
-        const ranges = known.findRanges(page.entries.map(({ revision }) => revision));
-        for (const [i, entry] of page.entries.entries())
-          Object.assign(entry, ranges[i] ?? { atMs: null });
-        // A page often ends at the first observation, which dates only the revisions after it.
-        const oldest = Math.min(page.after + 1, page.upTo);
-        const [reachesMs = null] = known.timesOf([oldest]);
-        return reachesMs === null ? page : { ...page, reachesMs };
-      },
+      'history.page': (input, { signal }) =>
+        withTimes(readPage(cluster(input), input, signal, replayPolicy(input)), knownTimes(input)),
+      'history.netPage': (input, { signal }) =>
+        withTimes(readNetPage(cluster(input), input, signal), knownTimes(input)),
       'history.summaries': (input, { signal }) =>
         readSummaries(cluster(input), input.changes, input.changes.length, signal),
       'history.operation': (input, { signal }) =>
@@ -68,7 +55,7 @@ export function historyHandlers(
       'history.revertCheck': {
         mode: 'latest',
         open: (input, sink) =>
-          pausable(sink, (signal) => checkRevert(revertSource(input), input, previewed, signal)),
+          pausable(sink, (signal) => checkRevert(cluster(input), input, previewed, signal)),
       },
       'history.revert': {
         mode: 'latest',
@@ -78,10 +65,25 @@ export function historyHandlers(
           const { prefix } = input.filter;
           const source = { name: target.name, prefix, revision: revision - 1 };
           const work = { prefix, revision: checkedAt, source, reverts: revision };
-          const changes = revertChanges(revertSource(input), input, previewed);
+          const changes = revertChanges(target, input, previewed);
           return target.bulk.runChanges({ work, stays }, changes, sink);
         },
       },
     },
   };
+}
+
+async function withTimes(
+  reading: Promise<HistoryPage>,
+  times: Promise<RevisionTimes>,
+): Promise<HistoryPage> {
+  const [page, known] = await Promise.all([reading, times]);
+  const ranges = known.findRanges(page.entries.map(({ revision }) => revision));
+  for (const [i, entry] of page.entries.entries()) {
+    Object.assign(entry, ranges[i] ?? { atMs: null });
+  }
+  // A page often ends at the first observation, which dates only the revisions after it.
+  const oldest = Math.min(page.after + 1, page.upTo);
+  const [reachesMs = null] = known.timesOf([oldest]);
+  return reachesMs === null ? page : { ...page, reachesMs };
 }

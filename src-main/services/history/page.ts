@@ -2,11 +2,17 @@
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage } from '#contract/history/history.ts';
 import { requestBounds } from '../keys/history/history-bounds.ts';
-import { CHEAP_REVISIONS } from '../keys/history/replay-cost.ts';
-import { estimateReplay, refusalOf } from '../keys/history/replay-guard.ts';
+import { CHEAP_REVISIONS, QUICK_REVISIONS } from '../keys/history/replay-cost.ts';
+import {
+  estimateReplay,
+  isLongReplay,
+  refusalOf,
+  refusalOfLong,
+} from '../keys/history/replay-guard.ts';
 import type { ReplayPolicy } from '../keys/history/replay-policy.ts';
 import { listedRange } from '../keys/key-list.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
+import { EMPTY_REVISION } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import type { RecentGrowth } from './recent-growth.ts';
 import { readSummaries } from './summaries.ts';
@@ -19,8 +25,6 @@ const WINDOWS = [PAGE_ENTRIES, 2_000, 10_000, 40_000];
 const EARLY_END_MS = 500;
 /** A page's values are not limited in size, so only a few are read at a time. */
 const CONCURRENT_SUMMARIES = 8;
-/** The revision of an empty store, which has no event. */
-const EMPTY_REVISION = 1;
 
 export interface PageSource extends HistorySource {
   values: ValueDecoder;
@@ -65,6 +69,7 @@ async function readWindows(
     search = { words: [] },
     compactedAt,
     mayEndEarly,
+    refusesLong,
     ...wanted
   }: CallParsed<'history.page'>,
   newest: number,
@@ -87,13 +92,21 @@ async function readWindows(
     let after = Math.max(page.after - size, wanted.after, page.compactedAt, EMPTY_REVISION);
     if (after >= page.after || page.entries.length === PAGE_ENTRIES) break;
     if (page.entries.length > 0 && clock.nowMs() > endsAtMs) break;
+    const wantedAfter = after;
     if (policy.refuses && newest - after > CHEAP_REVISIONS) {
       cheapStart ??= await source.growth.findCheapStart(source.etcd, signal);
       const cost = after < cheapStart ? await estimate(after) : null;
-      if (cost !== null && cheapStart < page.after) after = cheapStart;
-      else if (cost !== null && page.after < upTo) break;
-      // A user who agrees may then read any older page, so the estimate covers all of them.
-      else if (cost !== null) throw refusalOf((await estimate(wanted.after)) ?? cost);
+      const isLong = refusesLong && (await isLongReplay(source.etcd, { from: after + 1, newest }));
+      const start = Math.max(cost ? cheapStart : after, isLong ? newest - QUICK_REVISIONS : after);
+      if (start < page.after) after = start;
+      else if (page.after < upTo) return { ...page, isBeforeExpensive: true };
+      else {
+        // A user who agrees may then read any older page, so the estimate covers all of them.
+        const total = (await estimate(wanted.after)) ?? cost;
+        throw total === null
+          ? refusalOfLong(newest - Math.max(wanted.after, page.compactedAt))
+          : refusalOf(total);
+      }
     }
     const found = new WindowSearch(changeFilter, PAGE_ENTRIES - page.entries.length);
     const query = {
@@ -116,6 +129,7 @@ async function readWindows(
     if (unsearched > 0) page.unsearched = (page.unsearched ?? 0) + unsearched;
     page.isConfirmed &&= end.kind === 'done';
     if (lastDropped !== undefined) break;
+    if (after > wantedAfter) return { ...page, isBeforeExpensive: true };
   }
   return page;
 }

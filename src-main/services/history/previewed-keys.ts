@@ -12,7 +12,7 @@ interface Preview {
   digest: string;
 }
 
-/** Passes the keys of the last previewed revert to its run, because finding them again can take a snapshot download. */
+/** Passes the keys of the last previewed revert to its run, because finding them again can take a list of all keys. */
 export class PreviewedKeys {
   #last: { id: string; keys: readonly ChangedKey[]; timer: NodeJS.Timeout } | null = null;
 

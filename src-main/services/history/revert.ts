@@ -1,7 +1,7 @@
 /** Plans the writes that revert one revision. The plan reads fixed revisions, so the run repeats the preview. */
 
 import { createHash } from 'node:crypto';
-import type { KeyChange, RevertCheck } from '#contract/history/history.ts';
+import type { RevertCheck } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { historyMessage } from '#messages/history.ts';
@@ -10,22 +10,16 @@ import { locate } from '../diff/scan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
 import { LeaseCheck } from '../keys/bulk/lease-check.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
-import { guardReplay } from '../keys/history/replay-guard.ts';
-import type { ReplayPolicy } from '../keys/history/replay-policy.ts';
-import { listedRange } from '../keys/key-list.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { failure } from '../shared/errors.ts';
 import { encodeRecord } from '../shared/record-format.ts';
+import { findChangedKeys } from './changed-keys.ts';
 import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
-import { type HistorySource, replayChanges } from './events.ts';
+import type { HistorySource } from './events.ts';
 import type { ChangedKey, PreviewedKeys } from './previewed-keys.ts';
 
 /** Limits the values in memory. */
 const LOOKUP_KEYS = 128;
-
-export interface RevertSource extends HistorySource {
-  policy: ReplayPolicy;
-}
 
 type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
 
@@ -36,7 +30,7 @@ interface Versions extends Record<'before' | 'after' | 'present', KeyValue | nul
 }
 
 export async function* checkRevert(
-  source: RevertSource,
+  source: HistorySource,
   input: StreamParsed<'history.revertCheck'>,
   previewed: PreviewedKeys,
   signal: AbortSignal,
@@ -78,7 +72,7 @@ export async function* checkRevert(
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */
 export async function* revertChanges(
-  source: RevertSource,
+  source: HistorySource,
   input: StreamParsed<'history.revert'>,
   previewed: PreviewedKeys,
 ): AsyncGenerator<BulkChange> {
@@ -161,26 +155,13 @@ async function* readVersions(
 }
 
 async function changedKeys(
-  source: RevertSource,
-  { filter, revision, keys: known }: Revert,
+  source: HistorySource,
+  { filter, revision, checkedAt, keys: known }: Revert,
   signal = new AbortController().signal,
 ): Promise<ChangedKey[]> {
+  if (known === undefined) {
+    return findChangedKeys(source, { filter, revision, newest: checkedAt }, signal);
+  }
   // A nested transaction can change a key twice.
-  const keys = new Map<string, ChangedKey>(known?.map((key) => [nameOf(key), { key }]));
-  if (known !== undefined) return [...keys.values()];
-  const span = { key: listedRange(filter).key, from: revision };
-  const { policy } = source;
-  // The copy keeps a key from retaining its response, with all the values.
-  const add = ({ key, kind }: KeyChange) => keys.set(nameOf(key), { key: Buffer.from(key), kind });
-  const end = await guardReplay(source.etcd, span, { signal, policy }, (etcd) =>
-    replayChanges(
-      { etcd, times: source.times },
-      { filter, after: revision - 1, upTo: revision, policy, accepts: ['compacted'] },
-      { add },
-      signal,
-    ),
-  );
-  // Some etcd versions omit the deletions of the compact revision without an error.
-  if (end.kind === 'compacted' || keys.size === 0) throw previousUnknown(revision);
-  return [...keys.values()];
+  return [...new Map(known.map((key) => [nameOf(key), { key }])).values()];
 }

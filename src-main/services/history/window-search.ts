@@ -2,11 +2,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { ChangeFilter, FilteredChange } from '#common/changes/change-filter.ts';
 import { isTooLarge } from '#common/values/summary.ts';
-import { type HistoryEntry, type KeyChange, MAX_CHANGES_NAMED } from '#contract/history/history.ts';
+import type { HistoryEntry, KeyChange } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { inParallel } from '../shared/parallel.ts';
-import { addChange, emptyEntry, isCompacted } from './entry.ts';
+import { addChange, emptyEntry, isCompacted, markMatch } from './entry.ts';
 import type { HistorySource } from './events.ts';
 
 /** The memory for the changes whose values are searched. Beyond it, the oldest revisions are left for the next page. */
@@ -70,7 +70,7 @@ export class WindowSearch {
     const current = this.#current;
     addChange(current.entry, change);
     const passes = this.#filter.testKey(change.key);
-    if (passes && !current.isMatch) markMatch(current, change, value.length);
+    if (passes && !current.isMatch) markRevision(current, change, value.length);
     if (passes !== null) return;
     current.isPartial = current.candidates.length === MAX_CANDIDATES;
     if (current.isPartial) return;
@@ -113,7 +113,7 @@ export class WindowSearch {
   async #searchValues(revision: Revision): Promise<void> {
     const results = await this.#filter.testDecoded(revision.candidates);
     const found = revision.candidates[results.indexOf(true)];
-    if (found !== undefined) markMatch(revision, found, found.after?.length ?? 0);
+    if (found !== undefined) markRevision(revision, found, found.after?.length ?? 0);
     revision.isPartial ||= results.includes(null) || revision.candidates.some(lacksPrevious);
   }
 
@@ -135,17 +135,8 @@ export class WindowSearch {
   }
 }
 
-/** Puts the matching change first, because the row names and summarises that one. */
-function markMatch(
-  matched: Revision,
-  { key, kind, revision }: KeyChange,
-  valueBytes: number,
-): void {
-  const { entry } = matched;
-  const index = entry.changes.findIndex((other) => Buffer.compare(other.key, key) === 0);
-  entry.changes.splice(index < 0 ? MAX_CHANGES_NAMED - 1 : index, 1);
-  entry.changes.unshift({ key: new Uint8Array(key), kind, revision });
-  entry.valueBytes = valueBytes;
+function markRevision(matched: Revision, change: KeyChange, valueBytes: number): void {
+  markMatch(matched.entry, change, valueBytes);
   matched.isMatch = true;
 }
 

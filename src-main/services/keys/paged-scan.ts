@@ -23,6 +23,8 @@ export type RangeReader = LeaseReader<{ signal: AbortSignal; timeoutMs: number }
 export const PAGE_TIMEOUT_MS = 15_000;
 /** On a distant link, this many further pages wait for their leases at a time. */
 const LEASE_PAGES_AHEAD = 16;
+/** With `storeBytes`, a request makes the server load about this much, if the range has all its bytes in equal values. */
+const MAX_LOADED_BYTES = 32 * 1024 * 1024;
 
 export interface ScanOptions {
   /** The key prefix, or the first key if `rangeEnd` is set. */
@@ -40,6 +42,8 @@ export interface ScanOptions {
   mayMix: boolean;
   /** Lets even a nearby cluster read the next page meanwhile, for a caller that needs all pages and formats each. */
   readsAhead?: boolean;
+  /** With `keysOnly`, the size of a store that loads the values anyway. It limits the values of one request. */
+  storeBytes?: number | undefined;
   /** Ends the scan once it has this many rows. The last page may exceed them, and lacks `isLast`. */
   limit?: number | undefined;
 }
@@ -161,10 +165,17 @@ class Scan {
     return (this.#options.limit ?? Number.POSITIVE_INFINITY) - this.#scanned;
   }
 
+  get #loadableRows(): number {
+    const { storeBytes } = this.#options;
+    if (storeBytes === undefined) return Number.POSITIVE_INFINITY;
+    const rows = Math.floor((MAX_LOADED_BYTES * (this.#cursor.count ?? 0)) / storeBytes);
+    return Math.max(PAGE_ROWS.names.first, rows);
+  }
+
   /** Returns null if the request must be repeated. */
   async #read(): Promise<readonly KeyValue[] | null> {
     const { clock = systemClock } = this.#etcd;
-    const limit = Math.min(this.#sizer.limit, this.#wanted);
+    const limit = Math.min(this.#sizer.limit, this.#wanted, this.#loadableRows);
     const startedAtMs = clock.nowMs();
     try {
       const rows = await this.#cursor.read(limit);

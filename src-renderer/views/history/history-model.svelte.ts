@@ -13,7 +13,7 @@ import type { KeyOperation } from '#contract/keys/operations.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
 import { toHiddenKeys } from '#lib/hidden.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
-import { EventLog } from './list/event-log.svelte.ts';
+import { EventLog, type NetPart, type PageReader } from './list/event-log.svelte.ts';
 import { type HistoryRow, keyCount, mergeRows, operationRow, revisionOf } from './list/rows.ts';
 import { Summaries } from './list/summaries.svelte.ts';
 import { AGES_MS, filterOf, type HistoryQuery } from './query.ts';
@@ -39,11 +39,8 @@ interface StartOptions {
   span: RevisionSpan | null;
   /** The revision of the selected entry, or 0. */
   selected: number;
-}
-
-/** Whether the user has agreed to expensive replays. It outlasts a model. */
-export interface ReplayConsent {
-  isGiven: boolean;
+  /** The net changes of the previous list, which `span` continues. */
+  net?: NetPart | null;
 }
 
 /** The rows for one query. Create another model for another query, or once this one is outdated. */
@@ -69,7 +66,6 @@ export class HistoryModel {
   /** The progress at which each operation's journal was last requested. */
   readonly #requested = new Map<string, number | 'running'>();
   readonly #abort = new AbortController();
-  readonly #consent: ReplayConsent;
   #polledRevision = 0;
   #nextPollAtMs = 0;
   #periodAtMs = 0;
@@ -78,9 +74,7 @@ export class HistoryModel {
     operations: OperationsModel,
     query: HistoryQuery,
     earlierRows: HistoryRow[] | null = null,
-    consent: ReplayConsent = { isGiven: false },
   ) {
-    this.#consent = consent;
     this.operations = operations;
     this.client = operations.client;
     this.clusterId = operations.clusterId;
@@ -174,6 +168,7 @@ export class HistoryModel {
     }
     this.isStarting = false;
     this.#earlierRows = null;
+    if (this.log?.isCutShort && this.log.error === null) await this.readOlder();
   }
 
   /** Returns the change that names each row of another client. */
@@ -213,7 +208,7 @@ export class HistoryModel {
   /** Reads new entries if the cluster has moved on to another revision. */
   async poll(revision: number, nowMs: number): Promise<void> {
     const { log } = this;
-    if (!log?.shown || log.reading !== null || this.isStarting) return;
+    if (!log?.shown || log.isReadingNewer || this.isStarting) return;
     if (this.hasNewer || nowMs < this.#nextPollAtMs) return;
     // The transactions of a running operation would be listed one by one.
     if (this.operations.all?.some(({ isRunning }) => isRunning)) return;
@@ -231,28 +226,28 @@ export class HistoryModel {
   }
 
   async readOlder(): Promise<void> {
-    await this.log?.readOlder(this.#matchingOwn.flatMap(({ spans }) => spans).filter(isLong));
+    await this.log?.readOlder(this.#longOwnSpans);
+  }
+
+  async replayAll(): Promise<void> {
+    await this.log?.replayAll(this.#longOwnSpans);
   }
 
   dispose(): void {
     this.#abort.abort();
   }
 
-  async #openLog(since: number, { span, selected }: StartOptions): Promise<void> {
+  get #longOwnSpans(): RevisionSpan[] {
+    return this.#matchingOwn.flatMap(({ spans }) => spans).filter(isLong);
+  }
+
+  async #openLog(since: number, { span, selected, net }: StartOptions): Promise<void> {
     this.isStarting = true;
-    const { clusterId, filter } = this;
-    const { signal } = this.#abort;
-    const search = { words: this.words, ...toHiddenKeys(this.query.hidden) };
-    const input = { clusterId, filter, search, omitsSummaries: true };
-    const log = new EventLog((wanted) => {
-      const ifExpensive = this.#consent.isGiven ? 'once' : 'refuse';
-      return this.client.call('history.page', { ...input, ...wanted, ifExpensive }, { signal });
-    }, since);
+    const log = new EventLog(this.#createReader(), since, net);
     this.log = log;
     await log.open(span?.upTo);
     const lacks = (revision: number) =>
       log.error === null &&
-      log.refusal === null &&
       !log.isReplaced &&
       log.end === 'unread' &&
       revision <= (log.shown?.after ?? 0);
@@ -260,6 +255,24 @@ export class HistoryModel {
     if (selected > Math.max(since, log.shown?.compactedAt ?? 0) && lacks(selected))
       await log.open(selected);
     this.isPast = log.shown !== null && log.shown.upTo < log.shown.newest;
+  }
+
+  #createReader(): PageReader {
+    const { client, clusterId, filter } = this;
+    const { signal } = this.#abort;
+    const search = { words: this.words, ...toHiddenKeys(this.query.hidden) };
+    const input = { clusterId, filter, search };
+    return {
+      replay: (span, isAgreed, stop) => {
+        const ifExpensive = isAgreed ? 'once' : 'refuse';
+        return client.call(
+          'history.page',
+          { ...input, ...span, omitsSummaries: true, refusesLong: true, ifExpensive },
+          { signal: stop === undefined ? signal : AbortSignal.any([signal, stop]) },
+        );
+      },
+      net: (span) => client.call('history.netPage', { ...input, ...span }, { signal }),
+    };
   }
 
   async #findStart({

@@ -26,21 +26,31 @@ it('makes no request until the revision changes', async () => {
   expect(fake.calls).toHaveLength(2);
 });
 
-it('keeps the newest entries if older ones are expensive, and reads those once the user agrees', async () => {
+it('continues with net changes without asking, and replays every change on request', async () => {
   const { fake, model: other } = await open();
   const expensive = new ContractCallError('Expensive', 'too much');
-  fake.answer('history.page', ({ upTo = 900, ifExpensive }) => {
-    if (upTo < 900 && ifExpensive !== 'once') throw expensive;
-    const entries = [{ revision: upTo }] as HistoryEntry[];
-    return { newest: 900, compactedAt: 0, after: upTo - 100, upTo, entries, isConfirmed: true };
+  const pageOf = (after: number, upTo: number, entries: object[]) => ({
+    newest: 900,
+    compactedAt: 0,
+    isConfirmed: true,
+    after,
+    upTo,
+    entries: entries as HistoryEntry[],
   });
-  const consent = { isGiven: false };
-  const model = new HistoryModel(other.operations, queryOf({}), null, consent);
-  await model.start({ nowMs: 0, visit: null, span: { after: 700, upTo: 900 }, selected: 0 });
-  expect([model.rows.length, model.log?.refusal, model.error]).toEqual([1, expensive, null]);
-  consent.isGiven = true;
-  await model.readOlder();
-  expect([model.rows.length, model.log?.refusal]).toEqual([2, null]);
+  fake.answer('history.page', ({ upTo = 900, ifExpensive }) => {
+    if (upTo === 900)
+      return { ...pageOf(800, 900, [{ revision: 900 }]), isBeforeExpensive: true as const };
+    if (ifExpensive !== 'once') throw expensive;
+    return pageOf(1, upTo, [{ revision: 600 }, { revision: 500 }]);
+  });
+  fake.answer('history.netPage', ({ upTo }) => pageOf(1, upTo, [{ revision: 600, isNet: true }]));
+  const model = new HistoryModel(other.operations, queryOf({}));
+  const ids = () => model.rows.map(({ id }) => id);
+  await model.start({ nowMs: 0, visit: null, span: null, selected: 0 });
+  expect([ids(), model.error]).toEqual([['900', '600'], null]);
+  expect(model.log?.net).toEqual({ upTo: 800, refusal: expensive });
+  await model.replayAll();
+  expect([ids(), model.log?.net]).toEqual([['900', '600', '500'], null]);
 });
 
 it('reports an operation that it could not describe', async () => {

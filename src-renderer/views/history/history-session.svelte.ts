@@ -29,7 +29,6 @@ export class HistorySession {
   readonly #inputs: SessionInputs;
   /** What was listed last. `span` is set while the user holds the list. */
   readonly #kept = useKept('list', () => ({ source: '', span: null as RevisionSpan | null }));
-  readonly #consent = useKept('replay consent', () => ({ isGiven: false }));
   readonly #last: { atMs: number; content: ListedRows } | null;
 
   /** Identifies the rows: another source needs another model. */
@@ -80,13 +79,6 @@ export class HistorySession {
     this.#load(this.#kept.span);
   }
 
-  /** Repeats the read that was refused as expensive. */
-  replayAnyway(): void {
-    this.#consent.isGiven = true;
-    if (this.model?.log?.shown) void this.model.readOlder();
-    else this.retry();
-  }
-
   showNewest(): void {
     this.#load(null);
   }
@@ -117,11 +109,12 @@ export class HistorySession {
     if (span === null) this.scroll.topPx = 0;
     this.#kept.source = this.#source;
     this.#kept.span = span;
+    const net = span === null ? null : (this.model?.log?.net ?? null);
     this.model?.dispose();
-    this.model = new HistoryModel(operations, query, earlier, this.#consent);
+    this.model = new HistoryModel(operations, query, earlier);
     const nowMs = this.#inputs.nowMs();
     const selected = Number(selectedId()) || 0;
-    void this.model.start({ nowMs, visit: visits.previous(nowMs), span, selected });
+    void this.model.start({ nowMs, visit: visits.previous(nowMs), span, selected, net });
   }
 
   #tick(atMs: number): void {

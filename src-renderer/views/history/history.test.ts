@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { ContractCallError } from '#api/client.ts';
 import type { HistoryEntry } from '#contract/history/history.ts';
-import { EventLog, MAX_ENTRIES } from './list/event-log.svelte.ts';
+import { EventLog, MAX_ENTRIES, type PageReader, REPLAY_STEP } from './list/event-log.svelte.ts';
 import { mergeRows } from './list/rows.ts';
 import { Visits } from './visits.ts';
 
@@ -14,10 +15,14 @@ function entryAt(revision: number): HistoryEntry {
   };
 }
 
+function logOf(replay: PageReader['replay'], since: number) {
+  return new EventLog({ replay, net: () => Promise.reject(new Error('unexpected')) }, since);
+}
+
 /** Opens a log on a store that has an entry at every revision, and pages of 100. */
 async function openLog(newest: number, compactedAt = 0, since = 0) {
   const store = { newest, compactedAt };
-  const log = new EventLog(async (wanted) => {
+  const log = logOf(async (wanted) => {
     const upTo = wanted.upTo ?? store.newest;
     const after = Math.min(upTo, Math.max(upTo - 100, wanted.after, compactedAt, 1));
     const entries = Array.from({ length: upTo - after }, (_, i) => entryAt(upTo - i));
@@ -68,7 +73,7 @@ describe('the event log', () => {
 
   it('never dates an older entry after a newer one', async () => {
     const timesMs = [2_000, 3_000, 1_000];
-    const log = new EventLog(async ({ upTo = 9 }) => {
+    const log = logOf(async ({ upTo = 9 }) => {
       const entries = [{ ...entryAt(upTo), atMs: timesMs.shift() ?? null }];
       return { newest: 9, compactedAt: 0, after: upTo - 1, upTo, entries, isConfirmed: true };
     }, 0);
@@ -82,6 +87,76 @@ describe('the event log', () => {
     const { log, advance } = await openLog(50);
     await advance(-10);
     expect(log.isReplaced).toBe(true);
+  });
+});
+
+describe('an expensive history', () => {
+  /** Has 20,000 revisions, of which 100 are cheap. Each agreed replay and each poll waits for the test. */
+  async function openExpensive() {
+    const pageOf = (after: number, upTo: number, entries: HistoryEntry[]) => ({
+      newest: 20_000,
+      compactedAt: 0,
+      isConfirmed: true,
+      after,
+      upTo,
+      entries,
+    });
+    const pending: { resolve(): void; reject(error: unknown): void }[] = [];
+    const netSpans: number[][] = [];
+    const replay: PageReader['replay'] = async ({ after, upTo }, isAgreed, signal) => {
+      if (upTo === undefined && after === 0) return pageOf(19_900, 20_000, [entryAt(20_000)]);
+      if (upTo !== undefined && !isAgreed) throw new ContractCallError('Expensive', 'too much');
+      await new Promise<void>((resolve, reject) => {
+        pending.push({ resolve, reject });
+        signal?.addEventListener('abort', () => reject(signal.reason));
+      });
+      return upTo === undefined ? pageOf(after, after, []) : pageOf(after, upTo, [entryAt(upTo)]);
+    };
+    const net: PageReader['net'] = async (span) => {
+      netSpans.push([span.upTo, span.listedAt]);
+      return pageOf(span.upTo - 50, span.upTo, [{ ...entryAt(span.upTo - 1), isNet: true }]);
+    };
+    const log = new EventLog({ replay, net }, 0);
+    await log.open();
+    const revisions = () => log.shown?.entries.map(({ revision }) => revision);
+    return { log, pending, netSpans, revisions };
+  }
+
+  it('reads all net pages from the keys of one revision', async () => {
+    const { log, netSpans } = await openExpensive();
+    await log.readOlder([]);
+    await log.readOlder([]);
+    expect(netSpans).toEqual([
+      [19_900, 19_900],
+      [19_850, 19_900],
+    ]);
+  });
+
+  it('keeps what a stopped replay has read, and continues with net changes', async () => {
+    const { log, pending, revisions } = await openExpensive();
+    await log.readOlder([]);
+    const replaying = log.replayAll([]);
+    pending[0]?.resolve();
+    await expect.poll(() => pending).toHaveLength(2);
+    log.stopReplay();
+    await replaying;
+    expect([revisions(), log.error, log.net]).toEqual([[20_000, 19_900], null, null]);
+    await log.readOlder([]);
+    expect(log.net?.upTo).toBe(19_900 - REPLAY_STEP);
+  });
+
+  it('reads an older page during a poll, and keeps its error after the poll', async () => {
+    const { log, pending, revisions } = await openExpensive();
+    const polling = log.readNewer();
+    await log.readOlder([]);
+    expect(revisions()).toEqual([20_000, 19_899]);
+    const replaying = log.replayAll([]);
+    const timeout = new Error('the replay timed out');
+    pending[1]?.reject(timeout);
+    await replaying;
+    pending[0]?.resolve();
+    await polling;
+    expect(log.error).toBe(timeout);
   });
 });
 

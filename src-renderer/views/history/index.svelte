@@ -193,7 +193,7 @@ function closeRevert(operationId: string | null): void {
     <Skeleton label={w('reading')} />
   {:else if model !== null}
     {#key model}
-      <ListState {model} {cluster} onchoose={choose} onretry={() => session.retry()} onreplay={() => session.replayAnyway()} />
+      <ListState {model} {cluster} onchoose={choose} onretry={() => session.retry()} />
       {#if !model.isLoading}
         <ListWithDetail isOpen={selected !== undefined} listShare={0.5} onshrunk={() => list?.revealSelected()}>
           <EntryList bind:this={list} {model} {words} scroll={session.scroll} bind:selectedId onhold={(span) => session.hold(span)} onhide={(one) => hide([one])} />
@@ -206,7 +206,7 @@ function closeRevert(operationId: string | null): void {
           {/snippet}
         </ListWithDetail>
       {/if}
-      <ListFoot {model} onolder={showOlder} onreplay={() => session.replayAnyway()} />
+      <ListFoot {model} onolder={showOlder} />
     {/key}
   {/if}
 </div>

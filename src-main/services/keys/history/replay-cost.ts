@@ -18,6 +18,8 @@ export const CHEAP_REVISIONS = 128;
 const CHEAP_BYTES = CHEAP_REVISIONS * MAX_REVISION_BYTES;
 /** The CPU time of a replay grows with the square of its revisions, so a longer one is expensive at any size. */
 const MAX_REVISIONS = 200_000;
+/** The rounds of a replay of this many revisions take etcd under a second, and delay a write by tens of milliseconds. */
+export const QUICK_REVISIONS = 12_500;
 /** etcd's peak memory for each byte that it replays. Large values need 2 (docs/benchmarks.md), and the rest is a margin. */
 const MEMORY_PER_BYTE = 3;
 

@@ -1,6 +1,7 @@
 /** Decides whether a replay of the history is safe for the server, and what happens if it is not. */
 import { systemClock } from '#base/clock.ts';
 import { CodedError, errorText } from '#base/errors.ts';
+import { crosses } from '#base/threshold.ts';
 import { formatSize } from '#common/sizes.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -13,6 +14,7 @@ import {
   boundCost,
   CHEAP_REVISIONS,
   loadsAllHistory,
+  QUICK_REVISIONS,
   type ReplayCost,
   readStoreSize,
 } from './replay-cost.ts';
@@ -96,6 +98,18 @@ export async function estimateReplay(
   if (!(await loadsAllHistory(etcd))) return null;
   const { compactedAt } = await historyBounds(etcd, null, options, key);
   return boundCost(newest - Math.max(from, compactedAt) + 1, databaseBytes);
+}
+
+/** Returns whether a replay is slow even if its values are small. It matters to a job that has a quicker method. */
+export async function isLongReplay(
+  etcd: EtcdConnection,
+  { from, newest }: Pick<Required<ReplaySpan>, 'from' | 'newest'>,
+): Promise<boolean> {
+  return crosses('replay: long history', newest - from >= QUICK_REVISIONS) && loadsAllHistory(etcd);
+}
+
+export function refusalOfLong(revisions: number): Error {
+  return failure('Expensive', historyMessage('longReplay', { n: revisions }));
 }
 
 /** `copyError` is the reason why a snapshot could not be read instead. */

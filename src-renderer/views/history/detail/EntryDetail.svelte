@@ -108,12 +108,18 @@ function pick(at: number): void {
 
 function revert(): void {
   const keys = count > changes.length ? undefined : changes.map(({ key }) => new Uint8Array(key));
-  onrevert({ revision, filter: model.filter, keys });
+  const { filter } = model;
+  // The folder has all keys of the entry, and is much quicker to list than all keys of the filter.
+  const folder = keys === undefined && !filter.isKey ? entry?.folder : undefined;
+  const prefix =
+    folder && folder.length > filter.prefix.length ? new Uint8Array(folder) : filter.prefix;
+  const isPart = entry?.isNet === true || filter.onlyDeletions || filter.prefix.length > 0;
+  onrevert({ revision, filter: { ...filter, prefix }, keys, isPart });
 }
 
 function revertKey({ key, revision }: KeyChange): void {
   const filter = { prefix: new Uint8Array(key), isKey: true, onlyDeletions: false };
-  onrevert({ revision, filter, keys: [filter.prefix] });
+  onrevert({ revision, filter, keys: [filter.prefix], isPart: true });
 }
 
 function browse(): void {

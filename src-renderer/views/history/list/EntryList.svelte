@@ -87,9 +87,10 @@ $effect(() => {
   untrack(() => model.summarise(wanted));
 });
 $effect(() => {
-  if (model.isStarting || log?.refusal) return;
-  if (!isNearEnd || log?.reading !== null || rows.length === readAtRows) return;
-  if (!isScrolled && log.shown && log.shown.upTo - log.shown.after > AUTOMATIC_REVISIONS) return;
+  if (model.isStarting || log === null || log.error !== null) return;
+  if (!isNearEnd || log.isReadingOlder || rows.length === readAtRows) return;
+  const isFarBack = log.shown !== null && log.shown.upTo - log.shown.after > AUTOMATIC_REVISIONS;
+  if (!isScrolled && (isFarBack || log.net !== null)) return;
   readAtRows = rows.length;
   untrack(() => void model.readOlder());
 });

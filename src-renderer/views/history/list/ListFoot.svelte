@@ -12,12 +12,13 @@ interface Props {
   model: HistoryModel;
   /** Called instead of appending to a full list. */
   onolder: (upTo: number) => void;
-  onreplay: () => void;
 }
 
-const { model, onolder, onreplay }: Props = $props();
+const { model, onolder }: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
+
+let isAsking = $state(false);
 
 const { log } = $derived(model);
 const since = $derived(model.since === 'unknown' ? null : model.since);
@@ -29,20 +30,35 @@ const text = $derived.by(() => {
   if (log.end !== 'unread' || reachesMs === undefined) return w(`end_${log.end}`, { revision });
   return w('end_unreadAt', { revision, time: formatWhen(reachesMs, app.nowMs) });
 });
+
+function replayAll(): void {
+  isAsking = false;
+  void model.replayAll();
+}
 </script>
 
 {#if log?.shown && !model.isStarting}
   {@const { after, unsearched } = log.shown}
-  {@const isAsking = log.refusal !== null && log.end === 'unread' && log.reading !== 'older' && !log.isFull}
-  {#if isAsking}<ReplayPrompt error={log.refusal} onconfirm={onreplay} />{/if}
+  {#if log.net !== null}
+    {@const netText = w('net', { revision: log.net.upTo })}
+    {#if isAsking && !log.isReadingOlder}<ReplayPrompt error={log.net.refusal} onconfirm={replayAll} />{/if}
+    <div class="foot-bar">
+      <span class="grow dim ell" title={netText} data-testid="history-net">{netText}</span>
+      <Button size="sm" variant="quiet" disabled={log.isReadingOlder} testid="history-replay" onclick={() => (isAsking = !isAsking)}>
+        {w(isAsking ? 'keepNet' : 'replayAll')}
+      </Button>
+    </div>
+  {/if}
   {#if unsearched}<StreamFoot><span class="ell" title={w('unsearchedWhy')} data-testid="history-unsearched">{w('unsearched', { n: unsearched })}</span></StreamFoot>{/if}
   <div class="foot-bar">
     {#if model.words.length > 0}
       <span class="med" data-testid="history-matching">{w('matching', { n: model.rows.length })}</span>
     {/if}
     <span class="grow dim ell" class:t-warn={hasPeriod && log.end === 'compacted'} title={text} data-testid="history-reach">{text}</span>
-    {#if log.end === 'unread' && !isAsking}
-      <Button size="sm" busy={log.reading === 'older'} busyLabel={w('reading')} testid="history-older" onclick={() => (log.isFull ? onolder(after) : model.readOlder())}>
+    {#if log.replay !== null}
+      <Button size="sm" testid="history-stop" onclick={() => log.stopReplay()}>{w('stopReplay')}</Button>
+    {:else if log.end === 'unread'}
+      <Button size="sm" busy={log.isReadingOlder} busyLabel={w('reading')} testid="history-older" onclick={() => (log.isFull ? onolder(after) : model.readOlder())}>
         {w(log.isFull ? 'showOlder' : 'readOlder')}
       </Button>
     {/if}

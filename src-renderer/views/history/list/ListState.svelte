@@ -1,13 +1,11 @@
 <!-- Explains why the list is empty, or why it may be incomplete or outdated. -->
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
-import { isExpensive } from '#api/errors.ts';
 import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import ReadableRanges from '#components/ReadableRanges.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
-import ReplayPrompt from '#components/ReplayPrompt.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
@@ -22,10 +20,9 @@ interface Props {
   cluster: ClusterSummary;
   onchoose: (change: Partial<HistoryQuery>) => void;
   onretry: () => void;
-  onreplay: () => void;
 }
 
-const { model, cluster, onchoose, onretry, onreplay }: Props = $props();
+const { model, cluster, onchoose, onretry }: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
 
@@ -34,7 +31,7 @@ const isDamaged = $derived(isUnreliable(cluster.snapshot));
 const isUnconfirmed = $derived(log?.shown?.isConfirmed === false);
 const emptyTitle = $derived.by(() => {
   if (!log?.shown) return w('noneOwn');
-  if (isDamaged || isUnconfirmed || log.shown.unsearched) return w('noneFound');
+  if (isDamaged || isUnconfirmed || log.shown.unsearched || log.net !== null) return w('noneFound');
   const { after, upTo, newest } = log.shown;
   if (upTo < newest) return w('noneBetween', { after, upTo });
   return log.end === 'complete' ? w('none') : w('noneAfter', { revision: after });
@@ -53,9 +50,7 @@ const emptyText = $derived.by(() => {
 {#if since !== 'unknown' && since?.isPartial && since.atMs !== null}
   <Notice testid="history-partial">{w('partialPeriod', { time: formatWhen(since.atMs, app.nowMs) })}</Notice>
 {/if}
-{#if isExpensive(error)}
-  <ReplayPrompt {error} onconfirm={onreplay} />
-{:else if error !== null && model.rows.length > 0}
+{#if error !== null && model.rows.length > 0}
   <ReadFailure text={w('incomplete', { error: errorText(error) })} testid="history-failed" {onretry} />
 {:else if error !== null && asCallError(error).code === 'PermissionDenied'}
   <EmptyState title={w('failed')} text={errorText(error)} testid="history-failed">
@@ -66,7 +61,7 @@ const emptyText = $derived.by(() => {
   </EmptyState>
 {:else if error !== null}
   <ReadFailure title={w('failed')} text={errorText(error)} testid="history-failed" {onretry} />
-{:else if model.isLoading}
+{:else if model.isLoading || (model.rows.length === 0 && log?.isReadingOlder)}
   <Skeleton label={w('reading')} />
 {:else if model.since === 'unknown'}
   <EmptyState title={w('periodUnknown')} text={w(model.query.since === 'visit' ? 'noVisit' : 'timeUnknown')} testid="history-unknown">

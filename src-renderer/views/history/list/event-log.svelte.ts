@@ -2,32 +2,73 @@ import { isExpensive } from '#api/errors.ts';
 import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 
 export const MAX_ENTRIES = 1_000;
+/** A replayed page with fewer entries does not fill the view, so the net changes before it are read immediately. */
+const SCREEN_ENTRIES = 40;
+/** A full replay reads this many revisions with each request, so that little is lost if it fails or is stopped. */
+export const REPLAY_STEP = 4_000;
+/** A full replay pauses once it has found this many entries. */
+const REPLAY_ENTRIES = 100;
 
-type ReadPage = (span: {
+interface PageSpan {
   after: number;
   upTo?: number | undefined;
   compactedAt: number;
-  mayEndEarly: boolean;
-}) => Promise<HistoryPage>;
+}
 
-/** A window on the server's history, without gaps and with about MAX_ENTRIES at most. It reads one page at a time. */
+export interface PageReader {
+  /** Throws Expensive, unless `isAgreed`. */
+  replay(
+    span: PageSpan & { mayEndEarly: boolean },
+    isAgreed: boolean,
+    signal?: AbortSignal,
+  ): Promise<HistoryPage>;
+  net(span: PageSpan & { upTo: number; listedAt: number }): Promise<HistoryPage>;
+}
+
+/** The revisions up to `upTo` are listed as net changes. */
+export interface NetPart {
+  upTo: number;
+  /** Why they were not replayed, with the estimated cost. */
+  refusal: unknown;
+}
+
+/**
+ * A window on the server's history, without gaps and with about MAX_ENTRIES at most. It replays the newest revisions, and
+ * continues with net changes where that is expensive. Older and newer pages are read independently of each other.
+ */
 export class EventLog {
   shown = $state.raw<HistoryPage | null>(null);
   /** Newer entries that are not shown yet. There may be unread revisions between them and the shown ones. */
   held = $state.raw<HistoryPage | null>(null);
-  reading = $state<'older' | 'newer' | null>(null);
-  error = $state.raw<unknown>(null);
-  /** Why the page after the shown ones was not read: its replay would be expensive. The list stays live. */
-  refusal = $state.raw<unknown>(null);
+  isReadingOlder = $state(false);
+  isReadingNewer = $state(false);
+  /** Set while the full replay that the user has requested is running. */
+  replay = $state.raw<AbortController | null>(null);
   /** The cluster's revision has decreased, so the entries belong to its former history. */
   isReplaced = $state(false);
   /** Only the revisions above it are read. It may increase. */
   since = $state(0);
-  readonly #readPage: ReadPage;
+  #net = $state.raw<NetPart | null>(null);
+  #errors = $state.raw<{ older: unknown; newer: unknown }>({ older: null, newer: null });
+  /** Older pages are replayed at any cost. */
+  #isAgreed = false;
+  readonly #reader: PageReader;
 
-  constructor(readPage: ReadPage, since: number) {
-    this.#readPage = readPage;
+  /** `net` continues the net changes of a previous list. */
+  constructor(reader: PageReader, since: number, net: NetPart | null = null) {
+    this.#reader = reader;
     this.since = since;
+    this.#net = net;
+  }
+
+  /** A poll does not clear the error of the user's request. */
+  get error(): unknown {
+    return this.#errors.older ?? this.#errors.newer;
+  }
+
+  /** Null if all shown revisions were replayed. */
+  get net(): NetPart | null {
+    return this.#net !== null && this.#net.upTo > (this.shown?.after ?? 0) ? this.#net : null;
   }
 
   /** Why the list ends. */
@@ -47,9 +88,16 @@ export class EventLog {
     return this.held !== null && this.shown !== null && this.held.after > this.shown.upTo;
   }
 
+  /** Whether the list is short only because the next revisions are expensive to replay. */
+  get isCutShort(): boolean {
+    return Boolean(this.shown?.isBeforeExpensive) && this.#count < SCREEN_ENTRIES;
+  }
+
   /** Replaces the list with the page that ends at a revision, by default the current one. */
   open(upTo?: number): Promise<void> {
-    return this.#read('older', { after: this.since, upTo }, (page) => {
+    return this.#readOlder(async () => {
+      const page = await this.#readPage(upTo);
+      if (!this.#isSameHistory(page, this.shown)) return;
       this.shown = page;
       this.held = null;
     });
@@ -57,59 +105,131 @@ export class EventLog {
 
   /** Appends the next page. It skips the revisions in `known`, which the caller lists from another source. */
   async readOlder(known: readonly RevisionSpan[]): Promise<void> {
-    const { shown } = this;
-    if (shown === null || this.end !== 'unread' || this.isFull) return;
-    const skipped = known.find(({ after, upTo }) => after < shown.after && shown.after <= upTo);
-    await this.#read('older', { after: this.since, upTo: (skipped ?? shown).after }, (page) => {
-      this.shown = concatenate(shown, page);
+    if (this.shown === null || this.end !== 'unread' || this.isFull) return;
+    if (this.#isAgreed) return this.#readOlder(() => this.#replayInSteps(known));
+    await this.#readOlder(async () => {
+      const before = this.#count;
+      const page = await this.#append(known);
+      if (page.isBeforeExpensive && this.#count - before < SCREEN_ENTRIES)
+        await this.#append(known);
     });
+  }
+
+  /** Replaces the net changes with a replay of every change, which pauses after each page of entries. */
+  async replayAll(known: readonly RevisionSpan[]): Promise<void> {
+    const { shown, net } = this;
+    if (shown === null || net === null || this.isReadingOlder) return;
+    const entries = shown.entries.filter(({ isNet }) => !isNet);
+    const after = Math.min(net.upTo, shown.upTo);
+    this.shown = { ...shown, entries, after, reachesMs: undefined, unsearched: 0 };
+    this.#net = null;
+    this.#isAgreed = true;
+    await this.readOlder(known);
+  }
+
+  /** Keeps what the replay has read. Older pages list net changes again. */
+  stopReplay(): void {
+    this.#isAgreed = false;
+    this.replay?.abort();
   }
 
   /** Holds the entries that follow the known ones, and returns their number. */
   async readNewer(): Promise<number> {
     const newest = this.held ?? this.shown;
-    if (newest === null) return 0;
-    let count = 0;
-    await this.#read('newer', { after: Math.max(newest.upTo, this.since) }, (page) => {
-      this.held = this.held === null ? page : prepend(page, this.held);
-      count = page.entries.length;
-    });
-    return count;
+    if (newest === null || this.isReadingNewer) return 0;
+    this.isReadingNewer = true;
+    try {
+      // A newer page that ended early would leave a gap.
+      const span = { ...this.#spanAfter(Math.max(newest.upTo, this.since)), mayEndEarly: false };
+      const page = await this.#reader.replay(span, false);
+      if (this.#isSameHistory(page, newest)) {
+        this.held = this.held === null ? page : prepend(page, this.held);
+      }
+      this.#errors = { ...this.#errors, newer: null };
+      return page.entries.length;
+    } catch (error) {
+      this.#errors = { ...this.#errors, newer: error };
+      return 0;
+    } finally {
+      this.isReadingNewer = false;
+    }
   }
 
   /** Shows the held entries. */
   release(): void {
-    if (this.held === null || this.shown === null || this.reading === 'older') return;
+    if (this.held === null || this.shown === null || this.isReadingOlder) return;
     this.shown = prepend(this.held, this.shown);
     this.held = null;
+    if (this.#net !== null && this.#net.upTo < this.shown.after) this.#net = null;
   }
 
-  async #read(
-    direction: 'older' | 'newer',
-    span: { after: number; upTo?: number | undefined },
-    take: (page: HistoryPage) => void,
-  ): Promise<void> {
-    if (this.reading !== null) return;
-    this.reading = direction;
-    const last = this.held ?? this.shown;
+  get #count(): number {
+    return this.shown?.entries.length ?? 0;
+  }
+
+  async #readOlder(read: () => Promise<void>): Promise<void> {
+    if (this.isReadingOlder) return;
+    this.isReadingOlder = true;
+    this.#errors = { ...this.#errors, older: null };
     try {
-      // A newer page that ended early would leave a gap.
-      const mayEndEarly = direction === 'older';
-      const page = await this.#readPage({
-        ...span,
-        mayEndEarly,
-        compactedAt: last?.compactedAt ?? 0,
-      });
-      this.error = null;
-      if (direction === 'older') this.refusal = null;
-      if (page.newest < (last?.newest ?? 0)) this.isReplaced = true;
-      else take(page);
+      await read();
     } catch (error) {
-      if (isExpensive(error) && this.shown !== null) this.refusal = error;
-      else this.error = error;
+      this.#errors = { ...this.#errors, older: error };
     } finally {
-      this.reading = null;
+      this.isReadingOlder = false;
     }
+  }
+
+  async #replayInSteps(known: readonly RevisionSpan[]): Promise<void> {
+    const replay = new AbortController();
+    const wanted = Math.min(MAX_ENTRIES, this.#count + REPLAY_ENTRIES);
+    this.replay = replay;
+    try {
+      while (this.#isAgreed && this.end === 'unread' && !this.isReplaced && this.#count < wanted) {
+        await this.#append(known);
+      }
+    } catch (error) {
+      this.#isAgreed = false;
+      if (!replay.signal.aborted) throw error;
+    } finally {
+      this.replay = null;
+    }
+  }
+
+  async #append(known: readonly RevisionSpan[]): Promise<HistoryPage> {
+    const shown = this.shown as HistoryPage;
+    const skipped = known.find(({ after, upTo }) => after < shown.after && shown.after <= upTo);
+    const page = await this.#readPage((skipped ?? shown).after);
+    if (this.#isSameHistory(page, shown)) this.shown = concatenate(shown, page);
+    return page;
+  }
+
+  async #readPage(upTo: number | undefined): Promise<HistoryPage> {
+    const span = { ...this.#spanAfter(this.since), upTo, mayEndEarly: true };
+    if (upTo === undefined) return this.#reader.replay(span, false);
+    if (this.#isAgreed) {
+      const after = Math.max(this.since, upTo - REPLAY_STEP);
+      return this.#reader.replay({ ...span, after }, true, this.replay?.signal);
+    }
+    if (this.#net === null || this.#net.upTo < upTo) {
+      try {
+        return await this.#reader.replay(span, false);
+      } catch (refusal) {
+        if (!isExpensive(refusal)) throw refusal;
+        this.#net = { upTo, refusal };
+      }
+    }
+    return this.#reader.net({ ...this.#spanAfter(this.since), upTo, listedAt: this.#net.upTo });
+  }
+
+  #spanAfter(after: number): PageSpan {
+    return { after, compactedAt: (this.held ?? this.shown)?.compactedAt ?? 0 };
+  }
+
+  /** Detects a replaced cluster. `known` is a page that had arrived before `page` was requested. */
+  #isSameHistory(page: HistoryPage, known: HistoryPage | null): boolean {
+    if (page.newest < (known?.newest ?? 0)) this.isReplaced = true;
+    return !this.isReplaced;
   }
 }
 
@@ -123,6 +243,7 @@ function concatenate(newer: HistoryPage, older: HistoryPage): HistoryPage {
     ...newer,
     entries: [...newer.entries, ...olderEntries],
     after: older.after,
+    isBeforeExpensive: older.isBeforeExpensive,
     reachesMs: older.reachesMs && Math.min(older.reachesMs, latestMs),
     compactedAt: Math.max(newer.compactedAt, older.compactedAt),
     isConfirmed: newer.isConfirmed && older.isConfirmed,
@@ -140,6 +261,7 @@ function prepend(newer: HistoryPage, older: HistoryPage): HistoryPage {
     ...both,
     entries: both.entries.slice(0, MAX_ENTRIES),
     after: dropped.revision,
+    isBeforeExpensive: undefined,
     reachesMs: dropped.atMs ?? undefined,
   };
 }

@@ -4,7 +4,7 @@ import { operationTitle } from '#components/operations/operation-title.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
-import { type HistoryRow, keyCount } from './rows.ts';
+import { type HistoryRow, keyCount, kindOf } from './rows.ts';
 
 /** The length of each prefix in the title of a bulk operation. */
 export const TITLE_CHARS = 60;
@@ -16,20 +16,27 @@ export interface RowLabel {
   key: string;
 }
 
-/** Of several keys, the label has the first that contains most of the lower-case `words`. */
+/** Of several keys, the label has the first that contains most of the lower-case `words`. A deletion names its folder. */
 export function labelOf(
   w: MessageLookup<typeof keysOperationsMessages.en>,
-  { entry, operation }: HistoryRow,
+  row: HistoryRow,
   all: readonly KeyOperation[],
   words: readonly string[] = [],
 ): RowLabel {
+  const { entry, operation } = row;
   const keys = entry?.changes.map(({ key }) => key) ?? [];
   const matchCount = (key: Uint8Array) =>
     words.filter((word) => displayBytes(key).toLowerCase().includes(word)).length;
   const counts = keys.map(matchCount);
   const found = keys[counts.indexOf(Math.max(...counts))];
   const key = displayBytes(found ?? operation?.edit?.key ?? new Uint8Array());
-  if (operation === null) return { title: '', key };
+  if (operation === null) {
+    const folder =
+      kindOf(row) === 'deleted' ? (entry?.folder ?? new Uint8Array()) : new Uint8Array();
+    // The root says nothing, and the folder must not hide why a search has found the row.
+    const namesFolder = folder.length > 1 && matchCount(folder) >= Math.max(...counts);
+    return { title: '', key: namesFolder ? displayBytes(folder) : key };
+  }
   if (operation.edit !== undefined) {
     // The key is drawn separately, so that it is cut only if it does not fit.
     const edit = { ...operation.edit, key: new Uint8Array(), count: 1 };

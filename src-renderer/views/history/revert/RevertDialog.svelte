@@ -36,8 +36,6 @@ run.startCheck();
 const { check } = $derived(run);
 const undoVerb =
   'operation' in target && outcomeVerb(target.operation) === 'undo' ? 'redo' : 'undo';
-const isFiltered =
-  'filter' in target && (target.filter.onlyDeletions || target.filter.prefix.length > 0);
 const count = $derived((check?.restores ?? 0) + (check?.deletes ?? 0));
 const names = $derived(check?.sample.map(({ key }) => displayBytes(key)) ?? []);
 /** The written keys if the preview names them all, and otherwise the prefix that contains them. */
@@ -64,7 +62,7 @@ const progressText = $derived.by(() => {
   {run}
   name="revert"
   title={'operation' in target ? w(`${undoVerb}Title`) : w('revertTitle', { revision: target.revision })}
-  intro={'operation' in target ? target.title : w(isFiltered ? 'revertFiltered' : 'revertIntro')}
+  intro={'operation' in target ? target.title : w(target.isPart ? 'revertFiltered' : 'revertIntro')}
   {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
   commandTarget={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}

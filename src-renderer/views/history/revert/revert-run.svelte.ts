@@ -14,6 +14,8 @@ interface RevisionTarget {
   filter: HistoryFilter;
   /** Set if the entry names all its keys. */
   keys?: HistoryFilter['prefix'][] | undefined;
+  /** The revision may have changed other keys too. */
+  isPart?: boolean;
 }
 
 export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: string };
@@ -53,7 +55,8 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
 
   get #input() {
     const { clusterId, includesLeased, ifExpensive } = this;
-    return { ...this.#target, clusterId, includesLeased, ifExpensive };
+    const { revision, filter, keys } = this.#target;
+    return { revision, filter, keys, clusterId, includesLeased, ifExpensive };
   }
 }
 

@@ -1,0 +1,160 @@
+/** Lists the keys of a range at one revision without their values, and finds the further keys of an earlier revision. */
+import { prefixEnd, successor } from '#base/bytes.ts';
+import { crosses } from '#base/threshold.ts';
+import type { HistoryFilter } from '#contract/history/history.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { readStoreSize } from '../../keys/history/replay-cost.ts';
+import { listedRange } from '../../keys/key-list.ts';
+import { nameOf } from '../../keys/key-lookup.ts';
+import { PAGE_TIMEOUT_MS, scanPages } from '../../keys/paged-scan.ts';
+import { mapInParallel } from '../../shared/parallel.ts';
+
+export interface ListingLimits {
+  /** etcd delays writes while it counts, so one request covers at most this many known keys. */
+  countedKeys: number;
+  /** A part with at most this many known keys is listed instead of being split again. */
+  listedKeys: number;
+}
+
+const LIMITS: ListingLimits = { countedKeys: 25_000, listedKeys: 400 };
+const PARTS_PER_SPLIT = 8;
+const CONCURRENT_READS = 8;
+/** etcd's default quota, for a server that does not report its size. */
+const ASSUMED_STORE_BYTES = 2 * 1024 ** 3;
+
+/** One life of a key, from its creation to its deletion. */
+export interface ListedKey {
+  /** The key with one character per byte, which sorts like the bytes and retains no response. */
+  name: string;
+  createRevision: number;
+  modRevision: number;
+  version: number;
+}
+
+export interface KeyRange {
+  key: Buffer;
+  end: Buffer;
+}
+
+/** A range with the keys that it is known to have, which are those from index `first` up to, but without, `last`. */
+interface Part extends KeyRange {
+  first: number;
+  last: number;
+}
+
+export function keyOf(name: string): Buffer {
+  return Buffer.from(name, 'latin1');
+}
+
+export function rangeOfFilter({
+  prefix,
+  isKey,
+}: Pick<HistoryFilter, 'prefix' | 'isKey'>): KeyRange {
+  return listedRange({ prefix, rangeEnd: isKey ? successor(prefix) : prefixEnd(prefix) });
+}
+
+export function byName(a: ListedKey, b: ListedKey): number {
+  return a.name < b.name ? -1 : Number(a.name > b.name);
+}
+
+/** Reads past revisions of one cluster. Every method throws Compacted if the revision is gone. */
+export class KeyListing {
+  readonly #etcd: EtcdConnection;
+  readonly #signal: AbortSignal;
+  readonly #limits: ListingLimits;
+  #loadedBytes: Promise<number | undefined> | undefined;
+
+  constructor(etcd: EtcdConnection, signal: AbortSignal, limits: ListingLimits = LIMITS) {
+    this.#etcd = etcd;
+    this.#signal = signal;
+    this.#limits = limits;
+  }
+
+  /** Returns all keys of a range in order. It needs about 120 bytes of memory for each. */
+  async list(range: KeyRange, revision: number): Promise<ListedKey[]> {
+    this.#loadedBytes ??= this.#readLoadedBytes();
+    const storeBytes = await this.#loadedBytes;
+    const options = { prefix: range.key, rangeEnd: range.end, revision, storeBytes };
+    const pages = scanPages(
+      this.#etcd,
+      { ...options, keysOnly: true, mayMix: false },
+      this.#signal,
+    );
+    const keys: ListedKey[] = [];
+    for await (const { rows } of pages) {
+      for (const { key, createRevision, modRevision, version } of rows) {
+        keys.push({ name: nameOf(key), createRevision, modRevision, version });
+      }
+    }
+    return keys;
+  }
+
+  /** Returns whether this life of a key includes a revision. */
+  async has({ name, createRevision }: ListedKey, revision: number): Promise<boolean> {
+    const request = { key: keyOf(name), revision, keysOnly: true, serializable: true };
+    const { kvs } = await this.#etcd.range(request, this.#callOptions);
+    return kvs[0]?.createRevision === createRevision;
+  }
+
+  async count({ key, end }: KeyRange, revision: number): Promise<number> {
+    const request = { key, rangeEnd: end, revision, countOnly: true, serializable: true };
+    return (await this.#etcd.range(request, this.#callOptions)).count;
+  }
+
+  /**
+   * Returns, in order, the keys that a range had at a revision besides the `known` ones, which are sorted and all
+   * existed then. It lists only the parts of the range whose count is higher than the number of known keys.
+   */
+  async findOthers(
+    range: KeyRange,
+    revision: number,
+    known: readonly ListedKey[],
+  ): Promise<ListedKey[]> {
+    const { countedKeys, listedKeys } = this.#limits;
+    const whole = { ...range, first: 0, last: known.length };
+    const others: ListedKey[][] = [];
+    let parts = split(whole, known, Math.max(1, Math.ceil(known.length / countedKeys)));
+    while (parts.length > 0) {
+      const smaller = await mapInParallel(parts, CONCURRENT_READS, async (part) => {
+        const size = part.last - part.first;
+        const count = await this.count(part, revision);
+        if (count === size) return [];
+        const isMostlyKnown = size > listedKeys && count < 2 * size;
+        if (crosses('history: few deleted among many keys', isMostlyKnown)) {
+          return split(part, known, PARTS_PER_SPLIT);
+        }
+        const names = new Set(known.slice(part.first, part.last).map(({ name }) => name));
+        others.push((await this.list(part, revision)).filter(({ name }) => !names.has(name)));
+        return [];
+      });
+      parts = smaller.flat();
+    }
+    return others.flat().sort(byName);
+  }
+
+  get #callOptions(): { signal: AbortSignal; timeoutMs: number } {
+    return { signal: this.#signal, timeoutMs: PAGE_TIMEOUT_MS };
+  }
+
+  /** Returns the size of the store if the server loads values for a list of keys. */
+  async #readLoadedBytes(): Promise<number | undefined> {
+    const [loadsValues, { databaseBytes }] = await Promise.all([
+      this.#etcd.mayBe('keysOnlyLoadsValues'),
+      readStoreSize(this.#etcd, this.#callOptions),
+    ]);
+    return loadsValues ? (databaseBytes ?? ASSUMED_STORE_BYTES) : undefined;
+  }
+}
+
+/** Divides a part at its known keys into at most this many parts, which cover it completely. */
+function split(part: Part, known: readonly ListedKey[], count: number): Part[] {
+  const size = Math.max(1, Math.ceil((part.last - part.first) / count));
+  const parts: Part[] = [];
+  let { key, first } = part;
+  for (; first + size < part.last; first += size) {
+    const end = keyOf((known[first + size] as ListedKey).name);
+    parts.push({ key, end, first, last: first + size });
+    key = end;
+  }
+  return [...parts, { ...part, key, first }];
+}

@@ -1,0 +1,267 @@
+/** Compares the net changes with the log of random histories, which the node's state machine serves from memory. */
+import { describe, expect, it } from 'vitest';
+
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { expectToCross } from '#base/testing/thresholds.ts';
+import { ChangeFilter, type ChangeSearch } from '#common/changes/change-filter.ts';
+import type { HistoryFilter, HistoryPage } from '#contract/history/history.ts';
+import { deleteOp, Machine, putOp, txnRequest } from '#node/apply/testing/machine.ts';
+import { MemoryStore } from '#node/apply/testing/memory-store.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { QUICK_REVISIONS } from '../../keys/history/replay-cost.ts';
+import { remoteError } from '../../testing/remote-error.ts';
+import { findChangedKeys } from '../changed-keys.ts';
+import type { HistorySource } from '../events.ts';
+import { KeyListing } from './key-listing.ts';
+import { NET_PAGE_DELETIONS, NET_PAGE_WRITES, readNetPage } from './net-page.ts';
+import { MAX_SEARCHED_CHANGES } from './net-search.ts';
+
+const { signal } = new AbortController();
+const text = (bytes: Uint8Array = Buffer.alloc(0)) => Buffer.from(bytes).toString('latin1');
+const filterOf = (prefix = '', more = {}) => ({
+  prefix: Buffer.from(prefix),
+  isKey: false,
+  onlyDeletions: false,
+  ...more,
+});
+
+interface Deleted {
+  key: string;
+  created: number;
+  revision: number;
+}
+
+class Store {
+  machine = new Machine(new MemoryStore());
+  deleted: Deleted[] = [];
+  requests: Partial<RangeRequest>[] = [];
+  onRequest = () => {};
+  dbSize = 1_000_000;
+
+  etcd = {
+    range: async (request: Partial<RangeRequest>) => {
+      this.requests.push(request);
+      this.onRequest();
+      try {
+        const response = this.machine.state.range({ ...RangeRequest.create(), ...request });
+        return { ...response, header: { clusterId: 1n, revision: this.revision } };
+      } catch (error) {
+        throw (error as { code?: string }).code === 'Compacted' ? remoteError('Compacted') : error;
+      }
+    },
+    mayBe: async () => true,
+    read: async () => ({ header: { revision: this.revision }, dbSize: this.dbSize }),
+  } as unknown as EtcdConnection;
+
+  get revision() {
+    return this.machine.state.revision;
+  }
+
+  put(key: string, value = 'v') {
+    this.machine.put(key, value);
+    return this.revision;
+  }
+
+  fill(folder: string, count: number) {
+    for (let i = 0; i < count; i++) this.put(`${folder}${String(i).padStart(5, '0')}`);
+  }
+
+  delete(key: string, end = '') {
+    for (const kv of this.machine.delete(key, end, true).prevKvs) {
+      this.deleted.push({ key: text(kv.key), created: kv.createRevision, revision: this.revision });
+    }
+    return this.revision;
+  }
+
+  beat(count: number) {
+    for (let i = 0; i < count; i++) this.put(`/beat/${i % 7}`);
+  }
+
+  compact(revision = this.revision) {
+    this.machine.compact(revision);
+    this.machine.compactAll();
+    return revision;
+  }
+
+  page(more = {}) {
+    const values = { createFilter: async (search: ChangeSearch) => new ChangeFilter(search) };
+    const source = { etcd: this.etcd, values, times: { clock: new FakeClock() } };
+    const input = {
+      clusterId: '',
+      filter: filterOf(),
+      after: 0,
+      compactedAt: 0,
+      upTo: this.revision,
+      ...more,
+    };
+    const listing = new KeyListing(this.etcd, signal, { countedKeys: 100, listedKeys: 8 });
+    return readNetPage(source, input, signal, listing);
+  }
+
+  async allPages() {
+    let last = await this.page();
+    const pages = [last];
+    while (last.after > Math.max(1, last.compactedAt)) {
+      last = await this.page({ upTo: last.after, listedAt: this.revision });
+      pages.push(last);
+    }
+    return pages;
+  }
+}
+
+const rows = ({ entries }: HistoryPage) =>
+  entries.map(({ revision, changes, counts, folder }) => [
+    revision,
+    changes[0]?.kind,
+    text(folder ?? changes[0]?.key),
+    counts.created + counts.changed + counts.deleted,
+  ]);
+
+describe('net changes', () => {
+  it('list a heartbeat once, and a deleted folder as one row at its revision', async () => {
+    expectToCross('history: many deleted keys', 'history: few deleted among many keys');
+    const store = new Store();
+    store.fill('/a/', 300);
+    store.fill('/b/', 200);
+    store.beat(7);
+    store.compact();
+    const changedAt = store.put('/a/00007', 'new');
+    const deletedAt = store.delete('/b/', '/b0');
+    const singleAt = store.delete('/a/00100');
+    store.beat(5_000);
+    const found = rows(await store.page());
+    expect(found.slice(0, 7).map(([, , key]) => String(key).slice(0, 6))).toEqual(
+      new Array(7).fill('/beat/'),
+    );
+    expect(found.slice(7)).toEqual([
+      [singleAt, 'deleted', '/a/00100', 1],
+      [deletedAt, 'deleted', '/b/', 200],
+      [changedAt, 'changed', '/a/00007', 1],
+    ]);
+    expect(store.requests.length).toBeLessThan(200);
+    expect(store.requests.every(({ keysOnly, countOnly }) => keysOnly || countOnly)).toBe(true);
+  });
+
+  it('find a folder that was created and deleted since the first revision, with its latest keys', async () => {
+    const store = new Store();
+    store.fill('/b/', 50);
+    store.fill('/a/', 50);
+    store.fill('/b/late', 3);
+    const deletedAt = store.delete('/b/', '/b0');
+    store.beat(9_000);
+    const page = await store.page({ filter: filterOf('', { onlyDeletions: true }) });
+    expect(rows(page)).toEqual([[deletedAt, 'deleted', '/b/', 53]]);
+  });
+
+  it('apply hidden keys and words, and count the values that were not searched', async () => {
+    const store = new Store();
+    store.put('/config/limit', '10');
+    store.put('/config/old', 'needle');
+    store.compact();
+    const changedAt = store.put('/config/limit', 'needle');
+    const deletedAt = store.delete('/config/old');
+    const namedAt = store.put('/needle');
+    store.fill('/load/', MAX_SEARCHED_CHANGES + 10);
+    store.put('/beat/needle');
+    const search = { words: ['needle'], hiddenPrefixes: [Buffer.from('/beat/')] };
+    const page = await store.page({ search });
+    expect(page.entries.map(({ revision }) => revision)).toEqual([namedAt, deletedAt, changedAt]);
+    expect(page.unsearched).toBe(12);
+  });
+
+  it('continue from a compaction that happens meanwhile', async () => {
+    const store = new Store();
+    store.fill('/a/', 20);
+    const compactedAt = store.delete('/a/00001');
+    const deletedAt = store.delete('/a/00002');
+    store.onRequest = () => {
+      if (!store.requests.at(-1)?.rangeEnd?.length) return;
+      store.onRequest = () => {};
+      store.compact(compactedAt);
+    };
+    const page = await store.page();
+    expect([page.after, rows(page)]).toEqual([
+      compactedAt,
+      [[deletedAt, 'deleted', '/a/00002', 1]],
+    ]);
+  });
+
+  it('limit the rows of a request if the server loads their values', async () => {
+    const store = new Store();
+    store.dbSize = 1024 ** 3;
+    store.fill('/a/', 3_000);
+    await store.page();
+    expect(Math.max(...store.requests.map(({ limit = 0 }) => limit))).toBe(500);
+  });
+
+  it.each([1, 3])('equal the log of random history %i, across pages', async (seed) => {
+    let state = seed * 7_919;
+    const below = (n: number) => {
+      state = (state * 48_271) % 2_147_483_647;
+      return state % n;
+    };
+    const store = new Store();
+    const folders = ['/a/', '/a/b/', '/c', '\xff\xff'];
+    for (const folder of folders) store.fill(folder, 180);
+    const compactedAt = store.compact();
+    for (let step = 0; step < 1_100; step++) {
+      const name = (i: number) => `${folders[step % 4]}${String(i).padStart(5, '0')}`;
+      const [kind, at] = [below(100), below(220)];
+      if (kind < 78) store.put(name(at));
+      else if (kind < 99) store.delete(name(at));
+      else store.delete(name(at), name(at + below(20)));
+    }
+    const pages = await store.allPages();
+    const entries = pages.flatMap((page) => page.entries);
+    const listed = (wanted: (kind: string) => boolean) =>
+      entries.flatMap(({ changes }) =>
+        changes
+          .filter(({ kind }) => wanted(kind))
+          .map(({ key, revision }) => `${revision} ${text(key)}`),
+      );
+    const { kvs } = await store.etcd.range({ key: Buffer.of(0), rangeEnd: Buffer.of(0) });
+    const written = kvs.filter(({ modRevision }) => modRevision > compactedAt);
+    expect(listed((kind) => kind !== 'deleted').sort()).toEqual(
+      written.map(({ key, modRevision }) => `${modRevision} ${text(key)}`).sort(),
+    );
+    const nameOf = ({ revision, key }: Deleted) => `${revision} ${key}`;
+    const deletions = listed((kind) => kind === 'deleted');
+    const required = store.deleted.filter(({ created }) => created <= compactedAt);
+    expect(store.deleted.map(nameOf)).toEqual(expect.arrayContaining(deletions));
+    expect(deletions).toEqual(expect.arrayContaining(required.map(nameOf)));
+    const revisions = entries.map(({ revision }) => revision);
+    expect(revisions).toEqual([...new Set(revisions)].sort((a, b) => b - a));
+    expect(written.length).toBeGreaterThan(NET_PAGE_WRITES);
+    expect(required.length).toBeGreaterThan(NET_PAGE_DELETIONS);
+  });
+});
+
+describe('the keys of an old revision', () => {
+  it('are found without a replay, and only for the filter', async () => {
+    expectToCross('replay: long history');
+    const store = new Store();
+    store.fill('/a/', 3);
+    store.fill('/b/', 3);
+    const puts = ['/a/00001', '/a/0000'].map((key) => putOp({ key, value: 'x' }));
+    store.machine.do(
+      'txn',
+      txnRequest({ success: [...puts, deleteOp({ key: '/a/00002', rangeEnd: '/c' })] }),
+    );
+    const { revision } = store;
+    const find = async (filter: HistoryFilter) => {
+      const query = { filter, revision, newest: revision + QUICK_REVISIONS };
+      const keys = await findChangedKeys({ etcd: store.etcd } as HistorySource, query, signal);
+      return keys.map(({ key, kind }) => `${kind} ${text(key)}`);
+    };
+    expect(await find(filterOf('/a/'))).toEqual([
+      'created /a/0000',
+      'changed /a/00001',
+      'deleted /a/00002',
+    ]);
+    expect(await find(filterOf('', { onlyDeletions: true }))).toHaveLength(4);
+    expect(await find(filterOf('/b/00001', { isKey: true }))).toEqual(['deleted /b/00001']);
+    store.compact();
+    await expect(find(filterOf())).rejects.toMatchObject({ code: 'Compacted' });
+  });
+});

@@ -1,0 +1,118 @@
+/**
+ * Pages backwards through the net changes of a span: the last write of each key, and the deletions. They come from lists
+ * and counts of keys, so their cost grows with the number of keys, and not with the number or the size of the writes.
+ */
+import type { ChangeFilter } from '#common/changes/change-filter.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
+import type { HistoryBounds } from '#contract/keys/past.ts';
+import { historyBounds } from '../../keys/history/history-bounds.ts';
+import type { ValueDecoder } from '../../values/value-decoder.ts';
+import { EMPTY_REVISION, isCompacted } from '../entry.ts';
+import type { HistorySource } from '../events.ts';
+import { byName, KeyListing, keyOf, type ListedKey, rangeOfFilter } from './key-listing.ts';
+import { findNetDeletions } from './net-deletions.ts';
+import { type NetRevision, searchRevisions } from './net-search.ts';
+
+/** Each page lists all keys again, so it has more entries than a replayed one. */
+export const NET_PAGE_WRITES = 400;
+export const NET_PAGE_DELETIONS = 100;
+/** After this time, a page ends at its next deletion. */
+const DELETIONS_TIMEOUT_MS = 20_000;
+/** A page starts again this often if a compaction removes the revisions that it reads. */
+const MAX_RESTARTS = 2;
+
+export interface NetSource extends Omit<HistorySource, 'values'> {
+  values: Pick<ValueDecoder, 'createFilter'>;
+}
+
+type NetInput = CallParsed<'history.netPage'>;
+
+export async function readNetPage(
+  source: NetSource,
+  input: NetInput,
+  signal: AbortSignal,
+  listing = new KeyListing(source.etcd, signal),
+): Promise<HistoryPage> {
+  for (let restarts = 0; ; restarts++) {
+    const { etcd } = source;
+    const bounds = await historyBounds(etcd, input.compactedAt, { signal }, input.filter.prefix);
+    try {
+      return await readPage(source, listing, input, bounds, signal);
+    } catch (error) {
+      if (!isCompacted(error) || restarts === MAX_RESTARTS) throw error;
+    }
+  }
+}
+
+async function readPage(
+  source: NetSource,
+  listing: KeyListing,
+  { filter, search = { words: [] }, ...wanted }: NetInput,
+  bounds: HistoryBounds,
+  signal: AbortSignal,
+): Promise<HistoryPage> {
+  const upTo = Math.min(wanted.upTo, bounds.newest);
+  const oldest = Math.min(upTo, Math.max(wanted.after, bounds.compactedAt, EMPTY_REVISION));
+  const page = { ...bounds, after: oldest, upTo, entries: [], isConfirmed: true };
+  if (oldest === upTo) return page;
+  const { clock } = source.times;
+  const changeFilter = await source.values.createFilter(search);
+  const range = rangeOfFilter(filter);
+  const listedAt = Math.min(Math.max(wanted.listedAt ?? upTo, upTo), bounds.newest);
+  const listed = await listing.list(range, listedAt);
+  const revisions = groupWrites(filter.onlyDeletions ? [] : listed, page);
+  let after = findPageStart(revisions, changeFilter) ?? oldest;
+
+  const kept = listed.filter(({ createRevision }) => createRevision <= upTo);
+  const deletedSince = listedAt === upTo ? [] : await listing.findOthers(range, upTo, kept);
+  const deletions = findNetDeletions(listing, {
+    range,
+    after,
+    upTo,
+    remaining: [...kept, ...deletedSince].sort(byName),
+    isHidden: (key) => changeFilter.testKey(key) === false,
+  });
+  const deadlineMs = clock.nowMs() + DELETIONS_TIMEOUT_MS;
+  let found = 0;
+  for await (const { revision, keys, count } of deletions) {
+    const written = revisions.get(revision)?.written ?? [];
+    revisions.set(revision, { revision, written, deleted: keys, deletedCount: count });
+    found += 1;
+    if (found < NET_PAGE_DELETIONS && clock.nowMs() < deadlineMs) continue;
+    after = revision - 1;
+    break;
+  }
+  const covered = newestFirst(revisions).filter(({ revision }) => revision > after);
+  const { entries, unsearched } = await searchRevisions(source.etcd, covered, changeFilter, signal);
+  return { ...page, after, entries, ...(unsearched > 0 && { unsearched }) };
+}
+
+/** Groups the keys that were last written in a span by their revision. */
+function groupWrites(keys: readonly ListedKey[], span: RevisionSpan): Map<number, NetRevision> {
+  const revisions = new Map<number, NetRevision & { written: ListedKey[] }>();
+  for (const key of keys) {
+    const { modRevision: revision } = key;
+    if (revision <= span.after || revision > span.upTo) continue;
+    const known = revisions.get(revision);
+    if (known !== undefined) known.written.push(key);
+    else revisions.set(revision, { revision, written: [key], deleted: [], deletedCount: 0 });
+  }
+  return revisions;
+}
+
+/** Returns the newest matching revision that does not fit into the page, if there is one. */
+function findPageStart(
+  revisions: ReadonlyMap<number, NetRevision>,
+  filter: ChangeFilter,
+): number | undefined {
+  let matches = 0;
+  return newestFirst(revisions).find(({ written }) => {
+    if (written.some(({ name }) => filter.testKey(keyOf(name)))) matches += 1;
+    return matches > NET_PAGE_WRITES;
+  })?.revision;
+}
+
+function newestFirst(revisions: ReadonlyMap<number, NetRevision>): NetRevision[] {
+  return [...revisions.values()].sort((a, b) => b.revision - a.revision);
+}

@@ -2,7 +2,7 @@
 import type { LeaseHistory } from './lease-state.ts';
 
 /** The number of ended leases that are kept for each cluster, until the app quits. */
-export const MAX_ENDED_LEASES = 200;
+export const MAX_ENDED_LEASES = 1_000;
 /** The number of keys that are kept of each. */
 export const MAX_ENDED_KEYS = 20;
 /** The maximum number of items in one `leases.ofDeletions`. */

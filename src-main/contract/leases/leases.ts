@@ -148,9 +148,12 @@ export const LEASE_STREAMS = {
     cost: 'store',
     needs: 'leases',
   },
-  /** Sends the locks and elections about once a second. With `ids`, it looks for their names only in these leases. */
+  /**
+   * Sends the locks and elections about once a second. With `ids`, it looks for their names only in these leases. With
+   * `prefix`, it looks in the leases of the first keys with that prefix instead, which finds a lock by its name.
+   */
   'leases.locks': {
-    input: inCluster({ ids: z.array(leaseId).optional() }),
+    input: inCluster({ ids: z.array(leaseId).optional(), prefix: nonEmptyKey.optional() }),
     output: gives<LockList>(),
     effect: 'read',
     cost: 'store',
@@ -191,6 +194,8 @@ export interface LeaseRow extends LeaseTime {
   /** This app keeps the lease alive. */
   keepAlive: boolean;
   state: LeaseState;
+  /** The last reading shows that a renewal is late. Unlike the state `stopped`, it needs no earlier renewals. */
+  isLate?: true;
 }
 
 export interface ListedLease extends LeaseTime {
@@ -233,6 +238,10 @@ export interface LeaseChange {
   rows: LeaseRow[];
   /** The number of leases in the cluster, which may exceed the number listed. */
   total: number;
+  /** The number of leases that have been waiting for a reading for seconds, so that their rows may be stale. Absent if 0. */
+  unchecked?: number;
+  /** The number of ended leases that `leases.ended` omits, because they were never read or exceed its limit. Absent if 0. */
+  unlistedEnded?: number;
 }
 
 export interface OrphanCheck {

@@ -22,13 +22,17 @@ export class EndedLeases {
   readonly #named = new Map<string, EndRecord>();
   /** The records with a cause that those two have evicted, without their keys and plots. */
   readonly #older = new Map<string, EndRecord>();
+  /** The number of leases that were seen to end but are missing from `list`. */
+  unlisted = 0;
 
   add(record: EndRecord): void {
     this.delete(record.id);
     const records = record.lastSeenAtMs === null ? this.#named : this.#observed;
     records.set(record.id, record);
     const evicted = evictOldest(records, MAX_ENDED_LEASES);
-    if (evicted === undefined || evicted.cause === 'ended') return;
+    if (evicted === undefined) return;
+    if (records === this.#observed) this.unlisted += 1;
+    if (evicted.cause === 'ended') return;
     const { history, ...facts } = evicted;
     this.#older.set(facts.id, { ...facts, keys: [] });
     evictOldest(this.#older, MAX_OLDER_CAUSES);
@@ -73,6 +77,7 @@ export class EndedLeases {
     this.#observed.clear();
     this.#named.clear();
     this.#older.clear();
+    this.unlisted = 0;
   }
 }
 

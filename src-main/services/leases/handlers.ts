@@ -55,7 +55,7 @@ export function leaseHandlers(
           const { leases, clients, description } = cluster(input);
           const hasClients = can(description, 'clients') && can(description, 'live');
           const followUsers = hasClients ? () => clients.followLeaseUsers() : undefined;
-          return leases.locks(sink, input.ids, followUsers);
+          return leases.locks(sink, input, followUsers);
         },
       },
       'leases.search': {

@@ -81,9 +81,10 @@ describe('the ended leases', () => {
     const keys = Array.from({ length: 50 }, (_, i) => Buffer.from(`k${i}`));
     for (let id = 1n; id <= MAX_ENDED_LEASES + 5; id++) read(9, id, keys);
     await vanishAfter(1_000);
-    for (let id = 1_000n; id < 2_000n; id++) observer.noteEnd(id);
+    for (let id = 10_000n; id < 12_000n; id++) observer.noteEnd(id);
     const list = observer.ended.list();
     expect([list.length, list.at(-1)?.id]).toEqual([MAX_ENDED_LEASES, '6']);
+    expect(observer.ended.unlisted).toBe(5);
     expect([list[0]?.keys.length, list[0]?.keyCount]).toEqual([MAX_ENDED_KEYS, 50]);
     expect(observer.ended.get('1')).toMatchObject({ cause: 'revoked', keys: [] });
   });

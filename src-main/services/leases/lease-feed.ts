@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type LeaseChange, type LeaseRow, MANY_LEASES } from '#contract/leases/leases.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
@@ -11,6 +12,8 @@ const ID_BYTES = 18;
 const ROW_BYTES = 120;
 
 export type LeasesRead = StreamParsed<'leases.follow'>['read'];
+
+type Counts = Pick<LeaseChange, 'total' | 'unchecked' | 'unlistedEnded'>;
 
 export function sizeOfLeaseChange(change: LeaseChange): ItemSize {
   const keys = change.rows.reduce(
@@ -41,7 +44,7 @@ export class LeaseFeed implements StreamSource {
   #areMany = false;
   #started = false;
   #paused = false;
-  #total = -1;
+  #sentCounts: Counts = { total: -1 };
   #added = new Set<bigint>();
   #removed = new Set<bigint>();
   #rows = new Set<bigint>();
@@ -111,13 +114,13 @@ export class LeaseFeed implements StreamSource {
         this.#added = new Set(this.#register.ids());
         this.#rows = new Set(this.#register.readIds());
       }
-      this.#total = this.#register.total;
+      this.#sentCounts = this.#counts();
       const change: LeaseChange = {
         reset,
         added: hexIds(this.#added).join(' '),
         removed: hexIds(this.#removed),
         rows: this.#nextRows(),
-        total: this.#total,
+        ...this.#sentCounts,
       };
       this.#added.clear();
       this.#removed.clear();
@@ -125,8 +128,17 @@ export class LeaseFeed implements StreamSource {
     }
   }
 
+  #counts(): Counts {
+    const { total, unchecked, unlistedEnded } = this.#register;
+    return {
+      total,
+      ...(this.readsAll && unchecked > 0 && { unchecked }),
+      ...(unlistedEnded > 0 && { unlistedEnded }),
+    };
+  }
+
   #hasNews(): boolean {
-    if (!this.#started || this.#total !== this.#register.total) return true;
+    if (!this.#started || !isDeepStrictEqual(this.#sentCounts, this.#counts())) return true;
     return this.#added.size + this.#removed.size + this.#rows.size > 0;
   }
 

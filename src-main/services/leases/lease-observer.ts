@@ -7,7 +7,14 @@ import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
 import { EndedLeases } from './ended-leases.ts';
 import { inferCause } from './lease-end.ts';
-import { historyOf, lateAtMs, leaseState, type Observations, observe } from './lease-state.ts';
+import {
+  historyOf,
+  isRenewalLate,
+  lateAtMs,
+  leaseState,
+  type Observations,
+  observe,
+} from './lease-state.ts';
 
 /** Nodes on a database hold no elections, and always report this term. */
 const CONSTANT_TERM = 1;
@@ -156,7 +163,18 @@ export class LeaseObserver {
     return leaseState(this.#observed.get(id)?.seen, this.#clock.nowMs());
   }
 
-  /** Returns when the lease's next renewal will be late; infinity if none is expected. */
+  /** Returns whether a reading has shown the lease to exist, even if it has ended since. */
+  hasSeen(id: bigint): boolean {
+    const lastSeenAtMs = this.ended.get(leaseToHex(id) ?? '0')?.lastSeenAtMs ?? null;
+    return this.#observed.has(id) || lastSeenAtMs !== null;
+  }
+
+  isLate(id: bigint): boolean {
+    const observed = this.#observed.get(id);
+    return observed !== undefined && isRenewalLate(observed.seen);
+  }
+
+  /** Returns when the lease's next renewal will be late; infinity if it is not observed. */
   lateAtMs(id: bigint): number {
     const observed = this.#observed.get(id);
     return observed === undefined ? Number.POSITIVE_INFINITY : lateAtMs(observed.seen);

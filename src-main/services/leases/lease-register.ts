@@ -1,42 +1,41 @@
-import { equalBytes } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
-import { isLockKey } from '#common/leases/lock-keys.ts';
-import type { LeaseState } from '#contract/leases/lease-state.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
+import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { concurrencyFor } from '../shared/distance.ts';
 import { leaseToHex } from '../shared/ids.ts';
-import {
-  type LeaseReading,
-  leaseReadingOf,
-  leaseTimeAt,
-  leaseTimeOf,
-} from '../shared/lease-time.ts';
+import { leaseReadingOf, leaseTimeAt, leaseTimeOf } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
+import {
+  type CachedLease,
+  differs,
+  EXPIRING_MS,
+  FRESH_MS,
+  firstPlainKey,
+  isSameKey,
+  keyFacts,
+  nextReadingAtMs,
+  UNREAD,
+} from './cached-lease.ts';
 import { LeaseObserver } from './lease-observer.ts';
-import { LeaseReader, oldestKey } from './lease-reader.ts';
+import { inOrder, LeaseReader, oldestKey } from './lease-reader.ts';
 
 /** Concurrent LeaseTimeToLive calls to a nearby cluster. */
 const CONCURRENCY = 32;
 /** The maximum number of listed leases. Leases without keys may extend the list to twice this number. */
 const MAX_LEASES = 50_000;
-/** A reading newer than this is not repeated. */
-export const FRESH_MS = 700;
 /** A lease's key list may be long, so it is read less often than its TTL. */
 const KEYS_EVERY_MS = 5_000;
 /** Up to this many leases, reading all their keys is cheap. */
 const FEW_LEASES = 500;
-/**
- * A lease that expires within this time is read in every round, because it is about to be renewed or to expire. This
- * covers the last 5 seconds, which the renderer highlights by its own clock.
- */
-const EXPIRING_MS = 7_000;
 /** Around this time from its expiry, a lease is read more often, because only a reading of its last second proves an expiry. */
 const LAST_MOMENT_MS = 1_500;
 /** TTLs are whole seconds, so a smaller difference is rounding. */
 const READING_ERROR_MS = 1_000;
-/** Only this many keys of a lease are checked for those of a lock. */
-const MAX_LOCK_CHECKS = 1_000;
+/** A burst returns the keys with every reading, so a lease that is known to have more is read without a burst. */
+const MAX_BURST_KEYS = 20;
+/** A lease counts as unchecked once it has waited this long for a reading that is due. */
+const UNCHECKED_AFTER_MS = 5_000;
 
 export interface LeaseKeys {
   keyCount: number;
@@ -46,35 +45,17 @@ export interface LeaseKeys {
 /** `never` acts as `due` while there are few leases. */
 export type WithKeys = 'always' | 'due' | 'never';
 
-/** A reading that differs only by rounding does not change `expiresAtMs`. */
-interface CachedLease extends LeaseReading {
-  keyCount: number | null;
-  firstKey: Uint8Array | null;
-  /** The key that labels the lease for as long as it stays attached: the oldest, or else the first. */
-  steadyKey: Uint8Array | null;
-  hasLockKey: boolean;
-  state: LeaseState;
-  /** When the next renewal will be late. */
-  lateAtMs: number;
-  readAtMs: number;
-  keysReadAtMs: number;
-  isGone: boolean;
+interface LeaseResponse {
+  response: LeaseTimeToLiveResponse;
+  hasKeys: boolean;
 }
 
-const UNREAD: CachedLease = {
-  expiresAtMs: Number.POSITIVE_INFINITY,
-  grantedTtl: 0,
-  isOverdue: false,
-  keyCount: null,
-  firstKey: null,
-  steadyKey: null,
-  hasLockKey: false,
-  state: 'unobserved',
-  lateAtMs: Number.POSITIVE_INFINITY,
-  readAtMs: Number.NEGATIVE_INFINITY,
-  keysReadAtMs: Number.NEGATIVE_INFINITY,
-  isGone: false,
-};
+interface ReadContext {
+  readAtMs: number;
+  /** The keys were wanted, even if the response lacks them. */
+  keysWanted: boolean;
+  labelKey: Uint8Array | null;
+}
 
 export interface RegisterChange {
   added: readonly bigint[];
@@ -97,6 +78,8 @@ export class LeaseRegister {
   #removed = new Set<bigint>();
   #rows = new Set<bigint>();
   #loaded = false;
+  /** The number of leases whose reading was long overdue at the last `takeChange`. */
+  unchecked = 0;
   total = 0;
 
   constructor(
@@ -123,6 +106,10 @@ export class LeaseRegister {
     const isEnding = ({ expiresAtMs, isGone, isOverdue }: CachedLease) =>
       !isGone && !isOverdue && Math.abs(expiresAtMs - nowMs) <= LAST_MOMENT_MS;
     return this.#find(1, isEnding).length > 0;
+  }
+
+  get unlistedEnded(): number {
+    return this.#observer.ended.unlisted;
   }
 
   get unreadCount(): number {
@@ -176,8 +163,8 @@ export class LeaseRegister {
     const all = leases.map((lease) => lease.ID);
     this.#loaded = true;
     const living = new Set(all);
-    this.#observer.retain(living, header, sentAtMs);
     for (const id of this.#known.keys()) if (!living.has(id)) this.remove(id);
+    this.#observer.retain(living, header, sentAtMs);
     this.total = all.length;
     // The server may list a revoked lease for a moment longer.
     for (const { isGone } of this.#known.values()) if (isGone) this.total -= 1;
@@ -215,7 +202,7 @@ export class LeaseRegister {
     const known = this.#known.get(id);
     if (known === undefined) return;
     this.#known.delete(id);
-    if (!known.isGone) this.total -= 1;
+    if (!known.isGone) this.#countEnd(id);
     this.#unread.delete(id);
     this.#rows.delete(id);
     if (!this.#added.delete(id)) this.#removed.add(id);
@@ -242,10 +229,15 @@ export class LeaseRegister {
     return take(this.#known.keys(), max);
   }
 
-  /** Returns up to `max` leases that are about to expire, or whose renewal is late by their last reading. */
-  urgent(max: number): bigint[] {
+  /** Returns up to `max` leases that need another reading. The longest waiting is first, so that none starves. */
+  due(max: number): bigint[] {
     const nowMs = this.#clock.nowMs();
-    return this.#find(max, (one) => Math.min(one.expiresAtMs - EXPIRING_MS, one.lateAtMs) <= nowMs);
+    const due: { id: bigint; dueAtMs: number }[] = [];
+    for (const [id, { dueAtMs }] of this.#known) {
+      if (dueAtMs <= nowMs && !this.#unread.has(id)) due.push({ id, dueAtMs });
+    }
+    due.sort((a, b) => a.dueAtMs - b.dueAtMs);
+    return due.slice(0, max).map(({ id }) => id);
   }
 
   /** Returns up to `max` leases whose keys have never been requested. */
@@ -285,6 +277,36 @@ export class LeaseRegister {
     return this.read(ids.filter(isFirst), keys);
   }
 
+  /** Reads hundreds of leases and their keys with one request each, and without the ages of those keys. */
+  async readInBurst(ids: readonly bigint[]): Promise<void> {
+    const wantsKeys = (id: bigint): boolean => {
+      const { keyCount, keysReadAtMs } = this.#known.get(id) ?? UNREAD;
+      return keyCount === null ? keysReadAtMs === UNREAD.keysReadAtMs : keyCount <= MAX_BURST_KEYS;
+    };
+    const take = (id: bigint, read: LeaseResponse, sentAtMs: number, keysWanted: boolean): void => {
+      if (!this.#known.has(id)) return;
+      const { response, hasKeys } = read;
+      this.#observer.record(id, response, sentAtMs, hasKeys);
+      const labelKey = this.#steadyKeyAmong(id, response.keys) ?? firstPlainKey(id, response.keys);
+      this.#take(id, read, { readAtMs: this.#clock.nowMs(), keysWanted, labelKey });
+    };
+    const remaining = new Set(ids);
+    const sent = [...remaining].filter(wantsKeys);
+    const burstAtMs = this.#clock.nowMs();
+    const { signal } = new AbortController();
+    const responses = await this.#etcd.leaseBurst(sent, this.#concurrency, signal);
+    for (const [index, id] of sent.entries()) {
+      const response = responses[index];
+      if (response === undefined) continue;
+      take(id, { response: inOrder(response), hasKeys: true }, burstAtMs, true);
+      remaining.delete(id);
+    }
+    await inParallel([...remaining], this.#concurrency, async (id) => {
+      const [sentAtMs, keysWanted] = [this.#clock.nowMs(), wantsKeys(id)];
+      take(id, await this.reader.read(id, keysWanted), sentAtMs, keysWanted);
+    });
+  }
+
   row(id: bigint): LeaseRow | null {
     const known = this.#known.get(id);
     if (known === undefined || this.#unread.has(id)) return null;
@@ -299,6 +321,7 @@ export class LeaseRegister {
       ...(known.hasLockKey && { hasLockKey: true }),
       keepAlive: this.#isKeptAlive(id),
       state: known.state,
+      ...(known.isLate && { isLate: true }),
     };
   }
 
@@ -308,6 +331,9 @@ export class LeaseRegister {
     this.#added = new Set();
     this.#removed = new Set();
     this.#rows = new Set();
+    const dueBeforeMs = this.#clock.nowMs() - UNCHECKED_AFTER_MS;
+    this.unchecked = 0;
+    for (const { dueAtMs } of this.#known.values()) if (dueAtMs < dueBeforeMs) this.unchecked += 1;
     return change;
   }
 
@@ -326,23 +352,41 @@ export class LeaseRegister {
 
   #list(id: bigint): void {
     if (this.#known.has(id)) return;
-    this.#known.set(id, UNREAD);
+    this.#known.set(id, { ...UNREAD, dueAtMs: this.#clock.nowMs() });
     this.#unread.add(id);
     this.#removed.delete(id);
     this.#added.add(id);
   }
 
+  /** Counts a lease that no longer exists. The observer counts those that it has seen. */
+  #countEnd(id: bigint): void {
+    this.total -= 1;
+    if (this.#unread.has(id) && !this.#observer.hasSeen(id)) this.#observer.ended.unlisted += 1;
+  }
+
   async #readOne(id: bigint, wantsKeys: boolean): Promise<void> {
     if (!this.#known.has(id)) return;
     const sentAtMs = this.#clock.nowMs();
-    const { response, hasKeys } = await this.reader.read(id, wantsKeys);
-    const now = this.#clock.nowMs();
+    const read = await this.reader.read(id, wantsKeys);
+    const { response, hasKeys } = read;
+    const readAtMs = this.#clock.nowMs();
     if (this.#known.has(id)) this.#observer.record(id, response, sentAtMs, hasKeys);
-    const labelKey = hasKeys ? await this.#labelKey(id, response.keys) : null;
+    const labelKey = hasKeys
+      ? (this.#steadyKeyAmong(id, response.keys) ?? (await oldestKey(this.#etcd, response.keys)))
+      : null;
+    this.#take(id, read, { readAtMs, keysWanted: wantsKeys, labelKey });
+  }
+
+  /** Caches a response that the observer has recorded. */
+  #take(
+    id: bigint,
+    { response, hasKeys }: LeaseResponse,
+    { readAtMs, keysWanted, labelKey }: ReadContext,
+  ): void {
     // The lease may have been removed or read again during the requests.
     const known = this.#known.get(id);
     if (known === undefined) return;
-    const reading = leaseReadingOf(response, now);
+    const reading = leaseReadingOf(response, readAtMs);
     const isSame = Math.abs(known.expiresAtMs - reading.expiresAtMs) <= READING_ERROR_MS;
     const after: CachedLease = {
       ...known,
@@ -350,14 +394,15 @@ export class LeaseRegister {
       ...(isSame && { expiresAtMs: known.expiresAtMs }),
       ...(hasKeys && keyFacts(id, response.keys, labelKey)),
       state: this.#observer.stateOf(id),
-      lateAtMs: this.#observer.lateAtMs(id),
-      readAtMs: now,
+      isLate: this.#observer.isLate(id),
+      readAtMs,
       isGone: leaseTimeOf(response) === null,
     };
-    if (wantsKeys) after.keysReadAtMs = now;
-    if (after.isGone && !known.isGone) this.total -= 1;
+    after.dueAtMs = nextReadingAtMs(after, this.#observer.lateAtMs(id));
+    if (keysWanted) after.keysReadAtMs = readAtMs;
+    if (after.isGone && !known.isGone) this.#countEnd(id);
     // A lease that is about to expire is always reported, because another client may renew it.
-    const isEnding = after.expiresAtMs - now <= EXPIRING_MS;
+    const isEnding = after.expiresAtMs - readAtMs <= EXPIRING_MS;
     if (this.#unread.has(id) || isEnding || differs(known, after)) this.#rows.add(id);
     this.#unread.delete(id);
     // Deleting first moves the lease to the end of the map.
@@ -365,47 +410,15 @@ export class LeaseRegister {
     this.#known.set(id, after);
   }
 
-  async #labelKey(id: bigint, keys: readonly Uint8Array[]): Promise<Uint8Array | null> {
+  #steadyKeyAmong(id: bigint, keys: readonly Uint8Array[]): Uint8Array | undefined {
     const steadyKey = this.#known.get(id)?.steadyKey ?? null;
-    return keys.find((key) => isSameKey(key, steadyKey)) ?? oldestKey(this.#etcd, keys);
+    return keys.find((key) => isSameKey(key, steadyKey));
   }
 
   #wantsKeys(known: CachedLease | undefined, keys: WithKeys): boolean {
     if (known === undefined || (keys === 'never' && this.#known.size > FEW_LEASES)) return false;
     return this.#clock.nowMs() - known.keysReadAtMs >= KEYS_EVERY_MS;
   }
-}
-
-function keyFacts(
-  id: bigint,
-  keys: readonly Uint8Array[],
-  steadyKey: Uint8Array | null,
-): Pick<CachedLease, 'keyCount' | 'firstKey' | 'steadyKey' | 'hasLockKey'> {
-  const firstKey = keys[0] ?? null;
-  const lease = leaseToHex(id);
-  return {
-    keyCount: keys.length,
-    firstKey,
-    steadyKey: keys.find((key) => isSameKey(key, steadyKey)) ?? firstKey,
-    hasLockKey: keys.slice(0, MAX_LOCK_CHECKS).some((key) => isLockKey(key, lease)),
-  };
-}
-
-function differs(a: CachedLease, b: CachedLease): boolean {
-  return (
-    a.expiresAtMs !== b.expiresAtMs ||
-    a.grantedTtl !== b.grantedTtl ||
-    a.keyCount !== b.keyCount ||
-    a.isGone !== b.isGone ||
-    a.state !== b.state ||
-    a.hasLockKey !== b.hasLockKey ||
-    !isSameKey(a.firstKey, b.firstKey) ||
-    !isSameKey(a.steadyKey, b.steadyKey)
-  );
-}
-
-function isSameKey(a: Uint8Array | null, b: Uint8Array | null): boolean {
-  return a === null || b === null ? a === b : equalBytes(a, b);
 }
 
 function take(ids: Iterable<bigint>, max: number): bigint[] {

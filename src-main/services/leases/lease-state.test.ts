@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { LeaseState } from '#contract/leases/lease-state.ts';
-import { historyOf, lateAtMs, leaseState, type Observations, observe } from './lease-state.ts';
+import {
+  historyOf,
+  isRenewalLate,
+  lateAtMs,
+  leaseState,
+  type Observations,
+  observe,
+} from './lease-state.ts';
 
 /** All times are in seconds. The lease is granted at 0. */
 interface Scene {
@@ -203,6 +210,19 @@ describe('with rare readings', () => {
 });
 
 const READING = { sentAtMs: 0, receivedAtMs: 10, ttl: 20, grantedTtl: 30, epoch: '' };
+
+it.each([
+  [45, 90, false],
+  [42, 90, true],
+  [301, 3_600, false],
+  [295, 3_600, true],
+])('a first reading of %d of %d s shows a late renewal: %s', (ttl, grantedTtl, isLate) => {
+  expect(isRenewalLate(observe(undefined, { ...READING, ttl, grantedTtl }))).toBe(isLate);
+});
+
+it('the endless TTL that a demoted leader reports does not postpone the next reading', () => {
+  expect(lateAtMs(observe(undefined, { ...READING, ttl: 9_223_372_036 }))).toBeLessThan(30_000);
+});
 
 it('only the server can report a lease as overdue', () => {
   expect(leaseState(observe(undefined, { ...READING, ttl: -3 }), 10)).toBe('overdue');

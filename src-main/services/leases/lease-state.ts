@@ -35,6 +35,8 @@ export interface Observations {
   renewedAtMs: number | null;
   /** The client had stopped renewing before the restart. */
   wasStopped: boolean;
+  /** The longest time without a renewal that a reading has shown, and after which the client renewed again. */
+  longestPauseMs: number;
   /** The latest times between renewals, oldest first. */
   intervals: readonly Interval[];
   spans: readonly ObservedSpan[];
@@ -51,6 +53,8 @@ const DETECTION_MS = 1_500;
 const SLACK_MS = 1_000;
 /** A client that renews very often may pause for this long, or for a third of the TTL if that is less. */
 const SHORT_PAUSE_MS = 15_000;
+/** A lease that was never seen renewing may not be meant to, so it is not late while it has more time left than this. */
+const UNRENEWED_WARNING_MS = 300_000;
 /** A lease with a long TTL counts as observed after this time. */
 const OBSERVED_AFTER_MS = 60_000;
 /** A reading counts as current for this long, and the plot has a gap between readings that are further apart. */
@@ -92,8 +96,7 @@ export function leaseState(seen: Observations | undefined, nowMs: number): Lease
   if (seen === undefined) return 'unobserved';
   const { last, renewedAtMs } = seen;
   if (last.ttl < 0) return 'overdue';
-  // The lease has certainly not been renewed for this long before the last reading.
-  const silenceMs = (last.grantedTtl - last.ttl - 1) * SECOND_MS;
+  const silenceMs = silenceOf(last);
   if (renewedAtMs === null) {
     const observedMs = last.receivedAtMs - seen.firstAtMs;
     const isLate = Math.max(silenceMs, observedMs) > ttlMsOf(last) / 2 + SLACK_MS;
@@ -107,9 +110,15 @@ export function leaseState(seen: Observations | undefined, nowMs: number): Lease
   return sinceMs <= lateMs ? 'renewing' : 'unobserved';
 }
 
-/** Returns when the next renewal will be late, so that the lease needs a reading; infinity if none is expected. */
+/** Returns whether the last reading shows that the lease should have been renewed by then. */
+export function isRenewalLate(seen: Observations): boolean {
+  return silenceOf(seen.last) > allowedSilenceMs(seen);
+}
+
+/** Returns from when a reading can show that the next renewal is late. */
 export function lateAtMs(seen: Observations): number {
-  return (seen.renewedAtMs ?? Number.POSITIVE_INFINITY) + limitsOf(seen).lateMs;
+  const leftMs = allowedSilenceMs(seen) - Math.max(0, silenceOf(seen.last));
+  return seen.last.receivedAtMs + leftMs + SECOND_MS;
 }
 
 export function historyOf(seen: Observations, nowMs: number): LeaseHistory {
@@ -130,20 +139,34 @@ export function historyOf(seen: Observations, nowMs: number): LeaseHistory {
   };
 }
 
+/** Returns for how long before a reading the lease had certainly not been renewed. */
+function silenceOf({ grantedTtl, ttl }: Reading): number {
+  return (grantedTtl - ttl - 1) * SECOND_MS;
+}
+
+function allowedSilenceMs(seen: Observations): number {
+  const { lateMs } = limitsOf(seen);
+  if (seen.renewedAtMs !== null) return lateMs;
+  return Math.max(lateMs, ttlMsOf(seen.last) - UNRENEWED_WARNING_MS);
+}
+
 /** Returns after how long without a renewal the lease no longer counts as renewing, and counts as stopped. */
 function limitsOf(seen: Observations): { lateMs: number; stoppedMs: number } {
   const ttlMs = ttlMsOf(seen.last);
-  if (seen.intervals.length === 0) {
-    // The client may be one that renews just before the expiry.
-    return { lateMs: ttlMs / 2 + SLACK_MS, stoppedMs: 0.9 * ttlMs + SLACK_MS };
-  }
+  const withGrace = (ms: number) => ms + Math.max(0, Math.min(ms, ttlMs - ms)) / 2;
   const exact = exactIntervals(seen);
   const longestMs = exact.at(exact.length >= ENOUGH_INTERVALS ? -2 : -1);
-  const intervalMs = longestMs ?? Math.min(...seen.intervals.map(({ ms }) => ms));
-  const leastMs = longestMs === undefined ? (2 * ttlMs) / 3 : Math.min(ttlMs / 3, SHORT_PAUSE_MS);
-  const graceMs = Math.max(0, Math.min(intervalMs, ttlMs - intervalMs)) / 2;
-  const limitMs = Math.max(intervalMs + graceMs, leastMs) + SLACK_MS;
-  return { lateMs: limitMs, stoppedMs: limitMs };
+  if (longestMs !== undefined) {
+    const limitMs = Math.max(withGrace(longestMs), Math.min(ttlMs / 3, SHORT_PAUSE_MS)) + SLACK_MS;
+    return { lateMs: limitMs, stoppedMs: limitMs };
+  }
+  // An inexact interval may span several renewals. If it delayed the next reading, the next one would be longer still.
+  const lateMs = Math.max(ttlMs / 2, withGrace(seen.longestPauseMs)) + SLACK_MS;
+  // The client may be one that renews just before the expiry.
+  if (seen.intervals.length === 0) return { lateMs, stoppedMs: 0.9 * ttlMs + SLACK_MS };
+  const shortestMs = Math.min(...seen.intervals.map(({ ms }) => ms));
+  const stoppedMs = Math.max(withGrace(shortestMs), (2 * ttlMs) / 3) + SLACK_MS;
+  return { lateMs: Math.min(lateMs, stoppedMs), stoppedMs };
 }
 
 /** Returns the exact intervals, shortest first. */
@@ -159,6 +182,7 @@ function first(reading: Reading): Observations {
     origin: 'unknown',
     renewedAtMs: null,
     wasStopped: false,
+    longestPauseMs: 0,
     intervals: [],
     spans: [spanAt(reading)],
   };
@@ -195,6 +219,7 @@ function renewed(before: Observations, reading: Reading): Observations {
     origin: 'renewal',
     renewedAtMs: atMs,
     wasStopped: false,
+    longestPauseMs: Math.max(before.longestPauseMs, silenceOf(before.last)),
     intervals: [...before.intervals, ...added].slice(-MAX_INTERVALS),
     spans: withSpan(spans, { ...spanAt(reading), fromMs: atMs, isJoined }, reading),
   };

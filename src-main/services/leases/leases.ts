@@ -10,18 +10,19 @@ import type {
   OrphanCheck,
 } from '#contract/leases/leases.ts';
 import type { LockList } from '#contract/leases/locks.ts';
+import type { StreamParsed } from '#contract/streams.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { LeaseKeeper, renewOnce } from '#remote/lease-keeper.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
-import { isDistant } from '../shared/distance.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf, rejectOverdue } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
+import { FRESH_MS } from './cached-lease.ts';
 import { type DeletionSource, findDeletedLeases, markEarlierKeys } from './deleted-keys.ts';
 import { leaseChoices } from './lease-choices.ts';
 import { LeaseFeed, type LeasesRead } from './lease-feed.ts';
@@ -29,25 +30,21 @@ import { listLeases } from './lease-list.ts';
 import { LeaseObserver } from './lease-observer.ts';
 import { checkOrphans } from './lease-orphans.ts';
 import { ALL_KEYS_TIMEOUT_MS, inOrder } from './lease-reader.ts';
-import { FRESH_MS, LeaseRegister, type WithKeys } from './lease-register.ts';
+import { LeaseRegister } from './lease-register.ts';
+import { LeaseRounds } from './lease-rounds.ts';
 import { LeaseSearcher } from './lease-search.ts';
 import { followLocks, type LockOptions } from './lock-tracker.ts';
 import { WatchedLeases } from './watched-leases.ts';
 
 const POLL_MS = 1_000;
-/** How often the ids are read. With a subscriber and at most FEW_IDS leases, they are read in every round. */
+/** How often the ids are read. Up to FEW_IDS of them are read in every round that follows a pause. */
 const IDS_EVERY_MS = 3_000;
 const FEW_IDS = 5_000;
+const FEW_IDS_EVERY_MS = 500;
 /** Counting transfers every ID, so 50,000 leases are counted only every 25 seconds. */
 const COUNTED_PER_MS = 2;
 /** Concurrent LeaseRevoke calls. */
 const CONCURRENCY = 32;
-/** The maximum number of leases that are read for the first time in one round. */
-const FIRST_READS = 500;
-/** The maximum number of leases per round that are read because they expire soon or their renewal is late. */
-const MAX_URGENT = 200;
-/** Rows refreshed per round even if they are not visible, so that every lease has a state. */
-const BACKGROUND_READS = 32;
 
 /** Lists, grants, renews and revokes the leases of one cluster. */
 export class LeaseInspector implements Disposable {
@@ -57,6 +54,7 @@ export class LeaseInspector implements Disposable {
   readonly #keeper: LeaseKeeper;
   readonly #poller: Poller;
   readonly #register: LeaseRegister;
+  readonly #rounds: LeaseRounds;
   readonly #observer: LeaseObserver;
   readonly #searcher: LeaseSearcher;
   readonly #applied: () => string | null;
@@ -84,10 +82,12 @@ export class LeaseInspector implements Disposable {
     this.watched = new WatchedLeases(etcd, clock, this.#observer);
     this.#searcher = new LeaseSearcher(etcd, clock);
     this.#register = new LeaseRegister(etcd, clock, (id) => this.#keeper.has(id), this.#observer);
+    this.#rounds = new LeaseRounds(this.#register, etcd, clock, () => this.#publish());
     const isIdle = (): boolean => this.#feeds.size === 0 && !this.#poller.isFailing;
     const busyMs = () => (this.#register.hasLastMoment ? FRESH_MS : POLL_MS);
     const idleMs = () => Math.max(IDS_EVERY_MS, this.#register.total / COUNTED_PER_MS);
-    const intervalMs = () => (isIdle() ? idleMs() : busyMs());
+    const waitMs = () => (this.#readsAll && !this.#poller.isFailing ? this.#rounds.waitMs : null);
+    const intervalMs = () => (isIdle() ? idleMs() : (waitMs() ?? busyMs()));
     this.#poller = new Poller({ read: () => this.#round(), intervalMs, clock });
   }
 
@@ -126,11 +126,12 @@ export class LeaseInspector implements Disposable {
 
   locks(
     sink: StreamSink<LockList>,
-    ids?: readonly string[],
+    { ids, prefix }: Pick<StreamParsed<'leases.locks'>, 'ids' | 'prefix'>,
     followUsers?: LockOptions['followUsers'],
   ): StreamSource {
     const among = ids && new Set(ids.map(hexToLease));
-    return followLocks(this.#etcd, this.#clock, this.#observer, sink, { among, followUsers });
+    const options = { among, prefix, followUsers };
+    return followLocks(this.#etcd, this.#clock, this.#observer, sink, options);
   }
 
   search(words: readonly Uint8Array[], sink: StreamSink<LeaseSearch>): StreamSource {
@@ -176,7 +177,7 @@ export class LeaseInspector implements Disposable {
   }
 
   async refreshLeases(input: CallParsed<'leases.look'>): Promise<CallOutput<'leases.look'>> {
-    return { read: await this.#read(input.ids.map(hexToLease), 'due') };
+    return { read: await this.#rounds.read(input.ids.map(hexToLease), 'due') };
   }
 
   async grant(input: CallParsed<'leases.grant'>): Promise<CallOutput<'leases.grant'>> {
@@ -252,6 +253,10 @@ export class LeaseInspector implements Disposable {
     this.watched.dispose();
   }
 
+  get #readsAll(): boolean {
+    return [...this.#feeds].some((feed) => feed.readsAll);
+  }
+
   /** Returns whether a lease exists, and records the reading. */
   async #checkLease(id: string, limits?: { timeoutMs: number }): Promise<boolean> {
     const sentAtMs = this.#clock.nowMs();
@@ -307,14 +312,15 @@ export class LeaseInspector implements Disposable {
   async #round(): Promise<void> {
     try {
       const startedMs = this.#clock.nowMs();
-      const isDue = this.#feeds.size === 0 || this.#register.total <= FEW_IDS;
-      if (isDue || startedMs - this.#idsReadAtMs >= IDS_EVERY_MS) {
+      const everyMs = this.#register.total <= FEW_IDS ? FEW_IDS_EVERY_MS : IDS_EVERY_MS;
+      if (this.#feeds.size === 0 || startedMs - this.#idsReadAtMs >= everyMs) {
         this.#idsReadAtMs = startedMs;
         if (this.#feeds.size > 0) await this.#register.reloadIds();
         else await this.#count();
         this.#publish();
       }
-      if ([...this.#feeds].some((feed) => feed.readsAll)) await this.#readRows();
+      const withKeys = [...this.#feeds].some((feed) => feed.readsAllKeys);
+      if (this.#readsAll) await this.#rounds.readNext(withKeys);
     } catch (error) {
       this.#observer.noteOutage();
       this.#idsReadAtMs = Number.NEGATIVE_INFINITY;
@@ -328,38 +334,5 @@ export class LeaseInspector implements Disposable {
     if (applied !== null && applied === this.#countedAt) return;
     this.#countedAt = applied;
     await this.#register.readTotal();
-  }
-
-  async #readRows(): Promise<void> {
-    const register = this.#register;
-    const withKeys = [...this.#feeds].some((feed) => feed.readsAllKeys);
-    const unread = register.firstUnread(FIRST_READS);
-    const keyless = withKeys ? register.withUnreadKeys(FIRST_READS - unread.length) : [];
-    const first = [...unread, ...keyless];
-    // First readings take priority over refreshing other rows.
-    const hasMore = first.length === FIRST_READS;
-    const others = hasMore ? [] : register.oldest(BACKGROUND_READS);
-    const ids = [...register.urgent(MAX_URGENT), ...first, ...others];
-    await this.#read(ids, withKeys ? 'due' : 'never');
-    if (hasMore) this.#poller.runSoon();
-  }
-
-  /**
-   * Reads leases, and publishes their TTLs before their keys, which may be many. Only a distant cluster gets both
-   * requests together.
-   */
-  async #read(ids: readonly bigint[], keys: WithKeys): Promise<number> {
-    const register = this.#register;
-    const { unreadCount } = register;
-    const [, first] = await Promise.all([
-      register.readFirstTimes(ids).then(() => {
-        if (register.unreadCount < unreadCount) this.#publish();
-      }),
-      isDistant(this.#etcd) ? register.readFirstKeys(ids, keys) : 0,
-    ]);
-    if (first > 0) this.#publish();
-    const read = await register.read(ids, keys);
-    this.#publish();
-    return first + read;
   }
 }

@@ -23,6 +23,7 @@ import { LeaseObserver } from './lease-observer.ts';
 import { LeaseReader } from './lease-reader.ts';
 import type { LeaseUsers } from './lease-users.ts';
 import { describesHolders } from './lock-evidence.ts';
+import { lookUpLocks } from './lock-lookup.ts';
 import { type LockQueue, readQueue } from './lock-queue.ts';
 
 const POLL_MS = 1_000;
@@ -40,6 +41,9 @@ const QUEUE_READS = 50;
 const UNDECIDED_READS = 10;
 /** A long list of leases is reloaded less often: 10,000 leases every two seconds. */
 const LISTED_PER_MS = 5;
+/** How often the keys with a prefix are looked up. etcd counts all of them each time, so a long range waits longer. */
+const LOOKUP_EVERY_MS = 3_000;
+const LONG_LOOKUP_EVERY_MS = 60_000;
 const UNREAD = -1;
 
 type LockEtcd = Pick<EtcdConnection, 'range' | 'leases' | 'leaseTimeToLive'> & Distance;
@@ -57,6 +61,8 @@ interface Tracked {
 export interface LockOptions {
   /** Only the keys of these leases are read. */
   among?: ReadonlySet<bigint> | undefined;
+  /** Only the leases of the first keys with this prefix are read. It replaces `among`. */
+  prefix?: Uint8Array | undefined;
   /** Starts to follow the clients, on a cluster whose nodes report them. */
   followUsers?: (() => LeaseUsers) | undefined;
 }
@@ -96,7 +102,7 @@ export class LockTracker {
   readonly #clock: Clock;
   readonly #reader: LeaseReader;
   readonly #observer: LeaseObserver;
-  readonly #among: ReadonlySet<bigint> | undefined;
+  readonly #prefix: Uint8Array | undefined;
   readonly #users: LeaseUsers | undefined;
   readonly #usersDueAtMs: number;
   /** The revision at which the keys of each lease were read. Both maps have their oldest reading first. */
@@ -104,6 +110,8 @@ export class LockTracker {
   readonly #locks = new Map<string, Tracked>();
   /** For the leases of contenders: a key that is not part of any lock. */
   readonly #otherKeys = new Map<bigint, Uint8Array>();
+  #among: ReadonlySet<bigint> | undefined;
+  #lookup = { dueAtMs: Number.NEGATIVE_INFINITY, isComplete: true };
   #revision = 0;
   #listedAtMs = Number.NEGATIVE_INFINITY;
   #unread = 0;
@@ -113,9 +121,10 @@ export class LockTracker {
     etcd: LockEtcd,
     clock: Clock,
     observer = new LeaseObserver(clock),
-    { among, followUsers }: LockOptions = {},
+    { among, prefix, followUsers }: LockOptions = {},
   ) {
     this.#among = among;
+    this.#prefix = prefix;
     this.#users = followUsers?.();
     this.#usersDueAtMs = clock.nowMs() + USERS_WAIT_MS;
     this.#observer = observer;
@@ -133,6 +142,7 @@ export class LockTracker {
   }
 
   async update(): Promise<void> {
+    await this.#lookUpPrefix();
     if (this.#clock.nowMs() - this.#listedAtMs >= this.#leases.size / LISTED_PER_MS) {
       await this.#listLeases();
     }
@@ -151,7 +161,7 @@ export class LockTracker {
       locks,
       checked: leases - this.#unread,
       leases,
-      isPartial: this.#isPartial || proven.length > MAX_LOCKS,
+      isPartial: this.#isPartial || !this.#lookup.isComplete || proven.length > MAX_LOCKS,
       ...(this.isCatchingUp && { isLoading: true }),
       ...(undecided.length > 0 && {
         undecided: undecided.length,
@@ -162,6 +172,14 @@ export class LockTracker {
 
   dispose(): void {
     this.#users?.dispose();
+  }
+
+  async #lookUpPrefix(): Promise<void> {
+    if (this.#prefix === undefined || this.#clock.nowMs() < this.#lookup.dueAtMs) return;
+    const { leases, isComplete } = await lookUpLocks(this.#etcd, this.#prefix);
+    const pauseMs = isComplete ? LOOKUP_EVERY_MS : LONG_LOOKUP_EVERY_MS;
+    this.#among = leases;
+    this.#lookup = { dueAtMs: this.#clock.nowMs() + pauseMs, isComplete };
   }
 
   async #listLeases(): Promise<void> {

@@ -19,7 +19,7 @@ import type { LeaseObserver } from './lease-observer.ts';
 import { inOrder } from './lease-reader.ts';
 import { RangeLeases } from './range-leases.ts';
 
-/** The budget of requests for all watches of a cluster together. */
+/** The budget of requests for all watches of a cluster together. It covers about 300 leases with a TTL of 10 s, or 1,000 with 30 s. */
 export const REQUESTS_PER_SECOND = 100;
 const ROUND_MS = 250;
 const REQUESTS_PER_ROUND = (REQUESTS_PER_SECOND * ROUND_MS) / 1_000;

@@ -7,8 +7,8 @@ import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
-import { formatInteger } from '#lib/format.ts';
 import { warnOfUntold } from '#lib/untold-clients.ts';
+import { filterCounts, SteadyLabels } from './filter-labels.ts';
 import ListSearch from './ListSearch.svelte';
 import type { SortColumn } from './lease-item.ts';
 import type { Filter } from './lease-table.svelte.ts';
@@ -28,23 +28,23 @@ const app = useApp();
 const t = useT();
 const w = useMessages(leasesMessages);
 const call = new Call();
+const labels = new SteadyLabels();
 
 const SORTS: readonly SortColumn[] = ['key', 'ttl', 'granted', 'keyCount', 'id'];
 
 const { table } = $derived(model);
 const isPaused = $derived(cluster.isLeaseExpiryPaused === true);
 const filters = $derived.by((): { value: Filter; label: string }[] => {
-  const { living, read, keysRead, noKeys } = table.counts;
-  const counted = (label: string, count: number, isKnown: boolean) =>
-    table.loaded && isKnown ? `${label} ${formatInteger(count)}` : label;
-  const areTimesKnown = !table.isPart && read === living && table.clock.haltedAtMs === null;
-  const ended = model.ended.leases;
-  const endedLabel = counted(w('filterEnded'), ended?.length ?? 0, ended !== null);
+  const counts = filterCounts(table, model.ended.leases?.length ?? null);
+  const option = (value: Filter, name: string) => ({
+    value,
+    label: labels.label(value, name, counts[value]),
+  });
   return [
-    { value: 'all', label: counted(w('filterAll'), living, true) },
-    { value: 'expiring', label: counted(w('filterExpiring'), table.expiringCount, areTimesKnown) },
-    { value: 'noKeys', label: counted(w('filterNoKeys'), noKeys, keysRead === living) },
-    ...(table.clock.isFrozen ? [] : [{ value: 'ended' as const, label: endedLabel }]),
+    option('all', w('filterAll')),
+    option('expiring', w('filterExpiring')),
+    option('noKeys', w('filterNoKeys')),
+    ...(table.clock.isFrozen ? [] : [option('ended', w('filterEnded'))]),
   ];
 });
 const items = $derived(
@@ -106,3 +106,9 @@ function togglePause(): void {
   {/if}
   <MoreButton label={w('sortLabel')} items={() => items} testid="leases-more" />
 </div>
+
+<style>
+  .bar :global([role='radio']) {
+    font-variant-numeric: tabular-nums;
+  }
+</style>

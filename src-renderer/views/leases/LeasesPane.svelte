@@ -5,6 +5,7 @@ import EmptyState from '#components/EmptyState.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import SampleButton from '#components/sample/SampleButton.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { afterLastRow } from '#lib/last-row.svelte.ts';
@@ -51,6 +52,7 @@ const isSearching = $derived.by(() => {
   const { latest } = searching;
   return latest === null || latest.searched + latest.skipped < latest.total;
 });
+const isChecking = $derived(table.filter === 'expiring' && table.uncheckedCount > 0);
 /** Describes what the list or the search does not cover. */
 const limit = $derived.by(() => {
   if (table.filter === 'ended') return '';
@@ -59,8 +61,8 @@ const limit = $derived.by(() => {
   if (latest !== null && isSearching)
     return w('searching', { count: latest.searched, total: latest.total });
   if (latest !== null && latest.skipped > 0) return w('searchSkipped', { n: latest.skipped });
-  const isCut = table.total > table.items.length && table.counts.living > 0;
-  return isCut ? w('statusCut', { count: table.counts.living, total: table.total }) : '';
+  if (isChecking) return w('unchecked', { n: table.uncheckedCount });
+  return table.isCut ? w('statusCut', { count: table.counts.living, total: table.total }) : '';
 });
 
 afterLastRow(
@@ -102,7 +104,7 @@ function problemText(problem: unknown): string {
     {:else if !table.loaded}
       <Skeleton rows={10} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
     {:else if table.filter === 'ended'}
-      <EndedList bind:this={list} {model} />
+      <EndedList bind:this={list} {model} hasHistory={can(cluster, 'history')} />
     {:else if table.items.length === 0}
       <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
         <SampleButton {cluster} />
@@ -111,7 +113,7 @@ function problemText(problem: unknown): string {
       <Skeleton rows={1} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
     {:else if rows.length === 0}
       <EmptyState
-        title={w('noMatchTitle')}
+        title={w(isChecking ? 'noMatchYet' : 'noMatchTitle')}
         text={table.words.length === 0 || limit !== '' ? '' : w('noMatchText')}
         testid="leases-none"
       >

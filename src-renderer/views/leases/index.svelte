@@ -99,7 +99,8 @@ $effect(() => {
 });
 
 $effect(() => {
-  if (hasSeenLock || table.isPart) return;
+  // Finding all locks reads every lease a second time, which badges do not justify in a large cluster.
+  if (hasSeenLock || table.areMany) return;
   hasSeenLock = table.items.some(({ row }) => row.hasLockKey);
 });
 
@@ -107,6 +108,11 @@ $effect(() => {
   if (!followsLocks) return;
   untrack(() => locks.followLocks());
   return () => locks.stop();
+});
+
+$effect(() => {
+  const prefix = tab === 'locks' ? locks.prefix : '';
+  return untrack(() => locks.lookUp(prefix));
 });
 
 $effect(() => {

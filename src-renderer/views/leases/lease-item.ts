@@ -5,7 +5,8 @@ import type { LeaseRow } from '#contract/leases/leases.ts';
 export type SortColumn = 'key' | 'ttl' | 'granted' | 'keyCount' | 'id';
 
 /** An observed state, or the reason that it does not apply. */
-export type ShownState = LeaseState | 'keptAlive' | 'gone' | 'frozen' | 'paused' | 'halted';
+export type ShownState =
+  LeaseState | 'late' | 'keptAlive' | 'gone' | 'frozen' | 'paused' | 'halted';
 
 export interface LeaseItem {
   row: LeaseRow;
@@ -39,7 +40,9 @@ export function observedState({ row, isStale, goneAtMs }: LeaseItem): ShownState
   if (goneAtMs !== null) return 'gone';
   if (row.state === 'overdue') return 'overdue';
   if (row.keepAlive) return 'keptAlive';
-  return isStale ? 'unobserved' : row.state;
+  // A late renewal is worth showing before the readings prove that the client has stopped.
+  if (row.isLate && row.state !== 'stopped') return 'late';
+  return isStale && !row.isLate ? 'unobserved' : row.state;
 }
 
 export function toneOf(state: ShownState): 'warn' | 'danger' | 'plain' {

@@ -43,6 +43,10 @@ export class LeaseTable {
   items = $state.raw<readonly LeaseItem[]>([]);
   /** The number of leases in the cluster. It exceeds the length of `items` if the list was truncated. */
   total = $state(0);
+  /** The number of leases whose rows may be stale, because their reading is delayed. */
+  unchecked = $state(0);
+  /** The number of leases that have ended, but are not in the list of ended leases. */
+  unlistedEnded = $state(0);
   loaded = $state(false);
   /** Whether every lease has been read at some time, which ends the first load. */
   hasReadAll = $state(false);
@@ -54,7 +58,7 @@ export class LeaseTable {
   found = $state.raw<ReadonlyMap<string, string>>(new Map());
   filter = $state<Filter>('all');
   /** The default is the key, or the ID if sorting by key would require reading thousands of leases. */
-  readonly sort = $derived.by(() => this.chosenSort ?? (this.#areMany ? 'id' : 'key'));
+  readonly sort = $derived.by(() => this.chosenSort ?? (this.areMany ? 'id' : 'key'));
   chosenSort = $state<SortColumn | null>(null);
   descending = $state(false);
   marked = $state.raw<ReadonlySet<string>>(new Set());
@@ -66,19 +70,27 @@ export class LeaseTable {
   /** No row moves: expired leases keep their place, and new ones are added at the end. */
   readonly isHeld = $derived(this.isPointed || this.isFocused || this.openId !== null);
 
-  #areMany = $state(false);
+  areMany = $state(false);
   /** In a large cluster only the visible leases are read, until the sort order or the filter needs all of them. */
   readonly read = $derived.by((): 'all' | 'seen' =>
-    this.#areMany && (this.sort !== 'id' || !['all', 'ended'].includes(this.filter))
-      ? 'all'
-      : 'seen',
+    this.areMany && (this.sort !== 'id' || this.filter !== 'all') ? 'all' : 'seen',
   );
-  /** Whether the keys of leases that are off screen are needed. */
-  readonly withKeys = $derived(!this.#areMany || this.sort === 'key' || this.sort === 'keyCount');
   /** Whether only the visible leases are read, so that totals are unknown. */
-  readonly isPart = $derived(this.#areMany && this.read === 'seen');
+  readonly isPart = $derived(this.areMany && this.read === 'seen');
+  /** A lease that is off screen is read with its keys, because they cannot be read once it has ended. */
+  readonly withKeys = $derived(!this.isPart);
 
   readonly counts = $derived(countAll(this.items));
+  /** Whether the cluster has more leases than the list. */
+  readonly isCut = $derived(this.total > this.items.length && this.counts.living > 0);
+  /** The number of listed leases that may be expiring unnoticed. After the first load, an unread lease is a new one. */
+  readonly uncheckedCount = $derived.by(() => {
+    if (this.clock.isFrozen) return 0;
+    const { living, read } = this.counts;
+    return Math.max(this.unchecked, this.hasReadAll ? 0 : living - read);
+  });
+  /** Whether the counts of states cover every lease, and are current. */
+  readonly areStatesComplete = $derived(!this.isPart && !this.isCut && this.uncheckedCount === 0);
   readonly expiringCount = $derived(this.items.filter((item) => this.#isExpiring(item)).length);
   readonly layout = $derived.by(() => this.#arrange());
   readonly visible = $derived(this.layout.rows);
@@ -118,7 +130,7 @@ export class LeaseTable {
       if (keyCount !== null) this.#earlier.add(row.id);
     }
     this.total = total;
-    this.#areMany = total > MANY_LEASES;
+    this.areMany = total > MANY_LEASES;
     this.loaded = true;
     this.showsEarlier = true;
     this.#publish();
@@ -130,7 +142,10 @@ export class LeaseTable {
     if (!this.#hasList) this.#loadsUntilMs = this.#earlierUntilMs = nowMs + MAX_LOAD_MS;
     const keysReadBefore = this.counts.keysRead;
     for (const change of changes) differs = this.#applyChange(change, nowMs) || differs;
-    this.total = changes.at(-1)?.total ?? this.total;
+    const { total = this.total, unchecked = 0, unlistedEnded = 0 } = changes.at(-1) ?? {};
+    this.total = total;
+    this.unchecked = unchecked;
+    this.unlistedEnded = unlistedEnded;
     this.loaded = true;
     this.#hasList = true;
     this.clock.tick(nowMs);
@@ -246,6 +261,7 @@ export class LeaseTable {
   /** Returns whether a lease is about to lose its keys, unless a client renews it unexpectedly. */
   #isExpiring(item: LeaseItem): boolean {
     const state = observedState(item);
+    if (state === 'late') return !this.clock.isPaused && !this.clock.isFrozen;
     if (state === 'stopped' || state === 'overdue')
       return state === 'overdue' || !this.clock.isPaused;
     if (state === 'renewing' || state === 'keptAlive' || this.clock.isPaused) return false;
@@ -255,7 +271,7 @@ export class LeaseTable {
   /** Applies one change and returns whether any item changed. */
   #applyChange(change: LeaseChange, nowMs: number): boolean {
     let differs = false;
-    if (change.reset) this.#areMany = change.total > MANY_LEASES;
+    if (change.reset) this.areMany = change.total > MANY_LEASES;
     const added = change.added === '' ? [] : change.added.split(' ');
     if (change.reset && this.#byId.size > 0) {
       const ids = new Set(added);

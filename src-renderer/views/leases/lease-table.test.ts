@@ -30,7 +30,9 @@ describe('LeaseTable', () => {
     expect([leases.sort, leases.read, leases.isPart]).toEqual(['ttl', 'all', false]);
     leases.sortBy('id');
     leases.filter = 'expiring';
-    expect(leases.read).toBe('all');
+    expect([leases.read, leases.withKeys]).toEqual(['all', true]);
+    leases.filter = 'ended';
+    expect([leases.read, leases.withKeys]).toEqual(['all', true]);
   });
 
   test('sorts by remaining time, ID or key count, and reverses the order', () => {
@@ -84,6 +86,14 @@ describe('LeaseTable', () => {
   test('counts a stopped lease as expiring, but not one with a short TTL that is renewing', () => {
     const leases = table([row('a', 20, { state: 'stopped' }), row('b', 2, { state: 'renewing' })]);
     leases.filter = 'expiring';
+    expect(shown(leases)).toEqual(['a']);
+  });
+
+  test('lists a lease whose renewal is late as expiring, even if its next reading is delayed', () => {
+    const leases = table([row('a', 25, { isLate: true }), row('b', 25)]);
+    leases.filter = 'expiring';
+    expect(leases.visible.map((item) => leases.stateOf(item))).toEqual(['late']);
+    leases.tick(22_000);
     expect(shown(leases)).toEqual(['a']);
   });
 

@@ -10,7 +10,7 @@ import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import LeasesView from './index.svelte';
-import { leaseList, leaseRow } from './testing/rows.ts';
+import { leaseChange, leaseList, leaseRow } from './testing/rows.ts';
 
 const KEY = utf8Encode('/lock/job/a3f9b014fc3e412');
 const ADDRESS = {
@@ -128,8 +128,74 @@ test('opens an ended lease with its cause, its plot, and its keys as they were',
   expect(keys.textContent).toContain('A client deleted this key before the lease ended.');
 });
 
-function openLock(part: Partial<Lock>, cluster: Partial<ClusterSummary> = {}) {
-  const { fake, textOf } = open({ tab: 'locks' }, ROW, cluster);
+const filterLabels = (view: HTMLElement) =>
+  [...view.querySelectorAll('.bar [role=radio]')].map(({ textContent }) =>
+    textContent.replace(/^ +/, ''),
+  );
+
+test('marks the counts while leases are unchecked, and keeps the width of the filter afterwards', async () => {
+  const { fake, page, textOf } = open({ filter: 'expiring' });
+  const send = (part: Parameters<typeof leaseChange>[0]) =>
+    flushSync(() => fake.lastStream('leases.follow').push(leaseChange({ total: 1, ...part })));
+  send({ unchecked: 1 });
+  expect(filterLabels(page.view)).toContain('Expiring 0+');
+  expect(await textOf('leases-none')).toContain('None found so far');
+  expect(await textOf('leases-limit')).toBe('1 lease is still being checked.');
+  send({ unchecked: 1, rows: [{ ...ROW, state: 'stopped' }] });
+  expect(await textOf('leases-say')).toContain('At least 1 has stopped renewing.');
+  send({});
+  expect(filterLabels(page.view)).toContain('Expiring 1\u2007');
+  expect(await textOf('leases-say')).toBe('1 lease holds 1 key. 1 has stopped renewing.');
+});
+
+test('marks the counts of a truncated list', () => {
+  const { fake, page } = open({});
+  flushSync(() => fake.lastStream('leases.follow').push(leaseChange({ total: 60_000 })));
+  expect(filterLabels(page.view).slice(0, 3)).toEqual(['All 60,000', 'Expiring 0+', 'No keys 0+']);
+});
+
+test.each([0, 1])(
+  'counts the ended leases beyond the %i listed, and links to History',
+  async (length) => {
+    const { fake, page, textOf } = open({ filter: 'ended' });
+    const navigate = vi.spyOn(page.app, 'navigate');
+    const times = { lastSeenAtMs: 1, goneAtMs: 2, renewedAtMs: null, grantedTtl: 10 };
+    const ended: EndedLease = { id: 'b', cause: 'expired', ...times, keys: [], keyCount: 0 };
+    fake.lastCall('leases.ended').resolve(Array.from({ length }, () => ended));
+    fake.lastStream('leases.follow').push(leaseChange({ total: 1, unlistedEnded: 300 }));
+    expect(await textOf('ended-limit')).toContain('300 are not listed');
+    expect(filterLabels(page.view)).toContain(`Ended ${300 + length}`);
+    await page.click('ended-deletions');
+    expect(navigate).toHaveBeenCalledWith('history', { only: 'deletions' });
+  },
+);
+
+test('finds a lock by its name while the other leases are still being read', async () => {
+  const { fake, page, textOf } = open({ tab: 'locks', search: '/lock/j' });
+  const all = { locks: [], checked: 500, leases: 20_000, isPartial: false, isLoading: true };
+  fake.lastStream('leases.locks').push(all);
+  await page.find('locks-loading');
+  const lookup = await until(() => fake.streams.filter(({ name }) => name === 'leases.locks')[1]);
+  expect(lookup.input).toMatchObject({ prefix: utf8Encode('/lock/j') });
+  lookup.push({ locks: [lockOf({ lease: null })], checked: 1, leases: 1, isPartial: false });
+  expect(await textOf('lock-row')).toContain('/lock/job');
+  expect(await textOf('leases-say')).toBe(
+    'At least 1 held, 0 waiting. Checked 500 of 20,000 leases.',
+  );
+
+  const search = (await page.find('locks-search')) as HTMLInputElement;
+  search.value = '';
+  flushSync(() => search.dispatchEvent(new Event('input', { bubbles: true })));
+  flushSync(() =>
+    fake.streams
+      .find(({ name }) => name === 'leases.locks')
+      ?.push({ ...all, isLoading: undefined }),
+  );
+  expect(lookup.closed).toBe(true);
+  expect(page.view.textContent).not.toContain('No client holds');
+});
+
+function lockOf(part: Partial<Lock>) {
   const value = { kind: 'empty', label: '', text: '' } as const;
   const holder = {
     key: KEY,
@@ -140,8 +206,14 @@ function openLock(part: Partial<Lock>, cluster: Partial<ClusterSummary> = {}) {
     isForeign: false,
   };
   const lock = { name: utf8Encode('/lock/job'), kind: 'lock', holder, waiters: [], waiting: 0 };
-  const locks = [{ ...lock, heldMs: null, ...part }];
-  fake.lastStream('leases.locks').push({ locks, checked: 1, leases: 1, isPartial: false });
+  return { ...lock, heldMs: null, ...part };
+}
+
+function openLock(part: Partial<Lock>, cluster: Partial<ClusterSummary> = {}) {
+  const { fake, textOf } = open({ tab: 'locks' }, ROW, cluster);
+  fake
+    .lastStream('leases.locks')
+    .push({ locks: [lockOf(part)], checked: 1, leases: 1, isPartial: false });
   return textOf;
 }
 

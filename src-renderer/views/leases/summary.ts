@@ -32,15 +32,18 @@ export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
   const sentences: Sentence[] = [{ text }];
   if (table.clock.isFrozen) return sentences;
   const { stopped = 0, overdue = 0, renewing = 0, keptAlive = 0 } = states;
-  if (overdue > 0) sentences.push({ text: w('statusOverdue', { n: overdue }), tone: 'danger' });
+  const overdueKey = table.areStatesComplete ? 'statusOverdue' : 'statusOverdueAtLeast';
+  const stoppedKey = table.areStatesComplete ? 'statusStopped' : 'statusStoppedAtLeast';
+  if (overdue > 0) sentences.push({ text: w(overdueKey, { n: overdue }), tone: 'danger' });
   if (table.clock.isPaused) return [...sentences, { text: w('statusPaused'), tone: 'warn' }];
   if (table.isPart) return [...sentences, { text: w('statusPart') }];
-  if (stopped > 0) sentences.push({ text: w('statusStopped', { n: stopped }), tone: 'warn' });
+  if (stopped > 0) sentences.push({ text: w(stoppedKey, { n: stopped }), tone: 'warn' });
   // The header already marks the rows of an earlier visit as updating.
   if (table.showsEarlier) return sentences;
   const isLoading = living - read >= (table.hasReadAll ? MIN_SHOWN_BACKLOG : 1);
   if (isLoading) sentences.push({ text: w('statusReading', { count: read, total: living }) });
-  else if (renewing + keptAlive === n) sentences.push({ text: w('statusRenewing', { n }) });
+  else if (renewing + keptAlive === n && table.areStatesComplete)
+    sentences.push({ text: w('statusRenewing', { n }) });
   return sentences;
 }
 
@@ -55,7 +58,8 @@ export function locksSummary(
   const stopped = states.filter((state) => state === 'stopped').length;
   const overdue = states.filter((state) => state === 'overdue').length;
   const sentences: Sentence[] = [];
-  if (items.length > 0) sentences.push({ text: l('summary', { held: items.length, waiting }) });
+  const summary = list.isPartial || list.isLoading ? 'summaryAtLeast' : 'summary';
+  if (items.length > 0) sentences.push({ text: l(summary, { held: items.length, waiting }) });
   if (overdue > 0) sentences.push({ text: l('overdue', { n: overdue }), tone: 'danger' });
   if (stopped > 0) sentences.push({ text: l('stopped', { n: stopped }), tone: 'warn' });
   const { checked, leases } = list;

@@ -17,7 +17,7 @@ import KeyValue from '../KeyValue.svelte';
 import type { LeasesModel } from '../leases-model.svelte.ts';
 import { leasesMessages } from '../messages.ts';
 
-const { model }: { model: LeasesModel } = $props();
+const { model, hasHistory }: { model: LeasesModel; hasHistory: boolean } = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 
@@ -56,7 +56,7 @@ function onkey(event: KeyboardEvent): void {
   <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('statusLoading')} />
 {:else if rows.length === 0}
   <EmptyState
-    title={w(ended.leases.length === 0 ? 'endedNone' : 'noMatchTitle')}
+    title={w(ended.leases.length + table.unlistedEnded === 0 ? 'endedNone' : 'noMatchTitle')}
     text={w('endedAbout', { max: MAX_ENDED_LEASES })}
     testid="ended-none"
   >
@@ -121,8 +121,27 @@ function onkey(event: KeyboardEvent): void {
     </VirtualList>
   </div>
 {/if}
+{#if ended.leases !== null && (hasHistory || table.unlistedEnded > 0)}
+  <p class="limit sm dim" data-testid="ended-limit">
+    {#if table.unlistedEnded > 0}{w('endedUnlisted', { n: table.unlistedEnded, max: MAX_ENDED_LEASES })}{/if}
+    {#if hasHistory}
+      {w('endedEarlier')}
+      <button
+        type="button"
+        class="link"
+        data-testid="ended-deletions"
+        onclick={() => app.navigate('history', { only: 'deletions' })}
+      >{w('showDeletions')}</button>
+    {/if}
+  </p>
+{/if}
 
 <style>
+  .limit {
+    margin-top: auto;
+    padding: var(--s-2) var(--gutter);
+    border-top: 1px solid var(--line-1);
+  }
   .ended {
     display: flex;
     flex-direction: column;

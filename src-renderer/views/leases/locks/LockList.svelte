@@ -85,7 +85,7 @@ function choose(index: number): void {
         {#if columns.hasKind}<ColumnHead label={w('colKind')} />{/if}
         <ColumnHead label={lease('colState')} />
         {#if columns.hasTimeLeft}<ColumnHead label={lease('colLeft')} numeric />{/if}
-        {#if columns.hasWaiting}<ColumnHead label={w('colWaiting')} numeric />{/if}
+        <ColumnHead label={w('colWaiting')} numeric />
       </div>
     {/snippet}
     {#snippet row(index)}
@@ -109,9 +109,7 @@ function choose(index: number): void {
                 <TimeLeft leftMs={model.leftMs(lock)} grantedTtl={lock.lease.grantedTtl} {state} hasMeter={false} />
               {/if}
             {/if}
-            {#if columns.hasWaiting}
-              <span role="gridcell" class="num" class:faint={lock.waiting === 0}>{formatInteger(lock.waiting)}</span>
-            {/if}
+            <span role="gridcell" class="num" class:faint={lock.waiting === 0}>{formatInteger(lock.waiting)}</span>
           {/if}
         </div>
       {/if}

@@ -31,14 +31,17 @@ let { model, cluster, search = $bindable(), onrevoke, onlease, holders }: Props 
 const w = useMessages(locksMessages);
 let rows: LockList | undefined = $state();
 const { list } = $derived(model);
+/** The search field stays once it has had a text, so that it does not vanish while the user edits that. */
+let hasSearched = $state(false);
+$effect.pre(() => {
+  if (model.query !== '') hasSearched = true;
+});
 const method = $derived(joinSentences(w('method'), ...(list?.isPartial ? [w('partial')] : [])));
 </script>
 
 {#if list === null && model.problem !== null}
   <ReadFailure title={w('failed')} text={errorText(model.problem)} testid="locks-failed" onretry={() => model.followLocks()} />
-{:else if list === null || (model.items.length === 0 && list.isLoading)}
-  <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('loading')} />
-{:else if model.items.length === 0}
+{:else if list !== null && !list.isLoading && model.items.length === 0 && !hasSearched}
   {@const isExample = onrevoke !== null && !list.isPartial && !list.undecided}
   <EmptyState
     title={w('emptyTitle')}
@@ -54,7 +57,11 @@ const method = $derived(joinSentences(w('method'), ...(list?.isPartial ? [w('par
   </div>
   <div class="split beside">
     <div class="pane">
-      {#if model.visible.length === 0}
+      {#if model.visible.length === 0 && list === null}
+        <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('loading')} />
+      {:else if model.visible.length === 0 && list?.isLoading}
+        <EmptyState title={w('noMatchYet')} text={w('typeName')} testid="locks-loading" />
+      {:else if model.visible.length === 0}
         <EmptyState title={w('noMatch')} />
       {:else}
         <LockList bind:this={rows} {model} />
@@ -67,8 +74,8 @@ const method = $derived(joinSentences(w('method'), ...(list?.isPartial ? [w('par
     {#if model.chosen !== null}
       {@const lock = model.chosen}
       <LockDetail {lock} state={model.stateOf(lock)} leftMs={model.leftMs(lock)} {onrevoke} {onlease} {holders} />
-    {:else}
-      <p class="gone dim" role="status">{w('released', { name: model.chosenId ?? '' })}</p>
+    {:else if model.chosenId !== null && list !== null && !list.isLoading}
+      <p class="gone dim" role="status">{w('released', { name: model.chosenId })}</p>
     {/if}
   </div>
   {#if model.problem !== null}

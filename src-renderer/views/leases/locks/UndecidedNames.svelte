@@ -9,8 +9,9 @@ const { model }: { model: LocksModel } = $props();
 const app = useApp();
 const w = useMessages(locksMessages);
 
-const total = $derived(model.list?.undecided ?? 0);
-const unlisted = $derived(total - (model.list?.undecidedNames?.length ?? 0));
+const counted = $derived(model.list?.undecided ?? 0);
+const total = $derived(Math.max(counted, model.undecided.length));
+const unlisted = $derived(counted - (model.list?.undecidedNames?.length ?? 0));
 const isFound = $derived(model.query !== '' && model.undecided.length > 0);
 /** The list opens when the filter finds a name in it, and otherwise follows the user. */
 let isOpen = $derived(isFound);

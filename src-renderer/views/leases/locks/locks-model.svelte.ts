@@ -3,7 +3,7 @@ import { Task } from '#api/task.svelte.ts';
 import { clientText } from '#common/clients/wording.ts';
 import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { compareBytes, displayBytes, typedBytes } from '#lib/bytes.ts';
 import { typedWords } from '#lib/text/search-words.ts';
 import { estimateEnd, signedSeconds } from '../countdown.ts';
 import type { LeaseClock } from '../lease-clock.svelte.ts';
@@ -22,15 +22,23 @@ export interface LockRole {
   position: number;
 }
 
+/** A name is looked up after typing has stopped for this long. */
+const LOOKUP_DELAY_MS = 250;
+
 /** The locks and elections of one cluster. */
 export class LocksModel {
   readonly #task = new Task<'leases.locks'>();
+  /** Finds the locks with the typed name, long before `#task` has read all leases. */
+  readonly #lookup = new Task<'leases.locks'>();
   /** Null until the first update. */
   readonly list = $derived(this.#task.latest);
   items = $state.raw<readonly LockItem[]>([]);
-  readonly problem = $derived(this.#task.error);
+  readonly problem = $derived(this.#task.error ?? this.#lookup.error);
   query = $state('');
+  /** The first word of the query, which may be the start of a name. A slash alone would make etcd count most of its keys. */
+  readonly prefix = $derived(typedWords(this.query).find((word) => word !== '/') ?? '');
   chosenId = $state<string | null>(null);
+  readonly #converted = new WeakMap<LockList, LockItem[]>();
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #clock: LeaseClock;
@@ -54,8 +62,9 @@ export class LocksModel {
   /** The names that may be service registries and have every word of the query, as display text. */
   readonly undecided: readonly string[] = $derived.by(() => {
     const words = typedWords(this.query.toLowerCase());
-    const names = (this.list?.undecidedNames ?? []).map((name) => displayBytes(name));
-    return names.filter((name) => words.every((word) => name.toLowerCase().includes(word)));
+    const found = [this.list, this.#lookup.latest].flatMap((list) => list?.undecidedNames ?? []);
+    const names = new Set(found.map((name) => displayBytes(name)));
+    return [...names].filter((name) => words.every((word) => name.toLowerCase().includes(word)));
   });
 
   /** Null if the chosen lock has been released by everyone. Another lock must not take its place under the pointer. */
@@ -79,12 +88,37 @@ export class LocksModel {
   followLocks(): void {
     const input = { clusterId: this.#clusterId };
     this.#task.follow(this.#client, 'leases.locks', input, {
-      onLatest: (list) => this.#take(list),
+      onLatest: () => this.#update(),
     });
+  }
+
+  /** Adds the locks whose names start with `prefix`, until the returned function is called. They stay until the next result. */
+  lookUp(prefix: string): () => void {
+    let isFirst = true;
+    const onLatest = (): void => {
+      const wasListed = this.chosen !== null;
+      this.#update();
+      // A lock that only the previous lookup had found has not been released.
+      if (isFirst && wasListed && this.chosen === null) this.chosenId = this.items[0]?.id ?? null;
+      isFirst = false;
+    };
+    if (prefix === '') {
+      this.#lookup.reset();
+      onLatest();
+      return () => {};
+    }
+    const input = { clusterId: this.#clusterId, prefix: typedBytes(prefix) };
+    const start = () => this.#lookup.follow(this.#client, 'leases.locks', input, { onLatest });
+    const timer = setTimeout(start, LOOKUP_DELAY_MS);
+    return () => {
+      clearTimeout(timer);
+      this.#lookup.cancel();
+    };
   }
 
   stop(): void {
     this.#task.reset();
+    this.#lookup.reset();
     this.items = [];
   }
 
@@ -97,17 +131,31 @@ export class LocksModel {
     return this.#clock.shownState(leaseState);
   }
 
-  #take(list: LockList): void {
-    const nowMs = this.#nowMs();
+  /** Merges the latest results of both streams. */
+  #update(): void {
     const before = new Map(this.items.map((item) => [item.id, item.endMs]));
-    this.items = list.locks.map((lock) => {
-      const id = displayBytes(lock.name);
-      const { lease } = lock;
-      const endMs =
-        lease === null ? null : estimateEnd(before.get(id) ?? null, signedSeconds(lease), nowMs);
-      return { ...lock, id, endMs };
-    });
+    const found = [this.#lookup.latest, this.list].flatMap((list) =>
+      list === null ? [] : this.#itemsOf(list, before),
+    );
+    const merged = new Map(found.map((item) => [item.id, item]));
+    this.items = [...merged.values()].sort((a, b) => compareBytes(a.name, b.name));
     this.chosenId ??= this.items[0]?.id ?? null;
+  }
+
+  /** Converts a result only once, because its times refer to its arrival. `before` has the earlier expiry times. */
+  #itemsOf(list: LockList, before: ReadonlyMap<string, number | null>): LockItem[] {
+    const nowMs = this.#nowMs();
+    const items =
+      this.#converted.get(list) ??
+      list.locks.map((lock) => {
+        const id = displayBytes(lock.name);
+        const { lease } = lock;
+        const endMs =
+          lease === null ? null : estimateEnd(before.get(id) ?? null, signedSeconds(lease), nowMs);
+        return { ...lock, id, endMs };
+      });
+    this.#converted.set(list, items);
+    return items;
   }
 }
 

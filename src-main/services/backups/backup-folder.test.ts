@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -82,6 +82,21 @@ it.each<[string, Record<string, Lineage | 'unreadable'>, number]>([
     return lineage;
   });
   expect([needsAcceptance, (await readdir(dir)).length]).toEqual([deleted === 0, 4 - deleted]);
+});
+
+it.each([
+  ['an older backup', 1, 'contains', false],
+  ['the new backup', 3, 'contains', false],
+  ['an older backup, after a wipe', 1, 'diverged', true],
+] as const)('compares again if an overlapping run deletes %s', async (_, gone, lineage, isKept) => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const files = [await add(folder, 1), await add(folder, 2), await add(folder, 3)];
+  const { needsAcceptance, warnings } = await prune(folder, files[2] ?? '', 1, async (...pair) => {
+    for (const file of files.slice(0, gone)) await rm(file, { force: true });
+    for (const file of pair) await stat(file);
+    return lineage;
+  });
+  expect([needsAcceptance, warnings.length > 0]).toEqual([isKept, isKept]);
 });
 
 it('lets an accepted history replace the old one gradually, but not a further one', async () => {

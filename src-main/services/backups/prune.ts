@@ -1,4 +1,5 @@
 /** Deletes the backups beyond --keep, if the latest backup continues their history. */
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
@@ -27,17 +28,18 @@ export async function prune(
   hasOrigin: (backup: string) => boolean = () => true,
 ): Promise<Pruned> {
   const expired = await folder.expired(latest, keep);
-  const reason = await findBreak(
-    await folder.ancestors(latest),
-    expired,
-    latest,
-    compare,
-    hasOrigin,
-  ).catch(
+  const ancestors = await folder.ancestors(latest);
+  const reason = await findBreak(ancestors, expired, latest, compare, hasOrigin).catch(
     (error: unknown) => `cannot compare this backup with an older one: ${errorMessage(error)}`,
   );
-  if (reason !== null) return { deleted: [], warnings: [reason], needsAcceptance: true };
   const pruned: Pruned = { deleted: [], warnings: [], needsAcceptance: false };
+  if (reason !== null) {
+    // An overlapping run deletes a backup only after it has verified that its own continues the history.
+    if (!existsSync(latest)) return pruned;
+    if (!ancestors.every((path) => existsSync(path)))
+      return prune(folder, latest, keep, compare, hasOrigin);
+    return { deleted: [], warnings: [reason], needsAcceptance: true };
+  }
   for (const path of expired) {
     try {
       await rm(path, { force: true });

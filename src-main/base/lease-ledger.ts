@@ -7,7 +7,8 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isAlive, processStat } from './fs/process-stat.ts';
+import { checkPid } from './fs/liveness.ts';
+import { isAlive } from './fs/process-stat.ts';
 
 /**
  * The TTL in seconds that a client is sent during a pause. A running client renews after a third of it, so a stop of 16
@@ -132,9 +133,7 @@ export function isCommand({ isClosedByClient, sinceMs, endedAtMs = sinceMs }: Ho
 }
 
 export function hasExited({ pid, startTicks }: HolderProcess): boolean {
-  const stat = processStat(pid);
-  if (stat === undefined) return !isAlive(pid);
-  return stat.isZombie || stat.startTicks !== startTicks;
+  return checkPid({ pid, startTime: startTicks }) === 'exited';
 }
 
 function folderOf(pauseFile: string): string {

@@ -51,6 +51,14 @@ export const keysMessage = defineMessages('keys', {
     en: 'another bulk operation is running on this cluster, in process {pid}',
     zh: '此集群正在执行另一个批量操作（进程 {pid}）',
   },
+  removalDuringOperation: {
+    en: 'cannot remove this cluster while a bulk operation is running on it, in process {pid}',
+    zh: '此集群正在执行批量操作（进程 {pid}），因此无法移除',
+  },
+  claimInContainer: {
+    en: 'That process runs in another container, on the host {host}. Wait for it to finish, or run: raftdeck keys cancel',
+    zh: '该进程运行在主机 {host} 的另一个容器中。请等待其完成，或运行：raftdeck keys cancel',
+  },
   claimOnHost: {
     en: 'That process runs on the host {host}. If you are sure that it has exited, delete {path}.',
     zh: '该进程运行在主机 {host} 上。如果确定它已退出，请删除 {path}。',

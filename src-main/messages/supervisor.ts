@@ -39,6 +39,10 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: 'cannot use {dir} as data folder: {cause}',
     zh: '无法将 {dir} 用作数据目录：{cause}',
   },
+  otherOwnerHint: {
+    en: '{path} belongs to {owner}, who has probably run Raftdeck on this data folder. As root, run: {command}',
+    zh: '{path} 属于 {owner}，该用户可能曾在此数据目录上运行 Raftdeck。请以 root 身份运行：{command}',
+  },
   unwritableHint: {
     en: 'Choose a writable folder with --data-dir.',
     zh: '请用 --data-dir 指定一个可写的目录。',

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmod, mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { machineId } from '#base/fs/file-lock.ts';
+import { machineId } from '#base/fs/liveness.ts';
 import { makeUnreadable } from '#base/testing/unreadable.ts';
 import { temporaryName } from './atomic-file.ts';
 import { defaultDataDir, prepareDataDir } from './data-dir.ts';

@@ -13,10 +13,11 @@ import { supervisorMessage } from '#messages/supervisor.ts';
 import { isTemporaryName, temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
 import { defaultDataDir } from './default-data-dir.ts';
 import type { SupervisorErrorCode } from './errors.ts';
+import { MARKER_FILE } from './layout.ts';
+import { ownerHint } from './owner-hint.ts';
 
-export { defaultDataDir };
+export { defaultDataDir, MARKER_FILE };
 
-export const MARKER_FILE = 'raftdeck.json';
 /** The default folder of `raftdeck up`, inside the app's. */
 export const UP_FOLDER = 'up';
 const MARKER_VERSION = 1;
@@ -122,7 +123,7 @@ async function checkMarker(dir: string, kind: DataDirKind): Promise<void> {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
       supervisorMessage('badMarker', { file }),
-      { cause: error, hint: supervisorMessage('notDataDirHint') },
+      { cause: error, hint: ownerHint(file, error) ?? supervisorMessage('notDataDirHint') },
     );
   }
   if (marker.raftdeck > MARKER_VERSION) {
@@ -163,6 +164,6 @@ export function unwritable(dir: string, cause: unknown): CodedError<SupervisorEr
   const why = reasons[systemErrorCode(cause) ?? ''] ?? errorMessage(cause);
   return new CodedError('DataDirUnwritable', supervisorMessage('unwritable', { dir, cause: why }), {
     cause,
-    hint: supervisorMessage('unwritableHint'),
+    hint: ownerHint(dir, cause) ?? supervisorMessage('unwritableHint'),
   });
 }

@@ -7,25 +7,24 @@
  * A process takes over a stale lock by creating the next generation, which only one process can do. It never removes a
  * file that may have become another process's lock.
  */
+import { randomBytes } from 'node:crypto';
 import { readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Disposable } from '#base/disposable.ts';
 import { CodedError, errorMessage, isDiskFull, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
-import {
-  createLock,
-  isHolder,
-  LockCandidate,
-  type LockHolder,
-  readLock,
-} from '#base/fs/file-lock.ts';
-import { isAlive } from '#base/fs/process-stat.ts';
+import { createLock, LockCandidate, type LockHolder, readLock } from '#base/fs/file-lock.ts';
+import { checkPid, isSameStart } from '#base/fs/liveness.ts';
+import { holdGuard, probeGuard, removeGuard } from '#base/fs/process-guard.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 import { temporaryName, writeSynced } from './atomic-file.ts';
 import { unwritable } from './data-dir.ts';
 import type { SupervisorErrorCode } from './errors.ts';
+import { ownerHint } from './owner-hint.ts';
 import { processInfo } from './processes/process-info.ts';
 
 const LOCK_NAME = /^supervisor\.lock\.(\d{1,15})$/;
+const GUARD_NAME = /^supervisor-[0-9a-f]{12}$/;
 const GUARD_FILE = 'supervisor.held';
 /** An attempt is repeated only if another process won the race for a generation. */
 const MAX_ATTEMPTS = 20;
@@ -46,12 +45,12 @@ function ownStartTime(): Promise<string | null> {
 export class InstanceLock {
   readonly #file: string;
   readonly #holder: LockHolder;
-  readonly #candidate: LockCandidate;
+  readonly #guards: Disposable;
 
-  private constructor(file: string, holder: LockHolder, candidate: LockCandidate) {
+  private constructor(file: string, holder: LockHolder, guards: Disposable) {
     this.#file = file;
     this.#holder = holder;
-    this.#candidate = candidate;
+    this.#guards = guards;
   }
 
   /**
@@ -63,13 +62,19 @@ export class InstanceLock {
     { command, platform = process.platform }: LockOptions = {},
   ): Promise<InstanceLock> {
     const candidate = new LockCandidate(join(dir, GUARD_FILE), platform);
+    const guard = `supervisor-${randomBytes(6).toString('hex')}`;
+    const socket = holdGuard(dir, guard);
+    const dispose = (): void => {
+      socket.dispose();
+      candidate.close();
+    };
     try {
       const startTime = candidate.identity.alone ? null : await ownStartTime();
-      const holder = { ...candidate.identity, startTime, command, released: false };
+      const holder = { ...candidate.identity, startTime, command, guard, released: false };
       const file = await createNextGeneration(dir, candidate, JSON.stringify(holder));
-      return new InstanceLock(file, holder, candidate);
+      return new InstanceLock(file, holder, { dispose });
     } catch (error) {
-      candidate.close();
+      dispose();
       throw isDiskFull(error) ? unwritable(dir, error) : error;
     }
   }
@@ -84,7 +89,7 @@ export class InstanceLock {
       // A deleted folder has no lock. Any other lock becomes stale when this process exits.
       if (systemErrorCode(error) !== 'ENOENT') warnOfLeftover(this.#file, error);
     }
-    this.#candidate.close();
+    this.#guards.dispose();
   }
 }
 
@@ -108,10 +113,21 @@ async function createNextGeneration(
     const found = await generations(dir);
     const isHighest = found.every((generation) => generation <= own);
     const obsolete = isHighest ? found.filter((generation) => generation < own) : [own];
-    for (const generation of obsolete) await cleanUp(lockFile(dir, generation));
+    for (const generation of obsolete) await removeGeneration(dir, generation);
     if (isHighest) return file;
   }
   throw inUse(dir, undefined);
+}
+
+async function removeGeneration(dir: string, generation: number): Promise<void> {
+  const path = lockFile(dir, generation);
+  const guard = guardOf(await readHolder(path).catch(() => undefined));
+  await cleanUp(path);
+  if (guard !== undefined && (await probeGuard(dir, guard)) === 'exited') removeGuard(dir, guard);
+}
+
+function guardOf(holder: LockHolder | undefined): string | undefined {
+  return GUARD_NAME.exec(String(holder?.guard))?.[0];
 }
 
 async function generations(dir: string): Promise<number[]> {
@@ -125,8 +141,15 @@ async function assertFree(dir: string, path: string, candidate: LockCandidate): 
   const holder = await readHolder(path);
   if (holder === undefined) return;
   const state = candidate.classify(holder);
+  if (state === 'gone') return;
+  const guard = guardOf(holder);
+  const guarded = guard === undefined ? 'unknown' : await probeGuard(dir, guard);
+  if (guarded === 'exited') return;
+  if (guarded === 'running') throw inUse(dir, holder, state === 'otherHost');
+  // The holder may have released the lock, and with it its guard, in the meantime.
+  if (guard !== undefined && ((await readHolder(path))?.released ?? true)) return;
   if (state === 'otherHost') throw inUseElsewhere(dir, holder, path);
-  if (state === 'local' && (await isRunning(holder))) throw inUse(dir, holder);
+  if (await isRunning(holder)) throw inUse(dir, holder);
 }
 
 /** Throws for an unreadable lock, such as another user's, because its holder may still be running. */
@@ -135,26 +158,36 @@ async function readHolder(path: string): Promise<LockHolder | undefined> {
     return await retryWhileHeld(async () => readLock(path)?.holder);
   } catch (cause) {
     const message = `cannot read the lock of the data folder: ${errorMessage(cause)}`;
-    const hint = `If you are sure that no other user runs Raftdeck on this folder, delete ${path}.`;
+    const hint =
+      ownerHint(path, cause) ??
+      `If you are sure that no other user runs Raftdeck on this folder, delete ${path}.`;
     throw new CodedError<SupervisorErrorCode>('DataDirUnwritable', message, { hint, cause });
   }
 }
 
 async function isRunning(holder: LockHolder): Promise<boolean> {
-  if (holder.startTime === null) return isAlive(holder.pid);
+  if (holder.startTime === null) return checkPid(holder) === 'running';
   const info = await processInfo(holder.pid);
-  return info !== null && isHolder(holder, info.startTime);
+  return info !== null && isSameStart(holder, info.startTime);
 }
 
-function inUse(dir: string, holder: LockHolder | undefined): CodedError<SupervisorErrorCode> {
-  const by = holder === undefined ? 'another process' : `process ${holder.pid}`;
+function inUse(
+  dir: string,
+  holder: LockHolder | undefined,
+  isForeign = false,
+): CodedError<SupervisorErrorCode> {
+  const where = isForeign ? ` in another container, on the host ${holder?.host}` : '';
+  const by = holder === undefined ? 'another process' : `process ${holder.pid}${where}`;
   if (holder?.command !== undefined) {
     return new CodedError('DataDirBusy', `${dir} is in use by ${holder.command}, ${by}`, {
       hint: 'Wait for that command to finish, or stop it.',
     });
   }
+  // A command that a script has started in the background outlives its terminal, and has no window to quit.
+  const canKill = holder !== undefined && !isForeign && process.platform !== 'win32';
+  const stop = canKill ? ` To stop it, run: kill ${holder.pid}` : '';
   return new CodedError('DataDirInUse', `${dir} is already in use by ${by}`, {
-    hint: 'Quit that instance of Raftdeck, or choose another folder with --data-dir.',
+    hint: `Quit that instance of Raftdeck, or choose another folder with --data-dir.${stop}`,
   });
 }
 

@@ -1,6 +1,9 @@
 import { join } from 'node:path';
 import type { NodeDefinition } from './definition.ts';
 
+/** Marks a data folder, see data-dir.ts. */
+export const MARKER_FILE = 'raftdeck.json';
+
 /** The files of a node, all inside the cluster's folder. */
 export interface NodePaths {
   nodeDir: string;

@@ -53,7 +53,8 @@ async function pauseByFile(controlDir: string): Promise<boolean> {
     return false;
   }
   // A node checks for the file after it has taken the lock.
-  if (folderLock(controlDir) === null) return true;
+  const lock = folderLock(controlDir);
+  if (lock === null || lock.isForeign) return true;
   return (await callNode(controlDir, 'pause', file)) !== 'unsent';
 }
 

@@ -1,3 +1,4 @@
+import { execSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
@@ -203,8 +204,9 @@ describe('raftdeck up', () => {
     const second = await raftdeck(['up', '--data-dir', dir]).exit;
     expect(second.code).toBe(1);
     expect(second.stderr).toContain(`already in use by process ${cluster.process.pid}`);
-    expect(second.stderr).toContain('hint: ');
-    await stop(cluster);
+    if (process.platform === 'win32') return stop(cluster);
+    execSync(/^hint: .*run: (.*)$/m.exec(second.stderr)?.[1] ?? 'false');
+    expect(await cluster.exit).toMatchObject({ code: 0 });
   });
 
   it('runs alongside another cluster on different ports', async () => {

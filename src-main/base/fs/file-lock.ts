@@ -4,8 +4,7 @@
  * Released versions use both schemes, so neither may change.
  */
 
-import { execFileSync } from 'node:child_process';
-import { createHash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import {
   closeSync,
   constants,
@@ -18,10 +17,9 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { systemErrorCode } from '../errors.ts';
-import { pidNamespace } from './process-stat.ts';
+import { isForeign, type Owner, ownOrigin } from './liveness.ts';
 
 /** Without hard links (FAT) a lock is a folder with this file in it, because a rename never replaces a non-empty folder. */
 const FILE_IN_FOLDER = 'holder';
@@ -30,63 +28,44 @@ const FILE_IN_FOLDER = 'holder';
  * has no such flag, but reports process start times cheaply.
  */
 const EXCLUSIVE: Partial<Record<NodeJS.Platform, number>> = { darwin: 0x24, win32: 0x1000_0000 };
-const HOST_NAME_TIMEOUT_MS = 2_000;
 
-export interface LockHolder {
-  pid: number;
-  /** Distinguishes the holder from a later process with the same pid. Empty or null if unknown. */
+export interface LockHolder extends Owner {
   startTime: string | null;
-  /** Absent in locks of early versions. */
-  host?: string | undefined;
-  /** Identifies a Linux system whatever its name. */
-  machine?: string | undefined;
   /** The holder keeps the guard file open exclusively for as long as it runs. */
   alone?: true | undefined;
   /** Set if the holder is a command that exits when its work is done. */
   command?: string | undefined;
+  /** The name of a supervisor's guard, see process-guard.ts. */
+  guard?: string | undefined;
   released?: boolean;
 }
 
 /** This process as a candidate for a lock. Call `close` after releasing the lock, or after failing to acquire it. */
 export class LockCandidate {
-  readonly identity: Pick<LockHolder, 'pid' | 'host' | 'machine' | 'alone'>;
+  readonly identity: Omit<LockHolder, 'startTime'>;
   #guardFd: number | null;
 
   constructor(guardFile: string, platform: NodeJS.Platform) {
     this.#guardFd = openExclusively(guardFile, platform);
     const alone = this.#guardFd === null ? undefined : true;
-    this.identity = { pid: process.pid, host: hostName(), machine: machineId(), alone };
+    this.identity = { pid: process.pid, ...ownOrigin(), alone };
   }
 
   /**
-   * Classifies the holder of an existing lock. A process on another host cannot be checked, so its lock stays until the
-   * user deletes it. For a local holder the caller must still check the process, with `isHolder`.
+   * Classifies the holder of an existing lock. The pid of another host or container cannot be checked. For a local holder
+   * the caller must still check the process.
    */
   classify(holder: LockHolder): 'gone' | 'otherHost' | 'local' {
     if (holder.released) return 'gone';
     // This process could not have opened the guard file if the holder still had it open.
     if (holder.alone && this.identity.alone) return 'gone';
-    return isOnOtherHost(holder, this.identity) ? 'otherHost' : 'local';
+    return isForeign(holder) ? 'otherHost' : 'local';
   }
 
   close(): void {
     if (this.#guardFd !== null) closeSync(this.#guardFd);
     this.#guardFd = null;
   }
-}
-
-export function isOnOtherHost(
-  holder: LockHolder,
-  own: Pick<LockHolder, 'host' | 'machine'> = { host: hostName(), machine: machineId() },
-): boolean {
-  if (holder.host === undefined || holder.host === own.host) return false;
-  const wasRenamed = holder.machine !== undefined && holder.machine === own.machine;
-  return !wasRenamed;
-}
-
-/** Returns whether a running process with the holder's pid is the holder. Without start times it is assumed to be. */
-export function isHolder(holder: LockHolder, startTime: string | null): boolean {
-  return !holder.startTime || !startTime || holder.startTime === startTime;
 }
 
 /** Creates a lock atomically. Returns the file that has the content, or null if the lock already exists. */
@@ -175,28 +154,5 @@ export function isGuardHeld(file: string): boolean | null {
     return false;
   } catch (error) {
     return ['EBUSY', 'EAGAIN'].includes(systemErrorCode(error) ?? '') ? true : null;
-  }
-}
-
-/** Containers can share a machine ID without sharing their pids, so the pid namespace is part of the result. */
-export function machineId(): string | undefined {
-  try {
-    const id = readFileSync('/etc/machine-id', 'latin1').trim();
-    // The ID itself is confidential.
-    const hash = createHash('sha256').update(`raftdeck ${id} ${pidNamespace()}`);
-    return id === '' ? undefined : hash.digest('hex').slice(0, 32);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Returns a stable name for this machine. On macOS, hostname() changes with the network. */
-function hostName(): string {
-  if (process.platform !== 'darwin') return hostname();
-  try {
-    const options = { encoding: 'utf8', timeout: HOST_NAME_TIMEOUT_MS } as const;
-    return execFileSync('/usr/sbin/scutil', ['--get', 'LocalHostName'], options).trim();
-  } catch {
-    return hostname();
   }
 }

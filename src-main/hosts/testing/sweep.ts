@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { cleanUp } from '#base/fs/clean-up.ts';
-import { isAlive, pidNamespace } from '#base/fs/process-stat.ts';
+import { checkPid } from '#base/fs/liveness.ts';
 import {
   RECORD_FILE,
   TEST_FOLDER_PREFIX,
@@ -23,11 +23,11 @@ async function isAbandoned(folder: string): Promise<boolean> {
       const pid = /^(\d+)-[0-9a-f]{8}-/.exec(
         basename(folder).slice(TEST_FOLDER_PREFIX.length),
       )?.[1];
-      return pid !== undefined && !isAlive(Number(pid));
+      return pid !== undefined && checkPid({ pid: Number(pid) }) === 'exited';
     }
     const record: TestClusterRecord = JSON.parse(await readFile(join(folder, RECORD_FILE), 'utf8'));
-    // Containers can share the temporary folder, and do not see each other's processes.
-    return record.pidNamespace === pidNamespace() && record.pid > 0 && !isAlive(record.pid);
+    const { pid, startTicks: startTime, pidNamespace } = record;
+    return pid > 0 && checkPid({ pid, startTime, pidNamespace }) === 'exited';
   } catch {
     // The cluster is still starting, or belongs to another user.
     return false;

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { errorMessage } from '#base/errors.ts';
+import { holdGuard } from '#base/fs/process-guard.ts';
 import { privateSocketPath, removePrivateSocket } from '#base/fs/socket-folder.ts';
 import type { Logger } from '#base/logger.ts';
 import { type ControlAddress, type ControlRequest, controlFiles } from '#base/node-control.ts';
@@ -20,6 +21,9 @@ const TOKEN_BYTES = 32;
 export async function listenForControl(dir: string, logger: Logger): Promise<void> {
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   LockFile.acquire(dir);
+  // A supervisor in another container cannot check the lock's pid.
+  const guard = holdGuard(dir);
+  process.once('exit', () => guard.dispose());
   const file = controlFiles(dir).address;
   removeSocketOfKilledNode(dir, file);
   try {

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import {
   createLock,
-  isHolder,
   LockCandidate,
   type LockHolder,
   readLock,
   removeLock,
 } from '#base/fs/file-lock.ts';
-import { isAlive, processStat } from '#base/fs/process-stat.ts';
+import { checkPid } from '#base/fs/liveness.ts';
+import { processStat } from '#base/fs/process-stat.ts';
 import { retryWhileHeldSync } from '#base/held-file.ts';
 import { storageError } from './errors.ts';
 import { guardFolder, isOpenElsewhere } from './folder-guard.ts';
@@ -90,7 +90,8 @@ export class LockFile {
     const isGuarded = this.#releaseGuard !== undefined;
     if (holder.guarded && isGuarded) return false;
     const state = this.#candidate.classify(holder);
-    if (state === 'local' && holder.pid !== process.pid && isRunning(holder)) return true;
+    if (state === 'local' && holder.pid !== process.pid && checkPid(holder) === 'running')
+      return true;
     // A released version on Linux has no guard, but keeps its state file open.
     if (isGuarded && !holder.alone) return stateFilesIn(this.#dir).some(isOpenElsewhere);
     return state === 'otherHost';
@@ -127,12 +128,6 @@ export class LockFile {
 /** Returns the process that a folder's lock names, even if it has exited. */
 export function readLockHolder(dir: string): LockHolder | undefined {
   return readLock(join(dir, LOCK_FILE))?.holder;
-}
-
-function isRunning(holder: LockHolder): boolean {
-  if (!isAlive(holder.pid)) return false;
-  const stat = processStat(holder.pid);
-  return !stat?.isZombie && isHolder(holder, stat?.startTicks ?? null);
 }
 
 /** Removes a stale lock. If another process has replaced it in the meantime, that process's lock is restored. */

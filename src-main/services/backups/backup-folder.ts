@@ -3,15 +3,14 @@
  * renamed once it is verified, so every file with a backup's name is complete.
  *
  *     raftdeck-SERIES-20261226T030000.000Z.db          a backup
- *     .raftdeck-SERIES.HOST.PID.RANDOM.partial         a download in progress
+ *     .raftdeck-SERIES.SCOPE.PID.RANDOM.partial        a download in progress
  *     .raftdeck-SERIES-20261226T030000.000Z.db.accepted   empty; that backup may replace older ones of another history
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdir, readdir, rename, stat, writeFile } from 'node:fs/promises';
-import { hostname } from 'node:os';
 import { basename, join } from 'node:path';
 import { cleanUp } from '#base/fs/clean-up.ts';
-import { isAlive } from '#base/fs/process-stat.ts';
+import { checkPid, pidScope } from '#base/fs/liveness.ts';
 import { syncFolder } from '#base/fs/sync-folder.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 
@@ -20,7 +19,7 @@ const TIME_PARTS = /-(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)\.db$/;
 const ACCEPTED = '.accepted';
 const ACCEPTED_SUFFIX = /^\d{8}T\d{6}\.\d{3}Z\.db\.accepted$/;
 const PARTIAL_SUFFIX = /^([0-9a-f]{8})\.(\d{1,9})\.[0-9a-f]{8}\.partial$/;
-/** A download on another host cannot be checked by its pid. It counts as abandoned after this long without a write. */
+/** A download expires after this long without a write, whatever has become of its process, so that none can fill the disk. */
 const ABANDONED_MS = 3_600_000;
 const MAX_LABEL_CHARS = 48;
 
@@ -30,7 +29,6 @@ const shortHash = (text: string): string =>
 export class BackupFolder {
   readonly #dir: string;
   #stem: string;
-  readonly #host = shortHash(hostname());
 
   /** `identity` includes etcd's cluster ID, so that most different clusters under one label get separate series. */
   constructor(dir: string, label: string, identity: string) {
@@ -56,13 +54,13 @@ export class BackupFolder {
     await mkdir(this.#dir, { recursive: true, mode: 0o700 });
     const prefix = `.${this.#stem}.`;
     for (const name of await this.#files(prefix, PARTIAL_SUFFIX)) {
-      const [, host, pid] = PARTIAL_SUFFIX.exec(name.slice(prefix.length)) ?? [];
+      const [, scope, pid] = PARTIAL_SUFFIX.exec(name.slice(prefix.length)) ?? [];
       const path = join(this.#dir, name);
       const writtenMs = (await stat(path).catch(() => null))?.mtimeMs ?? nowMs;
-      const isDead = host === this.#host && !isAlive(Number(pid));
+      const isDead = checkPid({ pid: Number(pid), scope }) === 'exited';
       if (isDead || nowMs - writtenMs > ABANDONED_MS) await cleanUp(path);
     }
-    const unique = `${this.#host}.${process.pid}.${randomBytes(4).toString('hex')}`;
+    const unique = `${pidScope()}.${process.pid}.${randomBytes(4).toString('hex')}`;
     return join(this.#dir, `${prefix}${unique}.partial`);
   }
 

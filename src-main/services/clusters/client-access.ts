@@ -4,7 +4,6 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
 import { errorMessage } from '#base/errors.ts';
-import { cleanUpSync } from '#base/fs/clean-up.ts';
 import { makeCertificate } from '#certificates/certificate.ts';
 import type { ClientAccess, ClientAccessItem } from '#contract/clusters/client-access.ts';
 import type { PemView, TlsFacts } from '#contract/clusters/summary.ts';
@@ -14,7 +13,7 @@ import { Relay, type RelayIdentity } from '#remote/tunnels/relay.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { StreamSink } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
-import { makeScratchFolder } from '../shared/scratch-folder.ts';
+import { ScratchFolder } from '../shared/scratch-folder.ts';
 import type { Cluster, ConnectionSettings } from './cluster.ts';
 
 /** The certificates of a relay are useless once it has closed, so they only have to outlast the client. */
@@ -44,7 +43,8 @@ export async function openClientAccess(
   // Loading the certificates reports their problems now, instead of as a failed handshake.
   if (usesTls) access.tls();
   const login = access.tokens?.credentials();
-  const folder = await makeScratchFolder();
+  const scratch = await new ScratchFolder().create();
+  const folder = scratch.path;
   const save = async (name: string, text: string): Promise<string> => {
     await writeFile(join(folder, name), text, { mode: 0o600 });
     return join(folder, name);
@@ -52,7 +52,7 @@ export async function openClientAccess(
   const relays: Relay[] = [];
   const dispose = (): void => {
     for (const relay of relays) relay.dispose();
-    cleanUpSync(folder);
+    scratch.dispose();
   };
   try {
     let lent = via === undefined ? directAccess(endpoints, usesTls ? tls : undefined) : null;

@@ -6,6 +6,7 @@ import type { Engine } from '#supervisor/definition.ts';
 import type { Launcher } from '#supervisor/launcher.ts';
 import type { ClusterRegistry } from '#supervisor/registry.ts';
 import { backupRecordFile } from '../backups/backup-record.ts';
+import { requireNoClaims } from '../keys/bulk/operation-claim.ts';
 import { schemaFile } from '../values/schema-store.ts';
 import type { Times } from './cluster.ts';
 import type { ClusterLogins } from './cluster-logins.ts';
@@ -62,7 +63,12 @@ export async function claimId(context: ClusterContext, id: string): Promise<void
   await deleteClusterData(context, id);
 }
 
-/** Removes a cluster from the app. `deleteStored` deletes its definition or profile. Throws NotFound. */
+/** Throws FailedPrecondition while a bulk operation is running, because a removal would delete its undo data. */
+export function requireRemovable({ registry }: ClusterContext, id: string): Promise<void> {
+  return requireNoClaims(operationsDir(registry, id));
+}
+
+/** Removes a cluster from the app. `deleteStored` deletes its definition or profile. Throws NotFound, FailedPrecondition. */
 export function removeCluster(
   context: ClusterContext,
   cluster: Connection,
@@ -73,6 +79,8 @@ export function removeCluster(
   return idLock.take(async () => {
     // Another removal came first, and a new cluster may have the id by now.
     if (clusters.find(id) !== cluster) throw clusterNotFound(id);
+    // A test cluster is removed only after it has exited, so its operations can be neither finished nor undone.
+    if (cluster.kind !== 'test') await requireRemovable(context, id);
     await deleteStored();
     clusters.delete(id);
     cluster.dispose();

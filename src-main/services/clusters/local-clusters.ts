@@ -22,6 +22,7 @@ import {
   deleteClusterData,
   operationsDir,
   removeCluster,
+  requireRemovable,
 } from './cluster-context.ts';
 import { ClusterSecurity } from './cluster-security.ts';
 import { changeDatabase, untilOnDatabase } from './database-cluster.ts';
@@ -191,6 +192,8 @@ export class LocalClusters {
 
   async remove(cluster: Cluster, deleteData: boolean): Promise<Removal> {
     const { registry, profiles, idLock } = this.#context;
+    // A removal that is refused must leave the nodes running.
+    await requireRemovable(this.#context, cluster.id);
     const withdrawal = await this.#stopNodes(cluster.id);
     await removeCluster(this.#context, cluster, async () => {
       await registry.delete(cluster.id, { deleteData });

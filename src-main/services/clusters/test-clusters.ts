@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Disposable } from '#base/disposable.ts';
 import { errorMessage } from '#base/errors.ts';
-import { isAlive, processStat } from '#base/fs/process-stat.ts';
+import { checkPid } from '#base/fs/liveness.ts';
 import { isLeaseExpiryPaused, leasePauseFile } from '#base/lease-pause.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import {
@@ -27,6 +27,7 @@ const recordSchema = (): z.ZodType<TestClusterRecord> =>
     dataDir: z.string(),
     pid: z.number().int().positive(),
     startTicks: z.string().optional(),
+    pidNamespace: z.string().optional(),
     cwd: z.string(),
     endpoints: z.array(z.string().regex(/^https?:\/\/127\.0\.0\.1:\d{1,5}$/)).min(1),
     clientHost: z.object({ name: z.string(), address: z.string() }).optional(),
@@ -141,8 +142,6 @@ export class TestClusters {
   }
 }
 
-function hasOwner({ pid, startTicks }: TestClusterRecord): boolean {
-  const owner = processStat(pid);
-  if (owner === undefined) return isAlive(pid);
-  return !owner.isZombie && owner.startTicks === startTicks;
+function hasOwner({ pid, startTicks, pidNamespace }: TestClusterRecord): boolean {
+  return checkPid({ pid, startTime: startTicks, pidNamespace }) === 'running';
 }

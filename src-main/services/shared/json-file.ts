@@ -7,6 +7,7 @@ import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { writeFileAtomic } from '#supervisor/atomic-file.ts';
+import { ownerHint } from '#supervisor/owner-hint.ts';
 import { failure } from './errors.ts';
 
 /**
@@ -66,6 +67,7 @@ export class JsonFile<T> {
       throw failure(
         'DataDir',
         clustersMessage('cannotRead', { path: this.path, cause: errorMessage(error) }),
+        ownerHint(this.path, error),
       );
     }
   }
@@ -79,6 +81,7 @@ export class JsonFile<T> {
         throw failure(
           'DataDir',
           clustersMessage('cannotWrite', { path: this.path, cause: errorMessage(error) }),
+          ownerHint(this.path, error),
         );
       }
     });

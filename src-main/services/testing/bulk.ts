@@ -26,7 +26,8 @@ export function newFolder(): string {
 
 /** Copies a folder of operations as the next process would find it if this one were killed now, which ends its claim. */
 export function copyAsIfKilled(folder: string, copy: string): void {
-  cpSync(folder, copy, { recursive: true, filter: (path) => !path.includes('claim-') });
+  const filter = (path: string): boolean => !path.includes('claim-') && !path.endsWith('.sock');
+  cpSync(folder, copy, { recursive: true, filter });
 }
 
 export function newBulk(

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError } from '#base/errors.ts';
+import { probeGuard } from '#base/fs/process-guard.ts';
 import { isAlive, processStat } from '#base/fs/process-stat.ts';
 import { CONTROL_FLAG, controlFiles } from '#base/node-control.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
@@ -35,10 +36,16 @@ export type Orphan = Candidate & {
 
 type Found = Candidate & { paused?: boolean };
 
-/** Returns null if the node is certainly not running. */
+/** Returns null if the node is certainly not running in this container, and is not known to run in another. */
 export async function findOrphan(paths: NodePaths): Promise<Orphan | null> {
   const { controlDir, pidFile } = paths;
   const recorded = await readPidFile(pidFile);
+  const lock = folderLock(controlDir);
+  // Without a guard, a node of another container counts as stopped, and its own lock keeps a second one from starting.
+  if (lock?.isForeign && (await probeGuard(controlDir)) === 'running') {
+    const unknown = { command: [], launchedAtMs: null, hasControl: true, paused: false };
+    return { pid: lock.pid, identity: null, ...unknown };
+  }
   if (recorded !== null) await untilLocked(recorded, controlDir);
   const controlled = await inControlLock(controlDir);
   const needsLookUp = !controlled?.identity && recorded !== null;
@@ -71,7 +78,7 @@ async function inControlLock(dir: string): Promise<Found | null> {
 
 function inLock(dir: string): Found | null {
   const lock = folderLock(dir);
-  if (lock === null || lock.isHeld === false) return null;
+  if (lock === null || lock.isHeld === false || lock.isForeign) return null;
   const { pid } = lock;
   return lock.isHeld ? { pid, identity: { lockedDir: dir } } : { pid, identity: null };
 }

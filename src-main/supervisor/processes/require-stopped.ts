@@ -1,6 +1,7 @@
 /** The check that precedes deleting or moving a node's files. */
 import { existsSync } from 'node:fs';
 import { CodedError } from '#base/errors.ts';
+import { probeGuard } from '#base/fs/process-guard.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import type { SupervisorErrorCode } from '../errors.ts';
 import { folderLock } from '../folder-lock.ts';
@@ -26,7 +27,11 @@ export async function requireStopped(node: string, paths: NodePaths): Promise<vo
 /** Finds a process whose pid file is lost, or that the user has started on the folder. */
 async function unsupervisedUser(paths: NodePaths): Promise<number | null | 'unknown'> {
   const lock = folderLock(paths.stateDir);
-  if (lock !== null && lock.isHeld !== false) return lock.pid;
+  const hasExited = lock?.isForeign
+    ? folderLock(paths.controlDir)?.pid === lock.pid &&
+      (await probeGuard(paths.controlDir)) === 'exited'
+    : lock?.isHeld === false;
+  if (lock !== null && !hasExited) return lock.pid;
   // Only our node has a control folder, and it always takes the lock.
   if (existsSync(paths.controlDir)) return null;
   const found = await findProcess(['--data-dir', paths.dataDir]);

@@ -1,12 +1,12 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
-import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import { scratchName } from '../../shared/scratch-folder.ts';
+import { ScratchFolder } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReadFile } from '../files/read-file.ts';
 import { explainWriteError } from './write-error.ts';
@@ -34,7 +34,7 @@ interface Staged {
   /** Identifies the owner. */
   ownerGone: AbortSignal | undefined;
   format: ImportFormat | undefined;
-  folder: string;
+  folder: ScratchFolder;
   size: number;
   /** Serializes writing, reading and deleting the files, so that nothing is written after the deletion. */
   sequencer: Sequencer;
@@ -55,8 +55,8 @@ interface Staged {
 export class ImportStaging implements Disposable {
   readonly #folder: string;
   readonly #staged = new Map<string, Staged>();
-  /** The paths that this process has not deleted yet. The folder also has those of other processes. */
-  readonly #paths = new Set<string>();
+  /** The folders that this process has not deleted yet. Their parent also has those of other processes. */
+  readonly #scratch = new Set<ScratchFolder>();
   #nextId = 1;
 
   /** `folder` does not have to exist yet. */
@@ -71,7 +71,7 @@ export class ImportStaging implements Disposable {
     }
     const id = `i${this.#nextId++}`;
     const lifetime = new AbortController();
-    const folder = this.#newPath();
+    const folder = this.#newFolder();
     this.#staged.set(id, {
       id,
       ownerGone,
@@ -87,22 +87,18 @@ export class ImportStaging implements Disposable {
     });
     ownerGone?.addEventListener('abort', () => this.#closeLater(id), { signal: lifetime.signal });
     // A failure is reported by the next call.
-    this.add(id, new Uint8Array()).catch(() => {});
+    this.#write(id, async () => {
+      await this.#create(folder);
+      await appendFile(join(folder.path, 'file'), '', { mode: 0o600 });
+    }).catch(() => {});
     return id;
   }
 
   /** Appends a chunk to the file. Throws NotFound. */
   add(id: string, bytes: Uint8Array): Promise<void> {
-    return this.#use(id, async (staged) => {
-      staged.lifetime.signal.throwIfAborted();
-      try {
-        if (staged.size === 0) await mkdir(staged.folder, { recursive: true, mode: 0o700 });
-        await appendFile(join(staged.folder, 'file'), bytes, { mode: 0o600 });
-        staged.size += bytes.length;
-      } catch (error) {
-        staged.writeError = error;
-        throw error;
-      }
+    return this.#write(id, async (staged) => {
+      await appendFile(join(staged.folder.path, 'file'), bytes);
+      staged.size += bytes.length;
     });
   }
 
@@ -148,31 +144,46 @@ export class ImportStaging implements Disposable {
 
   /** Calls `work` with the path for a new temporary file, which is deleted afterwards. */
   async withScratchFile<T>(work: (path: string) => Promise<T>): Promise<T> {
-    const path = this.#newPath();
+    const folder = this.#newFolder();
     try {
-      await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-      return await work(path);
+      await this.#create(folder);
+      return await work(join(folder.path, 'file'));
     } catch (error) {
       throw explainWriteError(this.#folder, error);
     } finally {
-      await this.#delete(path);
+      await this.#delete(folder);
     }
   }
 
   dispose(): void {
     for (const id of this.#staged.keys()) this.#closeLater(id);
     // The process may exit before that has finished.
-    for (const path of this.#paths) cleanUpSync(path);
+    for (const folder of this.#scratch) folder.dispose();
   }
 
-  #newPath(): string {
-    const path = join(this.#folder, scratchName());
-    this.#paths.add(path);
-    return path;
+  #newFolder(): ScratchFolder {
+    const folder = new ScratchFolder(this.#folder);
+    this.#scratch.add(folder);
+    return folder;
   }
 
-  async #delete(path: string): Promise<void> {
-    if (await cleanUp(path)) this.#paths.delete(path);
+  async #create(folder: ScratchFolder): Promise<void> {
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    await folder.create();
+  }
+
+  async #delete(folder: ScratchFolder): Promise<void> {
+    if (await folder.delete()) this.#scratch.delete(folder);
+  }
+
+  #write(id: string, write: (staged: Staged) => Promise<void>): Promise<void> {
+    return this.#use(id, async (staged) => {
+      staged.lifetime.signal.throwIfAborted();
+      await write(staged).catch((error: unknown) => {
+        staged.writeError = error;
+        throw error;
+      });
+    });
   }
 
   #closeLater(id: string): void {
@@ -203,8 +214,8 @@ async function readKeys(
   const as = `${format} ${encoding} ${skipLeased} ${Buffer.from(prefix).toString('base64')}`;
   if (staged.read?.as === as) return staged.read.keys;
   signal.throwIfAborted();
-  const to = join(staged.folder, `keys-${++staged.readings}`);
-  const job = { from: join(staged.folder, 'file'), to, format, prefix, encoding, skipLeased };
+  const to = join(staged.folder.path, `keys-${++staged.readings}`);
+  const job = { from: join(staged.folder.path, 'file'), to, format, prefix, encoding, skipLeased };
   const file = await readInThread(job, signal, (bytes) => onRead(bytes / staged.size));
   if (staged.read !== null) await cleanUp(staged.read.keys.path);
   staged.read = { as, keys: { ...file, path: to } };

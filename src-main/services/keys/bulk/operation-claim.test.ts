@@ -1,12 +1,13 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LockHolder } from '#base/fs/file-lock.ts';
+import { leaveKilledGuard } from '#base/testing/killed-guard.ts';
 import { until } from '#base/testing/wait.ts';
 import { newFolder } from '../../testing/bulk.ts';
 import type { AppliedEdit } from '../key-edit.ts';
 import { ImportStaging } from './import-staging.ts';
-import { OperationClaim } from './operation-claim.ts';
+import { findClaimant, OperationClaim, requireNoClaims } from './operation-claim.ts';
 import { OperationFolder } from './operation-folder.ts';
 
 const EDIT: AppliedEdit = {
@@ -25,13 +26,22 @@ function twoViews(): [OperationFolder, OperationFolder] {
   return [new OperationFolder(dir), new OperationFolder(dir)];
 }
 
-async function folderClaimedBy(holder: Partial<LockHolder>): Promise<string> {
+function removeGuards(claim: string): void {
+  for (const name of readdirSync(claim)) if (name.endsWith('.sock')) rmSync(join(claim, name));
+}
+
+/** By default the claim has no guard, like one of version 0.7.0. */
+async function folderClaimedBy(
+  holder: Partial<LockHolder>,
+  changeGuard = removeGuards,
+): Promise<string> {
   const dir = newFolder();
   const claim = await OperationClaim.acquire(dir, () => {});
   onTestFinished(() => claim.release());
   claim.announce('b1');
   const file = join(claim.path, 'LOCK');
   writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), ...holder }));
+  changeGuard(claim.path);
   return dir;
 }
 
@@ -45,7 +55,7 @@ it('lets another process cancel a running operation, but not remove it or start 
   await expect(other.requireUnclaimed(id)).rejects.toThrow(`in process ${process.pid}`);
   await other.requireUnclaimed(old);
   expect([other.runnerOf(old), other.runnerOf(id)]).toEqual([undefined, process.pid]);
-  other.cancelElsewhere(id);
+  await other.cancelElsewhere(id);
   await other.claim(() => {});
   other.release();
   expect(onCancel).toHaveBeenCalledOnce();
@@ -60,6 +70,30 @@ it('takes over the claim of an exited process, unless that ran on another host',
     hint: expect.stringContaining('on the host elsewhere'),
   });
 });
+
+it.runIf(process.platform === 'linux').each([{}, { host: 'elsewhere' }])(
+  'honours the claim of another container with %o until its process is killed',
+  async (host) => {
+    const holder = { ...host, pid: EXITED_PID, pidNamespace: 'pid:[1]' };
+    expect(await findClaimant(await folderClaimedBy(holder))).toMatchObject({ isCertain: false });
+    const running = await folderClaimedBy(holder, () => {});
+    expect(await findClaimant(running)).toMatchObject({ id: 'b1', isCertain: true });
+    const killed = await folderClaimedBy(holder, leaveKilledGuard);
+    expect([await findClaimant(killed), readdirSync(killed)]).toEqual([undefined, []]);
+  },
+);
+
+it.each(['', 'command-line/operations/list'])(
+  'refuses the removal of a cluster whose list "%s" is claimed, and names the process',
+  async (list) => {
+    const dir = newFolder();
+    const claim = await OperationClaim.acquire(join(dir, list), () => {});
+    claim.announce('b1');
+    await expect(requireNoClaims(dir)).rejects.toThrow(`in process ${process.pid}`);
+    claim.release();
+    await expect(requireNoClaims(dir)).resolves.toBeUndefined();
+  },
+);
 
 it('gives concurrent edits different ids, and follows what the other process adds and removes', async () => {
   const [one, other] = twoViews();

@@ -3,6 +3,7 @@
  * so two can never both succeed. A claim has a unique name, so any process may delete it after its holder has exited.
  *
  *     claim-<uuid>/LOCK       the holder, see base/fs/file-lock.ts
+ *     claim-<uuid>/alive.sock its guard, see base/fs/process-guard.ts
  *     claim-<uuid>/b3         an empty file that names the operation, once it has an id
  *     claim-<uuid>/continue   an empty file. Deleting it cancels the operation, which also works on a full disk
  */
@@ -10,11 +11,19 @@ import { randomInt, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Disposable } from '#base/disposable.ts';
 import { cleanUpSync } from '#base/fs/clean-up.ts';
-import { createLock, isOnOtherHost, LockCandidate, readLock } from '#base/fs/file-lock.ts';
+import {
+  createLock,
+  isGuardHeld,
+  LockCandidate,
+  type LockHolder,
+  readLock,
+} from '#base/fs/file-lock.ts';
+import { checkOwner, isForeign } from '#base/fs/liveness.ts';
+import { holdGuard, type Liveness } from '#base/fs/process-guard.ts';
 import { processStat } from '#base/fs/process-stat.ts';
 import { keysMessage } from '#messages/keys.ts';
-import { folderLock } from '#supervisor/folder-lock.ts';
 import { failure } from '../../shared/errors.ts';
 import { explainWriteError } from './write-error.ts';
 
@@ -27,8 +36,10 @@ const MAX_POLLS = 80;
 export interface Claimant {
   path: string;
   pid: number;
-  /** Set if the process runs on another host, where it cannot be checked. */
+  /** Set if the process runs on another host or in another container. */
   host: string | undefined;
+  /** False if the process may have exited. */
+  isCertain: boolean;
   /** Undefined while the operation is starting. */
   id: string | undefined;
   isCancelled: boolean;
@@ -37,6 +48,7 @@ export interface Claimant {
 export class OperationClaim {
   readonly path: string;
   #candidate: LockCandidate | undefined;
+  #guard: Disposable | undefined;
   #poll: NodeJS.Timeout | undefined;
 
   private constructor(folder: string) {
@@ -45,6 +57,7 @@ export class OperationClaim {
       mkdirSync(this.path, { recursive: true, mode: 0o700 });
       writeFileSync(join(this.path, CONTINUE_FILE), '', { mode: 0o600 });
       this.#candidate = new LockCandidate(join(this.path, 'LOCK.held'), process.platform);
+      this.#guard = holdGuard(this.path);
       const startTime = processStat(process.pid)?.startTicks ?? null;
       const holder = { ...this.#candidate.identity, startTime };
       createLock(join(this.path, 'LOCK'), JSON.stringify(holder));
@@ -58,7 +71,10 @@ export class OperationClaim {
   static async acquire(folder: string, onCancel: () => void): Promise<OperationClaim> {
     for (let polls = 0; ; polls++) {
       const claim = new OperationClaim(folder);
-      const other = findClaimant(folder, claim);
+      const other = await findClaimant(folder, claim).catch((error: unknown) => {
+        claim.release();
+        throw error;
+      });
       if (other === undefined) {
         claim.#poll = setInterval(() => {
           if (!existsSync(join(claim.path, CONTINUE_FILE))) onCancel();
@@ -66,8 +82,7 @@ export class OperationClaim {
         return claim;
       }
       claim.release();
-      const isPassing = other.id === undefined || other.isCancelled;
-      if (!isPassing || polls === MAX_POLLS) throw claimedBy(other);
+      if (!isPassing(other) || polls === MAX_POLLS) throw claimedBy(other);
       // Two processes that have both withdrawn must not collide again.
       await sleep(randomInt(2 * POLL_MS));
     }
@@ -86,40 +101,101 @@ export class OperationClaim {
     clearInterval(this.#poll);
     this.#candidate?.close();
     cleanUpSync(this.path);
+    this.#guard?.dispose();
   }
 }
 
 /** Returns the process that has claimed the folder, apart from `own`. Deletes the claims of exited processes. */
-export function findClaimant(folder: string, own?: OperationClaim): Claimant | undefined {
-  const claimants = namesIn(folder)
+export async function findClaimant(
+  folder: string,
+  own?: OperationClaim,
+): Promise<Claimant | undefined> {
+  const paths = namesIn(folder)
     .filter((name) => name.startsWith(PREFIX))
     .map((name) => join(folder, name))
-    .flatMap((path) => (path === own?.path ? [] : (readClaim(path) ?? [])));
+    .filter((path) => path !== own?.path);
+  const claimants = (await Promise.all(paths.map(readClaim))).filter((one) => one !== undefined);
   return claimants.find(({ id }) => id !== undefined) ?? claimants[0];
 }
 
-function readClaim(path: string): Claimant | undefined {
-  const holder = readLock(join(path, 'LOCK'))?.holder;
+/** Precedes the deletion of a cluster's folder. Throws FailedPrecondition if any process, even this one, has a claim. */
+export async function requireNoClaims(clusterFolder: string): Promise<void> {
+  for (const folder of listsBelow(clusterFolder)) {
+    for (let polls = 0; ; polls++) {
+      const other = await findClaimant(folder);
+      if (other === undefined) break;
+      if (!isPassing(other) || polls === MAX_POLLS)
+        throw claimedBy(other, 'removalDuringOperation');
+      await sleep(POLL_MS);
+    }
+  }
+}
+
+/** Returns a cluster's list of operations, and the lists of commands that use their own credentials for it. */
+export function listsBelow(clusterFolder: string): string[] {
+  return [clusterFolder, ...pathsIn(join(clusterFolder, 'command-line', 'operations'))];
+}
+
+function isPassing({ id, isCancelled }: Claimant): boolean {
+  return id === undefined || isCancelled;
+}
+
+async function readClaim(path: string): Promise<Claimant | undefined> {
+  const holder = readHolder(path);
   if (holder === undefined) return undefined;
-  const host = isOnOtherHost(holder) ? holder.host : undefined;
-  if (host === undefined && folderLock(path)?.isHeld === false) {
+  const liveness = await checkHolder(holder, path);
+  if (liveness === 'exited') {
     cleanUpSync(path);
     return undefined;
   }
   const names = namesIn(path);
-  const id = names.find((name) => /^b\d+$/.test(name));
-  return { path, pid: holder.pid, host, id, isCancelled: !names.includes(CONTINUE_FILE) };
+  // The claim was released during the check.
+  if (!names.includes('LOCK')) return undefined;
+  return {
+    path,
+    pid: holder.pid,
+    host: isForeign(holder) ? holder.host : undefined,
+    isCertain: liveness === 'running',
+    id: names.find((name) => /^b\d+$/.test(name)),
+    isCancelled: !names.includes(CONTINUE_FILE),
+  };
+}
+
+function readHolder(path: string): LockHolder | undefined {
+  try {
+    return readLock(join(path, 'LOCK'))?.holder;
+  } catch (error) {
+    throw explainWriteError(path, error);
+  }
+}
+
+async function checkHolder(holder: LockHolder, path: string): Promise<Liveness> {
+  const liveness = await checkOwner(holder, path);
+  // On macOS and Windows, the guard file shows that the pid belongs to another process by now.
+  const isReused =
+    liveness === 'running' && holder.alone && isGuardHeld(join(path, 'LOCK.held')) === false;
+  return isReused ? 'exited' : liveness;
 }
 
 export function requestCancel({ path }: Claimant): void {
   rmSync(join(path, CONTINUE_FILE), { force: true });
 }
 
-export function claimedBy({ path, pid, host }: Claimant): Error {
-  const hint =
-    host === undefined ? keysMessage('waitOrCancel') : keysMessage('claimOnHost', { host, path });
-  const message = keysMessage('operationRunningIn', { pid: String(pid) });
+export function claimedBy(
+  { path, pid, host, isCertain }: Claimant,
+  problem: 'operationRunningIn' | 'removalDuringOperation' = 'operationRunningIn',
+): Error {
+  const message = keysMessage(problem, { pid: String(pid) });
+  if (host === undefined)
+    return failure('FailedPrecondition', message, keysMessage('waitOrCancel'));
+  const hint = isCertain
+    ? keysMessage('claimInContainer', { host })
+    : keysMessage('claimOnHost', { host, path });
   return failure('FailedPrecondition', message, hint);
+}
+
+export function pathsIn(folder: string): string[] {
+  return namesIn(folder).map((name) => join(folder, name));
 }
 
 /** Returns no names for a missing folder. */

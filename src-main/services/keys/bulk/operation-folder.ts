@@ -19,6 +19,7 @@ import { type CodedError, errorMessage, systemErrorCode } from '#base/errors.ts'
 import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { keysMessage } from '#messages/keys.ts';
+import { ownerHint } from '#supervisor/owner-hint.ts';
 import { failure } from '../../shared/errors.ts';
 import { planUndo, planUndoOfAll, type RecordedEdit } from '../edit-undo.ts';
 import type { AppliedEdit } from '../key-edit.ts';
@@ -99,8 +100,8 @@ export class OperationFolder {
   }
 
   /** Cancels the operation if another process runs it. */
-  cancelElsewhere(id: string): void {
-    const other = findClaimant(this.#path, this.#own?.claim);
+  async cancelElsewhere(id: string): Promise<void> {
+    const other = await findClaimant(this.#path, this.#own?.claim);
     if (other?.id === id) requestCancel(other);
   }
 
@@ -375,7 +376,7 @@ export class OperationFolder {
   async #readChanges(stored: Operations): Promise<Operations> {
     const names = namesIn(this.#path);
     // The claim is read before the journals, so that an operation without one is seen in its final state.
-    const other = findClaimant(this.#path, this.#own?.claim);
+    const other = await findClaimant(this.#path, this.#own?.claim);
     const ids = names.flatMap((name) => /^(b\d{1,9})\.journal$/.exec(name)?.[1] ?? []);
     for (const id of new Set([...ids, ...stored.keys()])) {
       const [path, cached] = [this.#journalPath(id), stored.get(id)];
@@ -420,7 +421,7 @@ export class OperationFolder {
     const error = failure(
       'DataDir',
       keysMessage('journalUnreadable', { path, cause: errorMessage(cause) }),
-      keysMessage('journalUnreadableHint'),
+      ownerHint(path, cause) ?? keysMessage('journalUnreadableHint'),
     );
     const modifiedAtMs = Math.round((await lstat(path).catch(() => null))?.mtimeMs ?? Date.now());
     return { id, modifiedAtMs, error };

@@ -6,12 +6,11 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
-import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
 import { isDistinctFrom } from '#common/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
-import { makeScratchFolder } from '#services/shared/scratch-folder.ts';
+import { ScratchFolder } from '#services/shared/scratch-folder.ts';
 import { skipSyncsIn } from '#supervisor/atomic-file.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../../data-folder.ts';
@@ -135,14 +134,16 @@ export async function inTemporaryFolder<T>(
   work: (dataDir: string) => Promise<T>,
   { handlesSignals, onInterrupt, operationsDir }: TemporaryFolderOptions = {},
 ): Promise<T> {
-  const dataDir = await makeScratchFolder().catch(async (error: unknown) => {
+  const scratch = await new ScratchFolder().create().catch(async (error: unknown) => {
     if (operationsDir === undefined) throw error;
     const { STAGING_FOLDER } = await import('#services/keys/bulk/import-staging.ts');
     const parent = join(operationsDir, STAGING_FOLDER);
     await mkdir(parent, { recursive: true, mode: 0o700 });
-    return makeScratchFolder(parent);
+    return new ScratchFolder(parent).create();
   });
-  const removal = beforeExit(() => cleanUpSync(dataDir));
+  // A new data folder must be empty, and the scratch folder has its guard.
+  const dataDir = join(scratch.path, 'data');
+  const removal = beforeExit(() => scratch.dispose());
   const unsynced = skipSyncsIn(dataDir);
   const shutdown = handlesSignals ? null : new Shutdown();
   void shutdown?.requested.then(async () => {
@@ -150,11 +151,12 @@ export async function inTemporaryFolder<T>(
     process.exit(EXIT_FAILURE);
   });
   try {
+    await mkdir(dataDir, { mode: 0o700 });
     return await work(dataDir);
   } finally {
     shutdown?.dispose();
     unsynced.dispose();
-    await cleanUp(dataDir);
+    await scratch.delete();
     removal.dispose();
   }
 }

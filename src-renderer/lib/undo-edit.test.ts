@@ -55,15 +55,14 @@ it.each([
   expect(failed.mock.calls).toEqual(toasts);
 });
 
-it('offers to run an undo anyway if its replay is expensive', () => {
+it('skips an expensive check for later deletions, and reports that', () => {
   const fake = new FakeClient();
-  const failed = vi.fn();
-  const i18n = { t: String, messages: () => String };
-  const app = { toasts: { failed }, i18n } as unknown as AppContext;
+  const done = vi.fn();
+  const app = { toasts: { done }, i18n: { messages: () => String } } as unknown as AppContext;
   undoAction(app, fake.client, summary(), { key: new Uint8Array([1]), undoId: '1' })?.run();
-  const refused = fake.lastStream('keys.bulkUndo');
-  expect(refused.input).toMatchObject({ id: '1', ifExpensive: 'copy' });
-  refused.end(new ContractCallError('Expensive', 'large'));
-  failed.mock.calls[0]?.[1].run();
-  expect(fake.lastStream('keys.bulkUndo').input).toMatchObject({ id: '1', ifExpensive: 'once' });
+  const stream = fake.lastStream('keys.bulkUndo');
+  expect(stream.input).toMatchObject({ id: '1', ifExpensive: 'skip' });
+  stream.push({ changed: 1, conflicts: 0, leaseEnded: 0, mayRestoreDeleted: true });
+  stream.end(null);
+  expect(done.mock.calls[0]?.[0]).toBe('unchecked');
 });

@@ -1,5 +1,4 @@
 import { type ContractCallError, type ContractClient, errorText, isDeclined } from '#api/client.ts';
-import { isExpensive } from '#api/errors.ts';
 import { storePrefixOf } from '#common/kubernetes/store.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
@@ -28,19 +27,13 @@ export function undoAction(
     ...(isInStore && { warning: w(isRedo ? 'redoBypasses' : 'undoBypasses') }),
   });
 
-  function run(id: string, isRedo: boolean, mayReplay = false): void {
+  function run(id: string, isRedo: boolean): void {
     let last: BulkProgress | undefined;
     const onItems = (items: readonly BulkProgress[]) => {
       last = items.at(-1) ?? last;
     };
     const onEnd = (error: ContractCallError | null) => {
       if (error !== null && isDeclined(error)) return;
-      if (isExpensive(error)) {
-        const label = app.i18n.t('common.replayAnyway');
-        const text = w(isRedo ? 'redoFailed' : 'undoFailed', { error: errorText(error) });
-        app.toasts.failed(text, { label, run: () => run(id, isRedo, true) });
-        return;
-      }
       // The operation continues in the main process if only the window has lost its connection.
       const mayHaveWritten = last
         ? last.ended === null || last.changed + last.uncertain > 0
@@ -61,11 +54,17 @@ export function undoAction(
       const reverse = action(last.id, !isRedo);
       if (skipped > 0)
         app.toasts.failed(w('partial', { changed, total: changed + skipped }), reverse);
-      else app.toasts.done(w(done, { cluster: name, revision }), reverse);
+      else {
+        const text = w(done, { cluster: name, revision });
+        app.toasts.done(last.mayRestoreDeleted ? w('unchecked', { done: text }) : text, reverse);
+      }
       onundone();
     };
-    const ifExpensive = mayReplay ? 'once' : 'copy';
-    client.open('keys.bulkUndo', { clusterId, id, stays: true, ifExpensive }, { onItems, onEnd });
+    client.open(
+      'keys.bulkUndo',
+      { clusterId, id, stays: true, ifExpensive: 'skip' },
+      { onItems, onEnd },
+    );
   }
 
   return undoId === undefined ? undefined : action(undoId, false);

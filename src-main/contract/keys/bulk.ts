@@ -108,6 +108,12 @@ export const KEY_BULK_STREAMS = {
     effect: 'destroy',
     needs: 'write',
   },
+  /** Reports the snapshot, if any, that `keys.undoCheck`, `keys.bulkUndo` or `keys.goOn` downloads for this `id`. */
+  'keys.undoDownload': {
+    input: inCluster({ id: bulkId }),
+    output: gives<UndoDownload>(),
+    effect: 'app',
+  },
 } as const satisfies Calls;
 
 export interface BulkSample {
@@ -153,6 +159,13 @@ export interface UndoCheck {
   /** Keys in a transaction whose outcome is unknown. The undo determines it first. */
   uncertain: number;
   sample: { key: Uint8Array; isDeleted: boolean }[];
+  /** See BulkProgress. */
+  mayRestoreDeleted?: true;
+}
+
+export interface UndoDownload {
+  bytes: number;
+  totalBytes: number;
 }
 
 export interface BulkSkippedKey {
@@ -183,6 +196,11 @@ export interface BulkProgress {
    * have changed again, and the history was compacted before it could show who changed them.
    */
   unverified?: number;
+  /**
+   * For an undo: it could not check whether another client has re-created and deleted any of its keys since. Such keys
+   * are restored too.
+   */
+  mayRestoreDeleted?: true;
   /** How many of the `changed` keys are undone at present, if any, counted in the same way. */
   undone?: number;
   /** By how many keys `undone` may be wrong, because an undo or a redo has stopped with writes in flight. */

@@ -58,6 +58,9 @@ const hasLeft = $derived(
 {#if progress.unverified}
   <Notice tone="warn">{w('unverified', { n: formatInteger(progress.unverified / writesPerKey) })}</Notice>
 {/if}
+{#if progress.mayRestoreDeleted && progress.changed > 0}
+  <Notice tone="warn" testid="bulk-unchecked">{w('mayRestoreDeleted')}</Notice>
+{/if}
 {#if hasLeft}
   {#key progress.id}<SkippedKeysList {client} {clusterId} id={progress.id} />{/key}
 {/if}

@@ -92,6 +92,8 @@ function submit(event: SubmitEvent): void {
         client={run.client}
         clusterId={run.clusterId}
       />
+    {:else if run.canRun && run.check?.mayRestoreDeleted}
+      <Notice tone="warn" testid="{name}-unchecked">{w('mayRestoreDeleted')}</Notice>
     {/if}
     {#if isExpensive(run.error)}
       <ReplayPrompt error={run.error} onconfirm={() => run.replayAnyway()} />

@@ -112,6 +112,8 @@ const en = {
     'The response was lost for {n} keys, so they may or may not have changed. Undo checks these keys too.',
   unverified:
     'This count may be wrong by up to {n} keys, because a response was lost and the history is compacted.',
+  mayRestoreDeleted:
+    'Raftdeck could not check whether another client has re-created and deleted any of these keys since. The undo restores such keys too.',
   uncertainBack:
     'The response was lost for {n} keys, so they may or may not be restored. Resuming checks these keys too.',
   failed: 'The operation did not finish: {error}',
@@ -214,6 +216,8 @@ const zh: Translation<typeof en> = {
   tooLarge: '超出集群或其代理允许的大小',
   left: '还有 {n} 个键的更改尚未撤销。',
   uncertain: '{n} 个键的响应丢失，无法确认它们是否已被更改。撤销时也会检查这些键。',
+  mayRestoreDeleted:
+    'Raftdeck 无法检查其他客户端之后是否重新创建并删除过其中的键。撤销也会恢复这样的键。',
   unverified: '由于有响应丢失且历史已被压缩，此数量最多可能相差 {n} 个键。',
   uncertainBack: '{n} 个键的响应丢失，无法确认更改是否已撤销。继续撤销时也会检查这些键。',
   failed: '操作未完成：{error}',

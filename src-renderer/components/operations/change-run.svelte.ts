@@ -26,6 +26,8 @@ export interface ChangeCheck {
   total: number;
   revision: number;
   isDone: boolean;
+  /** Set by the preview of an undo, see BulkProgress. */
+  mayRestoreDeleted?: true;
 }
 
 export interface Handlers<T> {
@@ -151,18 +153,17 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
       clusterId: this.clusterId,
       id: this.#undoId,
       stays: true,
-      ifExpensive: this.ifExpensive,
-    };
+      ifExpensive: 'skip',
+    } as const;
     this.#follow('undoing', 'undone', (handlers) =>
       this.task.run(this.client, 'keys.bulkUndo', input, handlers),
     );
   }
 
-  /** Repeats the preview, the change or the undo that was refused as expensive. */
+  /** Repeats the preview or the change that was refused as expensive. */
   replayAnyway(): void {
     this.ifExpensive = 'once';
-    if (this.isOver) this.undo();
-    else if (this.phase === 'checked') this.run();
+    if (this.phase === 'checked') this.run();
     else this.startCheck();
   }
 

@@ -96,7 +96,7 @@ export class OperationsModel {
     this.actionId = id;
     this.#action.reset();
     const write = { action: 'keys.goOn', clusterId } as const;
-    const ifExpensive = mayReplay ? 'once' : 'copy';
+    const ifExpensive = mayReplay ? 'once' : 'skip';
     this.#resumed.run(
       this.client,
       'keys.goOn',

@@ -101,7 +101,7 @@ describe('bulk operations', () => {
       clusterId: 'c1',
       id: 'b1',
       stays: true,
-      ifExpensive: 'copy',
+      ifExpensive: 'skip',
     });
     fake.lastStream('keys.goOn').push({ ...PROGRESS, id: 'b1' });
     // A later failure is reported through the operation list.

@@ -8,7 +8,8 @@ import { type Difference, kindOf, locateSides, mergeScans } from '#services/diff
 import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
-import { countKeys, StatusLine } from './bulk/operation.ts';
+import { countKeys } from './bulk/operation.ts';
+import { StatusLine } from './bulk/status-line.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { warnOfJoin } from './join-warning.ts';
 import { jsonLine } from './read.ts';

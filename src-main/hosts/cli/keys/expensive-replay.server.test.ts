@@ -121,6 +121,10 @@ it.skipIf(!hasEtcd)(
     });
     const preview = await keys('undo', id, '--dry-run', '--json');
     expect(JSON.parse(preview.stdout)).toMatchObject({ restores: 1, skipped: 1 });
+    const [, flag = ''] = /^Downloading \d+ MiB .* add (\S+)\.$/m.exec(preview.stderr) ?? [];
+    const unchecked = await keys('undo', id, '--dry-run', '--json', flag);
+    expect(JSON.parse(unchecked.stdout)).toMatchObject({ restores: 2, mayRestoreDeleted: true });
+    expect(unchecked.stderr).toMatch(/^Warning: cannot check [^\n]*\n$/);
 
     const app = await openApp(join(dir, 'app'));
     onTestFinished(() => app.close());

@@ -46,6 +46,7 @@ Examples:
 Exit codes: 0 success, 1 failure or some keys were skipped, 2 invalid usage.`;
 
 const KEY_HELP = 'the full key';
+const NO_DOWNLOAD_HELP = 'skip the check for later deletions if it needs a snapshot';
 const OPERATION_HELP = 'an operation id from raftdeck keys operations, e.g. b12';
 const DRY_RUN_HELP = 'show what would change, without writing';
 const PREFIX_HELP = 'only keys with this prefix';
@@ -290,6 +291,7 @@ function addOperations(keys: Command, output: Output, report: Report): void {
   common(keys.command('undo'))
     .description('undo a bulk operation or an edit')
     .option('--dry-run', DRY_RUN_HELP)
+    .option('--no-download', NO_DOWNLOAD_HELP)
     .argument('<id>', OPERATION_HELP)
     .action(async (id: string, flags: OperationFlags) => {
       report(await (await load()).undoOperation(id, flags, output));
@@ -298,6 +300,7 @@ function addOperations(keys: Command, output: Output, report: Report): void {
   for (const name of ['resume', 'go-on']) {
     common(keys.command(name, { hidden: name !== 'resume' }))
       .description('resume an interrupted operation')
+      .option('--no-download', NO_DOWNLOAD_HELP)
       .argument('<id>', OPERATION_HELP)
       .action(async (id: string, flags: OperationFlags) => {
         report(await (await load()).resumeOperation(id, flags, output));

@@ -40,6 +40,7 @@ import { recheckAfterOutage } from './same-cluster.ts';
 import { stageChanges } from './staged-changes.ts';
 import { guardedKeyReplay, type OutcomeSource } from './txn-outcome.ts';
 import { checkUndo, countDeleted } from './undo-check.ts';
+import { UndoDownloads } from './undo-downloads.ts';
 
 /** A short retry deadline, so that the user soon learns whether an operation can start. */
 const START_RETRY_FOR_MS = 5_000;
@@ -59,6 +60,7 @@ interface Detachable {
 
 export class BulkOperations implements Disposable {
   readonly imports: ImportStaging;
+  readonly downloads = new UndoDownloads();
   readonly #etcd: EtcdConnection;
   readonly #folder: OperationFolder;
   readonly #retry: { retryForMs?: number; clock: Clock };
@@ -183,10 +185,11 @@ export class BulkOperations implements Disposable {
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
     const earlierUndos = before?.earlierUndos ?? undone.undos;
-    const steps = unsentUndo(source, { target: undone, earlierUndos, edit, journal: resumed });
+    const undo = unsentUndo(source, { target: undone, earlierUndos, edit, journal: resumed });
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
     const uncertain = undone.progress.uncertain + undone.undoneUncertain;
-    return checkUndo(etcd, steps, uncertain, { signal, rejectsConflicts });
+    const check = await checkUndo(etcd, undo.steps, uncertain, { signal, rejectsConflicts });
+    return undo.mayRestoreDeleted() ? { ...check, mayRestoreDeleted: true } : check;
   }
 
   /** Records the edits of one save, even while an operation is running, and returns the id that undoes it. */
@@ -210,9 +213,9 @@ export class BulkOperations implements Disposable {
   }
 
   /** Stops an operation between two rounds of transactions. Its stream reports the final progress. */
-  cancel(id: string): void {
+  async cancel(id: string): Promise<void> {
     if (this.#running?.id === id) this.#running.controller.abort();
-    else this.#folder.cancelElsewhere(id);
+    else await this.#folder.cancelElsewhere(id);
   }
 
   /** Deletes the record of an operation; see operation-retention.ts. Throws FailedPrecondition. */
@@ -332,7 +335,7 @@ export class BulkOperations implements Disposable {
     const pinned = recheckAfterOutage(this.#etcd.pinnedTo(journal.header.etcdId), journal);
     const etcd = retryingReader(pinned, retry);
     const source = { etcd, connection: this.#etcd, folder, id, journal, retry, policy };
-    const { steps, revise } = remainingWork(source, operation);
+    const { steps, ...undoOptions } = remainingWork(source, operation);
     const { progress: resumeFrom, pending } = journal;
     const options = { ...retry, journal, resumeFrom, startRevision, pending, onProgress: publish };
     const writer = Object.assign(pinned, { replayKey: guardedKeyReplay(this.#etcd, retry.clock) });
@@ -340,7 +343,7 @@ export class BulkOperations implements Disposable {
     const rejectsConflicts = edit?.keys !== undefined;
     const { thrown, ...end } = await runBulk(writer, steps, {
       ...options,
-      revise,
+      ...undoOptions,
       rejectsConflicts,
       deletesExpired: isUndo && edit === null,
       // The journal may have the only copy of a value that an undo restores.

@@ -59,6 +59,8 @@ export interface BulkOptions extends RetryOptions {
   pending?: PendingWrites | null;
   /** Adapts the steps of those pending writes that were certainly not applied, before they are sent. */
   revise?: ((steps: readonly BulkStep[]) => Promise<readonly BulkStep[]>) | undefined;
+  /** Once it returns true, the progress has the field of this name. */
+  mayRestoreDeleted?: (() => boolean) | undefined;
   /** See withoutExpiredValues. */
   deletesExpired?: boolean;
   /** Leaves an oversized step pending instead of skipping it, so that a resume sends it again. */
@@ -184,6 +186,9 @@ class BulkRun {
   }
 
   async #writeRound(pending: PendingWrites, round: readonly PendingAttempt[]): Promise<void> {
+    if (this.#options.mayRestoreDeleted?.()) {
+      this.#progress = { ...this.#progress, mayRestoreDeleted: true };
+    }
     const attempts = pending.attempts.map((attempt) =>
       round.includes(attempt) ? { ...attempt, mayBeApplied: true } : attempt,
     );

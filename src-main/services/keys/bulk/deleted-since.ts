@@ -2,7 +2,7 @@ import { compareBytes, successor } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { RemoteError } from '#remote/errors.ts';
+import { clusterReplaced, RemoteError } from '#remote/errors.ts';
 import { historyBounds } from '../history/history-bounds.ts';
 import { type ReplayPlan, replay } from '../history/replay.ts';
 import { estimateReplay, guardReplay } from '../history/replay-guard.ts';
@@ -10,6 +10,7 @@ import type { ReplayPolicy } from '../history/replay-policy.ts';
 import { nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
 import type { OperationFile } from './operation-file.ts';
+import { isTransient, type RetryOptions, withRetries } from './retry.ts';
 import { MAX_REVISIONS_SEARCHED, readEachRevision } from './txn-outcome.ts';
 
 /** A range with more keys is not read at every revision. */
@@ -18,6 +19,14 @@ const MAX_KEYS_READ = 128;
 interface Search extends Omit<ReplayPlan, 'onEvent'> {
   signal: AbortSignal;
   onEvent(deletion: { key: Buffer; modRevision: number }): void;
+}
+
+/** The keys that an operation deleted, and that other clients then re-created and deleted again. */
+export interface LaterDeletions {
+  /** The revision of each key's last deletion. */
+  revisions: ReadonlyMap<string, number>;
+  /** False if the history could not show all of them. The undo then restores the others, and reports that. */
+  isComplete: boolean;
 }
 
 /** The revisions of an operation, and the range of keys that it deleted. */
@@ -30,74 +39,88 @@ interface Deleted {
 }
 
 /**
- * Finds keys that the operation deleted and that other clients then re-created and deleted again, and maps them to the
- * revision of that deletion. Only the history reveals these keys, so compacted deletions are not found.
- * Throws Expensive, and Unsupported if the search cannot be proved complete.
+ * Searches the history, which alone reveals such keys. A search that fails is only incomplete, because it must not
+ * block a recovery. Throws if the undo could not write either, and Expensive if the policy leaves that choice to the caller.
  */
 export async function deletedSince(
   etcd: EtcdConnection,
   journal: OperationFile,
-  signal: AbortSignal,
-  clock: Clock,
+  retry: RetryOptions & { signal: AbortSignal; clock: Clock },
   policy: ReplayPolicy = {},
-): Promise<ReadonlyMap<string, number>> {
-  const since = new Map<string, number>();
+): Promise<LaterDeletions> {
+  const revisions = new Map<string, number>();
   const own = await deletedBy(journal);
-  if (own === null) return since;
+  if (own === null) return { revisions, isComplete: true };
+  const { signal, clock } = retry;
+  const onEvent: Search['onEvent'] = ({ key, modRevision }) => {
+    if (!own.revisions.has(modRevision)) revisions.set(nameOf(key), modRevision);
+  };
+  try {
+    const search = () => searchAfter(etcd, own, { onEvent, signal, clock, policy });
+    return { revisions, isComplete: await withRetries(search, retry) };
+  } catch (error) {
+    const isChoice = error instanceof CodedError && error.code === 'Expensive' && !policy.skips;
+    if (signal.aborted || isChoice || isReplacement(error)) throw error;
+    // This read fails too if the cluster is unreachable, and not only its watches.
+    if (isTransient(error)) await revisionNow(etcd, own.first, { signal });
+    return { revisions, isComplete: false };
+  }
+}
+
+function isReplacement(error: unknown): boolean {
+  return error instanceof RemoteError && error.message === clusterReplaced().message;
+}
+
+/** Chooses how to search. Like the two methods below, it returns whether the search was complete. */
+async function searchAfter(
+  etcd: EtcdConnection,
+  own: Deleted,
+  options: Pick<Search, 'onEvent' | 'signal' | 'clock' | 'policy'>,
+): Promise<boolean> {
+  const { signal, policy } = options;
   const newest = await revisionNow(etcd, own.first, { signal });
   // The search starts at the first write of another client.
   let from = own.before + 1;
   while (own.revisions.has(from)) from += 1;
-  if (from > newest) return since;
+  if (from > newest) return true;
   const span = { key: own.first, from, newest };
+  const range = { key: own.first, rangeEnd: successor(own.last) };
+  const search = { ...options, range, from, last: newest };
   // A snapshot is out of proportion for one key, as in the undo of an edit.
   const isSmall = own.first.equals(own.last) && newest - from < MAX_REVISIONS_SEARCHED;
-  const cost = isSmall ? await estimateReplay(etcd, span, { signal }) : null;
-  const range = { key: own.first, rangeEnd: successor(own.last) };
-  const onEvent: Search['onEvent'] = ({ key, modRevision }) => {
-    if (!own.revisions.has(modRevision)) since.set(nameOf(key), modRevision);
-  };
-  const search = { range, from, last: newest, onEvent, signal, clock, policy };
-  if (cost !== null) {
-    // The cost counts only the revisions that are not compacted.
-    await readDeletions(etcd, { ...search, from: newest - cost.revisions + 1 });
-    return since;
+  if (isSmall && (await estimateReplay(etcd, span, { signal })) !== null) {
+    return readDeletions(etcd, search);
   }
-  await guardReplay(etcd, span, { signal, policy }, async (source) => {
-    if (source === etcd) return findDeletions(etcd, search);
+  return guardReplay(etcd, span, { signal, policy }, async (source) => {
+    if (source === etcd) return replayDeletions(etcd, search);
     // This read fails on the copy of a member that lags, which would miss deletions.
     const { header } = await source.range({ key: own.first, revision: newest, countOnly: true });
-    return findDeletions(source, { ...search, last: header?.revision ?? newest });
+    return replayDeletions(source, { ...search, last: header?.revision ?? newest });
   });
-  return since;
 }
 
-async function findDeletions(etcd: EtcdConnection, search: Search): Promise<void> {
+async function replayDeletions(etcd: EtcdConnection, search: Search): Promise<boolean> {
   try {
     const end = await replay(etcd, { ...search, only: 'delete', accepts: ['compacted'] });
-    if (end.kind === 'compacted') return findDeletions(etcd, { ...search, from: end.revision });
+    if (end.kind === 'compacted') await replayDeletions(etcd, { ...search, from: end.revision });
+    return end.kind === 'done';
   } catch (error) {
-    const code = error instanceof CodedError ? error.code : null;
-    // A user who cannot read the whole range between the keys undoes without this check.
-    if (code === 'PermissionDenied') return;
-    const mayRead = code === 'Unsupported' && search.last - search.from < MAX_REVISIONS_SEARCHED;
-    if (!mayRead || !(await readDeletions(etcd, search))) throw error;
+    const isUnproven = error instanceof CodedError && error.code === 'Unsupported';
+    if (!isUnproven) throw error;
+    return search.last - search.from < MAX_REVISIONS_SEARCHED && readDeletions(etcd, search);
   }
 }
 
-/**
- * Finds deletions by reading the range at every revision, and returns false if it has too many keys for that. It skips
- * revisions that are compacted meanwhile.
- */
+/** Reads the range at every revision that is not compacted. It stops if the range has too many keys. */
 async function readDeletions(
   etcd: EtcdConnection,
   { range, from, last, signal, onEvent }: Search,
 ): Promise<boolean> {
   const request = { ...range, limit: MAX_KEYS_READ + 1 };
   let existing = new Map<string, Buffer>();
-  for (let first = from; ; ) {
+  for (let after = from - 1; ; ) {
     try {
-      for await (const page of readEachRevision(etcd, request, first - 1, last)) {
+      for await (const page of readEachRevision(etcd, request, after, last)) {
         signal.throwIfAborted();
         for (const { revision, rows } of page) {
           if (rows.length > MAX_KEYS_READ) return false;
@@ -108,12 +131,12 @@ async function readDeletions(
           existing = present;
         }
       }
-      return true;
+      return after < from;
     } catch (error) {
       if (!(error instanceof RemoteError) || error.code !== 'Compacted') throw error;
       const { compactedAt } = await historyBounds(etcd, null, { signal }, range.key);
-      if (compactedAt <= first) throw error;
-      first = compactedAt;
+      if (compactedAt <= after + 1) throw error;
+      after = compactedAt - 1;
     }
   }
 }

@@ -1,9 +1,10 @@
+import type { IfExpensive } from '#contract/history/replay.ts';
 import type { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '#contract/keys/bulk.ts';
 import type { KEY_OPERATION_CALLS, KEY_OPERATION_STREAMS } from '#contract/keys/operations.ts';
 import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '#contract/keys/transfer.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
-import { type OpenCopy, replayPolicy } from '../history/replay-policy.ts';
+import { type OpenCopy, type ReplayPolicy, replayPolicy } from '../history/replay-policy.ts';
 import type { KeySource } from '../stale-reads.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { openExport, sizeOfExport } from './key-export.ts';
@@ -22,6 +23,14 @@ export function bulkHandlers(
   }>,
   connection: ClusterLookup<KeySource & { values: ValueDecoder }>,
 ): FeatureHandlers<Names> {
+  const undoPolicy = (input: {
+    clusterId: string;
+    id: string;
+    ifExpensive?: IfExpensive | undefined;
+  }): ReplayPolicy => {
+    const { bulk, storage } = cluster(input);
+    return replayPolicy(input, bulk.downloads.track(input.id, storage));
+  };
   return {
     calls: {
       'keys.importOpen': (input, { sessionEnded }) => ({
@@ -29,16 +38,9 @@ export function bulkHandlers(
       }),
       'keys.importChunk': (input) => done(cluster(input).bulk.imports.add(input.id, input.bytes)),
       'keys.importClose': (input) => done(cluster(input).bulk.imports.close(input.id)),
-      'keys.bulkCancel': (input) => {
-        cluster(input).bulk.cancel(input.id);
-        return {};
-      },
+      'keys.bulkCancel': (input) => done(cluster(input).bulk.cancel(input.id)),
       'keys.undoCheck': (input, { signal }) =>
-        cluster(input).bulk.checkUndo(
-          input.id,
-          signal,
-          replayPolicy(input, cluster(input).storage),
-        ),
+        cluster(input).bulk.checkUndo(input.id, signal, undoPolicy(input)),
       'keys.putAway': (input) => done(cluster(input).bulk.dismiss(input.id)),
     },
     streams: {
@@ -66,13 +68,15 @@ export function bulkHandlers(
       },
       'keys.bulkUndo': {
         mode: 'latest',
-        open: (input, sink) =>
-          cluster(input).bulk.undo(input, sink, replayPolicy(input, cluster(input).storage)),
+        open: (input, sink) => cluster(input).bulk.undo(input, sink, undoPolicy(input)),
+      },
+      'keys.undoDownload': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).bulk.downloads.follow(input.id, sink),
       },
       'keys.goOn': {
         mode: 'latest',
-        open: (input, sink) =>
-          cluster(input).bulk.resume(input, sink, replayPolicy(input, cluster(input).storage)),
+        open: (input, sink) => cluster(input).bulk.resume(input, sink, undoPolicy(input)),
       },
       'keys.operations': {
         mode: 'latest',

@@ -163,6 +163,7 @@ interface StoredProgress {
   tooLarge?: number;
   unverified?: number;
   unverifiedSkips?: number;
+  mayRestoreDeleted?: true;
 }
 
 /** An entry that follows the header. */
@@ -337,6 +338,7 @@ function toStoredProgress(progress: RunProgress): StoredProgress {
     ...(progress.tooLarge !== undefined && { tooLarge: progress.tooLarge }),
     ...(progress.unverified !== undefined && { unverified: progress.unverified }),
     ...(progress.unverifiedSkips !== undefined && { unverifiedSkips: progress.unverifiedSkips }),
+    ...(progress.mayRestoreDeleted && { mayRestoreDeleted: true }),
   };
 }
 
@@ -359,6 +361,7 @@ function fromStoredProgress(stored: StoredProgress): RunProgress {
     ...(stored.tooLarge !== undefined && { tooLarge: stored.tooLarge }),
     ...(stored.unverified !== undefined && { unverified: stored.unverified }),
     ...(stored.unverifiedSkips !== undefined && { unverifiedSkips: stored.unverifiedSkips }),
+    ...(stored.mayRestoreDeleted && { mayRestoreDeleted: true }),
   };
 }
 

@@ -1,8 +1,8 @@
-/** Undo and resume on a store whose history is too large to replay. The store cannot watch, so a replay would throw. */
-import { expect, it } from 'vitest';
+/** Undo and resume on a store whose history is too large to replay. The store cannot watch. */
+import { expect, it, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { RemoteError } from '#remote/errors.ts';
-import type { ReplayPolicy } from '../history/replay-policy.ts';
+import { type ReplayPolicy, replayPolicy } from '../history/replay-policy.ts';
 import { nameOf } from '../key-lookup.ts';
 import { deletedSince } from './deleted-since.ts';
 import { findOutcome, guardedKeyReplay, MAX_REVISIONS_SEARCHED } from './txn-outcome.ts';
@@ -29,7 +29,12 @@ function largeStore(newest: number, createdAt = -1) {
 function searchDeletions(etcd: object, keys: string[], policy?: ReplayPolicy) {
   const changes = keys.map((name) => ({ key: Buffer.from(name), put: null }));
   const journal = { done: () => [{ revision: 5, steps: [{ changes }] }] };
-  return deletedSince(etcd as never, journal as never, new AbortController().signal, clock, policy);
+  return deletedSince(
+    etcd as never,
+    journal as never,
+    { signal: new AbortController().signal, clock },
+    policy,
+  );
 }
 
 it.each([
@@ -50,9 +55,10 @@ it.each([
 );
 
 it.each([6, 133, 999])('finds the deletion of one key that was created again at %i', async (at) => {
-  expect([...(await searchDeletions(largeStore(1_000, at), ['k']))]).toEqual([
-    [nameOf(key), at + 1],
-  ]);
+  expect(await searchDeletions(largeStore(1_000, at), ['k'])).toEqual({
+    revisions: new Map([[nameOf(key), at + 1]]),
+    isComplete: true,
+  });
 });
 
 it.each([10, 700])('finds a deletion after %i if a compaction overtakes the reads', async (at) => {
@@ -69,13 +75,25 @@ it.each([10, 700])('finds a deletion after %i if a compaction overtakes the read
     return store.txn(reads);
   };
   const found = await searchDeletions({ ...store, range, txn }, ['k']);
-  expect([...found]).toEqual([[nameOf(key), at + 1]]);
+  expect(found).toEqual({ revisions: new Map([[nameOf(key), at + 1]]), isComplete: false });
 });
 
-it('fails an undo if the snapshot is older than the store', async () => {
+it('reports an incomplete search if the snapshot is older than the store', async () => {
   const etcd = { range: () => Promise.reject(new Error('future revision')) } as never;
   const openCopy = async () => ({ etcd, close: async () => {} });
-  await expect(searchDeletions(largeStore(1_000), ['a', 'b'], { openCopy })).rejects.toThrow(
-    'future',
-  );
+  const found = await searchDeletions(largeStore(1_000), ['a', 'b'], { openCopy });
+  expect(found.isComplete).toBe(false);
+});
+
+it('neither downloads nor replays with `skip`, and leaves that choice to a caller with `refuse`', async () => {
+  const [openCopy, candidates] = [vi.fn(), vi.fn()];
+  const search = (ifExpensive: 'skip' | 'refuse') =>
+    searchDeletions(
+      { ...largeStore(90_000), candidates },
+      ['a', 'b'],
+      replayPolicy({ ifExpensive }, { openCopy }),
+    );
+  expect(await search('skip')).toMatchObject({ isComplete: false });
+  await expect(search('refuse')).rejects.toMatchObject({ code: 'Expensive' });
+  expect([openCopy.mock.calls, candidates.mock.calls]).toEqual([[], []]);
 });

@@ -16,7 +16,7 @@ import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
 import { adjustUndo, type EditInfo } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
-import { type RetryOptions, withRetries } from './retry.ts';
+import type { RetryOptions } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
 
 interface Source {
@@ -33,6 +33,8 @@ interface Source {
 interface RemainingWork {
   steps: AsyncGenerator<BulkStep, undefined>;
   revise?: (steps: readonly BulkStep[]) => Promise<readonly BulkStep[]>;
+  /** Returns whether the steps so far may restore a key that another client has deleted since. */
+  mayRestoreDeleted?: () => boolean;
 }
 
 interface UndoWork {
@@ -75,16 +77,19 @@ async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
   }
 }
 
-/** Yields the steps that an undo would send for the first time. */
-export async function* unsentUndo(
+/** Returns the steps that an undo would send for the first time. */
+export function unsentUndo(
   source: UndoSource,
   work: UndoWork,
-): AsyncGenerator<BulkStep, undefined> {
-  const { steps, revise } = remainingUndo(source, work);
-  for (const attempt of work.journal?.pending?.attempts ?? []) {
-    if (!attempt.mayBeApplied) yield* await revise(attempt.steps);
+): Omit<Required<RemainingWork>, 'revise'> {
+  const { steps, revise, mayRestoreDeleted } = remainingUndo(source, work);
+  async function* unsent(): AsyncGenerator<BulkStep, undefined> {
+    for (const attempt of work.journal?.pending?.attempts ?? []) {
+      if (!attempt.mayBeApplied) yield* await revise(attempt.steps);
+    }
+    yield* steps;
   }
-  yield* steps;
+  return { steps: unsent(), mayRestoreDeleted };
 }
 
 function remainingUndo(
@@ -92,9 +97,11 @@ function remainingUndo(
   { target, earlierUndos, edit, journal }: UndoWork,
 ): Required<RemainingWork> {
   let later: LaterWrites | undefined;
+  let isUnchecked = false;
   async function readLater(undone: OperationFile): Promise<LaterWrites> {
-    const findDeletions = () => deletedSince(connection, undone, retry.signal, retry.clock, policy);
-    const writes = new LaterWrites(await withRetries(findDeletions, retry));
+    const deletions = await deletedSince(connection, undone, retry, policy);
+    isUnchecked = !deletions.isComplete;
+    const writes = new LaterWrites(deletions.revisions);
     for (const { id, isReversal } of earlierUndos.flatMap(({ tree }) => tree)) {
       await folder.withJournal(id, (one) => writes.add(one, isReversal !== target.isReversal));
     }
@@ -118,7 +125,7 @@ function remainingUndo(
     later = writes;
     return pending.map((step) => writes.guard(step));
   }
-  return { steps: steps(), revise };
+  return { steps: steps(), revise, mayRestoreDeleted: () => isUnchecked };
 }
 
 /**

@@ -19,6 +19,8 @@ export interface ReplayPolicy {
   openCopy?: OpenCopy | undefined;
   /** Fails with Expensive instead of replaying on the server. */
   refuses?: boolean;
+  /** A job that can do without the replay continues after that refusal. */
+  skips?: boolean;
   /** Does not resume after a lost connection. The replay may have killed the member, and could kill the others too. */
   stopsIfCut?: boolean;
 }
@@ -28,10 +30,11 @@ export function replayPolicy(
   { ifExpensive }: { ifExpensive?: IfExpensive | undefined },
   storage?: { openCopy: OpenCopy },
 ): ReplayPolicy {
-  const mayCopy = storage !== undefined && ifExpensive !== 'refuse';
+  const mayCopy = storage !== undefined && ifExpensive !== 'refuse' && ifExpensive !== 'skip';
   return {
     openCopy: mayCopy ? (...request) => storage.openCopy(...request) : undefined,
-    refuses: ifExpensive === 'refuse' || ifExpensive === 'copy',
+    refuses: ifExpensive !== undefined && ifExpensive !== 'once',
+    skips: ifExpensive === 'skip',
     stopsIfCut: ifExpensive !== undefined,
   };
 }

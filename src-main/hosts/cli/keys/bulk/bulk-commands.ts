@@ -11,8 +11,9 @@ import { type ScopeFlags, scopeOf } from '../scope.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { hasSecondCluster } from '../target/two-clusters.ts';
 import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
-import { countKeys, runOperation, StatusLine } from './operation.ts';
+import { countKeys, runOperation } from './operation.ts';
 import { notesOf, type Plan, type PlanFlags, planText, reviewPlan } from './plan-report.ts';
+import { StatusLine } from './status-line.ts';
 
 export interface BulkFlags extends ClusterFlags, ScopeFlags, PlanFlags {
   yes?: true;

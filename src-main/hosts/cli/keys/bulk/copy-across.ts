@@ -19,9 +19,10 @@ import { noteParentData } from '../store-reads.ts';
 import type { Target } from '../target/cluster.ts';
 import { readRows, type SecondClusterFlags, withBothClusters } from '../target/two-clusters.ts';
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
-import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
+import { countKeys, type OperationPlan, runOperation } from './operation.ts';
 import { isOwnPast } from './own-past.ts';
 import { notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
+import { StatusLine } from './status-line.ts';
 
 export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
   skipLeased?: true;

@@ -6,7 +6,7 @@ import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../../output/output.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import type { Target } from '../target/cluster.ts';
-import { StatusLine } from './operation.ts';
+import { StatusLine } from './status-line.ts';
 
 const MAX_SHOWN = 5;
 const LEFT_OUT = 'not copied, unless you add --include-ephemeral; the copies would never expire';

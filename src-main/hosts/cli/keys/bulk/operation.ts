@@ -5,13 +5,14 @@ import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
 import { Shutdown } from '../../shutdown.ts';
-import { announceCopy } from '../expensive-replay.ts';
 import { jsonLine } from '../read.ts';
 import type { Target } from '../target/cluster.ts';
+import { StatusLine } from './status-line.ts';
+import { type DownloadFlag, UNCHECKED_DELETIONS, withUndoHistory } from './undo-history.ts';
 
 type OperationStream = 'keys.bulkRun' | 'keys.importRun' | 'keys.bulkUndo' | 'keys.goOn';
 
-export interface OperationPlan {
+export interface OperationPlan extends DownloadFlag {
   /** The number of writes in the preview. Only a preview can show that there is nothing to do. */
   total?: number;
   /** Without a preview: the most writes that the operation can have made in the end, if that is known. */
@@ -26,29 +27,6 @@ export interface OperationPlan {
   details?: object | undefined;
   /** Receives an error that interrupts the operation, for a caller that has more to report before it fails. */
   onError?: ((error: unknown) => void) | undefined;
-}
-
-const SHOW_EVERY_MS = 100;
-
-/** A progress line that is redrawn in place. It prints nothing unless stderr is a terminal. */
-export class StatusLine {
-  readonly #output: Output;
-  #shownAtMs = Number.NEGATIVE_INFINITY;
-
-  constructor(output: Output) {
-    this.#output = output;
-  }
-
-  show(what: string, done: number, total: number | undefined): void {
-    if (!process.stderr.isTTY || performance.now() - this.#shownAtMs < SHOW_EVERY_MS) return;
-    this.#shownAtMs = performance.now();
-    const share = total ? `, ${Math.floor((100 * done) / total)} %` : '';
-    this.#output.progress?.(what + share);
-  }
-
-  clear(): void {
-    if (this.#shownAtMs > 0) this.#output.progress?.('');
-  }
 }
 
 /** Resolves with exit code 0 only if no key was skipped. An error is thrown after the partial result is printed. */
@@ -100,12 +78,13 @@ function nothingDone(
 
 /** Ctrl-C cancels the operation between two transactions. Throws if the operation could not start. */
 async function followToEnd<N extends OperationStream>(
-  { client, clusterId, again }: Target,
+  target: Target,
   name: N,
   input: StreamInput<N>,
   plan: OperationPlan,
   output: Output,
 ): Promise<{ last: BulkProgress; error: unknown }> {
+  const { client, clusterId, again } = target;
   const status = new StatusLine(output);
   const shutdown = new Shutdown();
   let last: BulkProgress | undefined;
@@ -143,7 +122,12 @@ async function followToEnd<N extends OperationStream>(
   };
   try {
     if (name === 'keys.bulkRun' || name === 'keys.importRun') await follow(input);
-    else await announceCopy(output, (ifExpensive) => follow({ ...input, ifExpensive }));
+    else {
+      const undo = { ...plan, id: (input as StreamInput<'keys.goOn'>).id };
+      await withUndoHistory(target, undo, output, (ifExpensive) =>
+        follow({ ...input, ifExpensive }),
+      );
+    }
   } catch (thrown) {
     error = thrown;
   } finally {
@@ -165,6 +149,7 @@ export interface Outcome
   deleted: number | undefined;
   tooLarge: number | undefined;
   unverified: number | undefined;
+  mayRestoreDeleted: true | undefined;
 }
 
 /** Without a final report, the operation may have made any of its remaining writes. */
@@ -189,6 +174,7 @@ export function outcomeOf(
     deleted,
     tooLarge,
     unverified: progress.unverified && progress.unverified / places,
+    mayRestoreDeleted: progress.mayRestoreDeleted,
   };
 }
 
@@ -202,6 +188,7 @@ export function nextSteps(outcome: Outcome, again: string): string {
     unverified === undefined
       ? ''
       : `This count may be wrong by up to ${countKeys(unverified)}, because a response was lost and the history is compacted or too long.\n`,
+    outcome.mayRestoreDeleted ? UNCHECKED_DELETIONS : '',
     skipped === 0
       ? ''
       : `Skipped ${countKeys(skipped)}. For the reasons, run: ${command('operations')}\n`,

@@ -7,7 +7,6 @@ import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
-import { announceCopy } from '../expensive-replay.ts';
 import { jsonLine } from '../read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import {
@@ -18,8 +17,9 @@ import {
   outcomeText,
   runOperation,
 } from './operation.ts';
+import { type DownloadFlag, UNCHECKED_DELETIONS, withUndoHistory } from './undo-history.ts';
 
-export interface OperationFlags extends ClusterFlags, EscapeOptions {
+export interface OperationFlags extends ClusterFlags, EscapeOptions, DownloadFlag {
   json?: true;
   /** Includes changes to single keys, which would otherwise displace the operation that a script has just run. */
   edits?: true;
@@ -139,22 +139,27 @@ export function undoOperation(id: string, flags: OperationFlags, output: Output)
     if (flags.dryRun) return previewUndo(target, id, flags, output);
     const maxWrites = progress.changed + progress.uncertain;
     const done = kind === 'undo' && !isRedo ? 'changed again' : 'restored';
-    const plan: OperationPlan = { maxWrites, places, done, skipped: 0 };
+    const plan: OperationPlan = { maxWrites, places, done, skipped: 0, download: flags.download };
     const input = { clusterId: target.clusterId, id };
     return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
   });
 }
 
 async function previewUndo(
-  { client, clusterId }: Target,
+  target: Target,
   id: string,
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  const { sample, ...counts } = await announceCopy(output, (ifExpensive) =>
-    client.call('keys.undoCheck', { clusterId, id, ifExpensive }),
+  const { client, clusterId } = target;
+  const { sample, ...counts } = await withUndoHistory(
+    target,
+    { ...flags, id },
+    output,
+    (ifExpensive) => client.call('keys.undoCheck', { clusterId, id, ifExpensive }),
   );
   const { restores, deletes, skipped, uncertain } = counts;
+  if (counts.mayRestoreDeleted) output.err(UNCHECKED_DELETIONS);
   if (flags.json === true) {
     const keys = sample.map(({ key, isDeleted }) => ({ ...asText('key', key), isDeleted }));
     output.out(jsonLine({ dryRun: true, ...counts, sample: keys }));
@@ -183,7 +188,13 @@ export function resumeOperation(
     const { writesPerKey: places, total, undoes } = await operation(target, id);
     // An undo counts writes. Other operations count keys, and know their total only after a transaction.
     const maxWrites = total * (undoes === null ? places : 1) || undefined;
-    const plan: OperationPlan = { maxWrites, places, done: 'changed', skipped: 0 };
+    const plan: OperationPlan = {
+      maxWrites,
+      places,
+      done: 'changed',
+      skipped: 0,
+      download: flags.download,
+    };
     const input = { clusterId: target.clusterId, id };
     return runOperation(target, 'keys.goOn', input, plan, flags, output);
   });
@@ -289,12 +300,12 @@ function stateOf({ state, error, progress }: KeyOperation): string {
 
 function operationLine(one: KeyOperation): string {
   const { id, kind, undoes, startedAtMs, looked, total, isRunning, canGoOn, error } = one;
-  const { conflicts, canUndo } = one.progress;
+  const { conflicts, canUndo, mayRestoreDeleted } = one.progress;
   const { changed, uncertain, unverified, ...undoCounts } = countsOf(one);
   const startedAt = new Date(startedAtMs).toISOString();
   const places = one.places.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
   const figures = { looked, total, changed, conflicts, uncertain, unverified, ...undoCounts };
-  const state = { state: one.state, isRunning, canGoOn, canUndo, error };
+  const state = { state: one.state, isRunning, canGoOn, canUndo, error, mayRestoreDeleted };
   const names = { edit: one.edit?.verb, file: one.file };
   return jsonLine({ id, kind, undoes, places, startedAt, ...figures, ...state, ...names });
 }

@@ -20,7 +20,8 @@ export function isWrite(effect: Effect): boolean {
 /**
  * How the requests, the transferred bytes and the server's memory grow for a read. test/costs checks it on etcd.
  * - 'constant' has a limit that does not depend on the stored data.
- * - 'result' is proportional to the keys, changes or leases that it returns, counts or compares.
+ * - 'result' is proportional to the keys, changes or leases that it returns, counts or compares. The keys of a
+ *   range take a request for each page, and not for each key.
  * - 'store' can read the whole store, its history or all leases, however small its result is.
  *
  * All reads of a cluster share its monitor, whose cost is that of `cluster.overview`.

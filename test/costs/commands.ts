@@ -3,7 +3,7 @@ import type { Cost } from '#contract/define.ts';
 import type { Store } from './store.ts';
 
 export interface ReadingCommand {
-  /** A word that starts with $ names a revision of the store. */
+  /** A word that starts with $ names a revision of the store, or is $items. */
   line: string;
   cost: Cost;
   exitCode?: number;
@@ -22,7 +22,7 @@ export const READING_COMMANDS: ReadingCommand[] = [
   { line: 'keys get /app/old', cost: 'constant' },
   { line: 'keys history /app/config', cost: 'store' },
   { line: 'keys history /app/config --limit 2', cost: 'result' },
-  { line: 'keys list --limit 20 --json', cost: 'result' },
+  { line: 'keys list --limit $items --json', cost: 'result' },
   { line: 'keys list / --one-level --no-counts', cost: 'result' },
   { line: 'keys list /app/ --deleted', cost: 'store' },
   { line: 'keys manifests --namespace shop', cost: 'store' },
@@ -33,7 +33,7 @@ export const READING_COMMANDS: ReadingCommand[] = [
   {
     line: 'keys watch --prefix /app/ --rev $edit --json',
     cost: 'result',
-    lines: () => 2,
+    lines: ({ items }) => items + 2,
   },
   {
     line: 'keys watch --prefix /expired/ --rev $massDeletion --json',

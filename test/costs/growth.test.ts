@@ -1,5 +1,6 @@
 /**
- * Runs every read on two stores that are ten times apart, and holds it to its declared cost. It takes no times.
+ * Runs every read on two stores that are ten times apart, and holds it to its declared cost. Unless that is the
+ * whole store, it also runs with a result of many more keys. It takes no times.
  * COSTS_TABLE=FILE also writes the measurements, and COSTS_ETCD=PATH chooses another etcd than the newest.
  */
 import { writeFile } from 'node:fs/promises';
@@ -16,6 +17,11 @@ import { type Spent, type Store, startStore } from './store.ts';
 
 const ETCD = process.env.COSTS_ETCD ?? builtEtcd('3.7.4');
 const SCALE = 10;
+/** One request for each of these keys exceeds the noise, and one for each page or transaction does not. */
+const MANY_ITEMS = 500;
+const FEW_ITEMS = 10;
+/** The least and the most that one of these keys adds to the responses of a read. */
+const ITEM_BYTES = { min: 15, max: 1_000 };
 /** A bisection grows with the logarithm of the size. A read of the whole store must not grow with its square. */
 const MAX_GROWTH: Record<Cost, number> = { constant: 2, result: 2, store: 3 * SCALE };
 /** Covers the app's polls and etcd's own work. Reading all keys, values or lease IDs of the larger store exceeds it. */
@@ -36,6 +42,32 @@ const STILL_CONSTANT: Record<string, (keyof Spent)[]> = {
   'storage reclaim --dry-run': LISTS_LEASE_IDS,
   'keys watch --prefix /expired/ --rev $massDeletion --json': ['requests'],
 };
+
+/** Why more keys do not make etcd send more, although the cost is `result`. */
+const SAME_RESULT: Record<string, string> = {
+  'clients.follow': 'etcd does not report its clients.',
+  'clients.requests': 'etcd does not report its requests.',
+  'history.operation': 'The keys are read from the journal.',
+  'history.summaries': 'It reads each of a limited number of changes.',
+  'keys.countFolders': 'It counts each of a limited number of folders.',
+  'keys.history': 'etcd returns only one version for each request.',
+  'keys.previews':
+    'It reads each of a limited number of keys, so that it can stop at large values.',
+  'keys.undoCheck': 'The keys that it compares have been deleted.',
+  'leases.ended': 'It returns what the app has observed.',
+  'leases.ofDeletions': 'It reads each of a limited number of deletions.',
+  'users.table': 'etcd returns only one user or role for each request.',
+  'watch.open': '`keys watch --rev` measures its events.',
+};
+
+function findExcess(
+  small: Spent,
+  large: Spent,
+  maxGrowth: (counter: keyof Spent) => number,
+): string[] {
+  const exceeded = COUNTERS.filter((one) => large[one] > maxGrowth(one) * small[one] + NOISE[one]);
+  return exceeded.map((one) => `${one}: ${small[one]} → ${large[one]}`);
+}
 
 async function spentSince(store: Store, before: Spent): Promise<Spent> {
   const spent = await store.spent();
@@ -75,7 +107,8 @@ async function measureRead({ name, run }: Read, store: Store): Promise<Spent> {
 async function measureCommand(command: ReadingCommand, store: Store): Promise<Spent> {
   const { line, lines, exitCode = 0 } = command;
   const folder = await tempDir();
-  const args = line.replace(/\$(\w+)/g, (_, name) => Reflect.get(store.revisions, name)).split(' ');
+  const numbers = { ...store.revisions, items: store.items };
+  const args = line.replace(/\$(\w+)/g, (_, name) => Reflect.get(numbers, name)).split(' ');
   const before = await store.spent();
   const running = raftdeck(
     [...args, '--endpoints', store.url, '--data-dir', folder],
@@ -97,7 +130,8 @@ describe.skipIf(ETCD === undefined)('the cost of', inFull, () => {
   const table = [`| read | cost | ${COUNTERS.join(' | ')} |`, '| --- | --- | --- | --- | --- |'];
 
   beforeAll(async () => {
-    for (const scale of [1, SCALE]) stores.push(await startStore(ETCD as string, scale));
+    for (const scale of [1, SCALE]) stores.push(await startStore(ETCD as string, scale, FEW_ITEMS));
+    stores.push(await startStore(ETCD as string, 1, MANY_ITEMS));
   });
 
   afterAll(async () => {
@@ -110,15 +144,25 @@ describe.skipIf(ETCD === undefined)('the cost of', inFull, () => {
     cost: Cost,
     measure: (store: Store) => Promise<Spent>,
   ): Promise<void> {
-    const [small, large] = (await Promise.all(stores.map(measure))) as [Spent, Spent];
-    const growth = (counter: keyof Spent) => `${small[counter]} → ${large[counter]}`;
+    const measured = await Promise.all(stores.slice(0, cost === 'store' ? 2 : 3).map(measure));
+    const [small, large, wide] = measured as [Spent, Spent, Spent?];
+    const growth = (counter: keyof Spent) =>
+      `${small[counter]} → ${large[counter]}${wide ? ` (${wide[counter]} with more keys)` : ''}`;
     table.push(`| ${name} | ${cost} | ${COUNTERS.map(growth).join(' | ')} |`);
-    const maxGrowth = (counter: keyof Spent) =>
+    const withStore = (counter: keyof Spent) =>
       MAX_GROWTH[STILL_CONSTANT[name]?.includes(counter) ? 'constant' : cost];
-    const exceeded = COUNTERS.filter(
-      (one) => large[one] > maxGrowth(one) * small[one] + NOISE[one],
-    );
-    expect(exceeded.map((one) => `${one}: ${growth(one)}`)).toEqual([]);
+    expect(findExcess(small, large, withStore), 'in a larger store').toEqual([]);
+    if (wide === undefined) return;
+    // Only the received bytes may grow with the keys of a result, because a request can read many keys.
+    const resultBytes = cost === 'result' ? MANY_ITEMS * ITEM_BYTES.max : 0;
+    const rest = { ...wide, receivedBytes: wide.receivedBytes - resultBytes };
+    expect(
+      findExcess(small, rest, () => MAX_GROWTH.constant),
+      'with more keys',
+    ).toEqual([]);
+    if (cost === 'constant' || name in SAME_RESULT) return;
+    const grownBytes = wide.receivedBytes - small.receivedBytes;
+    expect(grownBytes, 'the growth of the result').toBeGreaterThan(MANY_ITEMS * ITEM_BYTES.min);
   }
 
   for (const read of READS) {

@@ -1,6 +1,7 @@
 /**
  * How to run each read of the contract. An input names the data that grows wherever the declared cost allows that, and
- * has the same result at both sizes unless the cost is the whole store.
+ * has the same result at both sizes unless the cost is the whole store. The result of a read whose cost is `result`
+ * grows with `store.items`.
  */
 import { prefixEnd } from '#base/bytes.ts';
 import { until } from '#base/testing/wait.ts';
@@ -97,6 +98,7 @@ const ALL = bytes('');
 const APP = bytes('/app/');
 const LARGE = bytes('/large/');
 const CONFIG = bytes('/app/config');
+const ITEMS = bytes('/app/items/');
 const OLD = bytes('/app/old');
 const LEASE = APP_LEASE.toString(16);
 const scope = { kind: 'prefix', prefix: APP } as const;
@@ -105,23 +107,28 @@ const below = (key: Uint8Array) => ({ key, rangeEnd: prefixEnd(key) });
 const edit = ({ store }: Scene) => ({ key: CONFIG, revision: store.revisions.edit });
 const newest = ({ store }: Scene) => ({ revision: store.revisions.deletion });
 
-/** Deletes a new key in a bulk operation, and returns the operation. */
+/** Deletes new keys in a bulk operation, and returns the operation. */
 async function operation(scene: Scene): Promise<{ id: string }> {
-  const key = Buffer.from('/scratch');
-  const revision = (await scene.store.etcd.put({ key })).header?.revision ?? 0;
+  const { etcd, items: length } = scene.store;
+  const keys = Array.from({ length }, (_, i) => Buffer.from(`/scratch/${i}`));
+  const puts = await Promise.all(keys.map((key) => etcd.put({ key })));
+  const revision = Math.max(...puts.map(({ header }) => header?.revision ?? 0));
   const { items } = await readStream(scene, 'keys.bulkRun', {
     clusterId: scene.clusterId,
-    scope: { kind: 'keys', keys: [key] },
+    scope: { kind: 'keys', keys },
     action: { kind: 'delete' },
     revision,
   });
   return { id: items[0]?.id ?? '' };
 }
 
-async function upload({ client, clusterId }: Scene) {
+async function upload({ client, clusterId, store }: Scene) {
   const { id } = await client.call('keys.importOpen', { clusterId });
   // Everything that grows lies between these keys.
-  const file = '{"key":"/app/config","value":"a"}\n{"key":"/zone","value":"b"}\n';
+  const items = Array.from({ length: store.items }, (_, i) => `/app/items/${i}`);
+  const file = [...items, '/zone']
+    .map((key) => `${JSON.stringify({ key, value: 'a' })}\n`)
+    .join('');
   await client.call('keys.importChunk', { clusterId, id, bytes: bytes(file) });
   return { id, overwrite: true };
 }
@@ -161,6 +168,7 @@ export const READS: Read[] = [
   stream('diff.obstacles', { scope }),
   stream('diff.rows', (scene) => ({ scope, ...newest(scene) })),
   call('history.page', { filter, ifExpensive: 'refuse' }),
+  call('history.netPage', (scene) => ({ filter, upTo: newest(scene).revision })),
   call('history.summaries', (scene) => ({ changes: [edit(scene)] })),
   call('history.operation', async (scene) => ({ filter, ...(await operation(scene)) })),
   call('history.values', edit),
@@ -174,15 +182,33 @@ export const READS: Read[] = [
   call('keys.countFolders', (scene) => ({ prefixes: [APP], ...newest(scene) })),
   call('keys.deletions', { key: OLD }),
   stream('keys.export', { scope, format: 'jsonl' }),
-  live('keys.follow', { spans: [{ from: LARGE, until: prefixEnd(LARGE), limit: 10 }] }),
+  live('keys.follow', ({ store }) => ({
+    spans: [
+      { from: ITEMS, until: prefixEnd(ITEMS), limit: store.items },
+      { from: LARGE, until: prefixEnd(LARGE), limit: 10 },
+    ],
+  })),
   call('keys.get', { key: bytes('/app/instances/0') }),
   call('keys.hasV2', {}),
   call('keys.history', { key: OLD, limit: 10 }),
   stream('keys.importCheck', upload),
-  call('keys.level', { prefix: bytes('/'), separator: bytes('/'), limit: 100 }),
-  call('keys.list', { prefix: ALL, limit: 20 }),
+  {
+    name: 'keys.level',
+    async run(scene) {
+      await scene.restart();
+      for (const prefix of [bytes('/'), ITEMS]) {
+        const input = { prefix, separator: bytes('/'), limit: 1_000 };
+        await scene.client.call('keys.level', { ...input, clusterId: scene.clusterId });
+      }
+    },
+  },
+  call('keys.list', ({ store }) => ({ prefix: ALL, limit: store.items })),
   call('keys.previews', { keys: [CONFIG, bytes('/large/0'), bytes('/many/9/9')] }),
-  stream('keys.scan', { prefix: ALL, detail: 'values', limit: 20 }),
+  stream('keys.scan', ({ store }) => ({
+    prefix: ALL,
+    detail: 'values' as const,
+    limit: store.items,
+  })),
   stream('keys.search', { prefix: ALL, mode: 'contains', text: 'config' }),
   stream('keys.sort', { prefix: ALL, mode: 'contains', order: { by: 'size', isDescending: true } }),
   call('keys.trash', { prefix: APP }),

@@ -1,4 +1,4 @@
-/** An etcd whose keys, large values and leases grow with a scale, beside a small application that does not. */
+/** An etcd whose keys, large values and leases grow with a scale, beside an application with a given number of keys. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { prefixEnd } from '#base/bytes.ts';
 import { PutRequest } from '#proto/etcd/rpc.ts';
@@ -32,6 +32,8 @@ export interface Store {
   etcd: EtcdConnection;
   revisions: { massDeletion: number; edit: number; deletion: number };
   deletedLeases: number;
+  /** The number of keys in /app/items/, and of those that the last revision deletes. */
+  items: number;
   /** Returns etcd's counters. */
   spent(): Promise<Spent>;
   /** Returns how often etcd has listed its leases. */
@@ -43,7 +45,7 @@ export interface Store {
 
 const upTo = (length: number) => Array.from({ length }, (_, i) => i);
 
-export async function startStore(etcdPath: string, scale: number): Promise<Store> {
+export async function startStore(etcdPath: string, scale: number, items: number): Promise<Store> {
   const cluster = await TestCluster.prepare({ engine: 'etcd', command: [etcdPath] });
   const member = cluster.at(0);
   const cable = new Cable(member.clientUrl, { noDelay: true });
@@ -55,7 +57,8 @@ export async function startStore(etcdPath: string, scale: number): Promise<Store
     url,
     cable,
     etcd,
-    revisions: await fill(etcd, scale),
+    revisions: await fill(etcd, scale, items),
+    items,
     deletedLeases: AMOUNTS.deletedLeases * scale,
     spent: () => readCounters(member.clientUrl),
     leaseLists: async () =>
@@ -69,7 +72,11 @@ export async function startStore(etcdPath: string, scale: number): Promise<Store
   };
 }
 
-async function fill(etcd: EtcdConnection, scale: number): Promise<Store['revisions']> {
+async function fill(
+  etcd: EtcdConnection,
+  scale: number,
+  items: number,
+): Promise<Store['revisions']> {
   type Row = [key: string, value: string | Buffer, lease?: bigint];
   const write = async (rows: Row[], perRevision = 100) => {
     let revision = 0;
@@ -110,6 +117,9 @@ async function fill(etcd: EtcdConnection, scale: number): Promise<Store['revisio
     1,
   );
   await writeLeased('/app/instances/', 10, APP_LEASE);
+  for (const folder of ['items', 'gone']) {
+    await write(upTo(items).map((i) => [`/app/${folder}/${i}`, 'v'.repeat(100), APP_LEASE]));
+  }
   await write([
     [`/app/lock/${APP_LEASE.toString(16)}`, '', APP_LEASE],
     ['/app/config', '{"limit":1}'],

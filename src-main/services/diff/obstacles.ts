@@ -8,7 +8,7 @@ import { RemoteError } from '#remote/errors.ts';
 import type { KeyStore, ReadOptions } from '#remote/stores/key-store.ts';
 import { scopeTest } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
-import { nameOf } from '../keys/key-lookup.ts';
+import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { coveringPrefix, READ_KEYS } from '../keys/store-keys.ts';
 
@@ -29,12 +29,16 @@ interface Source extends Pick<KeyStore, 'list'> {
 
 /** A key of etcd can only be too large or unreadable. */
 export function etcdSource(etcd: EtcdConnection): Source {
-  const readKey = async (key: Buffer, signal: AbortSignal) => {
+  const lookup = new KeyLookup(etcd, { keysOnly: false });
+  const read: Source['read'] = async (keys, options) => {
     try {
-      return (await etcd.range({ key }, { signal })).kvs[0] ?? 'missing';
+      const rows = await lookup.find(keys, 0, { signal: options.signal });
+      return rows.map((row) => row ?? 'missing');
     } catch (error) {
-      if (error instanceof RemoteError && error.code === 'PermissionDenied') return 'denied';
-      throw error;
+      if (!(error instanceof RemoteError && error.code === 'PermissionDenied')) throw error;
+      if (keys.length === 1) return ['denied'];
+      // etcd does not name the key that it has denied.
+      return (await Promise.all(keys.map((key) => read([key], options)))).flat();
     }
   };
   return {
@@ -44,7 +48,7 @@ export function etcdSource(etcd: EtcdConnection): Source {
         yield { keys: rows.map(({ key }) => key), unreadable: [] };
       }
     },
-    read: (keys, { signal }) => Promise.all(keys.map((key) => readKey(key, signal))),
+    read,
   };
 }
 

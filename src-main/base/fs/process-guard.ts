@@ -2,7 +2,7 @@
  * Proves across containers whether a process is running. The process listens on a Unix socket in a shared folder, and
  * the Linux kernel refuses connections once it has exited, however it was killed. A suspended process still counts.
  *
- * Another machine's socket refuses connections too. Its name therefore says where a refusal is proof: everywhere if the
+ * Another machine's socket refuses connections too. Its name therefore records where a refusal is proof: everywhere if the
  * disk is local, and otherwise only on the same mount of the same kernel. Others do not find the socket.
  */
 import { createHash, randomBytes } from 'node:crypto';

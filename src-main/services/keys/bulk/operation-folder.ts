@@ -191,32 +191,34 @@ export class OperationFolder {
   }
 
   async #recordedEdits(id: string): Promise<RecordedEdit[]> {
-    const undoneAt = new Map<string, number>();
-    for (const { header, progress } of await this.all()) {
+    const edits = await this.#writesOf(id);
+    const undoneAt = new Map(edits.map(({ key }) => [nameOf(key), 0]));
+    for (const { id: undo, header } of await this.all()) {
       if (header.work.kind !== 'undo') continue;
-      for (const name of editedKeys(header).map(nameOf)) {
-        undoneAt.set(name, Math.max(undoneAt.get(name) ?? 0, progress.revision));
+      if (!editedKeys(header).some((key) => undoneAt.has(nameOf(key)))) continue;
+      // An undo can need several transactions, so its keys can have different revisions.
+      for (const { key, revision } of await this.#writesOf(undo)) {
+        undoneAt.set(nameOf(key), Math.max(undoneAt.get(nameOf(key)) ?? 0, revision));
       }
     }
-    const edits: RecordedEdit[] = [];
-    const journal = await this.open(id);
-    try {
+    return edits.map((edit) => ({
+      ...edit,
+      lastUndoRevision: undoneAt.get(nameOf(edit.key)) ?? 0,
+    }));
+  }
+
+  #writesOf(id: string): Promise<Omit<RecordedEdit, 'lastUndoRevision'>[]> {
+    return this.withJournal(id, async (journal) => {
+      const writes = [];
       for await (const { steps, revision } of journal.done()) {
         for (const { key, put, old } of steps.flatMap(({ changes }) => changes)) {
           if (put === 'stays') continue;
-          edits.push({
-            key,
-            revision,
-            written: put?.value ?? null,
-            formerLease: old?.lease ?? 0n,
-            lastUndoRevision: undoneAt.get(nameOf(key)) ?? 0,
-          });
+          const [written, formerLease] = [put?.value ?? null, old?.lease ?? 0n];
+          writes.push({ key, revision, written, formerLease });
         }
       }
-    } finally {
-      await journal.close();
-    }
-    return edits;
+      return writes;
+    });
   }
 
   #addFinished({ header, transactions, progress }: EditJournal): Promise<string> {

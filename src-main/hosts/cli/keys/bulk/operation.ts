@@ -49,7 +49,11 @@ export async function runOperation<N extends OperationStream>(
     error.code === 'TooLarge' &&
     last.uncertain === 0 &&
     last.tooLarge !== undefined;
-  output.err(nextSteps(isAtEnd ? { ...outcome, ended: 'done' } : outcome, target.again));
+  // The undo of a save that is rejected for a conflict leaves no operation to resume.
+  const isRejected = error instanceof CodedError && error.code === 'Conflict' && last.changed === 0;
+  output.err(
+    nextSteps(isAtEnd || isRejected ? { ...outcome, ended: 'done' } : outcome, target.again),
+  );
   if (error !== null) {
     if (plan.onError === undefined) throw error;
     plan.onError(error);

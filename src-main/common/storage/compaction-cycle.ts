@@ -1,11 +1,14 @@
 /** Finds the schedule of the compactions, and how much of the growth they leave. */
 import { type Compaction, freedBytes } from './drops.ts';
 import { type Growth, MINUTE_MS, type Rate } from './growth.ts';
+import { keptJobBytes, leakRate, staircaseRate } from './leaks.ts';
 import type { Job } from './regular-job.ts';
-import { medianIntervalMs, nextInMs, withLateness } from './schedule.ts';
+import { intervalsMs, nextInMs, withLateness } from './schedule.ts';
 
 /** Only the latest compactions describe the current schedule and load. */
 const MAX_COMPACTIONS = 6;
+/** One compaction that frees only this much of the growth more likely meets a runaway than such a short schedule. */
+const MIN_FIRST_PERIOD_MS = 35_000;
 /** An unchanged load varies by this fraction. */
 const VARIATION_SHARE = 0.1;
 /** A load that has fluctuated within `SPREAD_MS` may vary by up to this fraction more. */
@@ -17,10 +20,10 @@ const JOB_MARGIN = 1.5;
 export interface Cycle {
   periodMs: number;
   nextInMs: number;
-  /** More than one compaction has been seen. */
+  /** The result of more than one compaction has been measured. */
   hasRepeated: boolean;
-  /** The growth that the compactions do not free. */
-  remaining: Rate;
+  /** The growth that the compactions do not free; null if there is none. */
+  remaining: Rate | null;
   /** What each run of the regular job leaves despite the compactions. */
   keptJobBytes: number;
 }
@@ -31,17 +34,29 @@ export function compactionCycle(growth: Growth, current: Rate, job: Job | null):
   const compactions = scheduled.slice(-MAX_COMPACTIONS);
   const last = compactions.at(-1);
   if (last === undefined) return null;
-  const periodMs = medianIntervalMs(compactions) ?? firstPeriodMs(growth, last, current);
+  // The median is not misled by an additional compaction, or by one that a gap hides.
+  const intervals = intervalsMs(compactions).sort((a, b) => a - b);
+  const periodMs =
+    intervals[Math.floor(intervals.length / 2)] ?? firstPeriodMs(growth, last, current);
   const inMs =
     periodMs === null ? null : nextInMs(growth, last.atMs, periodMs, growth.drops.isInferred);
   if (periodMs === null || inMs === null) return null;
   const exact = scheduled.filter(({ isExact }) => isExact);
+  const keptBytes = job === null ? 0 : keptJobBytes(exact, periodMs, job);
+  // What a job leaves is the entire rise of the troughs, which must not count again as a leak.
+  const troughs = keptBytes > 0 ? [] : exact;
+  const { excess, troughVariationBytes } = lastPeriodOf(growth, compactions, periodMs, current);
+  const leakBytes = troughVariationBytes + JOB_MARGIN * (job?.bytes ?? 0);
+  const remaining =
+    excess ??
+    leakRate(troughs.slice(-MAX_COMPACTIONS), leakBytes) ??
+    staircaseRate(troughs, troughVariationBytes, periodMs);
   return {
     periodMs,
     nextInMs: inMs,
-    hasRepeated: compactions.length > 1,
-    remaining: remainingRate(growth, compactions, periodMs, current, job?.bytes ?? 0),
-    keptJobBytes: job === null ? 0 : keptJobBytes(exact, periodMs, job),
+    hasRepeated: exact.length > 1,
+    remaining,
+    keptJobBytes: keptBytes,
   };
 }
 
@@ -55,7 +70,8 @@ function firstPeriodMs(growth: Growth, compaction: Compaction, current: Rate): n
   if (hasNewLoad || growth.shrunkAtMs > fromMs) return null;
   const regrowthMs = freedBytes(compaction) / usualRate(growth, Infinity, fromMs);
   if (!(regrowthMs <= withLateness(growth.nowMs - growth.startMs))) return null;
-  return Math.max(regrowthMs + atMs - fromMs, atMs - growth.startMs);
+  const periodMs = Math.max(regrowthMs + atMs - fromMs, atMs - growth.startMs);
+  return periodMs >= MIN_FIRST_PERIOD_MS ? periodMs : null;
 }
 
 /** Returns the rate of a period, or that of all samples if too little of the period was measured. */
@@ -65,55 +81,42 @@ function usualRate(growth: Growth, periodMs: number, untilMs: number): number {
 }
 
 /**
- * Returns the rate at which clients write now, minus the rate at which the last compaction freed space. That covers
- * both a new load and a compaction that frees too little. If the difference is within the load's usual variation, only
- * a rise of the troughs can show a leak.
+ * The excess is the rate at which clients write now, minus the rate at which the last compaction freed space. That
+ * covers both a new load and a compaction that frees too little. It is null within the load's usual variation.
  */
-function remainingRate(
+function lastPeriodOf(
   growth: Growth,
   compactions: readonly Compaction[],
   periodMs: number,
   current: Rate,
-  jobBytes: number,
-): Rate {
+): { excess: Rate | null; troughVariationBytes: number } {
   const exact = compactions.filter(({ isExact }) => isExact);
-  const { fromMs } = exact.at(-1) ?? (compactions.at(-1) as Compaction);
-  const usual = usualRate(growth, periodMs, fromMs);
-  const variation = variationOf(growth, usual, fromMs, periodMs, current.overMs);
-  const excess = current.bytesPerMs - freedRate(growth, exact, periodMs, usual);
-  if (excess > variation.bytesPerMs) return { bytesPerMs: excess, overMs: current.overMs };
-  return leakRate(exact, variation.troughBytes + JOB_MARGIN * jobBytes);
-}
+  const last = exact.at(-1) ?? (compactions.at(-1) as Compaction);
+  const bytesPerMs = current.bytesPerMs - freedRate(growth, last, exact.at(-2), periodMs);
 
-/** Returns by how much the current rate and the troughs can vary although the load is the same as before `untilMs`. */
-function variationOf(
-  growth: Growth,
-  usual: number,
-  untilMs: number,
-  periodMs: number,
-  currentMs: number,
-): { bytesPerMs: number; troughBytes: number } {
-  const spread = Math.min(MAX_SPREAD_SHARE * usual, spreadOf(growth, untilMs));
+  const usual = usualRate(growth, periodMs, last.fromMs);
+  const spread = Math.min(MAX_SPREAD_SHARE * usual, spreadOf(growth, last.fromMs));
   // A burst may fall on either side of a compaction, and of the start of the last minute.
-  const burstBytes = 2 * growth.largestStepBytes(growth.nowMs - currentMs, growth.nowMs);
+  const burstBytes = 2 * growth.largestStepBytes(growth.nowMs - current.overMs, growth.nowMs);
+  const burstRate = burstBytes / Math.min(periodMs, current.overMs);
+  const variation = VARIATION_SHARE * usual + Math.max(spread, burstRate);
   return {
-    bytesPerMs:
-      VARIATION_SHARE * usual + Math.max(spread, burstBytes / Math.min(periodMs, currentMs)),
-    troughBytes: Math.max(burstBytes, spread * Math.max(periodMs, MINUTE_MS)),
+    excess: bytesPerMs > variation ? { bytesPerMs, overMs: current.overMs } : null,
+    troughVariationBytes: Math.max(burstBytes, spread * Math.max(periodMs, MINUTE_MS)),
   };
 }
 
 /** Returns how fast the last compaction freed space: all that was written in its period, except the trough's rise. */
 function freedRate(
   growth: Growth,
-  exact: readonly Compaction[],
+  last: Compaction,
+  previous: Compaction | undefined,
   periodMs: number,
-  usual: number,
 ): number {
-  const [previous, last] = [exact.at(-2), exact.at(-1)];
-  if (last === undefined) return usual;
-  if (previous === undefined)
-    return (freedBytes(last) + usual * (last.atMs - last.fromMs)) / periodMs;
+  if (previous === undefined) {
+    const unseenBytes = usualRate(growth, periodMs, last.fromMs) * (last.atMs - last.fromMs);
+    return (freedBytes(last) + unseenBytes) / periodMs;
+  }
   const elapsedMs = last.atMs - previous.atMs;
   return (
     usualRate(growth, elapsedMs, last.atMs) - (last.troughBytes - previous.troughBytes) / elapsedMs
@@ -130,33 +133,4 @@ function spreadOf(growth: Growth, untilMs: number): number {
     fall = Math.max(fall, highest - bytesPerMs);
   }
   return Math.min(rise, fall);
-}
-
-/** Returns the rise of the troughs, over the fewest periods in which it exceeds their usual variation. */
-function leakRate(exact: readonly Compaction[], variationBytes: number): Rate {
-  const last = exact.at(-1) as Compaction;
-  let overMs = 0;
-  let laterBytes = 0;
-  for (const earlier of exact.slice(0, -1).reverse()) {
-    const grownBytes = last.troughBytes - earlier.troughBytes;
-    // A step in an earlier period is no trend.
-    if (overMs > 0 && grownBytes > 3 * laterBytes) break;
-    overMs = last.atMs - earlier.atMs;
-    if (grownBytes > variationBytes) return { bytesPerMs: grownBytes / overMs, overMs };
-    laterBytes = grownBytes;
-  }
-  return { bytesPerMs: 0, overMs };
-}
-
-/**
- * Returns the rise between the troughs before the last two runs of a job, if that is most of a run. If the job's pauses
- * are too short to compact a run, `leakRate` has to find its leak.
- */
-function keptJobBytes(exact: readonly Compaction[], periodMs: number, job: Job): number {
-  if (job.periodMs - job.runMs < 2 * periodMs) return 0;
-  const [earlier, later] = job.startsMs
-    .slice(-2)
-    .map((startMs) => exact.findLast(({ atMs }) => atMs <= startMs));
-  const riseBytes = earlier && later ? later.troughBytes - earlier.troughBytes : 0;
-  return riseBytes > job.bytes / 2 ? riseBytes : 0;
 }

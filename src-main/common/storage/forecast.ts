@@ -122,15 +122,19 @@ function despiteCompaction(
 ): { inMs: number; rate: Rate } | null {
   const { remaining, keptJobBytes: bytes, nextInMs } = cycle;
   if (job !== null && bytes > 0) {
+    const other = remaining ?? { ...steady, bytesPerMs: 0 };
     const kept = { ...job, bytes, doneBytes: (bytes * job.doneBytes) / job.bytes };
     const abovePeakBytes = Math.max(0, leftBytes - steady.bytesPerMs * nextInMs);
     return {
-      inMs: timeToAddMs(abovePeakBytes, remaining.bytesPerMs, kept),
-      rate: withJob(remaining, kept),
+      inMs: timeToAddMs(abovePeakBytes, other.bytesPerMs, kept),
+      rate: withJob(other, kept),
     };
   }
-  if (remaining.bytesPerMs === 0) return null;
-  return { inMs: firstFullPeakMs(leftBytes, withJob(steady, job), cycle), rate: remaining };
+  if (remaining === null) return null;
+  return {
+    inMs: firstFullPeakMs(leftBytes, withJob(steady, job), remaining, cycle),
+    rate: remaining,
+  };
 }
 
 /** Keeps the forecast from before a download, unless the download itself is a danger or the metrics show a new load. */
@@ -197,8 +201,13 @@ function currentRate(growth: Growth, recent: Rate, leftBytes: number): Rate {
 }
 
 /** Returns the time at which the first peak of a rising sawtooth crosses the quota. */
-function firstFullPeakMs(leftBytes: number, { bytesPerMs }: Rate, cycle: Cycle): number {
-  const { periodMs, nextInMs, remaining } = cycle;
+function firstFullPeakMs(
+  leftBytes: number,
+  { bytesPerMs }: Rate,
+  remaining: Rate,
+  cycle: Cycle,
+): number {
+  const { periodMs, nextInMs } = cycle;
   const abovePeakBytes = leftBytes - bytesPerMs * nextInMs;
   const compactions = Math.ceil(abovePeakBytes / (remaining.bytesPerMs * periodMs));
   const freedBytes = compactions * periodMs * Math.max(0, bytesPerMs - remaining.bytesPerMs);

@@ -1,8 +1,8 @@
 /** Recognises growth that resumes regularly after a pause, as that of a cron job does. */
 import { type Growth, MINUTE_MS, type Rate } from './growth.ts';
-import { medianIntervalMs, nextInMs, quantile, withLateness } from './schedule.ts';
+import { intervalsMs, nextInMs, quantile, withLateness } from './schedule.ts';
 
-/** A run ends after a pause of this length. Growth with shorter pauses shows in every minute's rate. */
+/** A run ends after a pause of this length. Growth that resumes within a minute is no job: every minute's rate shows it. */
 const PAUSE_MS = 30_000;
 /** During a run, the growth exceeds the background by this factor, and would fill the database within `RUN_FILLS_MS`. */
 const RUN_FACTOR = 2;
@@ -93,7 +93,7 @@ function isNoLarger(run: Run, other: Run): boolean {
 function jobOf(runs: readonly Run[], active: Run | undefined, growth: Growth): Job | null {
   const [first, previous, last] = [runs[0], runs.at(-2), runs.at(-1)];
   if (first === undefined || previous === undefined || last === undefined) return null;
-  const periodMs = medianIntervalMs(runs) as number;
+  const periodMs = quantile(intervalsMs(runs), 0.5) as number;
   const bytes = quantile(
     runs.map((run) => run.bytes),
     0.5,
@@ -105,7 +105,7 @@ function jobOf(runs: readonly Run[], active: Run | undefined, growth: Growth): J
     isNoLarger(active, last);
   const latest = isNextRun ? active : last;
   const inMs = nextInMs(growth, latest.fromMs, periodMs, true);
-  if (inMs === null || periodMs <= PAUSE_MS) return null;
+  if (inMs === null || periodMs <= MINUTE_MS) return null;
   const isInLastMinute =
     active === undefined ? growth.nowMs - last.seenUntilMs < MINUTE_MS : isNextRun;
   const pauseMs = last.fromMs - previous.seenUntilMs + PAUSE_MS / 2;

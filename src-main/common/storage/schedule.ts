@@ -25,12 +25,8 @@ export function nextInMs(
   return Math.max(0, dueMs - growth.nowMs);
 }
 
-/** Returns the median time between events, which one additional or hidden event does not change. */
-export function medianIntervalMs(events: readonly { fromMs: number }[]): number | undefined {
-  return quantile(
-    events.slice(1).map(({ fromMs }, i) => fromMs - (events[i]?.fromMs ?? 0)),
-    0.5,
-  );
+export function intervalsMs(events: readonly { fromMs: number }[]): number[] {
+  return events.slice(1).map(({ fromMs }, i) => fromMs - (events[i]?.fromMs ?? 0));
 }
 
 /** Returns the value that this fraction of the values does not exceed. */

@@ -119,10 +119,13 @@ export function curveOf(seed: number): Curve {
     requestedAt = second;
   }
   const fullAt = sizes.findIndex(({ dbSizeBytes }) => dbSizeBytes >= quotaBytes);
+  // Bursts that are about a minute apart, or more, are a job.
   const plainUntil = Math.min(
     compaction?.everySeconds ?? Infinity,
     download?.fromSecond ?? Infinity,
-    writers.some(({ job }) => job !== undefined) ? 0 : Infinity,
+    writers.some(({ job, burstSeconds = 1 }) => job !== undefined || burstSeconds > 55)
+      ? 0
+      : Infinity,
   );
   return {
     name,

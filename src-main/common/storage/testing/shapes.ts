@@ -216,6 +216,18 @@ export const SHAPES: Record<string, Shape> = {
     knownFrom: start + 40,
     checkedSeconds: 60,
   }),
+  'sawtooth with a runaway, opened late': (dice) => {
+    const { between, filling, start } = dice;
+    const compaction = periodic(dice, between(90, 300));
+    const seconds = between(400, 2_000);
+    const runaway = filling(seconds, { fromSecond: start - between(1, 300), createsKeys: true });
+    return {
+      writers: [filling(between(2, 20) * seconds, { fromSecond: 0 }), runaway],
+      compaction,
+      knownFrom: start + 45,
+      checkedSeconds: 120,
+    };
+  },
   job: (dice) => {
     const everySeconds = dice.between(120, 3_600);
     const job = jobOf(dice, everySeconds, dice.between(25, 80) / 10);

@@ -185,6 +185,11 @@ const actions = $derived.by((): [MenuItem, ...MenuItem[]] => {
 const stepActions: StorageSteps = $derived({
   readReason: rootReadReason,
   writeReason: rootWriteReason,
+  watchWrites() {
+    writes.isRelevant = true;
+    writes.start();
+  },
+  isWatching: writes.isRunning,
   compare: () => open('hashes'),
   reclaim(keepRevisions) {
     if (!reclaim.task.isRunning) reclaim.keepText = keepRevisions;

@@ -7,6 +7,8 @@ export interface StorageSteps {
   /** Each reason is '' if its actions are available. */
   readReason: string;
   writeReason: string;
+  watchWrites(): void;
+  isWatching: boolean;
   compare(): void;
   reclaim(keepRevisions: string): void;
   defragment(): void;
@@ -30,6 +32,7 @@ import type { Step } from '#contract/diagnosis/steps.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { storageMessages } from './messages.ts';
 import { storageToolMessages } from './tool-messages.ts';
+import { writeMessages } from './writes/messages.ts';
 
 interface Props {
   client: ContractClient;
@@ -42,6 +45,7 @@ const { client, cluster, diagnosis, can }: Props = $props();
 const app = useApp();
 const w = useMessages(storageMessages);
 const tools = useMessages(storageToolMessages);
+const writeText = useMessages(writeMessages);
 const plan = useMessages(planMessages);
 
 const OWN: readonly CheckId[] = ['diverged', 'split-brain', 'quota', 'no-compaction', 'fragmented'];
@@ -58,6 +62,10 @@ function buttonsOf({ action, command }: Step): StepButton[] {
   if (isCommand(command, 'storage reclaim')) {
     const [keepRevisions = '0'] = optionValues(command, '--keep-revisions');
     return writes('reclaim', w('reclaim'), () => can.reclaim(keepRevisions));
+  }
+  if (isCommand(command, 'storage growth')) {
+    const label = writeText('watch');
+    return [{ id: 'growth', label, refusal: '', isBusy: can.isWatching, run: can.watchWrites }];
   }
   if (isCommand(command, 'storage defragment')) {
     return writes('defragment', w('defragment'), can.defragment);

@@ -113,10 +113,15 @@ test('shows the entire plan, and takes the steps that concern the storage', asyn
     planStep('start-node', { action: 'start', members: ['b'] }),
     running('backup --node a --node b --to evidence'),
     running('storage disarm corrupt'),
+    running('storage growth'),
   ];
   const planned = overview([], { diagnosis: { ...diagnosis([finding('diverged', null)]), steps } });
   const { fake, find, click } = await shown({}, 49, {}, null, planned);
-  expect((await find('plan')).children).toHaveLength(3);
+  expect((await find('plan')).children).toHaveLength(4);
+  fake.lastStream('storage.sampleWrites').end();
+  await settled();
+  await click('step-growth');
+  expect((await find('growth-note')).textContent).toContain('Watching');
   await click('step-save-b');
   expect(fake.lastStream('storage.snapshot').input).toMatchObject({ node: 'b' });
   await click('step-disarm-corrupt');

@@ -2,126 +2,228 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Random, seededRandom } from '#base/prng.ts';
-import { type KeyOperation, MAX_OPERATIONS_KEPT } from '#contract/keys/operations.ts';
-import { deleteKeys, renameKeys } from '#hosts/cli/keys/bulk/bulk-commands.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import { deleteKeys, leaseKeys, renameKeys } from '#hosts/cli/keys/bulk/bulk-commands.ts';
 import {
-  cancelOperation,
   forgetOperation,
   listOperations,
   resumeOperation,
   undoOperation,
 } from '#hosts/cli/keys/bulk/operations.ts';
 import { importKeys } from '#hosts/cli/keys/files.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { MAX_BULK_OPS } from '#services/keys/bulk-change.ts';
 import { remoteError } from '#services/testing/remote-error.ts';
-import { checkOffers, checkReport, checkRow, isInDoubt, sumOf } from './checks.ts';
-import { Cluster } from './cluster.ts';
-import { type Change, Model, type Operation } from './model.ts';
-import { type Command, type Result, Terminal } from './terminal.ts';
+import { reach } from './branches.ts';
+import {
+  checkOffers,
+  checkReport,
+  checkRow,
+  isInDoubt,
+  isMisjudged,
+  sumOf,
+  wasRefused,
+} from './checks.ts';
+import type { Commit, Row } from './cluster.ts';
+import { runWithFault } from './faults.ts';
+import type { Change, Operation } from './model.ts';
+import { planRevert, revertCommand } from './revert.ts';
+import { changesOf, checkSave } from './save.ts';
+import type { Command } from './terminal.ts';
+import { FOLDERS, LEASES, type World } from './world.ts';
 
-const FOLDERS = ['a/', 'b/', 'c/'];
-const LEASES = [1n, 2n, 3n];
-const FAULTS = [
-  'cancel',
-  'NoSpace',
-  'PermissionDenied',
-  'lost',
-  'kill',
-  'lateKill',
-  'lease',
-] as const;
-const LOST = { code: 'Unavailable', outcome: 'unknown', elsewhere: true, endpoint: '' } as const;
-const RETRY_DELAY_MS = 5_000;
+/** Ends a chain early, because the app cannot know what the model knows. */
+class Undecidable extends Error {}
 
 export class Chain {
-  /** The steps so far and their output, for the report of a failure. */
-  readonly transcript: string[] = [];
-  readonly #random: Random;
-  readonly #cluster: Cluster;
-  readonly #terminal: Terminal;
-  readonly #model = new Model();
-  readonly #names: string[];
+  readonly #world: World;
   #list: KeyOperation[] = [];
-  #commitsSeen = 0;
 
-  /** Most chains have a few keys and a low limit per transaction, which is quick. Some fill transactions of full size. */
-  constructor(seed: number) {
-    this.#random = seededRandom(seed);
-    const isLarge = this.#random.below(20) === 0;
-    this.#names = Array.from({ length: isLarge ? 200 : 6 }, (_, i) => `${100 + i}`);
-    this.#cluster = new Cluster(isLarge ? MAX_BULK_OPS : this.#pick([2, 4]), LEASES);
-    this.#terminal = new Terminal(this.#cluster.connect(this.#pick([0, 100])));
+  constructor(world: World) {
+    this.#world = world;
   }
 
   async run(): Promise<void> {
+    const world = this.#world;
     try {
-      for (const name of this.#names) {
-        this.#put(`a/${name}`);
-        if (this.#random.below(2) === 0) this.#put(`b/${name}`);
+      for (const name of world.names) {
+        world.put(`a/${name}`);
+        if (world.random.below(2) === 0) world.put(`b/${name}`);
       }
+      // Only such a deletion gives a revert more keys than it reads at a time.
+      if (!world.isPlain && world.names.length > MAX_BULK_OPS) await this.#revertDeletion('a/');
       // A long chain outgrows the number of operations that are kept.
-      for (let steps = this.#random.below(10) === 0 ? 30 : 8; steps > 0; steps--) {
-        this.#absorb(null);
-        this.#model.beginStep();
+      for (let steps = world.random.below(10) === 0 ? 30 : 8; steps > 0; steps--) {
+        // After a kill, the app depends on the history.
+        if (!world.isPlain) world.age(world.hasUnsettled ? 2 : 12);
+        world.beginStep();
         await this.#step();
       }
+    } catch (error) {
+      if (!(error instanceof Undecidable)) throw error;
     } finally {
-      this.#terminal.dispose();
+      world.terminal.dispose();
     }
   }
 
   async #step(): Promise<void> {
-    const listed = this.#model.operations.filter(({ isListed }) => isListed);
+    const world = this.#world;
+    const listed = world.model.operations.filter(({ isListed }) => isListed);
     const unfinished = listed.filter(({ isFinished }) => !isFinished);
-    const roll = this.#random.below(20);
+    const roll = world.random.below(world.isPlain ? 20 : 28);
+    if (roll >= 20) return this.#wideStep(roll - 20);
     if (listed.length === 0 || roll < 3) return this.#start();
     if (roll < 7) return this.#undo(listed.at(-1) as Operation);
-    if (roll < 12) return this.#undo(this.#pick(listed));
-    if (roll < 15) return this.#resume(this.#pick([...unfinished, this.#pick(listed)]));
-    if (roll < 17) return this.#forget(this.#pick(listed));
-    const key = this.#pick(FOLDERS) + this.#pick(this.#names);
-    if (roll === 17 || this.#hasUnsettled) this.#put(key);
-    else if (roll === 18) this.#cluster.write(key, null);
-    else this.#cluster.endLease(this.#pick(LEASES));
+    if (roll < 12) return this.#undo(world.pick(listed));
+    if (roll < 15) return this.#resume(world.pick([...unfinished, world.pick(listed)]));
+    if (roll < 17) return this.#forget(world.pick(listed));
+    const key = world.pick(FOLDERS) + world.pick(world.names);
+    if (roll === 17 || world.hasUnsettled) world.put(key);
+    else if (roll === 18) world.cluster.write(key, null);
+    else world.cluster.endLease(world.pick(LEASES));
   }
 
-  /** While this holds, no other client deletes keys, because nothing could distinguish that from the lost deletion. */
-  get #hasUnsettled(): boolean {
-    return this.#model.operations.some(({ isUnsettled }) => isUnsettled);
+  async #wideStep(roll: number): Promise<void> {
+    if (roll < 2) return this.#saveAndUndo();
+    if (roll < 4) return this.#revert();
+    if (roll < 5 || this.#world.hasUnsettled) return this.#attach();
+    return roll < 6 ? this.#revertDeletion(this.#world.pick(FOLDERS)) : this.#undoAfterDeletion();
+  }
+
+  /** The undo of a save depends on the undos before it, so some steps go back and forth. */
+  async #saveAndUndo(): Promise<void> {
+    const world = this.#world;
+    await this.#save();
+    for (let undos = world.pick([0, 0, 1, 2]); undos > 0; undos--) {
+      const edits = world.model.operations.filter(({ isEdit, isListed }) => isEdit && isListed);
+      if (edits.length === 0) return;
+      world.beginStep();
+      await this.#undo(world.pick([...edits.slice(-1), ...edits.slice(-3)]));
+    }
+  }
+
+  async #revertDeletion(folder: string): Promise<void> {
+    const world = this.#world;
+    world.cluster.deleteFolder(folder);
+    world.beginStep();
+    await this.#revert(world.cluster.log.at(-1));
+  }
+
+  /** Another client creates a key that an operation has deleted, and deletes it again. Only the history shows that. */
+  async #undoAfterDeletion(): Promise<void> {
+    const world = this.#world;
+    const deletedBy = ({ inEffect }: Operation): string[] =>
+      inEffect.flatMap(({ keys }) => keys).filter((key) => world.model.row(key) === null);
+    const target = world.model.operations.findLast(
+      (one) => one.isListed && deletedBy(one).length > 0,
+    );
+    if (target === undefined) return this.#start();
+    const key = world.pick(deletedBy(target));
+    world.put(key);
+    world.cluster.write(key, null);
+    if (world.random.below(4) > 0) world.growHistory();
+    if (world.random.below(3) === 0) world.compact(world.cluster.revision);
+    world.beginStep();
+    await this.#undo(target);
   }
 
   async #start(): Promise<void> {
-    const kind = this.#pick(['delete', 'copy', 'move', 'import'] as const);
-    const from = this.#pick(['a/', ...FOLDERS]);
-    const to = this.#pick(FOLDERS.filter((folder) => folder !== from));
-    const overwrite = this.#random.below(3) > 0;
+    const world = this.#world;
+    const kind = world.pick(['delete', 'copy', 'move', 'import'] as const);
+    const from = world.pick(['a/', ...FOLDERS]);
+    const to = world.pick(FOLDERS.filter((folder) => folder !== from));
+    const overwrite = world.random.below(3) > 0;
     const flags = { prefix: [from], yes: true as const, ...(overwrite && { overwrite }) };
-    const values = Object.fromEntries(this.#names.map((name) => [from + name, this.#value()]));
+    const values = Object.fromEntries(world.names.map((name) => [from + name, world.value()]));
     const change: Change = { kind, from, to, overwrite, values };
     const command: Command = (output) => {
       if (kind === 'delete') return deleteKeys([], flags, output);
       if (kind !== 'import') return renameKeys(kind, [], { ...flags, to }, output);
-      const file = join(this.#terminal.scratch, 'file');
+      const file = join(world.terminal.scratch, 'file');
       const lines = Object.entries(values).map(([key, value]) => JSON.stringify({ key, value }));
       writeFileSync(file, lines.join('\n'));
       return importKeys(file, { ...flags, format: 'jsonl' }, output);
     };
-    const planned = this.#model.plan(change);
-    this.transcript.push(`$ ${kind} ${from} ${to} ${overwrite ? '--overwrite' : ''}`);
-    await this.#operate(command, { planned, existing: planned, isOffered: true });
+    world.transcript.push(`$ ${kind} ${from} ${to} ${overwrite ? '--overwrite' : ''}`);
+    await this.#begin(change, command);
+  }
+
+  async #attach(): Promise<void> {
+    const world = this.#world;
+    const [from, lease] = [world.pick(FOLDERS), world.pickLease()];
+    world.transcript.push(`$ lease ${from} ${lease}`);
+    await this.#begin({ kind: 'lease', from, lease }, (output) =>
+      leaseKeys(lease === 0n ? null : lease.toString(16), [], { prefix: [from] }, output),
+    );
+  }
+
+  async #revert(chosen?: Commit): Promise<void> {
+    const world = this.#world;
+    const recent = world.cluster.log.filter(({ rows }) => rows.size > 0).slice(-6);
+    const commit = chosen?.rows.size ? chosen : world.pick(recent);
+    const keys = [...commit.rows.keys()];
+    const prefix = world.pick(['', world.pick(keys).slice(0, 2)]);
+    const request = { commit, prefix, includesLeased: world.random.below(3) > 0 };
+    world.transcript.push(
+      `$ revert ${commit.revision} (${keys}) ${prefix} ${request.includesLeased}`,
+    );
+    const expected = planRevert(world.model, request);
+    const command = revertCommand(request, expected, { namesKeys: world.random.below(3) === 0 });
+    const isReadable = commit.revision > world.cluster.compactedAt;
+    if (!isReadable) reach('revert: compacted');
+    await this.#begin({ kind: 'apply', rows: expected.rows }, command, isReadable);
+  }
+
+  async #begin(change: Change, command: Command, isOffered = true): Promise<void> {
+    const planned = this.#world.model.plan(change);
+    await this.#operate(command, { planned, existing: planned, isOffered });
+  }
+
+  async #save(): Promise<void> {
+    const world = this.#world;
+    const rows = new Map<string, Row>();
+    for (let count = world.pick([1, 1, 2, 3, 6]); count > 0; count--) {
+      const key = world.pick(['a/', ...FOLDERS]) + world.pick(world.names.slice(0, 4));
+      const isDeleted = world.model.row(key) && !world.hasUnsettled && world.random.below(4) === 0;
+      const lease = world.pick([world.model.row(key)?.lease ?? 0n, world.pickLease()]);
+      rows.set(key, isDeleted ? null : { value: world.value(), lease });
+    }
+    const maySplit = world.random.below(4) > 0;
+    const fault = world.pick([null, null, null, 'refusal', 'conflict'] as const);
+    let remaining = world.random.below(2);
+    world.cluster.onWrite = async (apply) => {
+      if (fault === null || remaining-- !== 0) return apply();
+      if (fault === 'refusal') throw remoteError('NoSpace');
+      world.put([...rows.keys()].at(-1) as string);
+      return apply();
+    };
+    const save = world.model.plan({ kind: 'save', rows });
+    const result = await world.terminal.save(changesOf(rows, world.model), maySplit);
+    world.transcript.push(
+      `$ save ${[...rows.keys()]}: ${result.undoId} ${result.stop?.kind ?? ''}`,
+    );
+    if (result.undoId !== undefined) world.model.add(save, result.undoId);
+    world.absorb(save);
+    save.isFinished = true;
+    checkSave(save, result, { maySplit, fault: remaining < 0 ? fault : null });
+    await this.#checkList(() => false);
   }
 
   async #undo(target: Operation): Promise<void> {
+    const world = this.#world;
     const { id } = target;
-    this.transcript.push(`$ undo ${id}`);
-    const isKnown = !isInDoubt(this.#model, target) && target.written.size > 0;
-    const isOffered = isKnown ? this.#shown(target).progress.canUndo : null;
+    world.transcript.push(`$ undo ${id}`);
+    const isKnown = !isInDoubt(world.model, target) && target.written.size > 0;
     const planned = target.planUndo();
-    if (isOffered && this.#random.below(4) === 0) {
-      const { out } = await this.#run((output) => undoOperation(id, { dryRun: true }, output));
-      assert.equal(sumOf(out), this.#model.due(planned).length, 'the dry run is wrong');
+    // The list does not show that a later change blocks the undo of a save.
+    const mayBeBlocked = target.isEdit && world.model.due(planned).length === 0;
+    const isOffered = isKnown && !mayBeBlocked ? this.#shown(target).progress.canUndo : null;
+    if (isOffered && world.random.below(4) === 0) {
+      const { out } = await world.run((output) => undoOperation(id, { dryRun: true }, output));
+      const due = world.model.due(planned).length;
+      // After a compaction, it also restores the keys whose deletion it cannot find.
+      const most = world.cluster.compactedAt > 0 ? world.model.allowed(planned).length : due;
+      assert(due <= sumOf(out) && sumOf(out) <= most, 'the dry run is wrong');
+      reach('step: dry run');
     }
     const existing = target.undos.findLast(({ isListed }) => isListed) ?? null;
     // An undo that was killed after its last transaction has nothing left to write, but can be completed.
@@ -134,21 +236,22 @@ export class Chain {
   }
 
   async #resume(existing: Operation): Promise<void> {
-    this.transcript.push(`$ resume ${existing.id}`);
-    const isOffered = isInDoubt(this.#model, existing) ? null : this.#shown(existing).canGoOn;
+    this.#world.transcript.push(`$ resume ${existing.id}`);
+    const isOffered = isInDoubt(this.#world.model, existing) ? null : this.#shown(existing).canGoOn;
     const command: Command = (output) => resumeOperation(existing.id, {}, output);
     await this.#operate(command, { planned: null, existing, isOffered });
   }
 
   async #forget(target: Operation): Promise<void> {
-    this.transcript.push(`$ forget ${target.id}`);
-    const result = await this.#run((output) => forgetOperation(target.id, {}, output));
+    this.#world.transcript.push(`$ forget ${target.id}`);
+    const result = await this.#world.run((output) => forgetOperation(target.id, {}, output));
     // A finished undo is forgotten together with the operation that it undid.
     const along = [target];
     for (let one = target; one.isFinished && one.parent; one = one.parent) along.push(one.parent);
     await this.#checkList((gone) => result.code === 0 && along.includes(gone));
     assert.equal(target.isListed, result.code !== 0, 'the exit code of forget is wrong');
     checkOffers(result, null, this.#list);
+    if (result.code === 0) reach('step: forget');
   }
 
   /** Runs a command that either creates the operation `planned`, or continues `existing`, or is refused. */
@@ -156,119 +259,77 @@ export class Chain {
     command: Command,
     step: { planned: Operation | null; existing: Operation | null; isOffered: boolean | null },
   ): Promise<void> {
-    const { result, isStruck, isKilled } = await this.#runWithFault(command);
-    const { operations } = this.#model;
-    const list = await this.#terminal.list();
+    const world = this.#world;
+    const { result, isStruck, isKilled } = await runWithFault(world, command);
+    const { operations } = world.model;
+    const list = await world.terminal.list();
     const added = list.find(({ id }) => !operations.some((one) => one.id === id));
-    if (added && step.planned) this.#model.add(step.planned, added.id);
-    const running = added ? step.planned : result.out === '' ? null : step.existing;
-    this.#absorb(running);
+    if (added && step.planned) world.model.add(step.planned, added.id);
+    const running = added ? step.planned : wasRefused(result) ? null : step.existing;
+    const writtenBefore = running?.written.size ?? 0;
+    world.absorb(running);
+    if (running !== null && running.written.size > writtenBefore) {
+      const verb = running.parent === null ? 'run' : 'undo';
+      const isRedo = running.parent !== null && running.applies;
+      reach(!added ? 'step: resume' : isRedo ? 'step: redo' : `${verb}: ${running.change.kind}`);
+    }
+    if (
+      operations.some((one) => list.some((shown) => shown.id === one.id && isMisjudged(one, shown)))
+    ) {
+      reach('outcome: misjudged within its margin');
+      throw new Undecidable();
+    }
+    if (result.error?.message.startsWith('cannot tell whether a lost write')) {
+      assert(world.model.isCompacted, 'it doubts a write that the history shows');
+      reach('outcome: unknown');
+      throw new Undecidable();
+    }
     if (running !== null && isKilled) {
       Object.assign(running, { isUnsettled: true, wasKilled: true });
     } else if (running !== null) {
       running.isFinished = !result.err.includes('To resume');
-      assert(running.isFinished || isStruck, 'it stopped without a fault');
+      const { change, parent } = running;
+      const lacksLease = change.kind === 'lease' && !parent && world.model.hasEnded(change.lease);
+      assert(running.isFinished || isStruck || lacksLease, 'it stopped without a fault');
       const listing: Command = (output) => listOperations(running.id, {}, output);
-      const reasons = result.err.includes('For the reasons') ? (await this.#run(listing)).out : '';
-      checkReport(this.#model, running, result, {
+      const reasons = result.err.includes('For the reasons') ? (await world.run(listing)).out : '';
+      checkReport(world.model, running, result, {
         reasons: reasons.split('\n').slice(0, -1),
         excluded: running === step.planned ? running.occupied : 0,
       });
     }
-    await this.#checkList(
-      (gone) =>
-        operations.length - operations.indexOf(gone) > MAX_OPERATIONS_KEPT &&
-        (gone.isFinished || gone.reverted > 0 || gone.parent?.isListed === false),
-    );
+    await this.#checkList((gone) => {
+      const isSpent = gone.isFinished || gone.reverted > 0 || gone.parent?.isListed === false;
+      if (!isSpent || !world.model.isBeyondLimit(gone)) return false;
+      reach('size: more operations than are kept');
+      return true;
+    });
     if (!isKilled) checkOffers(result, step.isOffered, this.#list);
   }
 
-  async #runWithFault(command: Command) {
-    const faults = this.#hasUnsettled ? FAULTS.slice(0, FAULTS.indexOf('kill')) : FAULTS;
-    const fault = this.#random.below(5) < 2 ? null : this.#pick([...faults, 'cancel' as const]);
-    const state = { isStruck: false, isKilled: false };
-    let remaining = this.#random.below(1 + this.#random.below(6));
-    let cancelled: Promise<Result> | undefined;
-    this.#cluster.onWrite = async (apply) => {
-      if (state.isKilled) throw remoteError('PermissionDenied');
-      if (fault === null || remaining-- !== 0) return apply();
-      state.isStruck = true;
-      this.transcript.push(`(${fault})`);
-      if (fault === 'NoSpace' || fault === 'PermissionDenied') throw remoteError(fault);
-      if (fault === 'kill' || fault === 'lateKill') {
-        state.isKilled = true;
-        this.#terminal.freezeFiles();
-        if (fault === 'lateKill') apply();
-        throw remoteError('PermissionDenied');
-      }
-      if (fault === 'lease') this.#cluster.endLease(this.#pick(LEASES));
-      if (fault === 'cancel') {
-        await new Promise<void>((resolve) => {
-          cancelled = this.#terminal.run((out) => cancelOperation(undefined, {}, out), resolve);
-        });
-      }
-      const response = apply();
-      if (fault !== 'lost') return response;
-      setImmediate(() => this.#terminal.clock.advance(RETRY_DELAY_MS));
-      throw new RemoteError(LOST, 'the response was lost');
-    };
-    const result = await this.#run(command);
-    if (cancelled) assert.match((await cancelled).out, new RegExp(` ${sumOf(result.out)} key`));
-    if (state.isKilled || this.#random.below(6) === 0) this.#terminal.restart();
-    return { result, ...state };
-  }
-
   async #checkList(mayVanish: (operation: Operation) => boolean): Promise<void> {
-    this.#list = await this.#terminal.list();
-    const { out } = await this.#terminal.run((output) => listOperations(undefined, {}, output));
-    for (const one of this.#model.operations) {
+    const world = this.#world;
+    this.#list = await world.terminal.list();
+    const { out } = await world.terminal.run((output) =>
+      listOperations(undefined, { edits: true }, output),
+    );
+    for (const one of world.model.operations) {
       const shown = this.#list.find(({ id }) => id === one.id);
       if (shown?.progress.uncertain === 0) one.isUnsettled = false;
       if (shown !== undefined) assert(one.isListed, `it has reappeared: ${one.id}`);
       if (shown !== undefined || !one.isListed) continue;
       const isUseless = one.isSuperseded || (one.parent !== null && one.written.size === 0);
-      const isExcused = isUseless || mayVanish(one) || isInDoubt(this.#model, one);
+      const isExcused = isUseless || mayVanish(one) || isInDoubt(world.model, one);
       assert(isExcused, `it has disappeared: ${one.id}`);
       one.isListed = false;
     }
-    for (const one of this.#model.operations.filter(({ isListed }) => isListed)) {
+    for (const one of world.model.operations.filter(({ isListed }) => isListed)) {
       const row = out.split('\n').find((line) => line.startsWith(`${one.id} `));
-      checkRow(this.#model, one, this.#shown(one), row ?? '');
+      checkRow(world.model, one, this.#shown(one), row ?? '');
     }
-  }
-
-  async #run(command: Command): Promise<Result> {
-    const result = await this.#terminal.run(command);
-    this.transcript.push(`${result.out}${result.err}${result.error ?? ''}`.trimEnd());
-    return result;
-  }
-
-  /** Passes the cluster's new commits to the model. */
-  #absorb(running: Operation | null): void {
-    for (const commit of this.#cluster.log.slice(this.#commitsSeen)) {
-      const author = commit.endedLease ? `the end of lease ${commit.endedLease}` : 'another client';
-      if (!commit.isByApp && this.#commitsSeen > 0) {
-        this.transcript.push(`(${author} changed ${[...commit.rows.keys()]})`);
-      }
-      this.#model.apply(commit, running);
-    }
-    this.#commitsSeen = this.#cluster.log.length;
-  }
-
-  #put(key: string): void {
-    const leases = LEASES.filter((id) => this.#cluster.hasLease(id));
-    this.#cluster.write(key, { value: this.#value(), lease: this.#pick([0n, 0n, ...leases]) });
-  }
-
-  #value(): string {
-    return `v${this.#random.below(1_000_000)}`;
   }
 
   #shown({ id }: Operation): KeyOperation {
     return this.#list.find((one) => one.id === id) as KeyOperation;
-  }
-
-  #pick<T>(choices: readonly T[]): T {
-    return choices[this.#random.below(choices.length)] as T;
   }
 }

@@ -1,6 +1,7 @@
 /** Compares what commands print, and what History shows, with the model. */
 import assert from 'node:assert/strict';
 import type { KeyOperation } from '#contract/keys/operations.ts';
+import { reach } from './branches.ts';
 import type { Model, Operation } from './model.ts';
 import type { Result } from './terminal.ts';
 
@@ -16,8 +17,13 @@ export function checkReport(
 ): void {
   // A resume that is refused leaves the writes of an earlier kill uncertain.
   const uncertain = operation.isUnsettled ? Number(/Up to (\d+) key/.exec(err)?.[1] ?? 0) : 0;
+  if (err.includes('This count may be wrong')) reach('outcome: unverified');
   const unreported = operation.inEffect.length - sumOf(out);
   assert(unreported >= 0 && unreported <= uncertain, 'the count is not that of the keys in effect');
+  const hasDoubt = err.includes('cannot check whether another client');
+  assert(hasDoubt || !operation.hasRevived, 'it restored a deleted key without a warning');
+  assert(!hasDoubt || model.isCompacted, 'it doubts a complete history');
+  if (operation.hasRevived) reach('outcome: a deleted key restored');
   const skipped = Number(/Skipped (\d+) keys?\. For the reasons/.exec(err)?.[1] ?? 0);
   assert.equal(reasons.length, skipped, 'the reasons do not match the skipped keys');
   const isComplete = operation.isFinished && skipped + excluded === 0;
@@ -62,9 +68,10 @@ export function checkRow(
   const [, title = '', count = '', , state = ''] = row.split(/ {2,}/);
   const [least, most] = [Number.parseInt(count, 10), sumOf(count.replace(/\(.*/, ''))];
   assert(least <= written.size && written.size <= most, `the listed count is wrong: ${row}`);
-  assert.equal(least, progress.changed / writesPerKey);
-  const verb = parent === null ? operation.change.kind : operation.applies ? 'redo' : 'undo';
-  assert(title.startsWith(verb), `the title is wrong: ${row}`);
+  assert.equal(least, Math.max(0, progress.changed - (progress.unverified ?? 0)) / writesPerKey);
+  const kind = operation.isEdit ? '(save|create|delete)' : operation.change.kind;
+  const verb = parent === null ? kind : operation.applies ? 'redo' : 'undo';
+  assert(new RegExp(`^${verb}`).test(title), `the title is wrong: ${row}`);
   assert(state.startsWith(LABELS[shown.state] ?? shown.state), `History differs: ${row}`);
   assert.equal(state.endsWith('can be undone'), progress.canUndo);
   if (isInDoubt(model, operation)) {
@@ -90,13 +97,29 @@ export function checkRow(
   if (inEffect.length === 0) assert(!progress.canUndo, `there is nothing to undo: ${row}`);
 }
 
+/** The undo of a save can still be refused at its first transaction. */
+export function wasRefused({ out, error }: Result): boolean {
+  return out === '' || error?.code === 'Conflict';
+}
+
+/** Returns whether the app, without the history, has guessed the outcome of a lost write wrongly, and has said that it may. */
+export function isMisjudged(
+  { written }: Operation,
+  { progress, writesPerKey }: KeyOperation,
+): boolean {
+  const { changed, uncertain, unverified = 0 } = progress;
+  const error = Math.abs(written.size * writesPerKey - changed);
+  return uncertain === 0 && error > 0 && error <= unverified;
+}
+
 /** Checks that a step was accepted if it was offered, and that the next steps that it names are possible. */
 export function checkOffers(
-  { out, err, error }: Result,
+  result: Result,
   wasOffered: boolean | null,
   list: readonly KeyOperation[],
 ): void {
-  const isRefused = out === '';
+  const { err, error } = result;
+  const isRefused = wasRefused(result);
   if (wasOffered !== null) assert.equal(!isRefused, wasOffered, 'the list and the command differ');
   if (isRefused) assert(error?.hint, `a refusal has no next step: ${error?.message}`);
   for (const [step, verb, id] of `${err} ${error?.hint}`.matchAll(/(undo|resume) (b\d+)/g)) {

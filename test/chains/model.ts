@@ -3,12 +3,16 @@
  * counts, the model follows each key.
  */
 import assert from 'node:assert/strict';
+import { MAX_EDITS_KEPT, MAX_OPERATIONS_KEPT } from '#contract/keys/operations.ts';
 import type { Commit, Row } from './cluster.ts';
 
 export type Change =
   | { kind: 'delete'; from: string }
   | { kind: 'copy' | 'move'; from: string; to: string; overwrite: boolean }
-  | { kind: 'import'; values: Record<string, string>; overwrite: boolean };
+  | { kind: 'import'; values: Record<string, string>; overwrite: boolean }
+  | { kind: 'lease'; from: string; lease: bigint }
+  /** A save, or a revert, which the list calls `apply`. Their results are known in advance. */
+  | { kind: 'save' | 'apply'; rows: ReadonlyMap<string, Row> };
 
 /** What the user counts as one key. An operation and all its undos share it. */
 export interface Unit {
@@ -24,6 +28,8 @@ export interface Unit {
   revision: number;
   /** True while the original change is in effect. */
   isApplied: boolean;
+  /** Its destination existed at the preview. */
+  hadTarget: boolean;
 }
 
 export class Operation {
@@ -40,6 +46,8 @@ export class Operation {
   isFinished = false;
   isListed = true;
   wasKilled = false;
+  /** It has restored a key although another client had deleted that since. */
+  hasRevived = false;
   /** It was killed, and the app has not checked its last transactions yet. */
   isUnsettled = false;
 
@@ -52,6 +60,11 @@ export class Operation {
 
   get root(): Operation {
     return this.parent?.root ?? this;
+  }
+
+  /** A save and its undos are all or nothing. */
+  get isEdit(): boolean {
+    return this.change.kind === 'save';
   }
 
   get inEffect(): Unit[] {
@@ -83,11 +96,19 @@ export class Model {
   /** The commits that changed each key, oldest first. */
   readonly #commits = new Map<string, Commit[]>();
   readonly #endedLeases = new Set<bigint>();
+  /** The undo or redo that wrote each revision. */
+  readonly #undos = new Map<number, Operation>();
   #revision = 0;
   #stepStart = 0;
+  #compactedAt = 0;
 
   beginStep(): void {
     this.#stepStart = this.#revision;
+  }
+
+  /** A deletion up to this revision may have left no trace. */
+  noteCompaction(revision: number): void {
+    this.#compactedAt = revision;
   }
 
   plan(change: Change): Operation {
@@ -98,10 +119,10 @@ export class Model {
         (key) => key ?? [],
       );
       const state = { isPlanned: false, isMoot: false, isApplied: false, revision: this.#revision };
-      const unit: Unit = { ...names, keys, ...state };
+      const unit: Unit = { ...names, keys, ...state, hadTarget: this.row(target) !== null };
       operation.units.push(unit);
       if (this.#isUpToDate(change, unit)) continue;
-      unit.isPlanned = change.kind === 'delete' || change.overwrite || !this.#row(target);
+      unit.isPlanned = !('overwrite' in change) || change.overwrite || !unit.hadTarget;
       if (!unit.isPlanned) operation.occupied += 1;
     }
     return operation;
@@ -118,6 +139,7 @@ export class Model {
     if (commit.isByApp) {
       assert(running, 'keys were written although no operation ran');
       this.#attribute(commit, running);
+      if (running.parent !== null) this.#undos.set(commit.revision, running);
     }
     if (commit.endedLease) this.#endedLeases.add(commit.endedLease);
     this.#revision = commit.revision;
@@ -127,7 +149,7 @@ export class Model {
     }
     for (const { change, units } of this.operations.filter(({ isFinished }) => !isFinished)) {
       for (const unit of units) {
-        const isGone = unit.source !== undefined && !this.#row(unit.source);
+        const isGone = unit.source !== undefined && !this.row(unit.source);
         unit.isMoot ||= isGone || this.#isUpToDate(change, unit);
       }
     }
@@ -135,12 +157,49 @@ export class Model {
 
   /** Returns the units that the operation must still write, because nothing stands in their way. */
   due(operation: Operation): Unit[] {
-    return operation.units.filter(
+    const { parent } = operation;
+    const isKnown = (key: string, unit: Unit): boolean => {
+      const undo = parent && this.#returnedBy(parent, key, unit);
+      return Boolean(undo?.isEdit && undo.isListed && !undo.wasKilled);
+    };
+    const due = this.allowed(operation).filter(
       (unit) =>
         (unit.isPlanned || operation.parent !== null) &&
-        unit.keys.every((key) => this.#isUntouched(key, unit)) &&
-        this.#allowedRows(operation, unit) !== null,
+        unit.keys.every((key) => this.#isUntouched(key, unit) || isKnown(key, unit)),
     );
+    // The undo of a save may be refused for any of its keys, even one that is undone already.
+    const isBlocked = operation.isEdit && due.length < (parent?.written.size ?? 0);
+    return isBlocked ? [] : due;
+  }
+
+  /** Returns the units that the operation may write now. */
+  allowed(operation: Operation): Unit[] {
+    return operation.units.filter((unit) => this.#allowedRows(operation, unit) !== null);
+  }
+
+  row(key = ''): Row {
+    return this.#rows.get(key) ?? null;
+  }
+
+  /** Returns the commits that changed a key, oldest first. */
+  commitsOf(key: string): readonly Commit[] {
+    return this.#commits.get(key) ?? [];
+  }
+
+  /** Saves, reverts and the other operations are counted separately, each with their undos. */
+  isBeyondLimit(operation: Operation): boolean {
+    const groupOf = ({ change }: Operation) => ('rows' in change ? change.kind : 'bulk');
+    const group = this.operations.filter((one) => groupOf(one) === groupOf(operation));
+    const limit = operation.isEdit ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT;
+    return group.length - group.indexOf(operation) > limit;
+  }
+
+  get isCompacted(): boolean {
+    return this.#compactedAt > 0;
+  }
+
+  hasEnded(lease: bigint): boolean {
+    return this.#endedLeases.has(lease);
   }
 
   /** Returns whether the end of a lease is all that has happened to a key since its unit was written. */
@@ -155,7 +214,10 @@ export class Model {
     for (const unit of units) {
       const after = unit.keys.map((key) => rows.get(key) as Row);
       assert.deepEqual(after, this.#allowedRows(running, unit), `a wrong write: ${unit.keys}`);
-      running.written.set(unit, { before: unit.keys.map((key) => this.#row(key)), after });
+      running.hasRevived ||= unit.keys.some((key) =>
+        this.#isDeletedSince(key, unit.revision, running, unit),
+      );
+      running.written.set(unit, { before: unit.keys.map((key) => this.row(key)), after });
       Object.assign(unit, { revision, isApplied: running.applies });
     }
   }
@@ -168,60 +230,91 @@ export class Model {
     const { source, target = '' } = unit;
     if (source !== undefined && !this.#isUntouched(source, unit)) return null;
     if (change.kind === 'delete') return [null];
-    const present = this.#row(target);
+    if (change.kind === 'lease') {
+      const value = this.#valueOf(change, unit);
+      return unit.isPlanned && !this.hasEnded(change.lease)
+        ? [{ value, lease: change.lease }]
+        : null;
+    }
+    const present = this.row(target);
+    if ('rows' in change) {
+      const row = change.rows.get(target) ?? null;
+      const holds = unit.hadTarget ? this.#isUntouched(target, unit) : present === null;
+      return holds && !this.hasEnded(row?.lease ?? 0n) ? [row] : null;
+    }
     // A destination that was deleted after the preview is created again.
     if (present && !(unit.isPlanned && this.#isUntouched(target, unit))) return null;
-    if (change.kind === 'move') return [this.#row(source), null];
+    if (change.kind === 'move') return [this.row(source), null];
     const lease = change.kind === 'import' ? (present?.lease ?? 0n) : 0n;
     return [{ value: this.#valueOf(change, unit), lease }];
   }
 
-  #restoredRows({ parent, wasKilled }: Operation, unit: Unit): Row[] | null {
+  #restoredRows(operation: Operation, unit: Unit): Row[] | null {
+    const { parent, isEdit, change } = operation;
     const write = parent?.written.get(unit);
     if (write === undefined) return null;
     const rows: Row[] = [];
     for (const [i, key] of unit.keys.entries()) {
-      const [before = null, exists] = [write.before[i], this.#row(key) !== null];
+      const [before = null, exists] = [write.before[i], this.row(key) !== null];
       if (exists !== (write.after[i] !== null)) return null;
-      if (exists && !this.#isUntouched(key, unit)) return null;
-      // etcd can only require that a key is missing. An undo therefore cannot notice a deletion while it runs, nor one
-      // before a transaction that was in flight at a kill is sent again.
-      const isKnownDeletion = ({ revision, rows }: Commit): boolean =>
-        revision > unit.revision && revision <= this.#stepStart && rows.get(key) === null;
-      if (!wasKilled && this.#commits.get(key)?.some(isKnownDeletion)) return null;
+      const isReturned = this.#returnedBy(parent as Operation, key, unit) !== undefined;
+      if (exists && !isReturned && !this.#isUntouched(key, unit)) return null;
+      const readableAfter = Math.max(unit.revision, this.#compactedAt);
+      if (this.#isDeletedSince(key, readableAfter, operation, unit)) return null;
       const hasExpired = before !== null && this.#endedLeases.has(before.lease);
-      if (hasExpired && !exists) return null;
-      rows.push(hasExpired ? null : before);
+      if (hasExpired && !isEdit && (!exists || change.kind === 'lease')) return null;
+      rows.push(hasExpired ? (isEdit ? { ...before, lease: 0n } : null) : before);
     }
     return rows;
   }
 
+  /** Saves of a key can be undone one after the other. Returns the undo that has brought back what `save` wrote. */
+  #returnedBy(save: Operation, key: string, unit: Unit): Operation | undefined {
+    const isBack = save.isEdit && this.row(key)?.value === save.written.get(unit)?.after[0]?.value;
+    return isBack ? this.#undos.get(this.commitsOf(key).at(-1)?.revision ?? 0) : undefined;
+  }
+
+  /**
+   * Returns whether an undo must respect a deletion after a revision. etcd can only require that a key is missing, so an
+   * undo cannot notice a deletion while it runs, nor one before a transaction that was in flight at a kill is sent again.
+   */
+  #isDeletedSince(
+    key: string,
+    after: number,
+    { parent, wasKilled }: Operation,
+    unit: Unit,
+  ): boolean {
+    if (parent === null || wasKilled || this.#returnedBy(parent, key, unit)) return false;
+    return this.commitsOf(key).some(
+      ({ revision, rows }) =>
+        revision > after && revision <= this.#stepStart && rows.get(key) === null,
+    );
+  }
+
   #namesOf(change: Change): Pick<Unit, 'source' | 'target'>[] {
     if (change.kind === 'import') return Object.keys(change.values).map((target) => ({ target }));
+    if ('rows' in change) return [...change.rows.keys()].map((target) => ({ target }));
     return [...this.#rows]
       .filter(([key, row]) => row !== null && key.startsWith(change.from))
       .map(([source]) =>
-        change.kind === 'delete'
-          ? { source }
-          : { source, target: source.replace(change.from, change.to) },
+        change.kind === 'copy' || change.kind === 'move'
+          ? { source, target: source.replace(change.from, change.to) }
+          : { source },
       );
   }
 
   #isUpToDate(change: Change, unit: Unit): boolean {
-    const present = this.#row(unit.target);
+    if (change.kind === 'lease') return this.row(unit.source)?.lease === change.lease;
+    const present = this.row(unit.target);
     if (present?.value !== this.#valueOf(change, unit)) return false;
     return change.kind === 'import' || (change.kind === 'copy' && present.lease === 0n);
   }
 
   #valueOf(change: Change, { source, target = '' }: Unit): string {
-    return (change.kind === 'import' ? change.values[target] : this.#row(source)?.value) ?? '';
+    return (change.kind === 'import' ? change.values[target] : this.row(source)?.value) ?? '';
   }
 
   #isUntouched(key: string, { revision }: Unit): boolean {
     return (this.#commits.get(key)?.at(-1)?.revision ?? 0) <= revision;
-  }
-
-  #row(key = ''): Row {
-    return this.#rows.get(key) ?? null;
   }
 }

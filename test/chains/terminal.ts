@@ -6,16 +6,22 @@ import { vi } from 'vitest';
 import { CodedError } from '#base/errors.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
+import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
 import * as targets from '#hosts/cli/keys/target/cluster.ts';
 import { EXIT_FAILURE, type Output } from '#hosts/cli/output/output.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { historyHandlers } from '#services/history/handlers.ts';
 import { BulkOperations } from '#services/keys/bulk/bulk-operations.ts';
 import { bulkHandlers } from '#services/keys/bulk/handlers.ts';
 import * as reader from '#services/keys/files/file-reader.ts';
 import { readKeyFile } from '#services/keys/files/read-file.ts';
+import type { OpenCopy } from '#services/keys/history/replay-policy.ts';
+import { saveChanges } from '#services/keys/save-changes.ts';
 import type { StreamSink, StreamSource } from '#services/session/stream.ts';
 import { copyAsIfKilled } from '#services/testing/bulk.ts';
+import { remoteError } from '#services/testing/remote-error.ts';
+import { reach } from './branches.ts';
 
 export type Command = (output: Output) => Promise<number>;
 
@@ -37,13 +43,23 @@ export class Terminal {
   readonly #etcd: EtcdConnection;
   #folder = join(this.scratch, 'operations');
   #bulk: BulkOperations;
-  readonly #handlers = bulkHandlers(
-    () => ({ bulk: this.#bulk }) as never,
-    () => ({}) as never,
-  ) as unknown as Handlers;
+  readonly #storage: { openCopy: OpenCopy };
+  readonly #services = () =>
+    ({
+      etcd: this.#etcd,
+      bulk: this.#bulk,
+      storage: this.#storage,
+      times: { clock: this.clock },
+      name: 'c',
+    }) as never;
+  readonly #bulkHandlers = bulkHandlers(this.#services, this.#services) as unknown as Handlers;
+  readonly #streams = {
+    ...this.#bulkHandlers.streams,
+    ...(historyHandlers(this.#services) as unknown as Handlers).streams,
+  };
   readonly #client = {
     call: async (name: string, input: unknown) =>
-      this.#handlers.calls[name]?.(input, { signal: new AbortController().signal }),
+      this.#bulkHandlers.calls[name]?.(input, { signal: new AbortController().signal }),
     follow: this.#follow.bind(this),
   } as unknown as ContractClient;
   readonly #spies = [
@@ -55,7 +71,14 @@ export class Terminal {
     vi.spyOn(reader, 'readInThread').mockImplementation(async (job) => readKeyFile(job, () => {})),
   ];
 
-  constructor(etcd: EtcdConnection) {
+  /** `copy` stands for a snapshot of the database. Without it, the user lacks the permission to download one. */
+  constructor(etcd: EtcdConnection, copy: EtcdConnection | null) {
+    const openCopy: OpenCopy = async () => {
+      reach(copy === null ? 'history: expensive, without a copy' : 'history: read from a copy');
+      if (copy === null) throw remoteError('PermissionDenied');
+      return { etcd: copy, close: async () => {} };
+    };
+    this.#storage = { openCopy };
     this.#etcd = etcd;
     this.#bulk = new BulkOperations(etcd, this.#folder, { clock: this.clock });
   }
@@ -91,6 +114,11 @@ export class Terminal {
     return result;
   }
 
+  /** Saves changes to several keys, as the editor does. */
+  save(changes: readonly KeyChange[], maySplit: boolean): Promise<SaveResult> {
+    return saveChanges({ etcd: this.#etcd, bulk: this.#bulk }, { changes, maySplit });
+  }
+
   /** Returns the operations as History receives them. */
   async list(): Promise<KeyOperation[]> {
     let all: KeyOperation[] = [];
@@ -109,7 +137,7 @@ export class Terminal {
   async #follow(name: string, input: unknown, take: (item: unknown) => unknown): Promise<void> {
     let source: StreamSource | undefined;
     await new Promise<void>((resolve, reject) => {
-      const opened = this.#handlers.streams[name]?.open(input, {
+      const opened = this.#streams[name]?.open(input, {
         push: (item) => take(item) === true && resolve(),
         end: (error) => (error === undefined ? resolve() : reject(error)),
       });

@@ -81,11 +81,17 @@ class Server implements RangeReader {
     if (!this.#behaviour.canStream) throw remoteError('Unsupported');
     this.openStreams += 1;
     try {
+      let left = request.limit || Number.POSITIVE_INFINITY;
       for (let { key } = request, limit = 10, part = 0; ; part++) {
         if (part === this.#behaviour.breaksAtPart) throw remoteError('Unavailable');
-        const response = this.#respond({ ...request, key: key as Buffer, limit });
+        const response = this.#respond({
+          ...request,
+          key: key as Buffer,
+          limit: Math.min(limit, left),
+        });
+        left -= response.kvs.length;
         yield response;
-        if (!response.more) return;
+        if (!response.more || left === 0) return;
         key = Buffer.concat([response.kvs.at(-1)?.key as Buffer, NO_END]);
         const bytes = bytesOf(response.kvs);
         if (bytes < 0.75 * MIB) limit *= 2;
@@ -242,6 +248,14 @@ describe('a scan of 60,000 keys at a round trip of 100 ms', () => {
       expect(server.requests).toBeLessThan(70);
     },
   );
+
+  it('streams no value beyond its limit', async () => {
+    const rows = rowsOf(3_100, inFolders, (i) => (i < 3_000 ? 1 : LARGE));
+    const server = new Server(rows, { ...distant, canStream: true });
+    const pages = await pagesOf(scan(server, { limit: 3_000 }));
+    expect(pages.flatMap((page) => page.rows)).toHaveLength(3_000);
+    expect(server.builtBytes).toBeLessThan(LARGE);
+  });
 
   it('fails after a compaction, or continues at the current revision if it may', async () => {
     const compacting = (mayMix: boolean) => {

@@ -204,8 +204,9 @@ class Scan {
     this.#mayStream = false;
     const open = this.#etcd.rangeStream?.bind(this.#etcd);
     if (open === undefined) return;
-    const parts = this.#cursor.stream((request, clusterId) =>
-      open(this.#completed(request), { ...this.#limits, clusterId }),
+    const parts = this.#cursor.stream(
+      (request, clusterId) => open(this.#completed(request), { ...this.#limits, clusterId }),
+      this.#options.limit && this.#wanted,
     );
     let partRows = this.#sizer.limit;
     try {

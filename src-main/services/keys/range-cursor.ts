@@ -122,17 +122,24 @@ export class RangeCursor {
   }
 
   /**
-   * Yields the rest of the range from one stream; the last list may be empty. Call it after a `read`, which fixes the
-   * revision and the cluster. If the stream fails, `read` continues after the last yielded key.
+   * Yields the rest of the range from one stream, or its next `limit` keys; the last list may be empty. Call it after a
+   * `read`, which fixes the revision and the cluster. If the stream fails, `read` continues after the last yielded key.
    */
-  async *stream(open: StreamRange): AsyncGenerator<readonly KeyValue[], undefined> {
-    const request = { key: this.#key, rangeEnd: this.#end, revision: this.revision };
+  async *stream(open: StreamRange, limit?: number): AsyncGenerator<readonly KeyValue[], undefined> {
+    const request = {
+      key: this.#key,
+      rangeEnd: this.#end,
+      revision: this.revision,
+      limit: limit ?? 0,
+    };
+    let left = limit ?? Number.POSITIVE_INFINITY;
     for await (const { kvs } of open(request, this.#clusterId)) {
       const last = kvs.at(-1)?.key;
       if (last === undefined) continue;
       this.skipTo(successor(last));
+      left -= kvs.length;
       yield kvs;
-      if (this.hasEnded) return;
+      if (this.hasEnded || left <= 0) return;
     }
     this.hasEnded = true;
     yield [];

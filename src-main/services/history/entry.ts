@@ -11,7 +11,7 @@ import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
-import { folderOf } from './folder.ts';
+import { sharedFolder } from './folder.ts';
 
 /** The revision of an empty store, which has no event. */
 export const EMPTY_REVISION = 1;
@@ -25,7 +25,7 @@ export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChang
   entry.revision = revision;
   entry.counts[kind] += 1;
   const others = entry.folder ?? entry.changes[0]?.key;
-  if (others !== undefined) entry.folder = folderOf(others, key);
+  if (others !== undefined) entry.folder = sharedFolder(others, key);
   if (entry.changes.length < MAX_CHANGES_NAMED) {
     entry.changes.push({ key: new Uint8Array(key), kind, revision });
   }

@@ -30,7 +30,7 @@ function sleepMachine(ms: number): void {
   onTestFinished(() => spy.mockRestore());
 }
 
-/** Starts a server that counts as an etcd with a large database. test/bench/replay-memory.ts uses a real one. */
+/** Starts a server that counts as an etcd with a large database. */
 async function startLargeStore() {
   const member = await startMember('raftdeck');
   const cable = new Cable(member.clientUrl);

@@ -15,7 +15,7 @@ const VERSIONS = 500;
 const VALUE_BYTES = 500_000;
 /** A program whose failure ends a watch at its first event. */
 const FAILS = [process.execPath, '-e', 'process.exit(1)'];
-const WARNING = /^Warning: replaying \d+ revisions of history can take up to \d+ MiB of memory/m;
+const WARNING = /^Warning: replaying [\d,]+ revisions of history can take up to \d+ MiB of memory/m;
 
 type Keys = (...args: string[]) => ReturnType<typeof runInProcess>;
 
@@ -111,7 +111,7 @@ it.skipIf(!hasEtcd)(
 );
 
 it.skipIf(!hasEtcd)(
-  'undo and revert read a snapshot of a large history, or warn',
+  'an undo reads a snapshot of a large history or warns, and a revert needs none',
   { ...inFull, timeout: 300_000 },
   async () => {
     let id = '';

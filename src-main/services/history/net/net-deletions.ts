@@ -6,7 +6,7 @@ import { prefixEnd } from '#base/bytes.ts';
 import { firstIndex } from '#base/first-index.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { nameOf } from '../../keys/key-lookup.ts';
-import { folderOf } from '../folder.ts';
+import { sharedFolder } from '../folder.ts';
 import { type DeletedKey, type Deletion, findDeletions } from './deletion-revisions.ts';
 import { byName, type KeyListing, type KeyRange, keyOf, type ListedKey } from './key-listing.ts';
 
@@ -73,7 +73,7 @@ async function countDeleted(
   range: KeyRange,
 ): Promise<number> {
   const [first, last] = [keys[0], keys.at(-1)] as [DeletedKey, DeletedKey];
-  const folder = Buffer.from(folderOf(keyOf(first.name), keyOf(last.name)));
+  const folder = Buffer.from(sharedFolder(keyOf(first.name), keyOf(last.name)));
   const name = nameOf(folder);
   const start = firstIndex(0, known.length, (i) => (known[i] as ListedKey).name >= name);
   const hasOthers = known[start + keys.length]?.name.startsWith(name) ?? false;

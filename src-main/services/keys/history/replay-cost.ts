@@ -20,7 +20,7 @@ const CHEAP_BYTES = CHEAP_REVISIONS * MAX_REVISION_BYTES;
 const MAX_REVISIONS = 200_000;
 /** The rounds of a replay of this many revisions take etcd under a second, and delay a write by tens of milliseconds. */
 export const QUICK_REVISIONS = 12_500;
-/** etcd's peak memory for each byte that it replays. Large values need 2 (docs/benchmarks.md), and the rest is a margin. */
+/** etcd's peak memory for each byte that it replays. 1 GB of large values has needed 2.2 GiB, and the rest is a margin. */
 const MEMORY_PER_BYTE = 3;
 
 export interface ReplayCost {

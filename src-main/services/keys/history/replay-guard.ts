@@ -109,14 +109,15 @@ export async function isLongReplay(
 }
 
 export function refusalOfLong(revisions: number): Error {
-  return failure('Expensive', historyMessage('longReplay', { n: revisions }));
+  return failure('Expensive', historyMessage('longReplay', { n: revisions.toLocaleString('en') }));
 }
 
 /** `copyError` is the reason why a snapshot could not be read instead. */
 export function refusalOf(
-  { revisions: n, maxMemoryBytes }: ReplayCost,
+  { revisions, maxMemoryBytes }: ReplayCost,
   copyError?: unknown,
 ): Error {
+  const n = revisions.toLocaleString('en');
   const cost =
     maxMemoryBytes === null
       ? historyMessage('expensiveUnknown', { n })

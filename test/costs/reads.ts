@@ -133,6 +133,16 @@ async function upload({ client, clusterId, store }: Scene) {
   return { id, overwrite: true };
 }
 
+/** Lists a level of large folders and a level of keys. A page can end early, so it reads them all. */
+async function listLevels({ client, clusterId, restart }: Scene): Promise<void> {
+  await restart();
+  for (const prefix of [bytes('/'), ITEMS]) {
+    const input = { clusterId, prefix, separator: bytes('/'), limit: 1_000 };
+    let { next } = await client.call('keys.level', input);
+    while (next !== null) ({ next } = await client.call('keys.level', { ...input, from: next }));
+  }
+}
+
 function afterListingLeases<T>(input: T) {
   return async (scene: Scene) => {
     await readStream(scene, 'leases.follow', { clusterId: scene.clusterId, read: 'none' }, first);
@@ -192,16 +202,7 @@ export const READS: Read[] = [
   call('keys.hasV2', {}),
   call('keys.history', { key: OLD, limit: 10 }),
   stream('keys.importCheck', upload),
-  {
-    name: 'keys.level',
-    async run(scene) {
-      await scene.restart();
-      for (const prefix of [bytes('/'), ITEMS]) {
-        const input = { prefix, separator: bytes('/'), limit: 1_000 };
-        await scene.client.call('keys.level', { ...input, clusterId: scene.clusterId });
-      }
-    },
-  },
+  { name: 'keys.level', run: listLevels },
   call('keys.list', ({ store }) => ({ prefix: ALL, limit: store.items })),
   call('keys.previews', { keys: [CONFIG, bytes('/large/0'), bytes('/many/9/9')] }),
   stream('keys.scan', ({ store }) => ({

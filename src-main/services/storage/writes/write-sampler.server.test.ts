@@ -112,23 +112,26 @@ describe('a sample', inFull, () => {
     expect(items.slice(-1).flatMap(namesOf)).toEqual(['/app/heartbeat']);
   });
 
-  it.runIf(hasEtcd)('covers only what a restricted user may read, and says so', async () => {
-    const { member, client, connect } = await start();
-    const ctl = (line: string) => etcdctl([member.clientUrl], ...line.split(' '));
-    ctl('role add shop');
-    ctl('role grant-permission shop read /shop/ --prefix');
-    ctl('role grant-permission shop read /till/ --prefix');
-    for (const name of ['root', 'mia', 'guest']) ctl(`user add ${name}:secret`);
-    ctl('user grant-role root root');
-    ctl('user grant-role mia shop');
-    ctl('auth enable');
-    const { clusterId } = await connect({ user: { name: 'mia', password: 'secret' } });
-    const { items } = client.open('storage.sampleWrites', { clusterId });
-    await until('a result', () => items.length > 0);
-    for (const key of ['/hidden/a', '/shop/a', '/till/a']) ctl(`--user root:secret put ${key} v`);
-    const result = await until('the writes', () => items.find(({ writes }) => writes >= 2));
-    expect([namesOf(result), result.gaps]).toEqual([['/shop/a', '/till/a'], ['restricted']]);
-    const guest = await connect({ user: { name: 'guest', password: 'secret' } });
-    await expect(guest.sample()).rejects.toMatchObject({ code: 'PermissionDenied' });
-  });
+  it.runIf(hasEtcd)(
+    'covers only what a restricted user may read, and is marked as restricted',
+    async () => {
+      const { member, client, connect } = await start();
+      const ctl = (line: string) => etcdctl([member.clientUrl], ...line.split(' '));
+      ctl('role add shop');
+      ctl('role grant-permission shop read /shop/ --prefix');
+      ctl('role grant-permission shop read /till/ --prefix');
+      for (const name of ['root', 'mia', 'guest']) ctl(`user add ${name}:secret`);
+      ctl('user grant-role root root');
+      ctl('user grant-role mia shop');
+      ctl('auth enable');
+      const { clusterId } = await connect({ user: { name: 'mia', password: 'secret' } });
+      const { items } = client.open('storage.sampleWrites', { clusterId });
+      await until('a result', () => items.length > 0);
+      for (const key of ['/hidden/a', '/shop/a', '/till/a']) ctl(`--user root:secret put ${key} v`);
+      const result = await until('the writes', () => items.find(({ writes }) => writes >= 2));
+      expect([namesOf(result), result.gaps]).toEqual([['/shop/a', '/till/a'], ['restricted']]);
+      const guest = await connect({ user: { name: 'guest', password: 'secret' } });
+      await expect(guest.sample()).rejects.toMatchObject({ code: 'PermissionDenied' });
+    },
+  );
 });

@@ -14,7 +14,7 @@ export class WriteModel {
   sample = $state.raw<WriteSample | null>(null);
   readonly errorText = $derived(this.#task.errorText);
   readonly isRunning = $derived(this.#task.isRunning);
-  /** There have been writes to name, or writes that a sample could not name. It stays set, so that the page holds still. */
+  /** There have been writes to name, or writes that a sample could not name. It stays set, so that the layout holds still. */
   isRelevant = $state(false);
   #first: StorageView | null = null;
   #view: StorageView | null = null;

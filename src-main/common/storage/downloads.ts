@@ -6,7 +6,7 @@ const RELEASE_MS = 10_000;
 /** A download that takes longer may be stuck, so the space that it holds counts as used. */
 const MAX_DOWNLOAD_MS = 30 * 60_000;
 
-export interface Undisturbed {
+interface Undisturbed {
   samples: SizeSample[];
   /** The end of the last period that was removed. */
   disturbedUntilMs: number;

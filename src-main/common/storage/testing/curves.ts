@@ -15,7 +15,7 @@ export interface Curve {
   readings: SizeReading[];
   /** From this time, the samples show enough to predict the future. */
   knownFromMs: number;
-  /** In this period, a download runs that nothing has reported, so it cannot be told from a new load. */
+  /** In this period, a download runs that nothing has reported, so it looks like a new load. */
   unreportedMs?: [from: number, until: number];
   /** Infinite if the quota is never reached. */
   fullAtMs: number;

@@ -15,7 +15,7 @@ const APP: Permission = {
 };
 
 function rejection(code: 'Compacted' | 'PermissionDenied' | 'Timeout'): RemoteError {
-  return new RemoteError({ code, outcome: , elsewhere: false, endpoint: '' }, code);
+  return new RemoteError({ code, outcome: 'unsent', elsewhere: false, endpoint: '' }, code);
 }
 
 /** A cluster of one member, whose metrics are unavailable unless `scrapes` is given. */

@@ -27,6 +27,29 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
     expect(stored()).toBe('');
   });
 
+  it('lists net changes to a restricted user, within their prefix', async () => {
+    const scene = await HistoryScene.start();
+    for (const key of ['/app/a', '/app/old/1', '/app/old/2', '/secret']) scene.ctl('put', key, '1');
+    scene.ctl('compact', '5');
+    for (const value of ['2', '3']) scene.ctl('put', '/app/a', value);
+    scene.ctl('del', '/app/old/', '/t');
+    enableAuth((...args) => scene.ctl(...args));
+    await scene.connect({ user: { name: 'somebody', password: 'word' } });
+    const read = (prefix: string) =>
+      scene.client.call('history.netPage', {
+        clusterId: scene.clusterId,
+        filter: below(prefix),
+        upTo: 8,
+      });
+    await expect(read('')).rejects.toMatchObject({ code: 'PermissionDenied' });
+    const { after, entries } = await read('/app/');
+    expect(after).toBe(5);
+    expect(entries).toMatchObject([
+      { revision: 8, counts: { deleted: 2 }, folder: new Uint8Array(bytes('/app/old/')) },
+      { revision: 7, counts: { changed: 1 }, isNet: true },
+    ]);
+  });
+
   it('lists a save of several keys as one entry, and undoes it after a compaction and a restart', async () => {
     const scene = await HistoryScene.start();
     scene.ctl('put', '/a', '1');

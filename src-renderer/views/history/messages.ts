@@ -63,7 +63,7 @@ const en = {
   end_unreadAt:
     'The list reaches back to {time}. Revision {revision} and earlier have not been read yet.',
   end_known: 'The list reaches back to the first known time of the period.',
-  net: 'Up to revision {revision}, versions in between and keys that came and went are not listed.',
+  net: 'Up to revision {revision}, these are net changes. Versions in between, and keys that came and went, are not listed.',
   replayAll: 'List every change…',
   keepNet: 'Keep this list',
   stopReplay: 'Stop the replay',
@@ -189,7 +189,7 @@ const zh: Translation<typeof en> = {
   end_unread: '尚未读取修订版本 {revision} 及更早的历史。',
   end_unreadAt: '列表已回溯到 {time}。尚未读取修订版本 {revision} 及更早的历史。',
   end_known: '列表已回溯到此时间范围内最早的已知时间。',
-  net: '修订版本 {revision} 及之前：不列出中间版本，也不列出创建后又被删除的键。',
+  net: '修订版本 {revision} 及之前为净变更：不列出中间版本，也不列出创建后又被删除的键。',
   replayAll: '列出全部变更…',
   keepNet: '保留此列表',
   stopReplay: '停止回放',

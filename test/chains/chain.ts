@@ -304,7 +304,9 @@ export class Chain {
       reach('size: more operations than are kept');
       return true;
     });
-    if (!isKilled) checkOffers(result, step.isOffered, this.#list);
+    // The end of a lease can block the undo of a save after it has started.
+    const isBlocked = isStruck && result.error?.code === 'Conflict';
+    if (!isKilled) checkOffers(result, isBlocked ? null : step.isOffered, this.#list);
   }
 
   async #checkList(mayVanish: (operation: Operation) => boolean): Promise<void> {

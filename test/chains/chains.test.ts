@@ -10,8 +10,9 @@ const FIRST_SEED = Number(process.env.SEED ?? 1);
 /** A run of at least this many chains must reach every branch. */
 const DEFAULT_TRIALS = 100;
 const TRIALS = Number(process.env.TRIALS ?? DEFAULT_TRIALS);
-/** Rare plain chains that have failed before. They reproduce that only while their random choices stay the same. */
-const RARE_SEEDS = [827, 1_582, 5_958];
+/** Rare chains that have failed before. They reproduce that only while their random choices stay the same. */
+const PLAIN_SEEDS = [827, 1_582, 5_958];
+const RARE_SEEDS = [...PLAIN_SEEDS, 1_026, 1_191];
 
 it('keeps keys, counts, exit codes and labels true in random chains of operations', {
   timeout: 60_000 + TRIALS * 2_000,
@@ -22,7 +23,7 @@ it('keeps keys, counts, exit codes and labels true in random chains of operation
   if (isComplete) expectToCross('reads: distant cluster', 'replay: expensive history');
   const seeds = Array.from({ length: TRIALS }, (_, i) => FIRST_SEED + i);
   for (const seed of process.env.SEED ? seeds : [...seeds, ...RARE_SEEDS]) {
-    const world = new World(seed, RARE_SEEDS.includes(seed));
+    const world = new World(seed, PLAIN_SEEDS.includes(seed));
     await new Chain(world).run().catch((error: unknown) => {
       const [kind = ''] = errorMessage(error).split(/[:\n]/);
       const report = [`SEED=${seed} TRIALS=1`, ...world.transcript, errorMessage(error)].join('\n');

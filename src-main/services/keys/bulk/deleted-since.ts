@@ -55,15 +55,27 @@ export async function deletedSince(
   const onEvent: Search['onEvent'] = ({ key, modRevision }) => {
     if (!own.revisions.has(modRevision)) revisions.set(nameOf(key), modRevision);
   };
+  let isComplete = false;
   try {
     const search = () => searchAfter(etcd, own, { onEvent, signal, clock, policy });
-    return { revisions, isComplete: await withRetries(search, retry) };
+    isComplete = await withRetries(search, retry);
   } catch (error) {
     const isChoice = error instanceof CodedError && error.code === 'Expensive' && !policy.skips;
     if (signal.aborted || isChoice || isReplacement(error)) throw error;
     // This read fails too if the cluster is unreachable, and not only its watches.
     if (isTransient(error)) await revisionNow(etcd, own.first, { signal });
-    return { revisions, isComplete: false };
+  }
+  if (revisions.size > 0) await dropEarlier(revisions, journal);
+  return { revisions, isComplete };
+}
+
+/** The journal has only an upper bound for a lost deletion whose history was compacted, so the search can find that too. */
+async function dropEarlier(revisions: Map<string, number>, journal: OperationFile): Promise<void> {
+  for await (const { steps, revision } of journal.done()) {
+    for (const { key, put } of steps.flatMap(({ changes }) => changes)) {
+      const name = nameOf(key);
+      if (put === null && (revisions.get(name) ?? 0) <= revision) revisions.delete(name);
+    }
   }
 }
 

@@ -75,14 +75,9 @@ export function editedKeys({ work, firstKey }: OperationHeader): Buffer[] {
   return edit === null ? [] : (edit.keys?.map(({ key }) => key) ?? [firstKey]);
 }
 
-/** Applies the plan of an edit's undo to the inverse steps. Those of a bulk operation pass unchanged. */
-export async function* adjustUndo(
-  steps: AsyncIterable<BulkStep>,
-  plan: EditInfo | undefined,
-): AsyncGenerator<BulkStep> {
-  for await (const step of steps) {
-    yield plan ? { ...step, changes: step.changes.map((change) => adjusted(change, plan)) } : step;
-  }
+/** Applies the plan of an edit's undo to an inverse step. That of a bulk operation passes unchanged. */
+export function adjustStep(step: BulkStep, plan: EditInfo | undefined): BulkStep {
+  return plan ? { ...step, changes: step.changes.map((change) => adjusted(change, plan)) } : step;
 }
 
 function adjusted(change: BulkChange, edit: EditInfo): BulkChange {

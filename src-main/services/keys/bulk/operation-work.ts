@@ -14,7 +14,7 @@ import { deletedSince } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
-import { adjustUndo, type EditInfo } from './operation-header.ts';
+import { adjustStep, type EditInfo } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 import type { RetryOptions } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
@@ -113,17 +113,15 @@ function remainingUndo(
     const undone = await folder.open(target.id);
     try {
       later ??= await readLater(undone);
-      yield* adjustUndo(undoSteps(undone, from, later), edit);
+      for await (const step of undoSteps(undone, from, later)) yield adjustStep(step, edit);
     } finally {
       await undone.close();
     }
   }
   async function revise(pending: readonly BulkStep[]): Promise<readonly BulkStep[]> {
-    // The plan of an edit's undo also allows for the user's own later deletions.
-    if (edit !== undefined) return pending;
     const writes = later ?? (await folder.withJournal(target.id, readLater));
     later = writes;
-    return pending.map((step) => writes.guard(step));
+    return pending.map((step) => adjustStep(writes.guard(step), edit));
   }
   return { steps: steps(), revise, mayRestoreDeleted: () => isUnchecked };
 }

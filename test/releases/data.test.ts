@@ -1,12 +1,13 @@
 /** Opens the data of every release with the current build, and checks that nothing is lost. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ownOrigin } from '#base/fs/liveness.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { hasOpenssl } from '#remote/testing/certificates.ts';
@@ -50,6 +51,16 @@ for (const release of RELEASES) {
   describe(`data written by release ${release}`, tier, () => describeData(release));
 }
 
+/** Makes the claims of the killed commands this machine's, as they are for a user. Another machine's pids prove nothing. */
+function moveClaimsHere(home: string): void {
+  const { host, machine } = ownOrigin();
+  for (const path of readdirSync(home, { recursive: true, encoding: 'utf8' })) {
+    if (!/claim-[\w-]+[\\/]LOCK$/.test(path)) continue;
+    const holder = JSON.parse(readFileSync(join(home, path), 'utf8'));
+    writeFileSync(join(home, path), JSON.stringify({ ...holder, host, machine }));
+  }
+}
+
 function describeData(release: string): void {
   const home = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
   const recorded = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
@@ -60,6 +71,7 @@ function describeData(release: string): void {
 
   beforeAll(async () => {
     unpack(join(HERE, release, 'data'), home);
+    moveClaimsHere(home);
     for (const id of release === '2' ? ['b1', 'b3'] : []) asWrittenByElectron(home, id);
     app = await AppProgram.start(ROOT, join(home, 'app'));
     if (!isFirst) await app.call('secrets.unlock', { passphrase: PASSPHRASE });

@@ -8,6 +8,7 @@ export const WATCHED = '/watched/';
 
 const WORKSPACE = [
   ['orders', 'raftdeck.keys-bookmarks.orders', '{"starred":["/menü/茶"],"recent":[]}'],
+  ['orders', 'raftdeck.hidden-keys.orders', '[{"kind":"prefix","value":"/sessions/"}]'],
   ['_app', 'raftdeck.value-view', '{"wrap":true,"reviewFirst":false}'],
 ];
 

@@ -16,10 +16,12 @@ describe.each(RELEASES)('the transcripts of release %s', (release) => {
     readFileSync(join(RELEASES_FOLDER, release, 'promises.json'), 'utf8'),
   );
   const scripts = Object.entries(SCRIPTS).filter(([, one]) => releasesOf(one).includes(release));
-  // A step that was rejected as invalid usage shows nothing about its flags.
+  // A step that was rejected as invalid usage shows nothing about its flags. `doctor` has the same code for "unknown".
   const used = scripts
     .flatMap(([name]) => readRecording(release, name).steps)
-    .filter(({ code }) => code !== EXIT_USAGE)
+    .filter(
+      ({ code, line, stdout }) => code !== EXIT_USAGE || (line.includes(' doctor ') && stdout),
+    )
     .map(({ line }) => `${parseStep(line).words.join(' ').replaceAll('=', ' ')} `)
     // `raftdeck run` may start a second command.
     .flatMap((line) => line.replace('$RAFTDECK', '\nraftdeck').split('\n'));

@@ -28,7 +28,7 @@ export const CLUSTERS: Record<string, Script> = {
     isInGate: true,
     steps: `
       raftdeck --version
-      differs from 1 2 3 4 5 6 in stdout: the version has changed
+      differs from 1 2 3 4 5 6 7 in stdout: the version has changed
       raftdeck clusters create dev --nodes 1 --base-port $PORT0 ${COMMON}
       ${VERSION}
       observe $URL0
@@ -184,6 +184,18 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck doctor --log etcd.log --deployment systemd --json
       raftdeck clusters create dev --nodes 1 --base-port $PORT0
       raftdeck members update n1 --peer-urls $URL6 --cluster dev --json`,
+  },
+  'clusters-7': {
+    since: 7,
+    steps: `
+      raftdeck clusters create dev --nodes 1 --base-port $PORT0
+      raftdeck keys put /a 1
+      raftdeck keys put /a 2
+      raftdeck keys watch /a --rev 3 --no-prev-kv --json &
+      stop
+      raftdeck doctor --upgrade --download --cluster dev --json
+      raftdeck members add --cluster dev
+      raftdeck members remove n2 --cluster dev --yes --prepared --json`,
   },
   'app-5': {
     since: 5,

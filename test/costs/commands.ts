@@ -24,6 +24,7 @@ export const READING_COMMANDS: ReadingCommand[] = [
   { line: 'keys history /app/config --limit 2', cost: 'result' },
   { line: 'keys list --limit $items --json', cost: 'result' },
   { line: 'keys list / --one-level --no-counts', cost: 'result' },
+  { line: 'keys list /app/items/ --one-level --no-counts', cost: 'result' },
   { line: 'keys list /app/ --deleted', cost: 'store' },
   { line: 'keys manifests --namespace shop', cost: 'store' },
   { line: 'keys move --prefix /app/ --to /large/ --dry-run', cost: 'result' },

@@ -58,6 +58,8 @@ const SAME_RESULT: Record<string, string> = {
   'leases.ofDeletions': 'It reads each of a limited number of deletions.',
   'users.table': 'etcd returns only one user or role for each request.',
   'watch.open': '`keys watch --rev` measures its events.',
+  'keys history /app/config --limit 2': 'etcd returns only one version for each request.',
+  'keys list / --one-level --no-counts': 'It lists only folders. Another line lists keys.',
 };
 
 function findExcess(

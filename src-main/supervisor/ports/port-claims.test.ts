@@ -22,7 +22,7 @@ const claimedBy = (port: number, pid: number | '') => writeFile(join(dir, `${por
 test('unclaimed ports are claimed with the pid of this process', async () => {
   expect(await claimPorts([7001, 7002], dir)).toBe(true);
   expect(await readdir(dir)).toEqual(['7001', '7002']);
-  expect(await readFile(join(dir, '7001'), 'utf8')).toBe(String(process.pid));
+  expect(await readFile(join(dir, '7001'), 'utf8')).toMatch(new RegExp(`^${process.pid} `));
 });
 
 test('no port is claimed if another process has claimed one of them', async () => {
@@ -44,7 +44,7 @@ test.each([
 ])('a claim %s is replaced', async (_what, pid, laterMs) => {
   await claimedBy(7001, pid);
   expect(await claimPorts([7001], dir, () => Date.now() + laterMs)).toBe(true);
-  expect(await readFile(join(dir, '7001'), 'utf8')).toBe(String(process.pid));
+  expect(await readFile(join(dir, '7001'), 'utf8')).toMatch(new RegExp(`^${process.pid} `));
 });
 
 test('claiming succeeds if the claims folder is not writable', async () => {
@@ -57,4 +57,9 @@ test('an unreadable claim is not deleted as expired', async () => {
   const isInPlace = makeUnreadable(join(dir, '7001'));
   await claimPorts([7001], dir);
   expect(isInPlace()).toBe(true);
+});
+
+test('a claim from another pid namespace is honoured, even if it has the pid of this process', async () => {
+  await writeFile(join(dir, '7001'), `${process.pid} elsewhere`);
+  expect(await claimPorts([7001], dir)).toBe(false);
 });

@@ -6,7 +6,7 @@ import { mkdir, open, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
-import { isAlive } from '#base/fs/process-stat.ts';
+import { checkPid, isForeign, pidScope } from '#base/fs/liveness.ts';
 
 /** A claim expires after this long, because its node would have bound the port by then. */
 export const CLAIM_MS = 60_000;
@@ -50,7 +50,7 @@ async function claim(file: string, nowMs: number): Promise<boolean> {
 async function writeNew(file: string): Promise<boolean> {
   try {
     const handle = await open(file, 'wx', 0o600);
-    await handle.writeFile(String(process.pid));
+    await handle.writeFile(`${process.pid} ${pidScope()}`);
     await handle.close();
     return true;
   } catch (error) {
@@ -59,14 +59,17 @@ async function writeNew(file: string): Promise<boolean> {
   }
 }
 
-/** Returns whether another running process holds an unexpired claim. */
+/** Returns whether another process that may be running holds an unexpired claim. */
 async function isHeld(file: string, nowMs: number): Promise<boolean> {
   try {
     const { mtimeMs } = await stat(file);
     if (nowMs - mtimeMs > CLAIM_MS) return false;
-    const pid = Number(await readFile(file, 'utf8'));
+    // Earlier releases write no scope.
+    const [pid, scope] = (await readFile(file, 'utf8')).split(' ');
+    const owner = { pid: Number(pid), scope };
     // An empty file is still being written.
-    return pid === 0 || (pid !== process.pid && isAlive(pid));
+    if (owner.pid === 0 || isForeign(owner)) return true;
+    return owner.pid !== process.pid && checkPid(owner) !== 'exited';
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT') return false;
     throw error;

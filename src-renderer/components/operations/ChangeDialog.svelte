@@ -1,7 +1,6 @@
 <script lang="ts">
 import { onDestroy, type Snippet } from 'svelte';
 import { errorText } from '#api/client.ts';
-import { isExpensive } from '#api/errors.ts';
 import type { KeyOrPrefix } from '#common/users/spans.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { type CommandTarget, undoCommand } from '#lib/code/raftdeck.ts';
@@ -12,7 +11,6 @@ import Button from '../controls/Button.svelte';
 import Meter from '../Meter.svelte';
 import Notice from '../Notice.svelte';
 import WriteDialog from '../overlays/WriteDialog.svelte';
-import ReplayPrompt from '../ReplayPrompt.svelte';
 import BulkOutcome from './BulkOutcome.svelte';
 import { keysBulkMessages, type OutcomeVerb } from './bulk-messages.ts';
 import type { ChangeCheck, ChangeRun } from './change-run.svelte.ts';
@@ -95,9 +93,7 @@ function submit(event: SubmitEvent): void {
     {:else if run.canRun && run.check?.mayRestoreDeleted}
       <Notice tone="warn" testid="{name}-unchecked">{w('mayRestoreDeleted')}</Notice>
     {/if}
-    {#if isExpensive(run.error)}
-      <ReplayPrompt error={run.error} onconfirm={() => run.replayAnyway()} />
-    {:else if run.error !== null && !run.isLost}
+    {#if run.error !== null && !run.isLost}
       {@const error = errorText(run.error)}
       <Notice tone="danger" testid="{name}-error">
         {#if run.isRefused}{run.mayHaveStarted ? run.writeErrorText : w('refused', { error })}

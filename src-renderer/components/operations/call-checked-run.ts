@@ -1,4 +1,3 @@
-import type { IfExpensive } from '#contract/history/replay.ts';
 import { type ChangeCheck, ChangeRun, type Handlers } from './change-run.svelte.ts';
 
 const FINISHED: ChangeCheck = { looked: 0, total: 0, revision: 0, isDone: true };
@@ -7,8 +6,6 @@ const FINISHED: ChangeCheck = { looked: 0, total: 0, revision: 0, isDone: true }
 export abstract class CallCheckedRun<Preview extends object> extends ChangeRun<
   ChangeCheck & Preview
 > {
-  /** A call cannot show the progress of a download, so an undo omits a check that needs one, and reports that. */
-  protected override ifExpensive: IfExpensive = 'skip';
   #checking = new AbortController();
 
   protected abstract readPreview(signal: AbortSignal): Promise<Preview>;

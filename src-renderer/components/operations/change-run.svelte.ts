@@ -1,8 +1,6 @@
 import { Call, type Write } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
-import { isExpensive } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
-import type { IfExpensive } from '#contract/history/replay.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 
 /**
@@ -57,8 +55,6 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   readonly shown = this.task.shown;
   /** Names the change in that toast. */
   protected readonly writeAction: Write['action'] = 'keys.bulkRun';
-  /** Becomes `once` when the user has agreed to an expensive replay. */
-  protected ifExpensive: IfExpensive = 'copy';
   /** The ID of the operation being undone. An undo may take several attempts. */
   #undoId: string | null = null;
   /** The user has cancelled an operation that has not reported its ID yet. */
@@ -160,13 +156,6 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     );
   }
 
-  /** Repeats the preview or the change that was refused as expensive. */
-  replayAnyway(): void {
-    this.ifExpensive = 'once';
-    if (this.phase === 'checked') this.run();
-    else this.startCheck();
-  }
-
   /** Discards the preview because the form has changed. */
   edited(): void {
     if (!this.isWriting && !this.isOver) this.begin('form');
@@ -221,7 +210,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
       onEnd: (error) => {
         this.error = error;
         this.phase = after;
-        this.isRefused = this.progress === null || isExpensive(error);
+        this.isRefused = this.progress === null;
         if (this.isRefused) Object.assign(this, former);
       },
     });

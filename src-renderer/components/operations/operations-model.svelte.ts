@@ -1,6 +1,5 @@
 import { Call } from '#api/call.svelte.ts';
 import { type ContractCallError, type ContractClient, isDeclined } from '#api/client.ts';
-import { isExpensive } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
@@ -49,7 +48,6 @@ export class OperationsModel {
    * cancelled confirmation prompt is not an error.
    */
   get actionError(): ContractCallError | null {
-    if (isExpensive(this.#resumed.error)) return this.#resumed.error;
     const error =
       this.#action.error ?? (this.#resumed.latest === null ? this.#resumed.error : null);
     return error === null || isDeclined(error) ? null : error;
@@ -91,16 +89,15 @@ export class OperationsModel {
     return { looked: looked / each, total: total / each };
   }
 
-  resume(id: string, mayReplay = false): void {
+  resume(id: string): void {
     const { clusterId } = this;
     this.actionId = id;
     this.#action.reset();
     const write = { action: 'keys.goOn', clusterId } as const;
-    const ifExpensive = mayReplay ? 'once' : 'skip';
     this.#resumed.run(
       this.client,
       'keys.goOn',
-      { clusterId, id, stays: true, ifExpensive },
+      { clusterId, id, stays: true, ifExpensive: 'skip' },
       { write },
     );
   }

@@ -1,7 +1,6 @@
 <!-- The progress and outcome of an operation, with the actions to cancel, resume or remove it. -->
 <script lang="ts">
 import { asSentence, errorText } from '#api/client.ts';
-import { isExpensive } from '#api/errors.ts';
 import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
@@ -11,7 +10,6 @@ import BulkOutcome from '#components/operations/BulkOutcome.svelte';
 import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { outcomeVerb } from '#components/operations/operation-title.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
-import ReplayPrompt from '#components/ReplayPrompt.svelte';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -29,7 +27,6 @@ const w = useMessages(keysOperationsMessages);
 
 const { id, action, places, placeCount, progress, isRunning, state } = $derived(operation);
 const { looked, total } = $derived(model.progressOf(operation));
-const needsConsent = $derived(model.actionId === id && isExpensive(model.actionError));
 const verb = $derived(outcomeVerb(operation));
 const retention = $derived.by(() => {
   if (state === 'unreadable') return w('unreadableKept');
@@ -53,9 +50,7 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
 </script>
 
 {#if refusal === null && operation.canGoOn}<KubernetesWriteWarning places={written} />{/if}
-{#if needsConsent}
-  <ReplayPrompt error={model.actionError} onconfirm={() => model.resume(id, true)} />
-{:else if model.actionId === id && model.actionError !== null}
+{#if model.actionId === id && model.actionError !== null}
   <Notice tone="danger" testid="operation-refused">
     {w('refused', { error: errorText(model.actionError) })}
   </Notice>

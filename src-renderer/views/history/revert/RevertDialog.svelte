@@ -52,7 +52,7 @@ const runLabel = $derived.by(() => {
     : w('runBoth', { restores: check.restores, deletes: check.deletes });
 });
 const progressText = $derived.by(() => {
-  // An undo may download a snapshot before its first transaction.
+  // An undo checks for later deletions before its first transaction.
   if (run.isWriting) return w(run.progress?.transactions ? 'writing' : 'reading');
   return check === null ? w('reading') : w('checked', { looked: check.looked, total: check.total });
 });

@@ -54,9 +54,9 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   get #input() {
-    const { clusterId, includesLeased, ifExpensive } = this;
+    const { clusterId, includesLeased } = this;
     const { revision, filter, keys } = this.#target;
-    return { revision, filter, keys, clusterId, includesLeased, ifExpensive };
+    return { revision, filter, keys, clusterId, includesLeased };
   }
 }
 
@@ -86,8 +86,9 @@ export class UndoRun extends CallCheckedRun<UndoCheck> {
     this.task.run(this.client, 'keys.bulkUndo', { ...this.#input, stays: true }, handlers);
   }
 
+  /** A call cannot show the progress of a download, so an undo omits a check that needs one, and reports that. */
   get #input() {
-    return { clusterId: this.clusterId, id: this.#operation.id, ifExpensive: this.ifExpensive };
+    return { clusterId: this.clusterId, id: this.#operation.id, ifExpensive: 'skip' } as const;
   }
 }
 

@@ -1,7 +1,5 @@
 import { expect, it } from 'vitest';
-import { clientError } from '#api/errors.ts';
 import type { RevertCheck } from '#contract/history/history.ts';
-import { historyMessage } from '#messages/history.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { filterOf, queryOf } from '../query.ts';
 import { RevertRun } from './revert-run.svelte.ts';
@@ -42,18 +40,3 @@ it('sends an early cancellation as soon as the operation has an ID', () => {
   fake.lastStream('history.revert').push(started);
   expect(fake.lastCall('keys.bulkCancel').input).toMatchObject({ id: 'b1' });
 });
-
-it.each(['history.revertCheck', 'history.revert'] as const)(
-  'repeats a refused %s without a limit once the user agrees',
-  (name) => {
-    const { fake, run, preview } = previewUpTo(400);
-    if (name === 'history.revert') preview.end(null);
-    run.run();
-    expect(fake.lastStream(name).input).toMatchObject({ ifExpensive: 'copy' });
-    fake
-      .lastStream(name)
-      .end(clientError('Expensive', historyMessage('expensiveUnknown', { n: 200 })));
-    run.replayAnyway();
-    expect(fake.lastStream(name).input).toMatchObject({ ifExpensive: 'once' });
-  },
-);

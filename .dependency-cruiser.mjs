@@ -138,7 +138,7 @@ const LAYERS = {
     ['diagnosis/*', 'diff/*'],
     ['clients/*', 'kubernetes/*', 'watch/*'],
     ['clusters/secrets'],
-    ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*'],
+    ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/(writes/)?*'],
     ['keys/(history/|live/|search/)?*', 'keys/files', 'logs/*', 'members/*', 'users/*'],
     ['values'],
     ['kubernetes-codec'],

@@ -118,7 +118,7 @@ test('shows the entire plan, and takes the steps that concern the storage', asyn
   const planned = overview([], { diagnosis: { ...diagnosis([finding('diverged', null)]), steps } });
   const { fake, find, click } = await shown({}, 49, {}, null, planned);
   expect((await find('plan')).children).toHaveLength(4);
-  fake.lastStream('storage.sampleWrites').end();
+  fake.lastStream('storage.sampleWrites').end(null);
   await settled();
   await click('step-growth');
   expect((await find('growth-note')).textContent).toContain('Watching');

@@ -48,7 +48,7 @@ async function shown(nowMs = 0) {
   };
   const finish = (sample: WriteSample) => {
     fake.lastStream('storage.sampleWrites').push(sample);
-    fake.lastStream('storage.sampleWrites').end();
+    fake.lastStream('storage.sampleWrites').end(null);
     return settled();
   };
   const opened = (name: string) => fake.streams.filter((one) => one.name === name).length;

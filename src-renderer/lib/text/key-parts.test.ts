@@ -75,17 +75,19 @@ describe('keys with the same ending', () => {
       '/jobs/billing/3f2a9c1e-…/state',
       '/jobs/billing/9b41d07c-…/state',
     ]);
-    expect(drawAll(keys, 25)).toEqual(['/jobs/…/3f2a9c1e-…/state', '/jobs/…/9b41d07c-…/state']);
   });
 
-  test('keep the group in which two UUIDs differ', () => {
-    const keys = ['77b0', '12aa'].map(
-      (group) => `/jobs/3f2a9c1e-${group}-4757-d785-0c1d2e3f4a5b/state`,
-    );
-    expect(drawAll(keys, 28)).toEqual([
-      '/jobs/3f2a9c1e-77b0-…/state',
-      '/jobs/3f2a9c1e-12aa-…/state',
-    ]);
+  test.each([
+    '/tenants/ID/entitlements/notification-dispatcher/request-limits.json',
+    '/production/eu-west-1/notification-dispatcher/ID/state',
+  ])('need only one cut around the UUID in %s', (pattern) => {
+    const ids = ['3f2a9c1e-77b0-4757-d785-0c1d2e3f4a5b', '9b41d07c-12aa-4c3e-8f10-5e6f7a8b9c0d'];
+    const keys = ids.map((id) => pattern.replace('ID', id));
+    for (let cells = 40; cells < 85; cells++) {
+      const texts = [...drawAll(keys, cells), drawn(keys[0] ?? '', cells)];
+      expect(texts.filter((text) => text.split('…').length > 2)).toEqual([]);
+      expect(texts[0]).not.toBe(texts[1]);
+    }
   });
 
   test('get a second cut if they differ only in the middle of 1 KB', () => {

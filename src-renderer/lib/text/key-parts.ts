@@ -2,9 +2,9 @@
  * Decides how a key is cut when its column is too narrow. The layout does not depend on the width: it gives each part
  * of the key the width below which that part is hidden, and CSS applies these thresholds without any measurement.
  *
- * A folder that is a UUID first shrinks to its first group. Then one gap opens in the middle and grows folder by
- * folder. It stops at the last segment, and at the folders that tell the key from the other keys shown. Only if that is
- * not enough does a second gap open, and the last segment shorten.
+ * One gap opens in the middle, or at the end of a UUID, and grows folder by folder. It stops at the last segment, and at
+ * the folders that tell the key from the other keys shown. Only if that is not enough does a second gap open, and the
+ * last segment shorten.
  */
 import { cellsOf } from './key-width.ts';
 
@@ -56,6 +56,8 @@ const MAX_KEPT_WORDS = 6;
 /** Matches a separator and a word. A long word is split, but never inside an escape or a surrogate pair. */
 const WORD =
   /([/:._ -]?)(?:\\x[c-f][0-9a-f](?:\\x[89ab][0-9a-f]){1,3}|\\x[0-9a-f]{2}|[^/:._ \\-]{1,16}(?![^/:._ \\-])|[^/:._ \\-]{1,8}|.)/gsu;
+/** The width of the key column of a list in the smallest window. */
+const NARROW_CELLS = 40;
 const UUID_FOLDER = /^[/:]?[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 export function endingOf(name: string): string {
@@ -138,10 +140,6 @@ function stagesOf(
   others: readonly string[],
 ): Unit[][] {
   const isFolder = (unit: Unit) => endOf(unit) <= lastStart;
-  const uuids = units.filter(
-    (unit) => isFolder(unit) && UUID_FOLDER.test(name.slice(startOf(unit), endOf(unit))),
-  );
-  const rivals = keepFirstGroups(name, uuids, others);
   const [first] = units;
   const hasFolders = first !== undefined && isFolder(first);
   const keepsLast = hasFolders && name.length - lastStart <= LONG_SEGMENT_CHARS;
@@ -150,7 +148,10 @@ function stagesOf(
   );
   // Without folders the first word stays, so that the cut is in the middle.
   if (!hasFolders) for (const word of first ?? []) word.isKept = true;
-  const [from, to] = widestGap(name, units, [hasFolders ? 0 : 1, end], rivals);
+  const uuid = claimUuid(name, units.filter(isFolder), lastStart, others);
+  const [from, to] = uuid
+    ? [units.indexOf(uuid) + 1, end]
+    : widestGap(name, units, [hasFolders ? 0 : 1, end], others);
 
   const gap = units.slice(from, to);
   const gapFolders = gap.filter(isFolder);
@@ -166,7 +167,7 @@ function stagesOf(
     (word) => startOf(word) >= startOf(units[Math.max(from, to)]),
   );
   return [
-    uuids.flatMap((unit) => unit.slice(1).reverse()).map((word) => [word]),
+    (uuid?.slice(1).reverse() ?? []).map((word) => [word]),
     // The first folder goes last, so that the left edge stays the same for as long as possible.
     from === 0 ? [...gapFolders.slice(1), ...gapFolders.slice(0, 1)] : gapFolders,
     gap,
@@ -178,16 +179,25 @@ function stagesOf(
   ].map((stage) => stage.filter(isFree));
 }
 
-/** Keeps the first group of each UUID that a rival lacks, and returns the rivals that this does not distinguish. */
-function keepFirstGroups(name: string, uuids: Unit[], others: readonly string[]): string[] {
-  return others.filter((other) => {
-    if (!other.endsWith(endingOf(name))) return false;
-    const group = uuids
-      .flatMap((unit) => unit.slice(0, 1))
-      .find(({ body, to }) => !other.includes(name.slice(body, to)));
-    if (group !== undefined) group.isKept = true;
-    return group === undefined;
-  });
+/**
+ * Returns the first folder that is a UUID, if the gap can open at its end. With rivals, its first group must tell the key
+ * from all of them, and is then kept, so everything up to that group must fit into a narrow column.
+ */
+function claimUuid(
+  name: string,
+  folders: Unit[],
+  lastStart: number,
+  others: readonly string[],
+): Unit | undefined {
+  const uuid = folders.find((unit) => UUID_FOLDER.test(name.slice(startOf(unit), endOf(unit))));
+  const group = uuid?.[0];
+  const rivals = others.filter((other) => other.endsWith(endingOf(name)) && other !== name);
+  if (group === undefined || rivals.length === 0) return uuid;
+  const shortest = `${name.slice(0, group.to)}-./${name.slice(lastStart)}`;
+  const isAmbiguous = rivals.some((other) => other.includes(name.slice(group.body, group.to)));
+  if (isAmbiguous || cellsOf(shortest) > NARROW_CELLS) return undefined;
+  group.isKept = true;
+  return uuid;
 }
 
 /**

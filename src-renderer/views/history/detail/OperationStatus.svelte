@@ -62,7 +62,7 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
       <span class="sm dim" data-testid="operation-looked">{w('looked', { looked, total })}</span>
     </div>
   {/if}
-  {#if state === 'interrupted' && !needsConsent}
+  {#if state === 'interrupted'}
     <p class="t-warn" data-testid="operation-error">
       {operation.error === null ? w('cutOffText') : w('failed', { error: asSentence(operation.error) })}
     </p>

@@ -1,8 +1,7 @@
-import { decode } from '@msgpack/msgpack';
 import type { Page } from '@playwright/test';
-import type { ClientFrame, ServerFrame } from '#contract/wire.ts';
 import { inFull } from '../../support/full.ts';
 import { expect, goTo, healthy, onEachKind, putMany, screenshots, test } from '../fixtures.ts';
+import { holdBack } from '../holds.ts';
 import { keyAction } from './editing.ts';
 
 const LONG_KEY = `/long/${'segment-of-a-name/'.repeat(22)}end`;
@@ -69,31 +68,6 @@ onEachKind('the key list of', () => {
     await expect(rows).toHaveCount(3);
   });
 });
-
-/** Delays the responses to these calls and streams until the returned function is called. */
-async function holdBack(page: Page, ...names: string[]): Promise<() => void> {
-  test.skip(test.info().project.name.startsWith('electron'), 'answers are held back on a socket');
-  const waiting = new Set<number>();
-  const held: (() => void)[] = [];
-  let isOver = false;
-  await page.routeWebSocket(/\/ws$/, (socket) => {
-    const server = socket.connectToServer();
-    socket.onMessage((message) => {
-      const frame = decode(message as Buffer) as ClientFrame;
-      if ('name' in frame && names.includes(frame.name)) waiting.add(frame.id);
-      server.send(message);
-    });
-    server.onMessage((message) => {
-      const frame = decode(message as Buffer) as ServerFrame;
-      if (waiting.has(frame.id) && !isOver) held.push(() => socket.send(message));
-      else socket.send(message);
-    });
-  });
-  return () => {
-    isOver = true;
-    for (const send of held) send();
-  };
-}
 
 test(
   'Enter after typing a prefix opens its first key, not a key of the previous list',

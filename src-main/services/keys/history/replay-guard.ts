@@ -113,10 +113,7 @@ export function refusalOfLong(revisions: number): Error {
 }
 
 /** `copyError` is the reason why a snapshot could not be read instead. */
-export function refusalOf(
-  { revisions, maxMemoryBytes }: ReplayCost,
-  copyError?: unknown,
-): Error {
+export function refusalOf({ revisions, maxMemoryBytes }: ReplayCost, copyError?: unknown): Error {
   const n = revisions.toLocaleString('en');
   const cost =
     maxMemoryBytes === null

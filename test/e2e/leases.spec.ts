@@ -1,4 +1,6 @@
-import type { Page } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
+import type { Lease } from 'etcd3';
+import { connectToApp } from '#hosts/control/client.ts';
 import type { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
@@ -12,11 +14,38 @@ const SCROLLS = 10;
 const WATCHED_MS = process.env.FIGURES === undefined ? 0 : 8_000;
 /** The most rows allowed in the DOM, regardless of the number of leases. */
 const MAX_ROWS = 100;
+/** The app reads whole seconds, so it cannot distinguish renewals that are much closer. */
+const RENEW_EVERY_MS = 3_000;
 
 async function grant(client: TestClient): Promise<void> {
   for (let i = 0; i < LEASES; i += AT_ONCE) {
     await Promise.all(Array.from({ length: AT_ONCE }, (_, k) => client.grant(3_600 + i + k)));
   }
+}
+
+/** Makes a lease of `dev` expire now. */
+async function expire(dataDir: string, row: Locator): Promise<void> {
+  const lease = (await row.getAttribute('data-id')) as string;
+  const app = await connectToApp(dataDir);
+  if (app === null) throw new Error('the app is not running');
+  await app
+    .call('faults.trigger', { clusterId: 'dev', failure: 'lease-expires', lease })
+    .finally(() => app.close());
+}
+
+/** Returns the time left that a row shows, in seconds. It must be between a minute and an hour. */
+async function secondsLeft(row: Locator): Promise<number> {
+  const text = await row.getByTestId('time-left').innerText();
+  const [, minutes, seconds = 0] = /(\d+) min(?: (\d+) s)?/.exec(text) ?? [];
+  return 60 * Number(minutes) + Number(seconds);
+}
+
+/** Renews the leases regularly until the element contains the text. */
+async function renewUntil(leases: readonly Lease[], element: Locator, text: string): Promise<void> {
+  await expect(async () => {
+    for (const lease of leases) await lease.keepaliveOnce();
+    await expect(element).toContainText(text, { timeout: RENEW_EVERY_MS });
+  }).toPass({ intervals: [0], timeout: 90_000 });
 }
 
 /** Starts recording the renderer's long tasks. */
@@ -90,20 +119,23 @@ async function orphans(page: Page): Promise<void> {
 test(
   'leases count down and fade out on expiry, and can be sorted, granted and revoked',
   inFull,
-  async ({ page, target: { client } }) => {
+  async ({ page, dataDir, target: { client } }) => {
     await client.grant(900);
-    await client.grant(300);
+    await client.grant(600);
     await goTo(page, 'leases');
     const rows = page.getByTestId('lease-row');
     await expect(rows).toHaveCount(2);
     await page.getByTestId('leases-grant').click();
-    await page.getByTestId('grant-ttl').fill('9');
+    await page.getByTestId('grant-ttl').fill('300');
     await page.getByTestId('grant-submit').click();
     await expect(rows).toHaveCount(3);
+    await expect(page.getByTestId('lease-drawer')).toContainText('left of 5 min');
     // Sorted by time left, the lease that expires first is listed first, and its TTL counts down.
     await page.getByRole('button', { name: 'Time left' }).click();
-    await expect(rows.first()).toContainText(/[56789] s/);
-    await expect(rows.first()).toContainText(/[1234] s/);
+    await expect.poll(() => secondsLeft(rows.first())).toBeLessThanOrEqual(300);
+    const before = await secondsLeft(rows.first());
+    await expect.poll(() => secondsLeft(rows.first())).toBeLessThan(before);
+    await expire(dataDir, rows.first());
     await expect(rows.first()).toHaveClass(/gone/);
     await screenshots(page, 'leases-expired');
     // Its row stays while it is open or the pointer is over the list.
@@ -175,7 +207,9 @@ test(
   async ({ page, etcd3 }) => {
     const folder = '/services/notification-dispatcher/production/eu-west-1/instances/';
     const name = 'notification-dispatcher-canary-d29bd05a1-56a4';
-    const [live, dying] = [etcd3.lease(12), etcd3.lease(12)];
+    // Neither lease can expire during the test.
+    const manual = { autoKeepAlive: false };
+    const [live, dying] = [etcd3.lease(600, manual), etcd3.lease(600, manual)];
     await live.put(`${folder}other`).value('up');
     await dying.put(folder + name).value('up');
     await dying.put('/work/41').value('claimed');
@@ -198,16 +232,15 @@ test(
       '/work/42',
     ]);
 
-    await expect(page.getByTestId('lease-renewal')).toContainText('about every', {
-      timeout: 30_000,
-    });
-    dying.release();
-    await expect(page.getByTestId('leases-say')).toHaveText(
+    await renewUntil([live, dying], page.getByTestId('lease-renewal'), 'about every');
+    await renewUntil(
+      [live],
+      page.getByTestId('leases-say'),
       '2 leases hold 3 keys. 1 has stopped renewing.',
-      { timeout: 15_000 },
     );
     await expect(page.getByTestId('lease-plot')).toBeVisible();
-    await expect(row).toContainText('Expired or revoked', { timeout: 15_000 });
+    await dying.revoke();
+    await expect(row).toContainText('Expired or revoked');
     expect(await stumbles(page)).toEqual([]);
     await live.revoke();
   },

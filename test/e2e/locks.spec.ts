@@ -1,10 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
 import { etcdctl, removeDir, tempDir } from '../support/tools.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, onEachKind, screenshots, test } from './fixtures.ts';
+
+/** Longer than the test may run, so that no lock is lost before the test revokes its lease. */
+const TTL = '--ttl=600';
 
 onEachKind('locks and elections on', () => {
   const running: ChildProcess[] = [];
@@ -24,9 +28,9 @@ onEachKind('locks and elections on', () => {
       await expect.poll(() => keysOf(name)).toHaveLength(before + 1);
       return { child, lease: (await keysOf(name)).at(-1)?.split('/').at(-1) ?? '' };
     };
-    const first = await contend('lock', '/locks/report', '--ttl=3');
-    const second = await contend('lock', '/locks/report');
-    const third = await contend('lock', '/locks/report');
+    const first = await contend('lock', '/locks/report', TTL);
+    const second = await contend('lock', '/locks/report', TTL);
+    const third = await contend('lock', '/locks/report', TTL);
     await contend('elect', '/leader/scheduler', 'scheduler-b');
     await contend('elect', '/leader/scheduler', 'scheduler-a');
     await etcd3
@@ -54,9 +58,12 @@ onEachKind('locks and elections on', () => {
     await expect(outcome).toContainText('worker-5 gets the lock');
     await screenshots(page, 'locks');
 
-    // A killed holder keeps the lock until its lease expires.
+    // A killed holder keeps the lock for as long as its lease exists.
     first.child.kill('SIGKILL');
-    await expect(holder).toHaveText(/^Held by .*worker-5$/, { timeout: 15_000 });
+    await once(first.child, 'exit');
+    await expect(queue).toHaveCount(3);
+    await etcd3.leaseClient.leaseRevoke({ ID: BigInt(`0x${first.lease}`).toString() });
+    await expect(holder).toHaveText(/^Held by .*worker-5$/);
     await page.getByTestId('lock-release').click();
     await expect(page.getByTestId('dialog-cluster')).toHaveText(target.etcd ? 'far' : 'dev');
     await expectAccessible(page, 'revoke-dialog');

@@ -1,7 +1,9 @@
 import type { Page } from '@playwright/test';
+import type { ExperimentItem } from '#contract/notes/experiments.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
 import { expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
+import { holdBack } from './holds.ts';
 import { launchApp } from './hosts.ts';
 
 const row = (page: Page, key: string) => page.getByTestId(`note-${key}`);
@@ -282,9 +284,13 @@ test(
   'a stopped experiment shows no verdict, leaves no keys, and can be run again',
   inFull,
   async ({ page }) => {
+    // The experiment narrates after it has written its keys. The UI receives nothing after that, so it cannot finish.
+    await holdBack<ExperimentItem>(page, 'notes.try', ({ kind }) => kind === 'say');
+    await page.reload();
     await openTable(page);
     await row(page, 'leases-expires').click();
     await page.getByTestId('experiment-run').click();
+    await expect(page.getByTestId('experiment')).toContainText('lease is not renewed');
     await page.getByTestId('experiment-stop').click();
     await expect(page.getByTestId('experiment-stopped')).toBeVisible();
     await expect(page.getByTestId('experiment-verdict')).toBeHidden();

@@ -16,6 +16,7 @@ import {
   test,
   withNode,
 } from '../fixtures.ts';
+import { holdBack } from '../holds.ts';
 
 const finding = (page: Page, id: string): Locator =>
   page.locator(`[data-testid="finding"][data-id="${id}"]`);
@@ -127,6 +128,8 @@ test('reports and plots a slow disk without showing quorum recovery steps', {
 test("running all checks also compares the members' data", {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page }) => {
+  const release = await holdBack(page, 'diagnosis.run');
+  await page.reload();
   await goTo(page, 'overview');
   await page.getByTestId('checks-toggle').click();
   await expect(page.getByTestId('checks-compare')).toBeVisible();
@@ -135,6 +138,7 @@ test("running all checks also compares the members' data", {
   await page.getByTestId('overview-more').click();
   await page.getByTestId('menu-checks').click();
   await expect(page.getByTestId('checks-progress')).toContainText('Sampling');
+  release();
   await expect(page.getByTestId('checks-progress')).toContainText('Last full run', {
     timeout: 30_000,
   });

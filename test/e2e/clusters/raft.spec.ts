@@ -1,4 +1,5 @@
 import type { Page } from '@playwright/test';
+import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, TestCluster } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
@@ -13,6 +14,7 @@ import {
   test,
   withNode,
 } from '../fixtures.ts';
+import { holdBack } from '../holds.ts';
 
 test.use({ firstRun: true });
 
@@ -231,7 +233,13 @@ test(
 test('a scenario runs, reports its observations and heals the cluster', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page }) => {
-  test.setTimeout(240_000);
+  // The second scenario is stopped, so the UI receives no progress after the quorum is lost.
+  await holdBack<ScenarioProgress>(
+    page,
+    'scenarios.play',
+    ({ id, steps }) => id === 'quorum-lost' && steps[1]?.state === 'seen',
+  );
+  await page.reload();
   await goTo(page, 'raft');
   const leader = await leaderOf(page);
   await page.getByTestId('open-lab').click();

@@ -4,6 +4,7 @@ import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';
 import { expectAccessible, stumbles } from '../a11y.ts';
 import { expect, goTo, ownApp, screenshots, test } from '../fixtures.ts';
+import { keepToasts } from '../holds.ts';
 import { keyAction, saveChanges } from './editing.ts';
 
 const row = (page: Page, key: string) => page.getByTestId('key-row').filter({ hasText: key });
@@ -29,6 +30,7 @@ test('five keys are changed at one revision in at most 18 steps, and undone toge
     const revisions = new Set(kvs.map((kv) => kv.mod_revision)).size;
     return { values: kvs.map(({ value }) => atob(value)), revisions };
   };
+  await keepToasts(page);
   await goTo(page, 'keys');
   // A step is a click, a key press or an entered text.
   await page.evaluate(`globalThis.steps = 0;
@@ -69,6 +71,7 @@ test(
     await screenshots(page, 'tabs-create');
     await page.keyboard.press('Escape');
     await page.getByTestId('create-later').click();
+    await keepToasts(page);
     await page.getByTestId('changes-discard').click();
     await page.getByTestId('toast').getByRole('button', { name: 'Undo' }).click();
     await goTo(page, 'overview');

@@ -6,13 +6,12 @@ import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 let cluster: TestCluster;
-let timer: NodeJS.Timeout | undefined;
-afterEach(async () => {
-  clearInterval(timer);
-  await cluster.dispose();
-});
+afterEach(() => cluster.dispose());
 
-const segments = () => readdirSync(join(cluster.at(0).dataDir, 'member', 'wal')).sort();
+const segments = () =>
+  readdirSync(join(cluster.at(0).dataDir, 'member', 'wal'))
+    .filter((name) => name.endsWith('.wal'))
+    .sort();
 
 /** Writes with `lanes` concurrent writers. `acknowledged` records the last number written to each lane's key. */
 async function put(lanes: number, count: number, value: string, acknowledged: number[]) {
@@ -31,14 +30,14 @@ test('old WAL segments are purged during sustained writes', inFull, async () => 
   const begun = segments();
   expect(begun).toHaveLength(1);
   let most = 0;
-  const acknowledged: number[] = [];
-  timer = setInterval(() => {
+  // The node retains 500 entries, so it cannot purge a segment in the round that starts the next one.
+  const [lanes, value] = [64, 'v'.repeat(16_384)];
+  // A segment of 64 MiB holds about 4,000 of these values, so the limit stops short of a third segment.
+  for (let count = 0; count < 8_000 && segments().includes(begun[0] as string); count += lanes) {
+    await put(lanes, lanes, value, []);
     most = Math.max(most, segments().length);
-  }, 5);
-  // Writes more than one 64 MiB segment, and many times more entries than the node retains.
-  await put(64, 5_000, 'v'.repeat(16_384), acknowledged);
+  }
   await until('the first segment is gone', () => !segments().includes(begun[0] as string));
-  clearInterval(timer);
   expect(most).toBe(2);
   expect(segments()).toHaveLength(1);
 });

@@ -66,10 +66,14 @@ export async function hide(page: Page, hidden: boolean): Promise<void> {
 }
 
 /** Starts the app on a data folder in the host that the project names, and opens its window. */
-export async function launchApp(project: string, dataDir: string): Promise<RunningApp> {
+export async function launchApp(
+  project: string,
+  dataDir: string,
+  variables: NodeJS.ProcessEnv = {},
+): Promise<RunningApp> {
   return project.startsWith('electron')
-    ? launchElectron(dataDir)
-    : openInBrowser(await serve(dataDir));
+    ? launchElectron(dataDir, variables)
+    : openInBrowser(await serve(dataDir, RAFTDECK, variables));
 }
 
 const windows = new WeakMap<Page, ElectronApplication>();
@@ -77,12 +81,12 @@ const windows = new WeakMap<Page, ElectronApplication>();
 /** Returns the Electron app that shows a page, or undefined for a browser page. */
 export const electronOf = (page: Page): ElectronApplication | undefined => windows.get(page);
 
-async function launchElectron(dataDir: string): Promise<RunningApp> {
+async function launchElectron(dataDir: string, variables: NodeJS.ProcessEnv): Promise<RunningApp> {
   const electron = await _electron.launch({
     executablePath: electronBinary(),
     args: [ROOT, '--no-sandbox'],
     cwd: ROOT,
-    env: { ...(appEnv() as Record<string, string>), RAFTDECK_DATA_DIR: dataDir },
+    env: { ...appEnv(), ...variables, RAFTDECK_DATA_DIR: dataDir } as Record<string, string>,
   });
   let said = '';
   electron.process().stderr?.on('data', (chunk: Buffer) => {

@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 import { TestClient } from '../../support/client.ts';
-import { removeDir, tempDir } from '../../support/cluster.ts';
+import { RAFTDECK, removeDir, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { stumbles } from '../a11y.ts';
 import {
@@ -13,27 +13,25 @@ import {
   screenshots,
   test,
 } from '../fixtures.ts';
-import { openInBrowser, serve } from '../hosts.ts';
+import { keepToasts } from '../holds.ts';
+import { launchApp, openInBrowser, serve } from '../hosts.ts';
 import { keyAction, saveChanges } from './editing.ts';
+import { holdJournalAt, releaseJournal } from './journal-hold.ts';
 
-const KEYS = 3_000;
-/**
- * Delays each of the move's 47 transactions, so that it outlasts a reload on a busy machine by far. The tests remove
- * the delay as soon as the move may finish.
- */
-const SYNC_MS = 700;
+const KEYS = 1_000;
+/** Both moves stall after this key, about halfway. */
+const HELD_KEY = '/old/500';
 
-/** Injects a disk sync delay on all nodes. A delay of 0 removes it. */
-async function slowDown(nodes: readonly string[], syncDelayMs: number): Promise<void> {
-  for (const node of nodes) {
-    const client = new TestClient(`http://${node}`);
-    await client.setFaults({ disk: { syncDelayMs } });
-    client.close();
-  }
-}
+const heldTest = test.extend({
+  app: async ({ dataDir }, use, { project }) => {
+    const app = await launchApp(project.name, dataDir, holdJournalAt(dataDir, HELD_KEY));
+    await use(app);
+    await app.close();
+  },
+});
 
-/** Starts moving all keys under /old/ and waits until some have moved. */
-async function beginToMove(page: Page): Promise<void> {
+/** Starts moving all keys under /old/ and waits until the move stalls. */
+async function beginToMove(page: Page, client: TestClient): Promise<void> {
   await goTo(page, 'keys');
   await page.getByTestId('keys-search').fill('/old/');
   await page.getByTestId('keys-more').click();
@@ -42,6 +40,7 @@ async function beginToMove(page: Page): Promise<void> {
   await page.getByTestId('bulk-check').click();
   await page.getByTestId('bulk-run').click();
   await expect(page.getByTestId('bulk-form')).toContainText(/Changed so far: [1-9]/);
+  await expect.poll(async () => (await client.get(HELD_KEY)).kvs).toEqual([]);
 }
 
 /** Returns the key counts under the old and the new prefix. */
@@ -49,51 +48,52 @@ async function counts(client: TestClient): Promise<number[]> {
   return [(await client.local('/old/')).size, (await client.local('/new/')).size];
 }
 
-// The test has its own app, because the slow disks are still reported after the delay is removed.
-test('a move continues after its tab closes, and can be undone from History', {
-  tag: [inFull.tag, ownApp.tag],
-}, async ({ page, target: { nodes, client } }) => {
-  await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
-  await slowDown(nodes, SYNC_MS);
-  await beginToMove(page);
-  await page.reload();
-  await expect(page.getByTestId('operations-notice')).toContainText(
-    '“Move /old/ → /new/” is running',
-  );
-  await page.getByTestId('operations-show').click();
-  const operation = page.getByTestId('history-detail');
-  await expect(operation).toHaveAttribute('data-state', 'running');
-  expect(await stumbles(page)).toEqual([]);
-  await screenshots(page, 'operations');
-  await slowDown(nodes, 0);
-  await expect(operation).toHaveAttribute('data-state', 'done');
-  await expect.poll(() => counts(client)).toEqual([0, KEYS]);
+heldTest(
+  'a move continues after its tab closes, and can be undone from History',
+  {
+    tag: [inFull.tag, ownApp.tag],
+  },
+  async ({ page, dataDir, target: { client } }) => {
+    await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
+    await beginToMove(page, client);
+    await page.reload();
+    await expect(page.getByTestId('operations-notice')).toContainText(
+      '“Move /old/ → /new/” is running',
+    );
+    await page.getByTestId('operations-show').click();
+    const operation = page.getByTestId('history-detail');
+    await expect(operation).toHaveAttribute('data-state', 'running');
+    expect(await stumbles(page)).toEqual([]);
+    await screenshots(page, 'operations');
+    releaseJournal(dataDir);
+    await expect(operation).toHaveAttribute('data-state', 'done');
+    await expect.poll(() => counts(client)).toEqual([0, KEYS]);
 
-  await client.put('/new/7', 'changed since');
-  await page.getByTestId('operation-undo').click();
-  await expect(page.getByTestId('revert-skipped')).toContainText('1 key');
-  await page.getByTestId('revert-run').click();
-  await page.getByTestId('revert-close').click();
-  await expect(operation).toContainText('Undo: Move /old/ → /new/');
-  await expect(operation).toHaveAttribute('data-state', 'done');
-  await expect(page.getByTestId('left-keys')).toContainText('/new/7');
-  await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
-  const rows = page.getByTestId('history-entry');
-  await expect(rows.nth(1)).toHaveAttribute('data-state', 'partlyUndone');
-  await page.getByTestId('operation-put-away').click();
-  await expect(rows).toHaveCount(0);
-});
+    await client.put('/new/7', 'changed since');
+    await page.getByTestId('operation-undo').click();
+    await expect(page.getByTestId('revert-skipped')).toContainText('1 key');
+    await page.getByTestId('revert-run').click();
+    await page.getByTestId('revert-close').click();
+    await expect(operation).toContainText('Undo: Move /old/ → /new/');
+    await expect(operation).toHaveAttribute('data-state', 'done');
+    await expect(page.getByTestId('left-keys')).toContainText('/new/7');
+    await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
+    const rows = page.getByTestId('history-entry');
+    await expect(rows.nth(1)).toHaveAttribute('data-state', 'partlyUndone');
+    await page.getByTestId('operation-put-away').click();
+    await expect(rows).toHaveCount(0);
+  },
+);
 
 test('a move can be resumed after the app was killed', inFull, async () => {
   const dataDir = tempDir();
-  const killed = await serve(dataDir);
+  const killed = await serve(dataDir, RAFTDECK, holdJournalAt(dataDir, HELD_KEY));
   const { page } = await openInBrowser(killed);
   await healthy(page);
   const nodes = await endpoints(page);
   const client = new TestClient(`http://${nodes[0]}`);
   await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
-  await slowDown(nodes, SYNC_MS);
-  await beginToMove(page);
+  await beginToMove(page, client);
   killed.process.kill('SIGKILL');
   // The UI no longer shows anything as healthy, and its timers stop.
   await expect(page.getByTestId('connection-lost')).toBeVisible();
@@ -105,14 +105,10 @@ test('a move can be resumed after the app was killed', inFull, async () => {
     /^\s*Current status unknown\. As of/,
   );
   await page.context().close();
+  releaseJournal(dataDir);
 
   const app = await openInBrowser(await serve(dataDir));
-  // The nodes survived with their slow disks, which the app may already report.
-  await expect(app.page.getByTestId('cluster-health')).toHaveAttribute(
-    'data-health',
-    /^(healthy|degraded)$/,
-  );
-  await slowDown(nodes, 0);
+  await healthy(app.page);
   await app.page.getByTestId('cluster-menu').click();
   await app.page.getByTestId('menu-guard').click();
   await goTo(app.page, 'keys');
@@ -135,6 +131,7 @@ test('undoes a create, a save and a delete, from the toast and from History', as
   const key = '/registry-of-shops/deployments/production-europe-west/checkout-service';
   const stored = async () => (await client.get(key)).kvs[0]?.value.toString();
   const toast = page.getByTestId('toast');
+  await keepToasts(page);
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();
   await expect(page.getByTestId('dialog-cluster')).toHaveText('dev');

@@ -8,7 +8,7 @@ const LONG_TIMER_MS = 5_000;
 
 /**
  * Delays the responses to a call or stream until the returned function is called. With `isLast`, only those after the
- * first stream item that matches are delayed. Takes effect with the next load of the page.
+ * first stream item that matches are delayed. Takes effect with the next reload.
  */
 export async function holdBack<Item>(
   page: Page,
@@ -43,7 +43,7 @@ export async function holdBack<Item>(
 }
 
 /**
- * Keeps each toast until it is closed or replaced, by never firing a long timer. Lasts until the next load of the page.
+ * Keeps each toast until it is closed or replaced, by never firing a long timer. Lasts until the next reload.
  * Pausing `page.clock` would also stop the short timers on which lists and editors depend.
  */
 export async function keepToasts(page: Page): Promise<void> {

@@ -21,9 +21,6 @@ const TOKEN_BYTES = 32;
 export async function listenForControl(dir: string, logger: Logger): Promise<void> {
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   LockFile.acquire(dir);
-  // A supervisor in another container cannot check the lock's pid.
-  const guard = holdGuard(dir);
-  process.once('exit', () => guard.dispose());
   const file = controlFiles(dir).address;
   removeSocketOfKilledNode(dir, file);
   try {
@@ -37,6 +34,10 @@ export async function listenForControl(dir: string, logger: Logger): Promise<voi
     // Some file systems cannot hold a socket. The supervisor then uses signals.
     logger.warn('cannot open the control channel', { reason: errorMessage(error) });
   }
+  // A supervisor in another container cannot check the lock's pid. The guard comes last, because a supervisor
+  // that finds the lock without the control channel falls back to signals.
+  const guard = holdGuard(dir);
+  process.once('exit', () => guard.dispose());
   // The supervisor may have paused the node before it could be reached.
   blockWhile(() => existsSync(controlFiles(dir).pause));
 }

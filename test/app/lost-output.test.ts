@@ -77,6 +77,7 @@ const ON_CLUSTERS: Row[] = [
   ['clusters status', 'one', INCOMPLETE],
   ['doctor', '--cluster one', INCOMPLETE],
   ['backup', '--cluster one --to DIR/backups', CHANGED],
+  ['storage growth', '--cluster one', INCOMPLETE],
   ['storage reclaim', '--cluster one --yes', CHANGED],
   ['storage defragment', '--cluster one --yes', CHANGED],
   ['storage disarm', 'nospace --cluster one', CHANGED],

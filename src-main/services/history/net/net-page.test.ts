@@ -119,6 +119,18 @@ const rows = ({ entries }: HistoryPage) =>
   ]);
 
 describe('net changes', () => {
+  it('reach a searched folder in one page, behind many deletions that do not match', async () => {
+    const store = new Store();
+    const instances = Array.from({ length: NET_PAGE_DELETIONS + 20 }, (_, i) => `/instances/${i}`);
+    for (const key of instances) store.put(key);
+    store.fill('/tenant/', 5);
+    store.compact();
+    const deletedAt = store.delete('/tenant/', '/tenant0');
+    for (const key of instances) store.delete(key);
+    const page = await store.page({ search: { words: ['tenant'] } });
+    expect(rows(page)).toEqual([[deletedAt, 'deleted', '/tenant/', 5]]);
+  });
+
   it('list a heartbeat once, and a deleted folder as one row at its revision', async () => {
     expectToCross('history: many deleted keys', 'history: few deleted among many keys');
     const store = new Store();

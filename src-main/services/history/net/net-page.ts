@@ -74,12 +74,12 @@ async function readPage(
     isHidden: (key) => changeFilter.testKey(key) === false,
   });
   const deadlineMs = clock.nowMs() + DELETIONS_TIMEOUT_MS;
-  let found = 0;
+  let matches = 0;
   for await (const { revision, keys, count } of deletions) {
     const written = revisions.get(revision)?.written ?? [];
     revisions.set(revision, { revision, written, deleted: keys, deletedCount: count });
-    found += 1;
-    if (found < NET_PAGE_DELETIONS && clock.nowMs() < deadlineMs) continue;
+    if (hasMatchingKey(keys, changeFilter)) matches += 1;
+    if (matches < NET_PAGE_DELETIONS && clock.nowMs() < deadlineMs) continue;
     after = revision - 1;
     break;
   }
@@ -108,9 +108,14 @@ function findPageStart(
 ): number | undefined {
   let matches = 0;
   return newestFirst(revisions).find(({ written }) => {
-    if (written.some(({ name }) => filter.testKey(keyOf(name)))) matches += 1;
+    if (hasMatchingKey(written, filter)) matches += 1;
     return matches > NET_PAGE_WRITES;
   })?.revision;
+}
+
+/** Only a revision with such a key counts towards the size of a page, so that a search passes over the others. */
+function hasMatchingKey(keys: readonly ListedKey[], filter: ChangeFilter): boolean {
+  return keys.some(({ name }) => filter.testKey(keyOf(name)));
 }
 
 function newestFirst(revisions: ReadonlyMap<number, NetRevision>): NetRevision[] {

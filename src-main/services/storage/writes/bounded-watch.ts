@@ -21,6 +21,8 @@ export class BoundedWatch implements Disposable {
   revision = 0;
   /** A watch is never resumed, because that would replay an unknown amount. */
   state: 'watching' | 'full' | 'interrupted' = 'watching';
+  /** The watch was interrupted because its revisions are compacted. */
+  isCompacted = false;
   readonly #watches: WatchSubscription[] = [];
   #onOpened: (revision: number) => void = () => {};
   #onFailed: (error: unknown) => void = () => {};
@@ -63,6 +65,7 @@ export class BoundedWatch implements Disposable {
         this.dispose();
       }
     } else {
+      if (report.kind === 'compacted') this.isCompacted = true;
       if (report.kind === 'reconnecting') this.#onFailed(report.error);
       if (report.kind === 'failed') {
         const text = storageMessage('sampleRejected', { reason: report.error });

@@ -50,7 +50,7 @@ async function start() {
       finalItem(client, 'storage.sampleWrites', { clusterId, durationMs });
     return { clusterId, sample };
   };
-  return { member, client, put, keepWriting, stopWriters, connect };
+  return { member, etcd, client, put, keepWriting, stopWriters, connect };
 }
 
 const upload = () => `/app/uploads/${randomUUID()}`;
@@ -97,6 +97,19 @@ describe('a sample', inFull, () => {
     for (let i = 0; i < 40; i++) await put(upload(), 48 * KIB);
     await until('the size', () => (items.at(-1)?.samples.at(-1)?.inUseBytes ?? 0) > 1_800 * KIB);
     expect(await sample(100)).toMatchObject({ writes: 40, targets: [{ keys: 40 }] });
+  });
+
+  it('names the current writer if a recent burst has been compacted', async () => {
+    const { etcd, client, put, keepWriting, connect } = await start();
+    const { clusterId, sample } = await connect();
+    const { items } = client.open('storage.follow', { clusterId });
+    await until('two sizes', () => (items.at(-1)?.samples.length ?? 0) >= 2);
+    for (let i = 0; i < 40; i++) await put(upload(), 48 * KIB);
+    await until('the size', () => (items.at(-1)?.samples.at(-1)?.inUseBytes ?? 0) > 1_800 * KIB);
+    const { header } = await put(upload(), 1);
+    await etcd.compact({ revision: header?.revision ?? 0, physical: false });
+    keepWriting(upload, 4 * KIB);
+    expect(namesOf(await sample())).toEqual(['/app/uploads/']);
   });
 
   it('keeps its result, marked as interrupted, if the connection is lost', async () => {

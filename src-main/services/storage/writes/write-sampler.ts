@@ -65,7 +65,11 @@ export class WriteSampler {
   }
 
   /** Yields the result so far after every step. The last one has `isDone`. */
-  async *sample(durationMs: number, signal: AbortSignal): AsyncGenerator<WriteSample> {
+  async *sample(
+    durationMs: number,
+    signal: AbortSignal,
+    replaysBurst = true,
+  ): AsyncGenerator<WriteSample> {
     const { etcd, clock, wallClockMs } = this.#sources;
     const user = this.#sources.user();
     const previous = this.recent();
@@ -74,7 +78,7 @@ export class WriteSampler {
     const readPoint = () => this.#readPoint(spans[0] ?? ALL_KEYS, signal);
     let end = await readPoint();
     const unsampled = this.#sources.points().filter(({ atMs }) => atMs > (previous?.atMs ?? 0));
-    const burst = findRecentBurst([...unsampled, end]);
+    const burst = replaysBurst ? findRecentBurst([...unsampled, end]) : null;
     signal.throwIfAborted();
     const watch = new BoundedWatch(etcd, spans, burst?.fromRevision ?? 0, clock);
     // The timer closes the watch even if the caller stops reading.
@@ -95,6 +99,10 @@ export class WriteSampler {
         // A restricted watch does not advance with the other keys' revisions.
         const isBehind =
           !isRestricted && Math.max(watch.revision, start.revision) < earlier.revision;
+        if (watch.isCompacted && burst !== null) {
+          // The burst can no longer be replayed, but its writer may still be active.
+          return yield* this.sample(durationMs, signal, false);
+        }
         if (watch.state === 'interrupted') {
           // The writes since the last result belong to a period of unknown length.
           if (sample === undefined) throw failure('Unavailable', storageMessage('sampleCut'));

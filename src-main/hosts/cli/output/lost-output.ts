@@ -6,7 +6,8 @@ import { EXIT_FAILURE, EXIT_OK, EXIT_WARNING, type Output, printError } from './
 
 /** The commands that change a cluster, a file or a setting, and then print a report. */
 const CHANGING = [
-  /^(fault|backup|members .+|nodes .+|storage .+)$/,
+  /^(fault|backup|members .+|nodes .+)$/,
+  /^storage (?!growth$)/,
   /^clusters (?!list$|status$)/,
   /^connections (?!list$|test$|export$)/,
   /^keys (put|restore|copy|move|delete|lease|import|cancel|undo|resume|go-on|forget|put-away)$/,

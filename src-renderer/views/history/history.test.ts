@@ -114,7 +114,10 @@ describe('an expensive history', () => {
     };
     const net: PageReader['net'] = async (span) => {
       netSpans.push([span.upTo, span.listedAt]);
-      return pageOf(span.upTo - 50, span.upTo, [{ ...entryAt(span.upTo - 1), isNet: true }]);
+      const entries = [1, 8_000].map(
+        (age): HistoryEntry => ({ ...entryAt(span.upTo - age), isNet: true }),
+      );
+      return pageOf(span.upTo - 9_000, span.upTo, entries);
     };
     const log = new EventLog({ replay, net }, 0);
     await log.open();
@@ -128,20 +131,19 @@ describe('an expensive history', () => {
     await log.readOlder([]);
     expect(netSpans).toEqual([
       [19_900, 19_900],
-      [19_850, 19_900],
+      [10_900, 19_900],
     ]);
   });
 
-  it('keeps what a stopped replay has read, and continues with net changes', async () => {
+  it('keeps what a stopped replay has read, and the net changes before it', async () => {
     const { log, pending, revisions } = await openExpensive();
     await log.readOlder([]);
     const replaying = log.replayAll([]);
     pending[0]?.resolve();
     await expect.poll(() => pending).toHaveLength(2);
-    log.stopReplay();
+    log.replay?.abort();
     await replaying;
-    expect([revisions(), log.error, log.net]).toEqual([[20_000, 19_900], null, null]);
-    await log.readOlder([]);
+    expect([revisions(), log.error]).toEqual([[20_000, 19_900, 11_900], null]);
     expect(log.net?.upTo).toBe(19_900 - REPLAY_STEP);
   });
 
@@ -149,7 +151,7 @@ describe('an expensive history', () => {
     const { log, pending, revisions } = await openExpensive();
     const polling = log.readNewer();
     await log.readOlder([]);
-    expect(revisions()).toEqual([20_000, 19_899]);
+    expect(revisions()).toEqual([20_000, 19_899, 11_900]);
     const replaying = log.replayAll([]);
     const timeout = new Error('the replay timed out');
     pending[1]?.reject(timeout);

@@ -26,13 +26,14 @@ interface DeletionQuery extends RevisionSpan {
   range: KeyRange;
   /** The keys of the range at `upTo`. */
   remaining: readonly ListedKey[];
-  isHidden(key: Buffer): boolean;
+  /** Returns those of a sample's deleted keys whose revisions are wanted. */
+  select(keys: DeletedKey[]): DeletedKey[];
 }
 
 /** Yields the deletions newest first. */
 export async function* findNetDeletions(
   listing: KeyListing,
-  { range, remaining, isHidden, ...span }: DeletionQuery,
+  { range, remaining, select, ...span }: DeletionQuery,
 ): AsyncGenerator<NetDeletion, undefined> {
   let known = remaining;
   let { upTo } = span;
@@ -40,11 +41,11 @@ export async function* findNetDeletions(
     const kept = known.filter(({ createRevision }) => createRevision <= after);
     const deleted = new Set(await listing.findOthers(range, after, kept));
     known = deleted.size === 0 ? kept : [...kept, ...deleted].sort(byName);
-    const shown: DeletedKey[] = [];
+    const placed: DeletedKey[] = [];
     for (const [position, key] of deleted.size === 0 ? [] : known.entries()) {
-      if (deleted.has(key) && !isHidden(keyOf(key.name))) shown.push({ ...key, position });
+      if (deleted.has(key)) placed.push({ ...key, position });
     }
-    for await (const deletion of findDeletions(listing, shown, { after, upTo })) {
+    for await (const deletion of findDeletions(listing, select(placed), { after, upTo })) {
       yield { ...deletion, count: await countDeleted(listing, deletion, known, range) };
     }
     upTo = after;

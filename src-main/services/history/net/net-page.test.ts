@@ -182,6 +182,24 @@ describe('net changes', () => {
     expect(page.unsearched).toBe(12);
   });
 
+  it('find a deleted key by its name without locating a mass of other deletions', async () => {
+    const store = new Store();
+    const others = 2 * MAX_SEARCHED_CHANGES + 10;
+    store.fill('/sessions/', others);
+    store.put('/tenants/needle');
+    store.compact();
+    const deletedAt = store.delete('/tenants/needle');
+    for (let i = 0; i < others; i++) store.delete(`/sessions/${String(i).padStart(5, '0')}`);
+    const page = await store.page({ search: { words: ['needle'] } });
+    expect(rows(page)).toEqual([[deletedAt, 'deleted', '/tenants/needle', 1]]);
+    const reads = store.requests.filter(({ keysOnly, countOnly }) => !keysOnly && !countOnly);
+    const searched = new Set(
+      reads.map(({ key }) => text(key)).filter((key) => key.startsWith('/sessions/')),
+    );
+    expect(searched.size + (page.unsearched ?? 0)).toBe(others);
+    expect(store.requests.map(({ key }) => text(key))).not.toContain(`/sessions/00${others - 2}`);
+  });
+
   it('continue from a compaction that happens meanwhile', async () => {
     const store = new Store();
     store.fill('/a/', 20);

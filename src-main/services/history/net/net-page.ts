@@ -12,7 +12,7 @@ import { EMPTY_REVISION, isCompacted } from '../entry.ts';
 import type { HistorySource } from '../events.ts';
 import { byName, KeyListing, keyOf, type ListedKey, rangeOfFilter } from './key-listing.ts';
 import { findNetDeletions } from './net-deletions.ts';
-import { type NetRevision, searchRevisions } from './net-search.ts';
+import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-search.ts';
 
 /** Each page lists all keys again, so it has more entries than a replayed one. */
 export const NET_PAGE_WRITES = 400;
@@ -66,12 +66,20 @@ async function readPage(
 
   const kept = listed.filter(({ createRevision }) => createRevision <= upTo);
   const deletedSince = listedAt === upTo ? [] : await listing.findOthers(range, upTo, kept);
+  const undecidedKeys = { located: 0, skipped: 0 };
   const deletions = findNetDeletions(listing, {
     range,
     after,
     upTo,
     remaining: [...kept, ...deletedSince].sort(byName),
-    isHidden: (key) => changeFilter.testKey(key) === false,
+    select: (keys) => {
+      const results = keys.map(({ name }) => changeFilter.testKey(keyOf(name)));
+      const undecided = results.filter((result) => result === null).length;
+      // A search could not read so many values, and finding their revisions would only delay the keys that match.
+      const skipsUndecided = undecidedKeys.located + undecided > MAX_SEARCHED_CHANGES;
+      undecidedKeys[skipsUndecided ? 'skipped' : 'located'] += undecided;
+      return keys.filter((_, i) => results[i] ?? !skipsUndecided);
+    },
   });
   const deadlineMs = clock.nowMs() + DELETIONS_TIMEOUT_MS;
   let matches = 0;
@@ -84,8 +92,9 @@ async function readPage(
     break;
   }
   const covered = newestFirst(revisions).filter(({ revision }) => revision > after);
-  const { entries, unsearched } = await searchRevisions(source.etcd, covered, changeFilter, signal);
-  return { ...page, after, entries, ...(unsearched > 0 && { unsearched }) };
+  const found = await searchRevisions(source.etcd, covered, changeFilter, signal);
+  const unsearched = found.unsearched + undecidedKeys.skipped;
+  return { ...page, after, entries: found.entries, ...(unsearched > 0 && { unsearched }) };
 }
 
 /** Groups the keys that were last written in a span by their revision. */

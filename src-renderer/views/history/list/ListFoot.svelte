@@ -56,7 +56,7 @@ function replayAll(): void {
     {/if}
     <span class="grow dim ell" class:t-warn={hasPeriod && log.end === 'compacted'} title={text} data-testid="history-reach">{text}</span>
     {#if log.replay !== null}
-      <Button size="sm" testid="history-stop" onclick={() => log.stopReplay()}>{w('stopReplay')}</Button>
+      <Button size="sm" testid="history-stop" onclick={() => log.replay?.abort()}>{w('stopReplay')}</Button>
     {:else if log.end === 'unread'}
       <Button size="sm" busy={log.isReadingOlder} busyLabel={w('reading')} testid="history-older" onclick={() => (log.isFull ? onolder(after) : model.readOlder())}>
         {w(log.isFull ? 'showOlder' : 'readOlder')}

@@ -50,8 +50,6 @@ export class EventLog {
   since = $state(0);
   #net = $state.raw<NetPart | null>(null);
   #errors = $state.raw<{ older: unknown; newer: unknown }>({ older: null, newer: null });
-  /** Older pages are replayed at any cost. */
-  #isAgreed = false;
   readonly #reader: PageReader;
 
   /** `net` continues the net changes of a previous list. */
@@ -106,7 +104,6 @@ export class EventLog {
   /** Appends the next page. It skips the revisions in `known`, which the caller lists from another source. */
   async readOlder(known: readonly RevisionSpan[]): Promise<void> {
     if (this.shown === null || this.end !== 'unread' || this.isFull) return;
-    if (this.#isAgreed) return this.#readOlder(() => this.#replayInSteps(known));
     await this.#readOlder(async () => {
       const before = this.#count;
       const page = await this.#append(known);
@@ -115,22 +112,21 @@ export class EventLog {
     });
   }
 
-  /** Replaces the net changes with a replay of every change, which pauses after each page of entries. */
-  async replayAll(known: readonly RevisionSpan[]): Promise<void> {
-    const { shown, net } = this;
-    if (shown === null || net === null || this.isReadingOlder) return;
-    const entries = shown.entries.filter(({ isNet }) => !isNet);
-    const after = Math.min(net.upTo, shown.upTo);
-    this.shown = { ...shown, entries, after, reachesMs: undefined, unsearched: 0 };
-    this.#net = null;
-    this.#isAgreed = true;
-    await this.readOlder(known);
-  }
-
-  /** Keeps what the replay has read. Older pages list net changes again. */
-  stopReplay(): void {
-    this.#isAgreed = false;
-    this.replay?.abort();
+  /** Replaces the newest net changes with every change, until it has found a page of entries or is stopped. */
+  replayAll(known: readonly RevisionSpan[]): Promise<void> {
+    return this.#readOlder(async () => {
+      const replay = new AbortController();
+      this.replay = replay;
+      try {
+        for (let found = 0; found < REPLAY_ENTRIES && this.net !== null && !this.isReplaced; ) {
+          found += await this.#replayStep(this.net, known, replay.signal);
+        }
+      } catch (error) {
+        if (!replay.signal.aborted) throw error;
+      } finally {
+        this.replay = null;
+      }
+    });
   }
 
   /** Holds the entries that follow the known ones, and returns their number. */
@@ -180,26 +176,38 @@ export class EventLog {
     }
   }
 
-  async #replayInSteps(known: readonly RevisionSpan[]): Promise<void> {
-    const replay = new AbortController();
-    const wanted = Math.min(MAX_ENTRIES, this.#count + REPLAY_ENTRIES);
-    this.replay = replay;
-    try {
-      while (this.#isAgreed && this.end === 'unread' && !this.isReplaced && this.#count < wanted) {
-        await this.#append(known);
-      }
-    } catch (error) {
-      this.#isAgreed = false;
-      if (!replay.signal.aborted) throw error;
-    } finally {
-      this.replay = null;
-    }
+  /** Returns the number of entries that it has read. */
+  async #replayStep(
+    net: NetPart,
+    known: readonly RevisionSpan[],
+    signal: AbortSignal,
+  ): Promise<number> {
+    const shown = this.shown as HistoryPage;
+    const upTo = skipKnown(Math.min(net.upTo, shown.upTo), known);
+    const span = this.#spanAfter(Math.max(this.since, upTo - REPLAY_STEP));
+    const page = await this.#reader.replay({ ...span, upTo, mayEndEarly: true }, true, signal);
+    if (!this.#isSameHistory(page, shown)) return 0;
+    const replayed = { ...shown, entries: shown.entries.filter(({ isNet }) => !isNet) };
+    const rest = shown.entries.filter(({ isNet, revision }) => isNet && revision <= page.after);
+    const both = concatenate(replayed, page);
+    this.shown =
+      page.after <= shown.after
+        ? both
+        : {
+            ...both,
+            entries: [...both.entries, ...rest],
+            after: shown.after,
+            reachesMs: shown.reachesMs,
+          };
+    // A compaction or a later start of the period can leave nothing to replay.
+    const isEnd = page.after <= Math.max(page.compactedAt, this.since);
+    this.#net = isEnd ? null : { ...net, upTo: page.after };
+    return page.entries.length;
   }
 
   async #append(known: readonly RevisionSpan[]): Promise<HistoryPage> {
     const shown = this.shown as HistoryPage;
-    const skipped = known.find(({ after, upTo }) => after < shown.after && shown.after <= upTo);
-    const page = await this.#readPage((skipped ?? shown).after);
+    const page = await this.#readPage(skipKnown(shown.after, known));
     if (this.#isSameHistory(page, shown)) this.shown = concatenate(shown, page);
     return page;
   }
@@ -207,10 +215,6 @@ export class EventLog {
   async #readPage(upTo: number | undefined): Promise<HistoryPage> {
     const span = { ...this.#spanAfter(this.since), upTo, mayEndEarly: true };
     if (upTo === undefined) return this.#reader.replay(span, false);
-    if (this.#isAgreed) {
-      const after = Math.max(this.since, upTo - REPLAY_STEP);
-      return this.#reader.replay({ ...span, after }, true, this.replay?.signal);
-    }
     if (this.#net === null || this.#net.upTo < upTo) {
       try {
         return await this.#reader.replay(span, false);
@@ -231,6 +235,11 @@ export class EventLog {
     if (page.newest < (known?.newest ?? 0)) this.isReplaced = true;
     return !this.isReplaced;
   }
+}
+
+/** Returns the revision before the known span that contains this one, if there is such a span. */
+function skipKnown(revision: number, known: readonly RevisionSpan[]): number {
+  return known.find(({ after, upTo }) => after < revision && revision <= upTo)?.after ?? revision;
 }
 
 function concatenate(newer: HistoryPage, older: HistoryPage): HistoryPage {

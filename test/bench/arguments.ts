@@ -16,6 +16,7 @@ export interface BenchArguments {
   remote: boolean;
   commands: boolean;
   large: boolean;
+  incident: boolean;
   idle: boolean;
   page: boolean;
   scale: Scale;
@@ -48,12 +49,14 @@ export const HELP = `npm run bench -- [options]
                     etcd's Go client, whose durations are fixed
   --rounds N        number of rounds per workload and server
   --seconds S       measured duration of each run
-  --keys N          number of keys for the restart or large cluster benchmark
+  --keys N          number of keys for the restart, large cluster or incident benchmark
   --json FILE       write the results and a description of the machine to FILE
   --commands        time get, list, export and backup on loopback, against etcdctl and an empty Node.
                     --only takes get, list, export or backup-nearby
   --large           time scans, a backup and lists of leases on an etcd of 1 GB, each against its baseline.
                     --only takes scan-live, scan-file, backup, leases-all or leases-prefix
+  --incident        answer an operator's questions in the UI, on an etcd of 1 GB behind a slow link, beside writers.
+                    --only takes setting, restore, writer or time-left
   --remote          time commands against etcdctl behind a slow link, and count the round trips of the views.
                     --only takes a job, "view", or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
                     --quick runs the small jobs once at 100 ms
@@ -106,6 +109,7 @@ export function parseArguments(args: string[]): BenchArguments {
       all: { type: 'boolean', default: false },
       commands: { type: 'boolean', default: false },
       large: { type: 'boolean', default: false },
+      incident: { type: 'boolean', default: false },
       remote: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
       page: { type: 'boolean', default: false },
@@ -121,7 +125,8 @@ export function parseArguments(args: string[]): BenchArguments {
       tls: { type: 'boolean', default: false },
     },
   });
-  const [full, quick] = values.remote || values.large ? [REMOTE, QUICK_REMOTE] : [FULL, QUICK];
+  const [full, quick] =
+    values.remote || values.large || values.incident ? [REMOTE, QUICK_REMOTE] : [FULL, QUICK];
   const base = values.quick ? quick : full;
   const idle = values.quick ? QUICK_IDLE : IDLE;
   const window = values.quick ? QUICK_WINDOW : WINDOW;
@@ -138,6 +143,7 @@ export function parseArguments(args: string[]): BenchArguments {
     remote: values.remote,
     commands: values.commands,
     large: values.large,
+    incident: values.incident,
     idle: values.idle,
     page: values.page,
     scale: {

@@ -28,6 +28,7 @@ export interface Engine {
   flags?: (address: string) => string[];
   /** Whether client and peer connections use TLS. */
   secure?: boolean;
+  quotaBytes?: number;
 }
 
 /** Relative to the built benchmark in dist/bench. */
@@ -112,10 +113,10 @@ export class Cluster {
     const members = this.addresses.map((_, i) => `n${i}=${peerUrlOf(i)}`).join();
     for (const [i, running] of this.#processes.entries()) {
       if (running !== undefined) continue;
-      const { command, args, env = process.env } = this.engine;
+      const { command, args, env = process.env, quotaBytes = QUOTA_BYTES } = this.engine;
       const flags = this.engine.flags?.(`${HOST}:${this.#basePort + 2 * i}`) ?? [
         ...['--name', `n${i}`, '--data-dir', join(this.#dir, `n${i}`)],
-        ...['--initial-cluster', members, '--quota-backend-bytes', String(QUOTA_BYTES)],
+        ...['--initial-cluster', members, '--quota-backend-bytes', String(quotaBytes)],
         ...['--listen-client-urls', urlOf(2 * i)],
         ...['--advertise-client-urls', this.#advertisedUrl(this.#basePort + 2 * i)],
         ...['--listen-peer-urls', urlOf(2 * i + 1)],

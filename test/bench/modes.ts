@@ -6,6 +6,7 @@ import { measureCeilings } from './ceiling.ts';
 import type { Engine } from './cluster.ts';
 import { developmentTable, runDevelopment } from './development.ts';
 import { runIdle } from './idle.ts';
+import { QUESTIONS, tabulateIncident } from './incident/rows.ts';
 import { BASELINE, tabulateLarge } from './large/jobs.ts';
 import { LoadGenerator } from './load-generator.ts';
 import { idleTable, sustainedTable } from './report/node-tables.ts';
@@ -15,6 +16,7 @@ import { compact, markdownTable } from './report/table.ts';
 import { type Plan, runPlan } from './run.ts';
 
 const LARGE_KEYS = 500_000;
+const INCIDENT_KEYS = 220_000;
 
 type BasePlan = Omit<Plan, 'generator'>;
 
@@ -45,6 +47,14 @@ export async function runMode(
     await runLarge({ ...plan, etcd, goClient, builds, keys: wanted.keys ?? LARGE_KEYS, fail });
     plan.say(`\n${markdownTable(plan.results, [...builds.keys(), BASELINE])}`);
     return { tables: [tabulateLarge(plan.results)] };
+  }
+  if (wanted.incident) {
+    if (etcd === undefined) throw new Error('--incident needs etcd');
+    const { runIncident } = await import('./incident/run.ts');
+    const [builds, keys] = [await listBuilds(wanted), wanted.keys ?? INCIDENT_KEYS];
+    const questions = QUESTIONS.filter(({ id }) => plan.wants(id));
+    await runIncident({ ...plan, etcd, builds, keys, rounds: plan.scale.rounds, fail }, questions);
+    return { tables: [tabulateIncident(plan.results)] };
   }
   if (wanted.page) {
     const { runPageCost } = await import('./ui/page-cost.ts');

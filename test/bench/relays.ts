@@ -23,6 +23,11 @@ export class Relays {
     return Number(new URL(link.url).port);
   }
 
+  /** The bytes that have crossed the links in both directions. */
+  get deliveredBytes(): number {
+    return this.#links.reduce((sum, { deliveredBytes: { there, back } }) => sum + there + back, 0);
+  }
+
   close(): void {
     for (const link of this.#links) link.close();
   }

@@ -14,7 +14,6 @@ export default defineConfig({
       input: {
         main: 'test/bench/main.ts',
         loader: 'test/bench/loader.ts',
-        'replay-memory': 'test/bench/replay-memory.ts',
         'null-server': 'test/bench/null-server.ts',
       },
       // Child processes are loaded from files next to the module that starts them.

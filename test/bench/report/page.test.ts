@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { developmentRows, developmentTable } from '../development.ts';
 import { IDLE_ROWS } from '../idle.ts';
+import { FIGURE_NAMES, measurementOf, QUESTIONS, tabulateIncident } from '../incident/rows.ts';
 import { BASELINE, LARGE_JOBS, memoryOf, tabulateLarge } from '../large/jobs.ts';
 import { COMMAND_RUNS, tabulateCommands } from '../remote/commands.ts';
 import { select } from '../remote/selection.ts';
@@ -33,6 +34,7 @@ const MEASUREMENTS = [
   ),
   ...[1, 3].flatMap(developmentRows),
   ...LARGE_JOBS.flatMap((job) => [job, memoryOf(job)]),
+  ...QUESTIONS.flatMap((question) => FIGURE_NAMES.map((figure) => measurementOf(question, figure))),
   ...IDLE_ROWS,
   ...RENDERER_ROWS,
   ...GROUPS.flatMap(({ workloads }) => workloads),
@@ -61,6 +63,7 @@ function tablesOf(rounds: Record<string, number[]>): PageTable[] {
     sustainedTable(results),
     idleTable(results),
     ...tabulateRenderer(results),
+    tabulateIncident(results),
   ];
 }
 
@@ -101,6 +104,7 @@ test('a table is incomplete without the program that it compares with', () => {
     'remote-views',
     'renderer-window',
     'renderer-lists',
+    'incident',
   ]);
 });
 

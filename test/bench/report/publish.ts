@@ -29,6 +29,7 @@ export function checkOptions(wanted: BenchArguments): void {
     '--tls': wanted.tls,
     '--before': wanted.before !== undefined,
     '--large and --keys': wanted.large && wanted.keys !== undefined,
+    '--incident and --keys': wanted.incident && wanted.keys !== undefined,
   };
   for (const [option, isUsed] of Object.entries(rejected)) {
     if (isUsed) throw new Error(`cannot publish a run with ${option}`);

@@ -1,0 +1,49 @@
+/** The rows of `--incident`: the questions of an operator who opens the app after the event. */
+import { Cells } from '../report/cells.ts';
+import type { PageTable } from '../report/publish.ts';
+import { type Results, withUnit } from '../report/table.ts';
+import type { Measurement } from '../workloads.ts';
+
+export interface Question {
+  id: 'setting' | 'restore' | 'writer' | 'time-left';
+  title: string;
+}
+
+export const QUESTIONS: readonly Question[] = [
+  { id: 'setting', title: 'Which setting changed?' },
+  { id: 'restore', title: 'Bring back a deleted folder' },
+  { id: 'writer', title: 'Who is filling the database?' },
+  { id: 'time-left', title: 'How long is left?' },
+];
+
+/** Each figure with its heading and unit. */
+export const FIGURES = {
+  steps: ['clicks', ''],
+  seconds: ['time', 's'],
+  transferred: ['share of the database transferred', '%'],
+  slowestWrite: ['slowest write', 'ms'],
+  failedWrites: ['failed writes', ''],
+} as const;
+
+export type Figure = keyof typeof FIGURES;
+export const FIGURE_NAMES = Object.keys(FIGURES) as Figure[];
+
+export function measurementOf({ id, title }: Question, figure: Figure): Measurement {
+  const [heading, unit] = FIGURES[figure];
+  return { id: `${id}-${figure}`, title: `${title} (${heading})`, unit };
+}
+
+/** Every figure is a limit that must hold each time, so a cell has the worst round. */
+export function tabulateIncident(results: Results): PageTable {
+  const rows = QUESTIONS.map((question) => [
+    question.title,
+    ...FIGURE_NAMES.map((figure) => {
+      const { id, unit } = measurementOf(question, figure);
+      return new Cells(results, id).format('raftdeck', (values) =>
+        unit === '' ? String(Math.max(...values)) : withUnit(Math.max(...values), unit),
+      );
+    }),
+  ]);
+  const head = ['question', ...FIGURE_NAMES.map((figure) => FIGURES[figure][0])];
+  return { name: 'incident', head, rows };
+}

@@ -205,7 +205,7 @@ export class Chain {
     world.absorb(save);
     save.isFinished = true;
     checkSave(save, result, { maySplit, fault: remaining < 0 ? fault : null });
-    await this.#checkList(() => false);
+    await this.#checkList((gone) => this.#hasExpired(gone));
   }
 
   async #undo(target: Operation): Promise<void> {
@@ -237,7 +237,11 @@ export class Chain {
 
   async #resume(existing: Operation): Promise<void> {
     this.#world.transcript.push(`$ resume ${existing.id}`);
-    const isOffered = isInDoubt(this.#world.model, existing) ? null : this.#shown(existing).canGoOn;
+    const { model } = this.#world;
+    const { canGoOn } = this.#shown(existing);
+    // As for a new undo, the list does not show that a later change blocks the undo of a save.
+    const mayBeBlocked = canGoOn && existing.isEdit && model.due(existing).length === 0;
+    const isOffered = isInDoubt(model, existing) || mayBeBlocked ? null : canGoOn;
     const command: Command = (output) => resumeOperation(existing.id, {}, output);
     await this.#operate(command, { planned: null, existing, isOffered });
   }
@@ -298,15 +302,18 @@ export class Chain {
         excluded: running === step.planned ? running.occupied : 0,
       });
     }
-    await this.#checkList((gone) => {
-      const isSpent = gone.isFinished || gone.reverted > 0 || gone.parent?.isListed === false;
-      if (!isSpent || !world.model.isBeyondLimit(gone)) return false;
-      reach('size: more operations than are kept');
-      return true;
-    });
+    await this.#checkList((gone) => this.#hasExpired(gone));
     // The end of a lease can block the undo of a save after it has started.
     const isBlocked = isStruck && result.error?.code === 'Conflict';
     if (!isKilled) checkOffers(result, isBlocked ? null : step.isOffered, this.#list);
+  }
+
+  /** Any new operation, including a save, deletes the old ones that are beyond their limit and no longer needed. */
+  #hasExpired(gone: Operation): boolean {
+    const isSpent = gone.isFinished || gone.reverted > 0 || gone.parent?.isListed === false;
+    if (!isSpent || !this.#world.model.isBeyondLimit(gone)) return false;
+    reach('size: more operations than are kept');
+    return true;
   }
 
   async #checkList(mayVanish: (operation: Operation) => boolean): Promise<void> {

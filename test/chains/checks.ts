@@ -93,7 +93,12 @@ export function checkRow(
   if (parent === null || parent.isListed) {
     assert.equal(canGoOn, !isFinished && reverted === 0, `Resume is wrong: ${row}`);
   }
-  if (model.due(operation.planUndo()).length > 0) assert(progress.canUndo, `no Undo: ${row}`);
+  // A finished undo of a save is not offered again for a key that it skipped, even if that key has returned since.
+  const last = operation.undos.at(-1);
+  const isUsedUp = operation.isEdit && last?.isFinished && last.written.size === 0;
+  if (!isUsedUp && model.due(operation.planUndo()).length > 0) {
+    assert(progress.canUndo, `no Undo: ${row}`);
+  }
   if (inEffect.length === 0) assert(!progress.canUndo, `there is nothing to undo: ${row}`);
 }
 

@@ -96,6 +96,7 @@ export class Model {
   /** The commits that changed each key, oldest first. */
   readonly #commits = new Map<string, Commit[]>();
   readonly #endedLeases = new Set<bigint>();
+  readonly #endedInStep = new Set<bigint>();
   /** The undo or redo that wrote each revision. */
   readonly #undos = new Map<number, Operation>();
   #revision = 0;
@@ -104,6 +105,7 @@ export class Model {
 
   beginStep(): void {
     this.#stepStart = this.#revision;
+    this.#endedInStep.clear();
   }
 
   /** A deletion up to this revision may have left no trace. */
@@ -141,7 +143,10 @@ export class Model {
       this.#attribute(commit, running);
       if (running.parent !== null) this.#undos.set(commit.revision, running);
     }
-    if (commit.endedLease) this.#endedLeases.add(commit.endedLease);
+    if (commit.endedLease) {
+      this.#endedLeases.add(commit.endedLease);
+      this.#endedInStep.add(commit.endedLease);
+    }
     this.#revision = commit.revision;
     for (const [key, row] of commit.rows) {
       this.#rows.set(key, row);
@@ -162,8 +167,12 @@ export class Model {
       const undo = parent && this.#returnedBy(parent, key, unit);
       return Boolean(undo?.isEdit && undo.isListed && !undo.wasKilled);
     };
+    // The undo of a save drops a lease that has ended before it starts, and skips the key if the lease ends later.
+    const losesLease = (unit: Unit): boolean =>
+      operation.isEdit && this.#endedInStep.has(parent?.written.get(unit)?.before[0]?.lease ?? 0n);
     const due = this.allowed(operation).filter(
       (unit) =>
+        !losesLease(unit) &&
         (unit.isPlanned || operation.parent !== null) &&
         unit.keys.every((key) => this.#isUntouched(key, unit) || isKnown(key, unit)),
     );

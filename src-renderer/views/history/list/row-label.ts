@@ -33,7 +33,7 @@ export function labelOf(
   if (operation === null) {
     const folder =
       kindOf(row) === 'deleted' ? (entry?.folder ?? new Uint8Array()) : new Uint8Array();
-    // The root says nothing, and the folder must not hide why a search has found the row.
+    // The root is not informative, and the folder must not hide why a search has found the row.
     const namesFolder = folder.length > 1 && matchCount(folder) >= Math.max(...counts);
     return { title: '', key: namesFolder ? displayBytes(folder) : key };
   }

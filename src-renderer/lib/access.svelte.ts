@@ -1,13 +1,5 @@
 import { getContext, setContext } from 'svelte';
-import {
-  contains,
-  intersect,
-  overlaps,
-  type ReadableRange,
-  readableRanges,
-  spanOf,
-  spansWith,
-} from '#common/users/spans.ts';
+import { KeyAccess } from '#common/users/key-access.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { CurrentUser } from '#contract/users/users.ts';
 import type { ViewProps } from './view.ts';
@@ -15,11 +7,10 @@ import type { ViewProps } from './view.ts';
 /** An administrator can change a role at any time, and etcd has no way to watch that. */
 const REFRESH_MS = 15_000;
 
-const ALL_KEYS = new Uint8Array();
-
 /**
  * What the current user may do, so that the UI does not offer what must fail. Everything is allowed while the
  * permissions are unknown. The cluster's read-only setting and its capabilities are separate checks.
+ * KeyAccess describes the members.
  */
 export class UserAccess {
   /** Null if authentication is disabled or the user is unknown. */
@@ -27,41 +18,28 @@ export class UserAccess {
   /** False until the first response, or failure, for the current login. */
   isLoaded = $state(true);
 
-  /** The user lacks the root role. */
-  readonly isRestricted = $derived(this.user !== null && !this.user.isRoot);
-  readonly #read = $derived(spansWith(this.user?.permissions ?? [], 'read'));
-  /** Every write of the app compares the key first, which needs read permission too. */
-  readonly #write = $derived(
-    intersect(this.#read, spansWith(this.user?.permissions ?? [], 'write')),
-  );
-
-  /** The prefixes, then the single keys, that the user can read. Empty if the user can read all keys, or none. */
-  readonly readable: readonly ReadableRange[] = $derived(
-    this.canReadPrefix(ALL_KEYS) ? [] : readableRanges(this.user?.permissions ?? []),
-  );
+  readonly #keys = $derived(new KeyAccess(this.user));
+  readonly isRestricted = $derived(this.#keys.isRestricted);
+  readonly readable = $derived(this.#keys.readable);
 
   canRead(key: Uint8Array): boolean {
-    return !this.isRestricted || contains(this.#read, spanOf({ key, isPrefix: false }));
+    return this.#keys.canRead(key);
   }
 
   canWrite(key: Uint8Array): boolean {
-    return !this.isRestricted || contains(this.#write, spanOf({ key, isPrefix: false }));
+    return this.#keys.canWrite(key);
   }
 
-  /** Every key with this prefix can be read. */
   canReadPrefix(key: Uint8Array): boolean {
-    return !this.isRestricted || contains(this.#read, spanOf({ key, isPrefix: true }));
+    return this.#keys.canReadPrefix(key);
   }
 
-  /** Every key with this prefix can be written. */
   canWritePrefix(key: Uint8Array): boolean {
-    return !this.isRestricted || contains(this.#write, spanOf({ key, isPrefix: true }));
+    return this.#keys.canWritePrefix(key);
   }
 
-  /** At least one key with this prefix can be written; without a prefix, at least one key anywhere. */
-  canWriteSome(key: Uint8Array = ALL_KEYS): boolean {
-    if (!this.isRestricted) return true;
-    return overlaps(this.#write, spanOf({ key, isPrefix: true }));
+  canWriteSome(key?: Uint8Array): boolean {
+    return this.#keys.canWriteSome(key);
   }
 }
 

@@ -36,6 +36,7 @@ import { RaftInspector } from '../raft/raft.ts';
 import { unsupported } from '../session/protection.ts';
 import { localAccess } from '../shared/local-access.ts';
 import { StorageInspector } from '../storage/storage.ts';
+import { ClusterAccess } from '../users/access.ts';
 import { schemaFile } from '../values/schema-store.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
 
@@ -73,6 +74,8 @@ export class Cluster implements Disposable {
   /** The folder that the nodes share; local and test clusters only. */
   readonly folder: string | null;
   readonly etcd: EtcdConnection;
+  /** The current user and their permissions. */
+  readonly access: ClusterAccess;
   readonly monitor: ClusterMonitor;
   readonly leases: LeaseInspector;
   readonly storage: StorageInspector;
@@ -146,6 +149,8 @@ export class Cluster implements Disposable {
     const onRevision = (revision: number) => this.monitor.noteRevision(revision);
     const options = { access, onRevision, electionWaitMs: ELECTION_WAIT_MS };
     this.etcd = this.#disposables.add(new EtcdConnection(endpoints, options));
+    const name = () => this.user ?? this.certificateUser;
+    this.access = new ClusterAccess({ etcd: this.etcd, clock: times.clock, name });
     const members =
       supervisor === null
         ? new RemoteMembers(this.etcd, () => this.#endpoints, traits().clientHost)
@@ -374,6 +379,7 @@ export class Cluster implements Disposable {
     const endpoints = supervisor === null ? this.#endpoints : this.#currentNodeUrls(supervisor);
     this.#access.dials.reset();
     this.etcd.reconnect(endpoints);
+    this.access.reset();
     this.raft.reconnect(endpoints);
     this.kubernetes.expire();
     this.monitor.reconnect();
@@ -382,6 +388,7 @@ export class Cluster implements Disposable {
   #forgetFormerCluster(): void {
     const { tokens } = this.#access;
     tokens?.drop(tokens.known());
+    this.access.reset();
     this.kubernetes.expire();
     this.storage.forgetHistory();
     this.clients.log.authors.clear();

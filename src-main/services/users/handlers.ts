@@ -1,31 +1,33 @@
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import type { ClusterAccess } from './access.ts';
 import { removeRole, setRole } from './role-changes.ts';
 import { addUser, removeUser, setRoles } from './user-changes.ts';
-import { currentUser, userTable } from './users.ts';
+import { userTable } from './users.ts';
 
 /** The calls that also change the app's own login are in clusters/handlers.ts. */
 type Names =
   `users.${'table' | 'current' | 'add' | 'setRoles' | 'remove' | 'setRole' | 'removeRole'}`;
 
 export function userHandlers(
-  cluster: ClusterLookup<{
-    etcd: EtcdConnection;
-    user: string | null;
-    certificateUser: string | null;
-  }>,
+  cluster: ClusterLookup<{ etcd: EtcdConnection; user: string | null; access: ClusterAccess }>,
 ): FeatureHandlers<Names> {
   const etcd: ClusterLookup<EtcdConnection> = (input) => cluster(input).etcd;
+  /** Any edit, even a failed one, may have changed the app's own permissions. */
+  const edit = (input: { clusterId: string }, work: Promise<void>) => {
+    const { access } = cluster(input);
+    return done(work.finally(() => access.expire()));
+  };
   return {
     calls: {
       'users.table': (input) => userTable(etcd(input), cluster(input).user),
-      'users.current': (input) =>
-        currentUser(etcd(input), cluster(input).user ?? cluster(input).certificateUser),
-      'users.add': (input) => done(addUser(etcd(input), input)),
-      'users.setRoles': (input) => done(setRoles(etcd(input), input)),
-      'users.remove': (input) => done(removeUser(etcd(input), input.name, cluster(input).user)),
-      'users.setRole': (input) => done(setRole(etcd(input), input)),
-      'users.removeRole': (input) => done(removeRole(etcd(input), input.name)),
+      'users.current': async (input) => (await cluster(input).access.read()).user,
+      'users.add': (input) => edit(input, addUser(etcd(input), input)),
+      'users.setRoles': (input) => edit(input, setRoles(etcd(input), input)),
+      'users.remove': (input) =>
+        edit(input, removeUser(etcd(input), input.name, cluster(input).user)),
+      'users.setRole': (input) => edit(input, setRole(etcd(input), input)),
+      'users.removeRole': (input) => edit(input, removeRole(etcd(input), input.name)),
     },
     streams: {},
   };

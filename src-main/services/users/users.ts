@@ -64,6 +64,14 @@ export async function currentUser(
   name: string | null,
 ): Promise<CurrentUser | null> {
   if (name === null || !(await isEnabled(etcd))) return null;
+  return readPermissions(etcd, name);
+}
+
+/** Returns a user's roles and permissions, or null if there is no such user. etcd lets every user read their own. */
+export async function readPermissions(
+  etcd: EtcdConnection,
+  name: string,
+): Promise<CurrentUser | null> {
   const user = await findUser(etcd, name);
   if (user === null) return null;
   const isRoot = user.roles.includes(ROOT);

@@ -1,0 +1,98 @@
+import { describe, expect, it, vi } from 'vitest';
+import { systemClock } from '#base/clock.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ClusterAccess, DENIED_FOR_MS, RESTRICTED_FOR_MS, SETTLED_FOR_MS } from './access.ts';
+import { AuthRig, permission, SERVERS } from './testing/auth-rig.ts';
+
+const ALL = { key: Buffer.alloc(0), rangeEnd: Buffer.from([0]) };
+
+describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
+  describe('with a password', options, () => {
+    const rig = new AuthRig(command);
+
+    /** Logs in as `orders`. The service's clock stands still until the test advances it. */
+    async function logIn(onFinished: (fn: () => void) => void, name: string | null = 'orders') {
+      await rig.addRole('team', permission('both', '/b/*'), permission('read', '/a/*'));
+      await rig.addUser('orders', 'word', 'team');
+      await rig.enable();
+      const login = new Access({ user: { name: name ?? 'orders', password: 'word' } });
+      const etcd = new EtcdConnection([rig.proxy.url], { access: login, timeoutMs: 60_000 });
+      onFinished(() => etcd.dispose());
+      const time = { nowMs: 0 };
+      const clock = { ...systemClock, nowMs: () => time.nowMs };
+      const access = new ClusterAccess({ etcd, clock, name: () => name });
+      return { access, time, etcd, reads: vi.spyOn(etcd, 'read') };
+    }
+    const texts = ({ ranges }: { ranges: { key: Buffer; rangeEnd: Buffer }[] }) =>
+      ranges.map(({ key, rangeEnd }) => `${key} ${rangeEnd}`);
+
+    it('limits a range to the permitted parts', async ({ onTestFinished }) => {
+      const { access } = await logIn(onTestFinished);
+      expect(await access.readable(ALL)).toMatchObject({ isComplete: false });
+      expect(texts(await access.readable(ALL))).toEqual(['/a/ /a0', '/b/ /b0']);
+      expect(texts(await access.writable(ALL))).toEqual(['/b/ /b0']);
+      expect(await access.readable(permission('read', '/a/x*'))).toMatchObject({
+        isComplete: true,
+      });
+      expect(await access.writable(permission('read', '/a/x'))).toEqual({
+        ranges: [],
+        isComplete: false,
+      });
+    });
+
+    it('caches a role, and ends a denial once the role has changed', async ({ onTestFinished }) => {
+      const { access, time, reads } = await logIn(onTestFinished);
+      await access.current();
+      const denial = access.denial();
+      denial.note();
+      await rig.grant('team', permission('read', '/c/*'));
+      reads.mockClear();
+      time.nowMs = RESTRICTED_FOR_MS - 1;
+      expect(texts(await access.readable(ALL))).toHaveLength(2);
+      expect(denial.isActive).toBe(true);
+      expect(reads).not.toHaveBeenCalled();
+
+      time.nowMs = RESTRICTED_FOR_MS;
+      await expect.poll(() => denial.isActive).toBe(false);
+      expect(texts(await access.readable(ALL))).toHaveLength(3);
+      expect(reads.mock.calls.map(([method]) => method)).not.toContain(AuthService.authStatus);
+      denial.note();
+      time.nowMs += DENIED_FOR_MS;
+      expect(denial.isActive).toBe(false);
+    });
+
+    it('notices that authentication was disabled', async ({ onTestFinished }) => {
+      const { access, time } = await logIn(onTestFinished);
+      await access.current();
+      await rig.direct.write(AuthService.authDisable, {});
+      time.nowMs = DENIED_FOR_MS;
+      expect(await access.current()).toMatchObject({ kind: 'unrestricted', user: null });
+    });
+
+    it('reads the permissions of root at most once a minute', async ({ onTestFinished }) => {
+      const { access, time, reads } = await logIn(onTestFinished, 'operator');
+      expect(await access.current()).toMatchObject({ kind: 'unrestricted' });
+      reads.mockClear();
+      time.nowMs = SETTLED_FOR_MS - 1;
+      expect(await access.readable(ALL)).toMatchObject({ isComplete: true });
+      expect(reads).not.toHaveBeenCalled();
+    });
+
+    it('sends nothing if the connection names no user', async ({ onTestFinished }) => {
+      const { access, reads } = await logIn(onTestFinished, null);
+      expect(await access.fresh()).toMatchObject({ kind: 'unknown' });
+      expect(reads).not.toHaveBeenCalled();
+    });
+
+    it('allows everything if the permissions cannot be read', async ({ onTestFinished }) => {
+      const { access, etcd, time } = await logIn(onTestFinished);
+      await access.current();
+      etcd.dispose();
+      time.nowMs = RESTRICTED_FOR_MS;
+      expect(await access.readable(ALL)).toMatchObject({ isComplete: true });
+      await expect(access.read()).rejects.toThrow();
+    });
+  });
+});

@@ -1,12 +1,18 @@
 /** Prompts on the terminal. */
 import { Writable } from 'node:stream';
 import { CodedError } from '#base/errors.ts';
-import type { Output } from './output/output.ts';
+import { type Output, UsageError } from './output/output.ts';
 
+/** Returns whether a person sees the messages. Without a terminal, the command is part of a script. */
+export function isOnTerminal(): boolean {
+  return process.stderr.isTTY === true;
+}
+
+/** Returns whether a reply can be read. A protection must depend on `isOnTerminal` instead. */
 export function canPrompt(): boolean {
   // On Windows, Electron is a GUI program, which receives no input from the console.
   if (process.platform === 'win32' && process.versions.electron !== undefined) return false;
-  return process.stdin.isTTY === true && process.stderr.isTTY === true;
+  return process.stdin.isTTY === true && isOnTerminal();
 }
 
 /** Resolves with the line that the user typed, or null after Ctrl-C or Ctrl-D. A secret is not echoed. */
@@ -29,17 +35,23 @@ export async function prompt(
   }
 }
 
-export async function confirmOnTerminal(plan: string, output: Output): Promise<boolean> {
-  const response = await prompt(`${plan}Continue? (yes/no) `, output);
-  return /^y(es)?$/i.test(response?.trim() ?? '');
-}
-
-/** Shows the plan on a terminal, and throws Cancelled unless the user agrees. A script is not prompted. */
+/**
+ * Shows the plan on a terminal, and throws Cancelled unless the user agrees, or UsageError if no reply can be read. A
+ * script needs no consent.
+ */
 export async function requireConsent(
   plan: string,
   { yes }: { yes?: true },
   output: Output,
 ): Promise<void> {
-  if (yes || !canPrompt() || (await confirmOnTerminal(plan, output))) return;
-  throw new CodedError('Cancelled', 'nothing was changed');
+  if (yes || !isOnTerminal()) return;
+  if (!canPrompt()) {
+    output.err(plan);
+    const message = 'cannot read a reply from the terminal, so nothing was changed';
+    throw new UsageError(message, 'add --yes to confirm');
+  }
+  const response = await prompt(`${plan}Continue? (yes/no) `, output);
+  if (!/^y(es)?$/i.test(response?.trim() ?? '')) {
+    throw new CodedError('Cancelled', 'nothing was changed');
+  }
 }

@@ -7,7 +7,7 @@ test.each([
   ['replays once on a terminal', true, 'once'],
   ['lets the replay of a script resume', false, undefined],
 ])('after the warning, %s', async (_, isTerminal, expected) => {
-  const spy = vi.spyOn(prompt, 'canPrompt').mockReturnValue(isTerminal);
+  const spy = vi.spyOn(prompt, 'isOnTerminal').mockReturnValue(isTerminal);
   onTestFinished(() => spy.mockRestore());
   const output = { out: vi.fn(), err: vi.fn(), write: vi.fn() };
   const replay = vi.fn().mockRejectedValueOnce(new CodedError('Expensive', 'it is large'));

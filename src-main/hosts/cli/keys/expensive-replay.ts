@@ -2,7 +2,7 @@
 import { CodedError } from '#base/errors.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
 import type { Output } from '../output/output.ts';
-import { canPrompt } from '../prompt.ts';
+import { isOnTerminal } from '../prompt.ts';
 
 /** Sends a request with this `ifExpensive`. A refused request has had no effect. */
 type Replay<T> = (ifExpensive: IfExpensive | undefined) => Promise<T>;
@@ -18,7 +18,7 @@ export function warnIfExpensive<T>(output: Output, replay: Replay<T>): Promise<T
   return replay('copy').catch((error: unknown) => {
     if (!isExpensive(error)) throw error;
     output.err(`Warning: ${error.message}.\n`);
-    return replay(canPrompt() ? 'once' : undefined);
+    return replay(isOnTerminal() ? 'once' : undefined);
   });
 }
 

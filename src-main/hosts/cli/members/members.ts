@@ -14,7 +14,7 @@ import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
-import { canPrompt, requireConsent } from '../prompt.ts';
+import { isOnTerminal, requireConsent } from '../prompt.ts';
 import { settingsText, toFlags } from './settings.ts';
 
 /** The new node of a local cluster responds within this time. */
@@ -73,7 +73,7 @@ export function removeMember(wanted: string, flags: MemberFlags, output: Output)
       id,
       insist: flags.force === true,
       ...(flags.prepared && { isPrepared: true }),
-      ...(canPrompt() && { refusesUnconfirmed: true }),
+      ...(isOnTerminal() && { refusesUnconfirmed: true }),
     };
     await target.client.call('members.remove', input).catch(throwWithForceHint);
     return `Removed ${name}`;

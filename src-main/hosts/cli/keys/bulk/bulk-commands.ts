@@ -1,10 +1,8 @@
 /** Implements the bulk commands `raftdeck keys copy`, `move`, `delete` and `lease`. */
 
-import { CodedError } from '#base/errors.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
-import { canPrompt, confirmOnTerminal } from '../../prompt.ts';
+import { isOnTerminal, requireConsent } from '../../prompt.ts';
 import { parseArgument } from '../escaping.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { type ScopeFlags, scopeOf } from '../scope.ts';
@@ -148,12 +146,9 @@ async function checked(
   return check as BulkCheck;
 }
 
-/** Prompts on a terminal, and otherwise requires --yes. Throws UsageError. */
+/** Unlike other changes, a deletion of several keys requires --yes in a script too. */
 async function confirmed(plan: Plan, flags: BulkFlags, output: Output): Promise<void> {
   if (flags.yes === true) return;
-  if (canPrompt()) {
-    if (await confirmOnTerminal(planText(plan, flags), output)) return;
-    throw new CodedError<ContractErrorCode>('Cancelled', 'nothing was deleted');
-  }
+  if (isOnTerminal()) return requireConsent(planText(plan, flags), flags, output);
   throw new UsageError(`${countKeys(plan.check.changes)} would be deleted`, 'add --yes to confirm');
 }

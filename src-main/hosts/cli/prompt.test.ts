@@ -1,0 +1,45 @@
+import { Readable } from 'node:stream';
+import { afterEach, expect, test, vi } from 'vitest';
+import { UsageError } from './output/output.ts';
+import { requireConsent } from './prompt.ts';
+
+const PLAN = 'Would compact\n';
+const WINDOWS_APP = { platform: 'win32', versions: { electron: '45.0.0' } };
+
+afterEach(() => void vi.unstubAllGlobals());
+
+/** Replaces members of `process`, and returns the consent with the messages that it prints. */
+function consentIn(members: Record<string, unknown>, flags: { yes?: true } = {}) {
+  const properties = Object.entries(members).map(([name, value]) => [name, { value }]);
+  vi.stubGlobal('process', Object.create(process, Object.fromEntries(properties)));
+  const output = { out: vi.fn(), err: vi.fn(), write: vi.fn() };
+  return { consent: requireConsent(PLAN, flags, output), printed: output.err.mock.calls };
+}
+
+function terminal(reply: string) {
+  return { stdin: Object.assign(Readable.from([reply]), { isTTY: true }), stderr: { isTTY: true } };
+}
+
+test.each([
+  ['the installed command line on Windows', { ...terminal('yes\n'), ...WINDOWS_APP }],
+  ['redirected input', { ...terminal(''), stdin: Readable.from(['yes\n']) }],
+])('shows the plan and requires --yes on a terminal with %s', async (_, members) => {
+  const { consent, printed } = consentIn(members);
+  await expect(consent).rejects.toBeInstanceOf(UsageError);
+  await expect(consent).rejects.toMatchObject({ hint: 'add --yes to confirm' });
+  expect(printed).toEqual([[PLAN]]);
+  await expect(consentIn(members, { yes: true }).consent).resolves.toBeUndefined();
+});
+
+test.each([{}, WINDOWS_APP])('needs no consent without a terminal (%j)', async (runtime) => {
+  const { consent, printed } = consentIn({ stdin: {}, stderr: {}, ...runtime });
+  await consent;
+  expect(printed).toEqual([]);
+});
+
+test('continues only if the reply is yes', async () => {
+  await consentIn(terminal('yes\n')).consent;
+  for (const reply of ['no\n', '\n', '']) {
+    await expect(consentIn(terminal(reply)).consent).rejects.toMatchObject({ code: 'Cancelled' });
+  }
+});

@@ -50,6 +50,7 @@ electronFuses:
   # and appears in the macOS dock, and a separate Node would add 100 MB to each package. The cost: any program of the
   # user can run code under the app's name. The app has no permissions that the user's own programs lack.
   runAsNode: true
+  # Electron then deletes Node's variables; see src-main/hosts/desktop/node-variables.ts.
   enableNodeOptionsEnvironmentVariable: false
   enableNodeCliInspectArguments: false
   # The window has no cookies. Encrypting them would open the keychain at every start, which may prompt the user.
@@ -73,7 +74,8 @@ linux:
 deb:
   fpm: &link [resources/packaging/raftdeck=/usr/bin/raftdeck]
   # electron-builder's default lists lack ALSA and GBM, without which not even the command line loads. GTK brings
-  # the other libraries that Electron links.
+  # the other libraries that Electron links. The defaults also have libXss, which Electron no longer links and
+  # Enterprise Linux 10 lacks.
   depends:
     # On Ubuntu 24.04 the old name alone can select an OSS emulation, which lacks symbols.
     - libasound2t64 | libasound2
@@ -85,7 +87,6 @@ deb:
     - libsecret-1-0
     - libudev1
     - libuuid1
-    - libxss1
     - libxtst6
     - xdg-utils
 rpm:
@@ -101,7 +102,6 @@ rpm:
     - libsecret-1.so.0()(64bit)
     - libudev.so.1()(64bit)
     - libuuid.so.1()(64bit)
-    - libXss.so.1()(64bit)
     - libXtst.so.6()(64bit)
     - xdg-utils
 

@@ -9,6 +9,7 @@ import { strict } from './strict.ts';
 import {
   clipboard,
   dialog,
+  Notification,
   nativeImage,
   nativeTheme,
   powerMonitor,
@@ -26,6 +27,7 @@ export const electron = strict('electron', {
   dialog,
   ipcMain,
   Menu,
+  Notification,
   nativeImage,
   nativeTheme,
   powerMonitor,

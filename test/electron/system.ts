@@ -110,6 +110,15 @@ export const dialog = strict('dialog', {
   },
 } satisfies Members<Dialog>);
 
+/** The simulated desktop displays no notifications. */
+export class Notification {
+  constructor() {
+    needsReady('Cannot create Notification before app is ready');
+  }
+
+  show(): void {}
+}
+
 let copied = '';
 
 /** The main process's clipboard, separate from the Chromium clipboard that pages use. */

@@ -192,6 +192,7 @@ describe('the package for linux x64', () => {
     expect(args).toContain('resources/packaging/raftdeck=/usr/bin/raftdeck');
     const depends = args.filter((_, index) => args[index - 1] === '-d').join();
     for (const name of ['asound', 'gbm', 'gtk-3', 'nss3']) expect(depends).toContain(`lib${name}`);
+    expect(depends).not.toMatch(/libxss/i);
     // The copy in /usr/bin finds the app by this path.
     expect(args.some((arg) => arg.endsWith('=/opt/Raftdeck'))).toBe(true);
   });

@@ -48,6 +48,7 @@ case $1 in
     in_container debian:12-slim deb
     in_container ubuntu:24.04 deb
     in_container fedora rpm
+    in_container almalinux:10 rpm-without-x
     ;;
   deb)
     export DEBIAN_FRONTEND=noninteractive
@@ -58,10 +59,12 @@ case $1 in
     apt-get install -y --no-install-recommends xvfb xauth
     check_window
     ;;
-  rpm)
+  rpm | rpm-without-x)
     dnf install -y --setopt=install_weak_deps=False ./dist/packages/*.rpm
     check_libraries
     check raftdeck
+    # Enterprise Linux 10 has no Xvfb.
+    if [ "$1" = rpm-without-x ]; then exit 0; fi
     dnf install -y xorg-x11-server-Xvfb xorg-x11-xauth util-linux
     check_window
     ;;

@@ -1,6 +1,7 @@
 import { CommanderError } from 'commander';
 import { CodedError } from '#base/errors.ts';
 import { supportNohup } from '#base/hang-up.ts';
+import { restoreNodeVariables } from '../desktop/node-variables.ts';
 import { requestsJson, withCommandFirst } from './conventions.ts';
 import { escaped } from './output/escaped-output.ts';
 import { LostOutputCheck } from './output/lost-output.ts';
@@ -18,6 +19,7 @@ import { buildProgram } from './program.ts';
 
 /** Runs one command line, given without the program name. Resolves with the exit code and never throws. */
 export async function run(given: string[], plain: Output = processOutput()): Promise<number> {
+  restoreNodeVariables(process);
   const args = withCommandFirst(given);
   const check = new LostOutputCheck(escaped(plain, requestsJson(args)));
   return check.finish(await runCommand(args, check));

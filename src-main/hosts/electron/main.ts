@@ -1,4 +1,5 @@
 /** The entry point of the desktop app. It contains only the lifecycle. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -16,6 +17,7 @@ import { packageRoot } from '#services/app/package-root.ts';
 import { defaultDataDir, prepareDataDir } from '#supervisor/data-dir.ts';
 import { ControlServer } from '../control/server.ts';
 import { APP_ID } from '../desktop/app-id.ts';
+import { restoreNodeVariables } from '../desktop/node-variables.ts';
 import { clusterIn, RecentClusters } from '../desktop/recent-clusters.ts';
 import { lacksShellPath, shellEnvironment } from '../desktop/shell-path.ts';
 import { streamLogger } from '../security/logger.ts';
@@ -52,6 +54,7 @@ function senderOf(event: Electron.IpcMainEvent): IpcSender {
 }
 
 async function run(): Promise<void> {
+  restoreNodeVariables(process);
   if (lacksShellPath(process.platform, process.env)) {
     void shellEnvironment(process.env).then((added) => Object.assign(process.env, added));
   }

@@ -1,6 +1,6 @@
 /** The program that ssh runs for each prompt, with the prompt as its argument. */
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 
 /** Forwards the prompt and prints the reply. Without a reply it fails, and ssh gives up. */
 const SCRIPT = String.raw`
@@ -27,8 +27,17 @@ export function installAskpass(
   if (platform === 'win32') {
     // OpenSSH for Windows takes a value that starts with a quote as a command line (build_commandline_string). A batch
     // file is no alternative: cmd would cut off a host key's fingerprint, and run commands in a server's prompt.
-    const commandLine = `"${process.execPath}" "${script}"`;
-    return { ...forced, SSH_ASKPASS: commandLine, ELECTRON_RUN_AS_NODE: '1' };
+    // ssh reads the value in the ANSI code page and decodes it as UTF-8, so it must be ASCII. Both paths may contain
+    // the account's name, and therefore travel in other variables. "ask" takes the place of the script in argv.
+    return {
+      ...forced,
+      SSH_ASKPASS: `"${basename(process.execPath)}" -e require(process.env.RAFTDECK_ASK_SCRIPT) ask`,
+      RAFTDECK_ASK_SCRIPT: script,
+      PATH: [dirname(process.execPath), process.env.PATH ?? []].flat().join(delimiter),
+      // Windows would otherwise prefer a program of the same name in the working folder.
+      NoDefaultCurrentDirectoryInExePath: '1',
+      ELECTRON_RUN_AS_NODE: '1',
+    };
   }
   const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
   // This variable makes the Electron binary behave like Node.

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
-import { dirname } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { installAskpass } from './askpass.ts';
@@ -58,12 +59,15 @@ test('gives no password for an ssh process that has exited', async () => {
   await expect(prompt(relay?.env ?? {}, PASSWORD)).rejects.toMatchObject({ code: 1 });
 });
 
-test('relays a prompt of several lines through the command line for Windows', async () => {
+test('relays a prompt of several lines through an ASCII command line for Windows', async () => {
   const { shown, login } = setup(true);
   const relayed = login();
-  const env = { ...relayed, ...installAskpass(dirname(relayed.SSH_ASKPASS ?? ''), 'win32') };
-  const [, program = '', script = ''] = /^"(.+)" "(.+)"$/.exec(env.SSH_ASKPASS ?? '') ?? [];
+  const folder = join(dirname(relayed.SSH_ASKPASS ?? ''), '张伟 é');
+  mkdirSync(folder);
+  const env = { ...relayed, ...installAskpass(folder, 'win32') };
+  expect(env.SSH_ASKPASS).toMatch(/^[ -~]+$/);
+  const [, program = '', args = ''] = /^"([^/\\]+)" (.+)$/.exec(env.SSH_ASKPASS ?? '') ?? [];
   const text = '-- The key of "R&D" is 100% new.\nContinue (yes/no)?';
-  expect((await run(program, [script, text], { env })).stdout).toBe('reply 1\n');
+  expect((await run(program, [...args.split(' '), text], { env })).stdout).toBe('reply 1\n');
   expect([...shown.values()]).toEqual([text]);
 });

@@ -35,7 +35,7 @@ export function clientTlsContext(
   return secure;
 }
 
-/** Returns the CAs that Node lacks. They include NODE_EXTRA_CA_CERTS, which the packaged app's runtime ignores. */
+/** Returns the CAs that Node lacks. They include NODE_EXTRA_CA_CERTS, which the packaged app restores only after its start. */
 function systemAuthorities(env: NodeJS.ProcessEnv): string[] {
   const files = [
     env.SSL_CERT_FILE || BUNDLES.find((path) => existsSync(path)),

@@ -193,9 +193,7 @@ describe('raftdeck clusters, while no app runs', () => {
       const restored = await run(dir, 'clusters', 'restore', file, 'copy', '--nodes', '1');
       expect(restored).toMatchObject({
         code: 0,
-        stderr: expect.stringContaining(
-          '"raftdeck clusters secure copy --yes" gives you access as root',
-        ),
+        stderr: expect.stringContaining('raftdeck clusters secure copy --yes'),
       });
       const secured = await run(dir, 'clusters', 'secure', 'copy', '--yes');
       expect(secured).toMatchObject({ code: 0, stderr: '' });

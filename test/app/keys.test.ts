@@ -57,9 +57,7 @@ it('selects a cluster by id, by address or as the only one, and respects guarded
 
   await writeFile(join(dir, 'read-only.json'), MARKED.replace('"dev"', ''));
   await run(['clusters', 'stop', 'dev', '--confirm', 'dev']);
-  expect((await run(['keys', 'list'])).stderr).toContain(
-    'hint: to start it, run: raftdeck clusters start dev',
-  );
+  expect((await run(['keys', 'list'])).stderr).toContain('raftdeck clusters start dev');
 });
 
 describe('concurrent keys commands', inFull, () => {
@@ -128,7 +126,7 @@ describe('a bulk operation', inFull, () => {
     expect(code).toBe(1);
     const { changed } = JSON.parse(stdout) as { changed: number };
     expect(changed).toBeLessThan(20_000);
-    expect(stderr).toContain('To resume, run: raftdeck keys resume b2');
+    expect(stderr).toMatch(/To resume, run: .*raftdeck keys resume b2/);
     expect(await run(['keys', 'resume', 'b2'])).toMatchObject({ code: 0 });
     const count = async () => (await run(['keys', 'list', '/b/'])).stdout.split('\n').length - 1;
     expect(await count()).toBe(20_000);

@@ -43,6 +43,7 @@ export async function withDataFolder<T>(
   const { client, isOwn, close } = await open(options);
   client.confirm = options.confirm;
   client.distinctFrom = options.distinctFrom;
+  client.dataDir = options.dataDir;
   try {
     if (options.dryRun) await client.forbidWrites();
     return await work(client, isOwn);

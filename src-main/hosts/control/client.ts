@@ -30,6 +30,8 @@ export class ContractClient {
   confirm: string | undefined;
   /** See Confirmed. */
   distinctFrom: string[] | undefined;
+  /** The data folder that the command named, for the commands that its hints suggest. */
+  dataDir: string | undefined;
   /** Runs before each call and stream. If it returns a promise, the request waits for it. */
   beforeRequest:
     | ((name: CallName | StreamName, input: unknown) => Promise<unknown> | undefined)

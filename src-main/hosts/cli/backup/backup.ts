@@ -20,6 +20,7 @@ import { shellQuote } from '../environment.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
+import { suggest } from '../suggested-command.ts';
 import { downloadBackup, type NewBackup } from './backup-download.ts';
 import {
   recentBackup,
@@ -188,7 +189,7 @@ async function backUp(
     );
     if (!needsAcceptance) return { ...result, ...pruned };
     const keepFlag = keep === undefined ? '' : ` --keep ${keep}`;
-    const acceptCommand = `raftdeck backup${target.again} --to ${shellQuote(to)}${keepFlag} --accept-new-history`;
+    const acceptCommand = `${suggest(['backup'], target.again)} --to ${shellQuote(to)}${keepFlag} --accept-new-history`;
     return { ...result, ...pruned, acceptCommand, isGood: false };
   } catch (error) {
     return { ...result, warnings: [`cannot delete old backups: ${errorMessage(error)}`] };

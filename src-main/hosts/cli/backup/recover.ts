@@ -12,6 +12,7 @@ import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
 import { requireOwner } from '../clusters/security.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 
 export interface RecoverOptions extends CommonOptions {
   node?: string;
@@ -32,12 +33,14 @@ export async function recoverCluster(
     const { nodes } = overview;
     const running = survivors(nodes).map(({ name }) => name);
     if (!can(cluster, 'raft') || !hasLostQuorum(overview)) {
-      const hint = `see raftdeck clusters status ${id}; a node that hangs counts as running until you kill it`;
+      const command = suggest(['clusters', 'status', id], dataDirFlag(client));
+      const hint = `see ${command}; a node that hangs counts as running until you kill it`;
       throw new UsageError(`${id} has not lost its quorum`, hint);
     }
     const node = options.node ?? running[0];
     if (node === undefined || !running.includes(node)) {
-      const hint = `start the node whose data you want to keep: raftdeck nodes start ${id} NODE`;
+      const command = suggest(['nodes', 'start', id, 'NODE'], dataDirFlag(client));
+      const hint = `start the node whose data you want to keep: ${command}`;
       const message =
         node === undefined
           ? `no node of ${id} is running`

@@ -12,6 +12,7 @@ import { checksText, diagnosisJson, findingsText } from '../doctor/diagnosis-rep
 import { environmentLines, shellQuote } from '../environment.ts';
 import type { Route } from '../keys/target/route.ts';
 import { table } from '../output/table.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts';
 
 /** A node that has not responded within this time is shown in its last known state. */
@@ -21,17 +22,17 @@ const LEADER_WAIT_MS = 60_000;
 
 /** Throws NotFound, InvalidArgument, Unsupported. */
 export async function findLocal(client: ContractClient, wanted: string): Promise<ClusterSummary> {
-  return requireLocal(findCluster(await client.call('clusters.list', {}), wanted));
+  return requireLocal(findCluster(await client.call('clusters.list', {}), wanted), client);
 }
 
 /** Throws Unsupported for a remote cluster. */
-export function requireLocal(found: ClusterSummary): ClusterSummary {
+export function requireLocal(found: ClusterSummary, client: ContractClient): ClusterSummary {
   if (can(found, 'processes')) return found;
   const message = `${found.name} is a ${found.kind} cluster${tlsNote(found)}`;
   // Behind a tunnel or a proxy, the same addresses lead to a different server from this machine.
   const direct = `, or etcdctl --endpoints ${found.endpoints.join(',')}`;
-  const command = `raftdeck keys list --cluster ${found.id}${found.via === undefined ? direct : ''}`;
-  const hint = `Raftdeck does not run its nodes; use ${command}`;
+  const command = suggest(['keys', 'list', '--cluster', found.id], dataDirFlag(client));
+  const hint = `Raftdeck does not run its nodes; use ${command}${found.via === undefined ? direct : ''}`;
   throw new CodedError<ContractErrorCode>('Unsupported', message, { hint });
 }
 
@@ -113,10 +114,7 @@ export async function waitForLeader(
 ): Promise<ClusterOverview> {
   const waitFor: WaitForOverview = (holds, withinMs) =>
     overviewWhere(client, clusterId, withinMs, holds);
-  const led = await leaderBy(
-    waitFor,
-    `raftdeck clusters status ${shellQuote(name)} shows its nodes`,
-  );
+  const led = await leaderBy(waitFor, statusHint(client, name));
   return hasVerdict(led) ? led : waitFor(hasVerdict, RESPONSE_TIMEOUT_MS);
 }
 
@@ -138,8 +136,12 @@ export async function waitForStart(
   });
   if (failures.length === 0) return overview;
   const message = `${overview.cluster.name} is running, but ${failures.join(', and ')}`;
-  const hint = `raftdeck clusters status ${shellQuote(name)} shows its nodes`;
+  const hint = statusHint(client, name);
   throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+}
+
+function statusHint(client: ContractClient, name: string): string {
+  return `${suggest(['clusters', 'status', name], dataDirFlag(client))} shows its nodes`;
 }
 
 function nodesIn(

@@ -9,11 +9,11 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { flawOf, writeSnapshot } from '../backup/write-snapshot.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
-import { shellQuote } from '../environment.ts';
 import type { CredentialFlags } from '../keys/target/credentials.ts';
 import type { Route } from '../keys/target/route.ts';
 import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
 import { removedData } from '../removed-data.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { warnIfExposed } from './client-host.ts';
 import {
   examined,
@@ -47,7 +47,10 @@ export async function listClusters(options: ListOptions, output: Output): Promis
   const overviews = (await isUnused(options.dataDir)) ? [] : await withSharedFolder(options, list);
   if (options.json) output.out(jsonLine(listJson(overviews)));
   else if (overviews.length > 0) output.out(listTable(overviews));
-  else output.err('No local clusters. To create one, run: raftdeck clusters create dev\n');
+  else {
+    const command = suggest(['clusters', 'create', 'dev'], dataDirFlag(options));
+    output.err(`No local clusters. To create one, run: ${command}\n`);
+  }
   return EXIT_OK;
 }
 
@@ -144,7 +147,8 @@ export function stopCluster(
     const { throwAway } = await findLocal(client, cluster);
     if (throwAway) {
       const message = `${clusterId} is a temporary cluster, so stopping it would delete its data`;
-      const hint = `to stop and delete it, run: raftdeck clusters remove ${shellQuote(cluster)} --yes`;
+      const command = suggest(['clusters', 'remove', cluster, '--yes'], dataDirFlag(client));
+      const hint = `to stop and delete it, run: ${command}`;
       throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
     }
     warnOfUntold(await client.call('clusters.stop', { clusterId }), output);
@@ -207,7 +211,7 @@ async function warnAboutLogin(client: ContractClient, id: string, output: Output
     // Other errors are reported by the commands that they affect.
     if (!(error instanceof CodedError) || error.code !== 'Unauthenticated') return;
     output.err(`${id} has the users of the snapshot and requires a login.\n`);
-    const command = `raftdeck clusters secure ${shellQuote(id)} --yes`;
+    const command = suggest(['clusters', 'secure', id, '--yes'], dataDirFlag(client));
     output.err(`hint: if you do not have a password, "${command}" gives you access as root\n`);
   }
 }

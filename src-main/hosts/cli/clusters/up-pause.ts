@@ -1,4 +1,5 @@
 /** The pause of lease expiry in the folder of `raftdeck up`, and what the commands print about a pause. */
+
 import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import { leasePauseFile, setLeaseExpiryPaused } from '#base/lease-pause.ts';
@@ -6,8 +7,8 @@ import { untoldWarning } from '#common/clusters/untold-warning.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
 import { defaultDataDir, UP_FOLDER } from '#supervisor/data-dir.ts';
 import type { ClusterDefinition } from '#supervisor/definition.ts';
-import { shellQuote } from '../environment.ts';
 import type { Output } from '../output/output.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 
 /** Throws Unsupported for a cluster of etcd. */
 export function pauseLeaseExpiryIn(folder: string, definition: ClusterDefinition | null): void {
@@ -21,8 +22,8 @@ export function pauseLeaseExpiryIn(folder: string, definition: ClusterDefinition
 /** Returns a line with the command that ends a pause. */
 export function pauseNotice(cluster: string, dataDir = defaultDataDir()): string {
   const isDefault = [defaultDataDir(), join(defaultDataDir(), UP_FOLDER)].includes(dataDir);
-  const flag = isDefault ? '' : ` --data-dir ${shellQuote(dataDir)}`;
-  const command = `raftdeck clusters resume-leases ${cluster}${flag}`;
+  const flag = isDefault ? '' : dataDirFlag({ dataDir });
+  const command = suggest(['clusters', 'resume-leases', cluster], flag);
   return `Paused lease expiry in ${cluster}. To resume it, run: ${command}\n`;
 }
 

@@ -1,13 +1,14 @@
 /** Implements the `raftdeck connections` commands that change no settings. */
+
 import { resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
-import { shellQuote } from '../environment.ts';
 import { jsonLine } from '../keys/read.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { removedData } from '../removed-data.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { accessOf, findSaved, formatConnections, testAccess, withProfile } from './saved.ts';
 import { readTextFile } from './text-file.ts';
 
@@ -63,7 +64,8 @@ export function remove(wanted: string, flags: RemoveFlags, output: Output): Prom
   return withDataFolder(flags, async (client) => {
     const { id, name, readOnly } = (await findSaved(client, wanted)).cluster;
     if (readOnly) {
-      const hint = `first run: raftdeck connections edit ${shellQuote(wanted)} --no-read-only`;
+      const args = ['connections', 'edit', wanted, '--no-read-only'];
+      const hint = `first run: ${suggest(args, dataDirFlag(flags))}`;
       throw new CodedError('ReadOnly', `${name} is marked read-only`, { hint });
     }
     const { undoOperations, text } = await removedData(client, id);
@@ -104,7 +106,7 @@ export async function importAll(file = '-', flags: CommonFlags, output: Output):
     flags.json ? jsonLine(result) : result.names.map((name) => `Added ${name}\n`).join(''),
   );
   for (const name of result.incomplete) {
-    const command = `raftdeck connections edit ${shellQuote(name)}`;
+    const command = suggest(['connections', 'edit', name], dataDirFlag(flags));
     output.err(`Warning: ${name} needs its password or certificates again. Use ${command}.\n`);
   }
   for (const name of result.lostDistinctFrom ?? []) {

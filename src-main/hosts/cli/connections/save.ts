@@ -1,4 +1,5 @@
 /** Implements `raftdeck connections add` and `edit`. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '#base/errors.ts';
 import type { AccessInput, ProfileField, ProfileView } from '#contract/clusters/profiles.ts';
@@ -14,6 +15,7 @@ import { findCluster } from '../clusters/cluster-state.ts';
 import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 import type { CommonFlags } from './commands.ts';
 import { findPods, withPodCredentials } from './kubernetes.ts';
 import { accessOf, findSaved, formatConnections, testAccess } from './saved.ts';
@@ -137,7 +139,8 @@ function changedFields(before: AccessInput, after: AccessInput): ProfileField[] 
 async function requireFreeName(client: ContractClient, name: string): Promise<void> {
   const clusters = await client.call('clusters.list', {});
   if (!clusters.some((one) => one.name === name.trim() || one.id === name.trim())) return;
-  const hint = `choose another name, or change it: raftdeck connections edit ${shellQuote(name)}`;
+  const command = suggest(['connections', 'edit', name], dataDirFlag(client));
+  const hint = `choose another name, or change it: ${command}`;
   throw new CodedError<ContractErrorCode>('AlreadyExists', `there is already a cluster ${name}`, {
     hint,
   });

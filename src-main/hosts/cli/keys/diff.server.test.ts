@@ -49,7 +49,7 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
     expect(await across('diff', '/app/', '--skip-leased')).toMatchObject({ stdout: '+ /app/c\n' });
     expect(await across('diff', '/app/a')).toMatchObject({ code: 0, stdout: '' });
 
-    const undo = /To undo, run: raftdeck (.*)/.exec(copied.stderr)?.[1]?.split(' ') ?? [];
+    const undo = /To undo, run: .*?raftdeck (keys .*)/.exec(copied.stderr)?.[1]?.split(' ') ?? [];
     expect(await runInProcess([...undo, '--password', 'word'])).toMatchObject({ code: 0 });
     expect(await across('diff', '/app/')).toMatchObject(before);
   });

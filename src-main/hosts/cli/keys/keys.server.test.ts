@@ -1,4 +1,6 @@
 /** Tests `raftdeck keys` against a real etcd that has no saved connection. */
+
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +14,7 @@ import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import * as replays from '#services/keys/history/replay.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { suggest } from '../suggested-command.ts';
 import { type CommandResult, runInProcess } from '../testing/in-process.ts';
 
 let dir: string;
@@ -107,6 +110,21 @@ describe.runIf(hasEtcd)('raftdeck keys on single keys', () => {
     expect(refused.stderr).toContain('the key already exists');
     expect(await result('get', '/i/a')).toBe('one\n');
   });
+
+  it.each(['/u/a', "-u/it's $x\\n"])(
+    'prints a command that restores the deleted key %s',
+    async (key) => {
+      await result('put', '--', key, 'one');
+      const command =
+        /To undo, run: (.*)/.exec((await keys('delete', '--', key)).stderr)?.[1] ?? '';
+      const script = `printf '%s\\n' ${command.slice(suggest([]).length)}`;
+      const words = execFileSync('bash', ['-c', script], { encoding: 'utf8' })
+        .trimEnd()
+        .split('\n');
+      expect(await runInProcess(words)).toMatchObject({ code: 0 });
+      expect(await result('get', '--', key)).toBe('one\n');
+    },
+  );
 
   it('lists the history of a key and restores it', async () => {
     for (const value of ['one', 'two']) await result('put', '/h/a', value);
@@ -262,7 +280,7 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     const undone = await keys('undo', id, '--json');
     expect(undone.code).toBe(1);
     expect(undone.stderr).toContain(
-      'Skipped 1 key. For the reasons, run: raftdeck keys operations',
+      `Skipped 1 key. For the reasons, run: ${suggest(['keys', 'operations'])}`,
     );
     expect(await below('/u/')).toEqual({ '/u/a': 'since' });
     const left = await result('operations', (JSON.parse(undone.stdout) as { id: string }).id);
@@ -368,7 +386,7 @@ describe('usage errors', () => {
     await runInProcess(['clusters', 'create', "Anna's shop", '--no-start', ...at]);
     const { stderr } = await runInProcess(['keys', 'list', '--cluster', "Anna's shop", ...at]);
     expect(stderr).toContain(
-      `hint: to start it, run: raftdeck clusters start 'Anna'\\''s shop' --data-dir ${at[1]}`,
+      `hint: to start it, run: ${suggest([])} clusters start 'Anna'\\''s shop' --data-dir ${at[1]}`,
     );
   });
 });

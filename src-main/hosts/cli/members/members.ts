@@ -1,4 +1,5 @@
 /** Implements `raftdeck members`. Unlike etcdctl's commands, these pass the guards of services/members. */
+
 import { CodedError } from '#base/errors.ts';
 import { deploymentOf } from '#common/diagnosis/deployments.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -8,13 +9,13 @@ import { initialCluster } from '#contract/members/peer-url.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import { MAX_HASHED_BYTES } from '#contract/storage/storage.ts';
 import { overviewWhere } from '../clusters/cluster-state.ts';
-import { shellQuote } from '../environment.ts';
 import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { isOnTerminal, requireConsent } from '../prompt.ts';
+import { suggest } from '../suggested-command.ts';
 import { settingsText, toFlags } from './settings.ts';
 
 /** The new node of a local cluster responds within this time. */
@@ -110,7 +111,7 @@ function onMember(
     const member = findMember(nodes, wanted);
     const { name, memberId } = member;
     if (memberId === null) {
-      const hint = `find out why: raftdeck doctor${target.again}`;
+      const hint = `find out why: ${suggest(['doctor'], target.again)}`;
       throw new CodedError('Unavailable', `the member ID of ${name} is unknown`, { hint });
     }
     const line = await change(target, { ...member, memberId }, nodes);
@@ -134,7 +135,8 @@ async function compareData(
   );
   const result = isQuick ? await client.call('storage.hashes', { clusterId }) : null;
   if (result !== null && result.verdict !== 'unknown') return;
-  output.err(`Warning: the members' data was not compared; raftdeck doctor --hash${again} does.\n`);
+  const command = suggest(['doctor', '--hash'], again);
+  output.err(`Warning: the members' data was not compared; ${command} does.\n`);
 }
 
 function warnOfForcedStarts(findings: readonly Finding[], output: Output): void {
@@ -167,7 +169,7 @@ async function addRemoteMember(target: Target, flags: MemberFlags, output: Outpu
   };
   const text = `Added the learner ${id}. Start it on an empty data folder, with these settings:\n\n${settingsText(settings, flags.deployment)}`;
   output.out(flags.json ? jsonLine({ id, name, settings, flags: toFlags(settings) }) : text);
-  output.err(`\nOnce it runs, promote it: raftdeck members promote ${shellQuote(id)}${again}\n`);
+  output.err(`\nOnce it runs, promote it: ${suggest(['members', 'promote', id], again)}\n`);
 }
 
 async function addNode(target: Target, flags: MemberFlags, output: Output): Promise<void> {

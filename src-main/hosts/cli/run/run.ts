@@ -1,10 +1,12 @@
 /** Implements `raftdeck run`. */
+
 import { errorMessage } from '#base/errors.ts';
 import type { ClusterOptions, Kept } from '../../testing/api.d.ts';
 import { TemporaryCluster } from '../../testing/cluster.ts';
 import { DEFAULT_VARIABLES } from '../../testing/variables.ts';
 import { shellQuote } from '../environment.ts';
 import type { Output } from '../output/output.ts';
+import { suggest } from '../suggested-command.ts';
 import { withChildCommand } from './child-command.ts';
 import { CONTROL_VARIABLE, serveControl } from './run-control.ts';
 
@@ -56,7 +58,7 @@ export function runCommand(
 
 function describeArtifacts({ folder, snapshot, requests, logs, errors }: Kept): string {
   const lines = [
-    ...(snapshot === undefined ? [] : [`  app       raftdeck open ${shellQuote(snapshot)}`]),
+    ...(snapshot === undefined ? [] : [`  app       ${suggest(['open', snapshot])}`]),
     ...(requests === undefined ? [] : [`  requests  jq 'select(.failed)' ${shellQuote(requests)}`]),
     ...logs.map((log) => `  log       ${log}`),
     ...errors.map((error) => `Warning: ${error}`),

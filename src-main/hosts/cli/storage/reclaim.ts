@@ -1,4 +1,5 @@
 /** Implements `raftdeck storage reclaim`. The steps are in services/storage/reclaim.ts. */
+
 import { CodedError } from '#base/errors.ts';
 import { formatSize } from '#common/sizes.ts';
 import { WARN_SHARE } from '#common/storage/quota-warning.ts';
@@ -11,6 +12,7 @@ import { jsonLine } from '../keys/read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { requireConsent } from '../prompt.ts';
+import { suggest } from '../suggested-command.ts';
 
 const FORCE_HINT = 'or add --force to accept that writes stop while a member is defragmented';
 
@@ -84,7 +86,7 @@ async function readPlan(
 export function requireEqualData(plan: ReclaimPlan, again: string, force = false): void {
   const refusal = checkEqualData(plan, force);
   if (refusal === null) return;
-  const hint = `find the member that differs, and the steps that repair it: raftdeck doctor${again}`;
+  const hint = `find the member that differs, and the steps that repair it: ${suggest(['doctor'], again)}`;
   throw new CodedError(refusal.code, refusal.message, { hint });
 }
 
@@ -156,8 +158,8 @@ function withCommandHint(error: unknown, last: ReclaimEvent | undefined, again: 
   if (!(error instanceof CodedError) || error.code !== 'NoSpace') return error;
   const withHint = (hint: string) => new CodedError(error.code, error.message, { hint });
   if (last?.kind === 'checking') {
-    return withHint(`${error.hint}; to find large keys: raftdeck keys usage${again}`);
+    return withHint(`${error.hint}; to find large keys: ${suggest(['keys', 'usage'], again)}`);
   }
   if (last?.kind !== 'confirming') return error;
-  return withHint(`find the member that is full: raftdeck doctor${again}`);
+  return withHint(`find the member that is full: ${suggest(['doctor'], again)}`);
 }

@@ -3,7 +3,8 @@
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { isOnTerminal, requireConsent } from '../../prompt.ts';
-import { parseArgument } from '../escaping.ts';
+import { suggest } from '../../suggested-command.ts';
+import { formatBytes, parseArgument } from '../escaping.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { type ScopeFlags, scopeOf } from '../scope.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
@@ -88,13 +89,20 @@ export function deleteKeys(
     return changeKeys(scope, { kind: 'delete' }, flags, output);
   }
   // A single key can be restored from the history, so no undo data is stored.
-  return withCluster(flags, output, async ({ client, clusterId }) => {
+  return withCluster(flags, output, async ({ client, clusterId, again }) => {
     const { deleted, revision } = await client.call('keys.delete', { clusterId, keys: [key] });
     if (deleted === 0) throw noSuchKey([key], flags);
     output.out(flags.json === true ? jsonLine({ changed: 1, revision }) : '1 key deleted\n');
-    output.err('To undo, run raftdeck keys restore with this key.\n');
+    output.err(`To undo, run: ${restoreCommand(key, again)}\n`);
     return EXIT_OK;
   });
+}
+
+function restoreCommand(key: Uint8Array, again: string): string {
+  const text = formatBytes(key, { escapes: true });
+  // A key that starts with a dash would be read as a flag.
+  const word = text.replace(/^-/, '\\x2d');
+  return suggest(['keys', 'restore', word, ...(word.includes('\\') ? ['--escapes'] : [])], again);
 }
 
 function named(args: readonly string[], flags: ScopeFlags): BulkScope {

@@ -5,6 +5,7 @@ import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
 import { Shutdown } from '../../shutdown.ts';
+import { suggest } from '../../suggested-command.ts';
 import { jsonLine } from '../read.ts';
 import type { Target } from '../target/cluster.ts';
 import { StatusLine } from './status-line.ts';
@@ -102,7 +103,7 @@ async function followToEnd<N extends OperationStream>(
     status.clear();
     output.err(
       last === undefined
-        ? `The operation may have started. To check, run: raftdeck keys operations${again}\n`
+        ? `The operation may have started. To check, run: ${suggest(['keys', 'operations'], again)}\n`
         : nextSteps(outcomeOf(last, plan), again),
     );
     process.exit(EXIT_FAILURE);
@@ -184,7 +185,7 @@ export function outcomeOf(
 
 export function nextSteps(outcome: Outcome, again: string): string {
   const { id, ended, uncertain, unverified, canUndo } = outcome;
-  const command = (verb: string) => `raftdeck keys ${verb} ${id}${again}`;
+  const command = (verb: string) => suggest(['keys', verb, id], again);
   const skipped = countSkipped(outcome);
   const more = uncertain === null ? 'More keys' : `Up to ${countKeys(uncertain)} more`;
   return [

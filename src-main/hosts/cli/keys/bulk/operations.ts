@@ -6,6 +6,7 @@ import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
+import { suggest } from '../../suggested-command.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
@@ -92,7 +93,7 @@ export function cancelOperation(
     if (running === undefined || running.id !== (wanted ?? running.id)) {
       const message =
         wanted === undefined ? 'no bulk operation is running' : `${wanted} is not running`;
-      const hint = `to list the operations, run: raftdeck keys operations${again}`;
+      const hint = `to list the operations, run: ${suggest(['keys', 'operations'], again)}`;
       throw await notInList(target, 'FailedPrecondition', message, hint);
     }
     const { id, writesPerKey } = running;
@@ -232,7 +233,7 @@ async function operation(target: Target, id: string): Promise<KeyOperation> {
   const { again, byAddress } = target;
   const hint =
     byAddress === undefined
-      ? `to list the operations, run: raftdeck keys operations${again}`
+      ? `to list the operations, run: ${suggest(['keys', 'operations'], again)}`
       : `pass the same --endpoints as when it was started; ${byAddress} has its own list`;
   throw await notInList(target, 'NotFound', `there is no operation ${id}`, hint);
 }

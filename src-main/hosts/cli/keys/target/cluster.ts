@@ -16,8 +16,8 @@ import {
 } from '../../clusters/cluster-state.ts';
 import { withDataFolder } from '../../data-folder.ts';
 import { Deadline } from '../../deadline.ts';
-import { shellQuote } from '../../environment.ts';
 import type { Output } from '../../output/output.ts';
+import { completeHint, dataDirFlag, suggest } from '../../suggested-command.ts';
 import { warnBeforeWrites } from '../kubernetes-warning.ts';
 import { withReadableKeys } from '../readable-keys.ts';
 import { prepareStore } from '../store-reads.ts';
@@ -157,9 +157,9 @@ async function inDataFolder<T>(
 
 async function named<T>(client: ContractClient, { flags, output }: Command<T>) {
   const clusters = await client.call('clusters.list', {});
-  if (flags.cluster === undefined) return onlyCluster(clusters, process.env);
+  if (flags.cluster === undefined) return onlyCluster(clusters, process.env, flags.dataDir);
   const found = findCluster(clusters, flags.cluster);
-  if (flags.isLocalOnly === true) requireLocal(found);
+  if (flags.isLocalOnly === true) requireLocal(found, client);
   const others = clusters.filter((one) => one !== found && one.name === flags.cluster);
   if (others.length > 0) {
     const ids = others.map(({ id }) => id).join(', ');
@@ -183,12 +183,12 @@ async function onSaved<T>(
       ? etcdCredentials(flags, cluster.endpoints, cluster)
       : storeCredentials(product, { ...flags, savedStore: cluster });
   flags.onSaved?.(cluster);
-  const word = shellQuote(flags.cluster ?? id) + dataDirArgument(flags);
   const endpoints = can(cluster, 'processes')
     ? runningEndpoints(await currentOverview(client, id))
     : cluster.endpoints;
   if (endpoints.length === 0) {
-    const hint = `to start it, run: raftdeck clusters start ${word}`;
+    const start = suggest(['clusters', 'start', flags.cluster ?? id], dataDirFlag(flags));
+    const hint = `to start it, run: ${start}`;
     throw new CodedError<ContractErrorCode>('Unavailable', `${id} is stopped`, { hint });
   }
   if (cluster.skipsTlsVerification && given.ca === undefined && given.skipVerify === undefined) {
@@ -263,8 +263,13 @@ async function workAndReport<T>(target: Target, { work, output, flags }: Command
   warnBeforeWrites(target.client, output);
   const explain = async (error: unknown): Promise<never> => {
     if (error instanceof CallError && error.messageId === 'remote.noSpace') {
-      const hint = `to free space, run: raftdeck storage reclaim${target.again}`;
+      const hint = `to free space, run: ${suggest(['storage', 'reclaim'], target.again)}`;
       throw new CodedError(error.code, error.message, { cause: error, hint });
+    }
+    if (error instanceof CodedError && error.hint !== undefined) {
+      const hint = completeHint(error.hint, target.again);
+      if (hint !== error.hint)
+        throw new CodedError(error.code, error.message, { cause: error, hint });
     }
     throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;
   };
@@ -280,8 +285,4 @@ async function workAndReport<T>(target: Target, { work, output, flags }: Command
   } finally {
     await report();
   }
-}
-
-function dataDirArgument({ dataDir }: ClusterFlags): string {
-  return dataDir === undefined ? '' : ` --data-dir ${shellQuote(dataDir)}`;
 }

@@ -7,6 +7,7 @@ import { hostAndPort, parseEndpoint } from '#remote/endpoint.ts';
 import { probePort } from '#supervisor/ports/ports.ts';
 import { currentOverview, runningEndpoints, title } from '../../clusters/cluster-state.ts';
 import { UsageError } from '../../output/output.ts';
+import { dataDirFlag, suggest } from '../../suggested-command.ts';
 import type { Addresses } from './address.ts';
 import { isSameSocket } from './saved-addresses.ts';
 
@@ -14,12 +15,14 @@ import { isSameSocket } from './saved-addresses.ts';
 export function onlyCluster(
   listed: readonly ClusterSummary[],
   env: NodeJS.ProcessEnv,
+  dataDir: string | undefined,
 ): ClusterSummary {
   // A test that happens to be running must not change which cluster a command refers to.
   const clusters = listed.filter(({ kind }) => kind !== 'test');
   const [first, second] = clusters;
   if (first === undefined) {
-    const hint = 'pass --endpoints, or create a cluster: raftdeck clusters create dev';
+    const command = suggest(['clusters', 'create', 'dev'], dataDirFlag({ dataDir }));
+    const hint = `pass --endpoints, or create a cluster: ${command}`;
     throw new UsageError('there are no saved clusters', hint);
   }
   if (second !== undefined) {

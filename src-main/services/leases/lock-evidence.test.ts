@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { provesLock } from './lock-evidence.ts';
+import { provesLock, summarizeHolder } from './lock-evidence.ts';
 
 const HEX = '7a26a2c5d6a804e1';
 const DECIMAL = BigInt(`0x${HEX}`).toString();
@@ -46,3 +46,23 @@ it.each([
 ])('claims no lock for %s/%s with the value %j', (name, id, value) => {
   expect(proves(name, id, value)).toBe(false);
 });
+
+const VITESS_HOLDER = JSON.stringify(
+  { Action: 'PlannedReparentShard', HostName: 'vtctld-0', UserName: 'vitess', Status: 'Running' },
+  null,
+  2,
+);
+
+it.each([
+  ['/vt/keyspaces/shop/locks', VITESS_HOLDER, 'vitess@vtctld-0: PlannedReparentShard'],
+  ['/vt/keyspaces/shop/locks', '{"Action":7}', '{"Action":7}'],
+  ['/vt/keyspaces/shop/locks', 'null', 'null'],
+  ['/scheduler/leader', VITESS_HOLDER, VITESS_HOLDER],
+])(
+  "summarizes only Vitess's complete document about a holder (%s, %#)",
+  (name, value, expected) => {
+    expect(Buffer.from(summarizeHolder(Buffer.from(name), Buffer.from(value))).toString()).toBe(
+      expected,
+    );
+  },
+);

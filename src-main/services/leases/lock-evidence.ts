@@ -44,6 +44,18 @@ export function describesHolders(name: Uint8Array): boolean {
   return VITESS_LOCK.test(Buffer.from(name).toString('latin1'));
 }
 
+/** Returns Vitess's document about a holder as "user@host: action", and any other value unchanged. */
+export function summarizeHolder(name: Uint8Array, value: Uint8Array): Uint8Array {
+  if (!describesHolders(name)) return value;
+  try {
+    const { UserName, HostName, Action } = JSON.parse(utf8Decode(value) ?? '');
+    const isComplete = [UserName, HostName, Action].every((field) => typeof field === 'string');
+    return isComplete ? Buffer.from(`${UserName}@${HostName}: ${Action}`) : value;
+  } catch {
+    return value;
+  }
+}
+
 /** A word such as "lock" does not count in the name of a service, as in `/services/lock` or `lock.rpc`. */
 function isNamedAsLock(segments: readonly string[][]): boolean {
   return segments.some((words, index) => {

@@ -7,7 +7,7 @@ import { RangeRequest_SortOrder, RangeRequest_SortTarget } from '#proto/etcd/rpc
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { leaseToHex } from '../shared/ids.ts';
-import { provesLock } from './lock-evidence.ts';
+import { provesLock, summarizeHolder } from './lock-evidence.ts';
 
 /** The holder and the first 50 waiters. */
 const MAX_CONTENDERS = 51;
@@ -43,7 +43,7 @@ export async function readQueue(
       const lease = leaseToHex(id);
       const isForeign = !isLockKey(key, lease) || !equalBytes(lockNameOf(key), name);
       // The key is copied, because a slice would keep the whole response in memory.
-      const preview = plainPreview(key, value);
+      const preview = plainPreview(key, summarizeHolder(name, value));
       return { key: new Uint8Array(key), createRevision, lease, value: preview, isForeign };
     });
     const isProven = contenders.some(

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
 import type { StoredValue } from '#contract/values/decoded.ts';
+import { toHex } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import DiffBody from './DiffBody.svelte';
 import { decodedDiff } from './decoded-text.ts';
@@ -26,6 +27,8 @@ interface Props {
   masksCredentials?: boolean;
   /** Shows the numbers of added and removed lines. */
   hasCounts?: boolean;
+  /** The sides follow their keys, so the previous difference stays until the next one is ready. */
+  isLive?: boolean;
 }
 
 const {
@@ -38,19 +41,28 @@ const {
   equalText,
   masksCredentials = false,
   hasCounts = true,
+  isLive = false,
 }: Props = $props();
 const w = useMessages(valueMessages);
 
 const pair = $derived([before, after]);
 let revealed = $state.raw<object | null>(null);
 const reveal = $derived(revealed === pair);
-const diff = new Latest(() => {
-  const [from = null, to = null] = pair.map(
-    (side) => side && { ...side, decoder: decoderOf(client, side.clusterId) },
-  );
-  void [from?.decoder.settings, to?.decoder.settings];
-  return decodedDiff(from, to, { reveal, masksCredentials });
-});
+const subject = $derived(
+  isLive && !reveal
+    ? pair.map((side) => side && `${side.clusterId} ${toHex(side.key)}`).join()
+    : null,
+);
+const diff = new Latest(
+  () => {
+    const [from = null, to = null] = pair.map(
+      (side) => side && { ...side, decoder: decoderOf(client, side.clusterId) },
+    );
+    void [from?.decoder.settings, to?.decoder.settings];
+    return decodedDiff(from, to, { reveal, masksCredentials });
+  },
+  () => subject,
+);
 const isSensitive = $derived(reveal || diff.value?.sides.some((side) => side.isSensitive));
 </script>
 

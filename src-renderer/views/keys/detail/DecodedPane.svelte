@@ -9,6 +9,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import DecodeNotes from '#components/values/DecodeNotes.svelte';
 import { valueMessages } from '#components/values/messages.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
+import type { TextMatch } from '#contract/keys/search.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
@@ -22,28 +23,28 @@ import ValuePane from './ValuePane.svelte';
 /** Shows the open value: decoded if that is its viewer, otherwise as stored, and in both cases masked. */
 interface Props {
   decoding: Decoding;
-  value: Uint8Array;
   kind: ViewKind;
   /** Whether the value may be a protobuf message. */
   isBinary: boolean;
   wrap: boolean;
   memory?: EditorMemory | undefined;
+  match: TextMatch | null;
   onhex: () => void;
   ondialog: (dialog: 'schemas' | 'encryption') => void;
 }
 
-const { decoding, value, kind, isBinary, wrap, memory, onhex, ondialog }: Props = $props();
+const { decoding, kind, isBinary, wrap, memory, match, onhex, ondialog }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const shared = useMessages(valueMessages);
 const w = useMessages(decoderMessages);
 
-const { decoded, isPending, isRevealed, isSensitive, hidesBytes } = $derived(decoding);
+const { decoded, stored, isRevealed, isSensitive, hidesBytes } = $derived(decoding);
 const isDecoded = $derived(isDecodedKind(kind));
-const text = $derived(isDecoded && !isPending ? (decoded?.text ?? null) : null);
+const text = $derived(isDecoded ? (decoded?.text ?? null) : null);
 const locked = $derived(decoded?.format === 'encrypted' ? decoded.encryption : null);
 const offersSchema = $derived(
   decoded === null
-    ? isBinary && !isPending && !isSensitive && (kind === 'protobuf' || kind === 'hex')
+    ? isBinary && stored !== null && !isSensitive && (kind === 'protobuf' || kind === 'hex')
     : decoded.format === 'protobuf',
 );
 /** Partly decoded or masked text looks like a manifest, but would create a different object. */
@@ -104,7 +105,7 @@ const title = $derived.by(() => {
 {:else if locked === null}
   <DecodeNotes values={[decoded]} />
 {/if}
-{#if isPending}
+{#if stored === null}
   <Skeleton rows={6} columns={['60%']} />
 {:else if text !== null && decoded !== null}
   <div class="value" data-mode={kind} data-testid="value-pane">
@@ -116,6 +117,7 @@ const title = $derived.by(() => {
       readOnly
       {wrap}
       {memory}
+      {match}
     />
   </div>
 {:else if locked !== null && isDecoded}
@@ -131,7 +133,7 @@ const title = $derived.by(() => {
 {:else if hidesBytes || isDecoded}
   <EmptyState title={shared('masked')} text={shared('maskedText')} testid="value-masked" />
 {:else}
-  <ValuePane {value} {kind} {wrap} {memory} {onhex} />
+  <ValuePane value={stored.value} {kind} {wrap} {memory} {match} {onhex} />
 {/if}
 
 <style>

@@ -1,27 +1,47 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import { hexRow, hexRowCount } from '#lib/text/hex.ts';
+import type { TextMatch } from '#contract/keys/search.ts';
+import { HEX_ROW_BYTES, hexRow, hexRowCount } from '#lib/text/hex.ts';
+import { locateBytes } from './code-editor/locate-match.ts';
 
 interface Props {
   value: Uint8Array;
   label: string;
+  /** A search's match, whose row is highlighted. */
+  match?: TextMatch | null;
   testid?: string;
 }
 
-const { value, label, testid = 'key-value' }: Props = $props();
+const { value, label, match = null, testid = 'key-value' }: Props = $props();
 
 const ROW_PX = 20;
+const ROWS_ABOVE_MATCH = 3;
+
+const sought = $derived(match);
+/** It does not follow the value, so that a write never scrolls. */
+const matchRow = $derived(
+  sought === null ? -1 : Math.floor(untrack(() => locateBytes(value, sought)) / HEX_ROW_BYTES),
+);
+/** It keeps the position when the search ends. */
+let scroll = { topPx: 0 };
+const start = $derived.by(() => {
+  if (matchRow >= 0) scroll = { topPx: Math.max(0, matchRow - ROWS_ABOVE_MATCH) * ROW_PX };
+  return scroll;
+});
 </script>
 
 <div class="value mono" data-mode="hex">
-  <VirtualList count={hexRowCount(value.length)} {label} rowPx={ROW_PX} kind="listbox" {testid}>
-    {#snippet row(index)}
-      {@const line = hexRow(value, index)}
-      <div class="hex">
-        <span class="n">{line.offset}</span><span>{line.hex}</span><span class="ascii">{line.ascii}</span>
-      </div>
-    {/snippet}
-  </VirtualList>
+  {#key start}
+    <VirtualList count={hexRowCount(value.length)} {label} rowPx={ROW_PX} kind="listbox" selected={matchRow} scroll={start} {testid}>
+      {#snippet row(index)}
+        {@const line = hexRow(value, index)}
+        <div class="hex">
+          <span class="n">{line.offset}</span><span>{line.hex}</span><span class="ascii">{line.ascii}</span>
+        </div>
+      {/snippet}
+    </VirtualList>
+  {/key}
 </div>
 
 <style>

@@ -46,6 +46,7 @@ import { keyDetailMessages } from './messages.ts';
 import type { Preferences } from './preferences.svelte.ts';
 import DecoderDialogs from './schemas/DecoderDialogs.svelte';
 import { decoderMessages } from './schemas/messages.ts';
+import { searchMatchOf } from './search-matches.ts';
 import { folderOf } from './viewer-memory.ts';
 
 interface Props {
@@ -114,6 +115,10 @@ let begun = $state.raw<Draft | null>(null);
 let dialog = $state<'schemas' | 'encryption' | null>(null);
 const editRefusal = $derived(model.editRefusal && decoderText(model.editRefusal));
 const isBinary = $derived(content?.text === null && kind !== 'kubernetes');
+
+const match = $derived(key && searchMatchOf(ownBrowser.results, key));
+// The match must be taken from the search before the value arrives, which may be newer.
+$effect.pre(() => void match);
 
 const live = untrack(() => new LiveKey(client, clusterId));
 const isFollowed = $derived(
@@ -409,16 +414,18 @@ function choose(next: ViewKind | 'auto'): void {
           <DraftPane {draft} {typeAhead} wrap={preferences.wrap} onback={() => leaveDraft(draft)} />
         {/key}
       {:else if detail !== null}
-        <DecodedPane
-          {decoding}
-          {isBinary}
-          memory={decoding.isSensitive ? undefined : viewerMemory}
-          ondialog={(name) => (dialog = name)}
-          value={detail.value}
-          {kind}
-          wrap={preferences.wrap}
-          onhex={() => choose('hex')}
-        />
+        {#key text}
+          <DecodedPane
+            {decoding}
+            {isBinary}
+            memory={decoding.isSensitive ? undefined : viewerMemory}
+            {match}
+            ondialog={(name) => (dialog = name)}
+            {kind}
+            wrap={preferences.wrap}
+            onhex={() => choose('hex')}
+          />
+        {/key}
       {:else if isGone && !hasHistory}
         <EmptyState title={viewMessages(absence)} text={opened.isDeleted ? storeMessages('gone') : undefined} testid="key-gone">
           <Button onclick={refresh}>{viewMessages('refresh')}</Button>

@@ -5,6 +5,8 @@ import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import { Latest } from '#components/values/latest.svelte.ts';
+import type { TextMatch } from '#contract/keys/search.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { keysMessages } from '../messages.ts';
@@ -16,28 +18,36 @@ import { kindLabel } from './kind-label.ts';
 import { keyDetailMessages } from './messages.ts';
 import { type Fact, render, renderNow, type Shown } from './render.ts';
 
+/** Shows the values of one key. The previous value stays until the next one has been rendered. */
 interface Props {
   value: Uint8Array;
   kind: ViewKind;
   wrap: boolean;
   memory?: EditorMemory | undefined;
+  match?: TextMatch | null;
   /** Chooses hex as the viewer. Without it, this pane shows the bytes itself. */
   onhex?: (() => void) | undefined;
 }
 
-const { value, kind, wrap, memory, onhex }: Props = $props();
+const { value, kind, wrap, memory, match = null, onhex }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
 let shownAsHex = $state.raw<Uint8Array | null>(null);
 const viewer = $derived(shownAsHex === value ? 'hex' : kind);
-const rendered = $derived.by(() => {
+const immediate = $derived.by(() => {
   try {
-    return renderNow(value, viewer) ?? render(value, viewer);
+    return { value: renderNow(value, viewer) };
   } catch (error) {
-    return Promise.reject(error);
+    return { value: null, error };
   }
 });
+const isDelayed = $derived(immediate.value === null && immediate.error === undefined);
+const delayed = new Latest(
+  async () => (isDelayed ? render(value, viewer) : null),
+  () => (isDelayed ? viewer : null),
+);
+const rendered = $derived(isDelayed ? delayed : immediate);
 /** Clears an error of the editor, which otherwise outlasts the value that caused it. */
 let retry: (() => void) | null = null;
 
@@ -87,7 +97,7 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
       </p>
     {/if}
     {#if shown.kind === 'bytes'}
-      <HexView value={shown.bytes} label={viewMessages('valueLabel')} />
+      <HexView value={shown.bytes} label={viewMessages('valueLabel')} {match} />
     {:else}
       <CodeEditor
         text={shown.text}
@@ -97,6 +107,7 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
         readOnly
         {wrap}
         {memory}
+        {match}
       />
     {/if}
   {/if}
@@ -112,16 +123,12 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
   <svelte:boundary failed={failure} onerror={(_, reset) => (retry = reset)}>
     {#if value.length === 0}
       <p class="empty faint">{viewMessages('emptyValue')}</p>
-    {:else if rendered instanceof Promise}
-      {#await rendered}
-        <Skeleton rows={6} columns={['60%']} />
-      {:then shown}
-        {@render body(shown)}
-      {:catch error}
-        {@render failure(error)}
-      {/await}
+    {:else if rendered.value}
+      {@render body(rendered.value)}
+    {:else if rendered.error !== undefined}
+      {@render failure(rendered.error)}
     {:else}
-      {@render body(rendered)}
+      <Skeleton rows={6} columns={['60%']} />
     {/if}
   </svelte:boundary>
 </div>

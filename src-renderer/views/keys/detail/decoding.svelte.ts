@@ -22,6 +22,8 @@ export class Decoding {
   #revealed = $state.raw<StoredValue | null>(null);
   #result = $state.raw<Result | null>(null);
   #requests = 0;
+  /** The results of earlier requests are outdated. */
+  #oldestWanted = 0;
 
   constructor(decoder: DecoderClient, detail: () => KeyDetail | null) {
     this.decoder = decoder;
@@ -47,16 +49,28 @@ export class Decoding {
   );
 
   readonly isRevealed: boolean = $derived(this.#item !== null && this.#revealed === this.#item);
-  /** Null for an ordinary value, and until the first result. */
-  readonly decoded: DecodedValue | null = $derived(this.#current?.decoded ?? null);
-  readonly error: unknown = $derived(this.#current?.error ?? null);
-  /** Whether nothing may be shown yet: there is no result, or it holds secrets that were hidden again. */
+  /** Whether the open value has no result yet, or one with secrets that were hidden again. */
   readonly isPending: boolean = $derived(
     this.#isNeeded && (this.#current === null || (this.#current.isRevealed && !this.isRevealed)),
   );
+  /** While a rewritten value is decoded, the previous result of the same key stays, unless it was revealed. */
+  readonly #shown: Result | null = $derived.by(() => {
+    const [item, result] = [this.#item, this.#result];
+    if (!this.isPending) return this.#current;
+    return item && result && !result.isRevealed && equalBytes(result.of.key, item.key)
+      ? result
+      : null;
+  });
+  /** The stored value that `decoded` belongs to. Null while nothing may be shown. */
+  readonly stored: StoredValue | null = $derived(
+    this.isPending ? (this.#shown?.of ?? null) : this.#item,
+  );
+  /** Null for an ordinary value, and until the first result. */
+  readonly decoded: DecodedValue | null = $derived(this.#shown?.decoded ?? null);
+  readonly error: unknown = $derived(this.#shown?.error ?? null);
   /** Whether the stored bytes expose secret data. Those of an encrypted value do not. */
   readonly #exposes: boolean = $derived(
-    this.#item !== null && exposesSecrets(this.#item, this.decoded),
+    [this.#item, this.stored].some((item) => item !== null && exposesSecrets(item, this.decoded)),
   );
   readonly isSensitive: boolean = $derived(this.#exposes || this.decoded?.isSensitive === true);
   /** Whether the stored bytes must not be shown, copied or edited. */
@@ -72,11 +86,18 @@ export class Decoding {
     const { showsManagedFields: managedFields, showsStringData: stringData } = this;
     const options = { reveal: isRevealed, managedFields, stringData };
     void this.decoder.settings;
-    if (of === null || !this.#isNeeded) return;
+    if (of === null || !this.#isNeeded) {
+      this.#oldestWanted = request;
+      this.#result = null;
+      return;
+    }
     const outcome = await this.decoder.decode(of, options).then(
       (decoded) => ({ decoded, error: null }),
       (error: unknown) => ({ decoded: null, error }),
     );
-    if (request === this.#requests) this.#result = { of, isRevealed, ...outcome };
+    // A result that is not the newest still counts, or a key that is rewritten faster than it is decoded would never appear.
+    if (request < this.#oldestWanted) return;
+    this.#oldestWanted = request;
+    this.#result = { of, isRevealed, ...outcome };
   }
 }

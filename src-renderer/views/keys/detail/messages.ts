@@ -161,6 +161,7 @@ const en = {
   diffLabel: 'Differences',
 
   find: 'Find',
+  findInValue: 'Find in the open value',
   findNext: 'Next',
   findPrevious: 'Previous',
   findAll: 'All',
@@ -340,6 +341,7 @@ const zh: Translation<typeof en> = {
   diffLabel: '差异',
 
   find: '查找',
+  findInValue: '在打开的值中查找',
   findNext: '下一个',
   findPrevious: '上一个',
   findAll: '全部',

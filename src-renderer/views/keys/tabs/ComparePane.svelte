@@ -77,7 +77,7 @@ function reload(): void {
   {:else if before === null && after === null}
     <EmptyState title={w('bothMissing')} />
   {:else}
-    <ValueDiff {client} {before} {after} label={viewMessages('compare')} testid="comparison-diff" />
+    <ValueDiff {client} {before} {after} label={viewMessages('compare')} isLive testid="comparison-diff" />
   {/if}
   <ChangeHighlight changes={left.opened.changes + right.opened.changes} testid="key-changed" />
 </section>

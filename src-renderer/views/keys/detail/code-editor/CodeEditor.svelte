@@ -1,7 +1,10 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import { useMessages } from '#lib/context.ts';
+import { APP_SHORTCUTS } from '#contract/app/shared.ts';
+import type { TextMatch } from '#contract/keys/search.ts';
+import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { keystrokeOf, usesAltGr } from '#lib/keystroke.ts';
+import { keysMessages } from '../../messages.ts';
 import type { Issue } from '../issue.ts';
 import { keyDetailMessages } from '../messages.ts';
 import type {
@@ -32,6 +35,8 @@ interface Props {
   tabLeaves?: boolean;
   /** Keeps the undo history, selection and scroll position for the next editor of this value. */
   memory?: EditorMemory | undefined;
+  /** A search's match, which is selected once. */
+  match?: TextMatch | null | undefined;
   /** While it is waiting, the editor takes its text and the focus as soon as it has loaded. */
   typeAhead?: TypeAhead | undefined;
   /** Selects the text at that moment, so that typing replaces it. */
@@ -53,18 +58,23 @@ const {
   marks = [],
   tabLeaves = false,
   memory,
+  match = null,
   typeAhead,
   autoselect = false,
   onedit,
   onescape,
 }: Props = $props();
+const app = useApp();
 const w = useMessages(keyDetailMessages);
+const viewMessages = useMessages(keysMessages);
 
 let host: HTMLDivElement | undefined = $state();
 let view = $state.raw<CodeEditorView | null>(null);
 let failed = $state(false);
 let heightPx = $state(0);
+let previousPx = 0;
 let lastMemory: EditorMemory | undefined;
+let shownMatch = untrack(() => memory?.match);
 
 /** CodeMirror lays out all of a wrapped line once, which blocks the window for about a second per megabyte. */
 const MAX_WRAPPED_CHARS = 1024 * 1024;
@@ -73,19 +83,17 @@ const canWrap = $derived(
     text.split('\n').every(({ length }) => length <= MAX_WRAPPED_CHARS),
 );
 
-const settings = $derived.by((): EditorSettings => {
-  const phrases = editorPhrases(w);
-  return {
-    language,
-    notation,
-    readOnly,
-    wrap: wrap && canWrap,
-    label,
-    testid,
-    baseline,
-    tabLeaves,
-    phrases,
-  };
+const phrases = $derived(editorPhrases(w));
+const settings: EditorSettings = $derived({
+  language,
+  notation,
+  readOnly,
+  wrap: wrap && canWrap,
+  label,
+  testid,
+  baseline,
+  tabLeaves,
+  phrases,
 });
 
 onMount(() => {
@@ -145,9 +153,28 @@ $effect(() => {
 });
 
 $effect(() => {
-  void heightPx;
-  untrack(() => view)?.keepCursorInSight();
+  if (view === null || match === null || match === shownMatch) return;
+  shownMatch = match;
+  if (lastMemory) lastMemory.match = match;
+  view.showMatch(match);
 });
+
+$effect(() => {
+  if (heightPx < previousPx) untrack(() => view)?.keepCursorInSight(previousPx);
+  previousPx = heightPx;
+});
+
+$effect(() =>
+  registerAll(app.shortcuts, [
+    {
+      keys: APP_SHORTCUTS.find,
+      label: () => w('findInValue'),
+      group: () => viewMessages('title'),
+      when: () => view !== null,
+      run: () => view?.find(),
+    },
+  ]),
+);
 
 export function focus(): void {
   view?.focus();

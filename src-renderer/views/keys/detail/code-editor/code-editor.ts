@@ -22,7 +22,12 @@ import {
   indentUnit,
 } from '@codemirror/language';
 import { linter, setDiagnostics } from '@codemirror/lint';
-import { highlightSelectionMatches, search, searchKeymap } from '@codemirror/search';
+import {
+  highlightSelectionMatches,
+  openSearchPanel,
+  search,
+  searchKeymap,
+} from '@codemirror/search';
 import {
   Compartment,
   EditorSelection,
@@ -41,6 +46,7 @@ import {
   keymap,
   lineNumbers,
 } from '@codemirror/view';
+import type { TextMatch } from '#contract/keys/search.ts';
 import { isPressed } from '#lib/keyboard.ts';
 import { diffLines } from '#lib/text/line-diff.ts';
 import type { Issue } from '../issue.ts';
@@ -48,6 +54,11 @@ import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import { colouredYaml } from './code-yaml.ts';
 import type { Language } from './languages.ts';
+import { locateMatch } from './locate-match.ts';
+import { replaceText } from './replace-text.ts';
+import type { Edit } from './text-edits.ts';
+
+export type { Edit };
 
 /** Changed lines are not highlighted in longer texts, because the diff runs on every keystroke. */
 const MAX_MARKED_LINES = 5_000;
@@ -69,14 +80,10 @@ export interface EditorSettings {
   tabLeaves: boolean;
 }
 
-export interface Edit {
-  from: number;
-  to: number;
-  insert: string;
-}
-
-/** What an editor leaves for the next editor of the same value. Only this file reads its content. */
+/** What an editor leaves for the next editor of the same value. Only the editor reads its content. */
 export interface EditorMemory {
+  /** The search match that has been shown, so that a return to the value keeps the user's position. */
+  match?: TextMatch;
   left?:
     | {
         selection: EditorSelection;
@@ -188,28 +195,18 @@ export class CodeEditorView {
     if (settings.tabLeaves) this.#view.setTabFocusMode(true);
   }
 
-  /** Replaces only the part that differs, to preserve the cursor and the undo history. */
+  /** Replaces only the parts that differ, and does not report that as an edit. */
   setText(text: string): void {
-    const now = this.#view.state.doc.toString();
-    if (now === text) return;
-    let from = 0;
-    const shorter = Math.min(now.length, text.length);
-    while (from < shorter && now.charCodeAt(from) === text.charCodeAt(from)) from++;
-    let tail = 0;
-    while (
-      tail < shorter - from &&
-      now.charCodeAt(now.length - 1 - tail) === text.charCodeAt(text.length - 1 - tail)
-    ) {
-      tail++;
-    }
     this.#isOurs = true;
-    const insert = text.slice(from, text.length - tail);
-    this.#view.dispatch({ changes: { from, to: now.length - tail, insert } });
+    replaceText(this.#view, text);
     this.#isOurs = false;
   }
 
+  /** Does nothing for equal settings. New `phrases` make CodeMirror rebuild its view, which moves the text and resets Find. */
   configure(settings: EditorSettings): void {
     const before = this.#current;
+    const names = Object.keys(settings) as (keyof EditorSettings)[];
+    if (names.every((name) => before[name] === settings[name])) return;
     this.#current = settings;
     const effects: StateEffect<unknown>[] = [this.#settings.reconfigure(extensionsOf(settings))];
     if (before.baseline !== settings.baseline) effects.push(setBaseline.of(settings.baseline));
@@ -248,9 +245,27 @@ export class CodeEditorView {
     this.#view.dispatch({ effects: EditorView.scrollIntoView(place, { y: 'center' }) });
   }
 
-  /** Keeps the cursor visible when the editor shrinks while the user is typing. */
-  keepCursorInSight(): void {
-    if (this.#view.hasFocus) this.#view.dispatch({ scrollIntoView: true });
+  /** Selects a search's match, if the text has it, and scrolls to it. */
+  showMatch(match: TextMatch): void {
+    const found = locateMatch(this.#view.state.doc.toString(), match);
+    if (found === null) return;
+    const selection = EditorSelection.range(found.from, found.to);
+    const effects = EditorView.scrollIntoView(selection, { y: 'center' });
+    this.#view.dispatch({ selection, effects });
+  }
+
+  /** Opens Find, and moves the focus to its field. */
+  find(): void {
+    openSearchPanel(this.#view);
+  }
+
+  /** Keeps a visible cursor in view when the editor shrinks from `previousPx` while the user is typing. */
+  keepCursorInSight(previousPx: number): void {
+    const view = this.#view;
+    if (!view.hasFocus || view.state.readOnly) return;
+    const { top, bottom } = view.lineBlockAt(view.state.selection.main.head);
+    const { scrollTop } = view.scrollDOM;
+    if (bottom > scrollTop && top < scrollTop + previousPx) view.dispatch({ scrollIntoView: true });
   }
 
   selectAll(): void {

@@ -1,0 +1,40 @@
+import { foldable, foldEffect, foldedRanges, unfoldEffect } from '@codemirror/language';
+import type { ChangeSet, EditorState, StateEffect } from '@codemirror/state';
+import type { EditorView } from '@codemirror/view';
+import { editsBetween } from './text-edits.ts';
+
+/** CodeMirror's own tolerance for the end of the scroll range. */
+const END_PX = 4;
+
+/** Changes an editor's text, and keeps its top line, selection, folds and undo history. */
+export function replaceText(view: EditorView, text: string): void {
+  const before = view.state;
+  const shown = before.doc.toString();
+  if (shown === text) return;
+  // CodeMirror stores every line break as one character.
+  const changes = before.changes(editsBetween(shown, before.toText(text).toString()));
+  // CodeMirror keeps the top line, except at the end of the text, where it would follow appended lines.
+  const { scrollTop, scrollHeight, clientHeight } = view.scrollDOM;
+  const isAtEnd = scrollTop > 0 && scrollTop >= scrollHeight - clientHeight - END_PX;
+  view.dispatch({ changes, effects: (isAtEnd ? view.scrollSnapshot().map(changes) : null) ?? [] });
+  const effects = refold(before, changes, view.state);
+  if (effects.length > 0) view.dispatch({ effects });
+}
+
+/** Extends each fold to the lines that were inserted at its edges, which CodeMirror leaves outside. */
+function refold(
+  before: EditorState,
+  changes: ChangeSet,
+  after: EditorState,
+): StateEffect<unknown>[] {
+  const effects: StateEffect<unknown>[] = [];
+  foldedRanges(before).between(0, before.doc.length, (from, to) => {
+    const mapped = { from: changes.mapPos(from, 1), to: changes.mapPos(to, -1) };
+    if (mapped.from >= mapped.to) return;
+    const heading = after.doc.lineAt(changes.mapPos(from, -1));
+    const block = foldable(after, heading.from, heading.to);
+    if (block === null || (block.from === mapped.from && block.to === mapped.to)) return;
+    effects.push(unfoldEffect.of(mapped), foldEffect.of(block));
+  });
+  return effects;
+}

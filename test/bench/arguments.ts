@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { IdleScale } from './idle.ts';
-import type { WindowScale } from './ui/page-cost.ts';
 import type { Scale } from './workloads.ts';
 
 export interface BenchArguments {
@@ -18,10 +17,8 @@ export interface BenchArguments {
   large: boolean;
   incident: boolean;
   idle: boolean;
-  page: boolean;
   scale: Scale;
   idleScale: IdleScale;
-  windowScale: WindowScale;
   /** Selects the workloads whose id contains one of these strings, or all workloads if empty. */
   only: string[];
   /** The file that receives the results as JSON. */
@@ -57,15 +54,12 @@ export const HELP = `npm run bench -- [options]
                     --only takes scan-live, scan-file, backup, leases-all or leases-prefix
   --incident        answer an operator's questions in the UI, on an etcd of 1 GB behind a slow link, beside writers.
                     --only takes setting, restore, writer or time-left
-  --remote          time commands against etcdctl behind a slow link, and count the round trips of the views.
-                    --only takes a job, "view", or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
+  --remote          time commands against etcdctl behind a slow link.
+                    --only takes a job, or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
                     --quick runs the small jobs once at 100 ms
   --all             with --remote, run every job on all twelve links
   --idle            measure the CPU time, wake-ups and memory of an idle cluster
-  --page            measure the app's start, and the renderer's CPU time: idle, with the sample application, and
-                    per event of a live list. --only takes page-start, page-idle, page-sample, or a view
-  --before DIR      compare with another built checkout: its node, with --commands, --large or --remote its commands
-                    and views, or with --page its UI
+  --before DIR      compare with another built checkout: its node, or with --commands, --large or --remote its commands
   --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH
   --node N          use this major version of Node if it can be installed; the default is ${APP_NODE}, as in the desktop app
   --no-etcd         skip etcd and measure only the node
@@ -86,10 +80,6 @@ const QUICK: Scale = {
   keys: 10_000,
   restartKeys: 100_000,
 };
-
-/** The duration is a multiple of the app's polling intervals. */
-const WINDOW: WindowScale = { rounds: 1, durationMs: 30_000 };
-const QUICK_WINDOW: WindowScale = { rounds: 1, durationMs: 10_000 };
 
 /** The link or the amount of data dominates these times, so they vary less than a node's. */
 const REMOTE: Scale = { ...FULL, rounds: 3 };
@@ -112,7 +102,6 @@ export function parseArguments(args: string[]): BenchArguments {
       incident: { type: 'boolean', default: false },
       remote: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
-      page: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       rounds: { type: 'string' },
       seconds: { type: 'string' },
@@ -129,7 +118,6 @@ export function parseArguments(args: string[]): BenchArguments {
     values.remote || values.large || values.incident ? [REMOTE, QUICK_REMOTE] : [FULL, QUICK];
   const base = values.quick ? quick : full;
   const idle = values.quick ? QUICK_IDLE : IDLE;
-  const window = values.quick ? QUICK_WINDOW : WINDOW;
   const rounds = positive('rounds', values.rounds);
   const seconds = positive('seconds', values.seconds);
   const keys = positive('keys', values.keys);
@@ -145,7 +133,6 @@ export function parseArguments(args: string[]): BenchArguments {
     large: values.large,
     incident: values.incident,
     idle: values.idle,
-    page: values.page,
     scale: {
       ...base,
       rounds: rounds ?? base.rounds,
@@ -156,18 +143,13 @@ export function parseArguments(args: string[]): BenchArguments {
       ...idle,
       ...(seconds !== undefined && { durationMs }),
     },
-    windowScale: {
-      ...window,
-      ...(seconds !== undefined && { durationMs }),
-      rounds: rounds ?? window.rounds,
-    },
     keys,
     only: values.only,
     json: values.json,
     before: values.before && resolve(values.before),
     etcd: values.etcd,
     node: positive('node', values.node) ?? APP_NODE,
-    noEtcd: values['no-etcd'] || values.page,
+    noEtcd: values['no-etcd'],
     tls: values.tls,
   };
 }

@@ -41,9 +41,7 @@ async function main(args: string[]): Promise<void> {
     if (folder !== undefined) return runAgainWith(join(folder, 'node'));
     console.warn(`Node ${wanted.node} cannot be installed: using ${process.version}`);
   }
-  const go = wanted.page
-    ? undefined
-    : await goPrograms(!wanted.commands && !wanted.remote && !wanted.incident);
+  const go = await goPrograms(!wanted.commands && !wanted.remote && !wanted.incident);
   const etcd = noEtcd ? undefined : etcdEngine(wanted.etcd ?? go?.etcd);
   if (etcd === undefined && !noEtcd) console.warn('etcd is not on PATH: figures without a ratio');
   const engines = [

@@ -1,6 +1,5 @@
 /** Runs the benchmark that the options select, and prints its detailed results. */
 import { join } from 'node:path';
-import { errorMessage } from '#base/errors.ts';
 import type { BenchArguments } from './arguments.ts';
 import { measureCeilings } from './ceiling.ts';
 import type { Engine } from './cluster.ts';
@@ -11,7 +10,6 @@ import { BASELINE, tabulateLarge } from './large/jobs.ts';
 import { LoadGenerator } from './load-generator.ts';
 import { idleTable, sustainedTable } from './report/node-tables.ts';
 import type { PageTable } from './report/publish.ts';
-import { tabulateRenderer } from './report/renderer-tables.ts';
 import { compact, markdownTable } from './report/table.ts';
 import { type Plan, runPlan } from './run.ts';
 
@@ -56,12 +54,6 @@ export async function runMode(
     await runIncident({ ...plan, etcd, builds, keys, rounds: plan.scale.rounds, fail }, questions);
     return { tables: [tabulateIncident(plan.results)] };
   }
-  if (wanted.page) {
-    const { runPageCost } = await import('./ui/page-cost.ts');
-    await runPageCost({ ...plan, ...wanted.windowScale, builds: await listBuilds(wanted) });
-    printResults(plan);
-    return { tables: tabulateRenderer(plan.results) };
-  }
   if (wanted.idle) {
     await runIdle({ ...plan, scale: wanted.idleScale });
     printResults(plan);
@@ -98,7 +90,7 @@ async function runCommands(wanted: BenchArguments, plan: BasePlan, etcd: Engine)
   if (runs.length === 0) throw new Error('--only matches no command; see --help');
   const builds = await listBuilds(wanted);
   await runJobs({ ...plan, etcd, builds, rounds: plan.scale.rounds, timesNode: true, fail }, runs);
-  plan.say(`\n${remoteDetails(plan.results, { runs, actions: [] }, [...builds.keys()]).join()}`);
+  plan.say(`\n${remoteDetails(plan.results, runs, [...builds.keys()])}`);
   return { tables: [tabulateCommands(plan.results)] };
 }
 
@@ -107,20 +99,10 @@ async function runRemote(wanted: BenchArguments, plan: BasePlan, etcd: Engine): 
   const { select } = await import('./remote/selection.ts');
   const { runJobs } = await import('./remote/run.ts');
   const { remoteDetails, remoteTables } = await import('./report/remote-tables.ts');
-  const selection = select(wanted);
+  const runs = select(wanted);
   const builds = await listBuilds(wanted);
-  const remote = { ...plan, etcd, builds, rounds: plan.scale.rounds, fail };
-  await runJobs(remote, selection.runs);
-  if (selection.actions.length > 0) {
-    const { runActions } = await import('./ui/round-trips.ts');
-    // The jobs' results are still reported if the browser cannot run.
-    await runActions(remote, selection.actions).catch((error: unknown) =>
-      fail(`the views failed: ${errorMessage(error)}`),
-    );
-  }
-  for (const table of remoteDetails(plan.results, selection, [...builds.keys()])) {
-    plan.say(`\n${table}`);
-  }
+  await runJobs({ ...plan, etcd, builds, rounds: plan.scale.rounds, fail }, runs);
+  plan.say(`\n${remoteDetails(plan.results, runs, [...builds.keys()])}`);
   return { tables: remoteTables(plan.results) };
 }
 

@@ -25,7 +25,7 @@ export function familyOf(pid: number): number[] {
 }
 
 /** Returns the children of a process. /proc lists them per thread. */
-export function childrenOf(pid: number): number[] {
+function childrenOf(pid: number): number[] {
   return threadsOf(pid).flatMap((thread) =>
     read(`/proc/${pid}/task/${thread}/children`).split(' ').filter(Boolean).map(Number),
   );

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export interface ExampleStep {
   /** The arguments after `raftdeck`, as they are typed. */
   command: string;
-  /** The lines of output that the document shows. It may omit others. */
+  /** The lines of output that the document shows. It may omit others, and an ellipsis splits a line. */
   shown: string[];
 }
 
@@ -17,6 +17,6 @@ export function readExample(document: string, heading: string): ExampleStep[] {
   const steps = section.matchAll(/^ +\$ (?:bin\/)?raftdeck (.+)\n((?: {4,}[^$\s].*\n)*)/gm);
   return [...steps].map(([, command = '', output = '']) => ({
     command,
-    shown: output.split('\n').flatMap((line) => line.trim() || []),
+    shown: output.split(/[\n…]/).flatMap((line) => line.trim() || []),
   }));
 }

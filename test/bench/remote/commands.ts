@@ -8,7 +8,7 @@ import { checkSame } from './checks.ts';
 import { MANY_KEYS, pairOf, pairsOf } from './data.ts';
 import { backupJob, exportJob, type Job, type Step } from './jobs.ts';
 import { LOOPBACK } from './links.ts';
-import type { Selection } from './selection.ts';
+import type { Run } from './selection.ts';
 
 const [KEY, VALUE] = pairOf(MANY_KEYS, 0);
 
@@ -39,7 +39,7 @@ const NEARBY_JOBS: readonly Job[] = [
   backupJob('backup-nearby', 'back them up (about 20 MB)', 'single'),
 ];
 
-export const COMMAND_RUNS: Selection['runs'] = NEARBY_JOBS.map((job) => ({ job, link: LOOPBACK }));
+export const COMMAND_RUNS: readonly Run[] = NEARBY_JOBS.map((job) => ({ job, link: LOOPBACK }));
 
 export function tabulateCommands(results: Results): PageTable {
   const rows = COMMAND_RUNS.map(({ job, link }): Cell[] => {

@@ -17,7 +17,7 @@ import { Bastion } from './bastion.ts';
 import { STORES, type StoreName } from './data.ts';
 import type { Job, Step, Workspace } from './jobs.ts';
 import type { Link } from './links.ts';
-import type { Selection } from './selection.ts';
+import type { Run } from './selection.ts';
 
 /** etcdctl's defaults of 2 and 5 s are too short for these links. */
 const ETCDCTL_TIMEOUTS = ['--dial-timeout=30s', '--command-timeout=10m'];
@@ -46,7 +46,7 @@ interface Server {
   address: string;
 }
 
-export async function runJobs(plan: RemotePlan, runs: Selection['runs']): Promise<void> {
+export async function runJobs(plan: RemotePlan, runs: readonly Run[]): Promise<void> {
   const bastion = runs.some(({ link }) => link.usesSsh) ? await Bastion.start() : undefined;
   try {
     for (const store of new Set(runs.map(({ job }) => job.store))) {

@@ -3,8 +3,8 @@ import { JOBS } from './jobs.ts';
 import { type SelectionOptions, select } from './selection.ts';
 
 function selected(options: Partial<SelectionOptions>): string[] {
-  const { runs, actions } = select({ only: [], all: false, quick: false, ...options });
-  return [...runs.map(({ job, link }) => `${job.id} ${link.id}`), ...actions.map(({ id }) => id)];
+  const runs = select({ only: [], all: false, quick: false, ...options });
+  return runs.map(({ job, link }) => `${job.id} ${link.id}`);
 }
 
 test.each([
@@ -13,13 +13,12 @@ test.each([
     ['backup-small 300ms-ssh', 'backup-100mb 300ms-ssh'],
   ],
   [['watch'], ['watch 100ms']],
-  [['view-watch'], ['view-watch']],
 ])('--only %j selects %j', (only, expected) => {
   expect(selected({ only })).toEqual(expected);
 });
 
 test('--all runs every job on twelve links', () => {
-  expect(select({ only: [], all: true, quick: false }).runs).toHaveLength(12 * JOBS.length);
+  expect(select({ only: [], all: true, quick: false })).toHaveLength(12 * JOBS.length);
 });
 
 test('--quick skips a large job unless it is named', () => {

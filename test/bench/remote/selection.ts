@@ -1,5 +1,4 @@
-/** Decides which jobs run on which links, and which actions of the UI are measured. */
-import { ACTIONS, type Action } from '../ui/actions.ts';
+/** Decides which jobs run on which links. */
 import { JOBS, type Job } from './jobs.ts';
 import { LINKS, type Link } from './links.ts';
 
@@ -17,48 +16,38 @@ export const COMPARED_LINKS: readonly string[] = [
 /** A quick run skips the jobs on these stores, unless they are named. */
 const SLOW_STORES: readonly Job['store'][] = ['many', 'large'];
 
-export interface Selection {
-  runs: { job: Job; link: Link }[];
-  actions: Action[];
+export interface Run {
+  job: Job;
+  link: Link;
 }
 
 export interface SelectionOptions {
-  /** Complete IDs of links, parts of the IDs of jobs, and beginnings of the IDs of actions. */
+  /** Complete IDs of links, and parts of the IDs of jobs. */
   only: readonly string[];
   all: boolean;
   quick: boolean;
 }
 
 /** Throws if a term of `only` matches nothing. */
-export function select({ only, all, quick }: SelectionOptions): Selection {
+export function select({ only, all, quick }: SelectionOptions): Run[] {
   const namedLinks = only.filter((term) => LINKS.some(({ id }) => id === term));
   const terms = only.filter((term) => !namedLinks.includes(term));
   const namesJob = (term: string, { id }: Job) => id.includes(term);
-  const namesAction = (term: string, { id }: Action) => id.startsWith(term);
-  const unknown = terms.find(
-    (term) =>
-      !JOBS.some((job) => namesJob(term, job)) &&
-      !ACTIONS.some((action) => namesAction(term, action)),
-  );
+  const unknown = terms.find((term) => !JOBS.some((job) => namesJob(term, job)));
   if (unknown !== undefined) {
-    const ids = [...JOBS, ...ACTIONS, ...LINKS].map(({ id }) => id).join(', ');
-    throw new Error(`--only ${unknown} matches no job, view or link. Choose from: ${ids}`);
+    const ids = [...JOBS, ...LINKS].map(({ id }) => id).join(', ');
+    throw new Error(`--only ${unknown} matches no job or link. Choose from: ${ids}`);
   }
   const wantsJob = (job: Job) =>
     terms.length > 0
       ? terms.some((term) => namesJob(term, job))
       : !(quick && SLOW_STORES.includes(job.store));
-  const wantsAction = (action: Action) =>
-    only.length > 0 ? terms.some((term) => namesAction(term, action)) : !quick;
   const wantsLink = (job: Job, { id }: Link) => {
     if (namedLinks.length > 0) return namedLinks.includes(id);
     if (all || id === MAIN_LINK) return true;
     return !quick && COMPARED_JOBS.includes(job.id) && COMPARED_LINKS.includes(id);
   };
-  return {
-    runs: JOBS.filter(wantsJob).flatMap((job) =>
-      LINKS.filter((link) => wantsLink(job, link)).map((link) => ({ job, link })),
-    ),
-    actions: ACTIONS.filter(wantsAction),
-  };
+  return JOBS.filter(wantsJob).flatMap((job) =>
+    LINKS.filter((link) => wantsLink(job, link)).map((link) => ({ job, link })),
+  );
 }

@@ -7,36 +7,20 @@ import { FIGURE_NAMES, measurementOf, QUESTIONS, tabulateIncident } from '../inc
 import { BASELINE, LARGE_JOBS, memoryOf, tabulateLarge } from '../large/jobs.ts';
 import { COMMAND_RUNS, tabulateCommands } from '../remote/commands.ts';
 import { select } from '../remote/selection.ts';
-import { START } from '../ui/actions.ts';
 import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
 import { idleTable, sustainedTable } from './node-tables.ts';
 import { type Cell, isComplete, PAGE, type PageTable } from './publish.ts';
-import {
-  ACTION_DELAYS_MS,
-  actionMeasurement,
-  EMPTY_NODE,
-  ETCDCTL,
-  jobMeasurement,
-  remoteTables,
-} from './remote-tables.ts';
-import { RENDERER_ROWS, tabulateRenderer } from './renderer-tables.ts';
+import { EMPTY_NODE, ETCDCTL, jobMeasurement, remoteTables } from './remote-tables.ts';
 import { markdownTable, Results } from './table.ts';
 
 const REMOTE = select({ only: [], all: false, quick: false });
 const MEASUREMENTS = [
-  ...[...COMMAND_RUNS, ...REMOTE.runs].map(({ job, link }) => jobMeasurement(job, link)),
-  ...REMOTE.actions.flatMap((action) =>
-    ACTION_DELAYS_MS.flatMap((ms) => [
-      actionMeasurement(action, 'first', ms),
-      actionMeasurement(action, 'return', ms),
-    ]),
-  ),
+  ...[...COMMAND_RUNS, ...REMOTE].map(({ job, link }) => jobMeasurement(job, link)),
   ...[1, 3].flatMap(developmentRows),
   ...LARGE_JOBS.flatMap((job) => [job, memoryOf(job)]),
   ...QUESTIONS.flatMap((question) => FIGURE_NAMES.map((figure) => measurementOf(question, figure))),
   ...IDLE_ROWS,
-  ...RENDERER_ROWS,
   ...GROUPS.flatMap(({ workloads }) => workloads),
   ...[RESTART, RESTART_MEMORY].map((row) => ({ ...row, title: `${row.title}, 1,000,000 keys` })),
   BIRTH,
@@ -62,7 +46,6 @@ function tablesOf(rounds: Record<string, number[]>): PageTable[] {
     developmentTable(results),
     sustainedTable(results),
     idleTable(results),
-    ...tabulateRenderer(results),
     tabulateIncident(results),
   ];
 }
@@ -100,17 +83,12 @@ test('the page has the tables, rows, columns and units that the default runs wri
 });
 
 test('a table is incomplete without the program that it compares with', () => {
-  expect(completeNames(tablesOf({ raftdeck: [1] }))).toEqual([
-    'remote-views',
-    'renderer-window',
-    'renderer-lists',
-    'incident',
-  ]);
+  expect(completeNames(tablesOf({ raftdeck: [1] }))).toEqual(['incident']);
 });
 
 test('a table is incomplete if a round failed or a row was not measured', () => {
   const failed = resultsOf({ raftdeck: [1, Number.NaN, 1], [ETCDCTL]: [1, 1, 1] });
-  expect(completeNames([...remoteTables(failed), ...tabulateRenderer(new Results())])).toEqual([]);
+  expect(completeNames([...remoteTables(failed), tabulateIncident(new Results())])).toEqual([]);
 });
 
 test('a ratio next to both results is their quotient, even if the rounds disagree', () => {
@@ -135,19 +113,6 @@ test("a command's second ratio leaves out the start of an empty Node", () => {
   ]);
 });
 
-test.each([
-  ['exclude its CPU time', 1_100, 3_500, '3.0'],
-  ['are zero if it is slightly faster with more delay', 60, 40, '0.0'],
-  ['are unknown if it is much faster with more delay', 2_000, 1_000, 'unknown'],
-  ['are unknown if they would take longer than the action did', 100, 3_300, 'unknown'],
-])("an action's round trips %s", (_, shortMs, longMs, expected) => {
-  const results = new Results();
-  const [short, long] = ACTION_DELAYS_MS;
-  results.add(actionMeasurement(START, 'first', short), 'raftdeck', { value: shortMs });
-  results.add(actionMeasurement(START, 'first', long), 'raftdeck', { value: longMs });
-  expect(remoteTables(results).at(-1)?.rows[0]?.slice(1)).toEqual([expected, `${shortMs} ms`, '']);
-});
-
 test('a comparison has the median of the ratios per round, and our own median', () => {
   const results = new Results();
   const put = { id: 'put', title: 'put', unit: '/s' };
@@ -157,24 +122,22 @@ test('a comparison has the median of the ratios per round, and our own median', 
 });
 
 test('the README quotes the published ratios', () => {
-  const figure = (table: string, title: string, column: number) =>
-    Number.parseFloat(publishedRows(table).find(([first]) => first === title)?.[column] ?? '');
-  const large = (title: string) => figure('large', title, 5);
-  const command = (title: string, column = 5) => figure('commands', title, column);
-  const remote = (title: string) => figure('remote-jobs', title, 3);
-  // That table has rates, and the README has times.
-  const node = (title: string) => 1 / figure('development', title, 2);
-  const ratios = [
-    [large('scan what fills it'), large('scan its snapshot file')],
-    [large('back it up and verify the file')],
-    [large('list all leases with their keys')],
-    [remote('export 100,000 keys')],
-    [remote('delete 10,000 keys')],
-    [command('get one key', 1) / command('get one key', 3)],
-    [command('list 100,000 keys'), command('back them up (about 20 MB)')],
-    [node('put, 100 clients on 100 connections'), node('put, 1 client, first 5 s')],
-  ];
-  const readme = readFileSync('README.md', 'utf8');
-  const quoted = [...readme.matchAll(/\| ([\d.]+(?: and [\d.]+)?) \|$/gm)].map(([, text]) => text);
-  expect(quoted).toEqual(ratios.map((row) => row.map((one) => one.toFixed(1)).join(' and ')));
+  const ratio = (table: string, title: string, column: number) =>
+    publishedRows(table)
+      .find(([first]) => first === title)
+      ?.[column]?.split(' ')[0];
+  const quoted = [...readFileSync('README.md', 'utf8').matchAll(/\| ([\d.]+x) \|$/gm)];
+  expect(quoted.map(([, text]) => text)).toEqual([
+    ratio('large', 'scan what fills it', 5),
+    ratio('large', 'scan its snapshot file', 5),
+    ratio('large', 'back it up and verify the file', 5),
+    ratio('large', 'list all leases with their keys', 5),
+    ratio('remote-jobs', 'export 100,000 keys', 3),
+    ratio('remote-jobs', 'delete 10,000 keys', 3),
+    ratio('commands', 'list 100,000 keys', 5),
+    ratio('commands', 'back them up (about 20 MB)', 5),
+    ratio('commands', 'get one key', 4),
+    ratio('development', 'put, 100 clients on 100 connections', 2),
+    ratio('development', 'put, 1 client, first 5 s', 2),
+  ]);
 });

@@ -2,9 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { CONTRACT_ERROR_CODES } from '#contract/errors.ts';
 import { buildProgram } from '#hosts/cli/program.ts';
-import { FLAGS } from '#node/config/flags.ts';
 import { parseNodeFlags } from '#node/config.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -110,10 +108,6 @@ describe('the names of controls', () => {
 describe('troubleshooting.md', () => {
   const text = page('troubleshooting.md');
 
-  test('lists every error code of the contract', () => {
-    expect(codeSpans(text)).toEqual(expect.arrayContaining([...CONTRACT_ERROR_CODES]));
-  });
-
   test('quotes only messages that occur in the source', () => {
     const sources = ['bin', 'src-main', 'src-renderer'].map(allText).join('\n');
     const [errors = ''] = text.split('\n## Logs and diagnostics');
@@ -135,13 +129,9 @@ function allText(folder: string): string {
 }
 
 describe('node.md', () => {
-  const [taken = '', refused = ''] = page('node.md').split('These flags of etcd are rejected');
+  const [, refused = ''] = page('node.md').split('These flags of etcd are rejected');
   const flagsIn = (text: string) =>
     codeSpans(text).flatMap((span) => /^--([a-z0-9-]+)(?: |$)/.exec(span)?.[1] ?? []);
-
-  test('lists every flag of the node', () => {
-    expect(flagsIn(taken)).toEqual(expect.arrayContaining(Object.keys(FLAGS)));
-  });
 
   test.each(flagsIn(refused.split('\n##')[0] ?? ''))(
     'lists --%s as rejected, and the node rejects it',

@@ -10,7 +10,7 @@ import { REVISION_BUMP } from '../head-tracker.ts';
 import type { DatabaseNode } from '../node.ts';
 import { nodeForTest, putKey, readRange } from '../testing/nodes.ts';
 
-const MANUAL = readFileSync(new URL('../../../../docs/database.md', import.meta.url), 'utf8');
+const MANUAL = readFileSync(new URL('./README.md', import.meta.url), 'utf8');
 const [RECOVERY = ''] = /^ {4}BEGIN;.*?COMMIT;/ms.exec(MANUAL) ?? [];
 
 const health = (node: DatabaseNode) =>

@@ -108,6 +108,9 @@ export class OverviewStore {
       onLatest: ({ total }) => {
         this.leaseCount = total;
       },
+      onEnd: (error) => {
+        if (error?.code === 'PermissionDenied') this.leaseCount = null;
+      },
     });
   }
 

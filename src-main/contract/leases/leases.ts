@@ -3,6 +3,7 @@ import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { MAX_SEARCH_PARTS } from '../keys/search.ts';
 import { type DeletedKeyLease, type EndedLease, MAX_LOOKUPS } from './ended.ts';
+import type { LeaseScope } from './lease-scope.ts';
 import type { LeaseHistory, LeaseState } from './lease-state.ts';
 import type { LeaseTime } from './lease-time.ts';
 import type { LockList } from './locks.ts';
@@ -11,6 +12,9 @@ import type { LockList } from './locks.ts';
 export const MAX_REFRESHED_LEASES = 200;
 /** Reading the TTL takes one request per lease, so more leases than this take seconds. */
 export const MANY_LEASES = 2_000;
+
+/** If etcd denies the list of all leases, uses the leases of the readable keys instead of failing. */
+const acceptsReadable = z.boolean().optional();
 
 export const LEASE_CALLS = {
   'leases.grant': {
@@ -67,7 +71,10 @@ export const LEASE_CALLS = {
     cost: 'constant',
     needs: 'leases',
   },
-  /** Lists the leases that were seen to end, newest first. With `id`, it returns only that lease, with its history. */
+  /**
+   * Lists the leases that were seen to end, newest first. With `id`, it returns only that lease, with its history. If
+   * that lease exists, `leases.follow` lists it from now on.
+   */
   'leases.ended': {
     input: inCluster({ id: leaseId.optional() }),
     output: gives<EndedLease[]>(),
@@ -98,7 +105,7 @@ export const LEASE_CALLS = {
 
   /** Lists some leases for a picker, newest first, each with a few keys that identify it. */
   'leases.choices': {
-    input: inCluster({}),
+    input: inCluster({ acceptsReadable }),
     output: gives<{ leases: LeaseChoice[]; total: number }>(),
     effect: 'read',
     cost: 'store',
@@ -126,6 +133,7 @@ export const LEASE_STREAMS = {
     input: inCluster({
       read: z.enum(['all', 'seen', 'none']).default('all'),
       withKeys: z.boolean().optional(),
+      acceptsReadable,
     }),
     output: gives<LeaseChange>(),
     effect: 'read',
@@ -153,7 +161,11 @@ export const LEASE_STREAMS = {
    * `prefix`, it looks in the leases of the first keys with that prefix instead, which finds a lock by its name.
    */
   'leases.locks': {
-    input: inCluster({ ids: z.array(leaseId).optional(), prefix: nonEmptyKey.optional() }),
+    input: inCluster({
+      ids: z.array(leaseId).optional(),
+      prefix: nonEmptyKey.optional(),
+      acceptsReadable,
+    }),
     output: gives<LockList>(),
     effect: 'read',
     cost: 'store',
@@ -238,6 +250,8 @@ export interface LeaseChange {
   rows: LeaseRow[];
   /** The number of leases in the cluster, which may exceed the number listed. */
   total: number;
+  /** Absent if the list and `total` cover all leases. */
+  scope?: LeaseScope;
   /** The number of leases that have been waiting for a reading for seconds, so that their rows may be stale. Absent if 0. */
   unchecked?: number;
   /** The number of ended leases that `leases.ended` omits, because they were never read or exceed its limit. Absent if 0. */

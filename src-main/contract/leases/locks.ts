@@ -2,6 +2,7 @@
 
 import type { ClientRef } from '../clients/rows.ts';
 import type { ValuePreview } from '../values/preview.ts';
+import type { LeaseScope } from './lease-scope.ts';
 import type { LeaseState } from './lease-state.ts';
 import type { LeaseTime } from './lease-time.ts';
 
@@ -13,6 +14,8 @@ export interface LockList {
   leases: number;
   /** Some locks may be missing: the user cannot read them, or they exceed a limit. */
   isPartial: boolean;
+  /** Absent if the locks of all leases were looked for. */
+  scope?: LeaseScope;
   /** Some leases or locks have not been read yet. */
   isLoading?: true;
   /** The number of names that are left out, because their keys could just as well belong to a service registry. */

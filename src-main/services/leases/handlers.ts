@@ -31,14 +31,14 @@ export function leaseHandlers(
         const { leases, clients } = cluster(input);
         return leases.ofDeletions(input, (revision) => clients.log.authors.at(revision)?.method);
       },
-      'leases.choices': (input) => cluster(input).leases.choices(),
+      'leases.choices': (input) => cluster(input).leases.choices(input),
       'leases.look': (input) => cluster(input).leases.refreshLeases(input),
     },
     streams: {
       'leases.follow': {
         mode: 'queue',
         sizeOf: sizeOfLeaseChange,
-        open: (input, sink) => cluster(input).leases.follow(sink, input.read, input.withKeys),
+        open: (input, sink) => cluster(input).leases.follow(sink, input),
       },
       'leases.list': {
         mode: 'queue',

@@ -1,6 +1,5 @@
 import type { CallOutput } from '#contract/calls.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
-import type { EtcdConnection } from '#remote/connection.ts';
 import { concurrencyFor, type Distance } from '../shared/distance.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
@@ -15,13 +14,13 @@ const SHOWN_KEYS = 2;
 
 /** Returns leases for a picker, newest first. Generated ids increase with time. */
 export async function leaseChoices(
-  etcd: Pick<EtcdConnection, 'leases'> & Distance,
+  link: Distance,
+  ids: readonly bigint[],
   reader: LeaseReader,
 ): Promise<CallOutput<'leases.choices'>> {
-  const ids = (await etcd.leases()).leases.map(({ ID }) => ID);
   const newest = ids.toSorted((a, b) => (a < b ? 1 : -1)).slice(0, MAX_CHOICES);
   const found = new Map<bigint, LeaseChoice>();
-  await inParallel(newest, concurrencyFor(etcd, CONCURRENCY), async (id) => {
+  await inParallel(newest, concurrencyFor(link, CONCURRENCY), async (id) => {
     const { response, hasKeys } = await reader.read(id, true);
     const time = leaseTimeOf(response);
     if (time === null) return;

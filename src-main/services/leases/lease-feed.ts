@@ -11,9 +11,9 @@ const ROWS_PER_ITEM = 500;
 const ID_BYTES = 18;
 const ROW_BYTES = 120;
 
-export type LeasesRead = StreamParsed<'leases.follow'>['read'];
+export type FeedOptions = Omit<StreamParsed<'leases.follow'>, 'clusterId'>;
 
-type Counts = Pick<LeaseChange, 'total' | 'unchecked' | 'unlistedEnded'>;
+type Counts = Pick<LeaseChange, 'total' | 'scope' | 'unchecked' | 'unlistedEnded'>;
 
 export function sizeOfLeaseChange(change: LeaseChange): ItemSize {
   const keys = change.rows.reduce(
@@ -33,10 +33,11 @@ export function sizeOfLeaseChange(change: LeaseChange): ItemSize {
 
 /** Streams the register's changes to one subscriber, merging them while the subscriber is paused. */
 export class LeaseFeed implements StreamSource {
+  readonly acceptsReadable: boolean;
   readonly #register: LeaseRegister;
   readonly #sink: StreamSink<LeaseChange>;
   readonly #onDispose: () => void;
-  readonly #read: LeasesRead;
+  readonly #read: FeedOptions['read'];
   readonly #withKeys: boolean;
   /**
    * Whether there were many leases at the start. It is fixed then, so that small changes do not switch the read mode.
@@ -52,9 +53,10 @@ export class LeaseFeed implements StreamSource {
   constructor(
     register: LeaseRegister,
     sink: StreamSink<LeaseChange>,
-    { read, withKeys }: { read: LeasesRead; withKeys: boolean },
+    { read, withKeys = false, acceptsReadable = false }: FeedOptions,
     onDispose: () => void,
   ) {
+    this.acceptsReadable = acceptsReadable;
     this.#register = register;
     this.#sink = sink;
     this.#read = read;
@@ -106,6 +108,7 @@ export class LeaseFeed implements StreamSource {
   }
 
   #pump(): void {
+    if (this.#register.scope !== undefined && !this.acceptsReadable) return;
     while (!this.#paused && this.#register.isLoaded && this.#hasNews()) {
       const reset = !this.#started;
       if (reset) {
@@ -129,9 +132,10 @@ export class LeaseFeed implements StreamSource {
   }
 
   #counts(): Counts {
-    const { total, unchecked, unlistedEnded } = this.#register;
+    const { total, scope, unchecked, unlistedEnded } = this.#register;
     return {
       total,
+      ...(scope && { scope }),
       ...(this.readsAll && unchecked > 0 && { unchecked }),
       ...(unlistedEnded > 0 && { unlistedEnded }),
     };

@@ -10,7 +10,7 @@ import { leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import { leasedKeys } from './lease-orphans.ts';
-import { ALL_KEYS_TIMEOUT_MS, inOrder } from './lease-reader.ts';
+import { ALL_KEYS_TIMEOUT_MS, inOrder, isDenied } from './lease-reader.ts';
 
 const CONCURRENCY = 64;
 const PAGE = 2_000;
@@ -51,9 +51,10 @@ async function idsBelow(
 ): Promise<bigint[]> {
   const range = { key: Buffer.from(prefix), rangeEnd: prefixEnd(prefix), countOnly: true };
   const counted = await etcd.range(range, { signal }).catch(nullIfDenied);
-  if (counted === null || counted.count > FEW_KEYS) {
-    const all = await allIds(etcd, signal);
-    if (counted === null || all.length < counted.count) return all;
+  if (counted === null) return allIds(etcd, signal);
+  if (counted.count > FEW_KEYS) {
+    const all = await allIds(etcd, signal).catch(nullIfDenied);
+    if (all !== null && all.length < counted.count) return all;
   }
   const ids = new Set<bigint>();
   for await (const { rows } of leasedKeys(etcd, prefix, signal)) {
@@ -101,6 +102,6 @@ function listed(
 }
 
 function nullIfDenied(error: unknown): null {
-  if (error instanceof RemoteError && error.code === 'PermissionDenied') return null;
+  if (isDenied(error)) return null;
   throw error;
 }

@@ -5,10 +5,10 @@ import { crosses } from '#base/threshold.ts';
 import type { OrphanCheck } from '#contract/leases/leases.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
+import { isDenied } from './lease-reader.ts';
 import type { LeaseKeys, LeaseRegister } from './lease-register.ts';
 
 /** Leases queried between two progress reports. */
@@ -53,7 +53,7 @@ async function* findOrphans(
     }
   } catch (error) {
     // A user who may not read all keys may still list the keys of a lease.
-    if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
+    if (!isDenied(error)) throw error;
   }
   yield* queryEachLease(register, signal);
 }

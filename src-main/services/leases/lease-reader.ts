@@ -3,6 +3,7 @@ import type { Clock } from '#base/clock.ts';
 import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
+import type { Denial } from '../users/access.ts';
 
 /** A lease may have a million keys, and the user has requested them. */
 export const ALL_KEYS_TIMEOUT_MS = 30_000;
@@ -15,6 +16,12 @@ const SHARE = 0.01;
  * A read that timed out may only have been queued behind another lease's list, so retries are spaced this far apart.
  */
 const RETRY_SPACING_MS = 10_000;
+/** Ended leases are never read again, so their denials are forgotten together with all others at this number. */
+const MAX_DENIALS = 100_000;
+
+export function isDenied(error: unknown): boolean {
+  return error instanceof RemoteError && error.code === 'PermissionDenied';
+}
 
 /** Sorting more keys would block the event loop for seconds. */
 const MAX_SORTED = 200_000;
@@ -56,16 +63,25 @@ export class LeaseReader {
   /** The earliest time at which each throttled key list may be read again. */
   readonly #dueAtMs = new Map<bigint, number>();
   readonly #inFlight = new Map<bigint, Promise<LeaseTimeToLiveResponse>>();
+  /** The leases whose keys the user may not read. */
+  readonly #denials = new Map<bigint, Denial | undefined>();
+  readonly #createDenial: (() => Denial) | undefined;
   #lastRetryAtMs = 0;
 
-  constructor(etcd: Pick<EtcdConnection, 'leaseTimeToLive'>, clock: Clock) {
+  /** Without `createDenial`, a denied list of keys is requested again with every reading. */
+  constructor(
+    etcd: Pick<EtcdConnection, 'leaseTimeToLive'>,
+    clock: Clock,
+    createDenial?: () => Denial,
+  ) {
     this.#etcd = etcd;
     this.#clock = clock;
+    this.#createDenial = createDenial;
   }
 
   async read(id: bigint, keys: boolean) {
     const startedMs = this.#clock.nowMs();
-    if (keys && startedMs >= (this.#dueAtMs.get(id) ?? 0)) {
+    if (keys && startedMs >= (this.#dueAtMs.get(id) ?? 0) && !this.#denials.get(id)?.isActive) {
       try {
         const response = await this.#withKeys(id);
         if (response.keys.length >= MANY_KEYS) this.#throttle(id, startedMs);
@@ -76,7 +92,8 @@ export class LeaseReader {
         const code = error instanceof RemoteError ? error.code : null;
         if (code === 'Timeout' && !this.#dueAtMs.has(id)) this.#scheduleRetry(id);
         else if (code === 'Timeout') this.#throttle(id, startedMs);
-        else if (code !== 'PermissionDenied') throw error;
+        else if (code === 'PermissionDenied') this.#noteDenial(id);
+        else throw error;
       }
     }
     return { response: await this.#etcd.leaseTimeToLive(id, false), hasKeys: false };
@@ -92,6 +109,13 @@ export class LeaseReader {
         .finally(() => this.#inFlight.delete(id));
     this.#inFlight.set(id, reading);
     return reading;
+  }
+
+  #noteDenial(id: bigint): void {
+    if (this.#denials.size >= MAX_DENIALS) this.#denials.clear();
+    const denial = this.#createDenial?.();
+    denial?.note();
+    this.#denials.set(id, denial);
   }
 
   #scheduleRetry(id: bigint): void {

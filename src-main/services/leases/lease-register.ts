@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.ts';
+import type { LeaseScope } from '#contract/leases/lease-scope.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
 import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -17,8 +18,9 @@ import {
   nextReadingAtMs,
   UNREAD,
 } from './cached-lease.ts';
+import { LeaseLister } from './lease-lister.ts';
 import { LeaseObserver } from './lease-observer.ts';
-import { inOrder, LeaseReader, oldestKey } from './lease-reader.ts';
+import { inOrder, type LeaseReader, oldestKey } from './lease-reader.ts';
 
 /** Concurrent LeaseTimeToLive calls to a nearby cluster. */
 const CONCURRENCY = 32;
@@ -71,6 +73,7 @@ export class LeaseRegister {
   readonly #clock: Clock;
   readonly #isKeptAlive: (id: bigint) => boolean;
   readonly #observer: LeaseObserver;
+  readonly #lister: LeaseLister;
   /** Ordered by the time of the last reading, oldest first. */
   readonly #known = new Map<bigint, CachedLease>();
   readonly #unread = new Set<bigint>();
@@ -81,14 +84,18 @@ export class LeaseRegister {
   /** The number of leases whose reading was long overdue at the last `takeChange`. */
   unchecked = 0;
   total = 0;
+  /** Undefined if the last list had all leases. */
+  scope: LeaseScope | undefined;
 
   constructor(
     etcd: EtcdConnection,
     clock: Clock,
     isKeptAlive: (id: bigint) => boolean,
     observer = new LeaseObserver(clock),
+    lister = new LeaseLister(etcd, clock, observer),
   ) {
-    this.reader = new LeaseReader(etcd, clock);
+    this.reader = lister.createReader();
+    this.#lister = lister;
     this.#etcd = etcd;
     this.#clock = clock;
     this.#isKeptAlive = isKeptAlive;
@@ -151,25 +158,33 @@ export class LeaseRegister {
 
   async readTotal(): Promise<void> {
     const sentAtMs = this.#clock.nowMs();
-    const { header, leases } = await this.#etcd.leases();
-    this.total = leases.length;
-    this.#observer.retain(new Set(leases.map(({ ID }) => ID)), header, sentAtMs);
+    const { header, ids } = await this.#lister.listAll();
+    this.total = ids.length;
+    this.scope = undefined;
+    this.#observer.retain(new Set(ids), header, sentAtMs);
   }
 
   /** Reloads the lease ids. Returns all of them, even those beyond MAX_LEASES. */
-  async reloadIds(): Promise<bigint[]> {
+  async reloadIds(acceptsReadable = false): Promise<readonly bigint[]> {
     const sentAtMs = this.#clock.nowMs();
-    const { header, leases } = await this.#etcd.leases();
-    const all = leases.map((lease) => lease.ID);
+    const listed = acceptsReadable ? this.#lister.list() : this.#lister.listAll();
+    const { header, ids: all, scope } = await listed;
     this.#loaded = true;
+    this.scope = scope;
     const living = new Set(all);
     for (const id of this.#known.keys()) if (!living.has(id)) this.remove(id);
-    this.#observer.retain(living, header, sentAtMs);
+    if (scope === undefined) this.#observer.retain(living, header, sentAtMs);
     this.total = all.length;
     // The server may list a revoked lease for a moment longer.
     for (const { isGone } of this.#known.values()) if (isGone) this.total -= 1;
     for (const id of all.slice(0, MAX_LEASES)) this.#list(id);
     return all;
+  }
+
+  /** Lists a lease that is known to exist, although it may be beyond the limit or have no readable key. */
+  include(id: bigint): void {
+    this.#lister.include(id);
+    if (this.#loaded) this.#list(id);
   }
 
   /** Records the result of a key scan. Leases in `ids` that are not in `found` have no keys. */
@@ -361,6 +376,7 @@ export class LeaseRegister {
   /** Counts a lease that no longer exists. The observer counts those that it has seen. */
   #countEnd(id: bigint): void {
     this.total -= 1;
+    this.#lister.exclude(id);
     if (this.#unread.has(id) && !this.#observer.hasSeen(id)) this.#observer.ended.unlisted += 1;
   }
 

@@ -12,7 +12,6 @@ import { LeaseInspector } from './leases.ts';
 it('leaseChoices lists the newest existing leases, each with at most two keys', async () => {
   const keys = ['/a', '/b', '/c'].map((key) => Buffer.from(key));
   const etcd = {
-    leases: async () => ({ leases: [1n, 3n, 2n, 4n].map((ID) => ({ ID })) }),
     leaseTimeToLive: async (id: bigint, withKeys: boolean) => {
       if (id === 2n && withKeys) {
         const rule = { outcome: 'refused', elsewhere: false, endpoint: 'a:1' } as const;
@@ -22,7 +21,7 @@ it('leaseChoices lists the newest existing leases, each with at most two keys', 
       return { TTL: id === 1n ? -1 : 60, grantedTTL: 60, keys: id === 3n ? keys : [] };
     },
   } as unknown as EtcdConnection;
-  expect(await leaseChoices(etcd, new LeaseReader(etcd, systemClock))).toEqual({
+  expect(await leaseChoices(etcd, [1n, 3n, 2n, 4n], new LeaseReader(etcd, systemClock))).toEqual({
     leases: [
       { id: '3', ttl: 60, grantedTtl: 60, keyCount: 3, keys: keys.slice(0, 2) },
       { id: '2', ttl: 60, grantedTtl: 60, keyCount: null, keys: [] },
@@ -46,7 +45,7 @@ it('LeaseInspector reads only the visible ones of many leases, until a subscribe
   const follow = (read: 'all' | 'seen') => {
     const changes: LeaseChange[] = [];
     const sink = { push: (change: LeaseChange) => void changes.push(change), end: () => {} };
-    leases.follow(sink, read);
+    leases.follow(sink, { read });
     return () => [...followedLeases(changes).leases.values()].filter((row) => row !== null).length;
   };
   const seen = follow('seen');
@@ -79,7 +78,7 @@ it('LeaseInspector reports TTLs without waiting for the keys, and requests the k
   } as unknown as EtcdConnection;
   const leases = new LeaseInspector(etcd, new FakeClock());
   const changes: LeaseChange[] = [];
-  leases.follow({ push: (change) => void changes.push(change), end: () => {} }, 'all');
+  leases.follow({ push: (change) => void changes.push(change), end: () => {} }, { read: 'all' });
   const row = () => followedLeases(changes).leases.get('1');
   await expect.poll(row).toMatchObject({ grantedTtl: 600, keyCount: null });
   const refreshing = leases.refreshLeases({ clusterId: 'c', ids: ['1'] });
@@ -101,7 +100,7 @@ it("LeaseInspector does not report an earlier request's failure to a new subscri
   const etcd = { leases: () => answers.shift() ?? Promise.resolve({ leases: [] }) };
   const leases = new LeaseInspector(etcd as unknown as EtcdConnection, new FakeClock());
   leases.count({ push: () => {}, end: () => {} });
-  const first = new Promise((push, end) => leases.follow({ push, end }, 'all'));
+  const first = new Promise((push, end) => leases.follow({ push, end }, { read: 'all' }));
   refuse();
   await expect(first).resolves.toMatchObject({ total: 0 });
   leases.dispose();
@@ -153,7 +152,8 @@ function observing() {
   const leases = new LeaseInspector(etcd, clock, undefined, () => server.pausedAtMs);
   onTestFinished(() => leases.dispose());
   const changes: LeaseChange[] = [];
-  const open = () => leases.follow({ push: (one) => void changes.push(one), end: () => {} }, 'all');
+  const open = () =>
+    leases.follow({ push: (one) => void changes.push(one), end: () => {} }, { read: 'all' });
   const pass = async (seconds: number) => {
     for (let i = 0; i <= seconds; i++) {
       if (i > 0) clock.advance(1_000);
@@ -224,7 +224,7 @@ it.each([
     } as unknown as EtcdConnection;
     const leases = new LeaseInspector(etcd, systemClock);
     onTestFinished(() => leases.dispose());
-    leases.follow({ push: () => {}, end: () => {} }, 'seen');
+    leases.follow({ push: () => {}, end: () => {} }, { read: 'seen' });
     await expect.poll(() => requests).toBe(inFlight);
   },
 );
@@ -238,7 +238,7 @@ it('sends the IDs without reading any lease if the subscriber wants no details',
   const leases = new LeaseInspector(etcd, systemClock);
   onTestFinished(() => leases.dispose());
   const changes: LeaseChange[] = [];
-  leases.follow({ push: (change) => void changes.push(change), end: () => {} }, 'none');
+  leases.follow({ push: (change) => void changes.push(change), end: () => {} }, { read: 'none' });
   await expect.poll(() => changes).toMatchObject([{ added: '1' }]);
   expect(asked).toEqual([]);
 });

@@ -22,14 +22,16 @@ import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf, rejectOverdue } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
+import type { ClusterAccess } from '../users/access.ts';
 import { FRESH_MS } from './cached-lease.ts';
 import { type DeletionSource, findDeletedLeases, markEarlierKeys } from './deleted-keys.ts';
 import { leaseChoices } from './lease-choices.ts';
-import { LeaseFeed, type LeasesRead } from './lease-feed.ts';
+import { type FeedOptions, LeaseFeed } from './lease-feed.ts';
 import { listLeases } from './lease-list.ts';
+import { LeaseLister } from './lease-lister.ts';
 import { LeaseObserver } from './lease-observer.ts';
 import { checkOrphans } from './lease-orphans.ts';
-import { ALL_KEYS_TIMEOUT_MS, inOrder } from './lease-reader.ts';
+import { ALL_KEYS_TIMEOUT_MS, inOrder, isDenied } from './lease-reader.ts';
 import { LeaseRegister } from './lease-register.ts';
 import { LeaseRounds } from './lease-rounds.ts';
 import { LeaseSearcher } from './lease-search.ts';
@@ -53,6 +55,7 @@ export class LeaseInspector implements Disposable {
   readonly #clock: Clock;
   readonly #keeper: LeaseKeeper;
   readonly #poller: Poller;
+  readonly #lister: LeaseLister;
   readonly #register: LeaseRegister;
   readonly #rounds: LeaseRounds;
   readonly #observer: LeaseObserver;
@@ -73,15 +76,18 @@ export class LeaseInspector implements Disposable {
     applied: () => string | null = () => null,
     lastPausedMs?: LastPausedMs,
     wallClockMs?: () => number,
+    access?: ClusterAccess,
   ) {
     this.#etcd = etcd;
     this.#clock = clock;
     this.#applied = applied;
     this.#keeper = new LeaseKeeper(etcd, () => this.#readIdsSoon(), clock);
     this.#observer = new LeaseObserver(clock, lastPausedMs, wallClockMs);
-    this.watched = new WatchedLeases(etcd, clock, this.#observer);
+    this.#lister = new LeaseLister(etcd, clock, this.#observer, access);
+    this.watched = new WatchedLeases(etcd, clock, this.#observer, this.#lister);
     this.#searcher = new LeaseSearcher(etcd, clock);
-    this.#register = new LeaseRegister(etcd, clock, (id) => this.#keeper.has(id), this.#observer);
+    const isKeptAlive = (id: bigint): boolean => this.#keeper.has(id);
+    this.#register = new LeaseRegister(etcd, clock, isKeptAlive, this.#observer, this.#lister);
     this.#rounds = new LeaseRounds(this.#register, etcd, clock, () => this.#publish());
     const isIdle = (): boolean => this.#feeds.size === 0 && !this.#poller.isFailing;
     const busyMs = () => (this.#register.hasLastMoment ? FRESH_MS : POLL_MS);
@@ -91,8 +97,8 @@ export class LeaseInspector implements Disposable {
     this.#poller = new Poller({ read: () => this.#round(), intervalMs, clock });
   }
 
-  follow(sink: StreamSink<LeaseChange>, read: LeasesRead, withKeys = false): StreamSource {
-    const feed = new LeaseFeed(this.#register, sink, { read, withKeys }, () => {
+  follow(sink: StreamSink<LeaseChange>, options: FeedOptions): StreamSource {
+    const feed = new LeaseFeed(this.#register, sink, options, () => {
       this.#feeds.delete(feed);
       subscription.dispose();
       if (this.#feeds.size > 0) return;
@@ -103,7 +109,10 @@ export class LeaseInspector implements Disposable {
     this.#feeds.add(feed);
     this.#idsReadAtMs = Number.NEGATIVE_INFINITY;
     const subscription = this.#poller.follow((error) => {
-      if (error !== null && (this.#poller.isBroken || !this.#register.isLoaded)) feed.end(error);
+      const denial = feed.acceptsReadable ? null : this.#lister.denial;
+      if (denial !== null) feed.end(denial);
+      else if (error !== null && (this.#poller.isBroken || !this.#register.isLoaded))
+        feed.end(error);
     });
     return feed;
   }
@@ -117,7 +126,10 @@ export class LeaseInspector implements Disposable {
     // The last count may be another user's.
     this.#idsReadAtMs = Number.NEGATIVE_INFINITY;
     return this.#poller.follow((error) => {
-      const { total } = this.#register;
+      const { total, scope } = this.#register;
+      const { denial } = this.#lister;
+      if (denial !== null) return sink.end(denial);
+      if (scope !== undefined) return;
       if (error === null && total !== lastTotal) sink.push({ total });
       else if (error !== null && this.#poller.isBroken) sink.end(error);
       if (error === null) lastTotal = total;
@@ -126,11 +138,11 @@ export class LeaseInspector implements Disposable {
 
   locks(
     sink: StreamSink<LockList>,
-    { ids, prefix }: Pick<StreamParsed<'leases.locks'>, 'ids' | 'prefix'>,
+    { ids, prefix, acceptsReadable }: Omit<StreamParsed<'leases.locks'>, 'clusterId'>,
     followUsers?: LockOptions['followUsers'],
   ): StreamSource {
     const among = ids && new Set(ids.map(hexToLease));
-    const options = { among, prefix, followUsers };
+    const options = { among, prefix, acceptsReadable, followUsers, lister: this.#lister };
     return followLocks(this.#etcd, this.#clock, this.#observer, sink, options);
   }
 
@@ -151,7 +163,13 @@ export class LeaseInspector implements Disposable {
       await markEarlierKeys(this.#etcd, records, 1);
       return records.map(({ history, outlivedRevision, ...lease }) => lease);
     }
-    const record = (await this.#checkLease(id)) ? undefined : ended.get(id);
+    if (await this.#checkLease(id)) {
+      // The caller has missed the lease in the list.
+      this.#register.include(hexToLease(id));
+      this.#publish();
+      return [];
+    }
+    const record = ended.get(id);
     if (record === undefined) return [];
     await markEarlierKeys(this.#etcd, [record], record.keys.length);
     const { outlivedRevision, ...lease } = record;
@@ -184,6 +202,7 @@ export class LeaseInspector implements Disposable {
     const ID = input.id === undefined ? 0n : hexToLease(input.id);
     const response = await this.#etcd.leaseGrant({ TTL: input.ttl, ID });
     if (response.error !== '') throw failure('FailedPrecondition', response.error);
+    this.#lister.include(response.ID);
     this.#readIdsSoon();
     return { id: leaseToHex(response.ID) ?? '0', ttl: response.TTL };
   }
@@ -239,8 +258,11 @@ export class LeaseInspector implements Disposable {
     return { ...time, keys };
   }
 
-  choices(): Promise<CallOutput<'leases.choices'>> {
-    return leaseChoices(this.#etcd, this.#register.reader);
+  async choices({
+    acceptsReadable,
+  }: CallParsed<'leases.choices'>): Promise<CallOutput<'leases.choices'>> {
+    const { ids } = await (acceptsReadable ? this.#lister.list() : this.#lister.listAll());
+    return leaseChoices(this.#etcd, ids, this.#register.reader);
   }
 
   async ttl(input: CallParsed<'leases.ttl'>): Promise<CallOutput<'leases.ttl'>> {
@@ -315,14 +337,15 @@ export class LeaseInspector implements Disposable {
       const everyMs = this.#register.total <= FEW_IDS ? FEW_IDS_EVERY_MS : IDS_EVERY_MS;
       if (this.#feeds.size === 0 || startedMs - this.#idsReadAtMs >= everyMs) {
         this.#idsReadAtMs = startedMs;
-        if (this.#feeds.size > 0) await this.#register.reloadIds();
+        const acceptsReadable = [...this.#feeds].some((feed) => feed.acceptsReadable);
+        if (this.#feeds.size > 0) await this.#register.reloadIds(acceptsReadable);
         else await this.#count();
         this.#publish();
       }
       const withKeys = [...this.#feeds].some((feed) => feed.readsAllKeys);
       if (this.#readsAll) await this.#rounds.readNext(withKeys);
     } catch (error) {
-      this.#observer.noteOutage();
+      if (!isDenied(error)) this.#observer.noteOutage();
       this.#idsReadAtMs = Number.NEGATIVE_INFINITY;
       this.#countedAt = null;
       throw error;

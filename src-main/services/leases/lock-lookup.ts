@@ -1,8 +1,8 @@
 /** Finds the leases of a lock from the start of its name, so that the other leases need not be read. */
 import { isLockKey } from '#common/leases/lock-keys.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { type RangeReader, scanPages } from '../keys/paged-scan.ts';
 import { leaseToHex } from '../shared/ids.ts';
+import { isDenied } from './lease-reader.ts';
 
 /** The number of keys with the prefix that are checked. */
 export const MAX_LOOKED_UP_KEYS = 500;
@@ -36,7 +36,7 @@ async function checkKeys(etcd: RangeReader, prefix: Uint8Array): Promise<LockLoo
       if (isLast || left <= 0) return { leases, isComplete: isLast && left >= 0 };
     }
   } catch (error) {
-    if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
+    if (!isDenied(error)) throw error;
   }
   return { leases, isComplete: false };
 }

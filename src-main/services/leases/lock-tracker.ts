@@ -6,10 +6,11 @@
 import { compareBytes } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import { isLockKey, lockNameOf } from '#common/leases/lock-keys.ts';
+import type { LeaseScope } from '#contract/leases/lease-scope.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
-import { concurrencyFor, type Distance } from '../shared/distance.ts';
+import { concurrencyFor } from '../shared/distance.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import {
   type LeaseReading,
@@ -17,10 +18,11 @@ import {
   leaseTimeAt,
   leaseTimeOf,
 } from '../shared/lease-time.ts';
-import { inParallel } from '../shared/parallel.ts';
+import { inParallel, mapInParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
+import { LeaseLister } from './lease-lister.ts';
 import { LeaseObserver } from './lease-observer.ts';
-import { LeaseReader } from './lease-reader.ts';
+import { isDenied, type LeaseReader } from './lease-reader.ts';
 import type { LeaseUsers } from './lease-users.ts';
 import { describesHolders } from './lock-evidence.ts';
 import { lookUpLocks } from './lock-lookup.ts';
@@ -46,8 +48,6 @@ const LOOKUP_EVERY_MS = 3_000;
 const LONG_LOOKUP_EVERY_MS = 60_000;
 const UNREAD = -1;
 
-type LockEtcd = Pick<EtcdConnection, 'range' | 'leases' | 'leaseTimeToLive'> & Distance;
-
 interface Tracked {
   name: Uint8Array;
   queue: LockQueue | null;
@@ -58,17 +58,25 @@ interface Tracked {
   hasWaitingWatch: boolean;
 }
 
+interface Living {
+  revision: number | undefined;
+  living: Set<bigint>;
+}
+
 export interface LockOptions {
   /** Only the keys of these leases are read. */
   among?: ReadonlySet<bigint> | undefined;
   /** Only the leases of the first keys with this prefix are read. It replaces `among`. */
   prefix?: Uint8Array | undefined;
+  /** Uses the leases of the readable keys if the list of all leases is denied. */
+  acceptsReadable?: boolean | undefined;
+  lister?: LeaseLister;
   /** Starts to follow the clients, on a cluster whose nodes report them. */
   followUsers?: (() => LeaseUsers) | undefined;
 }
 
 export function followLocks(
-  etcd: LockEtcd,
+  etcd: EtcdConnection,
   clock: Clock,
   observer: LeaseObserver,
   sink: StreamSink<LockList>,
@@ -80,10 +88,10 @@ export function followLocks(
     !poller.isFailing && tracker.isCatchingUp ? POLL_MS / 10 : POLL_MS;
   const poller = new Poller({ read: () => tracker.update(), intervalMs, clock });
   poller.follow((error) => {
-    if (error !== null) observer.noteOutage();
+    if (error !== null && !isDenied(error)) observer.noteOutage();
     hasLoaded ||= error === null;
     if (error === null) sink.push(tracker.list());
-    else if (!hasLoaded || poller.isBroken) sink.end(error);
+    else if (!hasLoaded || poller.isBroken || isDenied(error)) sink.end(error);
   });
   return {
     dispose: () => {
@@ -98,9 +106,11 @@ function isProven({ queue, hasWaitingWatch }: Tracked): boolean {
 }
 
 export class LockTracker {
-  readonly #etcd: LockEtcd;
+  readonly #etcd: EtcdConnection;
   readonly #clock: Clock;
   readonly #reader: LeaseReader;
+  readonly #lister: LeaseLister;
+  readonly #acceptsReadable: boolean;
   readonly #observer: LeaseObserver;
   readonly #prefix: Uint8Array | undefined;
   readonly #users: LeaseUsers | undefined;
@@ -116,12 +126,13 @@ export class LockTracker {
   #listedAtMs = Number.NEGATIVE_INFINITY;
   #unread = 0;
   #isPartial = false;
+  #scope: LeaseScope | undefined;
 
   constructor(
-    etcd: LockEtcd,
+    etcd: EtcdConnection,
     clock: Clock,
     observer = new LeaseObserver(clock),
-    { among, prefix, followUsers }: LockOptions = {},
+    { among, prefix, acceptsReadable = false, lister, followUsers }: LockOptions = {},
   ) {
     this.#among = among;
     this.#prefix = prefix;
@@ -130,7 +141,9 @@ export class LockTracker {
     this.#observer = observer;
     this.#etcd = etcd;
     this.#clock = clock;
-    this.#reader = new LeaseReader(etcd, clock);
+    this.#lister = lister ?? new LeaseLister(etcd, clock, observer);
+    this.#acceptsReadable = acceptsReadable;
+    this.#reader = this.#lister.createReader();
   }
 
   /** Some leases, locks or clients have never been read. */
@@ -157,11 +170,14 @@ export class LockTracker {
     const locks = proven.slice(0, MAX_LOCKS).flatMap((tracked) => this.#describe(tracked) ?? []);
     const undecided = read.filter((tracked) => !isProven(tracked)).map(({ name }) => name);
     const leases = this.#leases.size;
+    const isCut =
+      !this.#lookup.isComplete || this.#scope === 'someReadable' || proven.length > MAX_LOCKS;
     return {
       locks,
       checked: leases - this.#unread,
       leases,
-      isPartial: this.#isPartial || !this.#lookup.isComplete || proven.length > MAX_LOCKS,
+      isPartial: this.#isPartial || isCut,
+      ...(this.#scope && { scope: this.#scope }),
       ...(this.isCatchingUp && { isLoading: true }),
       ...(undecided.length > 0 && {
         undecided: undecided.length,
@@ -198,18 +214,31 @@ export class LockTracker {
   }
 
   /** A few given leases are read one by one, so that their cost does not depend on the number of other leases. */
-  async #readLiving(): Promise<{ revision: number | undefined; living: Set<bigint> }> {
-    if (this.#among !== undefined && this.#among.size <= CONCURRENCY) {
-      const ids = [...this.#among];
-      const read = await Promise.all(ids.map((id) => this.#etcd.leaseTimeToLive(id, false)));
-      const living = new Set(read.filter(leaseTimeOf).map(({ ID }) => ID));
-      return { revision: read[0]?.header?.revision, living };
-    }
+  async #readLiving(): Promise<Living> {
+    const among = this.#among;
+    if (among !== undefined && among.size <= CONCURRENCY) return this.#readEach(among);
     const sentAtMs = this.#clock.nowMs();
-    const { header, leases } = await this.#etcd.leases();
-    const living = new Set(leases.map(({ ID }) => ID));
-    this.#observer.retain(living, header, sentAtMs);
-    return { revision: header?.revision, living };
+    try {
+      const acceptsReadable = this.#acceptsReadable && among === undefined;
+      const { header, ids, scope } = await (acceptsReadable
+        ? this.#lister.list()
+        : this.#lister.listAll());
+      const living = new Set(ids);
+      this.#scope = scope;
+      if (scope === undefined) this.#observer.retain(living, header, sentAtMs);
+      return { revision: header?.revision, living };
+    } catch (error) {
+      if (among === undefined || !isDenied(error)) throw error;
+      return this.#readEach(among);
+    }
+  }
+
+  async #readEach(ids: ReadonlySet<bigint>): Promise<Living> {
+    const read = await mapInParallel([...ids], concurrencyFor(this.#etcd, CONCURRENCY), (id) =>
+      this.#etcd.leaseTimeToLive(id, false),
+    );
+    const living = new Set(read.filter(leaseTimeOf).map(({ ID }) => ID));
+    return { revision: read[0]?.header?.revision, living };
   }
 
   /** A client can take a lock on an old lease, but that changes the revision, so an idle cluster needs no reads. */

@@ -52,7 +52,7 @@ function open(groups: readonly Group[], read: 'all' | 'seen' = 'all') {
       if (isListed && !listedAtMs.has(client)) listedAtMs.set(client, clock.nowMs());
     }
   };
-  const stream = leases.follow({ push, end: () => {} }, read, read === 'all');
+  const stream = leases.follow({ push, end: () => {} }, { read, withKeys: read === 'all' });
   const dying = clients.filter(({ stopsAtMs }) => stopsAtMs < NEVER);
   return { fleet, leases, stream, view, rows, dying, listedAtMs };
 }

@@ -12,6 +12,7 @@ import {
   RangeResponse,
 } from '#proto/etcd/rpc.ts';
 import { RemoteError } from '#remote/errors.ts';
+import { LeaseLister } from './lease-lister.ts';
 import { LeaseObserver } from './lease-observer.ts';
 import { type LeaseFollower, REQUESTS_PER_SECOND, WatchedLeases } from './watched-leases.ts';
 
@@ -34,7 +35,12 @@ class Cluster {
   keysPerLease = 1;
   value = Buffer.alloc(100);
   loadedValues = 0;
-  readonly #watched: WatchedLeases = new WatchedLeases(this, this.clock, this.observer);
+  readonly #watched: WatchedLeases = new WatchedLeases(
+    this,
+    this.clock,
+    this.observer,
+    new LeaseLister(this as never, this.clock),
+  );
   readonly #leases = new Map<bigint, Lease>();
   readonly #followers = new Map<LeaseFollower, string>();
   #lastId = 0n;

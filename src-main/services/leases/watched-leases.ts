@@ -3,7 +3,7 @@
  * a lease needs a reading only shortly before it could expire, and after one of its keys was deleted.
  *
  * A put names its lease. The leases of older keys are found through the key list of each lease, which etcd has in
- * memory. With many leases that takes minutes, so a small range is read instead.
+ * memory. With many leases that takes minutes, and a restricted user may not list them, so a small range is read instead.
  */
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
@@ -12,11 +12,11 @@ import type { KeySpan } from '#contract/clients/rows.ts';
 import type { WatchEventView, WatchItem } from '#contract/watch/watch.ts';
 import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { hexToLease } from '../shared/ids.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
+import type { LeaseLister } from './lease-lister.ts';
 import type { LeaseObserver } from './lease-observer.ts';
-import { inOrder } from './lease-reader.ts';
+import { inOrder, isDenied } from './lease-reader.ts';
 import { RangeLeases } from './range-leases.ts';
 
 /** The budget of requests for all watches of a cluster together. It covers about 300 leases with a TTL of 10 s, or 1,000 with 30 s. */
@@ -34,6 +34,8 @@ const MAX_LEASES_PER_WATCH = 5_000;
 /** A watch of only deletions sees no puts, so the leases are listed again: 50,000 of them every 110 seconds. */
 const LIST_PAUSE_MS = 10_000;
 const LIST_PAUSE_MS_PER_LEASE = 2;
+/** Without a list of leases, the ranges are read again this rarely, because that loads their values. */
+const DENIED_PAUSE_MS = 60_000;
 const FAILURE_PAUSE_MS = 3_000;
 /** A lease is read this long before it could expire, so that the previous reading still proves a revocation. */
 const LEAD_SECONDS = 2;
@@ -44,7 +46,8 @@ const OVERDUE_PAUSE_MS = 10_000;
 const LAST_MOMENT_PAUSE_MS = 400;
 const NEVER = Number.POSITIVE_INFINITY;
 
-type LeaseEtcd = Pick<EtcdConnection, 'leases' | 'leaseTimeToLive' | 'range'>;
+type LeaseEtcd = Pick<EtcdConnection, 'leaseTimeToLive' | 'range'>;
+type Lister = Pick<LeaseLister, 'list' | 'listAll' | 'denial'>;
 
 /** Observes the leases of one watch. It must receive all items of that watch, with its events unpacked. */
 export interface LeaseFollower extends Disposable {
@@ -69,6 +72,7 @@ export class WatchedLeases implements Disposable {
   readonly #etcd: LeaseEtcd;
   readonly #clock: Clock;
   readonly #observer: LeaseObserver;
+  readonly #lister: Lister;
   readonly #watches = new Set<Watch>();
   /** A watched lease without a schedule has not been read yet. */
   readonly #schedules = new Map<bigint, Schedule>();
@@ -82,7 +86,8 @@ export class WatchedLeases implements Disposable {
   #resumeAtMs = 0;
   #cancelTimer: (() => void) | null = null;
 
-  constructor(etcd: LeaseEtcd, clock: Clock, observer: LeaseObserver) {
+  constructor(etcd: LeaseEtcd, clock: Clock, observer: LeaseObserver, lister: Lister) {
+    this.#lister = lister;
     this.#etcd = etcd;
     this.#clock = clock;
     this.#observer = observer;
@@ -207,25 +212,34 @@ export class WatchedLeases implements Disposable {
     this.#isListing = true;
     let pauseMs = LIST_PAUSE_MS;
     try {
-      const ids = (await this.#etcd.leases()).leases.map(({ ID }) => ID);
+      const needsIds = [...this.#watches].some(({ range }) => range?.hasGivenUp);
+      const { ids, scope } = await (needsIds ? this.#lister.list() : this.#lister.listAll());
       this.#searched = new Set(ids.filter((id) => this.#searched.has(id)));
       this.#unsearched = ids.filter((id) => !this.#searched.has(id));
-      for (const watch of this.#watches) {
-        if (watch.range?.state === 'tooLarge') continue;
-        if (this.#unsearched.length <= FEW_LEASES) watch.range = null;
-        else if (!watch.range?.isUnderWay) watch.range = new RangeLeases(watch.span);
-      }
+      this.#planRanges(scope !== undefined || this.#unsearched.length > FEW_LEASES);
       pauseMs += ids.length * LIST_PAUSE_MS_PER_LEASE;
     } catch (error) {
-      // The leases that puts name are observed even without a list.
-      if (isDenied(error)) pauseMs = NEVER;
+      // After another error, the leases that puts name are still observed.
+      if (isDenied(error)) {
+        this.#planRanges(true);
+        pauseMs = DENIED_PAUSE_MS;
+      }
     }
     this.#listAtMs = this.#clock.nowMs() + pauseMs;
     this.#isListing = false;
   }
 
+  #planRanges(areWanted: boolean): void {
+    for (const watch of this.#watches) {
+      if (watch.range?.state === 'tooLarge') continue;
+      if (!areWanted) watch.range = null;
+      else if (!watch.range?.isUnderWay) watch.range = new RangeLeases(watch.span);
+    }
+  }
+
   async #readRange(watch: Watch): Promise<void> {
     const ids = (await watch.range?.readPage(this.#etcd)) ?? [];
+    if (watch.range?.state === 'tooLarge' && this.#lister.denial !== null) this.#listAtMs = 0;
     for (const id of ids) if (hasCapacity(watch)) watch.leases.add(id);
   }
 
@@ -294,8 +308,4 @@ function hasCapacity({ leases }: Watch): boolean {
 
 function needsSearch(watch: Watch): boolean {
   return hasCapacity(watch) && (watch.range?.hasGivenUp ?? true);
-}
-
-function isDenied(error: unknown): boolean {
-  return error instanceof RemoteError && error.code === 'PermissionDenied';
 }

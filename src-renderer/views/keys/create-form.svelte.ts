@@ -81,7 +81,10 @@ export class CreateForm {
 
   /** Returns a sample of leases to choose from. */
   readLeases(): Promise<{ leases: LeaseChoice[] }> {
-    return this.#client.call('leases.choices', { clusterId: this.#clusterId });
+    return this.#client.call('leases.choices', {
+      clusterId: this.#clusterId,
+      acceptsReadable: true,
+    });
   }
 
   /** Attaches the existing key to the lease and keeps its value. Returns whether that succeeded. */

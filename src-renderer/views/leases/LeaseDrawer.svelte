@@ -46,7 +46,11 @@ const { id } = $derived(detail);
 const item = $derived(table.open);
 const language = $derived(app.i18n.language);
 const shownId = $derived(formatLeaseId(id));
-const shown = $derived(item === null ? 'gone' : table.stateOf(item));
+/** A lease that the list lacks may exist, so it counts as gone only once the cluster has said so. */
+const shown = $derived.by(() => {
+  if (item !== null) return table.stateOf(item);
+  return detail.ended === null ? 'unobserved' : 'gone';
+});
 const leftMs = $derived(item === null ? null : table.leftMs(item));
 const grantedTtl = $derived(detail.ended?.grantedTtl || (item?.row.grantedTtl ?? 0));
 const isKeptAlive = $derived(item?.row.keepAlive ?? false);
@@ -62,7 +66,11 @@ const [figure, unit] = $derived.by(() => {
 });
 /** etcd requires write permission for every key of a lease. */
 const canChange = $derived(
-  isWritable && shown !== 'gone' && (detail.keys ?? []).every((key) => access.canWrite(key)),
+  isWritable &&
+    item !== null &&
+    shown !== 'gone' &&
+    detail.keysError?.code !== 'PermissionDenied' &&
+    (detail.keys ?? []).every((key) => access.canWrite(key)),
 );
 /** Each lease has its own call, so that a failure is never displayed under another lease. */
 const call = $derived.by(() => {

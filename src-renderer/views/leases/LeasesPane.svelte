@@ -1,5 +1,5 @@
 <script lang="ts">
-import { asCallError, errorText } from '#api/client.ts';
+import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
@@ -7,6 +7,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import SampleButton from '#components/sample/SampleButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { formatLeaseId, leaseIdReadings } from '#contract/leases/lease-id.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { afterLastRow } from '#lib/last-row.svelte.ts';
 import { hasOutage } from '#lib/outage.svelte.ts';
@@ -62,8 +63,14 @@ const limit = $derived.by(() => {
     return w('searching', { count: latest.searched, total: latest.total });
   if (latest !== null && latest.skipped > 0) return w('searchSkipped', { n: latest.skipped });
   if (isChecking) return w('unchecked', { n: table.uncheckedCount });
-  return table.isCut ? w('statusCut', { count: table.counts.living, total: table.total }) : '';
+  if (table.isCut) return w('statusCut', { count: table.counts.living, total: table.total });
+  if (table.scope === undefined) return '';
+  return w(table.filter === 'noKeys' ? 'scopeNoKeys' : `scope_${table.scope}`);
 });
+/** The typed ID of a lease that may exist although it is not listed. */
+const [unlistedId] = $derived(
+  table.scope !== undefined || table.isCut ? leaseIdReadings(table.query.trim()) : [],
+);
 
 afterLastRow(
   () => rows.length > 0,
@@ -74,16 +81,12 @@ afterLastRow(
 export function focus(): void {
   (list ?? search)?.focus();
 }
-
-function problemText(problem: unknown): string {
-  return asCallError(problem).code === 'PermissionDenied' ? w('failedDenied') : errorText(problem);
-}
 </script>
 
-<LeasesBar bind:search {model} {cluster} onenter={focus} />
+<LeasesBar bind:search {model} {cluster} onenter={() => (rows.length === 0 && unlistedId !== undefined ? model.open(unlistedId) : focus())} />
 <div class="split beside" class:open={table.loaded && model.detail !== null}>
   <div class="pane">
-    {#if table.filter === 'noKeys' && table.loaded}
+    {#if table.filter === 'noKeys' && table.loaded && table.scope === undefined}
       <OrphanBar
         search={model.check}
         unknown={table.counts.living - table.counts.keysRead}
@@ -97,7 +100,7 @@ function problemText(problem: unknown): string {
     {:else if !table.loaded && (model.problem !== null || hasOutage(cluster))}
       <ReadFailure
         title={w('failedTitle')}
-        text={model.problem === null ? '' : problemText(model.problem)}
+        text={model.problem === null ? '' : errorText(model.problem)}
         testid="leases-failed"
         onretry={() => model.followLeases()}
       />
@@ -105,7 +108,7 @@ function problemText(problem: unknown): string {
       <Skeleton rows={10} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
     {:else if table.filter === 'ended'}
       <EndedList bind:this={list} {model} hasHistory={can(cluster, 'history')} />
-    {:else if table.items.length === 0}
+    {:else if table.items.length === 0 && unlistedId === undefined}
       <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
         <SampleButton {cluster} />
       </EmptyState>
@@ -117,6 +120,9 @@ function problemText(problem: unknown): string {
         text={table.words.length === 0 || limit !== '' ? '' : w('noMatchText')}
         testid="leases-none"
       >
+        {#if unlistedId !== undefined}
+          <Button variant="primary" testid="leases-open-id" onclick={() => model.open(unlistedId)}>{w('openById', { id: formatLeaseId(unlistedId) })}</Button>
+        {/if}
         <Button
           onclick={() => {
             table.query = '';

@@ -10,15 +10,20 @@ export function filterCounts(
   table: LeaseTable,
   listedEnded: number | null,
 ): Record<Filter, string> {
-  const { loaded, isCut, counts } = table;
+  const { loaded, isCut, mayLackLeases, scope, counts } = table;
   const text = (count: number, isKnown: boolean, isComplete: boolean): string =>
     loaded && isKnown ? formatInteger(count) + (isComplete ? '' : '+') : '';
-  const areTimesKnown = !table.isPart && table.clock.haltedAtMs === null;
+  const isCurrent = table.clock.haltedAtMs === null;
+  const areTimesKnown = !table.isPart && isCurrent;
   return {
-    all: text(isCut ? table.total : counts.living, true, true),
+    all: text(isCut ? table.total : counts.living, true, scope !== 'someReadable'),
     expiring: text(table.expiringCount, areTimesKnown, table.areStatesComplete),
-    noKeys: text(counts.noKeys, counts.keysRead === counts.living, !isCut),
-    ended: text((listedEnded ?? 0) + table.unlistedEnded, listedEnded !== null, !isCut),
+    noKeys: text(counts.noKeys, counts.keysRead === counts.living, !isCut && scope === undefined),
+    ended: text(
+      (listedEnded ?? 0) + table.unlistedEnded,
+      listedEnded !== null,
+      !mayLackLeases && isCurrent,
+    ),
   };
 }
 

@@ -87,7 +87,10 @@ export class LeaseDetail {
     );
     const nowMs = this.#nowMs();
     const isMany = (result.ok ? result.value.keys.length : (this.#listedCount ?? 0)) >= MANY_KEYS;
-    if (isMany) this.#keysDueAtMs = nowMs + Math.max(MANY_KEYS_MS, (nowMs - startedAtMs) / SHARE);
+    const isDenied = !result.ok && result.error?.code === 'PermissionDenied';
+    if (isDenied) this.#keysDueAtMs = Number.POSITIVE_INFINITY;
+    else if (isMany)
+      this.#keysDueAtMs = nowMs + Math.max(MANY_KEYS_MS, (nowMs - startedAtMs) / SHARE);
     else this.#keysDueAtMs = result.ok || result.error?.code !== 'Timeout' ? 0 : nowMs + RETRY_MS;
     // The list reports that a lease is gone.
     this.keysError = result.ok || result.error?.code === 'NotFound' ? null : result.error;

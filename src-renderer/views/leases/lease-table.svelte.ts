@@ -1,4 +1,5 @@
 import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
+import type { LeaseScope } from '#contract/leases/lease-scope.ts';
 import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { MANY_LEASES } from '#lib/limits.ts';
@@ -43,6 +44,8 @@ export class LeaseTable {
   items = $state.raw<readonly LeaseItem[]>([]);
   /** The number of leases in the cluster. It exceeds the length of `items` if the list was truncated. */
   total = $state(0);
+  /** Undefined unless the user may not list all leases. */
+  scope = $state<LeaseScope | undefined>();
   /** The number of leases whose rows may be stale, because their reading is delayed. */
   unchecked = $state(0);
   /** The number of leases that have ended, but are not in the list of ended leases. */
@@ -83,6 +86,8 @@ export class LeaseTable {
   readonly counts = $derived(countAll(this.items));
   /** Whether the cluster has more leases than the list. */
   readonly isCut = $derived(this.total > this.items.length && this.counts.living > 0);
+  /** Whether the list may lack leases that the user is allowed to see. */
+  readonly mayLackLeases = $derived(this.isCut || this.scope === 'someReadable');
   /** The number of listed leases that may be expiring unnoticed. After the first load, an unread lease is a new one. */
   readonly uncheckedCount = $derived.by(() => {
     if (this.clock.isFrozen) return 0;
@@ -90,7 +95,9 @@ export class LeaseTable {
     return Math.max(this.unchecked, this.hasReadAll ? 0 : living - read);
   });
   /** Whether the counts of states cover every lease, and are current. */
-  readonly areStatesComplete = $derived(!this.isPart && !this.isCut && this.uncheckedCount === 0);
+  readonly areStatesComplete = $derived(
+    !this.isPart && !this.mayLackLeases && this.uncheckedCount === 0,
+  );
   readonly expiringCount = $derived(this.items.filter((item) => this.#isExpiring(item)).length);
   readonly layout = $derived.by(() => this.#arrange());
   readonly visible = $derived(this.layout.rows);
@@ -142,8 +149,9 @@ export class LeaseTable {
     if (!this.#hasList) this.#loadsUntilMs = this.#earlierUntilMs = nowMs + MAX_LOAD_MS;
     const keysReadBefore = this.counts.keysRead;
     for (const change of changes) differs = this.#applyChange(change, nowMs) || differs;
-    const { total = this.total, unchecked = 0, unlistedEnded = 0 } = changes.at(-1) ?? {};
+    const { total = this.total, scope, unchecked = 0, unlistedEnded = 0 } = changes.at(-1) ?? {};
     this.total = total;
+    this.scope = scope;
     this.unchecked = unchecked;
     this.unlistedEnded = unlistedEnded;
     this.loaded = true;

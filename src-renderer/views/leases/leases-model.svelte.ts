@@ -57,7 +57,7 @@ export class LeasesModel {
     const before = this.#task;
     this.#task = new Task();
     const { read, withKeys, clock } = this.table;
-    const input = { clusterId: this.clusterId, read, withKeys };
+    const input = { clusterId: this.clusterId, read, withKeys, acceptsReadable: true };
     this.#task.follow(this.#client, 'leases.follow', input, {
       onItems: (changes) => {
         // The rows of an earlier visit are already on screen, so no scrolling starts their poll.

@@ -289,3 +289,19 @@ test('the list enters its selecting state, which shows every checkbox, once a le
   flushSync(() => list.querySelector<HTMLElement>('input[type=checkbox]')?.click());
   expect(list.closest('.selecting')).not.toBeNull();
 });
+
+test('says that only readable leases are listed, and opens another by its ID', async () => {
+  const { fake, page, textOf } = open({ search: '7b' });
+  const stream = fake.lastStream('leases.follow');
+  stream.push(leaseChange({ total: 1, scope: 'readable' }));
+  await until(() => fake.streams.some(({ name }) => name === 'leases.search'));
+  fake.lastStream('leases.search').push({ matches: [], searched: 1, skipped: 0, total: 1 });
+  (await page.find('leases-open-id')).click();
+  expect(await textOf('leases-limit')).toContain('Only the leases of keys that you can read');
+  // The cluster has not yet said whether the lease exists.
+  expect(await textOf('lease-left')).not.toContain('Expired');
+  stream.push(
+    leaseChange({ added: '7b', rows: [leaseRow('7b', 50)], total: 2, scope: 'readable' }),
+  );
+  await until(async () => (await textOf('lease-drawer')).includes('left of'));
+});

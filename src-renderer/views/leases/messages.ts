@@ -16,6 +16,13 @@ const en = {
   statusPaused: 'Expiry is paused.',
   statusPart: 'Only the visible ones are observed.',
   statusCut: 'Only {count} of {total} leases are listed and searched.',
+  scope_readable:
+    'Only the leases of keys that you can read are listed. To open another, type its ID.',
+  scope_someReadable:
+    'Only the leases of some keys that you can read are listed, because the keys are too many or your permissions are unknown. To open another, type its ID.',
+  scopeNoKeys:
+    'This user may not list all leases, so those that never had a readable key are missing.',
+  openById: 'Open lease {id}',
   unchecked: {
     one: '1 lease is still being checked.',
     other: '{n} leases are still being checked.',
@@ -170,8 +177,6 @@ const en = {
   noMatchText: 'No lease has all of these words in its keys or its ID.',
   clearSearch: 'Show all leases',
   failedTitle: 'Cannot read the leases.',
-  failedDenied:
-    'This etcd lists leases only for users who can read every leased key. Open a key to see its own lease, or log in as root.',
   staleNotice: 'Cannot update the leases: {error}',
   stoppedTitle: 'The cluster is stopped',
   stoppedText: 'Start it to see its leases. They do not expire while it is stopped.',
@@ -232,6 +237,11 @@ const zh: Translation<typeof en> = {
   statusRenewing: '全部在续约。',
   statusPaused: '过期已暂停。',
   statusPart: '仅观察可见的租约。',
+  scope_readable: '仅列出你有权读取的键所绑定的租约。要打开其他租约，请输入其 ID。',
+  scope_someReadable:
+    '由于键过多或无法读取你的权限，仅列出部分可读键所绑定的租约。要打开其他租约，请输入其 ID。',
+  scopeNoKeys: '当前用户无权列出所有租约，因此从未绑定可读键的租约不会显示。',
+  openById: '打开租约 {id}',
   statusCut: '共 {total} 个租约，仅列出并搜索其中 {count} 个。',
   unchecked: '仍在检查 {n} 个租约。',
   halted: '集群没有响应，计时已停在 {time}。',
@@ -361,8 +371,6 @@ const zh: Translation<typeof en> = {
   noMatchText: '没有租约的键或 ID 包含所有这些词。',
   clearSearch: '显示全部租约',
   failedTitle: '无法读取租约。',
-  failedDenied:
-    '此 etcd 只向能读取所有带租约键的用户列出租约。请打开某个键查看其租约，或以 root 身份登录。',
   staleNotice: '无法更新租约：{error}',
   stoppedTitle: '集群已停止',
   stoppedText: '启动后才能查看租约；停止期间租约不会到期。',

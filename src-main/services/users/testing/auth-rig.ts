@@ -2,8 +2,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach } from 'vitest';
+import { afterAll, beforeAll, beforeEach, onTestFinished } from 'vitest';
 import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
+import type { StreamInput, StreamName } from '#contract/streams.ts';
 import type { Permission } from '#contract/users/users.ts';
 import { AuthService, AuthUserAddRequest } from '#proto/etcd/auth.ts';
 import type { Permission_Type } from '#proto/etcd/authpb.ts';
@@ -78,6 +79,16 @@ export class AuthRig {
     input: Omit<CallInput<N>, 'clusterId'>,
   ): Promise<CallOutput<N>> {
     return this.#client.call(name, { clusterId: this.#clusterId, ...input } as CallInput<N>);
+  }
+
+  /** The stream is closed at the end of the test. */
+  open<N extends StreamName>(name: N, input: Omit<StreamInput<N>, 'clusterId'>) {
+    const stream = this.#client.open(name, {
+      clusterId: this.#clusterId,
+      ...input,
+    } as StreamInput<N>);
+    onTestFinished(() => void stream.close());
+    return stream;
   }
 
   async reset(): Promise<void> {

@@ -140,7 +140,7 @@ $effect(() => {
           label={w('leaseId')}
           none={w('leaseNone')}
           error={problem}
-          read={() => model.client.call('leases.choices', { clusterId: model.clusterId })}
+          read={() => model.client.call('leases.choices', { clusterId: model.clusterId, acceptsReadable: true })}
           testid="bulk-lease"
           oninput={() => model.edited()}
         />

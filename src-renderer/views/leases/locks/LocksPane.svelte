@@ -36,13 +36,14 @@ let hasSearched = $state(false);
 $effect.pre(() => {
   if (model.query !== '') hasSearched = true;
 });
-const method = $derived(joinSentences(w('method'), ...(list?.isPartial ? [w('partial')] : [])));
+const gap = $derived(list?.isPartial ? w('partial') : list?.scope && w('onlyReadable'));
+const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
 </script>
 
 {#if list === null && model.problem !== null}
   <ReadFailure title={w('failed')} text={errorText(model.problem)} testid="locks-failed" onretry={() => model.followLocks()} />
 {:else if list !== null && !list.isLoading && model.items.length === 0 && !hasSearched}
-  {@const isExample = onrevoke !== null && !list.isPartial && !list.undecided}
+  {@const isExample = onrevoke !== null && !gap && !list.undecided}
   <EmptyState
     title={w('emptyTitle')}
     text={isExample ? w('emptyText') : method}
@@ -57,9 +58,9 @@ const method = $derived(joinSentences(w('method'), ...(list?.isPartial ? [w('par
   </div>
   <div class="split beside">
     <div class="pane">
-      {#if model.visible.length === 0 && list === null}
+      {#if model.visible.length === 0 && list === null && model.query === ''}
         <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('loading')} />
-      {:else if model.visible.length === 0 && list?.isLoading}
+      {:else if model.visible.length === 0 && (list === null || list.isLoading)}
         <EmptyState title={w('noMatchYet')} text={w('typeName')} testid="locks-loading" />
       {:else if model.visible.length === 0}
         <EmptyState title={w('noMatch')} />

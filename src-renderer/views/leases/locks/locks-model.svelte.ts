@@ -86,7 +86,7 @@ export class LocksModel {
 
   /** Streams updates until `stop`. Call it again after an error. */
   followLocks(): void {
-    const input = { clusterId: this.#clusterId };
+    const input = { clusterId: this.#clusterId, acceptsReadable: true };
     this.#task.follow(this.#client, 'leases.locks', input, {
       onLatest: () => this.#update(),
     });

@@ -28,6 +28,7 @@ const en = {
     one: '1 such name is left out, because it may be a service registry.',
     other: '{n} such names are left out, because they may be service registries.',
   },
+  onlyReadable: 'Only the locks that you can read are listed.',
   partial: 'Some may be missing, because this user cannot read them or there are too many.',
   emptyTitle: 'No locks or elections',
   emptyText:
@@ -45,7 +46,7 @@ const en = {
   heldFor: 'It took over {time} ago.',
   heldSince: 'Its key was created at revision {revision}.',
   source_client: 'The client is the one that last renewed the lease.',
-  source_value: 'The name is the value that the candidate proposed.',
+  source_value: 'The name comes from the value of its key.',
   source_otherKey: 'The name comes from {key}, a key on the same lease.',
   source_lease: 'etcd records only the lease, not which client owns it.',
   source_foreign:
@@ -111,6 +112,7 @@ const zh: Translation<typeof en> = {
   overdueHint: '如果租约一直逾期，请在“存储”中检查告警。',
   method: '根据键名识别：名称、斜杠，再加上该键所绑定租约的 ID。',
   undecided: '有 {n} 个这样的名称未列出，因为它们可能是服务注册。',
+  onlyReadable: '仅列出你有权读取的锁。',
   partial: '可能有遗漏：当前用户无权读取，或数量过多。',
   emptyTitle: '没有锁或选举',
   emptyText: '客户端持有锁或参与选举时会显示在这里。可在两个终端中运行示例命令试一试。',
@@ -127,7 +129,7 @@ const zh: Translation<typeof en> = {
   heldFor: '它在 {time}前接手。',
   heldSince: '它的键创建于修订版本 {revision}。',
   source_client: '该客户端是最近为此租约续约的客户端。',
-  source_value: '名称是候选者提交的值。',
+  source_value: '名称取自其键的值。',
   source_otherKey: '名称取自同一租约上的键 {key}。',
   source_lease: 'etcd 只记录租约，不记录它属于哪个客户端。',
   source_foreign: '此键不是竞争者，但它是该名称下最早的键，因此所有客户端都会等到它被删除。',

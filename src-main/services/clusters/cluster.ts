@@ -178,6 +178,7 @@ export class Cluster implements Disposable {
         () => this.monitor.applied(),
         lastPausedMs,
         times.wallClockMs,
+        this.access,
       ),
     );
     this.storage = this.#disposables.add(

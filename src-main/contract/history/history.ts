@@ -11,9 +11,15 @@ const MAX_TIMES = 1_000;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
 
-/** With `isKey`, the prefix is a full key. */
 const filter = z
-  .object({ prefix: keyBytes, isKey: z.boolean(), onlyDeletions: z.boolean() })
+  .object({
+    prefix: keyBytes,
+    /** The prefix is a full key. */
+    isKey: z.boolean(),
+    onlyDeletions: z.boolean(),
+    /** Leaves out the keys that the user may not read, instead of failing. */
+    acceptsReadable: z.boolean().optional(),
+  })
   .strict();
 export type HistoryFilter = z.output<typeof filter>;
 

@@ -5,11 +5,13 @@ import { estimateReplay, isLongReplay } from '../keys/history/replay-guard.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { isCompacted, previousUnknown } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
-import { KeyListing, keyOf, rangeOfFilter } from './net/key-listing.ts';
+import { type KeyRanges, rangeOfFilter } from './listed-ranges.ts';
+import { KeyListing, keyOf } from './net/key-listing.ts';
 import type { ChangedKey } from './previewed-keys.ts';
 
 interface ChangeQuery {
   filter: HistoryFilter;
+  ranges: KeyRanges;
   revision: number;
   /** The store's current revision, or a recent one. */
   newest: number;
@@ -25,8 +27,8 @@ export async function findChangedKeys(
   signal: AbortSignal,
 ): Promise<ChangedKey[]> {
   const { etcd } = source;
-  const { filter, revision, newest } = query;
-  const span = { key: rangeOfFilter(filter).key, from: revision, newest };
+  const { ranges, revision, newest } = query;
+  const span = { key: ranges[0].key, from: revision, newest };
   const isCheap =
     !(await isLongReplay(etcd, span)) && (await estimateReplay(etcd, span, { signal })) === null;
   // A nested transaction can change a key twice.
@@ -47,21 +49,21 @@ type AddKey = (change: Pick<KeyChange, 'key' | 'kind'>) => void;
 
 async function replayRevision(
   source: HistorySource,
-  { filter, revision }: ChangeQuery,
+  { filter, ranges, revision }: ChangeQuery,
   add: AddKey,
   signal: AbortSignal,
 ): Promise<void> {
-  const query = { filter, after: revision - 1, upTo: revision, policy: undefined };
+  const query = { filter, ranges, after: revision - 1, upTo: revision, policy: undefined };
   await replayChanges(source, query, { add }, signal);
 }
 
 async function compareLists(
   { etcd }: HistorySource,
-  { filter, revision }: ChangeQuery,
+  { filter, ranges, revision }: ChangeQuery,
   add: AddKey,
   signal: AbortSignal,
 ): Promise<void> {
-  const listing = new KeyListing(etcd, signal);
+  const listing = new KeyListing(etcd, ranges, signal);
   const range = rangeOfFilter(filter);
   const after = await listing.list(range, revision);
   const kept = after.filter(({ createRevision }) => createRevision < revision);

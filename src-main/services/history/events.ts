@@ -7,11 +7,14 @@ import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ReplayEnd, type ReplayPlan, replay } from '../keys/history/replay.ts';
-import { listedRange } from '../keys/key-list.ts';
+import { mapInParallel } from '../shared/parallel.ts';
+import type { KeyRange, KeyRanges, RangeSource } from './listed-ranges.ts';
 
 const REPLAY_TIMEOUT_MS = 30_000;
+/** etcd reads its history once for all watches that are behind, so the ranges are replayed together. */
+const CONCURRENT_RANGES = 32;
 
-export interface HistorySource {
+export interface HistorySource extends RangeSource {
   etcd: EtcdConnection;
   values: Decoder;
   times: { clock: Clock };
@@ -19,21 +22,39 @@ export interface HistorySource {
 
 interface ChangeQuery extends RevisionSpan, Pick<ReplayPlan, 'policy' | 'accepts'> {
   filter: HistoryFilter;
+  ranges: KeyRanges;
 }
 
 interface ChangeCollector {
-  /** Receives the changes oldest first. The key and the value are views into an entire response. */
+  /** Receives the changes of each range oldest first. The key and the value are views into an entire response. */
   add(change: KeyChange, kv: KeyValue): void;
 }
 
-/** Throws like `replay`. */
+type ReplaySource = Pick<HistorySource, 'etcd' | 'times'>;
+
+/** Returns the least complete end among the ranges. Throws like `replay`. */
 export async function replayChanges(
-  { etcd, times: { clock } }: Pick<HistorySource, 'etcd' | 'times'>,
-  { filter, after, upTo, ...rules }: ChangeQuery,
+  source: ReplaySource,
+  { ranges, ...query }: ChangeQuery,
   collector: ChangeCollector,
-  signal?: AbortSignal,
+  signal: AbortSignal,
 ): Promise<ReplayEnd> {
-  const { key, end: rangeEnd } = listedRange(filter);
+  const failed = new AbortController();
+  const shared = AbortSignal.any([signal, failed.signal]);
+  const ends = await mapInParallel(ranges, CONCURRENT_RANGES, (range) =>
+    replayRange(source, range, query, collector, shared),
+  ).finally(() => failed.abort());
+  const compacted = ends.find(({ kind }) => kind === 'compacted');
+  return compacted ?? ends.find(({ kind }) => kind !== 'done') ?? { kind: 'done' };
+}
+
+function replayRange(
+  { etcd, times: { clock } }: ReplaySource,
+  { key, end: rangeEnd }: KeyRange,
+  { filter, after, upTo, ...rules }: Omit<ChangeQuery, 'ranges'>,
+  collector: ChangeCollector,
+  signal: AbortSignal,
+): Promise<ReplayEnd> {
   return replay(etcd, {
     ...rules,
     range: filter.isKey ? { key } : { key, rangeEnd },

@@ -10,10 +10,10 @@ import {
   refusalOfLong,
 } from '../keys/history/replay-guard.ts';
 import type { ReplayPolicy } from '../keys/history/replay-policy.ts';
-import { listedRange } from '../keys/key-list.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { EMPTY_REVISION } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
+import { type KeyRanges, listedRanges } from './listed-ranges.ts';
 import type { RecentGrowth } from './recent-growth.ts';
 import { readSummaries } from './summaries.ts';
 import { WindowSearch } from './window-search.ts';
@@ -37,10 +37,13 @@ export async function readPage(
   signal: AbortSignal,
   policy: ReplayPolicy = {},
 ): Promise<HistoryPage> {
-  const bounds = requestBounds(source.etcd, input.compactedAt, { signal }, input.filter.prefix);
+  const ranges = await listedRanges(source, input.filter);
+  const bounds = requestBounds(source.etcd, input.compactedAt, { signal }, ranges[0].key);
   // A replay reports a compaction itself, so it does not wait for the compact revision.
   const [read, compactedAt] = await Promise.all([
-    bounds.newest.then((newest) => readWindows(source, input, newest, signal, policy)),
+    bounds.newest.then((newest) =>
+      readWindows(source, { ...input, ranges }, newest, signal, policy),
+    ),
     bounds.compactedAt,
   ]);
   const page = withoutCompacted(read, compactedAt);
@@ -66,12 +69,13 @@ async function readWindows(
   source: PageSource,
   {
     filter,
+    ranges,
     search = { words: [] },
     compactedAt,
     mayEndEarly,
     refusesLong,
     ...wanted
-  }: CallParsed<'history.page'>,
+  }: CallParsed<'history.page'> & { ranges: KeyRanges },
   newest: number,
   signal: AbortSignal,
   policy: ReplayPolicy,
@@ -81,7 +85,7 @@ async function readWindows(
   const upTo = Math.min(wanted.upTo ?? newest, newest);
   const span = { after: upTo, upTo };
   const page: HistoryPage = { compactedAt, newest, ...span, entries: [], isConfirmed: true };
-  const { key } = listedRange(filter);
+  const [{ key }] = ranges;
   const estimate = (after: number) =>
     estimateReplay(source.etcd, { key, from: after + 1, newest }, { signal });
   const changeFilter = await source.values.createFilter(search);
@@ -111,6 +115,7 @@ async function readWindows(
     const found = new WindowSearch(changeFilter, PAGE_ENTRIES - page.entries.length);
     const query = {
       filter,
+      ranges,
       after,
       upTo: page.after,
       policy,

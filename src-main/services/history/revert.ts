@@ -16,6 +16,7 @@ import { encodeRecord } from '../shared/record-format.ts';
 import { findChangedKeys } from './changed-keys.ts';
 import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
 import type { HistorySource } from './events.ts';
+import { listedRanges } from './listed-ranges.ts';
 import type { ChangedKey, PreviewedKeys } from './previewed-keys.ts';
 
 /** Limits the values in memory. */
@@ -35,7 +36,8 @@ export async function* checkRevert(
   previewed: PreviewedKeys,
   signal: AbortSignal,
 ): AsyncGenerator<RevertCheck> {
-  const { revision: checkedAt } = await locate(source.etcd, input.filter.prefix, signal);
+  const [{ key: readableKey }] = await listedRanges(source, input.filter);
+  const { revision: checkedAt } = await locate(source.etcd, readableKey, signal);
   if (checkedAt < input.revision) throw previousUnknown(input.revision);
   const counts = { restores: 0, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
   const sample: RevertCheck['sample'] = [];
@@ -160,7 +162,8 @@ async function changedKeys(
   signal = new AbortController().signal,
 ): Promise<ChangedKey[]> {
   if (known === undefined) {
-    return findChangedKeys(source, { filter, revision, newest: checkedAt }, signal);
+    const ranges = await listedRanges(source, filter);
+    return findChangedKeys(source, { filter, ranges, revision, newest: checkedAt }, signal);
   }
   // A nested transaction can change a key twice.
   return [...new Map(known.map((key) => [nameOf(key), { key }])).values()];

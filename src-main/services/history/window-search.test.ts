@@ -77,3 +77,25 @@ it('leaves the oldest revisions unread if their values exceed its memory', async
   const result = await search(beats(33, '-'.repeat(1024 * 1024)), { words: ['absent'] });
   expect(result).toMatchObject({ found: [], lastDropped: 3 });
 });
+
+it('merges the replays of two ranges, and keeps the newest revisions of both', async () => {
+  const window = new WindowSearch(await new ValueDecoder(null).createFilter({ words: [] }), 10);
+  const replay = (key: string, from: number, step: number) => {
+    for (let revision = from; revision <= 100; revision += step) {
+      const kv = { value: Buffer.alloc(0), version: 2 };
+      window.add({ key: Buffer.from(key), kind: 'changed', revision }, kv);
+    }
+  };
+  replay('/a/x', 2, 2);
+  replay('/b/x', 3, 3);
+  const source = { times: { clock: { nowMs: () => 0 } } } as unknown as HistorySource;
+  const { entries, lastDropped } = await window.finish(source, new AbortController().signal);
+  expect(entries.map(({ revision }) => revision)).toEqual([
+    100, 99, 98, 96, 94, 93, 92, 90, 88, 87,
+  ]);
+  expect(entries.filter(({ changes }) => changes.length === 2)).toMatchObject([
+    { revision: 96 },
+    { revision: 90 },
+  ]);
+  expect(lastDropped).toBe(86);
+});

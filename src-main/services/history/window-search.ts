@@ -11,6 +11,8 @@ import type { HistorySource } from './events.ts';
 
 /** The memory for the changes whose values are searched. Beyond it, the oldest revisions are left for the next page. */
 const MAX_RETAINED_BYTES = 32 * 1024 * 1024;
+/** The limits may be exceeded by this factor during the replay, so that the revisions are sorted only now and then. */
+const SLACK = 1.25;
 const OVERHEAD_BYTES = 512;
 /** The values of a revision's further changes are not searched. */
 const MAX_CANDIDATES = 1_000;
@@ -46,9 +48,8 @@ interface WindowResult {
 export class WindowSearch {
   readonly #filter: ChangeFilter;
   readonly #limit: number;
-  /** Those that pass or may pass, oldest first. */
-  readonly #revisions: Revision[] = [];
-  #current: Revision | null = null;
+  /** It includes those that do not pass so far, because the replay of another range may add to them. */
+  readonly #revisions = new Map<number, Revision>();
   #matches = 0;
   #bytes = 0;
   #lastDropped: number | undefined;
@@ -58,19 +59,20 @@ export class WindowSearch {
     this.#limit = limit;
   }
 
+  /** The changes of one key must be added oldest first. */
   add(change: KeyChange, { value, version }: Pick<KeyValue, 'value' | 'version'>): void {
-    if (this.#current?.entry.revision !== change.revision) this.#closeRevision();
-    this.#current ??= {
-      entry: emptyEntry(),
-      isMatch: false,
-      isPartial: false,
-      candidates: [],
-      bytes: 0,
-    };
-    const current = this.#current;
+    if (this.#matches > SLACK * this.#limit || this.#bytes > SLACK * MAX_RETAINED_BYTES) {
+      if (!this.#revisions.has(change.revision)) this.#trim();
+    }
+    if (change.revision <= (this.#lastDropped ?? 0)) return;
+    const current = this.#revisions.get(change.revision) ?? emptyRevision();
+    this.#revisions.set(change.revision, current);
     addChange(current.entry, change);
     const passes = this.#filter.testKey(change.key);
-    if (passes && !current.isMatch) markRevision(current, change, value.length);
+    if (passes && !current.isMatch) {
+      markRevision(current, change, value.length);
+      this.#matches += 1;
+    }
     if (passes !== null) return;
     current.isPartial = current.candidates.length === MAX_CANDIDATES;
     if (current.isPartial) return;
@@ -83,7 +85,9 @@ export class WindowSearch {
       after,
       version,
     });
-    current.bytes += change.key.length + value.length + OVERHEAD_BYTES;
+    const bytes = change.key.length + value.length + OVERHEAD_BYTES;
+    current.bytes += bytes;
+    this.#bytes += bytes;
   }
 
   /** Searches the values from the newest revision on. Call it when the replay has ended. */
@@ -91,9 +95,8 @@ export class WindowSearch {
     { etcd, times: { clock } }: HistorySource,
     signal: AbortSignal,
   ): Promise<WindowResult> {
-    this.#closeRevision();
-    linkVersions(this.#revisions);
-    const revisions = this.#revisions.toReversed();
+    const revisions = this.#trim();
+    linkVersions(revisions.toReversed());
     await readPrevious(etcd, revisions, signal);
     const deadlineMs = clock.nowMs() + SEARCH_TIMEOUT_MS;
     const result: WindowResult = { entries: [], lastDropped: this.#lastDropped, unsearched: 0 };
@@ -117,22 +120,31 @@ export class WindowSearch {
     revision.isPartial ||= results.includes(null) || revision.candidates.some(lacksPrevious);
   }
 
-  #closeRevision(): void {
-    const closed = this.#current;
-    this.#current = null;
-    if (closed === null || (!closed.isMatch && closed.candidates.length === 0)) return;
-    this.#revisions.push(closed);
-    this.#matches += Number(closed.isMatch);
-    this.#bytes += closed.bytes;
-    while (this.#matches > this.#limit || this.#bytes > MAX_RETAINED_BYTES) {
-      const oldest: Revision = this.#revisions[0] ?? closed;
-      if (oldest === closed) return;
-      this.#revisions.shift();
-      this.#matches -= Number(oldest.isMatch);
-      this.#bytes -= oldest.bytes;
-      this.#lastDropped = oldest.entry.revision;
+  /** Drops the oldest revisions beyond the limits. Returns the others that pass or may pass, newest first. */
+  #trim(): Revision[] {
+    const kept: Revision[] = [];
+    let [matches, bytes, isFull] = [0, 0, false];
+    for (const [number, revision] of [...this.#revisions].sort(([a], [b]) => b - a)) {
+      if (!isFull && !revision.isMatch && revision.candidates.length === 0) continue;
+      const [withMatches, withBytes] = [matches + Number(revision.isMatch), bytes + revision.bytes];
+      const fits =
+        kept.length === 0 || (withMatches <= this.#limit && withBytes <= MAX_RETAINED_BYTES);
+      if (!isFull && fits) {
+        kept.push(revision);
+        [matches, bytes] = [withMatches, withBytes];
+        continue;
+      }
+      if (!isFull) this.#lastDropped = number;
+      isFull = true;
+      this.#revisions.delete(number);
     }
+    [this.#matches, this.#bytes] = [matches, bytes];
+    return kept;
   }
+}
+
+function emptyRevision(): Revision {
+  return { entry: emptyEntry(), isMatch: false, isPartial: false, candidates: [], bytes: 0 };
 }
 
 function markRevision(matched: Revision, change: KeyChange, valueBytes: number): void {

@@ -9,7 +9,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { typedBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatWhen } from '#lib/format.ts';
 import type { Hidden } from '#lib/hidden.ts';
@@ -72,12 +72,10 @@ useRouteParams({
   steps: ['prefix', 'only', 'since'],
 });
 
-/** A restricted user starts with the first prefix that they can read. */
-const query = $derived.by((): HistoryQuery => {
-  const searched = { ...wanted, words: wordsOf(searchedText, wanted), hidden: hidden.all };
-  const [first] = access.readable;
-  if (first === undefined || wanted.prefix !== '' || wanted.only === 'own') return searched;
-  return { ...searched, prefix: displayBytes(first.key), isKey: !first.isPrefix };
+const query: HistoryQuery = $derived({
+  ...wanted,
+  words: wordsOf(searchedText, wanted),
+  hidden: hidden.all,
 });
 const session = new HistorySession({
   operations,
@@ -96,7 +94,8 @@ const headline = $derived.by(() => {
   const since = model?.since ?? null;
   if (since === null || since === 'unknown') return '';
   const { prefix, isKey, only } = query;
-  const keys = isKey ? prefix : w(prefix === '' ? 'keysAll' : 'keysUnder', { prefix });
+  const scope = only === 'own' || access.canReadPrefix(typedBytes(prefix)) ? 'keys' : 'readable';
+  const keys = isKey ? prefix : w(`${scope}${prefix === '' ? 'All' : 'Under'}`, { prefix });
   if (since.revision === 0) return w(only === 'own' ? 'sayOwn' : 'sayAll', { keys });
   return since.atMs === null
     ? w('sayRevision', { keys, revision: since.revision })

@@ -35,7 +35,12 @@ export function prefixParams({ prefix, isKey }: HistoryQuery): ViewParams {
 }
 
 export function filterOf({ prefix, isKey, only }: HistoryQuery): HistoryFilter {
-  return { prefix: typedBytes(prefix), isKey, onlyDeletions: only === 'deletions' };
+  return {
+    prefix: typedBytes(prefix),
+    isKey,
+    onlyDeletions: only === 'deletions',
+    acceptsReadable: true,
+  };
 }
 
 /** Returns the parameters that compare the listed keys at a revision with a later one, by default the current one. */

@@ -1,13 +1,13 @@
 /** Lists the keys of a range at one revision without their values, and finds the further keys of an earlier revision. */
-import { prefixEnd, successor } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
-import type { HistoryFilter } from '#contract/history/history.ts';
+import { intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { readStoreSize } from '../../keys/history/replay-cost.ts';
-import { listedRange } from '../../keys/key-list.ts';
 import { nameOf } from '../../keys/key-lookup.ts';
+import { FIRST_KEY } from '../../keys/keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../../keys/paged-scan.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
+import type { KeyRange } from '../listed-ranges.ts';
 
 export interface ListingLimits {
   /** etcd delays writes while it counts, so one request covers at most this many known keys. */
@@ -31,11 +31,6 @@ export interface ListedKey {
   version: number;
 }
 
-export interface KeyRange {
-  key: Buffer;
-  end: Buffer;
-}
-
 /** A range with the keys that it is known to have, which are those from index `first` up to, but without, `last`. */
 interface Part extends KeyRange {
   first: number;
@@ -46,47 +41,36 @@ export function keyOf(name: string): Buffer {
   return Buffer.from(name, 'latin1');
 }
 
-export function rangeOfFilter({
-  prefix,
-  isKey,
-}: Pick<HistoryFilter, 'prefix' | 'isKey'>): KeyRange {
-  return listedRange({ prefix, rangeEnd: isKey ? successor(prefix) : prefixEnd(prefix) });
-}
-
 export function byName(a: ListedKey, b: ListedKey): number {
   return a.name < b.name ? -1 : Number(a.name > b.name);
 }
 
-/** Reads past revisions of one cluster. Every method throws Compacted if the revision is gone. */
+/** Reads past revisions of one cluster, as if it had only the keys of some ranges. Every method throws Compacted if the revision is gone. */
 export class KeyListing {
   readonly #etcd: EtcdConnection;
+  readonly #spans: readonly Span[];
   readonly #signal: AbortSignal;
   readonly #limits: ListingLimits;
   #loadedBytes: Promise<number | undefined> | undefined;
 
-  constructor(etcd: EtcdConnection, signal: AbortSignal, limits: ListingLimits = LIMITS) {
+  constructor(
+    etcd: EtcdConnection,
+    ranges: readonly KeyRange[],
+    signal: AbortSignal,
+    limits: ListingLimits = LIMITS,
+  ) {
     this.#etcd = etcd;
+    this.#spans = ranges.map(({ key, end }) => toSpan(key, end));
     this.#signal = signal;
     this.#limits = limits;
   }
 
   /** Returns all keys of a range in order. It needs about 120 bytes of memory for each. */
   async list(range: KeyRange, revision: number): Promise<ListedKey[]> {
-    this.#loadedBytes ??= this.#readLoadedBytes();
-    const storeBytes = await this.#loadedBytes;
-    const options = { prefix: range.key, rangeEnd: range.end, revision, storeBytes };
-    const pages = scanPages(
-      this.#etcd,
-      { ...options, keysOnly: true, mayMix: false },
-      this.#signal,
+    const lists = await mapInParallel(this.#clip(range), CONCURRENT_READS, (part) =>
+      this.#listPart(part, revision),
     );
-    const keys: ListedKey[] = [];
-    for await (const { rows } of pages) {
-      for (const { key, createRevision, modRevision, version } of rows) {
-        keys.push({ name: nameOf(key), createRevision, modRevision, version });
-      }
-    }
-    return keys;
+    return lists.flat();
   }
 
   /** Returns whether this life of a key includes a revision. */
@@ -96,9 +80,12 @@ export class KeyListing {
     return kvs[0]?.createRevision === createRevision;
   }
 
-  async count({ key, end }: KeyRange, revision: number): Promise<number> {
-    const request = { key, rangeEnd: end, revision, countOnly: true, serializable: true };
-    return (await this.#etcd.range(request, this.#callOptions)).count;
+  async count(range: KeyRange, revision: number): Promise<number> {
+    const responses = await mapInParallel(this.#clip(range), CONCURRENT_READS, ({ key, end }) => {
+      const request = { key, rangeEnd: end, revision, countOnly: true, serializable: true };
+      return this.#etcd.range(request, this.#callOptions);
+    });
+    return responses.reduce((sum, { count }) => sum + count, 0);
   }
 
   /**
@@ -134,6 +121,31 @@ export class KeyListing {
 
   get #callOptions(): { signal: AbortSignal; timeoutMs: number } {
     return { signal: this.#signal, timeoutMs: PAGE_TIMEOUT_MS };
+  }
+
+  #clip({ key, end }: KeyRange): KeyRange[] {
+    return intersect(this.#spans, [toSpan(key, end)]).map((span) => ({
+      key: Buffer.from(span.start),
+      end: Buffer.from(span.end ?? FIRST_KEY),
+    }));
+  }
+
+  async #listPart(range: KeyRange, revision: number): Promise<ListedKey[]> {
+    this.#loadedBytes ??= this.#readLoadedBytes();
+    const storeBytes = await this.#loadedBytes;
+    const options = { prefix: range.key, rangeEnd: range.end, revision, storeBytes };
+    const pages = scanPages(
+      this.#etcd,
+      { ...options, keysOnly: true, mayMix: false },
+      this.#signal,
+    );
+    const keys: ListedKey[] = [];
+    for await (const { rows } of pages) {
+      for (const { key, createRevision, modRevision, version } of rows) {
+        keys.push({ name: nameOf(key), createRevision, modRevision, version });
+      }
+    }
+    return keys;
   }
 
   /** Returns the size of the store if the server loads values for a list of keys. */

@@ -7,8 +7,9 @@ import { firstIndex } from '#base/first-index.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { nameOf } from '../../keys/key-lookup.ts';
 import { sharedFolder } from '../folder.ts';
+import type { KeyRange } from '../listed-ranges.ts';
 import { type DeletedKey, type Deletion, findDeletions } from './deletion-revisions.ts';
-import { byName, type KeyListing, type KeyRange, keyOf, type ListedKey } from './key-listing.ts';
+import { byName, type KeyListing, keyOf, type ListedKey } from './key-listing.ts';
 
 /** The distance between the two newest samples, in revisions. It doubles from there. */
 const FIRST_STEP = 4_000;

@@ -13,7 +13,7 @@ import { QUICK_REVISIONS } from '../../keys/history/replay-cost.ts';
 import { remoteError } from '../../testing/remote-error.ts';
 import { findChangedKeys } from '../changed-keys.ts';
 import type { HistorySource } from '../events.ts';
-import { KeyListing } from './key-listing.ts';
+import { rangeOfFilter } from '../listed-ranges.ts';
 import { NET_PAGE_DELETIONS, NET_PAGE_WRITES, readNetPage } from './net-page.ts';
 import { MAX_SEARCHED_CHANGES } from './net-search.ts';
 
@@ -86,7 +86,12 @@ class Store {
 
   page(more = {}) {
     const values = { createFilter: async (search: ChangeSearch) => new ChangeFilter(search) };
-    const source = { etcd: this.etcd, values, times: { clock: new FakeClock() } };
+    const source = {
+      etcd: this.etcd,
+      access: {} as never,
+      values,
+      times: { clock: new FakeClock() },
+    };
     const input = {
       clusterId: '',
       filter: filterOf(),
@@ -95,8 +100,7 @@ class Store {
       upTo: this.revision,
       ...more,
     };
-    const listing = new KeyListing(this.etcd, signal, { countedKeys: 100, listedKeys: 8 });
-    return readNetPage(source, input, signal, listing);
+    return readNetPage(source, input, signal, { countedKeys: 100, listedKeys: 8 });
   }
 
   async allPages() {
@@ -280,7 +284,12 @@ describe('the keys of an old revision', () => {
     );
     const { revision } = store;
     const find = async (filter: HistoryFilter) => {
-      const query = { filter, revision, newest: revision + QUICK_REVISIONS };
+      const query = {
+        filter,
+        ranges: [rangeOfFilter(filter)] as const,
+        revision,
+        newest: revision + QUICK_REVISIONS,
+      };
       const keys = await findChangedKeys({ etcd: store.etcd } as HistorySource, query, signal);
       return keys.map(({ key, kind }) => `${kind} ${text(key)}`);
     };

@@ -10,7 +10,8 @@ import { historyBounds } from '../../keys/history/history-bounds.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { EMPTY_REVISION, isCompacted } from '../entry.ts';
 import type { HistorySource } from '../events.ts';
-import { byName, KeyListing, keyOf, type ListedKey, rangeOfFilter } from './key-listing.ts';
+import { listedRanges, rangeOfFilter } from '../listed-ranges.ts';
+import { byName, KeyListing, keyOf, type ListedKey, type ListingLimits } from './key-listing.ts';
 import { findNetDeletions } from './net-deletions.ts';
 import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-search.ts';
 
@@ -32,11 +33,13 @@ export async function readNetPage(
   source: NetSource,
   input: NetInput,
   signal: AbortSignal,
-  listing = new KeyListing(source.etcd, signal),
+  limits?: ListingLimits,
 ): Promise<HistoryPage> {
+  const { etcd } = source;
+  const ranges = await listedRanges(source, input.filter);
+  const listing = new KeyListing(etcd, ranges, signal, limits);
   for (let restarts = 0; ; restarts++) {
-    const { etcd } = source;
-    const bounds = await historyBounds(etcd, input.compactedAt, { signal }, input.filter.prefix);
+    const bounds = await historyBounds(etcd, input.compactedAt, { signal }, ranges[0].key);
     try {
       return await readPage(source, listing, input, bounds, signal);
     } catch (error) {

@@ -113,7 +113,8 @@ function revert(): void {
   const folder = keys === undefined && !filter.isKey ? entry?.folder : undefined;
   const prefix =
     folder && folder.length > filter.prefix.length ? new Uint8Array(folder) : filter.prefix;
-  const isPart = entry?.isNet === true || filter.onlyDeletions || filter.prefix.length > 0;
+  const isAllKeys = filter.prefix.length === 0 && access.canReadPrefix(filter.prefix);
+  const isPart = entry?.isNet === true || filter.onlyDeletions || !isAllKeys;
   onrevert({ revision, filter: { ...filter, prefix }, keys, isPart });
 }
 

@@ -28,7 +28,7 @@ const DELAYS_MS = {
   /** Repeating the download of a snapshot, which starts from its first byte each time. */
   download: [250, 1_000, 4_000],
   /** Polling an unreachable cluster that nothing uses. */
-  unused: [20_000, 65_000],
+  unused: [20_000, 65_000, 150_000, 300_000],
   /** Three attempts, and then minutes, because bastions ban an address after five failures in ten minutes. */
   login: [2_000, 4_000, 300_000, 900_000],
 } as const satisfies Record<string, readonly number[]>;

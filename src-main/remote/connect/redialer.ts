@@ -12,23 +12,26 @@ import { Transport } from '../transport.ts';
 export class Redialer implements Disposable {
   readonly #endpoint: Endpoint;
   readonly #access: Access;
-  #transport: Transport;
+  /** Created on first use, because that loads the certificates, and most saved clusters are not used. */
+  #current: Transport | null = null;
   #overdue: Transport | null = null;
   #isDisposed = false;
 
   constructor(endpoint: Endpoint, access: Access) {
     this.#endpoint = endpoint;
     this.#access = access;
-    this.#transport = new Transport(endpoint, access);
   }
 
   get transport(): Transport {
-    return this.#transport;
+    if (this.#current !== null) return this.#current;
+    this.#current = new Transport(this.#endpoint, this.#access);
+    if (this.#isDisposed) this.#current.close();
+    return this.#current;
   }
 
   /** Replaces a transport that has closed or is overdue, or whose certificates were renewed before it was used. */
   renew(): void {
-    const { phase, tlsStamp } = this.#transport;
+    const { phase, tlsStamp } = this.transport;
     const isOutdated =
       phase === 'idle' && this.#endpoint.secure && this.#access.tlsStamp !== tlsStamp;
     if (phase === 'closed' || phase === 'overdue' || isOutdated) this.replace();
@@ -37,9 +40,9 @@ export class Redialer implements Disposable {
   /** Calls in flight on the old transport finish or fail on their own. */
   replace(): void {
     if (this.#isDisposed) return;
-    const old = this.#transport;
+    const old = this.transport;
     const transport = new Transport(this.#endpoint, this.#access);
-    this.#transport = transport;
+    this.#current = transport;
     // A stream that waits for the overdue attempt must not miss a connection that works.
     transport.changes.on(() => {
       if (transport.isReady && this.#overdue !== transport) this.#overdue?.close();
@@ -54,11 +57,11 @@ export class Redialer implements Disposable {
     const endsAtMs = clock.nowMs() + limits.timeoutMs;
     for (;;) {
       this.renew();
-      const transport = this.#transport;
+      const transport = this.transport;
       const timeoutMs = Math.max(1, endsAtMs - clock.nowMs());
       await this.#wait(transport, { ...limits, timeoutMs }, true);
       const isLate = transport.phase === 'overdue' || transport.failure?.code === 'Timeout';
-      if ((isLate || transport !== this.#transport) && !this.#isDisposed) continue;
+      if ((isLate || transport !== this.transport) && !this.#isDisposed) continue;
       transport.assertReady();
       return transport;
     }
@@ -74,7 +77,7 @@ export class Redialer implements Disposable {
     await this.#wait(transport, limits, true);
     if (transport.phase === 'overdue') {
       this.renew();
-      this.#transport.connect();
+      this.transport.connect();
       await this.#wait(transport, timeLeft(limits, endsAtMs, clock), false);
     }
     transport.assertReady();
@@ -82,7 +85,7 @@ export class Redialer implements Disposable {
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#transport.close();
+    this.#current?.close();
     this.#overdue?.close();
   }
 
@@ -91,9 +94,9 @@ export class Redialer implements Disposable {
     const subscription = overdue.changes.on(() => {
       subscription.dispose();
       this.#overdue = null;
-      const newer = this.#transport;
+      const newer = this.transport;
       const hasWon = overdue.isReady && !newer.isReady;
-      if (hasWon) this.#transport = overdue;
+      if (hasWon) this.#current = overdue;
       (hasWon ? newer : overdue).close();
     });
   }

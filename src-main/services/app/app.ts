@@ -27,6 +27,7 @@ import { OwnNotes } from '../notes/own-notes.ts';
 import { loadScenarios } from '../raft/scenarios/load.ts';
 import { ScenarioService } from '../raft/scenarios/service.ts';
 import { SampleApplications } from '../sample/applications.ts';
+import { trackUse } from '../session/cluster-use.ts';
 import { type Handlers, Session } from '../session/dispatcher.ts';
 import { ClusterMarks, protectClusters } from '../session/protection.ts';
 import { AppLog } from './app-log.ts';
@@ -166,7 +167,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     });
     const handlers: Handlers = {
       ...protectClusters(
-        open,
+        trackUse(open, (id) => clusters.find(id)?.monitor.use()),
         (id) => clusters.find(id)?.description ?? null,
         (id) => protectedWithSameId(id, clusters.all(), options.protectedElsewhere),
         (id) => clusters.identify(id),

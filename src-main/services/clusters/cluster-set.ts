@@ -1,22 +1,32 @@
+import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure } from '../shared/errors.ts';
+import { CheckQueue } from './check-queue.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterAppearances } from './cluster-appearances.ts';
 import { StoreConnection } from './store-connection.ts';
 
 export type Connection = Cluster | StoreConnection;
 
+/** A cluster that keeps coming and going causes a check of the others only this often. */
+const RECHECK_EVERY_MS = 300_000;
+
 /** The clusters that are open in the app, by id. It notifies followers when the list changes. */
 export class ClusterSet {
   readonly #clusters = new Map<string, Connection>();
   readonly #changes = new Emitter<void>();
   readonly #appearances: ClusterAppearances;
+  readonly #clock: Clock;
+  readonly #checks: CheckQueue;
+  #recheckedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(appearances: ClusterAppearances) {
+  constructor(appearances: ClusterAppearances, clock: Clock) {
     this.#appearances = appearances;
+    this.#clock = clock;
+    this.#checks = new CheckQueue(clock);
   }
 
   find(id: string): Connection | undefined {
@@ -67,6 +77,7 @@ export class ClusterSet {
   /** Drops all clusters at shutdown, without notifying followers. */
   clear(): void {
     this.#clusters.clear();
+    this.#checks.dispose();
   }
 
   /** Sends the list to its followers if it has changed. */
@@ -81,7 +92,7 @@ export class ClusterSet {
     return cluster.monitor.summary();
   }
 
-  /** Sends the complete list immediately and after every change. The clusters are polled in the background meanwhile. */
+  /** Sends the complete list immediately and after every change. Meanwhile, the clusters that are not in use are polled rarely. */
   follow(listener: (list: ClusterSummary[]) => void): Disposable {
     const subscriptions = new Map<string, Disposable>();
     let published = '';
@@ -98,9 +109,9 @@ export class ClusterSet {
         subscription.dispose();
         subscriptions.delete(id);
       }
-      for (const [id, cluster] of this.#clusters) {
-        if (!subscriptions.has(id)) subscriptions.set(id, onSummaryChange(cluster, publish));
-      }
+      const added = this.connections().filter(({ id }) => !subscriptions.has(id));
+      for (const one of added) subscriptions.set(one.id, this.#onSummaryChange(one, publish));
+      this.#queueChecks(added);
       publish();
     };
     const changes = this.#changes.on(resubscribe);
@@ -112,17 +123,36 @@ export class ClusterSet {
       },
     };
   }
+
+  #queueChecks(connections: readonly Connection[]): void {
+    for (const { id, monitor } of this.#appearances.arranged(connections)) {
+      this.#checks.add(id, () => monitor.check());
+    }
+  }
+
+  /** Skips the first overview, because the caller publishes the list once for all the clusters that it adds. */
+  #onSummaryChange({ monitor }: Connection, listener: () => void): Disposable {
+    let last: string | null = null;
+    let wasUnreachable = false;
+    return monitor.follow(({ cluster }) => {
+      const [before, json] = [last, JSON.stringify(cluster)];
+      last = json;
+      if (before !== null && json !== before) listener();
+      const { kind, health, upCount } = cluster;
+      if (wasUnreachable && upCount > 0) this.#recheckUnreachable();
+      if (upCount > 0 || health !== 'starting') wasUnreachable = kind === 'remote' && upCount === 0;
+    }, 'listed');
+  }
+
+  /** When one cluster is reachable again, as after connecting to a VPN, the others may be too. */
+  #recheckUnreachable(): void {
+    const nowMs = this.#clock.nowMs();
+    if (nowMs - this.#recheckedAtMs < RECHECK_EVERY_MS) return;
+    this.#recheckedAtMs = nowMs;
+    this.#queueChecks(this.connections());
+  }
 }
 
 export function clusterNotFound(id: string): Error {
   return failure('NotFound', clustersMessage('noCluster', { id }));
-}
-
-function onSummaryChange({ monitor }: Connection, listener: () => void): Disposable {
-  let last = '';
-  return monitor.follow((overview) => {
-    const json = JSON.stringify(overview.cluster);
-    if (json !== last) listener();
-    last = json;
-  }, 'background');
 }

@@ -61,7 +61,7 @@ export class ClustersService {
     runState: RunState,
     storageIds: StorageIds,
   ) {
-    const clusters = new ClusterSet(options.appearances);
+    const clusters = new ClusterSet(options.appearances, options.times.clock);
     const preferences = new ClusterPreferences(
       clusters,
       options.marks,

@@ -46,7 +46,9 @@ export class RemoteClusters {
       if (input.requiresFreeName) this.#requireFreeName(input.name);
       const profile = await profiles.add(input);
       this.#clusterIds.set(profile.id, etcdId);
-      return this.#open(profile).monitor.summary();
+      const { monitor } = this.#open(profile);
+      monitor.use().dispose();
+      return monitor.summary();
     });
   }
 

@@ -16,7 +16,9 @@ import type { KeyStore } from '#remote/stores/key-store.ts';
 import { StoreOpener } from '#remote/stores/open-store.ts';
 import { parseStoreAddress } from '#remote/stores/parse-address.ts';
 import { StoreKeys } from '../keys/store-keys.ts';
-import type { Interest } from '../overview/poll-schedule.ts';
+import { Attention } from '../overview/attention.ts';
+import { type Interest, LISTED_POLL_MS } from '../overview/poll-schedule.ts';
+import { MAX_POLL_GAP_MS } from '../overview/status-times.ts';
 import { etcdOnly } from '../session/protection.ts';
 import { Poller } from '../shared/poller.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
@@ -46,11 +48,16 @@ export class StoreConnection implements Disposable {
     poke: (): void => this.#changes.emit(),
     follow: (listener: (overview: ClusterOverview) => void, interest?: Interest): Disposable =>
       this.follow(listener, interest),
+    check: (): boolean => this.#check(),
+    use: (): Disposable => this.#use(),
   };
   readonly #traits: () => ClusterTraits;
   readonly #changes = new Emitter<void>();
   readonly #poller: Poller;
   readonly #unused: Backoff;
+  readonly #attention: Attention;
+  /** On the wall clock. Null until the first probe is wanted, which a follower of the cluster list does not cause. */
+  #probedAtMs: number | null = null;
   #logins: LoginGate;
   #views = 0;
   #address: StoreAddress;
@@ -68,6 +75,7 @@ export class StoreConnection implements Disposable {
     const open = () => this.keyStore();
     this.storeKeys = new StoreKeys(open, () => clock.nowMs(), this.monitor.poke);
     this.#unused = new Backoff('unused', { nowMs: times.wallClockMs });
+    this.#attention = new Attention(clock);
     this.#logins = new LoginGate(clock);
     const intervalMs = () =>
       PROBE_MS[this.#views > 0 && this.#health === 'unreachable' ? 'waiting' : 'usual'];
@@ -158,6 +166,7 @@ export class StoreConnection implements Disposable {
   /** Probes the store immediately. */
   wake(): void {
     this.#unused.reset();
+    this.#probedAtMs = Number.NEGATIVE_INFINITY;
     this.#poller.runSoon();
   }
 
@@ -173,8 +182,37 @@ export class StoreConnection implements Disposable {
     this.#opener.dispose();
   }
 
+  #check(): boolean {
+    const isDue = this.#probedAtMs === null || this.#unused.failures > 0;
+    if (isDue) this.wake();
+    return isDue;
+  }
+
+  #use(): Disposable {
+    const wakes = !this.#attention.isUsed && this.#sinceProbeMs() > MAX_POLL_GAP_MS;
+    const usage = this.#attention.use();
+    if (wakes && this.#poller.hasListeners) {
+      this.#health = 'starting';
+      this.#changes.emit();
+      this.wake();
+    }
+    return usage;
+  }
+
+  #sinceProbeMs(): number {
+    return Math.abs(this.times.wallClockMs() - (this.#probedAtMs ?? Number.NEGATIVE_INFINITY));
+  }
+
+  #isProbeDue(): boolean {
+    if (this.#views > 0) return true;
+    if (this.#unused.failures > 0) return this.#unused.leftMs === 0;
+    if (this.#attention.isUsed) return true;
+    return this.#probedAtMs !== null && this.#sinceProbeMs() >= LISTED_POLL_MS;
+  }
+
   async #probe(): Promise<void> {
-    if (this.#views === 0 && this.#unused.leftMs > 0) return;
+    if (!this.#isProbeDue()) return;
+    this.#probedAtMs = this.times.wallClockMs();
     const opener = this.#opener;
     const health = await this.#logins
       .run(() => probe(opener))

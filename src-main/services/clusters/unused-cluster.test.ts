@@ -29,7 +29,8 @@ async function listUnreachable() {
   const wall = { aheadMs: 0 };
   const times = { clock, wallClockMs: () => clock.nowMs() + wall.aheadMs };
   const cluster = Cluster.remote(profile, () => TRAITS, dir, times);
-  cluster.monitor.follow(() => {}, 'background');
+  cluster.monitor.follow(() => {}, 'listed');
+  cluster.monitor.check();
   onTestFinished(() => {
     cluster.dispose();
     removeDir(dir);
@@ -46,19 +47,22 @@ async function listUnreachable() {
     await countDials(STEP_MS);
     return cluster.monitor.summary().health === 'unreachable';
   });
-  await countDials(40_000);
+  await countDials(38_000);
   return { server, cluster, countDials, wall };
 }
 
-it('dials an unreachable cluster that nothing uses about once a minute', async () => {
+it('dials an unreachable cluster that nothing uses ever more rarely, down to every five minutes', async () => {
   const { countDials } = await listUnreachable();
-  const dials = await countDials(300_000);
-  expect(dials).toBeGreaterThanOrEqual(4);
-  expect(dials).toBeLessThanOrEqual(6);
+  expect(await countDials(120_000)).toBeGreaterThan(0);
+  await countDials(120_000);
+  const dials = await countDials(900_000);
+  expect(dials).toBeGreaterThanOrEqual(2);
+  expect(dials).toBeLessThanOrEqual(4);
 });
 
 it.each([
   ['it is selected', (cluster: Cluster) => cluster.follow(() => {})],
+  ['a call uses it', (cluster: Cluster) => cluster.monitor.use()],
   ['the machine wakes', (cluster: Cluster) => cluster.wake()],
   ['the user retries', (cluster: Cluster) => cluster.retry()],
 ])('dials it without any time passing when %s', async (_, act) => {

@@ -23,6 +23,7 @@ import type {
 } from '../diagnosis/rules/observations.ts';
 import { KeyCounter } from '../shared/key-counter.ts';
 import { MetricsSource } from '../shared/metrics-source.ts';
+import { Attention } from './attention.ts';
 import { availabilityOf, countedMembers, snapshotOf } from './cluster-snapshot.ts';
 import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
@@ -57,6 +58,7 @@ export interface MonitorOptions extends SamplerOptions {
 /**
  * Publishes a cluster's overview, and polls the cluster only while it has followers. PollSchedule decides when to poll,
  * MemberSampler sends the requests, ClusterState keeps the history, and Collector adds what the diagnosis needs.
+ * Attention decides whether a cluster that is merely listed may be polled rarely.
  */
 export class ClusterMonitor implements Disposable {
   /** Every service reads the members' metrics through this source. */
@@ -68,17 +70,21 @@ export class ClusterMonitor implements Disposable {
   readonly #state: ClusterState;
   readonly #schedule: PollSchedule;
   readonly #collector: Collector;
+  readonly #attention: Attention;
   readonly #recoveries: Disposable;
   readonly #sources: OverviewSources;
   readonly #followers: Record<Interest, Emitter<ClusterOverview>> = {
     full: new Emitter(),
     background: new Emitter(),
+    listed: new Emitter(),
   };
   readonly #observers = new Emitter<ClusterOverview>();
   readonly #revisionObservers = new Emitter<ClusterOverview>();
   /** The latest response of any member. Only the wall clock is certain to advance while the computer sleeps. */
   #lastResponse = { monotonicMs: 0, wallMs: Number.NEGATIVE_INFINITY };
   #published: ClusterOverview | null = null;
+  /** The last diagnosis. It is current unless a record is pending. */
+  #assessment: Assessment | null = null;
   /**
    * Set while nothing has changed since a settled cluster was diagnosed. Polls then reuse that diagnosis, and are
    * recorded but not published before `untilMs`. Every probe and scrape counts as a change.
@@ -100,6 +106,7 @@ export class ClusterMonitor implements Disposable {
     const members = () => countedMembers(sampler.facts());
     this.keys = new KeyCounter({ etcd: sampler.toCluster, metrics: this.metrics, clock, members });
     this.#clock = clock;
+    this.#attention = new Attention(clock);
     this.#roundTrip = options.access.roundTrip;
     this.#sampler = sampler;
     this.#state = state;
@@ -118,7 +125,7 @@ export class ClusterMonitor implements Disposable {
       wallClockMs,
       snapshot: () => snapshotOf(this.#sources, sampler.facts()),
       isReady: () => this.isSurveyed() && !sampler.isKine && !this.#schedule.isBackingOff,
-      isShown: () => (interest() === null ? null : interest() === 'full'),
+      interest,
       comparisonFile: options.comparisonFile,
       onChange,
     });
@@ -129,15 +136,21 @@ export class ClusterMonitor implements Disposable {
     return this.#sampler.isOnDatabase ? 'database' : undefined;
   }
 
-  /** Sends the current overview immediately, then every update. `background` polls less often. */
+  /**
+   * Sends the current overview immediately, then every update. The lower interests poll less often, and `listed` does not
+   * contact a remote cluster before `check` or `use` is called.
+   */
   follow(listener: (overview: ClusterOverview) => void, interest: Interest = 'full'): Disposable {
+    const isDeferred = interest === 'listed' && this.#sampler.connection.kind === 'remote';
+    if (isDeferred ? !this.#state.isPolled : this.#isOutdated) this.#state.markOutdated();
     this.#state.discountGap(this.#state.last.members);
     this.#published = null;
     this.#unchanged = null;
+    if (!isDeferred || !this.#state.isPolled) this.#assessment = null;
     const subscription = this.#followers[interest].on(listener);
     this.#collector.followersChanged();
-    listener(this.overview());
-    this.#schedule.pollNow();
+    listener(this.#reuseDiagnosis());
+    if (!isDeferred || this.#attention.isUsed) this.#schedule.pollNow();
     return {
       dispose: () => {
         subscription.dispose();
@@ -147,6 +160,26 @@ export class ClusterMonitor implements Disposable {
         this.#sampler.markStale();
       },
     };
+  }
+
+  /** Polls a listed cluster that has not been contacted yet, or is unreachable. Returns false if it is neither. */
+  check(): boolean {
+    const isDue = !this.#schedule.isRunning || this.#schedule.isBackingOff;
+    if (isDue) this.#schedule.pollNow();
+    return isDue;
+  }
+
+  /** Marks the cluster as in use until the result is disposed of. If it is merely listed, it is polled immediately. */
+  use(): Disposable {
+    if (this.#attention.isUsed || !this.#state.isPolled) return this.#attention.use();
+    const wakes = this.#isOutdated || !this.#schedule.isRunning;
+    const usage = this.#attention.use();
+    if (wakes) {
+      this.#state.markOutdated();
+      this.poke();
+    }
+    this.#collector.followersChanged();
+    return usage;
   }
 
   /** Returns an overview in which every member has been polled, even if the cluster had no followers. */
@@ -305,8 +338,9 @@ export class ClusterMonitor implements Disposable {
     return (isCurrent ? this.#published : null) ?? this.overview();
   }
 
+  /** Reuses the last diagnosis while it is current, because the cluster list reads every summary after each change. */
   summary(): ClusterSummary {
-    return this.overview().cluster;
+    return this.#reuseDiagnosis().cluster;
   }
 
   /** Returns when the oldest of the members' current responses was requested, on the monotonic clock. */
@@ -342,6 +376,14 @@ export class ClusterMonitor implements Disposable {
     return isLive && this.#state.isComplete && this.#sampler.isSurveyed;
   }
 
+  #reuseDiagnosis(): ClusterOverview {
+    if (!this.#state.isPolled || this.#cancelPublish !== null) return this.overview();
+    return this.#compose(this.#sampler.facts(), (snapshot) => {
+      this.#assessment ??= diagnose(this.#collector.observations(snapshot));
+      return this.#assessment;
+    });
+  }
+
   #compose(
     members: MemberFacts[],
     assess: (snapshot: ClusterSnapshot) => Assessment,
@@ -362,7 +404,14 @@ export class ClusterMonitor implements Disposable {
 
   #interest(): Interest | null {
     if (this.#followers.full.hasListeners) return 'full';
-    return this.#followers.background.hasListeners ? 'background' : null;
+    if (this.#followers.background.hasListeners) return 'background';
+    if (!this.#followers.listed.hasListeners) return null;
+    return this.#attention.isNeeded ? 'background' : 'listed';
+  }
+
+  /** The supervisor reports the state of local nodes without a poll. */
+  get #isOutdated(): boolean {
+    return !this.#sampler.hasProcesses && this.#schedule.isOutdated;
   }
 
   #publishSoon(delayMs = PUBLISH_DELAY_MS): void {
@@ -405,11 +454,14 @@ export class ClusterMonitor implements Disposable {
       return assessment;
     });
     this.#published = overview;
+    this.#assessment = assessment ?? null;
+    const wasListed = this.#interest() === 'listed';
+    this.#attention.observe(overview, assessment?.isSuspect ?? false);
+    if (wasListed && this.#attention.isNeeded) this.#collector.followersChanged();
     const untilMs = nowMs + UNCHANGED_FOR_MS;
     this.#unchanged = assessment && this.#isSettled(overview) ? { assessment, untilMs } : null;
     this.#publishRevision(overview, members);
-    this.#followers.full.emit(overview);
-    this.#followers.background.emit(overview);
+    for (const followers of Object.values(this.#followers)) followers.emit(overview);
     this.#observers.emit(overview);
   }
 

@@ -41,6 +41,7 @@ export function snapshotOf(sources: OverviewSources, members: MemberFacts[]): Cl
 
 export function availabilityOf(sources: OverviewSources, members: MemberFacts[]): Availability {
   const { sampler, state } = sources;
+  if (state.isOutdated) return 'starting';
   const nowMs = sources.wallClockMs();
   const leader = state.leaderOf(members);
   const availability = rulesOf(sampler).availabilityOf(sampler.connection, members, leader, {

@@ -38,6 +38,7 @@ export class ClusterState {
   #isSilent = true;
   /** Not every member has been polled since the last reconnect, so a missing leader means nothing yet. */
   #isReconnecting = false;
+  #isOutdated = false;
 
   constructor(options: StateOptions) {
     this.#options = options;
@@ -55,6 +56,16 @@ export class ClusterState {
     return this.isPolled && this.#sampler.isFresh;
   }
 
+  /** The responses are too old to show the current health, and not every member has been polled again yet. */
+  get isOutdated(): boolean {
+    return this.#isOutdated && this.isPolled && !this.isComplete;
+  }
+
+  markOutdated(): void {
+    this.#sampler.markStale();
+    this.#isOutdated = true;
+  }
+
   reconnected(): void {
     this.#isReconnecting = true;
     this.#isSilent = true;
@@ -62,6 +73,7 @@ export class ClusterState {
 
   /** Records a poll result and returns the current leader. */
   record(members: MemberFacts[]): Leadership | null {
+    this.#isOutdated &&= !this.isComplete;
     this.#isReconnecting &&= !this.isComplete;
     if (this.#isReconnecting) return this.leaderOf(members);
     if (!this.#sampler.isOnDatabase) this.#recordLeader(members);

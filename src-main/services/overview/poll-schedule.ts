@@ -3,14 +3,20 @@ import { Backoff } from '#remote/retry-policy.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { MemberSampler } from './member-sampler.ts';
 import { isAlive } from './overview-model.ts';
+import { MAX_POLL_GAP_MS } from './status-times.ts';
 
-/** full: a view shows the overview. background: only the cluster list is shown. */
-export type Interest = 'full' | 'background';
+/**
+ * full: a view shows the overview. background: the cluster is in use or needs attention. listed: only the cluster list
+ * shows it.
+ */
+export type Interest = 'full' | 'background' | 'listed';
 
 const POLL_MS = 1_000;
 /** The interval while there is no leader. An election takes a few of these. */
 const ELECTION_POLL_MS = 250;
 const BACKGROUND_POLL_MS = { local: 2_000, remote: 5_000 };
+/** History dates a change only between two polls that are at most 90 seconds apart, so one of these may fail. */
+export const LISTED_POLL_MS = 30_000;
 /**
  * While nothing changes in a local cluster, its leader's status is enough, and only every third poll goes to all
  * members. They are polled immediately if the leader reports a change or takes longer than LEADER_LATE_MS.
@@ -19,7 +25,11 @@ const FULL_POLL_EVERY = 3;
 const LEADER_LATE_MS = 100;
 /** A tick that is this late shows that the computer has slept. Only the desktop app is notified of that. */
 const ASLEEP_MS = 10_000;
-const MEMBER_LIST_MS: Record<Interest, number> = { full: 1_500, background: 10_000 };
+const MEMBER_LIST_MS: Record<Interest, number> = {
+  full: 1_500,
+  background: 10_000,
+  listed: 300_000,
+};
 
 export interface ScheduleOptions {
   sampler: MemberSampler;
@@ -28,7 +38,7 @@ export interface ScheduleOptions {
   wallClockMs: () => number;
   /** Returns null if there are no followers, which stops the polling. */
   interest: () => Interest | null;
-  /** Called for each response and each tick, because the passing of time alone can change the overview. */
+  /** Called for each response and each poll, because the passing of time alone can change the overview. */
   onPoll: (hasChanged: boolean) => void;
 }
 
@@ -37,6 +47,8 @@ export class PollSchedule {
   readonly #options: ScheduleOptions;
   /** Spaces the polls of an unreachable cluster that no view shows. */
   readonly #unused: Backoff;
+  /** On the wall clock. */
+  #polledAtMs = Number.NEGATIVE_INFINITY;
   #listedAtMs = Number.NEGATIVE_INFINITY;
   /** `ClusterState.applied()` when the member list was last read. */
   #listedAtApplied: string | null = null;
@@ -55,11 +67,20 @@ export class PollSchedule {
     return this.#unused.failures > 0 && this.#isUnusedAndUnreachable();
   }
 
+  /** Whether the last poll is too old for a cluster in use, because the polls have slowed down. */
+  get isOutdated(): boolean {
+    const isSlow = this.#options.interest() === 'listed' || this.isBackingOff;
+    return isSlow && this.#sincePollMs() > MAX_POLL_GAP_MS;
+  }
+
+  get isRunning(): boolean {
+    return this.#cancelTick !== null;
+  }
+
   /** Polls all members now, and continues on the schedule. */
   pollNow(): void {
     this.#idlePolls = 0;
-    this.#unused.skip();
-    this.#tick();
+    this.#tick(true);
   }
 
   /** Makes the next poll reload the member list. */
@@ -77,23 +98,38 @@ export class PollSchedule {
     this.#cancelTick = null;
   }
 
-  #tick(): void {
+  /** Ticks continue between rare polls, because a late one reveals that the computer has slept. */
+  #tick(isForced: boolean): void {
     this.stop();
     if (this.#options.interest() === null) return;
     if (!this.#isUnusedAndUnreachable()) this.#unused.reset();
-    if (this.#unused.leftMs === 0) this.#poll();
+    const isDue = isForced || this.#isDue();
+    if (isDue) this.#poll();
     this.#schedule();
-    this.#options.onPoll(false);
+    if (isDue) this.#options.onPoll(false);
+  }
+
+  #isDue(): boolean {
+    if (this.#unused.failures > 0) return this.#unused.leftMs === 0;
+    if (this.#options.interest() !== 'listed') return true;
+    // The tick that is nearest to the interval polls.
+    return this.#sincePollMs() + this.#intervalMs() / 2 >= LISTED_POLL_MS;
+  }
+
+  /** The wall clock may have been set back. */
+  #sincePollMs(): number {
+    return Math.abs(this.#options.wallClockMs() - this.#polledAtMs);
   }
 
   #isUnusedAndUnreachable(): boolean {
     const { sampler, state, interest } = this.#options;
-    if (interest() !== 'background' || sampler.hasProcesses || !state.isComplete) return false;
+    if (interest() === 'full' || sampler.hasProcesses || !state.isComplete) return false;
     return state.last.members.every(({ reach }) => reach === 'silent' || reach === 'unseen');
   }
 
   #poll(): void {
     if (this.#isUnusedAndUnreachable()) this.#unused.fail();
+    this.#polledAtMs = this.#options.wallClockMs();
     this.#refreshMembers();
     const leaderUrl = this.#idlePolls++ % FULL_POLL_EVERY === 0 ? null : this.#leaderToPoll();
     if (leaderUrl === null) this.#pollAll();
@@ -109,8 +145,7 @@ export class PollSchedule {
     this.#cancelTick = clock.setTimer(intervalMs, () => {
       const delayMs = wallClockMs() - dueAtMs;
       state.recordDelay(delayMs);
-      if (delayMs > ASLEEP_MS) this.#unused.skip();
-      this.#tick();
+      this.#tick(delayMs > ASLEEP_MS);
     });
   }
 
@@ -129,8 +164,8 @@ export class PollSchedule {
     const nowMs = clock.nowMs();
     const applied = state.applied();
     const mayHaveChanged = applied === null || applied !== this.#listedAtApplied;
-    const intervalMs =
-      MEMBER_LIST_MS[interest() === 'full' && mayHaveChanged ? 'full' : 'background'];
+    const level = interest() ?? 'listed';
+    const intervalMs = MEMBER_LIST_MS[level === 'full' && !mayHaveChanged ? 'background' : level];
     if (nowMs - this.#listedAtMs < intervalMs) return;
     this.#listedAtMs = nowMs;
     this.#listedAtApplied = applied;

@@ -1,6 +1,6 @@
 import type { MemberFacts } from './overview-model.ts';
 
-/** Observations that are further apart than this are not continuous. It exceeds the slowest poll interval. */
+/** Observations that are further apart than this are not continuous. It exceeds the poll interval of a cluster in use. */
 export const MAX_POLL_GAP_MS = 6_000;
 /** A member that was frozen reports its old leader until it has heard from the others. */
 const CATCH_UP_MS = 2_000;

@@ -23,7 +23,8 @@ const SLEEP_MS = 20_000;
 const SELECT_MS = 1_500;
 /** The dials of one attempt are over after this time. */
 const ATTEMPT_MS = 6_000;
-const NEXT_DIAL_MS = 90_000;
+/** The third delay of an unused cluster, with time to spare. */
+const NEXT_DIAL_MS = 170_000;
 
 type Via = CallInput<'clusters.addRemote'>['via'];
 

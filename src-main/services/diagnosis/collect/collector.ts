@@ -16,12 +16,18 @@ import { ComparisonRecord } from './comparison-record.ts';
 import { Sample, type SampleSources } from './sample.ts';
 
 /** The time between rounds. A round costs a member three small requests, and at times a scrape. */
-const INTERVAL_MS = { examining: 250, sampling: 600, shown: 5_000, background: 15_000 } as const;
+const INTERVAL_MS = {
+  examining: 250,
+  sampling: 600,
+  full: 5_000,
+  background: 15_000,
+  listed: 300_000,
+} as const;
 /** A scrape costs etcd several milliseconds of CPU time, so it is not part of every round. */
 const SCRAPE_EVERY_MS = { examining: 500, changed: 1_000, usual: 4_500 } as const;
 /** After a change, the metrics are read more often for this long. */
 const CHANGED_FOR_MS = 6_000;
-/** After a longer gap between rounds, the earlier observations are stale. */
+/** After a longer gap between rounds, the earlier observations are stale. A planned pause does not count, except for a view. */
 const MAX_GAP_MS = 45_000;
 /** Stretches the intervals in turn, so that the probes do not keep step with a periodic stall. */
 const STRETCHES = [1, 0.7, 1.25, 0.85, 1.15, 0.6, 1.4] as const;
@@ -31,8 +37,8 @@ export interface CollectorOptions extends SampleSources {
   snapshot: () => ClusterSnapshot;
   /** Returns whether the cluster is being polled, and its members are known. */
   isReady: () => boolean;
-  /** Returns whether a view shows the cluster; null if nothing follows it, which stops the rounds. */
-  isShown: () => boolean | null;
+  /** Returns how closely the cluster is followed; null if it is not, which stops the rounds. */
+  interest: () => 'full' | 'background' | 'listed' | null;
   /** Stores a divergence. */
   comparisonFile: string | undefined;
   onChange: () => void;
@@ -70,6 +76,8 @@ export class Collector implements Disposable {
   #startedAtMs = 0;
   #roundAtMs = Number.NEGATIVE_INFINITY;
   #rounds = 0;
+  /** The cluster has been merely listed since the last round. */
+  #hasPaused = false;
   #isSampling = false;
   #wasExamined = false;
   #cancelTimer: (() => void) | null = null;
@@ -129,13 +137,13 @@ export class Collector implements Disposable {
     return assessment;
   }
 
-  /** Call it when a follower arrives or leaves. */
+  /** Call it when a follower arrives or leaves, or the interest has risen. */
   followersChanged(): void {
-    if (this.#options.isShown() === null) {
+    if (this.#options.interest() === null) {
       this.#stop();
       // The next follower causes a round.
       this.#fingerprint = '';
-    } else if (this.#rounds > 0 && this.#options.clock.nowMs() - this.#roundAtMs > MAX_GAP_MS) {
+    } else if (this.#isStale()) {
       this.reset();
     } else if (this.#cancelTimer !== null) this.#schedule();
   }
@@ -261,7 +269,8 @@ export class Collector implements Disposable {
       this.#fingerprint = '';
       return;
     }
-    if (this.#rounds > 0 && nowMs - this.#roundAtMs > MAX_GAP_MS) this.reset();
+    if (this.#isStale()) this.reset();
+    this.#hasPaused = false;
     if (this.#rounds === 0) this.#startedAtMs = nowMs;
     this.#roundAtMs = nowMs;
     this.#rounds += 1;
@@ -274,13 +283,20 @@ export class Collector implements Disposable {
     await this.#sample.round(cluster, { scrapeEveryMs, metricsUrls, isFresh, isThorough, isFull });
   }
 
+  #isStale(): boolean {
+    const { clock, interest } = this.#options;
+    const pauseMs = this.#hasPaused && interest() !== 'full' ? INTERVAL_MS.listed : 0;
+    return this.#rounds > 0 && clock.nowMs() - this.#roundAtMs > pauseMs + MAX_GAP_MS;
+  }
+
   #schedule(): void {
     this.#stop();
-    const { clock, isShown } = this.#options;
-    const shown = isShown();
-    if (shown === null) return;
-    const usual = shown ? 'shown' : 'background';
-    const pace = this.#examinations.size > 0 ? 'examining' : this.#isSampling ? 'sampling' : usual;
+    const { clock, interest } = this.#options;
+    const usual = interest();
+    if (usual === null) return;
+    this.#hasPaused ||= usual === 'listed';
+    const isSampling = this.#isSampling && usual !== 'listed';
+    const pace = this.#examinations.size > 0 ? 'examining' : isSampling ? 'sampling' : usual;
     const stretch = pace === usual ? 1 : (STRETCHES[this.#rounds % STRETCHES.length] ?? 1);
     const delayMs = Math.max(0, this.#roundAtMs + stretch * INTERVAL_MS[pace] - clock.nowMs());
     this.#cancelTimer = clock.setTimer(delayMs, () => void this.#round(false, false));

@@ -1,0 +1,67 @@
+/** Infers which clusters are in use from the calls and streams, so that no client has to declare it. */
+import { type Disposable, DisposableStore } from '#base/disposable.ts';
+import { CALLS, type CallName } from '#contract/calls.ts';
+import { STREAMS, type StreamName } from '#contract/streams.ts';
+import type { CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
+import type { StreamSource } from './stream.ts';
+
+/** Wraps the handlers that reach a cluster. `use` is called before each, and its result is disposed of afterwards. */
+export function trackUse(
+  handlers: Handlers,
+  use: (clusterId: string) => Disposable | undefined,
+): Handlers {
+  const begin = (input: unknown): Disposable => {
+    const usages = new DisposableStore();
+    for (const usage of clusterIdsIn(input).flatMap((id) => use(id) ?? [])) usages.add(usage);
+    return usages;
+  };
+  const calls: Record<string, unknown> = { ...handlers.calls };
+  for (const name of Object.keys(CALLS) as CallName[]) {
+    if (CALLS[name].effect === 'app') continue;
+    const inner = handlers.calls[name] as (...args: unknown[]) => unknown;
+    calls[name] = async (input: unknown, context: unknown) => {
+      const usage = begin(input);
+      try {
+        return await inner(input, context);
+      } finally {
+        usage.dispose();
+      }
+    };
+  }
+  const streams: Record<string, unknown> = { ...handlers.streams };
+  for (const name of Object.keys(STREAMS) as StreamName[]) {
+    if (STREAMS[name].effect === 'app') continue;
+    const inner = handlers.streams[name] as {
+      open(...args: unknown[]): StreamSource | Promise<StreamSource>;
+    };
+    const open = async (input: unknown, ...rest: unknown[]): Promise<StreamSource> => {
+      const usage = begin(input);
+      try {
+        const source = await inner.open(input, ...rest);
+        return {
+          pause: () => source.pause?.(),
+          resume: () => source.resume?.(),
+          dispose: () => {
+            usage.dispose();
+            source.dispose();
+          },
+        };
+      } catch (error) {
+        usage.dispose();
+        throw error;
+      }
+    };
+    streams[name] = { ...inner, open };
+  }
+  return {
+    ...handlers,
+    calls: calls as unknown as CallHandlers,
+    streams: streams as unknown as StreamHandlers,
+  };
+}
+
+/** A comparison names a cluster in each of its sides. */
+function clusterIdsIn(input: unknown): string[] {
+  const parts = [input, ...Object.values(input as object)] as ({ clusterId?: unknown } | null)[];
+  return parts.flatMap((part) => (typeof part?.clusterId === 'string' ? part.clusterId : []));
+}

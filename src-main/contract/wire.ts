@@ -35,7 +35,8 @@ export const MAX_FRAME_BYTES = 64 * 1024 * 1024;
 
 /** The renderer's only channel to the main process, implemented by Electron's preload and by the WebSocket client. */
 export interface Transport {
-  send(frame: ClientFrame): void;
+  /** With `isRetry`, the frame repeats the previous call of its name, whose confirmation still applies. */
+  send(frame: ClientFrame, isRetry?: boolean): void;
   onFrame(listener: (frame: ServerFrame) => void): void;
   /**
    * 'open' once frames can be sent; 'closed' when the main process is gone, after which calls fail with Unavailable.

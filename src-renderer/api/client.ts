@@ -41,6 +41,8 @@ const DISPLAY_STREAMS: ReadonlySet<StreamName> = new Set(
 
 export interface CallOptions {
   signal?: AbortSignal;
+  /** The call is another attempt at the previous one of its name, so a guarded cluster does not prompt again. */
+  isRetry?: boolean;
 }
 
 export interface StreamHandlers<N extends StreamName> {
@@ -64,6 +66,7 @@ export interface StreamHandle {
 interface PendingCall {
   name: CallName;
   input: unknown;
+  isRetry: boolean;
   sent: boolean;
   resolve(output: unknown): void;
   reject(error: ContractCallError): void;
@@ -142,7 +145,7 @@ export class ContractClient {
     input: CallInput<N>,
     options: CallOptions = {},
   ): Promise<CallOutput<N>> {
-    const { signal } = options;
+    const { signal, isRetry = false } = options;
     return new Promise<CallOutput<N>>((resolve, reject) => {
       if (signal?.aborted) return reject(cancelled(false));
       if (!this.#canWait()) return reject(unavailable(false));
@@ -161,6 +164,7 @@ export class ContractClient {
       const call: PendingCall = {
         name,
         input,
+        isRetry,
         sent: false,
         resolve: (output) => resolve(output as CallOutput<N>),
         reject,
@@ -224,7 +228,7 @@ export class ContractClient {
   #sendCall(id: number, call: PendingCall): void {
     call.sent = true;
     try {
-      this.#transport.send({ t: 'call', id, name: call.name, input: call.input });
+      this.#transport.send({ t: 'call', id, name: call.name, input: call.input }, call.isRetry);
     } catch (error) {
       this.#calls.delete(id);
       call.release();

@@ -57,6 +57,23 @@ describe('a request to a guarded cluster', () => {
     await expect(killed).resolves.toEqual({});
   });
 
+  it.each([
+    [true, 1],
+    [false, 2],
+  ])('after a long pause, with isRetry %s, has prompted %i times', async (isRetry, prompts) => {
+    const ask = vi.fn(async () => 'prod');
+    const { client, sent, refuse, answer, pass } = guarded(ask);
+    for (const [i, options] of [{}, { isRetry }].entries()) {
+      const killed = client.call('nodes.kill', node, options);
+      refuse();
+      await expect.poll(() => sent).toHaveLength(2 * (i + 1));
+      answer({});
+      await killed;
+      pass(5_000);
+    }
+    expect(ask).toHaveBeenCalledTimes(prompts);
+  });
+
   it('is cancelled if the user declines, and the next request prompts again', async () => {
     const ask = vi.fn(async () => null);
     const { client, sent, refuse } = guarded(ask);

@@ -35,6 +35,7 @@ export class ConfirmingTransport implements Transport {
   readonly #nowMs: () => number;
   /** The requests in flight, by id. */
   readonly #requests = new Map<number, Request>();
+  readonly #retries = new WeakSet<ClientFrame>();
   readonly #confirmations = new Map<string, Confirmation>();
   #prompt: PromptForName | null = null;
 
@@ -48,7 +49,8 @@ export class ConfirmingTransport implements Transport {
     this.#prompt = prompt;
   }
 
-  send(frame: ClientFrame): void {
+  send(frame: ClientFrame, isRetry = false): void {
+    if (isRetry) this.#retries.add(frame);
     if (frame.t === 'call' || frame.t === 'open') this.#requests.set(frame.id, frame);
     else if (frame.t !== 'credit') this.#close(frame.id);
     this.#inner.send(frame);
@@ -107,9 +109,10 @@ export class ConfirmingTransport implements Transport {
     if (this.#prompt === null) return null;
     const key = keyOf(request);
     const known = this.#confirmations.get(key);
-    const isSame =
-      known !== undefined && (known.open > 0 || this.#nowMs() - known.endedAtMs < SAME_ACTION_MS);
-    if (isSame) return known;
+    if (known !== undefined) {
+      const isRecent = known.open > 0 || this.#nowMs() - known.endedAtMs < SAME_ACTION_MS;
+      if (isRecent || this.#retries.has(request)) return known;
+    }
     const { name, input } = request;
     const sameIdAs = error?.messageRef?.params?.saved?.toString();
     const confirmation: Confirmation = {

@@ -6,15 +6,22 @@ import type { AppContext } from './context.ts';
 import type { Toast } from './toasts.svelte.ts';
 import { undoMessages } from './undo-messages.ts';
 
+interface UndoableEdit {
+  key: Uint8Array;
+  undoId: string | undefined;
+  ifChanged?: Toast['action'];
+}
+
 /**
  * Returns the toast action that undoes an edit, or undefined if the change was not recorded. `onundone` is
  * called after the key has been written, also by a redo. `cluster` is that of the edit, which may no longer be selected.
+ * `ifChanged` is offered instead if another client has written a key since.
  */
 export function undoAction(
   app: Pick<AppContext, 'toasts' | 'i18n'>,
   client: ContractClient,
   cluster: Pick<ClusterSummary, 'id' | 'name' | 'kubernetes'>,
-  { key, undoId }: { key: Uint8Array; undoId: string | undefined },
+  { key, undoId, ifChanged }: UndoableEdit,
   onundone: () => void = () => {},
 ): Toast['action'] {
   const w = app.i18n.messages(undoMessages);
@@ -40,6 +47,11 @@ export function undoAction(
         : error?.outcome !== 'notApplied';
       if (error !== null && mayHaveWritten) {
         app.toasts.failed(w('unconfirmed', { error: errorText(error) }));
+        return;
+      }
+      const isChanged = error === null ? last?.changed === 0 : error.code === 'Conflict';
+      if (isChanged && !isRedo && ifChanged !== undefined) {
+        app.toasts.failed(w('writtenSince'), ifChanged);
         return;
       }
       if (error !== null || last === undefined || last.changed === 0) {

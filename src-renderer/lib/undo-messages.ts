@@ -14,6 +14,8 @@ const en = {
     'Restored only {changed} of {total} keys. The others or their leases have changed since.',
   skipped: 'The key or its lease has changed since.',
   unconfirmed: 'Keys may have been restored; check the operation in History. {error}',
+  writtenSince:
+    'Nothing was undone, because a key has changed since the save. You can revert only what you edited.',
   undoFailed: 'Cannot undo: {error}',
   redoFailed: 'Cannot redo: {error}',
 } as const;
@@ -33,6 +35,7 @@ export const undoMessages: Messages<typeof en> = {
     partial: '仅恢复了 {total} 个键中的 {changed} 个，其余的键或其租约之后已发生变化。',
     skipped: '该键或其租约之后已发生变化。',
     unconfirmed: '键可能已恢复，请在“历史”中检查该操作。{error}',
+    writtenSince: '未撤销任何内容，因为键在保存之后又发生了变化。你可以只还原自己编辑的部分。',
     undoFailed: '无法撤销：{error}',
     redoFailed: '无法重做：{error}',
   },

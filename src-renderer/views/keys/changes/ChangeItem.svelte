@@ -21,7 +21,7 @@ import { kindLabel } from '../detail/kind-label.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
 import { TextIssue } from '../detail/text-issue.svelte.ts';
 import { keysMessages } from '../messages.ts';
-import { canSave } from './change-review.svelte.ts';
+import { canSaveMerged } from './change-review.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
 
 interface Props {
@@ -65,7 +65,11 @@ const access = useAccess();
 const MAX_INLINE_ROWS = 16;
 const TONES = { edit: 'plain', create: 'ok', delete: 'danger' } as const;
 
-const { save, bytes, latest, conflict } = $derived(draft);
+const { save, bytes, latest } = $derived(draft);
+// Only booleans depend on the merge, so that another client's writes do not change what is shown.
+const mergesCleanly = $derived(draft.merged !== null);
+const hasEdit = $derived(draft.merged?.isChanged === false && save.kind !== 'saving');
+const conflict = $derived(mergesCleanly ? null : draft.conflict);
 const kind = $derived(draft.change ?? 'edit');
 const name = $derived(displayBytes(draft.key));
 const isSaving = $derived(save.kind === 'saving');
@@ -73,9 +77,9 @@ const canReveal = $derived(draft.hasSecrets && kind !== 'delete');
 const canMerge = $derived(conflict?.theirs != null && kind !== 'delete');
 const checked = new TextIssue(() => ({ language: draft.checkedAs, text: draft.text }));
 
-/** The value that the save replaces. A collected deletion holds only a revision. */
+/** The value that the save replaces, apart from changes that a merge keeps. A collected deletion holds only a revision. */
 const replaced = $derived.by(() => {
-  if (latest !== null && !isSaving) return latest.theirs?.value ?? null;
+  if (latest !== null && !isSaving && !mergesCleanly) return latest.theirs?.value ?? null;
   return kind === 'edit' ? draft.baseValue : null;
 });
 /** A deletion shows no diff, even in a conflict, because the user may never have opened the value. */
@@ -98,13 +102,16 @@ const rows = $derived.by(() => {
     <Badge tone={TONES[kind]}>{w(`kind_${kind}`)}</Badge>
     <h3 class="mono grow"><KeyName shown={name} wrap /></h3>
     {#if draft.mayBeSaved}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
+    {#if mergesCleanly}<span class="dim" data-testid="change-merges">{w(hasEdit ? 'hasEdit' : 'mergesCleanly')}</span>{/if}
     {#if canReveal}<RevealButton {isRevealed} onchange={onreveal} />{/if}
     {#if !canMerge}
-      <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>{w('open')}</Button>
+      <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>
+        {w(mergesCleanly ? 'merge' : 'open')}
+      </Button>
     {/if}
     {#if !isOnly && conflict === null}
-      <Button size="sm" variant="quiet" disabled={isDisabled || !canSave(draft)} testid="change-save" onclick={onsave}>
-        {w(kind === 'delete' ? 'deleteOnly' : 'saveOnly')}
+      <Button size="sm" variant="quiet" disabled={isDisabled || !canSaveMerged(draft)} testid="change-save" onclick={onsave}>
+        {w(kind === 'delete' ? 'deleteOnly' : mergesCleanly ? 'mergeOnly' : 'saveOnly')}
       </Button>
     {/if}
     <Button size="sm" variant="quiet" disabled={isSaving} testid="change-discard" onclick={ondiscard}>

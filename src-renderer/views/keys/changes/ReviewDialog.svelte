@@ -21,7 +21,12 @@ import type { Preferences } from '../detail/preferences.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import ChangeItem from './ChangeItem.svelte';
-import { type ChangeReview, MAX_SAVE_BYTES, transactionOf } from './change-review.svelte.ts';
+import {
+  type ChangeReview,
+  MAX_MERGE_ATTEMPTS,
+  MAX_SAVE_BYTES,
+  transactionOf,
+} from './change-review.svelte.ts';
 import { discardedText, reportDiscarded } from './discard.ts';
 import { keyChangesMessages } from './messages.ts';
 import { saveAndReport } from './save-and-report.ts';
@@ -44,7 +49,7 @@ const viewMessages = useMessages(keysMessages);
 
 const { editor } = review;
 const { changed } = $derived(editor);
-const { stop, error, savedKeys } = $derived(review);
+const { stop, error, savedKeys, needsMerge } = $derived(review);
 const revealed = new SvelteSet<Draft>();
 /** The changes that were discarded here. The dialog offers their Undo itself, because it covers the toasts. */
 let discarded = $state.raw<readonly DraftRecord[]>([]);
@@ -72,7 +77,12 @@ function onclose(): void {
 
 async function save(drafts: Draft[], maySplit = false): Promise<void> {
   const isAll = drafts.length === changed.length;
-  const isSaved = await saveAndReport({ app, model, cluster, review }, drafts, maySplit);
+  // The buttons offer a merge under the same condition. A plain save never merges.
+  const merges = drafts.some(({ merged }) => merged !== null);
+  const isSaved = await saveAndReport({ app, model, cluster, review }, drafts, {
+    maySplit,
+    merges,
+  });
   if (isSaved && isAll) onclose();
 }
 
@@ -144,7 +154,7 @@ function resolve(action: () => void): void {
   open
   places={changed.map(({ key }) => ({ key, isPrefix: false }))}
   title={w('unsaved', { n: changed.length })}
-  intro={w('intro', { n: changed.length })}
+  intro={needsMerge && !review.isBlocked ? w('introMerge') : w('intro', { n: changed.length })}
   width="760px"
   locked={review.call.isRunning}
   testid="changes-dialog"
@@ -161,6 +171,10 @@ function resolve(action: () => void): void {
   {/if}
   {#if stop?.kind === 'conflict'}
     <Notice tone="warn" testid="changes-conflict">{w('conflict', { keys: namesOf(stop.keys) })}</Notice>
+  {:else if stop?.kind === 'outpaced' || stop?.kind === 'brokenMerge'}
+    <Notice tone="warn" testid="changes-unmerged">
+      {w(stop.kind, { keys: namesOf(stop.keys), attempts: MAX_MERGE_ATTEMPTS })}
+    </Notice>
   {:else if stop?.kind === 'overLimit'}
     <Notice tone="warn" testid="changes-limit">
       {w(`limit_${stop.limit}`)} {w('splitWarning')}
@@ -221,7 +235,8 @@ function resolve(action: () => void): void {
   {/if}
   {#snippet footer()}
     {#if hasCommand}
-      <CommandButton choices={[commandChoice(viewMessages('save'), transactionOf(changed), cluster)]} testid="changes-code" />
+      {@const transaction = transactionOf(changed.map((draft) => draft.merged ?? draft))}
+      <CommandButton choices={[commandChoice(viewMessages('save'), transaction, cluster)]} testid="changes-code" />
     {/if}
     <span class="sm dim grow">
       {#if refusal !== null}{refusal}
@@ -241,7 +256,7 @@ function resolve(action: () => void): void {
         busyLabel={viewMessages('saving')}
         testid="changes-save"
         onclick={() => void save(changed)}
-      >{w('save', { n: changed.length })}</Button>
+      >{needsMerge ? w('mergeAndSave') : w('save', { n: changed.length })}</Button>
     </span>
   {/snippet}
 </WriteDialog>

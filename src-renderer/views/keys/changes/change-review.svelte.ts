@@ -4,22 +4,39 @@ import { clientError } from '#api/errors.ts';
 import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { MAX_FRAME_BYTES } from '#contract/wire.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import { deleteIf, putIf, type Transaction } from '#lib/code/actions.ts';
 import { rendererMessage } from '#messages/renderer.ts';
-import type { Draft } from '../detail/drafts/draft.svelte.ts';
-import type { Editor, Encoded } from '../detail/drafts/editor.svelte.ts';
+import type { Draft, DraftRecord } from '../detail/drafts/draft.svelte.ts';
+import type { Editor } from '../detail/drafts/editor.svelte.ts';
 import { BATCH_KEYS } from '../list/key-previews.svelte.ts';
+import { isBrokenByMerge, type Prepared, prepare, reverseOf } from './prepared-change.ts';
 
 /** The limit on the old and new values of several keys, which travel to the main process in one frame. */
 export const MAX_SAVE_BYTES = MAX_FRAME_BYTES / 2;
 
-type Stop = NonNullable<SaveResult['stop']> | { kind: 'tooLarge' };
+/** How often a merge is repeated with the newest version. Each attempt takes three round trips. */
+export const MAX_MERGE_ATTEMPTS = 10;
 
-interface Prepared {
-  draft: Draft;
-  change: KeyChange;
-  /** Null for a deletion. */
-  encoded: Encoded | null;
+type Stop =
+  | NonNullable<SaveResult['stop']>
+  | { kind: 'tooLarge' }
+  /** The keys merged cleanly, but changed again during every attempt. */
+  | { kind: 'outpaced'; keys: Uint8Array[] }
+  /** The merged values have syntax errors, so nothing was sent. */
+  | { kind: 'brokenMerge'; keys: Uint8Array[] };
+
+export interface SaveOptions {
+  maySplit?: boolean;
+  /** Merges each draft with the newest version of its key, for as long as that needs no decision. */
+  merges?: boolean;
+}
+
+interface Saved extends SaveResult {
+  /** Whether a saved value includes another client's changes. */
+  isMerged: boolean;
+  /** Drafts that revert only the user's edits. Null if the save did more than edit values. */
+  reverse: DraftRecord[] | null;
 }
 
 /** Saves the drafts of a cluster together. A draft is dropped only once it is known to be saved. */
@@ -39,9 +56,14 @@ export class ChangeReview {
     this.editor = editor;
   }
 
-  /** Whether a draft is invalid or has an unresolved conflict. */
+  /** Whether a draft is invalid, or has a conflict that needs a decision. */
   get isBlocked(): boolean {
-    return !this.editor.changed.every(canSave);
+    return !this.editor.changed.every(canSaveMerged);
+  }
+
+  /** Whether saving needs a merge with another client's changes. */
+  get needsMerge(): boolean {
+    return this.editor.changed.some(({ merged }) => merged !== null);
   }
 
   get error(): ContractCallError | null {
@@ -75,14 +97,15 @@ export class ChangeReview {
   }
 
   /** Returns null if nothing was sent. */
-  async save(maySplit = false, drafts = this.editor.changed): Promise<SaveResult | null> {
+  async save(drafts = this.editor.changed, options: SaveOptions = {}): Promise<Saved | null> {
     const isBusy = drafts.some(({ save }) => save.kind === 'saving');
-    if (isBusy || !drafts.every(canSave) || drafts.length === 0) return null;
+    const isReady = drafts.every(options.merges ? canSaveMerged : canSave);
+    if (isBusy || !isReady || drafts.length === 0) return null;
     this.stop = null;
     for (const draft of drafts) draft.save = { kind: 'saving' };
-    let result: SaveResult | null = null;
+    let result: Saved | null = null;
     await this.call.write(writeOf(drafts, this.#clusterId), async () => {
-      result = await this.#save(drafts, maySplit);
+      result = await this.#save(drafts, options);
       // The caller reports a partial save, together with its Undo.
       if (this.stop !== null && !result?.revisions.length) throw errorOf(this.stop);
     });
@@ -90,37 +113,48 @@ export class ChangeReview {
     return result;
   }
 
-  async #save(drafts: readonly Draft[], maySplit: boolean): Promise<SaveResult | null> {
-    const prepared = await Promise.all(drafts.map((draft) => this.#prepare(draft)));
+  /** Only a conflict that wrote nothing is retried, so never an unknown outcome or a part of a split save. */
+  async #save(
+    drafts: readonly Draft[],
+    { maySplit = false, merges = false }: SaveOptions,
+  ): Promise<Saved | null> {
+    for (let attempt = 1; ; attempt++) {
+      const prepared = await this.#prepare(drafts, merges);
+      if (prepared === null) return null;
+      const changes = prepared.map(({ change }) => change);
+      const result = await this.#send(changes, maySplit, attempt > 1);
+      if (result.stop?.kind !== 'conflict') return this.#settle(prepared, result);
+      const { keys } = result.stop;
+      const isRead = await this.#readConflicts(prepared, keys);
+      const isClean = keys.every((key) => this.editor.of(key)?.merged);
+      const isAsReviewed = prepared.every((one) => this.#isUnchanged(one));
+      const canRetry = merges && isRead && isClean && isAsReviewed && result.revisions.length === 0;
+      if (canRetry && attempt < MAX_MERGE_ATTEMPTS) continue;
+      const saved = this.#settle(prepared, result);
+      if (canRetry) this.stop = { kind: 'outpaced', keys };
+      return saved;
+    }
+  }
+
+  async #prepare(drafts: readonly Draft[], merges: boolean): Promise<Prepared[] | null> {
+    const prepared = await Promise.all(drafts.map((draft) => prepare(this.editor, draft, merges)));
     if (!prepared.every((one) => one !== null)) return null;
+    const isBroken = await Promise.all(prepared.map(isBrokenByMerge));
+    const keys = drafts.filter((_, i) => isBroken[i]).map(({ key }) => key);
     const changes = prepared.map(({ change }) => change);
-    if (changes.length > 1 && bytesOf(changes) > MAX_SAVE_BYTES) {
+    if (keys.length > 0) this.stop = { kind: 'brokenMerge', keys };
+    else if (changes.length > 1 && bytesOf(changes) > MAX_SAVE_BYTES) {
       this.stop = { kind: 'tooLarge' };
-      return null;
-    }
-    const result = await this.#send(changes, maySplit);
-    await this.#settle(prepared, result);
-    return result;
+    } else return prepared;
+    return null;
   }
 
-  async #prepare(draft: Draft): Promise<Prepared | null> {
-    const { key, deleteAt, lease, baseModRevision: expectModRevision } = draft;
-    if (deleteAt !== undefined) {
-      return { draft, encoded: null, change: { key, value: null, expectModRevision: deleteAt } };
-    }
-    const encoded = await this.editor.encode(draft);
-    if (encoded === null) return null;
-    const expectValue = draft.message?.stored ?? draft.baseValue;
-    const change = { key, value: encoded.value, lease, expectModRevision, expectValue };
-    return { draft, encoded, change };
-  }
-
-  async #send(changes: KeyChange[], maySplit: boolean): Promise<SaveResult> {
+  async #send(changes: KeyChange[], maySplit: boolean, isRetry: boolean): Promise<SaveResult> {
     const input = { clusterId: this.#clusterId, maySplit };
     try {
       return await (changes.every(isPut)
         ? this.#client.call('keys.putAll', { ...input, changes })
-        : this.#client.call('keys.changeAll', { ...input, changes }));
+        : this.#client.call('keys.changeAll', { ...input, changes }, { isRetry }));
     } catch (thrown) {
       const { code, message, hint, refs, outcome } = asCallError(thrown);
       const error = { code, message, ...refs, ...(hint !== null && { hint }) };
@@ -132,29 +166,48 @@ export class ChangeReview {
     }
   }
 
-  async #settle(prepared: readonly Prepared[], { revisions, stop }: SaveResult): Promise<void> {
-    if (stop?.kind === 'conflict')
-      await Promise.all(stop.keys.map((key) => this.#showConflict(key)));
+  #settle(prepared: readonly Prepared[], result: SaveResult): Saved {
+    const { revisions, stop } = result;
     const sent = revisions.length + (stop?.kind === 'unknown' ? stop.count : 0);
-    for (const [i, { draft, encoded }] of prepared.slice(0, sent).entries()) {
+    const written = prepared.slice(0, revisions.length);
+    const reverse = written.map((one, i) => reverseOf(one, revisions[i] ?? 0));
+    for (const [i, one] of prepared.slice(0, sent).entries()) {
+      const { draft, source, encoded } = one;
       const revision = revisions[i];
       if (revision === undefined) draft.mayBeSaved = true;
       else if (encoded === null) this.editor.discard(draft);
-      else this.editor.markSaved(draft, encoded, revision);
+      else if (source === draft) this.editor.markSaved(draft, encoded, revision);
+      // Text that was typed during the save lacks the other client's changes, so its draft keeps its base.
+      else if (this.#isUnchanged(one)) this.editor.discard(draft);
     }
-    const saved = prepared.slice(0, revisions.length).map(({ draft }) => draft.key);
-    if (stop !== null) this.savedKeys = [...this.savedKeys, ...saved];
+    if (stop !== null)
+      this.savedKeys = [...this.savedKeys, ...written.map(({ draft }) => draft.key)];
     this.stop = stop;
+    const isMerged = written.some(({ draft, source }) => source !== draft);
+    return { ...result, isMerged, reverse: reverse.every((one) => one !== null) ? reverse : null };
   }
 
-  async #showConflict(key: Uint8Array): Promise<void> {
-    const draft = this.editor.of(key);
-    try {
-      if (draft !== null) await this.editor.refresh(draft);
-    } catch {
-      // The key is still named as a conflict, and the next attempt reads it again.
-    }
+  #isUnchanged({ draft, text, change }: Prepared): boolean {
+    const isSameKind = (draft.change === 'delete') === (change.value === null);
+    return this.editor.of(draft.key) === draft && draft.text === text && isSameKind;
   }
+
+  /**
+   * Reads the keys that have changed, and those that were merged, because they are the likeliest to change next.
+   * Returns false if a read fails. Its key is still named as a conflict, and the next save reads it again.
+   */
+  async #readConflicts(prepared: readonly Prepared[], keys: Uint8Array[]): Promise<boolean> {
+    const outdated = prepared.filter(
+      ({ draft, source }) => source !== draft || keys.some((key) => equalBytes(key, draft.key)),
+    );
+    const reads = await Promise.allSettled(outdated.map(({ draft }) => this.editor.refresh(draft)));
+    return reads.every(({ status }) => status === 'fulfilled');
+  }
+}
+
+/** Like `canSave`, but also accepts a draft that merges cleanly with the newest version. */
+export function canSaveMerged(draft: Draft): boolean {
+  return canSave(draft) || draft.merged !== null;
 }
 
 /** Returns whether a draft is valid and has no unresolved conflict. */
@@ -184,7 +237,7 @@ function errorOf(stop: Stop): ContractCallError {
   if (stop.kind === 'failed')
     return ContractCallError.from({ ...stop.error, outcome: 'notApplied' });
   if (stop.kind === 'unknown') return ContractCallError.from({ ...stop.error, outcome: 'unknown' });
-  return stop.kind === 'conflict'
+  return 'keys' in stop
     ? clientError('Conflict', rendererMessage('keysChanged'), 'notApplied')
     : clientError('TooLarge', rendererMessage('overLimit'), 'notApplied');
 }

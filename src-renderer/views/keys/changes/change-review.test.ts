@@ -22,7 +22,7 @@ test('a split save drops the saved drafts, and marks only those whose outcome is
   const { fake, editor, review } = setup();
   const stop = { kind: 'unknown', count: 1, error: { code: 'Timeout', message: 'lost' } } as const;
   fake.answer('keys.putAll', () => ({ revisions: [6], transactions: 1, stop }));
-  await review.save(true);
+  await review.save(editor.changed, { maySplit: true });
   expect(review.savedKeys).toEqual([bytes('a')]);
   expect(editor.changed).toMatchObject([
     { text: 'new b', mayBeSaved: true },
@@ -66,7 +66,7 @@ test('one change can be saved alone, guarded by its revision and value', async (
   fake.answer('keys.putAll', () => ({ revisions: [6], transactions: 1, stop: null }));
   await editor.observe(editor.changed[0] as Draft, null);
   expect(await review.save()).toBeNull();
-  await review.save(false, editor.changed.slice(1, 2));
+  await review.save(editor.changed.slice(1, 2));
   expect(fake.lastCall('keys.putAll').input).toMatchObject({
     changes: [{ value: bytes('new b'), expectModRevision: 5, expectValue: bytes('old') }],
   });

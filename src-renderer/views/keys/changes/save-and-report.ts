@@ -4,10 +4,11 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayShort } from '#lib/bytes.ts';
 import type { AppContext } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
+import type { Toast } from '#lib/toasts.svelte.ts';
 import { undoAction } from '#lib/undo-edit.ts';
-import type { Draft } from '../detail/drafts/draft.svelte.ts';
+import type { Draft, DraftRecord } from '../detail/drafts/draft.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
-import type { ChangeReview } from './change-review.svelte.ts';
+import type { ChangeReview, SaveOptions } from './change-review.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
 
 interface SaveContext {
@@ -20,20 +21,23 @@ interface SaveContext {
 
 /** Saves drafts, reports what was written in a toast with Undo, and reloads. Returns whether all of them were saved. */
 export async function saveAndReport(
-  { app, model, cluster, review }: SaveContext,
+  context: SaveContext,
   drafts: Draft[],
-  maySplit = false,
+  options: SaveOptions = {},
 ): Promise<boolean> {
+  const { app, model, cluster, review } = context;
   const w = app.i18n.messages(keyChangesMessages);
   const [first] = drafts;
   const isOnePut = drafts.length === 1 && first?.change !== 'delete';
-  const result = await review.save(maySplit, drafts);
+  const result = await review.save(drafts, options);
   if (result === null || result.revisions.length === 0) return false;
 
-  const { revisions, transactions, undoId, stop } = result;
+  const { revisions, transactions, undoId, stop, isMerged, reverse } = result;
   // Undo shows a warning if any key belongs to Kubernetes.
   const inStore = drafts.find(({ key }) => storePrefixOf(cluster, key) !== null);
-  const edit = { key: inStore?.key ?? new Uint8Array(), undoId };
+  // A key that needed a merge is probably written again before the user can undo the save.
+  const ifChanged = isMerged && reverse !== null ? revertAction(context, reverse) : undefined;
+  const edit = { key: inStore?.key ?? new Uint8Array(), undoId, ifChanged };
   const undo = undoAction(app, model.operations.client, cluster, edit, () => void model.reload());
   const facts = { cluster: cluster.name, n: revisions.length, revision: Math.max(...revisions) };
   if (stop !== null) {
@@ -42,9 +46,31 @@ export async function saveAndReport(
   } else if (transactions === 0) app.toasts.done(w('alreadySaved', facts));
   else if (transactions > 1) app.toasts.done(w('savedSplit', { ...facts, transactions }), undo);
   else if (isOnePut && first !== undefined) {
-    app.toasts.done(w('savedKey', { ...facts, key: displayShort(first.key, 80) }), undo);
+    app.toasts.done(
+      w(isMerged ? 'mergedKey' : 'savedKey', { ...facts, key: displayShort(first.key, 80) }),
+      undo,
+    );
   } else app.toasts.done(w('saved', facts), undo);
   // A search of a large cluster is too slow to repeat for one key.
   void (drafts.length === 1 ? model.browser.refresh() : model.reload());
   return stop === null;
+}
+
+/** Returns the action that opens the review of drafts which revert a save. They are merged like any other edit. */
+function revertAction(context: SaveContext, reverse: DraftRecord[]): Toast['action'] {
+  const { app, model, cluster } = context;
+  const { editor } = model.browser;
+  const w = app.i18n.messages(keyChangesMessages);
+  const run = (): void => {
+    const edited = reverse.find(({ key }) => editor.changeOf(key) !== null);
+    if (edited !== undefined) {
+      const text = w('revertBlocked', { key: displayShort(edited.key, 80) });
+      app.toasts.failed(text, revertAction(context, reverse));
+      return;
+    }
+    editor.restore(reverse);
+    app.goTo(cluster.id, 'keys');
+    model.reviewChanges();
+  };
+  return { label: w('revertMine'), run };
 }

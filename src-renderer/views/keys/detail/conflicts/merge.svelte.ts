@@ -1,5 +1,6 @@
 import { splitLines } from '#lib/text/line-diff.ts';
 import type { Edit } from '../code-editor/code-editor.ts';
+import { splitAdjacentEdits } from './adjacent-edits.ts';
 import { type JsonDifference, type JsonPiece, mergeJson } from './json-merge.ts';
 import { type Chunk, type ChunkKind, merge3 } from './merge3.ts';
 
@@ -59,7 +60,7 @@ export class MergeModel {
   #startWithLines(chunks: readonly Chunk[]): void {
     const decisions: Decision[] = [];
     let text = '';
-    for (const chunk of chunks) {
+    for (const chunk of chunks.flatMap(splitAdjacentEdits)) {
       const from = text.length;
       const choice = firstChoice(chunk.kind);
       text += block(linesOf(chunk, choice ?? 'mine'));

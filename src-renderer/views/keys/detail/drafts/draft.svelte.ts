@@ -195,6 +195,29 @@ export class Draft {
     if (latest === null || this.isApplied || this.save.kind === 'saving') return null;
     return deleteAt !== undefined && deleteAt === latest.theirs?.modRevision ? null : latest;
   });
+  /**
+   * A copy of the draft that is merged with the newest version, and based on it. Null if there is no newer version, or
+   * if merging needs a decision.
+   */
+  readonly merged: Draft | null = $derived.by(() => {
+    const { latest, baseModRevision } = this;
+    const theirs = latest?.theirs;
+    if (!theirs || this.change !== 'edit' || !this.bytes.ok || this.isApplied) return null;
+    // The key was deleted and created again, or the cluster was restored.
+    if (theirs.createRevision > baseModRevision || theirs.modRevision <= baseModRevision)
+      return null;
+    if (this.merge?.model?.hasWork) return null;
+    const copy = Draft.restore(this.record());
+    if (equalBytes(theirs.value, this.baseValue)) copy.rebase(latest);
+    else {
+      // Rows of bytes are not independent, as lines and fields are.
+      const merge = isLanguage(this.mode) ? this.#mergeOf(latest) : null;
+      if (merge?.model?.conflicts !== 0) return null;
+      copy.merge = merge;
+      copy.finishMerge();
+    }
+    return copy.bytes.ok ? copy : null;
+  });
   /** Whether the draft exposes a Kubernetes Secret or a Helm release. Such a draft is never stored. */
   readonly hasSecrets: boolean = $derived.by(() => {
     const { key, baseValue, bytes, latest, merge } = this;
@@ -248,12 +271,15 @@ export class Draft {
   /** Opens the merge of the current conflict, unless one is open. */
   startMerge(): void {
     const version = this.conflict;
-    if (version === null || this.deleteAt !== undefined) return;
+    if (version !== null && this.deleteAt === undefined) this.merge ??= this.#mergeOf(version);
+  }
+
+  #mergeOf(version: Version): Merge {
     const theirs = version.theirs?.value;
     const stored = (theirs && this.oneLine && decode(theirs, this.mode, false)) || '';
     const hasTheirLayout = minifyJson(stored) !== stored && checkJson(this.text).ok;
     const model = theirs ? this.#mergeWith(theirs, hasTheirLayout) : null;
-    this.merge ??= { version, model, hasTheirLayout };
+    return { version, model, hasTheirLayout };
   }
 
   #mergeWith(theirs: Uint8Array, hasTheirLayout: boolean): MergeModel | null {

@@ -125,7 +125,8 @@ export class Editor {
   /** Reads the key of a draft, to find out whether another client has changed it. */
   async refresh(draft: Draft): Promise<void> {
     const at = ++this.#observations;
-    const input = { clusterId: this.#clusterId, key: draft.key };
+    // Reading the lease takes another round trip, during which a busy key may change again.
+    const input = { clusterId: this.#clusterId, key: draft.key, omitsLeaseTtl: true };
     await this.observe(draft, await this.#client.call('keys.get', input), at);
   }
 

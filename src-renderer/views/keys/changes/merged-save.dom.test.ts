@@ -1,0 +1,256 @@
+import { flushSync } from 'svelte';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { utf8Encode as bytes } from '#lib/bytes.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { fakeApp, renderInApp, until } from '#testing/app.ts';
+import { summary } from '#testing/fake-client.ts';
+import type { ViewKind } from '../detail/content.ts';
+import type { Draft } from '../detail/drafts/draft.svelte.ts';
+import { Editor } from '../detail/drafts/editor.svelte.ts';
+import KeysView from '../index.svelte';
+import type { KeysModel } from '../keys-model.svelte.ts';
+import { MemoryCluster } from '../testing/memory-cluster.ts';
+import { ChangeReview, MAX_MERGE_ATTEMPTS } from './change-review.svelte.ts';
+
+type Value = (tick: number, limit: number) => string;
+
+const json: Value = (tick, limit) =>
+  `{"id":18446744073709551615,"ratio":1.50,"name":"caf\\u00e9","seen":"t${tick}","limit":${limit}}`;
+const yaml: Value = (tick, limit) => `# state\nseen: t${tick}\nlimit: ${limit}\nname: a\n`;
+const FORMATS: Record<string, Value> = {
+  'minified JSON': json,
+  'JSON with spaces on one line': (tick, limit) => json(tick, limit).replace(/":/g, '": '),
+  'JSON that the writer has indented since': (tick, limit) =>
+    tick === 0 ? json(0, limit) : json(tick, limit).replace(/[{,]/g, '$&\n\t').replace('}', '\n}'),
+  'YAML whose edited line follows the rewritten one': yaml,
+  'text with CRLF': (tick, limit) => `at ${tick}\r\nlimit ${limit}\r\nuntil ${tick}\r\n`,
+};
+const MERGES = { merges: true };
+
+async function edit(served: MemoryCluster, editor: Editor, key: string, view?: ViewKind) {
+  const detail = await served.client.call('keys.get', { clusterId: 'c1', key: bytes(key) });
+  const draft = (detail && editor.begin(detail, view)) as Draft;
+  draft.type(draft.text.replace('100', '200'));
+  return draft;
+}
+
+/** Changes the limit of each key from 100 to 200, after which another client rewrites the keys. */
+async function setup(value: Value, keys = ['/a'], served = new MemoryCluster()) {
+  const editor = new Editor(served.client, 'c1');
+  const review = new ChangeReview(served.client, 'c1', editor);
+  for (const key of keys) served.put(key, value(0, 100));
+  const drafts = await Promise.all(keys.map((key) => edit(served, editor, key)));
+  for (const key of keys) served.put(key, value(1, 100));
+  await review.check();
+  /** Runs `write` just before each of the next transactions reaches the cluster. */
+  const race = (times: number, write: (tick: number) => void) => {
+    let tick = 1;
+    served.cluster.onWrite = async (apply) => {
+      if (tick <= times) write(++tick);
+      return apply();
+    };
+  };
+  const saves = () => served.calls.filter(({ name }) => name.endsWith('All')).length;
+  return { served, editor, review, drafts, draft: drafts[0] as Draft, race, saves };
+}
+
+describe('a save that merges', () => {
+  test.each(Object.entries(FORMATS))('changes only the edit in %s', async (_, value) => {
+    const { served, editor, review, drafts, race } = await setup(value);
+    race(3, (tick) => served.put('/a', value(tick, 100)));
+    expect(await review.save(drafts, MERGES)).toMatchObject({ stop: null, transactions: 1 });
+    expect(served.stored('/a')?.value).toBe(value(4, 200));
+    expect(editor.drafts).toEqual([]);
+  });
+
+  test('does not happen in a plain save, even if the conflict appears during it', async () => {
+    const { served, review, draft, race, saves } = await setup(json);
+    expect(await review.save()).toBeNull();
+    draft.rebase();
+    race(1, () => served.put('/a', json(1, 100)));
+    await review.save();
+    expect([review.stop?.kind, saves(), review.needsMerge]).toEqual(['conflict', 1, true]);
+  });
+
+  test.each([
+    [MAX_MERGE_ATTEMPTS - 1, undefined, 200],
+    [MAX_MERGE_ATTEMPTS, 'outpaced', 100],
+  ])('after %i lost races stops as %s', async (times, kind, limit) => {
+    const { served, review, drafts, race, saves } = await setup(json);
+    race(times, (tick) => served.put('/a', json(tick, 100)));
+    await review.save(drafts, MERGES);
+    expect([review.stop?.kind, saves()]).toEqual([kind, MAX_MERGE_ATTEMPTS]);
+    expect(served.stored('/a')?.value).toBe(json(times + 1, limit));
+  });
+
+  test.each([
+    ['changes the edited field', json, [json(2, 150)]],
+    ['changes the edited line', yaml, [yaml(2, 150)]],
+    ['deletes the key', json, [null]],
+    ['deletes the key and creates it again', json, [null, json(2, 100)]],
+  ])('stops when the other client %s, and keeps the draft', async (_, value, writes) => {
+    const { served, review, drafts, draft, race, saves } = await setup(value);
+    const { text, baseModRevision } = draft;
+    race(1, () => {
+      for (const one of writes)
+        served.cluster.write('/a', one === null ? null : { value: one, lease: 0n });
+    });
+    await review.save(drafts, MERGES);
+    expect([review.stop?.kind, review.isBlocked, saves()]).toEqual(['conflict', true, 1]);
+    expect(served.stored('/a')?.value ?? null).toBe(writes.at(-1));
+    expect([draft.text, draft.baseModRevision]).toEqual([text, baseModRevision]);
+  });
+
+  test('keeps the lease that the key has moved to', async () => {
+    const { served, review, drafts, race } = await setup(json);
+    race(2, (tick) => served.put('/a', json(tick, 100), BigInt(tick - 1)));
+    await review.save(drafts, MERGES);
+    expect(served.stored('/a')).toEqual({ value: json(3, 200), lease: 2n });
+  });
+
+  test('writes several drafts in one transaction, and confirms a deletion only once', async () => {
+    const { served, editor, review, race } = await setup(yaml, ['/a', '/b']);
+    served.put('/gone', 'x');
+    const gone = await served.client.call('keys.get', { clusterId: 'c1', key: bytes('/gone') });
+    editor.deleteLater(gone === null ? [] : [gone]);
+    race(2, (tick) => served.put(tick === 2 ? '/a' : '/b', yaml(tick, 100)));
+    const call = vi.spyOn(served.client, 'call');
+    await review.save(editor.changed, MERGES);
+    const own = served.cluster.log.filter(({ isByApp }) => isByApp);
+    expect(own.map(({ rows }) => [...rows.values()].map((row) => row?.value))).toEqual([
+      [yaml(2, 200), yaml(3, 200), undefined],
+    ]);
+    const sent = call.mock.calls.filter(([name]) => name === 'keys.changeAll');
+    expect(sent.map(([, , options]) => options?.isRetry)).toEqual([false, true, true]);
+  });
+
+  test.each([true, false])(
+    'is not retried after a lost response (applied: %s)',
+    async (applies) => {
+      const { served, editor, review, drafts, draft, saves } = await setup(json);
+      served.cluster.onWrite = async (apply) => {
+        if (applies) apply();
+        const lost = { code: 'Unavailable', outcome: 'unknown', elsewhere: true } as const;
+        throw new RemoteError({ ...lost, endpoint: '' }, 'the response was lost');
+      };
+      await review.save(drafts, MERGES);
+      expect([review.stop?.kind, draft.mayBeSaved, saves()]).toEqual(['unknown', true, 1]);
+      served.cluster.onWrite = async (apply) => apply();
+      served.put('/a', json(2, applies ? 200 : 100));
+      expect(await review.save(drafts, MERGES)).toMatchObject({ transactions: applies ? 0 : 1 });
+      expect([served.stored('/a')?.value, editor.drafts]).toEqual([json(2, 200), []]);
+    },
+  );
+
+  test('does not write YAML that the merge has made invalid', async () => {
+    const { served, review, drafts, draft, saves } = await setup(yaml);
+    draft.type(`${draft.text}port: 1\n`);
+    served.put('/a', `port: 2\n${yaml(2, 100)}`);
+    await review.check();
+    await review.save(drafts, MERGES);
+    expect([review.stop?.kind, saves()]).toEqual(['brokenMerge', 0]);
+  });
+
+  test('is offered for bytes only if the other client wrote the same value', async () => {
+    const { served, editor, review } = await setup(json, []);
+    const value = 'a'.repeat(80);
+    served.put('/raw', value);
+    const draft = await edit(served, editor, '/raw', 'hex');
+    draft.type(draft.text.replace('61', '62'));
+    for (const theirs of [value, `${value}z`]) {
+      served.put('/raw', theirs);
+      await review.check();
+      expect(review.needsMerge).toBe(theirs === value);
+    }
+  });
+
+  test('succeeds at a 100 ms round trip, whenever a writer with a period of 1 s writes', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    for (let phaseMs = 0; phaseMs < 1_000; phaseMs += 70) {
+      const starting = setup(json, ['/a', '/b'], new MemoryCluster(100));
+      await vi.advanceTimersByTimeAsync(500);
+      const { served, review, drafts } = await starting;
+      let tick = 1;
+      const write = (key: string) => {
+        const limit = served.stored(key)?.value.includes('"limit":200') ? 200 : 100;
+        served.put(key, json(++tick, limit));
+      };
+      for (const key of ['/a', '/b']) {
+        setInterval(write, 1_000, key);
+        await vi.advanceTimersByTimeAsync(phaseMs);
+      }
+      const saving = review.save(drafts, MERGES);
+      await vi.advanceTimersByTimeAsync(2_000);
+      expect(await saving, `phase ${phaseMs}`).toMatchObject({ stop: null, transactions: 1 });
+      vi.clearAllTimers();
+    }
+  });
+});
+
+describe('the review of a busy key', () => {
+  async function reviewed() {
+    const served = new MemoryCluster();
+    const app = fakeApp();
+    const kept = vi.spyOn(app, 'keep');
+    const props = { cluster: summary(), overview: null, client: served.client, params: {} };
+    const rendered = renderInApp(KeysView, props, app);
+    const model: KeysModel = kept.mock.results[0]?.value.model;
+    const { editor } = model.browser;
+    served.put('/a', json(0, 100));
+    await edit(served, editor, '/a');
+    flushSync(() => model.reviewChanges());
+    const rewrite = async (value: string) => {
+      served.put('/a', value);
+      await Promise.all(editor.changed.map((draft) => editor.refresh(draft)));
+      flushSync();
+    };
+    const changedLines = () =>
+      [...rendered.view.querySelectorAll('.removed .text, .added .text')].map((line) =>
+        line.textContent.trim(),
+      );
+    const act = async (label: string) => {
+      await until(() => app.toasts.current?.action?.label === label, label);
+      app.toasts.current?.action?.run();
+    };
+    return { ...rendered, served, rewrite, changedLines, act };
+  }
+
+  test('shows only the edit, and does not change with further writes', async () => {
+    const { find, rewrite, changedLines } = await reviewed();
+    const diff = await find('change-diff');
+    await rewrite(json(1, 100));
+    expect(changedLines()).toEqual(['"limit": 100', '"limit": 200']);
+    expect((await find('changes-save')).textContent).toContain('Merge and save');
+    const dialog = await find('changes-dialog');
+    const before = dialog.innerHTML;
+    await rewrite(json(2, 100));
+    expect([dialog.innerHTML, diff.isConnected]).toEqual([before, true]);
+    await rewrite(json(3, 150));
+    expect((await find('change-item')).dataset.state).toBe('conflict');
+    expect((await find('changes-save')).matches('[disabled], [aria-disabled=true]')).toBe(true);
+  });
+
+  test('Undo restores the version that the merge replaced', async () => {
+    const { served, click, rewrite, act } = await reviewed();
+    await rewrite(json(1, 100));
+    await click('changes-save');
+    await act('Undo');
+    await expect.poll(() => served.stored('/a')?.value).toBe(json(1, 100));
+  });
+
+  test('after another write, Undo writes nothing and offers to revert only the edit', async () => {
+    const { app, served, click, find, rewrite, changedLines, act } = await reviewed();
+    await rewrite(json(1, 100));
+    await click('changes-save');
+    await until(() => app.toasts.current);
+    await rewrite(json(2, 200));
+    await act('Undo');
+    await act('Revert my edit…');
+    await find('change-merges');
+    expect(served.stored('/a')?.value).toBe(json(2, 200));
+    expect(changedLines()).toEqual(['"limit": 200', '"limit": 100']);
+    await click('changes-save');
+    await expect.poll(() => served.stored('/a')?.value).toBe(json(2, 100));
+  });
+});

@@ -81,6 +81,8 @@ export const KEY_BULK_STREAMS = {
       action,
       /** The maximum number of keys in `sample`. The default is MAX_BULK_SAMPLE. */
       sampleSize: z.number().int().min(0).max(1_000).optional(),
+      /** The revision at which a search found the keys. The preview and its run skip those that were written later. */
+      matchedAt: revision.optional(),
     }),
     output: gives<BulkCheck>(),
     effect: 'read',
@@ -146,6 +148,8 @@ export interface BulkCheck {
   detached?: number | undefined;
   /** Individually named keys that do not exist. Absent if there are none, and until the check is done. */
   missing?: number | undefined;
+  /** Keys that are skipped because they were written after `matchedAt`. Absent if there are none. */
+  outdated?: number | undefined;
   sample: BulkSample[];
   isDone: boolean;
 }

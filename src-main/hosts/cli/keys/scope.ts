@@ -1,7 +1,7 @@
 /** Converts the arguments of a command to the set of keys that it applies to. */
 import { equalBytes } from '#base/bytes.ts';
 import type { BulkRange, BulkScope } from '#contract/keys/bulk.ts';
-import { MAX_BULK_KEYS, MAX_BULK_RANGES } from '#contract/keys/bulk-limits.ts';
+import { MAX_BULK_RANGES, MAX_COMMAND_KEYS } from '#contract/keys/bulk-limits.ts';
 import { UsageError } from '../output/output.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';
 
@@ -38,8 +38,8 @@ export function scopeOf(args: readonly string[], flags: ScopeFlags): BulkScope |
   if (flags.start?.some(({ end }) => end === '')) {
     throw new UsageError('--end is empty', 'omit --end for no upper bound');
   }
-  if (keys.length > MAX_BULK_KEYS || ranges.length > MAX_BULK_RANGES) {
-    const message = `more than ${MAX_BULK_KEYS} keys or ${MAX_BULK_RANGES} prefixes and ranges were given`;
+  if (keys.length > MAX_COMMAND_KEYS || ranges.length > MAX_BULK_RANGES) {
+    const message = `more than ${MAX_COMMAND_KEYS} keys or ${MAX_BULK_RANGES} prefixes and ranges were given`;
     throw new UsageError(message, 'use a common prefix, or run the command several times');
   }
   const [first, second] = ranges;

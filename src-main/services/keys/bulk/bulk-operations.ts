@@ -13,6 +13,7 @@ import type {
 } from '#contract/keys/bulk.ts';
 import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
+import type { StreamParsed } from '#contract/streams.ts';
 import { diffMessage } from '#messages/diff.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -77,11 +78,13 @@ export class BulkOperations implements Disposable {
 
   /** Streams a preview of an operation. Each item holds the totals so far. */
   check(
-    input: { scope: BulkScope; action: BulkAction; sampleSize?: number | undefined },
+    input: Omit<StreamParsed<'keys.bulkCheck'>, 'clusterId'>,
     sink: StreamSink<BulkCheck>,
   ): StreamSource {
-    const { scope, action, sampleSize } = input;
-    return pausable(sink, (signal) => checkBulk(this.#etcd, scope, action, signal, sampleSize));
+    const { scope, action, sampleSize, matchedAt } = input;
+    return pausable(sink, (signal) =>
+      checkBulk(this.#etcd, scope, action, signal, sampleSize, matchedAt),
+    );
   }
 
   /** Streams a preview of a staged import. Each item holds the totals so far. Throws NotFound. */

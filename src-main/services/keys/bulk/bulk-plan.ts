@@ -112,11 +112,13 @@ export async function* checkBulk(
   action: BulkAction,
   signal: AbortSignal,
   sampleSize: number = MAX_BULK_SAMPLE,
+  matchedAt: number = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<BulkCheck, undefined> {
   const sample: BulkCheck['sample'] = [];
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
   let permanent = 0;
   let detached = 0;
+  let outdated = 0;
   const unseen = namedKeys(scope);
   // Only a copy compares values.
   const options = { revision: 0, keysOnly: action.kind !== 'copy' };
@@ -125,6 +127,10 @@ export async function* checkBulk(
     for (const { row, target, present, verdict } of page.keys) {
       check.looked += 1;
       unseen.delete(nameOf(row.key));
+      if (verdict === 'change' && row.modRevision > matchedAt) {
+        outdated += 1;
+        continue;
+      }
       if (verdict === 'change') check.changes += 1;
       if (verdict === 'change' && present !== null) check.replaces += 1;
       if (verdict === 'occupied') check.occupied += 1;
@@ -139,10 +145,12 @@ export async function* checkBulk(
         sample.push({ key: new Uint8Array(key), target, exists: present !== null });
       }
     }
-    const { revision, isLast } = page;
+    const { isLast } = page;
+    const revision = Math.min(page.revision, matchedAt);
     const totals: BulkCheck = { ...check, total, revision, sample: [...sample], isDone: isLast };
     if (permanent > 0) totals.permanent = permanent;
     if (detached > 0) totals.detached = detached;
+    if (outdated > 0) totals.outdated = outdated;
     if (isLast && unseen.size > 0) totals.missing = unseen.size;
     yield totals;
   }

@@ -37,7 +37,8 @@ describe.each(SERVERS)('the leases of a restricted user on %s', (name, options, 
       return [...ids].sort();
     }
 
-    it.skipIf(!deniesList)('follows the leases of the readable keys after one denial', async () => {
+    it('follows the leases of the readable keys after one denial', async ({ skip }) => {
+      skip(!deniesList);
       const own = await register(() => '/services/orders/a');
       const { ID: keyless } = await rig.direct.leaseGrant({ TTL: 600, ID: 0n });
       await logIn();
@@ -60,7 +61,8 @@ describe.each(SERVERS)('the leases of a restricted user on %s', (name, options, 
       await rig.direct.leaseRevoke(keyless);
     });
 
-    it.skipIf(!deniesList)('gives a part only to a caller that accepts one', async () => {
+    it('gives a part only to a caller that accepts one', async ({ skip }) => {
+      skip(!deniesList);
       const foreign = await register(() => '/services/search/a');
       const own = await register((id) => `/apps/orders/lock/${id}`);
       await logIn();

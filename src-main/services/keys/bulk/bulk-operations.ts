@@ -147,7 +147,7 @@ export class BulkOperations implements Disposable {
       this.imports.withScratchFile(async (path) => {
         const count = await stageChanges(path, changes);
         if (count === 0) throw failure('FailedPrecondition', diffMessage('nothingSelected'));
-        return this.#create({ kind: 'apply', count, ...work }, work.prefix, path);
+        return this.#create({ kind: 'apply', count, ...work }, await firstStagedKey(path), path);
       }),
     );
   }

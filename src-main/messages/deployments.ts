@@ -87,6 +87,26 @@ export const deploymentMessage = defineMessages('deployment', {
     en: 'The flags are in etcd.yaml, and saving it in /etc/kubernetes/manifests restarts the pod. Keep no copy in that folder.',
     zh: '参数位于 etcd.yaml 中，在 /etc/kubernetes/manifests 中保存该文件会重启 Pod。请勿在该目录中保留副本。',
   },
+  'kubeadm.lasting': {
+    en: 'Make the same change under etcd.local.extraArgs with kubectl edit cm -n kube-system kubeadm-config, because kubeadm upgrade generates etcd.yaml from that ConfigMap.',
+    zh: '请用 kubectl edit cm -n kube-system kubeadm-config 在 etcd.local.extraArgs 下做同样的修改，因为 kubeadm upgrade 会根据该 ConfigMap 重新生成 etcd.yaml。',
+  },
+  'kubeadm.patch': {
+    en: 'Keep the change in a patch on that host, and pass it to kubeadm upgrade with --patches, because that command generates etcd.yaml again.',
+    zh: '请将此修改保存为该主机上的补丁，并通过 --patches 传给 kubeadm upgrade，因为该命令会重新生成 etcd.yaml。',
+  },
+  'kubeadm.temporary': {
+    en: 'Keep this temporary flag out of the ConfigMap kubeadm-config, or kubeadm upgrade brings it back.',
+    zh: '请勿将此临时参数写入 ConfigMap kubeadm-config，否则 kubeadm upgrade 会再次加上它。',
+  },
+  'kubeadm.version': {
+    en: "kubeadm selects etcd's version, which kubeadm upgrade plan shows; an etcd.local.imageTag in the ConfigMap kubeadm-config overrides it. If that is the right version, run kubeadm upgrade as {url} describes. If no Kubernetes release has the patch release that you need, change the tag of the image in /etc/kubernetes/manifests/etcd.yaml, which kubeadm never lowers.",
+    zh: 'etcd 的版本由 kubeadm 选择，可用 kubeadm upgrade plan 查看；ConfigMap kubeadm-config 中的 etcd.local.imageTag 优先于该选择。如果版本正确，请按 {url} 运行 kubeadm upgrade。如果没有任何 Kubernetes 版本带有所需的补丁版本，请修改 /etc/kubernetes/manifests/etcd.yaml 中镜像的标签，kubeadm 不会将其降低。',
+  },
+  'kubeadm.renew': {
+    en: 'To renew them, run kubeadm certs renew etcd-server and kubeadm certs renew etcd-peer on each host.',
+    zh: '如需续期，请在每台主机上运行 kubeadm certs renew etcd-server 和 kubeadm certs renew etcd-peer。',
+  },
 
   // k3s and RKE2.
   'rke2.stop': {
@@ -132,6 +152,14 @@ export const deploymentMessage = defineMessages('deployment', {
   'rancher.settings': {
     en: "etcd's flags belong under etcd-arg in /etc/rancher/{program}/config.yaml.",
     zh: 'etcd 的参数应写在 /etc/rancher/{program}/config.yaml 的 etcd-arg 下。',
+  },
+  'rancher.temporary': {
+    en: 'Put this temporary flag under etcd-arg+ in a file of its own, such as /etc/rancher/{program}/config.yaml.d/zz-temporary.yaml, and delete that file to undo it.',
+    zh: '请将此临时参数写在单独文件（例如 /etc/rancher/{program}/config.yaml.d/zz-temporary.yaml）的 etcd-arg+ 下，撤销时删除该文件即可。',
+  },
+  'rancher.version': {
+    en: '{name} includes etcd, so choose a release of {name} whose release notes list that etcd version, and install exactly that one as {url} describes. Even a patch release of {name} can have the next minor version of etcd.',
+    zh: '{name} 内置 etcd，因此请选择发行说明中列有该 etcd 版本的 {name} 版本，并按 {url} 安装这一确切版本。即使是 {name} 的补丁版本，也可能带有 etcd 的下一个次版本。',
   },
 
   'bitnami.saveLog': {
@@ -181,5 +209,13 @@ export const deploymentMessage = defineMessages('deployment', {
   'bitnami.settings': {
     en: "Set etcd's variables in the chart's extraEnvVars, and upgrade the release, which restarts the pods.",
     zh: '在 Chart 的 extraEnvVars 中设置 etcd 的环境变量，然后升级 Release，Pod 会随之重启。',
+  },
+  'bitnami.temporary': {
+    en: "Keep this temporary setting out of the chart's values: set its ETCD_ variable on the StatefulSet with kubectl set env, which restarts the pods, and undo it in the same way.",
+    zh: '请勿将此临时设置写入 Chart 的 values：用 kubectl set env 在 StatefulSet 上设置对应的 ETCD_ 环境变量（Pod 会随之重启），之后以同样的方式撤销。',
+  },
+  'bitnami.version': {
+    en: "Set image.tag in the chart's values, and run helm upgrade, which restarts the pods. Bitnami no longer publishes free images with a version, as {url} explains, so you may also need another image.repository.",
+    zh: '请在 Chart 的 values 中设置 image.tag 并运行 helm upgrade，Pod 会随之重启。如 {url} 所述，Bitnami 不再免费发布带版本号的镜像，因此可能还需要更换 image.repository。',
   },
 });

@@ -207,8 +207,8 @@ export const diagnosisMessage = defineMessages('diagnosis', {
   'gap.noQuorum': { en: 'No member serves requests.', zh: '没有成员在处理请求。' },
   'gap.noLeader': { en: 'The member has no leader.', zh: '该成员没有领导者。' },
   'gap.memberList': {
-    en: 'The member list is not available, as behind a gRPC proxy.',
-    zh: '无法获取成员列表，例如经过 gRPC 代理时。',
+    en: 'The member list is not available.',
+    zh: '无法获取成员列表。',
   },
   'gap.stray': {
     en: 'Nothing responds at {url}, and no member advertises that address.',

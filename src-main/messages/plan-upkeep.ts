@@ -80,6 +80,26 @@ export const UPKEEP_STEPS = {
     en: 'Defragment one member at a time, with the leader last. This keeps the history.',
     zh: '逐个整理成员的碎片（领导者最后）。历史会保留。',
   },
+  'needs-disk': {
+    en: 'Each member needs up to {size} of free disk space for the new database file, so check that with df first.',
+    zh: '每个成员最多需要 {size} 空闲磁盘空间来存放新的数据库文件，请先用 df 确认。',
+  },
+  'needs-disk-unknown': {
+    en: 'Each member needs free disk space for a second copy of its database, so check that with df first.',
+    zh: '每个成员都需要足够的空闲磁盘空间来存放数据库的第二份副本，请先用 df 确认。',
+  },
+  'free-disk': {
+    en: 'A defragmentation has failed on {names}, probably for lack of disk space. While none is running, delete any file member/snap/db.tmp.* there, which is an incomplete copy, and no other file of etcd. Then free more space or enlarge the disk.',
+    zh: '{names} 上曾有碎片整理失败，可能是因为磁盘空间不足。请在没有碎片整理运行时删除其中的 member/snap/db.tmp.* 文件，它们是不完整的副本；请勿删除 etcd 的其他文件。然后释放更多空间或为磁盘扩容。',
+  },
+  'if-disk-free': {
+    en: 'Only if every member now has that space: take this step with raftdeck {args}.',
+    zh: '仅当每个成员现在都有这么多空间时：请用 raftdeck {args} 执行此步骤。',
+  },
+  'raise-quota-instead': {
+    en: 'Only if a disk cannot get that space: set --quota-backend-bytes={bytes} on all members instead, and restart one at a time. etcd reuses its free pages before the file grows, but enlarge the disk soon.',
+    zh: '仅当某块磁盘无法腾出这些空间时：请改为在所有成员上设置 --quota-backend-bytes={bytes}，并逐个重启。etcd 会先复用空闲页再增大文件，但请尽快为磁盘扩容。',
+  },
   'compact-all': {
     en: 'Compact the history to the current revision.',
     zh: '将历史压缩到当前修订版本。',

@@ -22,8 +22,8 @@ export const planMessage = defineMessages('plan', {
     zh: '{interruption}此外，已确认的写入可能丢失。',
   },
   'interrupts.member': {
-    en: 'Requests to the member fail or wait meanwhile, but the cluster continues to serve.',
-    zh: '在此期间，发往该成员的请求会失败或等待，但集群继续提供服务。',
+    en: 'This interrupts only the member concerned: requests to it fail or wait meanwhile.',
+    zh: '此步骤只中断相关成员：在此期间，发往该成员的请求会失败或等待。',
   },
   'interrupts.rolling': {
     en: 'Writes fail or wait meanwhile if the other members have no quorum, as in a cluster of one or two.',

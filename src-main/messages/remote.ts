@@ -103,12 +103,12 @@ export const remoteMessage = defineMessages('remote', {
     zh: '启用身份认证时，不能移除 root 用户及其 root 角色',
   },
   defragmentDiskFull: {
-    en: '{endpoint} was not defragmented, because its disk has no space for a second copy of the database',
-    zh: '{endpoint} 的磁盘容纳不下数据库的第二份副本，因此未进行碎片整理',
+    en: '{endpoint} was not defragmented, because its disk has no space for a second copy of the database; etcd can leave the incomplete copy {file} in its data folder, which keeps that disk full',
+    zh: '{endpoint} 的磁盘容纳不下数据库的第二份副本，因此未进行碎片整理；etcd 可能在数据目录中留下不完整的副本 {file}，使磁盘一直处于写满状态',
   },
   defragmentDiskFullHint: {
-    en: 'free some space on that disk, and try again',
-    zh: '请在该磁盘上释放一些空间，然后重试',
+    en: 'delete that file and no other file of etcd, then free as much space as the database has in use or raise the quota instead; raftdeck doctor prints the steps',
+    zh: '请删除该文件，但不要删除 etcd 的其他文件；然后腾出与数据库已用大小相当的空间，或改为调高配额；raftdeck doctor 会给出具体步骤',
   },
   leaseExists: { en: 'this lease already exists', zh: '该租约已存在' },
   leaseExistsHint: {

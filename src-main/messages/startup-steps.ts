@@ -151,8 +151,8 @@ export const startupStep = defineMessages('startupStep', {
   },
 
   'fix.disk-full': {
-    en: "Free space on the data folder's disk, or enlarge it, and check its inodes too. Never delete files from the folder member. etcd needs at least 128 MB for its WAL, besides the database.",
-    zh: '请释放数据目录所在磁盘的空间或为其扩容，并检查 inode。切勿删除 member 目录中的文件。除数据库外，etcd 的 WAL 至少需要 128 MB。',
+    en: "Free space on the data folder's disk, or enlarge it, and check its inodes too. Never delete files from the folder member, except for member/snap/db.tmp.*, which a failed defragmentation leaves. etcd needs at least 128 MB for its WAL, besides the database.",
+    zh: '请释放数据目录所在磁盘的空间或为其扩容，并检查 inode。切勿删除 member 目录中的文件，碎片整理失败后留下的 member/snap/db.tmp.* 除外。除数据库外，etcd 的 WAL 至少需要 128 MB。',
   },
   'fix.disk-read-only': {
     en: "Read the kernel's log: a file system turns read-only after errors, and must then be repaired. Otherwise make the mount or volume writable, also in the service's sandbox.",
@@ -391,8 +391,16 @@ export const startupStep = defineMessages('startupStep', {
     zh: '请安装最近在此数据上运行过的次版本；对于新成员，请安装集群的版本。升级时所有成员每次只能升一个次版本。降级必须先在运行中的集群里用 etcdctl downgrade 启用。',
   },
   'fix.v2-data': {
-    en: 'Return the member to etcd 3.5. Before you upgrade again, migrate and delete the v2 keys, and stop the clients of the v2 API. Their requests stay in the WAL until the next Raft snapshot, so confirm with etcdutl check v2store of the latest 3.5 release that none is left.',
-    zh: '请让该成员回到 etcd 3.5。再次升级前，请迁移并删除 v2 的键，并停止使用 v2 API 的客户端。它们的请求在下一次 Raft 快照之前仍留在 WAL 中，因此请用最新 3.5 版本的 etcdutl check v2store 确认没有残留。',
+    en: 'Return the member to etcd 3.5. etcd 3.6 rejects v2 keys, and also v2 requests in the WAL, which /health writes on etcd 3.4 or while the v2 API is on.',
+    zh: '请让该成员回到 etcd 3.5。etcd 3.6 会拒绝 v2 的键，也会拒绝 WAL 中的 v2 请求；在 etcd 3.4 上或 v2 API 开启时，/health 就会写入这类请求。',
+  },
+  snapshotV2: {
+    en: 'Before you upgrade again, migrate and delete any v2 keys, and turn the v2 API off on all members. Then restart each member on 3.5 with --snapshot-count=1, and again without it once it logs "saved snapshot".',
+    zh: '再次升级前，请迁移并删除所有 v2 的键，并在所有成员上关闭 v2 API。然后使用 --snapshot-count=1 逐个重启 3.5 的成员，待其记录“saved snapshot”后去掉该参数再次重启。',
+  },
+  checkV2: {
+    en: 'Do not upgrade until etcdutl check v2store of the latest 3.5 release finds no v2 content in a new copy of each data folder.',
+    zh: '在最新 3.5 版本的 etcdutl check v2store 确认每个数据目录的新副本中都没有 v2 内容之前，请勿升级。',
   },
   'fix.flag-unknown': {
     en: 'Correct or remove the flag in the line, or install a version that has it. Check etcd --version, because the program may be too old for the flag, or too new: etcd 3.5 removed --debug and --log-output, 3.6 removed --enable-v2 and --proxy, and 3.7 removed the --experimental flags, most of which lost that prefix or became --feature-gates.',

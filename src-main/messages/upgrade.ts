@@ -6,6 +6,10 @@ export const upgradeMessage = defineMessages('upgrade', {
     en: 'The cluster can be upgraded to etcd {version}.',
     zh: '集群可以升级到 etcd {version}。',
   },
+  'summary.unlessVariable': {
+    en: 'The cluster can be upgraded to etcd {version}, unless a member has the variable {variables}.',
+    zh: '只要没有成员设置环境变量 {variables}，集群就可以升级到 etcd {version}。',
+  },
   'summary.no': {
     en: 'Do not upgrade to etcd {version} yet.',
     zh: '暂时不要升级到 etcd {version}。',
@@ -15,8 +19,8 @@ export const upgradeMessage = defineMessages('upgrade', {
     zh: '未发现升级到 etcd {version} 的障碍，但部分结果未知。',
   },
   'summary.unlessV2': {
-    en: 'The cluster can be upgraded to etcd {version} if it has never used the v2 API.',
-    zh: '如果集群从未使用过 v2 API，则可以升级到 etcd {version}。',
+    en: 'No obstacle to etcd {version} was found, but the data folders must be checked for v2 data first.',
+    zh: '未发现升级到 etcd {version} 的障碍，但必须先检查数据目录中是否有 v2 数据。',
   },
   'summary.noPath': {
     en: 'Raftdeck knows no upgrade from etcd {version}.',
@@ -26,12 +30,42 @@ export const upgradeMessage = defineMessages('upgrade', {
     en: 'No member reports its version to this connection. Check the address, and log in as root.',
     zh: '没有成员向此连接报告版本。请检查地址，并以 root 身份登录。',
   },
-  'title.health': { en: 'All members work', zh: '所有成员正常工作' },
-  'title.path': { en: 'The versions allow the upgrade', zh: '当前版本允许升级' },
-  'title.members': { en: 'The stored members allow the upgrade', zh: '存储的成员允许升级' },
-  'title.learners': { en: 'The stored learners allow the upgrade', zh: '存储的学习者允许升级' },
-  'title.flags': { en: 'The flags allow the upgrade', zh: '启动参数允许升级' },
-  'title.v2-data': { en: 'The v2 store allows the upgrade', zh: 'v2 存储允许升级' },
+  'title.health': {
+    en: 'Can the members be restarted safely?',
+    zh: '能否安全地重启成员？',
+  },
+  'title.path': {
+    en: 'Do the versions allow the upgrade?',
+    zh: '当前版本是否允许升级？',
+  },
+  'title.members': {
+    en: 'Do the stored members allow it?',
+    zh: '存储的成员是否允许升级？',
+  },
+  'title.learners': {
+    en: 'Do the stored learners allow it?',
+    zh: '存储的学习者是否允许升级？',
+  },
+  'title.flags': {
+    en: 'Do the flags allow it?',
+    zh: '启动参数是否允许升级？',
+  },
+  'title.v2-data': {
+    en: 'Is the cluster free of v2 data?',
+    zh: '集群是否已没有 v2 数据？',
+  },
+  finding: {
+    en: '{title}. {evidence}',
+    zh: '{title}。{evidence}',
+  },
+  harmless: {
+    en: '{title}. That does not prevent the upgrade.',
+    zh: '{title}。这不妨碍升级。',
+  },
+  notChecked: {
+    en: 'Not checked: {ids}. {reason}',
+    zh: '未检查：{ids}。{reason}',
+  },
   notWorking: { en: 'The member makes no progress.', zh: '该成员没有进展。' },
   progressUnknown: { en: 'The progress of the member is unknown.', zh: '该成员的进展未知。' },
   needsPatch: {
@@ -85,13 +119,17 @@ export const upgradeMessage = defineMessages('upgrade', {
     zh: '此结果仅涵盖命令行，因为无法查看 ETCD_ 环境变量。',
   },
   servesV2: {
-    en: 'The cluster serves the v2 API, so a variable or a file may set enable-v2.',
-    zh: '集群正在提供 v2 API，因此环境变量或配置文件中可能设置了 enable-v2。',
+    en: 'The member serves the v2 API. Remove ETCD_ENABLE_V2, or enable-v2 in its configuration file.',
+    zh: '该成员正在提供 v2 API。请移除 ETCD_ENABLE_V2，或其配置文件中的 enable-v2。',
   },
   hasV2Keys: { en: 'The v2 API has keys.', zh: 'v2 API 中存在键。' },
+  writesV2: {
+    en: 'The v2 API is on, so even /health writes v2 requests to the WAL.',
+    zh: 'v2 API 已开启，因此连 /health 也会向 WAL 写入 v2 请求。',
+  },
   v2Hidden: {
-    en: 'This result is normal: no v2 key is visible, and only the data folders show earlier use of the v2 API.',
-    zh: '此结果属于正常情况：未发现 v2 的键，而只有数据目录才能表明以前是否使用过 v2 API。',
+    en: 'This result is normal: only the data folders show v2 keys and requests while the v2 API is off.',
+    zh: '此结果属于正常情况：v2 API 关闭时，只有数据目录才能显示 v2 的键和请求。',
   },
   staleRemoval: {
     en: '{name} is a stale member, and removing it can crash every member that runs etcd 3.6',

@@ -169,7 +169,10 @@ const RULES: readonly Rule[] = [
     details: /db\.tmp\S*: no space left on device/,
     code: 'FailedPrecondition',
     outcome: 'refused',
-    message: ({ endpoint }) => remoteMessage('defragmentDiskFull', { endpoint }),
+    message: ({ endpoint }, details) => {
+      const file = `member/snap/${/db\.tmp[.\d]*/.exec(details)?.[0]}`;
+      return remoteMessage('defragmentDiskFull', { endpoint, file });
+    },
     hint: remoteMessage('defragmentDiskFullHint'),
   },
   { details: /requested lease not found/, code: 'NotFound', outcome: 'refused' },

@@ -190,6 +190,7 @@ describe('toRemoteError', () => {
     const error = toRemoteError(serviceError(GrpcStatus.UNKNOWN, details), context);
     expect(error.outcome).toBe('refused');
     expect(error.message).toContain('10.0.0.1:2379 was not defragmented');
+    expect(error.message).toContain(' member/snap/db.tmp.3529409769 ');
   });
 
   it('reports that a write without a response may have been applied', () => {

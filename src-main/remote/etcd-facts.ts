@@ -162,6 +162,11 @@ export interface Upgrade {
   to: string;
   /** Every member must run at least this release first. */
   requiredPatch: string;
+  /**
+   * The earlier release that is enough if a deployment supplies etcd, and for some deployments a release of their own
+   * that includes it.
+   */
+  supplied?: { patch: string; releases: Readonly<Record<string, string>> };
   /** The flags that stop the start of `to`, as `name` or `name=value`. Both versions accept a flag's replacement. */
   removedFlags: Readonly<Record<string, string | null>>;
   /** `to` does not start with v2 keys, or with v2 requests in the WAL. */
@@ -188,6 +193,8 @@ export const UPGRADES: Readonly<Record<string, Upgrade>> = {
     to: '3.6',
     // 3.5.20 and 3.5.24 store promotions, 3.5.26 deletes stale members, and 3.5.32 finds v2 requests in the WAL.
     requiredPatch: '3.5.32',
+    // k3s and RKE2 went from 3.5.26 to 3.6, and only etcdutl needs the later fix.
+    supplied: { patch: '3.5.26', releases: { k3s: 'v1.33.7+k3s3', rke2: 'v1.33.7+rke2r3' } },
     rejectsV2Data: true,
     removedFlags: {
       'enable-v2': null,
@@ -234,6 +241,18 @@ export const UPGRADES: Readonly<Record<string, Upgrade>> = {
     },
   },
 };
+
+export function guideOf({ to }: Upgrade): string {
+  return `https://etcd.io/docs/v${to}/upgrades/upgrade_${to.replace('.', '_')}/`;
+}
+
+/** Returns the variables that stop the start. etcd ignores the variable of a removed flag, but not a removed value. */
+export function fatalVariables({ removedFlags }: Upgrade): string[] {
+  return Object.keys(removedFlags).flatMap((flag) => {
+    const [name = '', value] = flag.split('=');
+    return value === undefined ? [] : `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${value}`;
+  });
+}
 
 export type EtcdFact = keyof typeof ETCD_FACTS;
 

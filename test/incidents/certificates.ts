@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { type MadeCertificate, makeCertificate } from '#certificates/certificate.ts';
+import type { Command } from '#remote/testing/server.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { folder } from './incidents.ts';
 import { Scene } from './scene.ts';
@@ -27,13 +28,17 @@ export interface MemberSpec extends CertificateSpec {
 const authorities = new WeakMap<TestMember, MadeCertificate>();
 
 /** Gives each member a second client port with TLS, which it advertises. The peers use TLS if any has a `peer`. */
-export async function withCertificates(specs: readonly MemberSpec[]): Promise<Scene> {
+export async function withCertificates(
+  specs: readonly MemberSpec[],
+  options: { command?: Command } = {},
+): Promise<Scene> {
   const authority = makeCertificate({ ...datesOf({}), commonName: 'root', isAuthority: true });
   const ca = join(folder(), 'ca.crt');
   writeFileSync(ca, authority.certPem);
   const urls = (await freePorts(specs.length)).map((port) => `https://127.0.0.1:${port}`);
   const hasPeerTls = specs.some(({ peer }) => peer !== undefined);
   const scene = await Scene.start({
+    ...options,
     count: specs.length,
     advertise: (i) => urls[i] as string,
     ...(hasPeerTls && { advertisePeer: async (url: string) => url.replace('http:', 'https:') }),

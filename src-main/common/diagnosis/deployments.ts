@@ -6,6 +6,9 @@ import { deploymentMessage as text } from '#messages/deployments.ts';
 /** Sentences that follow a step's own. The list is empty if the step needs no explanation. */
 type Sentences = readonly Message[];
 
+/** A lasting change of all members' settings, a lasting change of one member's, or one that is undone again. */
+type Change = 'cluster' | 'member' | 'temporary';
+
 export interface Deployment {
   /** The project's name. It is null for plain flags, whose label is translated. */
   name: string | null;
@@ -20,6 +23,12 @@ export interface Deployment {
   precaution?: Message;
   /** Where etcd's settings are stored. */
   settings: Sentences;
+  /** Replace `settings` for a change that must survive the deployment's upgrades, or that must not. */
+  settingsFor?: Partial<Record<Change, Sentences>>;
+  /** Changes etcd's version. It is absent if the operator installs etcd. */
+  changeVersion?: Message;
+  /** Renews a member's certificates without a restart. */
+  renewCertificates?: Message;
   /** Restarts a member after its settings have changed. */
   restart: Sentences;
   /** Takes the data of a stopped member out of use. */
@@ -40,7 +49,8 @@ export interface Deployment {
 
 /** Returns the entry of a deployment in which the operator writes etcd's own configuration. */
 function configured(
-  own: Pick<Deployment, 'name' | 'source' | 'stop' | 'start' | 'settings' | 'restart'>,
+  own: Pick<Deployment, 'name' | 'source' | 'stop' | 'start' | 'settings' | 'restart'> &
+    Partial<Deployment>,
   join: Sentences = [text('etcd.join'), ...own.settings],
   force: Sentences = [text('etcd.force'), ...own.settings],
 ): Deployment {
@@ -66,6 +76,7 @@ function rancher(
   own: Pick<Deployment, 'name' | 'source' | 'stop'>,
   program: string,
   unit: string,
+  upgradeGuide: string,
 ): Deployment {
   const start = [text('service.start', { unit })];
   const reset = (flags: string) => text('rancher.force', { program, flags });
@@ -81,6 +92,8 @@ function rancher(
     managesMembers: true,
     start,
     settings: [text('rancher.settings', { program })],
+    settingsFor: { temporary: [text('rancher.temporary', { program })] },
+    changeVersion: text('rancher.version', { name: own.name ?? program, url: upgradeGuide }),
     restart: [text('service.restart', { unit })],
     clear,
     join,
@@ -122,10 +135,19 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
       stop: [text('pod.saveLog'), text('kubeadm.stop')],
       start: [text('kubeadm.start')],
       settings: [text('kubeadm.settings')],
+      settingsFor: {
+        cluster: [text('kubeadm.settings'), text('kubeadm.lasting')],
+        member: [text('kubeadm.settings'), text('kubeadm.patch')],
+        temporary: [text('kubeadm.settings'), text('kubeadm.temporary')],
+      },
+      changeVersion: text('kubeadm.version', {
+        url: 'https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-upgrade',
+      }),
+      renewCertificates: text('kubeadm.renew'),
       restart: [],
     },
     [text('kubeadm.join')],
-    [text('kubeadm.force')],
+    [text('kubeadm.force'), text('kubeadm.temporary')],
   ),
   k3s: rancher(
     {
@@ -135,6 +157,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     },
     'k3s',
     'k3s',
+    'https://docs.k3s.io/upgrades/manual',
   ),
   rke2: rancher(
     {
@@ -144,6 +167,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     },
     'rke2',
     'rke2-server',
+    'https://docs.rke2.io/upgrades/manual',
   ),
   bitnami: {
     name: 'Bitnami',
@@ -153,6 +177,10 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
     start: [text('bitnami.start')],
     precaution: text('bitnami.autoRestore'),
     settings: [text('bitnami.settings')],
+    settingsFor: { temporary: [text('bitnami.temporary')] },
+    changeVersion: text('bitnami.version', {
+      url: 'https://github.com/bitnami/containers/issues/83267',
+    }),
     restart: [],
     clear: [text('bitnami.clear')],
     join: [text('bitnami.join')],
@@ -202,6 +230,11 @@ export function detectDeployment(
 /** The image alone does not prove the chart, whose steps would be wrong in Docker. */
 export function usesBitnamiImage(lines: readonly string[]): boolean {
   return lines.some((line) => BITNAMI_IMAGE.test(line));
+}
+
+/** Returns where to make a change of etcd's settings. */
+export function whereToSet({ settings, settingsFor }: Deployment, change: Change): Sentences {
+  return settingsFor?.[change] ?? settings;
 }
 
 /** The steps for plain flags fit any etcd whose configuration the operator writes, so they are the default. */

@@ -10,7 +10,9 @@ import { joinMessages } from './step.ts';
 const HOST_STEPS: readonly string[] = [
   ...['start-member', 'start-others', 'start-added', 'save-data', 'set-aside', 'start-empty'],
   ...['save-survivors', 'last-resort', 'remove-force-flag', 'end-forced-start', 'restore-backup'],
-  ...['raise-quota', 'auto-compact', 'advertise-url', 'save-volumes'],
+  ...['raise-quota', 'auto-compact', 'advertise-url', 'save-volumes', 'renew-certificate'],
+  ...['upgrade', 'upgrade-minor', 'return-version', 'downgrade', 'change-flags', 'prepare-removal'],
+  ...['snapshot-v2', 'raise-quota-instead'],
 ];
 
 export function hasHostSteps(steps: readonly Step[]): boolean {

@@ -1,5 +1,5 @@
 /** Builds one step of a plan. */
-import type { Message } from '#base/message.ts';
+import { Message } from '#base/message.ts';
 import type { Phrase } from '#contract/diagnosis/findings.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import { planMessage } from '#messages/plan.ts';
@@ -36,6 +36,11 @@ export function step(id: string, text: Message, parts: StepParts = {}): Step {
 /** Joins sentences into one message, each of which is translated. */
 export function joinMessages(first: Message, ...rest: readonly Message[]): Message {
   return rest.reduce((all, second) => planMessage('sentences', { first: all, second }), first);
+}
+
+/** Turns a phrase back into a message, so that it can be a parameter of another. */
+export function toMessage({ text, ref }: Phrase): Message {
+  return Object.assign(new Message(ref.id, ''), { text, ref });
 }
 
 export function phrase({ text, ref }: Message): Phrase {

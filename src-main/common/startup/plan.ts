@@ -18,7 +18,7 @@ import { deploymentMessage } from '#messages/deployments.ts';
 import { planMessage } from '#messages/plan.ts';
 import { startupReason } from '#messages/startup-reasons.ts';
 import { startupStep as text } from '#messages/startup-steps.ts';
-import { deploymentOf } from '../diagnosis/deployments.ts';
+import { deploymentOf, whereToSet } from '../diagnosis/deployments.ts';
 import { describeLastResort } from '../diagnosis/host-steps.ts';
 import { joinMessages, type StepParts, step } from '../diagnosis/step.ts';
 
@@ -160,7 +160,8 @@ function isReasonKey(key: string): key is Parameters<typeof startupReason>[0] {
 function draftsFor(cause: CauseId, situation: Situation): Draft[] {
   const { reason } = situation;
   const key = `fix.${reason}`;
-  const fix: Draft = ['fix', isReasonKey(key) ? startupReason(key) : text(`fix.${cause}`)];
+  const advice = isReasonKey(key) ? startupReason(key) : text(`fix.${cause}`);
+  const fix: Draft = ['fix', joinMessages(advice, ...howToFix(cause, situation))];
   if (reason === 'discovery-registered') {
     return [...saveData(situation), fix, ...replace(situation, true), verify()];
   }
@@ -179,6 +180,14 @@ function draftsFor(cause: CauseId, situation: Situation): Draft[] {
         fix,
         ...restart(cause, situation),
         ...raiseQuota(situation),
+        verify(),
+      ];
+    case 'v2-data':
+      return [
+        ...saveData(situation),
+        fix,
+        ...restart(cause, situation),
+        clearV2(situation),
         verify(),
       ];
     case 'member-removed':
@@ -204,6 +213,20 @@ function draftsFor(cause: CauseId, situation: Situation): Draft[] {
     default:
       return [...protect(cause, situation), fix, ...restart(cause, situation), verify()];
   }
+}
+
+/** Returns the deployment's own way to make the change that a fix asks for. */
+function howToFix(cause: CauseId, { deployment: id }: Situation): readonly Message[] {
+  const deployment = deploymentOf(id);
+  if (cause === 'flag-unknown') return whereToSet(deployment, 'cluster');
+  const how = cause === 'certificate-expired' ? deployment.renewCertificates : undefined;
+  return how ? [how] : [];
+}
+
+function clearV2({ deployment }: Situation): Draft {
+  const where = whereToSet(deploymentOf(deployment), 'temporary');
+  const message = joinMessages(text('snapshotV2'), ...where, text('checkV2'));
+  return ['snapshot-v2', message, { members: [], interrupts: 'cluster', isRolling: true }];
 }
 
 function saveData({ isLocal, deployment }: Situation): Draft[] {

@@ -38,11 +38,12 @@ export const DIAGNOSIS_CALLS = {
     cost: 'store',
     needs: 'live',
   },
-  /** Checks whether the cluster can be upgraded. Before etcd 3.6, it downloads each member's database. */
+  /** Checks whether the cluster can be upgraded. It runs a full diagnosis, and before etcd 3.6 it downloads each member's database. */
   'diagnosis.upgrade': {
     input: inCluster({
-      /** Lifts the limits of 100 MiB per database and 30 s for all of them. */
+      /** Lifts the limits of size and time for downloading and comparing the databases. */
       download: z.boolean().default(false),
+      metricsEndpoints: metricsEndpoints.optional(),
       deployment: z.enum(DEPLOYMENT_IDS).optional(),
     }),
     output: gives<UpgradeReport>(),

@@ -1,4 +1,5 @@
 /** Whether a cluster can be upgraded to the next minor version of etcd. */
+import type { DeploymentId } from './deployments.ts';
 import type { Step } from './steps.ts';
 import type { Phrase } from './terms.ts';
 
@@ -6,7 +7,7 @@ export type UpgradeResult = 'yes' | 'no' | 'unknown';
 
 export interface UpgradeCheck {
   id: 'health' | 'path' | 'members' | 'learners' | 'flags' | 'v2-data';
-  /** A statement that holds if the result is yes. */
+  /** The question that `result` answers. */
   title: Phrase;
   result: UpgradeResult;
   /** `members` is empty for the cluster. */
@@ -21,6 +22,8 @@ export interface UpgradeReport {
   checks: UpgradeCheck[];
   /** The cures, and then the upgrade itself or another check. */
   steps: Step[];
-  /** A database was too large or too slow to read without `download`. */
+  /** A database was too large or too slow to read or compare without `download`. */
   needsDownload: boolean;
+  /** The deployment that the steps are for; null if it is unknown. It is absent without a target. */
+  deployment?: DeploymentId | null;
 }

@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { DEPLOYMENTS } from '#common/diagnosis/deployments.ts';
 import { packageRoot } from '#services/app/package-root.ts';
 import { contentSecurityPolicy } from './policy.ts';
 import { StaticFiles } from './static-files.ts';
@@ -82,6 +83,12 @@ describe('the URL policy', () => {
 
   it('opens allowed sites in the external browser', () => {
     expect(externalUrl('https://etcd.io/docs/v3.5/')).toBe('https://etcd.io/docs/v3.5/');
+  });
+
+  it.each(Object.entries(DEPLOYMENTS))('can open every link of the deployment %s', (_id, entry) => {
+    const urls = JSON.stringify(entry).match(/https?:\/\/[^\s"]+/g) ?? [];
+    expect(urls).toContain(entry.source);
+    expect(urls.filter((url) => externalUrl(url) === null)).toEqual([]);
   });
 
   it('can open every source that the notes cite', async () => {

@@ -34,7 +34,7 @@ export const WEB_PREFERENCES = {
   spellcheck: process.platform === 'darwin',
 } as const;
 
-/** The sites that the notes and the help menu link to. No other URL is opened in the user's browser. */
+/** The sites that the notes, the plans and the help menu link to. No other URL is opened in the user's browser. */
 export const EXTERNAL_HOSTS: ReadonlySet<string> = new Set([
   'etcd.io',
   'github.com',
@@ -55,6 +55,7 @@ export const EXTERNAL_HOSTS: ReadonlySet<string> = new Set([
   'cloud.ibm.com',
   'cloud.tencent.com',
   'docs.k3s.io',
+  'docs.rke2.io',
   'kafka.apache.org',
 ]);
 

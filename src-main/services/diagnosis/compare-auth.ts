@@ -11,8 +11,6 @@ import type { AuthComparison } from './rules/observations.ts';
 
 const TIMEOUT_MS = 3_000;
 const CONCURRENCY = 16;
-/** Each user and each role costs one log entry per member. */
-const MAX_NAMES = 500;
 
 /** What one member reports about each user and each role, by name. */
 interface Tables {
@@ -24,9 +22,10 @@ interface Tables {
 export async function compareAuth(
   etcd: Pick<EtcdConnection, 'openChannel'>,
   nodes: readonly NodeView[],
+  maxNames: number,
   signal: AbortSignal,
 ): Promise<Omit<AuthComparison, 'unixMs'>> {
-  const readAll = () => Promise.all(nodes.map((node) => tablesOf(etcd, node, signal)));
+  const readAll = () => Promise.all(nodes.map((node) => tablesOf(etcd, node, maxNames, signal)));
   const tables = await readAll();
   const texts = tables.map(textOf);
   const groups = [...new Set(texts)].map((text) => nodes.filter((_, i) => texts[i] === text));
@@ -44,21 +43,26 @@ export async function compareAuth(
 async function tablesOf(
   etcd: Pick<EtcdConnection, 'openChannel'>,
   node: NodeView,
+  maxNames: number,
   signal: AbortSignal,
 ): Promise<Tables> {
   const client = new MemberClient(etcd, node);
   try {
-    return await readTables(await client.connect(), { timeoutMs: TIMEOUT_MS, signal });
+    return await readTables(await client.connect(), maxNames, { timeoutMs: TIMEOUT_MS, signal });
   } finally {
     client.dispose();
   }
 }
 
-async function readTables(channel: EndpointChannel, limits: CallLimits): Promise<Tables> {
+async function readTables(
+  channel: EndpointChannel,
+  maxNames: number,
+  limits: CallLimits,
+): Promise<Tables> {
   const { users } = await channel.unary(AuthService.userList, {}, limits);
   const { roles } = await channel.unary(AuthService.roleList, {}, limits);
-  if (users.length + roles.length > MAX_NAMES) {
-    throw new Error(String(diagnosisMessage('reason.authTooLarge', { max: MAX_NAMES })));
+  if (users.length + roles.length > maxNames) {
+    throw new Error(String(diagnosisMessage('reason.authTooLarge', { max: maxNames })));
   }
   const tables: Tables = { users: new Map(), roles: new Map() };
   await inParallel(users, CONCURRENCY, async (name) => {

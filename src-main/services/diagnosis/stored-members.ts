@@ -50,7 +50,9 @@ export async function compareDatabases(
     .filter(({ isStale }) => !isStale)
     .map(({ memberId, name, isLearner }) => ({ id: memberId ?? '', name, isLearner }));
   // In a mixed cluster, only the older members list the roles that Raft uses.
-  const older = nodes.find((node) => node.isWorking && !node.isLearner && !listsDatabase(node));
+  const older = nodes.find(
+    (node) => node.isWorking && !node.isLearner && node.version !== null && !listsDatabase(node),
+  );
   const compare = async (node: NodeView): Promise<RowDifference | Message> => {
     if (node.version === null || node.isWorking === false) return upgradeMessage('notWorking');
     // A learner rejects MemberList.

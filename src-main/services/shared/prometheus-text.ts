@@ -34,12 +34,13 @@ export class Metrics {
     return this.#sums.get(name) ?? null;
   }
 
-  by(name: string, label: string): Map<string, number> {
+  /** `having` limits the sums to the samples with that label, such as `grpc_code="OK"`. */
+  by(name: string, label: string, having = ''): Map<string, number> {
     const found = new Map<string, number>();
     const pattern = new RegExp(`(?:^|,)${label}="([^"]*)"`);
     for (const { labels, value } of this.#labelled.get(name) ?? []) {
       const key = pattern.exec(labels)?.[1];
-      if (key === undefined) continue;
+      if (key === undefined || !labels.includes(having)) continue;
       const sum = found.get(key);
       // V8's substring would keep the entire scrape in memory for as long as a caller keeps the key.
       found.set(sum === undefined ? Buffer.from(key).toString() : key, (sum ?? 0) + value);

@@ -90,6 +90,14 @@ describe('the sentence of a cluster with findings', () => {
     });
   });
 
+  it('counts a problem that several members share once, as the list shows it', () => {
+    const o = found(
+      three,
+      ['n1', 'n2', 'n3'].map((name) => finding('quota', name)),
+    );
+    expect(sentence(degraded, o)).toMatchObject({ lead: '1 problem needs attention.' });
+  });
+
   it('takes its tone from the worst problem', () => {
     const o = found(three, [finding('quota', 'n1', { severity: 'critical' })]);
     expect(sentence(degraded, o)).toMatchObject({

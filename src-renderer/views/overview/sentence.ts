@@ -6,6 +6,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { formatClock, formatDuration, joinSentences, type Language } from '#lib/format.ts';
+import { groupFindings } from './findings/groups.ts';
 import { isUp, type OverviewLookup, refusalOf, upNodes } from './overview-model.ts';
 
 /** More members than this are counted instead of named. */
@@ -49,7 +50,7 @@ function explained(context: SentenceContext): Sentence | null {
   const { cluster, overview, w } = context;
   const problems = overview.diagnosis.findings.filter(isProblem);
   if (problems.length === 0) return null;
-  const count = w('leadProblems', { n: problems.length });
+  const count = w('leadProblems', { n: groupFindings(problems).length });
   if (cluster.health === 'unreachable') {
     return { tone: 'danger', lead: w('leadUnreachable'), rest: count };
   }

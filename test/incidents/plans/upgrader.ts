@@ -12,6 +12,8 @@ export const PROGRAMS: Record<string, string | undefined> = {
   etcdutl: builtEtcdutl('3.5.37'),
 };
 
+const PROBE_EVERY_MS = 500;
+
 interface PrintedStep {
   id: string;
   text: string;
@@ -22,6 +24,7 @@ interface PrintedStep {
 
 interface Report {
   code: number;
+  summary: string;
   findings: { id: string; member: string }[];
   checks: { id: string; result: string; details: { members: string[]; text: string }[] }[];
   steps: PrintedStep[];
@@ -38,6 +41,9 @@ export class Upgrader {
   readonly shell = new Shell();
   readonly lab: Lab;
   readonly members: [Member, Member, Member];
+  /** The ids of the fallbacks that applied. */
+  readonly fallbacks: string[] = [];
+  #hasV2Content = false;
 
   private constructor(lab: Lab, members: [Member, Member, Member]) {
     this.lab = lab;
@@ -48,16 +54,32 @@ export class Upgrader {
     version: string,
     count: number,
     flags: Record<string, string> = {},
+    variables: Record<string, string> = {},
   ): Promise<Upgrader> {
     const lab = new Lab('3.7', flags);
     onTestFinished(() => lab.dispose());
     const members = await lab.prepare(count);
-    for (const member of members) member.program = PROGRAMS[version];
+    for (const member of members) {
+      member.program = PROGRAMS[version];
+      Object.assign(member.variables, variables);
+    }
     await Promise.all(members.map((member) => member.start()));
     await lab.write(members[0], '/key/', 3);
     const upgrader = new Upgrader(lab, members);
+    const timer = setInterval(() => void upgrader.probeHealth(), PROBE_EVERY_MS);
+    onTestFinished(() => clearInterval(timer));
     await upgrader.awaitClusterVersion(version);
+    await upgrader.probeHealth();
     return upgrader;
+  }
+
+  /** Does what a kubelet or a load balancer does. On some versions, that writes a v2 request to the WAL. */
+  async probeHealth(): Promise<void> {
+    const probe = ({ clientUrl }: Member) =>
+      fetch(`${clientUrl}/health`, { signal: AbortSignal.timeout(5_000) }).then((one) =>
+        one.text(),
+      );
+    await Promise.allSettled(this.members.map(probe));
   }
 
   line(args: string, members: readonly Member[] = this.members): string {
@@ -76,7 +98,9 @@ export class Upgrader {
     for (const step of report.steps.slice(0, -1)) {
       if (step.command !== null) await this.shell.succeed(step.command);
       else if (!step.isFallback) await this.#take(step, report);
+      else if (this.#hasV2Content) await this.#cureV2(step, report);
     }
+    expect(this.#hasV2Content, 'etcdutl finds v2 content after the steps').toBe(false);
     return this.check(report.steps.at(-1)?.command ?? '');
   }
 
@@ -132,9 +156,14 @@ export class Upgrader {
       case 'change-flags':
         for (const member of members) changeFlags(member, report);
         return this.#restart(members);
+      case 'check-variables':
+        for (const [, name = ''] of text.matchAll(/Unset (\w+)=/g))
+          for (const member of members) delete member.variables[name];
+        return;
       case 'clear-v2':
         await fetch(`${this.members[0].clientUrl}/v2/keys/k`, { method: 'DELETE' });
-        return this.#forceSnapshot(members, text);
+        return;
+      case 'snapshot-v2':
       case 'prepare-removal':
         return this.#forceSnapshot(members, text);
       case 'remove-stale': {
@@ -157,11 +186,34 @@ export class Upgrader {
   }
 
   async #checkV2(text: string): Promise<void> {
-    const args = /run etcdutl (.+?) DIR/.exec(text)?.[1];
+    const args = /Run etcdutl (.+?) DIR/.exec(text)?.[1];
+    this.#hasV2Content = false;
     for (const { dataDir } of this.members) {
       const copy = `${dataDir}-checked`;
-      await this.shell.succeed(`cp -r ${dataDir} ${copy} && ${PROGRAMS.etcdutl} ${args} ${copy}`);
+      await this.shell.succeed(`rm -rf ${copy} && cp -r ${dataDir} ${copy}`);
+      const { code, stdout, stderr } = await this.shell.paste(
+        `${PROGRAMS.etcdutl} ${args} ${copy}`,
+      );
+      if (code !== 0) expect(stdout + stderr).toMatch(/v2 ?store|v2 /i);
+      this.#hasV2Content ||= code !== 0;
     }
+  }
+
+  /** Takes a fallback for v2 content, and repeats the check. */
+  async #cureV2(step: PrintedStep, report: Report): Promise<void> {
+    const find = (wanted: string) => report.steps.find(({ id }) => id === wanted) as PrintedStep;
+    this.fallbacks.push(step.id);
+    if (step.id === 'clear-v2') {
+      const [member] = this.members;
+      const [, flag = ''] = /Restart one member with --([\w-]+)/.exec(step.text) ?? [];
+      member.flags[flag] = 'true';
+      await this.#restart([member]);
+      await this.#take(step, report);
+      delete member.flags[flag];
+      await this.#restart([member]);
+    }
+    await this.#take(find('snapshot-v2'), report);
+    await this.#take(find('check-v2'), report);
   }
 
   async #forceSnapshot(members: readonly Member[], text: string): Promise<void> {
@@ -181,13 +233,15 @@ export class Upgrader {
       await member.stop();
       await member.start();
       await this.lab.keys(member);
+      await this.probeHealth();
     }
   }
 }
 
-function changeFlags({ name, flags }: Member, { checks }: Report): void {
+function changeFlags({ name, flags, variables }: Member, { checks }: Report): void {
   const details = checks.find(({ id }) => id === 'flags')?.details ?? [];
   const text = details.find(({ members }) => members.includes(name))?.text ?? '';
+  for (const [, variable = ''] of text.matchAll(/Remove (ETCD_\w+)/g)) delete variables[variable];
   for (const [, old = '', added, value] of text.matchAll(
     /(?:Remove|Replace) --([\w-]+)(?: with --([\w-]+)(?:=(\S+))?)?\./g,
   )) {

@@ -7,7 +7,9 @@ import { until } from '#base/testing/wait.ts';
 import { UPGRADES } from '#remote/etcd-facts.ts';
 import { inFull } from '../../support/full.ts';
 import { programPath } from '../../support/programs/find.mjs';
+import { issue, withCertificates } from '../certificates.ts';
 import type { Member } from '../startup/lab.ts';
+import { Shell } from './shell.ts';
 import { obstaclesOf, PROGRAMS, Upgrader } from './upgrader.ts';
 
 /** No running member shows that its folder has no v2 data. */
@@ -84,16 +86,55 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       },
     );
 
-    test('of a clean cluster gets no warning from 3.4 to 3.7', async () => {
-      const upgrader = await Upgrader.start('3.4', 1);
+    test('of a clean cluster goes from 3.4 to 3.7, although /health has written v2 requests', async () => {
+      const upgrader = await Upgrader.start('3.4', 3, {}, { ETCD_LOGGER: 'capnslog' });
       for (const version of ['3.5', '3.6', '3.7']) {
         const report = await upgrader.check();
-        expect([report.code, obstaclesOf(report)]).toEqual(
+        expect([report.code, obstaclesOf(report)], JSON.stringify(report.checks)).toEqual(
           version === '3.6' ? [2, CLEAN_3_5] : [0, {}],
         );
+        if (version === '3.5') expect(report.summary).toContain('ETCD_LOGGER=capnslog');
+        if (version === '3.6') {
+          expect(await failOn('3.6', upgrader.members[0])).toContain('disallowed v2 WAL');
+        }
         await upgrader.finish(report, version);
       }
+      expect(upgrader.fallbacks).toEqual(['snapshot-v2']);
       expect(await upgrader.check()).toMatchObject({ code: 2, target: null, steps: [] });
+    });
+
+    test('waits until a variable no longer turns the v2 API on', async () => {
+      const upgrader = await Upgrader.start('3.5', 3, {}, { ETCD_ENABLE_V2: 'true' });
+      // The other members are found through the member list.
+      const report = await upgrader.check(upgrader.line('doctor --upgrade', [upgrader.members[0]]));
+      expect([report.code, obstaclesOf(report)]).toEqual([1, { flags: 'no', 'v2-data': 'no' }]);
+      await upgrader.finish(await upgrader.follow(report), '3.6');
+      expect(upgrader.fallbacks).toEqual([]);
+    });
+
+    test('waits for the cure of v2 keys that are hidden while the v2 API is off', async () => {
+      const upgrader = await Upgrader.start('3.5', 1, { 'enable-v2': 'true' });
+      const [member] = upgrader.members;
+      await fetch(`${member.clientUrl}/v2/keys/k?value=v`, { method: 'PUT' });
+      delete member.flags['enable-v2'];
+      await upgrader.install('3.5');
+      await upgrader.finish(await upgrader.check(), '3.6');
+      expect(upgrader.fallbacks).toEqual(['snapshot-v2', 'clear-v2']);
+    });
+
+    test('waits for peer certificates that have expired since the members connected', async () => {
+      const command = [PROGRAMS['3.6'] as string] as const;
+      const scene = await withCertificates(Array(3).fill({ peer: {} }), { command });
+      const shell = new Shell();
+      const check = async () => {
+        const route = `--endpoints ${scene.endpoints} --cacert ${scene.ca}`;
+        const { code, stdout } = await shell.paste(shell.line(`doctor --upgrade ${route}`));
+        return `${code} ${stdout}`;
+      };
+      for (const member of scene.cluster.members) issue(member, 'peer', { daysLeft: -1 });
+      expect(await check()).toMatch(/^1 Do not upgrade.*Certificate has expired.*peer/s);
+      for (const member of scene.cluster.members) issue(member, 'peer');
+      expect(await check()).toMatch(/^0 The cluster can be upgraded to etcd 3\.7\./);
     });
 
     test('waits for the cure of the stale members that a restore has left', async () => {

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { diagnose } from '#services/diagnosis/rules/diagnose.ts';
+import { readRecording } from '#services/diagnosis/testing/recordings.ts';
 import { skippedText, verdictText } from './diagnosis-report.ts';
 
 function withGaps(...members: (string | null)[]): ClusterOverview {
@@ -25,4 +27,19 @@ test('calls a cluster healthy only if the data of every voter was compared', () 
 
 test('names the flag that compares the data after the time ran out', () => {
   expect(skippedText(withGaps(null))).toContain('add --hash');
+});
+
+function diagnosed(recording: string): ClusterOverview {
+  const { diagnosis } = diagnose(readRecording(recording).observations);
+  return { cluster: { name: 'prod' }, nodes: [], diagnosis } as unknown as ClusterOverview;
+}
+
+test('sums up the skipped checks in one line without a quorum', () => {
+  expect(skippedText(diagnosed('a lost quorum')).trim()).toMatch(/^Without a quorum, \d+ .*$/);
+});
+
+test('counts a problem that several members share once', () => {
+  const overview = diagnosed('a fragmented database');
+  expect(overview.diagnosis.findings).toHaveLength(3);
+  expect(verdictText(overview)).toContain('prod: 1 problem;');
 });

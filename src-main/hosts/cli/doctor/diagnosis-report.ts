@@ -58,7 +58,7 @@ export function checksText({ diagnosis }: ClusterOverview): string {
 }
 
 export function verdictText(overview: ClusterOverview): string {
-  const n = overview.diagnosis.findings.filter(isProblem).length;
+  const n = groupFindings(overview.diagnosis.findings.filter(isProblem)).length;
   const sound = isDataUnknown(overview) ? 'no problem found, but data not compared' : 'healthy';
   const verdict = n === 0 ? sound : `${n} ${n === 1 ? 'problem' : 'problems'}`;
   return `${shownName(overview.cluster.name)}: ${verdict}; ${examinedText(overview.diagnosis)}, ${checksText(overview)}\n`;
@@ -73,10 +73,7 @@ function isDataUnknown({ diagnosis, nodes }: ClusterOverview): boolean {
 /** Returns the findings and their plan. The members that have the same finding share its consequence. */
 export function findingsText(overview: ClusterOverview, route: Route): string {
   const { diagnosis } = overview;
-  const groups = groupBy(diagnosis.findings, (finding) =>
-    JSON.stringify([finding.severity, finding.title, finding.consequence]),
-  );
-  const blocks = groups.map((group) => {
+  const blocks = groupFindings(diagnosis.findings).map((group) => {
     const [first] = group;
     const { id, severity, title, consequence } = first;
     return [
@@ -98,6 +95,12 @@ export function findingsText(overview: ClusterOverview, route: Route): string {
   ].join('');
 }
 
+function groupFindings(findings: readonly Finding[]): [Finding, ...Finding[]][] {
+  return groupBy(findings, ({ severity, title, consequence }) =>
+    JSON.stringify([severity, title, consequence]),
+  );
+}
+
 function evidenceLine({ member, evidence }: Finding): string {
   return member === null ? evidence.summary.text : `${member}: ${evidence.summary.text}`;
 }
@@ -105,6 +108,10 @@ function evidenceLine({ member, evidence }: Finding): string {
 export function skippedText({ diagnosis }: ClusterOverview): string {
   const gaps = diagnosis.checks.flatMap(({ id, gaps }) => gaps.map((gap) => ({ id, ...gap })));
   if (gaps.length === 0) return '';
+  if (diagnosis.findings.some(({ id }) => id === 'no-quorum')) {
+    const n = new Set(gaps.map(({ id }) => id)).size;
+    return `\nWithout a quorum, ${n} of the checks could not examine everything. --json lists them.\n`;
+  }
   const lines = groupBy(gaps, ({ reason }) => reason.text).map((group) => {
     const ids = new Set<CheckId>(group.map(({ id }) => id));
     const members = new Set(group.flatMap(({ member }) => member ?? []));

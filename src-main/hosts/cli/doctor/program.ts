@@ -61,7 +61,7 @@ export function addDoctor(program: Command, output: Output, report: (code: numbe
     .addOption(
       new Option(
         '--download',
-        'with --upgrade: read databases of any size (default: up to 100 MiB)',
+        'with --upgrade: read and compare databases of any size (default: up to 100 MiB)',
       ).implies({ upgrade: true }),
     )
     .addOption(deploymentOption('write the steps for this deployment (default: the detected one)'))

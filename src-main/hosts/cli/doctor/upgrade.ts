@@ -4,38 +4,42 @@ import type { UpgradeReport } from '#contract/diagnosis/upgrade.ts';
 import type { Target } from '../keys/target/cluster.ts';
 import type { Output } from '../output/output.ts';
 import { commandLineFor, connectionNotes } from './plan-commands.ts';
-import { printable, stepsJson, stepsText } from './steps-report.ts';
+import { deploymentText, printable, stepsJson, stepsText } from './steps-report.ts';
 
 const EXIT_CODES = { yes: 0, no: 1, unknown: 2 } as const;
 const RESULT_COLUMNS = 9;
 
 interface UpgradeFlags {
   download?: true;
+  metricsEndpoints?: string[];
   deployment?: DeploymentId;
   json?: true;
 }
 
 export async function runUpgradeCheck(
   { client, clusterId, route: given }: Target,
-  { download, deployment, json }: UpgradeFlags,
+  { download, deployment, metricsEndpoints, json }: UpgradeFlags,
   output: Output,
 ): Promise<number> {
-  output.err('Checking the members and their databases…\n');
-  if (download) output.err('Downloading a large database can take several minutes.\n');
+  output.err('Examining the cluster for about 10 s, and then its databases…\n');
+  if (download) output.err('Reading a large database can take several minutes.\n');
   const [examined, report] = await Promise.all([
     client.call('diagnosis.run', { clusterId, depth: 'progress' }),
-    client.call('diagnosis.upgrade', { clusterId, download, deployment }),
+    client.call('diagnosis.upgrade', { clusterId, download, deployment, metricsEndpoints }),
   ]);
   const overview = { ...examined, diagnosis: { ...examined.diagnosis, steps: report.steps } };
-  const route = { credentials: [], ...given };
+  const route = { credentials: [], ...given, metricsEndpoints };
   const commandLine = commandLineFor(overview, route);
   const notes = connectionNotes(overview, route);
   if (json) {
     const steps = stepsJson(report.steps, commandLine);
-    output.out(`${JSON.stringify({ ...checksJson(report), steps, notes })}\n`);
+    output.out(
+      `${JSON.stringify({ ...checksJson(report), steps, deployment: report.deployment ?? null, notes })}\n`,
+    );
   } else {
     const noted = notes.map((note) => `\nNote: ${note}\n`).join('');
     output.out(checksText(report) + noted + stepsText(report.steps, commandLine));
+    output.out(deploymentText(report.steps, report.deployment));
   }
   return EXIT_CODES[report.result];
 }

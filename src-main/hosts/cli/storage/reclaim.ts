@@ -90,8 +90,10 @@ export function requireEqualData(plan: ReclaimPlan, again: string, force = false
   throw new CodedError(refusal.code, refusal.message, { hint });
 }
 
-export function defragmentStep({ name, role, dbSizeBytes }: StorageMember): string {
-  return `defragment ${name} (${role}, ${formatSize(dbSizeBytes)})`;
+export function defragmentStep(member: StorageMember): string {
+  const { name, role, dbSizeBytes, dbSizeInUseBytes } = member;
+  const need = `which needs up to ${formatSize(dbSizeInUseBytes)} of free disk space`;
+  return `defragment ${name} (${role}, ${formatSize(dbSizeBytes)}), ${need}`;
 }
 
 export function resizedLine(member: Omit<ResizedMember, 'quotaBytes'>): string {

@@ -13,7 +13,6 @@ const READ_TIMEOUT_MS = 4_000;
 const KEEP_MS = 60_000;
 const MIN_KEPT = 8;
 const MAX_KEPT = 40;
-const READ = { key: Buffer.from([0]), countOnly: true };
 
 interface Timed<T> {
   /** null after a denial or a failure. */
@@ -24,14 +23,14 @@ interface Timed<T> {
 
 /** Probes each address for progress and latency, and keeps the recent results. It writes nothing. */
 export class ProbeHistory {
-  readonly #etcd: Pick<EtcdConnection, 'status' | 'rangeAt'>;
+  readonly #etcd: Pick<EtcdConnection, 'status' | 'confirmQuorum'>;
   readonly #clock: Clock;
   /** By URL. */
   readonly #probes = new Map<string, Probe[]>();
   /** By member ID. */
   readonly #reads = new Map<string, number>();
 
-  constructor(etcd: Pick<EtcdConnection, 'status' | 'rangeAt'>, clock: Clock) {
+  constructor(etcd: Pick<EtcdConnection, 'status' | 'confirmQuorum'>, clock: Clock) {
     this.#etcd = etcd;
     this.#clock = clock;
   }
@@ -66,7 +65,7 @@ export class ProbeHistory {
     if (hasResponded) {
       if (id !== null) this.#reads.set(id, this.readsOf(id) + 1);
       const limits = { timeoutMs: READ_TIMEOUT_MS, requireLeader: true, signal };
-      read = await this.#timed(this.#etcd.rangeAt(url, READ, limits));
+      read = await this.#timed(this.#etcd.confirmQuorum(limits, url));
       after = await status();
     }
     const msOf = ({ outcome, ms }: Timed<unknown>) => (outcome === 'served' ? ms : null);

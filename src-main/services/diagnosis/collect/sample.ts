@@ -8,6 +8,8 @@ import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import type { Access } from '#remote/access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import type { Denial } from '#remote/probe-permissions.ts';
 import { hostAndPort, isLoopback, parseEndpoint } from '#remote/endpoint.ts';
 import type { KeyCounter } from '../../shared/key-counter.ts';
 import type { MetricsSource } from '../../shared/metrics-source.ts';
@@ -48,7 +50,7 @@ const PROBES_FIRST_MS = 50;
 
 export interface SampleSources {
   /** Has a connection to every member's address. */
-  toMembers: Pick<EtcdConnection, 'status' | 'rangeAt' | 'memberListAt' | 'openChannel'>;
+  toMembers: Pick<EtcdConnection, 'status' | 'confirmQuorum' | 'memberListAt' | 'openChannel' | 'probeKey'>;
   toCluster: Pick<EtcdConnection, 'leases' | 'range'>;
   access: Access;
   metrics: MetricsSource;
@@ -80,6 +82,7 @@ export class Sample implements Disposable {
   readonly #probes: ProbeHistory;
   readonly #scrapes: ScrapeHistory;
   readonly #visits: VisitHistory;
+  readonly #leaseDenial: Denial;
   /** By URL. */
   readonly #certificates = new Map<string, Handshake | null>();
   readonly #peerCertificates = new Map<string, Certificate | null>();
@@ -100,6 +103,7 @@ export class Sample implements Disposable {
     setMaxListeners(0, this.#abort.signal);
     this.#probes = new ProbeHistory(toMembers, clock);
     this.#visits = new VisitHistory(sources);
+    this.#leaseDenial = sources.access.permissions.denial();
     const ownReads = (id: string) => this.#probes.readsOf(id);
     this.#scrapes = new ScrapeHistory({
       clock,
@@ -321,7 +325,12 @@ export class Sample implements Disposable {
   async #countLeases(): Promise<number> {
     const { toCluster, keys, clock } = this.#sources;
     const startedAtMs = clock.nowMs();
-    this.leases = await countLeases(toCluster, keys, this.#abort.signal).catch(() => null);
+    const denial = this.#leaseDenial;
+    if (denial.isActive) return OCCASIONAL_MS;
+    this.leases = await countLeases(toCluster, keys, this.#abort.signal).catch((error: unknown) => {
+      if (error instanceof RemoteError && error.code === 'PermissionDenied') denial.note();
+      return null;
+    });
     return Math.min(RARE_MS, Math.max(OCCASIONAL_MS, (clock.nowMs() - startedAtMs) / COUNT_SHARE));
   }
 

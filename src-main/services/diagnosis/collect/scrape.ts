@@ -23,6 +23,8 @@ export function toScrape(metrics: Metrics, atMs: number, ownReads: number): Scra
   const peers = [...metrics.by('etcd_network_active_peers', 'Remote')];
   const [open, limit] = [value('process_open_fds'), value('process_max_fds')];
   const finished = metrics.by('grpc_server_handled_total', 'grpc_method');
+  // etcd reports an error of its disk with this code.
+  const failed = metrics.by('grpc_server_handled_total', 'grpc_method', 'grpc_code="Unknown"');
   const byPeer = (name: string, label: string) =>
     Object.fromEntries(metrics.by(`etcd_network_${name}`, label));
   return {
@@ -41,6 +43,7 @@ export function toScrape(metrics: Metrics, atMs: number, ownReads: number): Scra
     disconnections: byPeer('disconnected_peers_total', 'Remote'),
     descriptors: open === null || limit === null ? null : { open, limit },
     isDefragmenting: value('etcd_disk_defrag_inflight') === 1,
+    failedDefragmentations: failed.get('Defragment') ?? 0,
     downloads: (started.get('Snapshot') ?? 0) - (finished.get('Snapshot') ?? 0),
     authRevision: value('etcd_debugging_auth_revision'),
     leaderChanges: value('etcd_server_leader_changes_seen_total'),

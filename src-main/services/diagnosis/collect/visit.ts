@@ -26,11 +26,10 @@ import type { ListedMember, Responder, Visit } from '../rules/observations.ts';
 const CONNECT_TIMEOUT_MS = 4_000;
 const CALL_TIMEOUT_MS = 2_000;
 const KNOCK_TIMEOUT_MS = 1_500;
-const READ = RangeRequest.create({ key: Buffer.from([0]), countOnly: true });
 const LIST = MemberListRequest.create({ linearizable: false });
 
 export interface VisitSources {
-  toMembers: Pick<EtcdConnection, 'openChannel'>;
+  toMembers: Pick<EtcdConnection, 'openChannel' | 'probeKey'>;
   access: Access;
 }
 
@@ -61,7 +60,7 @@ export async function visit(
     if (!header?.clusterId) return { state: 'responds', responder: null };
     const isOwn = header.clusterId === access.identity?.clusterId;
     const responder = isOwn
-      ? await describeOwn(channel, header, limits)
+      ? await describeOwn(channel, header, limits, toMembers.probeKey)
       : await describeForeign(new EndpointChannel(parseEndpoint(url), access), header, limits);
     return { state: 'responds', responder };
   } finally {
@@ -74,10 +73,12 @@ async function describeOwn(
   channel: EndpointChannel,
   first: ResponseHeader,
   limits: CallLimits,
+  key: Buffer,
 ): Promise<Responder> {
+  const read = RangeRequest.create({ key, countOnly: true });
   // etcd checks permissions only after it has confirmed the read index.
   const readerId = await channel
-    .unary(KVService.range, READ, { ...limits, requireLeader: true })
+    .unary(KVService.range, read, { ...limits, requireLeader: true })
     .then(
       ({ header }) => header?.memberId,
       (error: unknown) => (isDenial(error) ? first.memberId : undefined),

@@ -1,4 +1,5 @@
 /** Plans for what keeps clients, and therefore the later commands, from connecting. No step restarts a member. */
+import { joinMessages } from '#common/diagnosis/step.ts';
 import { factsOf } from '#contract/diagnosis/facts.ts';
 import type { Detection } from '#contract/diagnosis/findings.ts';
 import { planMessage } from '#messages/plan.ts';
@@ -9,7 +10,7 @@ export function restoreAccess(draft: Draft): void {
   const ofMembers = expiring.filter(({ member }) => member !== null);
   const ofClient = expiring.filter((one) => factsOf(one, 'certificate')?.role === 'client');
   const renewal = planMessage('renew-certificate', { names: list(membersOf(ofMembers)) });
-  draft.add(ofMembers, 'renew-certificate', renewal);
+  draft.add(ofMembers, 'renew-certificate', joinMessages(renewal, ...draft.renewal));
   draft.add(ofClient, 'renew-client', planMessage('renew-client'));
   for (const finding of draft.find('wrong-certificate')) {
     const url = factsOf(finding, 'certificate')?.url ?? '';

@@ -5,6 +5,7 @@ import { type StepParts, step } from '#common/diagnosis/step.ts';
 import type { CheckId, Detection } from '#contract/diagnosis/findings.ts';
 import type { Step, StepCommand } from '#contract/diagnosis/steps.ts';
 import { planMessage } from '#messages/plan.ts';
+import { findPath, type UpgradePath } from '../rules/upgrade-path.ts';
 import type { Member, Situation } from './situation.ts';
 
 /** Relative to the folder in which the command is run. */
@@ -45,6 +46,12 @@ export class Draft {
     return deployment === null ? [] : ['--deployment', deployment];
   }
 
+  /** The deployment's own command that renews a member's certificates, if it has one. */
+  get renewal(): Message[] {
+    const { renewCertificates } = this.deployment;
+    return renewCertificates ? [renewCertificates] : [];
+  }
+
   get hasQuorum(): boolean {
     return this.situation.hasQuorum && this.find('no-quorum').length === 0;
   }
@@ -55,6 +62,10 @@ export class Draft {
       .map((member) =>
         this.#promoted.has(member.name) ? { ...member, isLearner: false } : member,
       );
+  }
+
+  get path(): UpgradePath {
+    return findPath({ members: this.members, deployment: this.situation.deployment });
   }
 
   get voters(): Member[] {

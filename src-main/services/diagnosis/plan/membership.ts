@@ -124,6 +124,7 @@ function foreignMember(finding: Detection): Member {
     isUnstarted: false,
     isWorking: false,
     isAlarmed: false,
+    hasFailedDefragmentation: false,
     cutFrom: [],
     reach: 'silent',
     process: null,

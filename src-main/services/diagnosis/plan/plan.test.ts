@@ -219,7 +219,12 @@ test('does not compact or stop a learner again once it is defragmented', () => {
   const steps = planWithLearner('a full database', 3, ({ isLearner, state }) => ({
     state: state && { ...state, dbSizeInUseBytes: 1, ...(isLearner && { dbSizeBytes: 1 }) },
   }));
-  expect(steps.map(({ id }) => id)).toEqual(['defragment', 'disarm-nospace', 'verify']);
+  expect(steps.map(({ id }) => id)).toEqual([
+    'defragment',
+    'raise-quota-instead',
+    'disarm-nospace',
+    'verify',
+  ]);
 });
 
 test('names only the missing voter and the skipped learner in a forced reclaim', () => {
@@ -300,8 +305,10 @@ test.each<[string, (member: Member) => Member['state'], boolean]>([
 ])('keeps the history if free pages fill the files, despite %s', (_, stateOf, hasFallback) => {
   const steps = planWithLearner('a full database', 3, (member) => ({ state: stateOf(member) }));
   expect(steps.map(({ id, isFallback }) => (isFallback ? `${id}?` : id))).toEqual([
-    ...['defragment', 'defragment-learner', 'disarm-nospace'],
-    ...(hasFallback ? ['save-if-full?', 'reclaim-if-full?', 'make-space?'] : []),
+    ...['defragment', 'defragment-learner'],
+    ...(hasFallback
+      ? ['disarm-nospace', 'save-if-full?', 'reclaim-if-full?', 'make-space?']
+      : ['raise-quota-instead?', 'disarm-nospace']),
     'verify',
   ]);
 });

@@ -1,4 +1,5 @@
 /** Derives one ordered repair plan from all findings and the quorum. It is pure; README.md lists its invariants. */
+import { phrase, toMessage } from '#common/diagnosis/step.ts';
 import {
   type Detection,
   type Diagnosis,
@@ -98,8 +99,7 @@ function nextStepOf(finding: Detection, planned: readonly PlannedStep[]): NextSt
 }
 
 function withWarning(step: Phrase, warning: Phrase): Phrase {
-  const { text, ref } = planMessage('warned', { step: step.text, warning: warning.text });
-  return { text, ref: { ...ref, params: { step: step.ref, warning: warning.ref } } };
+  return phrase(planMessage('warned', { step: toMessage(step), warning: toMessage(warning) }));
 }
 
 function withNextStep(detection: Detection, nextStep: NextStep): Finding {

@@ -2,7 +2,7 @@
 
 import type { Voter } from '#common/members/quorum.ts';
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
-import { stateOf } from '../rules/members.ts';
+import { scrapesOf, stateOf } from '../rules/members.ts';
 import type { MemberObservations, MemberSnapshot, Observations } from '../rules/observations.ts';
 import { cutFrom, hasQuorum, isWorking } from '../rules/progress.ts';
 
@@ -37,6 +37,8 @@ export interface Member
   leaderId?: string | null | undefined;
   /** A CORRUPT alarm names this member. */
   isAlarmed: boolean;
+  /** Its metrics show that a defragmentation has failed since it started. */
+  hasFailedDefragmentation: boolean;
 }
 
 export interface MemberSizes {
@@ -92,6 +94,7 @@ function memberOf(seen: Observations, member: MemberObservations): Member {
     cutFrom: cutFrom(seen, member).map((peer) => peer.name),
     state: stateOf(member),
     leaderId: member.status?.leaderId,
+    hasFailedDefragmentation: (scrapesOf(member).at(-1)?.failedDefragmentations ?? 0) > 0,
     isAlarmed: seen.alarms.some(({ type, memberId }) => type === 'CORRUPT' && memberId === id),
   };
 }

@@ -2,6 +2,9 @@ import { expect, test } from 'vitest';
 import type { GrowthEvidence } from '../rules/observations.ts';
 import { arbitraryCase, Dice, detection, soundMember } from '../testing/arbitrary-cases.ts';
 import { planFor } from './plan.ts';
+import type { Situation } from './situation.ts';
+
+const MIB = 1024 ** 2;
 
 const GROWTH: GrowthEvidence = {
   writer: { writtenKeys: '/app/uploads/*', rate: '750 KiB' },
@@ -46,4 +49,45 @@ test('looks for an unknown writer only after the alarm, which rejects its writes
   const [save, reclaim] = stepsFor(undefined, true);
   expect(save?.id).toBe('save-history');
   expect(reclaim?.text.text).toContain('raftdeck storage growth');
+});
+
+function stepsForFull(inUseMib: number, hasFailed: boolean, other: Partial<Situation> = {}) {
+  const sizes = { dbSizeBytes: 46 * MIB, dbSizeInUseBytes: inUseMib * MIB, quotaBytes: 46 * MIB };
+  const state = { version: '3.6.17', ...sizes };
+  const member = { ...soundMember(0, new Dice(1)), state, hasFailedDefragmentation: hasFailed };
+  const situation = {
+    ...arbitraryCase(0).situation,
+    isLocal: false,
+    hasQuorum: true,
+    hasCorruptAlarm: false,
+    hasNoSpaceAlarm: true,
+    difference: null,
+    deployment: null,
+    members: [member],
+    ...other,
+  };
+  return planFor(situation, [detection('quota', 'm0')]).steps;
+}
+
+test.each([
+  ['defragment', 21.2, '22 MiB'],
+  ['reclaim', 45, '45 MiB'],
+])('states the disk space that the step %s needs', (id, inUseMib, size) => {
+  const step = stepsForFull(inUseMib, false).find((one) => one.id === id);
+  expect(step?.text.text).toContain(`up to ${size} of free disk space`);
+  expect(step?.command).not.toBeNull();
+});
+
+test.each([21, 45])('does not repeat a failed defragmentation with %d MiB in use', (inUseMib) => {
+  const steps = stepsForFull(inUseMib, true);
+  const commands = steps.flatMap(({ command }) => command?.args.join(' ') ?? []);
+  expect(commands.filter((one) => one.startsWith('storage'))).toEqual(['storage disarm nospace']);
+  expect(steps.find(({ id }) => id === 'free-disk')?.text.text).toContain('member/snap/db.tmp.*');
+});
+
+test.each([false, true])('offers a higher quota that lasts (after a failure: %s)', (hasFailed) => {
+  const steps = stepsForFull(21, hasFailed, { deployment: 'kubeadm' });
+  const { text } = steps.find(({ id }) => id === 'raise-quota-instead') ?? expect.unreachable();
+  expect(text.text).toContain(`--quota-backend-bytes=${69 * MIB}`);
+  expect(text.text).toContain('etcd.local.extraArgs');
 });

@@ -1,12 +1,14 @@
 /** Plans that free space. They choose the least destructive repair that is enough. */
 
 import type { Message } from '#base/message.ts';
+import { whereToSet } from '#common/diagnosis/deployments.ts';
 import { joinMessages, type StepParts } from '#common/diagnosis/step.ts';
 import { WARN_SHARE } from '#common/storage/quota-warning.ts';
 import { factsOf } from '#contract/diagnosis/facts.ts';
 import { type Detection, isProblem } from '#contract/diagnosis/findings.ts';
 import { planMessage } from '#messages/plan.ts';
 import { formatCount } from '../rules/verdict.ts';
+import { addDefragmenting, listFailed, offerHigherQuota, withDiskSpace } from './disk-space.ts';
 import {
   type Draft,
   list,
@@ -46,19 +48,22 @@ export function freeSpace(draft: Draft): void {
   const uncompacted = history.filter((one) => factsOf(one, 'history')?.isConfirmed !== false);
   const fragmented = draft.find('fragmented');
   const remedy = full.length === 0 ? 'none' : remedyOf(draft);
+  const hasFailed = listFailed(draft).length > 0;
   if (remedy === 'raise') raiseQuota(draft, full);
   if (remedy === 'compact') {
     compact(draft, [...full, ...uncompacted, ...fragmented], 0);
+    if (hasFailed) offerHigherQuota(draft, full);
+    if (hasFailed) disarm(draft, full);
     offerSpace(draft, full);
   } else {
     const shrinking = [...(remedy === 'defragment' ? full : []), ...fragmented];
     if (uncompacted.length > 0) compact(draft, [...uncompacted, ...shrinking], KEPT_REVISIONS);
     else defragment(draft, shrinking);
+    const isMeasuredFully = draft.members.every((one) => one.isUnstarted || isMeasured(one));
+    if (remedy === 'defragment' && isMeasuredFully) offerHigherQuota(draft, full);
     // A reclaim disarms the alarm itself.
-    if (uncompacted.length === 0) disarm(draft, full);
-    if (draft.members.some((one) => !one.isUnstarted && !isMeasured(one))) {
-      offerReclaim(draft, full);
-    }
+    if (uncompacted.length === 0 || hasFailed) disarm(draft, full);
+    if (!isMeasuredFully) offerReclaim(draft, full);
   }
   preventGrowth(draft, uncompacted, history);
 }
@@ -101,7 +106,8 @@ function raiseQuota(draft: Draft, serves: Findings): void {
   );
   draft.requireWorking(serves);
   const text = planMessage('raise-quota', { names: list(members), bytes });
-  draft.add(serves, 'raise-quota', joinMessages(text, ...draft.deployment.settings), {
+  const where = whereToSet(draft.deployment, 'cluster');
+  draft.add(serves, 'raise-quota', joinMessages(text, ...where), {
     members,
     interrupts: draft.outageOf(members),
   });
@@ -126,7 +132,7 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
   const hidesWriter = draft.situation.hasNoSpaceAlarm && !draft.has('find-growth');
   const text = hidesWriter ? joinMessages(reclaim, planMessage('stop-if-growing')) : reclaim;
   const kept = keptRevisions === 0 ? [] : ['--keep-revisions', String(keptRevisions)];
-  draft.add(serves, 'reclaim', text, {
+  addDefragmenting(draft, serves, 'reclaim', text, {
     members: namesOf(draft.voters),
     interrupts: isOnDatabase ? null : draft.outageOf(),
     loses: 'history',
@@ -152,7 +158,7 @@ function reclaimWithLearners(
       : planMessage('compact-old', { n: formatCount(keptRevisions) });
   const text = joinMessages(compaction, planMessage('how-to-compact', { names }));
   draft.add(serves, 'compact', text, { members: [], loses: 'history', action: 'openStorage' });
-  const offline = planMessage('defragment-learner', { names });
+  const offline = withDiskSpace(draft, planMessage('defragment-learner', { names }));
   draft.add(serves, 'defragment-learner', offline, { members, interrupts: 'member' });
   defragmentVoters(draft, serves);
   disarm(draft, serves);
@@ -170,7 +176,7 @@ function offerForcedReclaim(draft: Draft, serves: Findings): void {
   const members = namesOf(draft.findDoubtful().failing);
   if (!draft.situation.hasNoSpaceAlarm || members.length === 0) return;
   const text = withFullLearners(draft, planMessage('reclaim-now', { names: list(members) }));
-  draft.add(serves, 'reclaim-now', text, {
+  draft.add(serves, 'reclaim-now', withDiskSpace(draft, text), {
     members,
     isFallback: true,
     interrupts: 'cluster',
@@ -192,7 +198,9 @@ function offerReclaim(draft: Draft, serves: Findings): void {
 }
 
 function offerSpace(draft: Draft, serves: Findings): void {
-  const text = planMessage(draft.situation.isLocal ? 'make-space-local' : 'make-space');
+  const text = draft.situation.isLocal
+    ? planMessage('make-space-local')
+    : joinMessages(planMessage('make-space'), ...whereToSet(draft.deployment, 'cluster'));
   draft.add(serves, 'make-space', text, { isFallback: true, action: 'openStorage' });
 }
 
@@ -241,7 +249,7 @@ function defragment(draft: Draft, serves: Findings): void {
     defragmentVoters(draft, serves);
   }
   if (members.length === 0) return;
-  const text = planMessage('defragment-learner', { names: list(members) });
+  const text = withDiskSpace(draft, planMessage('defragment-learner', { names: list(members) }));
   draft.add(serves, 'defragment-learner', text, { members, interrupts: 'member' });
 }
 
@@ -250,13 +258,17 @@ function offerForcedDefragmentation(draft: Draft, serves: Findings): void {
   const members = namesOf(draft.findDoubtful().failing);
   if (!draft.situation.hasNoSpaceAlarm || members.length === 0) return;
   const text = planMessage('defragment-now', { names: list(members) });
-  draft.add(serves, 'defragment-now', text, { members, isFallback: true, interrupts: 'cluster' });
+  draft.add(serves, 'defragment-now', withDiskSpace(draft, text), {
+    members,
+    isFallback: true,
+    interrupts: 'cluster',
+  });
 }
 
 function defragmentVoters(draft: Draft, serves: Findings): void {
   const members = namesOf(draft.voters);
   const hasLearner = members.length < draft.members.length;
-  draft.add(serves, 'defragment', planMessage('defragment'), {
+  addDefragmenting(draft, serves, 'defragment', planMessage('defragment'), {
     members,
     interrupts: draft.outageOf(members),
     action: 'openStorage',
@@ -268,7 +280,7 @@ function preventGrowth(draft: Draft, uncompacted: Findings, history: Findings): 
   if (uncompacted.length > 0) draft.requireWorking(uncompacted);
   const text = draft.situation.isLocal
     ? planMessage('auto-compact-local')
-    : joinMessages(planMessage('auto-compact'), ...draft.deployment.settings);
+    : joinMessages(planMessage('auto-compact'), ...whereToSet(draft.deployment, 'cluster'));
   draft.add(uncompacted, 'auto-compact', text, {
     members: namesOf(draft.members),
     interrupts: draft.outageOf(),

@@ -1,5 +1,6 @@
 /** Plans for a cluster that serves, but is slow, misconfigured or misused. */
 
+import { whereToSet } from '#common/diagnosis/deployments.ts';
 import { joinMessages } from '#common/diagnosis/step.ts';
 import { factsOf } from '#contract/diagnosis/facts.ts';
 import type { Detection } from '#contract/diagnosis/findings.ts';
@@ -74,7 +75,8 @@ export function reconfigure(draft: Draft): void {
     const name = finding.member ?? '';
     const url = factsOf(finding, 'advertised')?.workingUrl ?? '';
     const text = planMessage('advertise-url', { name, url });
-    draft.add([finding], 'advertise-url', joinMessages(text, ...draft.deployment.settings), {
+    const where = whereToSet(draft.deployment, 'member');
+    draft.add([finding], 'advertise-url', joinMessages(text, ...where), {
       interrupts: draft.outageOf([name]),
     });
   }

@@ -1,11 +1,11 @@
 /** Plans for unsafe or mixed versions, and for the stale members that an upgrade reveals. */
 import type { Message } from '#base/message.ts';
+import { whereToSet } from '#common/diagnosis/deployments.ts';
 import { joinMessages, step } from '#common/diagnosis/step.ts';
 import { factsOf } from '#contract/diagnosis/facts.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import { planMessage } from '#messages/plan.ts';
 import { appliesTo } from '#remote/etcd-facts.ts';
-import { findPath } from '../rules/upgrade-path.ts';
 import { type Draft, list, membersOf, namesOf, read, snapshotsOf, write } from './draft.ts';
 import type { Member } from './situation.ts';
 
@@ -17,7 +17,7 @@ export function upgrade(draft: Draft): void {
 }
 
 function alignVersions(draft: Draft, unsafe: readonly string[]): Step[] {
-  const { upgrade, ahead, newest, skipping, downgrade } = findPath(draft.members);
+  const { upgrade, ahead, newest, skipping, downgrade } = draft.path;
   if (downgrade !== null) return joinPath(draft, []);
   // The check prescribes the next minor version, once it has found no obstacle.
   if (ahead.length > 0 && upgrade) return [...joinPath(draft, skipping), checkUpgrade(draft)];
@@ -29,24 +29,32 @@ function alignVersions(draft: Draft, unsafe: readonly string[]): Step[] {
     unsafe.length > 0
       ? planMessage('upgrade-patch', { names })
       : planMessage('upgrade-rest', { names, version: newest });
-  return [restart(draft, 'upgrade', members, text)];
+  return [changeVersion(draft, 'upgrade', members, text)];
 }
 
 /** Completes a downgrade, or brings the oldest members and those in `returning` to the required patch release. */
 export function joinPath(draft: Draft, returning: string[]): Step[] {
-  const { from: version, upgrade, unpatched, downgrade } = findPath(draft.members);
+  const { from: version, unpatched, downgrade } = draft.path;
   if (downgrade !== null) {
     const { to, remaining } = downgrade;
     const text = planMessage('downgrade', { names: list(remaining), version: to });
-    return remaining.length > 0 ? [restart(draft, 'downgrade', remaining, text)] : [];
+    return remaining.length > 0 ? [changeVersion(draft, 'downgrade', remaining, text)] : [];
   }
-  const patch = upgrade?.requiredPatch ?? version;
   const returns = planMessage('return-version', { names: list(returning), version });
-  const patches = planMessage('upgrade-required', { names: list(unpatched), version, patch });
   return [
-    restart(draft, 'return-version', returning, returns),
-    restart(draft, 'upgrade', unpatched, patches),
+    changeVersion(draft, 'return-version', returning, returns),
+    changeVersion(draft, 'upgrade', unpatched, describePatch(draft)),
   ].filter(({ members }) => members.length > 0);
+}
+
+function describePatch({ path, deployment, situation }: Draft): Message {
+  const { from: version, requiredPatch: patch, upgrade, unpatched } = path;
+  const params = { names: list(unpatched), version, patch };
+  if (deployment.changeVersion === undefined) return planMessage('upgrade-required', params);
+  const text = planMessage('upgrade-supplied-patch', params);
+  const release = upgrade?.supplied?.releases[situation.deployment ?? ''];
+  if (release === undefined) return text;
+  return joinMessages(text, planMessage('supplying-release', { release, patch }));
 }
 
 export function removeStale(draft: Draft): void {
@@ -56,7 +64,7 @@ export function removeStale(draft: Draft): void {
     id: factsOf(finding, 'stale')?.memberId ?? '',
   }));
   draft.requireWorking(found);
-  const { from } = findPath(draft.members);
+  const { from } = draft.path;
   // Before 3.6, only the upgrade check shows which members have the rows.
   const steps = appliesTo('listsMembersOfDatabase', from)
     ? [saveBackup(), ...cureStale(draft, stale, namesOf(draft.members))]
@@ -73,7 +81,7 @@ export function cureStale(
   stale: readonly { name: string; id: string }[],
   holders: readonly string[],
 ): Step[] {
-  const { from, unpatched } = findPath(draft.members);
+  const { from, unpatched } = draft.path;
   const patched = appliesTo('listsMembersOfDatabase', from) ? [] : unpatched;
   const patching = patched.length > 0 ? joinPath(draft, []) : [];
   const listing = draft.members.filter(
@@ -110,7 +118,13 @@ function prepareRemoval(draft: Draft, members: string[]): Step[] {
 
 export function forceSnapshot(draft: Draft, members: readonly string[]): Message {
   const first = planMessage('force-snapshot', { names: list(members) });
-  return joinMessages(first, planMessage('end-force-snapshot'), ...draft.deployment.settings);
+  const where = whereToSet(draft.deployment, 'temporary');
+  return joinMessages(first, ...where, planMessage('end-force-snapshot'));
+}
+
+export function changeVersion(draft: Draft, id: string, members: string[], text: Message): Step {
+  const how = draft.deployment.changeVersion;
+  return restart(draft, id, members, how ? joinMessages(text, how) : text);
 }
 
 export function restart(draft: Draft, id: string, members: string[], text: Message): Step {

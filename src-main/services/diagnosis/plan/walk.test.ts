@@ -167,7 +167,7 @@ function* pathsOfUpgrades(place: Place): Generator<Path> {
     { member: 'm0', result },
   ];
   for (const { situation } of casesOf(place)) {
-    const { upgrade } = findPath(situation.members);
+    const { upgrade } = findPath(situation);
     if (upgrade === undefined) continue;
     const health = situation.hasQuorum ? judge() : judge('no');
     const judgements = {

@@ -260,6 +260,7 @@ export interface Scrape {
   disconnections: Record<string, number>;
   descriptors: { open: number; limit: number } | null;
   isDefragmenting: boolean;
+  failedDefragmentations: number;
   /** The snapshots that clients are downloading. */
   downloads: number;
   /** 1 until the first user or role is added. */

@@ -1,53 +1,219 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Message } from '#base/message.ts';
+import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
+import {
+  CHECK_IDS,
+  type Check,
+  type CheckId,
+  type Detection,
+  type Gap,
+  withSymptoms,
+} from '#contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { upgradeMessage } from '#messages/upgrade.ts';
 import { parseDebugVars } from '../collect/debug-vars.ts';
 import { situationOf } from '../plan/situation.ts';
 import { planUpgrade } from '../plan/upgrade.ts';
+import { detection } from '../testing/arbitrary-cases.ts';
 import { readRecording } from '../testing/recordings.ts';
+import { diagnose } from './diagnose.ts';
+import { findSafetyGaps } from './restart-safety.ts';
 import { mayBeStale } from './stale.ts';
 import { compareRows, judgeUpgrade, type RowDifference, worstOf } from './upgrade.ts';
 import { findPath } from './upgrade-path.ts';
 
 const CONFIGURED = 'etcd --advertise-client-urls=http://10.0.0.1:2379';
+/** A restart is safe despite a warning of these kinds. Any other kind, including a new one, must block the upgrade. */
+const HARMLESS: readonly CheckId[] = [
+  ...(['slow-disk', 'slow-member', 'slow-peer', 'leader-flapping', 'large-reads'] as const),
+  ...(['watch-leak', 'slow-watchers', 'lease-leak', 'no-compaction', 'fragmented'] as const),
+  ...(['stale-endpoint', 'advertised-url', 'even-voters'] as const),
+  ...(['unsafe-version', 'version-skew'] as const),
+];
 
-/** Checks the upgrade of a healthy cluster to 3.6, and returns the result for the flags and the IDs of the steps. */
-function check(
-  commandLine: string,
-  hasV2Keys: boolean | null,
-  database: RowDifference | Message = compareRows([], []),
-) {
-  const seen = readRecording('sound and idle').observations;
-  const { flags } = parseDebugVars(JSON.stringify({ cmdline: commandLine.split(' ') }));
-  for (const member of seen.members) {
-    member.flags = flags;
-    member.status &&= { ...member.status, version: '3.5.37' };
-  }
-  const situation = situationOf(seen);
-  const path = findPath(situation.members);
-  const upgrade = path.upgrade ?? expect.unreachable();
-  const databases = new Map(seen.members.map(({ name }) => [name, database]));
-  const judgements = judgeUpgrade({ seen, findings: [], path, upgrade, databases, hasV2Keys });
-  const steps = planUpgrade(situation, { upgrade, judgements, stale: [], needsDownload: false });
-  return { flags: worstOf(judgements.flags), steps: steps.map(({ id }) => id) };
+interface Given {
+  version?: string;
+  commandLine?: string;
+  deployment?: DeploymentId;
+  findings?: Detection[];
+  checks?: Check[];
+  database?: RowDifference | Message;
+  /** The first member serves the v2 API. */
+  v2?: { hasKeys: boolean };
+  /** The number of members. The last of four is a learner. */
+  size?: number;
 }
 
+/** Checks the upgrade of a cluster that is healthy except for what is given. */
+function check(given: Given) {
+  const { version = '3.6.17', commandLine = CONFIGURED, findings = [], checks = [] } = given;
+  const seen = readRecording('sound and idle').observations;
+  const { flags } = parseDebugVars(JSON.stringify({ cmdline: commandLine.split(' ') }));
+  const [first = expect.unreachable()] = seen.members;
+  seen.members.push({ ...first, name: 'learner', id: 'f', isLearner: true });
+  seen.members.length = given.size ?? 3;
+  for (const member of seen.members) {
+    member.flags = flags;
+    member.status &&= { ...member.status, version };
+  }
+  const situation = { ...situationOf(seen), deployment: given.deployment ?? null };
+  const path = findPath(situation);
+  const upgrade = path.upgrade ?? expect.unreachable();
+  const database = given.database ?? compareRows([], []);
+  const judgements = judgeUpgrade({
+    seen,
+    findings,
+    path,
+    upgrade,
+    gaps: findSafetyGaps(seen, checks),
+    databases: new Map(seen.members.map(({ name }) => [name, database])),
+    v2Servers: new Map(given.v2 && [[first.name, given.v2]]),
+  });
+  const steps = planUpgrade(situation, { upgrade, judgements, stale: [], needsDownload: false });
+  return {
+    judgements,
+    result: worstOf(Object.values(judgements).flat()),
+    ids: steps.map(({ id, isFallback }) => (isFallback ? `${id}?` : id)),
+    textOf: (id: string) => steps.find((step) => step.id === id)?.text.text,
+  };
+}
+
+function skipped(id: CheckId, reason: Message, more: Partial<Gap> = {}): Check[] {
+  return [{ id, result: 'passed', gaps: [{ member: 'm1', reason, ...more }] }];
+}
+
+describe.each(CHECK_IDS)('the finding %s', (id) => {
+  const withSeverity = (severity: Detection['severity']) =>
+    check({ findings: [{ ...detection(id, 'm1'), severity }] });
+  const isHarmless = HARMLESS.includes(id);
+
+  test('blocks the upgrade from the severity at which a restart is unsafe', () => {
+    expect(withSeverity('info').result).toBe('yes');
+    expect(withSeverity('warning').result).toBe(isHarmless || id === 'quota' ? 'yes' : 'no');
+    expect(withSeverity('critical').result).toBe('no');
+    expect(withSeverity('critical').ids).toEqual(['repair-first', 'check-upgrade']);
+  });
+
+  test('rules out a yes if it could block the upgrade and its check was skipped', () => {
+    const { result, ids } = check({ checks: skipped(id, diagnosisMessage('gap.sampling')) });
+    expect(result).toBe(isHarmless ? 'yes' : 'unknown');
+    expect(ids.includes('upgrade-minor')).toBe(isHarmless);
+  });
+});
+
+test('names the expired peer certificate that the rules have found', () => {
+  const name = 'a restart of one member with an expired peer certificate';
+  const findings = withSymptoms(diagnose(readRecording(name).observations).diagnosis.findings);
+  const details = check({ findings }).judgements.health.map(({ detail }) => detail?.text);
+  expect(details).toContainEqual(expect.stringMatching(/^Certificate has expired\. .*peer/));
+});
+
 test.each([
-  [CONFIGURED, null, 'yes'],
-  [CONFIGURED, false, 'unknown'],
-  [`${CONFIGURED} --enable-v2`, false, 'no'],
-  [`${CONFIGURED} --config-file etcd.yaml`, null, 'unknown'],
-  ['etcd', null, 'unknown'],
-  ['k3s server', null, 'unknown'],
-])('judges the flags of "%s" (v2 keys: %s) as %s', (commandLine, hasV2Keys, result) => {
-  const { flags, steps } = check(commandLine, hasV2Keys);
-  expect(flags).toBe(result);
-  expect(steps.includes('compare-flags')).toBe(result === 'unknown');
+  [6, 'no'],
+  [7, 'yes'],
+])('judges a certificate with %d days left as %s', (measured, result) => {
+  const finding = detection('certificate-expiry', 'm1');
+  const findings = [{ ...finding, evidence: { ...finding.evidence, measured } }];
+  expect(check({ findings }).result).toBe(result);
+});
+
+test.each([
+  ['certificate-expiry', 'noTls', 'm1', 3, 'yes'],
+  ['quota', 'noQuota', 'm1', 3, 'yes'],
+  ['diverged', 'memberNotHashed', 'learner', 4, 'yes'],
+  ['diverged', 'memberNotHashed', 'm1', 4, 'unknown'],
+  ['peer-url', 'notInFlags', 'm0', 1, 'yes'],
+  ['forced-start', 'notInFlags', 'm0', 1, 'unknown'],
+] as const)(
+  'judges a gap of %s (%s) on %s of %d members as %s',
+  (id, key, member, size, result) => {
+    const checks = skipped(id, diagnosisMessage(`gap.${key}`), { member });
+    expect(check({ checks, size }).result).toBe(result);
+  },
+);
+
+test.each([
+  ['certificate-expiry', diagnosisMessage('gap.peerPort'), {}, 'kubeadm certs renew etcd-peer'],
+  ['forced-start', diagnosisMessage('gap.commandLine'), {}, 'force-new-cluster'],
+  ['peer-url', diagnosisMessage('gap.notInFlags'), {}, 'peer URL'],
+  ['crash-loop', diagnosisMessage('gap.metric'), {}, 'repeated starts'],
+  ['quota', diagnosisMessage('gap.metrics', { error: '' }), { needs: 'metrics' }, 'below 95%'],
+] as const)('has the operator check %s on the hosts first', (id, reason, more, instruction) => {
+  const { result, ids, textOf } = check({
+    checks: skipped(id, reason, more),
+    deployment: 'kubeadm',
+  });
+  expect([result, ids[0], ids.at(-2)]).toEqual(['unknown', 'check-hosts', 'upgrade-minor']);
+  expect(textOf('check-hosts')).toContain(instruction);
+});
+
+test.each([
+  [CONFIGURED, undefined, 'yes'],
+  [CONFIGURED, { hasKeys: false }, 'no'],
+  ['etcd', { hasKeys: false }, 'no'],
+  [`${CONFIGURED} --enable-v2=false`, undefined, 'no'],
+  [`${CONFIGURED} --config-file etcd.yaml`, undefined, 'unknown'],
+  ['etcd', undefined, 'unknown'],
+  ['k3s server', undefined, 'unknown'],
+])('judges the flags of "%s" (v2 API: %j) as %s', (commandLine, v2, result) => {
+  const { judgements, ids } = check({ version: '3.5.37', commandLine, ...(v2 && { v2 }) });
+  expect(worstOf(judgements.flags)).toBe(result);
+  expect(ids.includes('compare-flags')).toBe(result === 'unknown');
+  expect(ids.includes('check-variables')).toBe(result === 'yes');
+});
+
+test('names the settings to look for, and the guide', () => {
+  expect(check({ version: '3.4.23' }).textOf('check-variables')).toContain('ETCD_LOGGER=capnslog');
+  expect(check({ commandLine: 'etcd' }).textOf('compare-flags')).toMatch(
+    /experimental-compaction-batch-limit.* https:\/\/etcd\.io\/docs\/v3\.7\/upgrades\/upgrade_3_7\/ /,
+  );
+});
+
+test('turns the v2 API off before the snapshot, and then checks the data folders', () => {
+  expect(check({ version: '3.5.37', v2: { hasKeys: false } }).ids).toEqual([
+    ...['save-backup', 'clear-v2', 'change-flags', 'snapshot-v2', 'check-v2', 'check-upgrade'],
+  ]);
+});
+
+test('checks the data folders of every cluster before 3.6', () => {
+  expect(check({ version: '3.5.37' }).ids).toEqual([
+    ...['save-backup', 'check-variables', 'check-v2', 'snapshot-v2?', 'clear-v2?'],
+    ...['upgrade-minor', 'verify-upgrade'],
+  ]);
 });
 
 test('gives a remedy before it repeats a check that could not read a database', () => {
-  const denied = upgradeMessage('unreadable', { error: 'permission denied' });
-  expect(check(CONFIGURED, null, denied).steps).toEqual(['resolve-unknown', 'check-upgrade']);
+  const database = upgradeMessage('unreadable', { error: 'permission denied' });
+  expect(check({ database }).ids).toEqual(['resolve-unknown', 'check-upgrade']);
+});
+
+describe.each([
+  ['kubeadm', 'kubeadm upgrade plan', 'etcd.local.extraArgs', 'out of the ConfigMap'],
+  ['k3s', 'https://docs.k3s.io/upgrades/manual', 'k3s/config.yaml.', 'config.yaml.d'],
+  ['rke2', 'https://docs.rke2.io/upgrades/manual', 'rke2/config.yaml.', 'config.yaml.d'],
+  ['bitnami', 'image.tag', 'extraEnvVars', 'kubectl set env'],
+] as const)('the steps for %s', (deployment, installs, lasting, temporary) => {
+  test('accept 3.5.26, and name the way to change the version', () => {
+    const [old, enough] = ['3.5.25', '3.5.26'].map((version) => check({ version, deployment }));
+    expect(old?.textOf('upgrade')).toContain('3.5.26');
+    expect(old?.textOf('upgrade')).toContain(installs);
+    expect(old?.textOf('upgrade')).not.toContain('latest');
+    expect(enough?.textOf('upgrade-minor')).toContain(installs);
+    expect(enough?.textOf('check-v2')).toContain('etcdutl 3.5.32');
+  });
+
+  test('keep a lasting setting apart from a temporary one', () => {
+    const { textOf } = check({ version: '3.5.26', deployment, v2: { hasKeys: true } });
+    expect(textOf('change-flags')).toContain(lasting);
+    expect(textOf('snapshot-v2')).toContain(temporary);
+    expect(textOf('snapshot-v2')).not.toMatch(/extraArgs|extraEnvVars|belong under/);
+  });
+});
+
+test('names the release of k3s that has the required patch, and demands more of plain etcd', () => {
+  const version = '3.5.21';
+  expect(check({ version, deployment: 'k3s' }).textOf('upgrade')).toContain('v1.33.7+k3s3');
+  expect(check({ version: '3.5.26' }).textOf('upgrade')).toContain('at least 3.5.32');
 });
 
 test.each([

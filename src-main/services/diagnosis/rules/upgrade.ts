@@ -1,7 +1,7 @@
 /** Decides for each member whether something blocks the upgrade to the next minor version. It is pure. */
 import { Message } from '#base/message.ts';
-import { joinMessages } from '#common/diagnosis/step.ts';
-import type { CheckId, Detection, Phrase } from '#contract/diagnosis/findings.ts';
+import { joinMessages, toMessage } from '#common/diagnosis/step.ts';
+import { type Detection, isProblem, type Phrase } from '#contract/diagnosis/findings.ts';
 import type { UpgradeCheck, UpgradeResult } from '#contract/diagnosis/upgrade.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { upgradeMessage } from '#messages/upgrade.ts';
@@ -9,6 +9,7 @@ import { appliesTo, type Upgrade } from '#remote/etcd-facts.ts';
 import { notExamined } from './members.ts';
 import type { ListedMember, MemberObservations, Observations } from './observations.ts';
 import { isWorking } from './progress.ts';
+import { makesRestartUnsafe, type SafetyGap } from './restart-safety.ts';
 import type { UpgradePath } from './upgrade-path.ts';
 
 export type Row = Pick<ListedMember, 'id' | 'name' | 'isLearner'>;
@@ -24,17 +25,20 @@ export interface UpgradeEvidence {
   /** Without the stale members. */
   seen: Observations;
   findings: readonly Detection[];
+  gaps: readonly SafetyGap[];
   path: UpgradePath;
   upgrade: Upgrade;
   /** By member name. A message states why the database was not read. */
   databases: ReadonlyMap<string, RowDifference | Message>;
-  /** null if the v2 API is off, or does not matter for this upgrade. */
-  hasV2Keys: boolean | null;
+  /** The members that serve the v2 API, if that matters for this upgrade, and whether each shows keys. */
+  v2Servers: ReadonlyMap<string, { hasKeys: boolean }>;
 }
 
 interface Judgement {
   result: UpgradeResult;
   detail?: Phrase | undefined;
+  /** The skipped check of the diagnosis that makes the result unknown. */
+  gap?: SafetyGap;
 }
 
 /** The results of each check, for the members and for the cluster (null). */
@@ -46,18 +50,6 @@ const ROW_MESSAGES = {
   missing: 'missingMembers',
   learners: 'staleLearners',
 } as const;
-/** With one of these warnings, a rolling restart can lose the quorum or data. */
-const BLOCKING: readonly CheckId[] = [
-  'member-down',
-  'member-stalled',
-  'member-isolated',
-  'member-unstarted',
-  'member-foreign',
-  'peer-disconnected',
-  'peer-url',
-  'crash-loop',
-  'forced-start',
-];
 
 export function compareRows(stored: readonly Row[], members: readonly Row[]): RowDifference {
   const find = (rows: readonly Row[], { id }: Row) => rows.find((row) => row.id === id);
@@ -76,7 +68,7 @@ export function worstOf(all: readonly { result: UpgradeResult }[]): UpgradeResul
 }
 
 export function judgeUpgrade(evidence: UpgradeEvidence): Judgements {
-  const { seen, findings, upgrade, hasV2Keys } = evidence;
+  const { seen } = evidence;
   const unlisted = { member: null, ...unknown(diagnosisMessage('gap.memberList')) };
   const forEach = (judge: (member: MemberObservations) => Judgement) => [
     ...seen.members.map((member) => ({
@@ -85,22 +77,66 @@ export function judgeUpgrade(evidence: UpgradeEvidence): Judgements {
     })),
     ...(seen.hasMemberList ? [] : [unlisted]),
   ];
-  const v2 = hasV2Keys ? no(upgradeMessage('hasV2Keys')) : unknown(upgradeMessage('v2Hidden'));
+  const members = forEach(({ name }) => judgeRows(evidence, name, ['stale', 'missing']));
   return {
     health: [
-      ...findings.filter(makesRestartUnsafe).map(({ member, title }) => ({ member, ...no(title) })),
+      ...judgeDiagnosis(evidence, worstOf(members) === 'no'),
       ...forEach((member) => judgeProgress(isWorking(seen, member))),
     ],
     path: forEach((member) => judgeVersion(evidence, member)),
-    members: forEach(({ name }) => judgeRows(evidence, name, ['stale', 'missing'])),
+    members,
     learners: forEach(({ name }) => judgeRows(evidence, name, ['learners'])),
     flags: forEach((member) => judgeFlags(evidence, member)),
-    'v2-data': [{ member: null, ...(upgrade.rejectsV2Data ? v2 : YES) }],
+    'v2-data': judgeV2(evidence),
   };
 }
 
-function makesRestartUnsafe({ id, severity }: Detection): boolean {
-  return severity === 'critical' || (severity === 'warning' && BLOCKING.includes(id));
+/** If the check `members` has failed, it reports the stale members, and its steps cure them. */
+function judgeDiagnosis(
+  { findings, gaps }: UpgradeEvidence,
+  hasWrongRows: boolean,
+): Judgements['health'] {
+  const problems = findings.filter(
+    (one) => isProblem(one) && !(hasWrongRows && one.id === 'member-stale'),
+  );
+  const unsafe = problems.filter(makesRestartUnsafe);
+  // The finding is usually the reason for the skipped checks too.
+  if (unsafe.length > 0) {
+    return unsafe.map(({ member, title, evidence }) => ({
+      member,
+      ...no(
+        upgradeMessage('finding', {
+          title: toMessage(title),
+          evidence: toMessage(evidence.summary),
+        }),
+      ),
+    }));
+  }
+  const skipped = gaps.map((gap) => {
+    const { member, reason } = gap;
+    const alike = gaps.filter((other) => other.reason.text === reason.text);
+    const ids = [...new Set(alike.map(({ id }) => id))].join(', ');
+    return {
+      member,
+      gap,
+      ...unknown(upgradeMessage('notChecked', { ids, reason: toMessage(reason) })),
+    };
+  });
+  const harmless = problems.map(({ member, title }) => ({
+    member,
+    ...YES,
+    detail: upgradeMessage('harmless', { title: toMessage(title) }),
+  }));
+  return [...skipped, ...harmless];
+}
+
+function judgeV2({ upgrade, v2Servers }: UpgradeEvidence): Judgements['v2-data'] {
+  if (!upgrade.rejectsV2Data) return [{ member: null, ...YES }];
+  if (v2Servers.size === 0) return [{ member: null, ...unknown(upgradeMessage('v2Hidden')) }];
+  return [...v2Servers].map(([member, { hasKeys }]) => ({
+    member,
+    ...no(upgradeMessage(hasKeys ? 'hasV2Keys' : 'writesV2')),
+  }));
 }
 
 function judgeProgress(works: boolean | null): Judgement {
@@ -117,7 +153,7 @@ function judgeVersion(
   if (path.skipping.includes(name))
     return no(upgradeMessage('skipsVersion', { version, next: upgrade.to }));
   if (!path.unpatched.includes(name)) return YES;
-  return no(upgradeMessage('needsPatch', { version, patch: upgrade.requiredPatch }));
+  return no(upgradeMessage('needsPatch', { version, patch: path.requiredPatch }));
 }
 
 function judgeRows(
@@ -142,21 +178,24 @@ function judgeRows(
 }
 
 function judgeFlags(
-  { upgrade, hasV2Keys }: UpgradeEvidence,
-  { flags }: MemberObservations,
+  { upgrade, v2Servers }: UpgradeEvidence,
+  { name, flags }: MemberObservations,
 ): Judgement {
-  if (flags === 'unread' || flags?.removedFlags === undefined)
-    return unknown(upgradeMessage('noCommandLine'));
-  const [first, ...rest] = flags.removedFlags.flatMap((flag) => {
+  const known = flags === 'unread' ? null : flags;
+  const removed = known?.removedFlags ?? [];
+  const changes = removed.flatMap((flag) => {
     const replacement = upgrade.removedFlags[flag];
     if (replacement === undefined) return [];
     return replacement === null
       ? upgradeMessage('removeFlag', { flag })
       : upgradeMessage('replaceFlag', { flag, replacement });
   });
+  if (v2Servers.has(name) && !removed.includes('enable-v2'))
+    changes.push(upgradeMessage('servesV2'));
+  const [first, ...rest] = changes;
   if (first !== undefined) return no(joinMessages(first, ...rest));
-  if (hasV2Keys !== null) return unknown(upgradeMessage('servesV2'));
-  if (!flags.isConfigured) return unknown(upgradeMessage('otherSettings'));
+  if (known?.removedFlags === undefined) return unknown(upgradeMessage('noCommandLine'));
+  if (!known.isConfigured) return unknown(upgradeMessage('otherSettings'));
   return { ...YES, detail: upgradeMessage('variablesHidden') };
 }
 

@@ -5,7 +5,9 @@
 
 const KEYS_BY_CATALOGUE = {
   deployment: `
-    etcd.stop systemd.settings kubeadm.settings rancher.oldData rancher.stopOthers rancher.settings bitnami.settings`,
+    etcd.stop systemd.settings kubeadm.settings rancher.oldData rancher.stopOthers rancher.settings bitnami.settings
+    kubeadm.lasting kubeadm.patch kubeadm.temporary kubeadm.version kubeadm.renew rancher.version bitnami.temporary
+    bitnami.version`,
   plan: `
     verify examine-again confirm-working reach-all choose-cluster copy-cluster-writes keep-apart suspect-split
     rule-out-split move-clients stop-clients copy-side-writes copy-foreign-writes add-later reconnect-sides
@@ -17,7 +19,9 @@ const KEYS_BY_CATALOGUE = {
     find-delay relieve-disk relieve-cpu measure-network find-pauses limit-reads cancel-watches read-events
     revoke-leases upgrade-with-auth check-upgrade check-download resolve-unknown repair-first prepare-removal
     remove-through feature-gates compare-flags check-v2 if-v2 verify-upgrade stop-writer stop-if-growing
-    download-too-slow`,
+    download-too-slow supplying-release read-metrics check-hosts check-forced check-listener check-peer-dates
+    check-process check-variables unset-variables snapshot-v2 check-v2-again check-quota needs-disk
+    needs-disk-unknown if-disk-free`,
   startupStep: `
     onlyFirst onlyEarlier raiseQuota verify findFailure findWait findKill findSignal find.no-leader find.other-log
     find.slow findQuorum findQuorumLocal skipToLastResort skipLastResort repeatRestore confirmSingle findMembers
@@ -32,7 +36,8 @@ const KEYS_BY_CATALOGUE = {
     fix.address-changed fix.name-unresolved fix.certificate-file fix.certificate-expired fix.certificate-untrusted
     fix.certificate-name fix.certificate-usage fix.certificate-not-allowed fix.certificate-rejected fix.tls-mismatch
     fix.tls-parameters fix.version-change fix.flag-invalid fix.unsupported-platform fix.launch-failed
-    fix.image-unavailable fix.stopped-by-signal fix.program-bug fix.credentials-rejected fix.server-mismatch`,
+    fix.image-unavailable fix.stopped-by-signal fix.program-bug fix.credentials-rejected fix.server-mismatch
+    fix.v2-data checkV2`,
   startupReason: `
     fix.discovery-token-unknown fix.discovery-srv fix.discovery-unreachable fix.name-unlisted fix.dns-unreachable
     fix.executable-format fix.service-user fix.working-directory fix.environment-file fix.program-missing

@@ -65,6 +65,7 @@ export function soundMember(i: number, dice: Dice): Member {
     isUnstarted: false,
     isWorking: true,
     isAlarmed: false,
+    hasFailedDefragmentation: false,
     cutFrom: [],
     reach: 'answers',
     process: null,
@@ -149,5 +150,6 @@ export function arbitraryCase(seed: number): { situation: Situation; findings: D
     if (!isQuotaKnown && dice.oneIn(2)) state.quotaBytes = null;
     member.state = member.reach !== 'answers' && dice.oneIn(2) ? null : state;
   }
+  if (dice.oneIn(4)) dice.pick(members).hasFailedDefragmentation = true;
   return { situation, findings };
 }

@@ -104,6 +104,7 @@ export const EFFECTS: Readonly<Record<string, Effects>> = {
     removes: ['a rejected file', 'an unfinished restore'],
   },
   'deployment.rancher.unforce': UNFORCE,
+  'deployment.rancher.temporary': CLEAN_SETTINGS,
   'deployment.rancher.rejoinOthers': NEXT_MEMBER,
   'deployment.bitnami.saveLog': SAVE_LOG,
   'deployment.bitnami.stop': {
@@ -156,6 +157,8 @@ export const EFFECTS: Readonly<Record<string, Effects>> = {
   'plan.recover-local': NEW_CLUSTER,
   'plan.drop-address': CLEAN_SETTINGS,
   'plan.raise-quota': ROLL,
+  'plan.raise-quota-instead': ROLL,
+  'plan.free-disk': { discards: 'an incomplete copy' },
   'plan.auto-compact': ROLL,
   'plan.auto-compact-local': ROLL,
   'plan.renew-authority': ROLL,
@@ -186,6 +189,8 @@ export const EFFECTS: Readonly<Record<string, Effects>> = {
   'plan.upgrade-rest': ROLL,
   'plan.upgrade-required': ROLL,
   'plan.upgrade-minor': ROLL,
+  'plan.upgrade-supplied': ROLL,
+  'plan.upgrade-supplied-patch': ROLL,
   'plan.return-version': ROLL,
   'plan.downgrade': ROLL,
   'plan.republish': ROLL,
@@ -193,6 +198,8 @@ export const EFFECTS: Readonly<Record<string, Effects>> = {
   'plan.force-snapshot': { ...ROLL, provides: ['a temporary setting'] },
   'plan.end-force-snapshot': { ...ROLL, ...UNFORCE },
   'plan.clear-v2': { ...ON_CLUSTER, discards: 'the v2 keys' },
+  'plan.if-v2-keys': { ...ROLL, provides: ['a temporary setting'] },
+  'plan.end-v2': { ...ROLL, ...UNFORCE },
   'plan.remove-stale': REMOVE,
   'plan.replace-outdated': ON_CLUSTER,
 
@@ -224,7 +231,7 @@ export const EFFECTS: Readonly<Record<string, Effects>> = {
   'startupStep.fix.flag-unknown': CLEAN_SETTINGS,
   'startupStep.fix.flag-conflict': CLEAN_SETTINGS,
   'startupStep.fix.out-of-memory': CLEAN_SETTINGS,
-  'startupStep.fix.v2-data': { discards: 'the v2 keys' },
+  'startupStep.snapshotV2': { ...START, discards: 'the v2 keys' },
   // These let doctor check the quorum first, or concern another cluster.
   'startupStep.fix.join-refused': { discards: 'a member' },
   'startupStep.fix.member-duplicate': { discards: 'a member' },

@@ -34,9 +34,10 @@ const DELETE = {
   en: /\b(?:delete|remove(?! (?:the|that) cause)|erase|wipe|discard|destroy|purge|clear|drop|overwrite|truncate|format|rm)\b|(?:^|and |then )empty\b/i,
   zh: /删除|删掉|移除|清空|清除|抹除|丢弃|销毁|覆盖|截断|格式化|\brm\b/,
 };
+/** db.tmp is the incomplete copy that a failed defragmentation leaves. */
 const EVIDENCE = {
-  en: /\/(?:var|bitnami)\/|\b(?:folders?|data|db|database|volumes?|wal|logs?|snapshots?|backups?|PersistentVolumeClaim)\b/i,
-  zh: /\/(?:var|bitnami)\/|目录|文件夹|(?<!没有)数据|存储卷|日志|快照|备份|\b(?:db|wal|PersistentVolumeClaim)\b/i,
+  en: /\/(?:var|bitnami)\/|\b(?:folders?|data|db(?!\.tmp)|database|volumes?|wal|logs?|snapshots?|backups?|PersistentVolumeClaim)\b/i,
+  zh: /\/(?:var|bitnami)\/|目录|文件夹|(?<!没有)数据|存储卷|日志|快照|备份|\b(?:db(?!\.tmp)|wal|PersistentVolumeClaim)\b/i,
 };
 
 function inOneClause(first: RegExp, second: RegExp): RegExp {

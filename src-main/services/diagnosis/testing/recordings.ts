@@ -61,6 +61,7 @@ function withDefaults(seen: Observations): Observations {
     disconnections: {},
     descriptors: null,
     isDefragmenting: false,
+    failedDefragmentations: 0,
     downloads: 0,
     authRevision: null,
   };

@@ -2,10 +2,13 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
+import { hasHostSteps } from '#common/diagnosis/host-steps.ts';
 import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
+import DeploymentChoice from '#components/plan/DeploymentChoice.svelte';
 import PlanSteps from '#components/plan/PlanSteps.svelte';
+import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
 import type { UpgradeReport } from '#contract/diagnosis/upgrade.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -23,12 +26,21 @@ const w = useMessages(upgradeMessages);
 const TONES = { yes: '', no: 't-danger', unknown: 't-warn' } as const;
 const call = new Call();
 let report = $state.raw<UpgradeReport | null>(null);
+let deployment: DeploymentId | undefined;
+let wasUnlimited = false;
 
 async function check(download: boolean): Promise<void> {
   report = null;
-  const input = { clusterId: cluster.id, download };
+  wasUnlimited = download;
+  const input = { clusterId: cluster.id, download, deployment };
   const result = await call.read((signal) => client.call('diagnosis.upgrade', input, { signal }));
   if (result.ok) report = result.value;
+}
+
+/** The deployment also decides which patch release is enough, so the check runs again. */
+function choose(chosen: DeploymentId): void {
+  deployment = chosen;
+  void check(wasUnlimited);
 }
 
 onMount(() => {
@@ -56,6 +68,9 @@ onMount(() => {
       {/each}
     </ul>
     <h3 class="sm strong">{w('steps')}</h3>
+    {#if hasHostSteps(report.steps)}
+      <DeploymentChoice deployment={report.deployment ?? null} onchoose={choose} />
+    {/if}
     <PlanSteps steps={report.steps} {cluster} />
   {/if}
   {#snippet footer()}

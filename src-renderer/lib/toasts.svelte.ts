@@ -9,8 +9,14 @@ export interface Toast {
   /** A notice replaces the previous notice with the same tag. */
   tag?: string;
   text: string;
-  /** A follow-up action, such as Undo, Try again or Compare. Its `warning` is shown below the text. Ctrl+Z runs an undo. */
-  action?: { label: string; run: () => void; warning?: string; isUndo?: boolean };
+  /** A follow-up action, such as Undo, Try again or Compare. Its `warning` is shown below the text. */
+  action?: {
+    label: string;
+    run: () => void;
+    warning?: string;
+    /** For an undo, the id of the cluster that it changes. Ctrl+Z runs it only while that cluster is shown. */
+    undoesIn?: string;
+  };
 }
 
 export class Toasts {

@@ -30,7 +30,7 @@ export function undoAction(
   const action = (id: string, isRedo: boolean) => ({
     label: w(isRedo ? 'redo' : 'undo'),
     run: () => run(id, isRedo),
-    isUndo: !isRedo,
+    ...(!isRedo && { undoesIn: clusterId }),
     ...(isInStore && { warning: w(isRedo ? 'redoBypasses' : 'undoBypasses') }),
   });
 

@@ -15,11 +15,13 @@ const MAX_SUBJECT_CHARS = 80;
 const UNDO_KEYS = 'mod+z';
 const TONES = { done: 't-ok', failed: 't-danger', notice: 't-warn' } as const;
 
-const { toasts, clusters, shortcuts } = useApp();
+const app = useApp();
+const { toasts, clusters, shortcuts } = app;
 const w = useMessages(writeMessages);
 const actionName = useMessages(writeActions);
 const t = useT();
 const toast = $derived(toasts.current);
+const hasShortcut = $derived(app.cluster !== null && toast?.action?.undoesIn === app.cluster.id);
 
 /** Names the action, its subject and its cluster. */
 function describe({ action, subject, clusterId }: FailedWrite['write']): string {
@@ -48,7 +50,7 @@ $effect(() =>
     label: () => t('shortcuts.undo'),
     group: () => t('shortcuts.groupApp'),
     inFields: false,
-    when: () => toast?.action?.isUndo === true && !isTyping(),
+    when: () => hasShortcut && !isTyping(),
     run: runAction,
   }),
 );
@@ -69,8 +71,8 @@ $effect(() =>
         </span>
         <span class="text">{toast.text}{#if toast.action?.warning}<span class="warning t-warn">{toast.action.warning}</span>{/if}</span>
         {#if toast.action}
-          {@const { label, isUndo } = toast.action}
-          <Button variant="quiet" size="sm" {label} kbd={isUndo ? shortcuts.display(UNDO_KEYS) : undefined} onclick={runAction}>{label}</Button>
+          {@const { label } = toast.action}
+          <Button variant="quiet" size="sm" {label} kbd={hasShortcut ? shortcuts.display(UNDO_KEYS) : undefined} onclick={runAction}>{label}</Button>
         {/if}
         <IconButton icon="close" size="sm" label={t('common.close')} onclick={() => toasts.close(toast.id)} />
       </div>

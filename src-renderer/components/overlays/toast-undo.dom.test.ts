@@ -1,13 +1,14 @@
 import { flushSync } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { undoAction } from '#lib/undo-edit.ts';
-import { renderInApp } from '#testing/app.ts';
+import { fakeApp, renderInApp } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import Skeleton from '../Skeleton.svelte';
 
-function offerUndo() {
+function offerUndo(shown: ClusterSummary | null = summary()) {
   const fake = new FakeClient();
-  const { app } = renderInApp(Skeleton, {});
+  const { app } = renderInApp(Skeleton, {}, fakeApp({ cluster: shown }));
   const edit = { key: Uint8Array.of(1), undoId: 'e1' };
   app.toasts.done('Deleted.', undoAction(app, fake.client, summary(), edit));
   const press = () => {
@@ -21,6 +22,15 @@ function offerUndo() {
 test('Ctrl Z runs the undo of the toast once', () => {
   const { app, press } = offerUndo();
   expect([press(), press(), app.toasts.current]).toEqual([1, 1, null]);
+});
+
+test.each([
+  ['another cluster', summary({ id: 'staging' })],
+  ['no cluster', null],
+])('Ctrl Z is neither offered nor run while %s is shown', (_, shown) => {
+  const { app, press } = offerUndo(shown);
+  expect([press(), app.toasts.current?.text]).toEqual([0, 'Deleted.']);
+  expect(document.querySelector('[data-testid=toast]')?.textContent).not.toContain('Ctrl');
 });
 
 test('Ctrl Z does not run any other action of a toast', () => {

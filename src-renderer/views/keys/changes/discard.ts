@@ -22,7 +22,7 @@ export function discardMerge(app: AppContext, draft: Draft): void {
   app.toasts.done(w('mergeDiscarded', { n: 1 }), {
     label: w('restoreDiscarded'),
     run,
-    isUndo: true,
+    ...(app.cluster && { undoesIn: app.cluster.id }),
   });
 }
 
@@ -36,7 +36,7 @@ export function reportDiscarded(
   app.toasts.done(discardedText(app, records), {
     label,
     run: () => editor.restore(records),
-    isUndo: true,
+    undoesIn: editor.clusterId,
   });
 }
 

@@ -24,8 +24,8 @@ export class Editor {
   /** Whether a conflict could go unnoticed until the save, because the keys of the drafts cannot be followed. */
   mayBeOutdated = $state(false);
   readonly decoder: DecoderClient;
+  readonly clusterId: string;
   readonly #client: ContractClient;
-  readonly #clusterId: string;
   /** Numbers the observations, so that a slow one cannot replace a later one. */
   #observations = 0;
   readonly #observedAt = new WeakMap<Draft, number>();
@@ -33,7 +33,7 @@ export class Editor {
   constructor(client: ContractClient, clusterId: string) {
     this.decoder = decoderOf(client, clusterId);
     this.#client = client;
-    this.#clusterId = clusterId;
+    this.clusterId = clusterId;
   }
 
   get drafts(): readonly Draft[] {
@@ -126,7 +126,7 @@ export class Editor {
   async refresh(draft: Draft): Promise<void> {
     const at = ++this.#observations;
     // Reading the lease takes another round trip, during which a busy key may change again.
-    const input = { clusterId: this.#clusterId, key: draft.key, omitsLeaseTtl: true };
+    const input = { clusterId: this.clusterId, key: draft.key, omitsLeaseTtl: true };
     await this.observe(draft, await this.#client.call('keys.get', input), at);
   }
 

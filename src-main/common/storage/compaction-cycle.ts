@@ -9,6 +9,8 @@ import { intervalsMs, nextInMs, withLateness } from './schedule.ts';
 const MAX_COMPACTIONS = 6;
 /** One compaction that frees only this much of the growth more likely meets a runaway than such a short schedule. */
 const MIN_FIRST_PERIOD_MS = 35_000;
+/** A shorter interval counts as a period only once it has been repeated. */
+const MIN_FIRST_INTERVAL_MS = 20_000;
 /** An unchanged load varies by this fraction. */
 const VARIATION_SHARE = 0.1;
 /** A load that has fluctuated within `SPREAD_MS` may vary by up to this fraction more. */
@@ -36,6 +38,8 @@ export function compactionCycle(growth: Growth, current: Rate, job: Job | null):
   if (last === undefined) return null;
   // The median is not misled by an additional compaction, or by one that a gap hides.
   const intervals = intervalsMs(compactions).sort((a, b) => a - b);
+  // An operator's two compactions in a row are no schedule.
+  if (intervals.length === 1 && (intervals[0] ?? 0) < MIN_FIRST_INTERVAL_MS) return null;
   const periodMs =
     intervals[Math.floor(intervals.length / 2)] ?? firstPeriodMs(growth, last, current);
   const inMs =

@@ -111,6 +111,17 @@ function compacting(freedMb: number[]) {
   };
 }
 
+test.each([
+  [10, 10],
+  [30, 'compacted'],
+])('two compactions that are %i s apart give the forecast %s', (apart, expected) => {
+  const at = (second: number) => {
+    const done = [300, 300 + apart].filter((time) => time <= second);
+    return { mb: second - (done.at(-1) ?? 0), compactRevision: done.length };
+  };
+  expect(minutesLeft(observed(308 + apart, at))).toBe(expected);
+});
+
 describe('the examples in forecast.ts', () => {
   test('steady growth is continued', () => {
     expect(minutesLeft(observed(300, (second) => ({ mb: second })))).toBe(10);

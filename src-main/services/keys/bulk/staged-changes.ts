@@ -24,6 +24,17 @@ export async function stageChanges(
   }
 }
 
+/** Returns the key of the first staged change, of which there must be one. */
+export async function firstChangedKey(path: string): Promise<Buffer> {
+  const file = await RecordFile.open<StoredChange[]>(path);
+  try {
+    const [first] = await file.at(0);
+    return fromStoredChange(first as StoredChange).key;
+  } finally {
+    await file.close();
+  }
+}
+
 /** Yields the staged changes that follow the first `done` of `count`. */
 export async function* stagedSteps(
   path: string,

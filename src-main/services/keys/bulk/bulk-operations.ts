@@ -38,7 +38,7 @@ import { placesOf, toProgress, toView, unreadableView, writesPerKey } from './op
 import { remainingWork, unsentUndo } from './operation-work.ts';
 import { type RetryOptions, retryingReader, withRetries } from './retry.ts';
 import { recheckAfterOutage } from './same-cluster.ts';
-import { stageChanges } from './staged-changes.ts';
+import { firstChangedKey, stageChanges } from './staged-changes.ts';
 import { guardedKeyReplay, type OutcomeSource } from './txn-outcome.ts';
 import { checkUndo, countDeleted } from './undo-check.ts';
 import { UndoDownloads } from './undo-downloads.ts';
@@ -147,7 +147,7 @@ export class BulkOperations implements Disposable {
       this.imports.withScratchFile(async (path) => {
         const count = await stageChanges(path, changes);
         if (count === 0) throw failure('FailedPrecondition', diffMessage('nothingSelected'));
-        return this.#create({ kind: 'apply', count, ...work }, await firstStagedKey(path), path);
+        return this.#create({ kind: 'apply', count, ...work }, await firstChangedKey(path), path);
       }),
     );
   }

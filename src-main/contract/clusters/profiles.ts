@@ -171,7 +171,7 @@ export const PROFILE_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** Exports all profiles as a file, without passwords or pasted certificates and keys. */
+  /** Exports all profiles with their colours and groups as a file, without passwords or pasted certificates and keys. */
   'profiles.export': {
     input: none,
     output: gives<{ text: string; count: number }>(),
@@ -179,7 +179,13 @@ export const PROFILE_CALLS = {
   },
   /** Adds the profiles in a file. A name that is taken gets a number. */
   'profiles.import': {
-    input: z.object({ text: z.string().max(MAX_PROFILES_CHARS) }).strict(),
+    input: z
+      .object({
+        text: z.string().max(MAX_PROFILES_CHARS),
+        /** Leaves out the connections that are already saved, and does not change those. */
+        skipSaved: z.boolean().optional(),
+      })
+      .strict(),
     output: gives<ImportedProfiles>(),
     effect: 'app',
   },
@@ -262,4 +268,6 @@ export interface ImportedProfiles {
   incomplete: string[];
   /** The profiles that were distinct from a cluster that is missing or ambiguous here; absent if there are none. */
   lostDistinctFrom?: string[];
+  /** The saved names of the connections that `skipSaved` has left out; absent if there are none. */
+  skipped?: string[];
 }

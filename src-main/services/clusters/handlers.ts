@@ -79,7 +79,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'kubernetes.credentials': async (input) => (await kubernetes()).findCredentials(input),
       'profiles.get': (input) => remote.profile(input.clusterId),
       'profiles.export': () => remote.export(),
-      'profiles.import': (input) => remote.import(input.text),
+      'profiles.import': (input) => remote.import(input),
       'profiles.edit': (input) => remote.edit(input),
       'clusters.start': (input) => done(clusters.start(input.clusterId, input.otherPorts)),
       'clusters.stop': (input) => clusters.stop(input.clusterId),

@@ -123,41 +123,47 @@ export class RemoteClusters {
   export(): CallOutput<'profiles.export'> {
     const nameOf = (id: string) => this.#context.clusters.find(id)?.name ?? [];
     const profiles = this.#context.profiles.list().map((profile) => {
-      const { readOnly, guarded } = this.#context.preferences.of(profile.id);
+      const { readOnly, guarded, color, group } = this.#context.preferences.of(profile.id);
       // Earlier releases reject unknown fields, so they can still import unprotected connections.
       const marks = { readOnly: readOnly || undefined, guarded: guarded || undefined };
-      return { ...profile, ...marks, distinctFrom: profile.distinctFrom?.flatMap(nameOf) };
+      const distinctFrom = profile.distinctFrom?.flatMap(nameOf);
+      return { ...profile, ...marks, distinctFrom, appearance: { color, group } };
     });
     return { text: profilesAsFile(profiles), count: profiles.length };
   }
 
   /** Validates the entire file before it adds any connection. Throws InvalidArgument. */
-  import(text: string): Promise<ImportedProfiles> {
-    return this.#context.idLock.take(() => this.#import(text));
+  import({ text, skipSaved = false }: CallParsed<'profiles.import'>): Promise<ImportedProfiles> {
+    return this.#context.idLock.take(() => this.#import(text, skipSaved));
   }
 
-  async #import(text: string): Promise<ImportedProfiles> {
+  async #import(text: string, skipSaved: boolean): Promise<ImportedProfiles> {
     const { clusters, preferences, profiles: saved } = this.#context;
     const existing = clusters.connections();
     const taken = new Set(existing.map(({ name }) => name));
-    const { profiles, incomplete, namesInFile } = profilesFromFile(text, taken);
+    const parsed = profilesFromFile(text, taken, skipSaved ? saved.list() : []);
+    const { profiles, incomplete, namesInFile, skipped } = parsed;
     saved.requireCapacity(profiles.length);
     for (const profile of profiles) saved.settingsOf(profile, undefined);
     const added: { id: string; name: string; distinctFrom: string[] }[] = [];
-    for (const { readOnly, guarded, distinctFrom = [], ...profile } of profiles) {
+    for (const { readOnly, guarded, distinctFrom = [], appearance, ...profile } of profiles) {
       const { id, name } = this.#open(await saved.add(profile));
       added.push({ id, name, distinctFrom });
       // Both marks take effect in the tick in which the connection appears.
       await Promise.all([
         readOnly && preferences.mark(id, 'readOnly', true),
         guarded && preferences.mark(id, 'guarded', true),
+        appearance && preferences.setAppearance(id, appearance),
       ]);
     }
     // A name refers to a connection of the same file if there is one, even if that has been renamed.
     const idOf = (name: string): string | [] => {
-      const [first, second] = namesInFile.includes(name)
-        ? added.filter((_, i) => namesInFile[i] === name)
-        : existing.filter((one) => one.name === name);
+      const inFile = [
+        ...added.filter((_, i) => namesInFile[i] === name),
+        ...skipped.flatMap((one) => (one.nameInFile === name ? one.saved : [])),
+      ];
+      const [first, second] =
+        inFile.length > 0 ? inFile : existing.filter((one) => one.name === name);
       return first !== undefined && second === undefined ? first.id : [];
     };
     const lost: string[] = [];
@@ -168,7 +174,12 @@ export class RemoteClusters {
       clusters.changed(clusters.connection(id));
     }
     const names = added.map(({ name }) => name);
-    return { names, incomplete, ...(lost.length > 0 ? { lostDistinctFrom: lost } : {}) };
+    return {
+      names,
+      incomplete,
+      ...(lost.length > 0 ? { lostDistinctFrom: lost } : {}),
+      ...(skipped.length > 0 ? { skipped: skipped.map((one) => one.saved.name) } : {}),
+    };
   }
 
   async testEndpoints(input: CallParsed<'clusters.testEndpoints'>): Promise<EndpointTest[]> {

@@ -2,6 +2,7 @@
 import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import { useMessages } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { connectMessages } from './messages.ts';
@@ -36,10 +37,15 @@ async function importFile(): Promise<void> {
   imported = [];
   await call.write({ action: 'profiles.import', clusterId: null, subject: file.name }, async () => {
     const text = await file.text();
-    const { names, incomplete } = await app.client.call('profiles.import', { text });
+    const result = await app.client.call('profiles.import', { text, skipSaved: true });
+    const { names, incomplete, skipped = [] } = result;
     imported = names;
-    const rest = incomplete.length === 0 ? '' : w('incomplete', { names: incomplete.join(', ') });
-    summary = `${w('imported', { n: names.length })}. ${rest}`;
+    const sentences = [w('imported', { n: names.length })];
+    if (skipped.length > 0) {
+      sentences.push(w('skippedSaved', { n: skipped.length, names: skipped.join(', ') }));
+    }
+    if (incomplete.length > 0) sentences.push(w('incomplete', { names: incomplete.join(', ') }));
+    summary = joinSentences(...sentences);
   });
   // Resets the input so that the same file can be selected again.
   field.value = '';

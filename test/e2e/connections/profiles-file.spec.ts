@@ -22,8 +22,10 @@ test(
       await screenshots(page, 'profiles-file');
 
       await page.getByTestId('profiles-file').setInputFiles(path);
-      await expect(page.getByTestId('profiles-said')).toContainText('1 connection imported');
-      await page.getByTestId('sidebar-far-2').click();
+      await expect(page.getByTestId('profiles-said')).toContainText(
+        '0 connections imported. 1 was already saved, and is unchanged: far.',
+      );
+      await page.getByTestId('sidebar-far').click();
       await healthy(page);
 
       await page.getByTestId('add-cluster').click();

@@ -3,17 +3,24 @@
  *
  *     { "raftdeckProfiles": 1, "clusters": [{ "name": "prod", "endpoints": ["https://a:2379"],
  *       "tls": { "ca": { "kind": "file", "path": "/etc/ca.pem" }, "skipVerify": false },
- *       "user": "root", "readOnly": true, "guarded": true, "distinctFrom": ["staging"] }] }
+ *       "user": "root", "readOnly": true, "guarded": true, "distinctFrom": ["staging"] }],
+ *       "appearances": [{ "name": "prod", "color": "red", "group": "Production" }] }
+ *
+ * The appearances are a separate list, because earlier releases reject an unknown field of a connection.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { errorMessage } from '#base/errors.ts';
+import { clusterColor, clusterGroup } from '#contract/clusters/appearance.ts';
 import { MAX_DISTINCT_FROM } from '#contract/clusters/clusters.ts';
 import { PROFILE_CALLS, type ProfileInput } from '#contract/clusters/profiles.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure, zodMessage } from '../../shared/errors.ts';
-import type { RemoteProfile } from './profiles.ts';
+import type { ClusterAppearance } from '../cluster-appearances.ts';
+import { hasSameAddresses, type RemoteProfile } from './profiles.ts';
 
 const MAX_NAME_CHARS = 64;
+const MAX_CONNECTIONS = 200;
 const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 
 const profile = PROFILE_CALLS['clusters.addRemote'].input
@@ -27,15 +34,35 @@ const profile = PROFILE_CALLS['clusters.addRemote'].input
     /** Cluster names, because ids differ between data folders. */
     distinctFrom: z.array(z.string()).max(MAX_DISTINCT_FROM).optional(),
   });
+const appearance = z.object({
+  name: z.string(),
+  color: clusterColor.nullable().default(null),
+  group: clusterGroup.nullable().default(null),
+});
 const fileSchema = z.object({
   raftdeckProfiles: z.literal(1),
-  clusters: z.array(profile).max(200),
+  clusters: z.array(profile).max(MAX_CONNECTIONS),
+  /** Connections with the same name have their entries in the same order. */
+  appearances: z.array(appearance).max(MAX_CONNECTIONS).default([]),
 });
 type FileProfile = z.input<typeof profile>;
-type Protected<T> = T & Pick<FileProfile, 'readOnly' | 'guarded' | 'distinctFrom'>;
+type FileEntry = z.output<typeof profile>;
+type WithPreferences<T> = T &
+  Pick<FileProfile, 'readOnly' | 'guarded' | 'distinctFrom'> & {
+    appearance?: ClusterAppearance | undefined;
+  };
 
-export function profilesAsFile(profiles: readonly Protected<RemoteProfile>[]): string {
-  const clusters = profiles.map(({ id: _, passwordIn: __, tls, ...rest }): FileProfile => {
+interface ParsedProfiles {
+  profiles: WithPreferences<ProfileInput>[];
+  incomplete: string[];
+  /** In the order of `profiles`. */
+  namesInFile: string[];
+  skipped: { nameInFile: string; saved: RemoteProfile }[];
+}
+
+export function profilesAsFile(profiles: readonly WithPreferences<RemoteProfile>[]): string {
+  const clusters = profiles.map((one): FileProfile => {
+    const { id: _, passwordIn: __, appearance: ___, tls, ...rest } = one;
     if (tls === undefined) return rest;
     const pasted = PEM_PARTS.filter((part) => tls[part]?.kind === 'kept');
     const open = Object.fromEntries(
@@ -43,18 +70,32 @@ export function profilesAsFile(profiles: readonly Protected<RemoteProfile>[]): s
     ) as NonNullable<FileProfile['tls']>;
     return { ...rest, tls: open, ...(pasted.length === 0 ? {} : { pasted }) };
   });
-  return `${JSON.stringify({ raftdeckProfiles: 1, clusters }, null, 2)}\n`;
+  const hasAppearance = profiles.some((one) => one.appearance?.color || one.appearance?.group);
+  const appearances = hasAppearance
+    ? profiles.map((one) => ({ name: one.name, ...one.appearance }))
+    : undefined;
+  return `${JSON.stringify({ raftdeckProfiles: 1, clusters, appearances }, null, 2)}\n`;
 }
 
-/** Parses an exported file, and appends a number to each name that is taken. Throws InvalidArgument. */
+/**
+ * Parses an exported file, leaves out the connections that are among `saved`, and appends a number to each name that is
+ * taken. Throws InvalidArgument.
+ */
 export function profilesFromFile(
   text: string,
   taken: ReadonlySet<string>,
-): { profiles: Protected<ProfileInput>[]; incomplete: string[]; namesInFile: string[] } {
+  saved: readonly RemoteProfile[] = [],
+): ParsedProfiles {
   const names = new Set(taken);
   const incomplete: string[] = [];
-  const { clusters } = read(text);
-  const profiles = clusters.map(({ user, pasted = [], ...rest }) => {
+  const { clusters, appearances } = read(text);
+  const entries = clusters.map((one) => {
+    const index = appearances.findIndex(({ name }) => name === one.name);
+    return { ...one, appearance: index < 0 ? undefined : appearances.splice(index, 1)[0] };
+  });
+  const matches = matchSaved(entries, saved);
+  const added = entries.filter((entry) => !matches.has(entry));
+  const profiles = added.map(({ user, pasted = [], ...rest }) => {
     const name = freeName(rest.name, names);
     names.add(name);
     if (user !== undefined || pasted.length > 0) incomplete.push(name);
@@ -62,7 +103,40 @@ export function profilesFromFile(
     const tls = rest.tls && withoutHalfPair(rest.tls);
     return { ...rest, name, tls, ...(user === undefined ? {} : { user: { name: user } }) };
   });
-  return { profiles, incomplete, namesInFile: clusters.map(({ name }) => name) };
+  const skipped = [...matches].map(([{ name }, match]) => ({ nameInFile: name, saved: match }));
+  return { profiles, incomplete, namesInFile: added.map(({ name }) => name), skipped };
+}
+
+/**
+ * Pairs entries with the saved connections that have their addresses and route, and their name or else their login. A
+ * saved connection matches only one entry, because a file may hold several for one forwarded port.
+ */
+function matchSaved(
+  entries: readonly FileEntry[],
+  saved: readonly RemoteProfile[],
+): Map<FileEntry, RemoteProfile> {
+  const matches = new Map<FileEntry, RemoteProfile>();
+  const unmatched = new Set(saved);
+  for (const isSame of [hasSameName, hasSameLogin]) {
+    for (const entry of entries.filter((one) => !matches.has(one))) {
+      const match = [...unmatched].find(
+        (one) => isSame(entry, one) && hasSameAddresses(one, entry),
+      );
+      if (match === undefined) continue;
+      matches.set(entry, match);
+      unmatched.delete(match);
+    }
+  }
+  return matches;
+}
+
+function hasSameName(entry: FileEntry, saved: RemoteProfile): boolean {
+  return entry.name === saved.name;
+}
+
+function hasSameLogin({ user, tls, pasted = [] }: FileEntry, saved: RemoteProfile): boolean {
+  const cert = pasted.includes('cert') ? { kind: 'kept' } : tls?.cert;
+  return user === saved.user && isDeepStrictEqual(cert, saved.tls?.cert);
 }
 
 function withoutHalfPair(tls: NonNullable<ProfileInput['tls']>): NonNullable<ProfileInput['tls']> {

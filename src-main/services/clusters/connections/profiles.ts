@@ -119,6 +119,15 @@ export function isSameTarget(
   return isSameRoute && urlsOf(endpoints).some((url) => profile.endpoints.includes(url));
 }
 
+/** Like `isSameTarget`, but all addresses must be the same, in any order. */
+export function hasSameAddresses(
+  profile: RemoteProfile,
+  input: Pick<AccessInput, 'endpoints' | 'via'>,
+): boolean {
+  const areSame = isDeepStrictEqual(new Set(urlsOf(input.endpoints)), new Set(profile.endpoints));
+  return areSame && isSameTarget(profile, input);
+}
+
 /** Returns the input that saves a profile unchanged. It has no secrets, which keeps the stored ones. */
 function inputOf({ user, ...profile }: RemoteProfile): ProfileInput {
   return { ...profile, ...(user === undefined ? {} : { user: { name: user } }) };

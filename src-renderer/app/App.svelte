@@ -17,7 +17,7 @@ import { keystrokeOf } from '#lib/keystroke.ts';
 import { keepFocus } from '#lib/lost-focus.ts';
 import { showsOutageNotice } from '#lib/outage.svelte.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
-import { resumeWatches } from '#views/watch/watch-host.svelte.ts';
+import { createWatchResumer } from '#views/watch/watch-host.svelte.ts';
 import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
 import ConnectionNotice from './ConnectionNotice.svelte';
 import AddCluster from './clusters/AddCluster.svelte';
@@ -107,12 +107,9 @@ $effect(() => {
   untrack(() => app.releaseRemoved());
 });
 // Saved watches run whichever view is open, as soon as their cluster serves.
+const resumeWatches = untrack(() => createWatchResumer(app, app.client));
 $effect(() => {
-  if (!app.workspace.isLoaded) return;
-  const serving = app.clusters.list.filter(
-    (one) => can(one, 'watch') && (one.health === 'healthy' || one.health === 'degraded'),
-  );
-  for (const one of serving) resumeWatches(app, app.client, one);
+  if (app.workspace.isLoaded) resumeWatches(app.clusters.list);
 });
 // Reloads after every connection, because the main process may have been restarted.
 $effect(() => {

@@ -18,6 +18,7 @@ import { batch, event, opened, target, utf8 } from '#views/watch/testing/bench.t
 import { MAX_SESSIONS } from '#views/watch/watch-board.svelte.ts';
 import { keepWatchHost } from '#views/watch/watch-host.svelte.ts';
 import { AppState } from './app-state.svelte.ts';
+import { FoldedGroups } from './clusters/folded-groups.ts';
 import { fakeHost } from './testing/host.ts';
 
 function openWindow(claims: NoticeClaims) {
@@ -33,6 +34,7 @@ function openWindow(claims: NoticeClaims) {
     board: keepWatchHost(app, fake.client, summary()).board,
     bookmarks: new KeyBookmarks(workspace, 'c1'),
     hidden: new SavedHidden(workspace, 'c1'),
+    folded: new FoldedGroups(workspace),
     mode: new ListMode(workspace, 'c1'),
     viewers: new ViewerMemory(workspace, 'c1'),
   };
@@ -88,6 +90,11 @@ const LISTS: Record<string, SavedList> = {
     add: ({ hidden }, name) => hidden.hide([describeHidden(utf8(name), 'prefix')]),
     remove: ({ hidden }, name) => hidden.show(describeHidden(utf8(name), 'prefix')),
     read: ({ hidden }) => hidden.all.map(({ value }) => value),
+  },
+  'folded groups': {
+    add: ({ folded }, name) => folded.toggle(name, NAMES),
+    remove: ({ folded }, name) => folded.toggle(name, NAMES),
+    read: ({ folded }) => NAMES.filter((name) => folded.has(name)),
   },
   viewers: {
     add: ({ viewers }, name) => viewers.choose(utf8(`${name}key`), 'hex'),

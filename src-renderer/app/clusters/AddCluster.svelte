@@ -29,6 +29,8 @@ let address = $state('');
 let remoteName = $state('');
 
 const isFirst = $derived(app.clusters.loaded && app.clusters.list.length === 0);
+/** The primary button follows the form that the user has filled in. */
+const isConnecting = $derived(address.trim() !== '');
 const localName = $derived(nameProblem(local.name, app.clusters.list));
 const count = $derived(Number(local.nodes));
 const command = $derived.by(() => {
@@ -96,10 +98,10 @@ function connect(event: SubmitEvent): void {
         <div class="go">
           <Button
             type="submit"
-            variant="primary"
+            variant={isConnecting ? undefined : 'primary'}
             busy={local.call.isRunning}
             busyLabel={t('add.starting')}
-            kbd="Enter"
+            kbd={isConnecting ? undefined : 'Enter'}
             testid="local-start">{t('add.startDo')}</Button>
           <CommandButton {command} />
         </div>
@@ -134,7 +136,7 @@ function connect(event: SubmitEvent): void {
           onenter={() => app.connectTo(address, remoteName)}
           testid="remote-address"
         >
-          <Button type="submit" testid="remote-connect">{t('add.connect')}</Button>
+          <Button type="submit" variant={isConnecting ? 'primary' : undefined} testid="remote-connect">{t('add.connect')}</Button>
         </TextArea>
       </div>
       <ConnectionsFile {app} />

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
@@ -9,8 +10,10 @@ import { displayText } from '#lib/bytes.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { clusterTone, kindText, statusDetails } from '#lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
+import ClusterGroupHeading from './ClusterGroupHeading.svelte';
 import { clusterGroups } from './cluster-groups.ts';
 import { splitName } from './cluster-name.ts';
+import { FoldedGroups } from './folded-groups.ts';
 import { guardMessages } from './guard-messages.ts';
 
 const { app }: { app: AppState } = $props();
@@ -19,6 +22,8 @@ const guardText = useMessages(guardMessages);
 
 const currentId = $derived(app.cluster?.id ?? null);
 const groups = $derived(clusterGroups(app.clusters.list));
+const groupNames = $derived(groups.flatMap(({ name }) => name ?? []));
+const folded = untrack(() => new FoldedGroups(app.workspace.shared));
 const names = $derived(app.clusters.list.map(({ name }) => name));
 /** The states are unknown while the main process is disconnected. */
 const isStale = $derived(app.lostSinceMs !== null);
@@ -88,13 +93,16 @@ function reveal(entry: HTMLElement): void {
     />
   </div>
   <ul>
-    {#each groups as group, index (group.name ?? index)}
-      {#if group.name !== null}
-        <li class="group ell" title={group.name}>{group.name}</li>
+    {#each groups as { name, clusters }, index (name ?? index)}
+      {@const isFolded = name !== null && folded.has(name)}
+      {#if name !== null}
+        <li><ClusterGroupHeading {app} {name} {clusters} {isFolded} ontoggle={() => folded.toggle(name, groupNames)} /></li>
       {:else if index > 0 && groups[index - 1]?.name !== null}
         <li class="rule" aria-hidden="true"></li>
       {/if}
-      {#each group.clusters as cluster (cluster.id)}{@render entry(cluster)}{/each}
+      {#each clusters as cluster (cluster.id)}
+        {#if !isFolded || cluster.id === currentId}{@render entry(cluster)}{/if}
+      {/each}
     {/each}
   </ul>
 </nav>
@@ -106,11 +114,6 @@ function reveal(entry: HTMLElement): void {
     /* The heading and one cluster. */
     min-height: 68px;
   }
-  .head,
-  .group {
-    font-size: var(--text-xs);
-    color: var(--fg-3);
-  }
   .head {
     display: flex;
     flex: none;
@@ -118,19 +121,17 @@ function reveal(entry: HTMLElement): void {
     justify-content: space-between;
     height: 32px;
     padding: var(--s-1) var(--s-2) 0 var(--s-4);
+    font-size: var(--text-xs);
+    color: var(--fg-3);
   }
-  /* The list scrolls after six clusters, so that the views stay in place. Half of the seventh shows that there are more. */
+  /* The list takes the height that the views leave, and scrolls beyond that. */
   ul {
-    max-height: calc(6.5 * 28px);
     margin-bottom: var(--s-2);
     padding: 0 var(--s-2);
     overflow: hidden auto;
   }
   li {
     position: relative;
-  }
-  .group {
-    padding: var(--s-2) var(--s-2) 2px;
   }
   .rule {
     margin: var(--s-1) var(--s-2);

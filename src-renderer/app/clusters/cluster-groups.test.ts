@@ -5,7 +5,7 @@ import { clusterGroups, movedOrder } from './cluster-groups.ts';
 const cluster = (name: string, kind: 'local' | 'remote', group: string | null = null) =>
   summary({ id: name, name, kind, group });
 
-it('the sidebar lists local clusters, then remote clusters, then groups by name', () => {
+it('the sidebar lists local clusters, then groups by name, then the other connections', () => {
   const list = [
     cluster('dev', 'local'),
     cluster('b', 'local', 'prod'),
@@ -19,9 +19,9 @@ it('the sidebar lists local clusters, then remote clusters, then groups by name'
   ]);
   expect(groups).toEqual([
     [null, ['dev']],
-    [null, ['far']],
     ['lab', ['x']],
     ['prod', ['b', 'a']],
+    [null, ['far']],
   ]);
   expect(clusterGroups([])).toEqual([]);
 });

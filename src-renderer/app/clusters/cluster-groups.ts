@@ -6,15 +6,18 @@ export interface ClusterGroup {
   clusters: readonly ClusterSummary[];
 }
 
-/** Groups the clusters for the sidebar, keeping their order within each group. */
+/**
+ * Groups the clusters for the sidebar, keeping their order within each group. The named groups precede the ungrouped
+ * connections, which may be many and cannot be folded.
+ */
 export function clusterGroups(list: readonly ClusterSummary[]): ClusterGroup[] {
   const free = list.filter((cluster) => cluster.group === null);
   const names = [...new Set(list.flatMap((cluster) => cluster.group ?? []))];
   names.sort((a, b) => a.localeCompare(b));
   return [
     { name: null, clusters: free.filter((cluster) => cluster.kind === 'local') },
-    { name: null, clusters: free.filter((cluster) => cluster.kind === 'remote') },
     ...names.map((name) => ({ name, clusters: list.filter((one) => one.group === name) })),
+    { name: null, clusters: free.filter((cluster) => cluster.kind === 'remote') },
     { name: null, clusters: free.filter((cluster) => cluster.kind === 'snapshot') },
     { name: null, clusters: free.filter((cluster) => cluster.kind === 'test') },
   ].filter(({ clusters }) => clusters.length > 0);

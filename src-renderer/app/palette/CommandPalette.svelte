@@ -3,6 +3,7 @@ import { untrack } from 'svelte';
 import { localize } from '#api/client.ts';
 import Icon from '#components/Icon.svelte';
 import KeyName from '#components/KeyName.svelte';
+import { displayText } from '#lib/bytes.ts';
 import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { enterView } from '../regions.ts';
@@ -182,6 +183,7 @@ const groupNames = {
               cursor = index;
             }}
           >
+            {#if result.item.color}<span class="color" style:background="var(--mark-{result.item.color})"></span>{/if}
             <Icon name={result.item.icon} size={16} />
             {#if result.item.mono}
               <span class="key"><KeyName shown={result.item.label} above={keyAt(index - 1)} below={keyAt(index + 1)} /></span>
@@ -192,6 +194,7 @@ const groupNames = {
                     >{:else}{result.item.label.slice(from, to)}{/if}{/each}
               </span>
             {/if}
+            {#if result.item.groupName}<span class="group-name ell">{displayText(result.item.groupName)}</span>{/if}
             <span class="detail">
               {result.item.detail}
             </span>
@@ -269,6 +272,7 @@ const groupNames = {
     color: var(--fg-3);
   }
   .item {
+    position: relative;
     display: flex;
     align-items: center;
     gap: 10px;
@@ -286,6 +290,17 @@ const groupNames = {
   }
   .label {
     min-width: 0;
+  }
+  .color {
+    position: absolute;
+    inset: 8px auto 8px 6px;
+    width: 3px;
+    border-radius: 2px;
+  }
+  .group-name {
+    flex: 0 3 auto;
+    font-size: var(--text-sm);
+    color: var(--fg-3);
   }
   .key {
     flex: 1;

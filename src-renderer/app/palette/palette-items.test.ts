@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Language } from '#lib/format.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { AppState } from '../app-state.svelte.ts';
 import { fakeHost } from '../testing/host.ts';
@@ -14,7 +15,7 @@ function openPalette(language: Language) {
   const find = (query: string) =>
     search(paletteItems(app, new KeySearch(fake.client), query), query).map(({ item }) => item);
   const offer = (id: string, run = () => {}) => app.offer(() => [{ id, label: () => '…', run }]);
-  return { app, find, offer };
+  return { app, fake, find, offer };
 }
 
 describe.each(['en', 'zh'] as const)('the palette in %s', (language) => {
@@ -50,6 +51,26 @@ it('does not match a keyword by one letter, by its middle, or with an unknown wo
   for (const query of ['k', 'bernetes', 'ssh nonsense']) {
     expect(find(query).map(({ id }) => id)).not.toContain('connect');
   }
+});
+
+it("lists a cluster with its colour and group, and finds it by the group's name", () => {
+  const { fake, find } = openPalette('en');
+  const other = summary({ id: 'c2', name: 'eu-1', color: 'red', group: 'Production' });
+  fake.lastStream('clusters.follow').push([summary({ id: 'c1' }), other]);
+  expect(find('@produ eu')).toMatchObject([
+    { id: 'switch-c2', color: 'red', groupName: 'Production' },
+  ]);
+});
+
+it('describes a cluster behind a silent network as unreachable, not by its unconfirmed finding', () => {
+  const { fake, find } = openPalette('en');
+  const { text, ref } = diagnosisMessage('title.noneServes');
+  const title = { text, ref };
+  const findings = [{ id: 'no-quorum', severity: 'critical', member: null, title } as const];
+  const state = { health: 'unreachable', upCount: 0, isMemberListKnown: false } as const;
+  const silent = summary({ id: 'c2', name: 'far', kind: 'remote', ...state, findings });
+  fake.lastStream('clusters.follow').push([summary({ id: 'c1' }), silent]);
+  expect(find('@far')[0]?.detail).toBe('remote, Unreachable');
 });
 
 it('opens the Keys view for Undo, and its operations list once', async () => {

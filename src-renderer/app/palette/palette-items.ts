@@ -1,8 +1,9 @@
 import type { IconName } from '#components/icons.ts';
 import { ICONS } from '#components/icons.ts';
 import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
-import { findingTexts, kindText } from '#lib/health.ts';
+import { kindText, statusText } from '#lib/health.ts';
 import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { KeyBookmarks } from '#views/keys/list/key-bookmarks.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -156,6 +157,10 @@ function nodeItems(app: AppState, typed: string): PaletteItem[] {
 function clusterItems(app: AppState): PaletteItem[] {
   const others = app.clusters.list.filter((cluster) => cluster.id !== app.cluster?.id);
   const t: I18n['t'] = (key, ...params) => app.i18n.t(key, ...params);
+  const describe = (cluster: ClusterSummary): string => {
+    const isFine = cluster.health === 'healthy' && !cluster.needsLogin;
+    return [kindText(cluster, t), ...(isFine ? [] : [statusText(cluster, app.i18n)])].join(', ');
+  };
   return [
     ...others.map(
       (cluster): PaletteItem => ({
@@ -163,7 +168,9 @@ function clusterItems(app: AppState): PaletteItem[] {
         group: 'clusters',
         label: app.i18n.t('palette.switch', { name: clusterLabel(cluster, app.i18n) }),
         icon: 'server',
-        detail: [kindText(cluster, t), ...findingTexts(cluster, app.i18n).slice(0, 1)].join(', '),
+        detail: describe(cluster),
+        color: cluster.color,
+        groupName: cluster.group,
         run: () => app.switchTo(cluster.id),
       }),
     ),

@@ -1,6 +1,7 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { IconName } from '#components/icons.ts';
+import type { ClusterColor } from '#contract/clusters/colors.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { matchKeyword } from './keywords.ts';
 
@@ -21,6 +22,9 @@ export interface PaletteItem {
   detail: string;
   /** If true, the search also matches `detail`. */
   byDetail?: boolean;
+  /** A cluster's colour, and its group, which the search also matches. */
+  color?: ClusterColor | null;
+  groupName?: string | null;
   /** The equivalent shortcut, formatted for display. */
   kbd?: string;
   mono?: boolean;
@@ -92,11 +96,12 @@ export function search(items: readonly PaletteItem[], query: string): PaletteRes
     // Any text can be a key prefix, so keys rank below the commands that match.
     const isKey = item.group === 'keys';
     const marks = isKey ? [] : matchWords(item.label, text);
-    const inDetail = marks === null && item.byDetail ? matchWords(item.detail, text) : null;
+    const other = item.byDetail ? item.detail : item.groupName && `${item.label} ${item.groupName}`;
+    const inOther = marks === null && other ? matchWords(other, text) : null;
     if (marks !== null) {
       results.push({ item, marks, score: isKey ? KEY_SCORE : scoreOf(item.label, marks), order });
-    } else if (inDetail !== null) {
-      results.push({ item, marks: [], score: scoreOf(item.detail, inDetail), order });
+    } else if (other && inOther !== null) {
+      results.push({ item, marks: [], score: scoreOf(other, inOther), order });
     } else {
       const keyword = matchKeyword(item.id, item.label, words);
       if (keyword === null) continue;

@@ -49,6 +49,8 @@ export const en = {
 
   'app.name': 'Raftdeck',
   'app.clusters': 'Clusters',
+  'app.groupSize': { one: '{n} cluster', other: '{n} clusters' },
+  'app.groupProblems': { one: '{n} with a problem', other: '{n} with problems' },
   'app.sections': 'Sections',
   'app.status': 'Cluster status',
   'app.latency': 'Response time of the slowest member',
@@ -189,8 +191,7 @@ export const en = {
 
   'add.titleFirst': 'No clusters yet',
   'add.title': 'Add a cluster',
-  'add.intro':
-    'Start a cluster on this machine, or connect to an existing one. Nothing leaves this machine.',
+  'add.intro': 'Start a cluster on this machine, or connect to an existing one.',
   'add.local': 'Start a local cluster',
   'add.localText': 'Real nodes on this machine, compatible with etcd’s v3 API.',
   'add.remote': 'Connect to a cluster',

@@ -47,6 +47,8 @@ export const zh: Translation<typeof en> = {
 
   'app.name': 'Raftdeck',
   'app.clusters': '集群',
+  'app.groupSize': { one: '{n} 个集群', other: '{n} 个集群' },
+  'app.groupProblems': { one: '{n} 个有问题', other: '{n} 个有问题' },
   'app.sections': '导航',
   'app.status': '集群状态',
   'app.latency': '最慢成员的响应时间',
@@ -172,7 +174,7 @@ export const zh: Translation<typeof en> = {
 
   'add.titleFirst': '还没有集群',
   'add.title': '添加集群',
-  'add.intro': '在本机启动集群，或连接到现有集群。任何内容都不会离开本机。',
+  'add.intro': '在本机启动集群，或连接到现有集群。',
   'add.local': '启动本地集群',
   'add.localText': '在本机运行真实的节点，支持 etcd v3 API。',
   'add.remote': '连接到集群',

@@ -41,14 +41,28 @@ export function keepWatchHost(
   return app.keep(cluster.id, 'watch', () => createWatchHost(app, client, cluster));
 }
 
-/** Starts a cluster's saved watches and their rules, unless they have been started. It reads the list reactively. */
-export function resumeWatches(
+/**
+ * Returns a function that starts the saved watches and their rules of each cluster that serves, unless they have been
+ * started. It reads the saved lists reactively.
+ */
+export function createWatchResumer(
   app: AppContext,
   client: ContractClient,
-  cluster: ClusterSummary,
-): void {
-  const targets = loadWatchList(app.workspace.of(cluster), cluster.id);
-  if (targets.length > 0) untrack(() => keepWatchHost(app, client, cluster).onServing());
+): (clusters: readonly ClusterSummary[]) => void {
+  const woken = new Set<string>();
+  return (clusters) => {
+    for (const cluster of clusters.filter((one) => can(one, 'watch'))) {
+      const { id: clusterId, kind, health } = cluster;
+      if (loadWatchList(app.workspace.of(cluster), clusterId).length === 0) continue;
+      if (health === 'healthy' || health === 'degraded') {
+        untrack(() => keepWatchHost(app, client, cluster).onServing());
+      } else if (kind === 'remote' && health === 'starting' && !woken.has(clusterId)) {
+        // Connections are checked one after another, and a rule would miss the events until this one's turn.
+        woken.add(clusterId);
+        void client.call('clusters.retry', { clusterId }).catch(() => {});
+      }
+    }
+  };
 }
 
 function createWatchHost(
@@ -73,7 +87,8 @@ function createWatchHost(
       return lease?.id ? `${event}\n${describeDeletedLease(lease, leaseText, Date.now())}` : event;
     },
     showInWindow: ({ title, body, tag }, run) => {
-      const text = [cluster.name, title, ...body.split('\n')].join(' · ');
+      const { name } = app.clusters.byId(clusterId) ?? cluster;
+      const text = [name, title, ...body.split('\n')].join(' · ');
       app.toasts.notice({ tag, text, action: { label: w('noticeOpen'), run } });
     },
   };

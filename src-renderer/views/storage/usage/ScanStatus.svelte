@@ -4,6 +4,7 @@ import { isExpensive } from '#api/errors.ts';
 import Button from '#components/controls/Button.svelte';
 import Meter from '#components/Meter.svelte';
 import type { StorageView } from '#contract/storage/view.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { formatBytes, joinSentences } from '#lib/format.ts';
 import { AUTO_SCAN_TIMEOUT_MS, autoScanLimits, isCheap } from './auto-scan.ts';
@@ -12,6 +13,7 @@ import type { UsageModel } from './usage-model.svelte.ts';
 
 /** Shows what a scan will read, how far it is, or why it ended early. `view` is null for a snapshot. */
 const { model, view }: { model: UsageModel; view: StorageView | null } = $props();
+const access = useAccess();
 const t = useT();
 const w = useMessages(usageMessages);
 
@@ -25,7 +27,7 @@ const planText = $derived.by(() => {
     maxBytes === null
       ? w('plan', { keys, revisions })
       : w('planSized', { keys, revisions, size: formatBytes(maxBytes) });
-  if (plan.isHeavy) return joinSentences(reads, w('planHeavy'));
+  if (plan.isHeavy) return joinSentences(reads, w(access.isRestricted ? 'planHeavyRestricted' : 'planHeavy'));
   if (bytesPerSecond === null) return reads;
   return joinSentences(reads, w('planPaced', { rate: formatBytes(bytesPerSecond) }));
 });

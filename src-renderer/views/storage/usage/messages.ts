@@ -37,6 +37,8 @@ const en = {
   planPaced: 'It is limited to {rate} per second, and you can cancel it.',
   planHeavy:
     'The history is too large to replay safely, so the scan downloads a snapshot to a temporary file.',
+  planHeavyRestricted:
+    'The history may be too large to replay safely, and only root can scan a snapshot instead.',
   noSnapshot: 'Raftdeck could not scan a snapshot instead, which needs root and free disk space.',
   copyPhase: 'Downloading a snapshot: {done} of {total}',
   progress: 'Scan progress',
@@ -130,6 +132,7 @@ const zh: Translation<typeof en> = {
   revisionCount: '{n} 个修订版本',
   planPaced: '速度限制为每秒 {rate}，可随时取消。',
   planHeavy: '历史过大，无法安全回放，因此扫描会将快照下载到临时文件。',
+  planHeavyRestricted: '历史可能过大，无法安全回放，而只有 root 才能改为扫描快照。',
   noSnapshot: 'Raftdeck 无法改为扫描快照，这需要 root 权限和可用磁盘空间。',
   copyPhase: '正在下载快照：{done} / {total}',
   progress: '扫描进度',

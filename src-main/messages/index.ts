@@ -32,6 +32,7 @@ import { storesMessage } from './stores.ts';
 import { supervisorMessage } from './supervisor.ts';
 import { tunnelMessage } from './tunnels.ts';
 import { upgradeMessage } from './upgrade.ts';
+import { usersMessage } from './users.ts';
 import { valuesMessage } from './values.ts';
 
 /** Every message that the main process can report, by id. */
@@ -69,6 +70,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...supervisorMessage.templates,
   ...tunnelMessage.templates,
   ...upgradeMessage.templates,
+  ...usersMessage.templates,
   ...valuesMessage.templates,
 };
 

@@ -10,6 +10,7 @@ import { type Endpoint, isLoopback, isSocketPath } from './endpoint.ts';
 import type { RemoteError } from './errors.ts';
 import { Traffic } from './flow/traffic.ts';
 import { LeaderAddresses } from './lease-queries.ts';
+import { type ProbePermissions, UNTRACKED } from './probe-permissions.ts';
 import { Deadline, RoundTrip } from './round-trip.ts';
 import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls/tls-material.ts';
 import { tunnelThrough } from './tunnels/fallback-tunnel.ts';
@@ -43,6 +44,8 @@ const NO_SETTINGS: TlsSettings = { skipVerify: false };
 export class Access implements Disposable {
   /** Shared by all connections that use this access. If null, each connection identifies the cluster on its own. */
   identity: ClusterIdentity | null = null;
+  /** Set by the owner of the connection, if it tracks the user's role. */
+  permissions: ProbePermissions = UNTRACKED;
   readonly clock: Clock;
   readonly roundTrip: RoundTrip;
   readonly traffic: Traffic;

@@ -29,6 +29,7 @@ import {
   type PutResponse,
   RangeRequest,
   type RangeResponse,
+  type ResponseHeader,
   StatusRequest,
   type StatusResponse,
   TxnRequest,
@@ -69,6 +70,14 @@ import { ATTEMPT_TIMEOUT_MS, FAIL_OVER_MS } from './retry-policy.ts';
 
 /** A physical compaction waits for the disk, and a defragmentation rewrites the entire database file. */
 const MAINTENANCE_TIMEOUT_MS = 120_000;
+
+const AGREED_MEMBERS = MemberListRequest.create({ linearizable: true });
+
+/** `isDenied` means that no key could be read. */
+interface QuorumRead {
+  header: ResponseHeader | undefined;
+  isDenied: boolean;
+}
 
 type PinnedMember = 'range' | 'rangeStream' | 'txn' | 'leaseTimeToLive' | 'mayBe' | 'roundTripMs';
 
@@ -221,10 +230,34 @@ export class EtcdConnection extends FailOver {
    * serves MemberList from its local state.
    */
   async memberListAt(endpoint: string, options: CallOptions = {}): Promise<MemberListResponse> {
-    const key = Buffer.from([0]);
-    await this.rangeAt(endpoint, { key, limit: 1, countOnly: true }, options);
-    const request = { ...MemberListRequest.create(), linearizable: true };
-    return this.at(endpoint, ClusterService.memberList, request, options);
+    await this.rangeAt(endpoint, { key: this.probeKey, limit: 1, countOnly: true }, options);
+    return this.at(endpoint, ClusterService.memberList, AGREED_MEMBERS, options);
+  }
+
+  /**
+   * Sends a linearizable read to any member, or to the one at `endpoint`. It reads a key or, if the user can read none,
+   * the member list. etcd checks permissions only after it has confirmed the read index, so a denial proves a quorum too.
+   */
+  async confirmQuorum(options: CallOptions, endpoint?: string): Promise<QuorumRead> {
+    if (this.permissions.probeKey === null && !(await this.mayBe('memberListIsLocal'))) {
+      const { memberList } = ClusterService;
+      const { header } = await (endpoint === undefined
+        ? this.read(memberList, AGREED_MEMBERS, options)
+        : this.at(endpoint, memberList, AGREED_MEMBERS, options));
+      return { header, isDenied: true };
+    }
+    const request = { key: this.probeKey, countOnly: true };
+    try {
+      const { header } = await (endpoint === undefined
+        ? this.range(request, options)
+        : this.rangeAt(endpoint, request, options));
+      return { header, isDenied: false };
+    } catch (error) {
+      if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
+      // The response may be for a key that has been replaced meanwhile.
+      if (request.key.equals(this.probeKey)) this.permissions.noteProbeDenied();
+      return { header: undefined, isDenied: true };
+    }
   }
 
   memberAdd(request: MemberAddRequest, options?: CallOptions): Promise<MemberAddResponse> {

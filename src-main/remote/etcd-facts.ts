@@ -18,6 +18,11 @@ export const ETCD_FACTS = {
     versions: [['0.0.0', '3.3.99']],
     workaround: 'The connection test reports that the version is too old.',
   },
+  memberListIsLocal: {
+    behaviour: 'MemberList is never linearizable.',
+    versions: [['0.0.0', '3.4.99']],
+    workaround: 'The quorum is confirmed by reading a key, even if the user may read none.',
+  },
   readOnlyTxnCrashesServer: {
     behaviour: 'The server crashes if a read-only transaction is cancelled, times out or fails.',
     versions: [['3.5.0', '3.5.6']],

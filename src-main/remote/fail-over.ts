@@ -13,6 +13,7 @@ import { parseEndpoint } from './endpoint.ts';
 import { RemoteError, toRemoteError, WrongClusterError, withUnknownOutcome } from './errors.ts';
 import { KINE_CLUSTER_ID } from './kine/kine.ts';
 import { LeaderAddresses } from './lease-queries.ts';
+import { DEFAULT_PROBE_KEY, type ProbePermissions, UNTRACKED } from './probe-permissions.ts';
 import { FAIL_OVER_MS } from './retry-policy.ts';
 import { Deadline } from './round-trip.ts';
 import { surveyAddresses } from './survey.ts';
@@ -113,6 +114,15 @@ export class FailOver implements Disposable {
     return this.#options.access?.roundTrip.ms ?? null;
   }
 
+  get permissions(): ProbePermissions {
+    return this.#options.access?.permissions ?? UNTRACKED;
+  }
+
+  /** The key for a read whose result does not matter. */
+  get probeKey(): Buffer {
+    return this.permissions.probeKey ?? DEFAULT_PROBE_KEY;
+  }
+
   /** Scales the timeout of a stream's response by the round trip, as the timeouts of calls are. */
   allowingForDistance(timeoutMs: number): number {
     return timeoutMs * (this.#options.access?.roundTrip.factor ?? 1);
@@ -173,7 +183,7 @@ export class FailOver implements Disposable {
     if (now - (slot.failedAtMs ?? now) < PROBE_INTERVAL_MS) return;
     slot.failedAtMs = now;
     const { channel } = slot;
-    const request = { ...RangeRequest.create(), key: Buffer.from([0]), limit: 1, countOnly: true };
+    const request = { ...RangeRequest.create(), key: this.probeKey, limit: 1, countOnly: true };
     const limits = {
       timeoutMs: FAIL_OVER_MS * this.#timeoutFactor,
       requireLeader: true,

@@ -184,7 +184,7 @@ export class LivenessGuard implements Disposable {
     const maxMs = hasOthers ? FAIL_OVER_MS * this.#access.timeoutFactor : Number.POSITIVE_INFINITY;
     try {
       await this.send(
-        probe({ ...limits, timeoutMs: Math.min(limits.timeoutMs / 2, maxMs) }, token),
+        this.#probeCall({ ...limits, timeoutMs: Math.min(limits.timeoutMs / 2, maxMs) }, token),
       );
     } catch (error) {
       const isSilent = error instanceof RemoteError && error.code === 'Timeout';
@@ -213,7 +213,7 @@ export class LivenessGuard implements Disposable {
     this.#isProbing = true;
     try {
       await this.#link.send(
-        probe({ timeoutMs: PROBE_TIMEOUT_MS * this.#access.timeoutFactor }, token),
+        this.#probeCall({ timeoutMs: PROBE_TIMEOUT_MS * this.#access.timeoutFactor }, token),
       );
     } catch (error) {
       if (!(error instanceof RemoteError && isAbandoned(error))) return;
@@ -225,8 +225,9 @@ export class LivenessGuard implements Disposable {
       this.#isProbing = false;
     }
   }
-}
 
-function probe(limits: CallLimits, token: string | null): UnaryCall<RangeRequest, unknown> {
-  return { method: KVService.range, request: PROBE, limits: { ...limits, isCheck: true }, token };
+  #probeCall(limits: CallLimits, token: string | null): UnaryCall<RangeRequest, unknown> {
+    const request = { ...PROBE, key: this.#access.permissions.probeKey ?? PROBE.key };
+    return { method: KVService.range, request, limits: { ...limits, isCheck: true }, token };
+  }
 }

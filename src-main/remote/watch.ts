@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { errorMessage } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
 import { crosses } from '#base/threshold.ts';
 import { WatchCursor } from '#common/watch/watch-cursor.ts';
 import type { WatchCheckpoint } from '#contract/watch/watch.ts';
@@ -397,7 +398,7 @@ export class WatchSubscription implements Disposable {
       this.#onBroken(channel, new Error(cancelReason));
       return;
     }
-    this.#fail(cancelReason === '' ? String(remoteMessage('watchCancelled')) : cancelReason);
+    this.#fail(String(describeCancellation(cancelReason)));
   }
 
   /** Opens a new stream if a rejection may be due to an expired token, and returns whether it did. */
@@ -451,6 +452,12 @@ export class WatchSubscription implements Disposable {
     this.#stream?.close();
     this.#stream = null;
   }
+}
+
+/** etcd gives the reason as Go prints a gRPC status. */
+function describeCancellation(reason: string): Text {
+  if (/etcdserver: permission denied/.test(reason)) return remoteMessage('permissionDenied');
+  return reason.replace(/^rpc error: code = \w+ desc = /, '') || remoteMessage('watchCancelled');
 }
 
 function isPermanent(error: RemoteError, isCreated: boolean, hasOpened: boolean): boolean {

@@ -132,8 +132,9 @@ describe.skipIf(ETCD === undefined)('the cost of', inFull, () => {
   const table = [`| read | cost | ${COUNTERS.join(' | ')} |`, '| --- | --- | --- | --- | --- |'];
 
   beforeAll(async () => {
-    for (const scale of [1, SCALE]) stores.push(await startStore(ETCD as string, scale, FEW_ITEMS));
-    stores.push(await startStore(ETCD as string, 1, MANY_ITEMS));
+    const server = { engine: 'etcd', command: [ETCD as string] } as const;
+    for (const scale of [1, SCALE]) stores.push(await startStore(server, scale, FEW_ITEMS));
+    stores.push(await startStore(server, 1, MANY_ITEMS));
   });
 
   afterAll(async () => {

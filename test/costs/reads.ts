@@ -46,12 +46,12 @@ async function inputOf<T>(name: string, given: Given<T>, scene: Scene): Promise<
   return { ...input, ...(hasCluster && { clusterId: scene.clusterId }) } as T;
 }
 
-function call<N extends CallName>(name: N, input: Given<CallInput<N>>): Read {
+export function call<N extends CallName>(name: N, input: Given<CallInput<N>>): Read {
   return { name, run: async (scene) => scene.client.call(name, await inputOf(name, input, scene)) };
 }
 
 /** Reads a stream until it ends, or until `isEnough` accepts an item. */
-async function readStream<N extends StreamName>(
+export async function readStream<N extends StreamName>(
   { client }: Scene,
   name: N,
   input: StreamInput<N>,
@@ -59,11 +59,11 @@ async function readStream<N extends StreamName>(
 ) {
   const opened = client.open(name, input);
   await until(name, () => opened.ends.length > 0 || opened.items.some(isEnough), WAIT_MS);
-  if (opened.ends[0] !== undefined) throw new Error(opened.ends[0].message);
+  if (opened.ends[0] !== undefined) throw Object.assign(new Error(), opened.ends[0]);
   return opened;
 }
 
-function stream<N extends StreamName>(
+export function stream<N extends StreamName>(
   name: N,
   input: Given<StreamInput<N>>,
   isEnough?: (item: StreamItem<N>) => unknown,

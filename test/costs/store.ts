@@ -2,10 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { prefixEnd } from '#base/bytes.ts';
 import { PutRequest } from '#proto/etcd/rpc.ts';
+import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import { Cable } from '#services/testing/cable.ts';
-import { TestCluster } from '../support/cluster.ts';
+import { type ClusterOptions, TestCluster } from '../support/cluster.ts';
 
 /** The amounts at scale 1. */
 const AMOUNTS = { keys: 5_000, largeValues: 80, leases: 600, deletedLeases: 100 };
@@ -45,14 +46,20 @@ export interface Store {
 
 const upTo = (length: number) => Array.from({ length }, (_, i) => i);
 
-export async function startStore(etcdPath: string, scale: number, items: number): Promise<Store> {
-  const cluster = await TestCluster.prepare({ engine: 'etcd', command: [etcdPath] });
+/** `access` is for the store's own connection, which needs a login once a test enables authentication. */
+export async function startStore(
+  server: ClusterOptions,
+  scale: number,
+  items: number,
+  access = new Access(),
+): Promise<Store> {
+  const cluster = await TestCluster.prepare(server);
   const member = cluster.at(0);
   const cable = new Cable(member.clientUrl, { noDelay: true });
   const url = await cable.open();
   member.setFlag('advertise-client-urls', url);
   await cluster.start();
-  const etcd = new EtcdConnection([member.clientUrl], { timeoutMs: 60_000 });
+  const etcd = new EtcdConnection([member.clientUrl], { access, timeoutMs: 60_000 });
   return {
     url,
     cable,

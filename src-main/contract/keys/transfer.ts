@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
+import type { ForbiddenKeys } from '../users/users.ts';
 import { type BulkProgress, bulkScope, keepsLeases, stays } from './bulk.ts';
 import {
   EXPORT_FORMATS,
@@ -75,6 +76,10 @@ export const KEY_TRANSFER_STREAMS = {
       encoding: z.enum(IMPORT_ENCODINGS).optional(),
       /** Leaves out the keys that had a lease when the file was written. */
       skipLeased: z.boolean().optional(),
+      /** As for the run. It affects only the check against the user's role, and no count. */
+      except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
+      /** Lists the keys that the user may not change in `forbidden`, instead of failing. */
+      listsForbidden: z.boolean().optional(),
     }),
     output: gives<ImportCheck>(),
     effect: 'read',
@@ -194,6 +199,8 @@ export interface ImportCheck {
   detached?: number;
   /** Keys that have a lease in the file, and that keep their lease in the cluster. */
   stillLeased?: number;
+  /** Only in the last item, see `listsForbidden`. A key that the user may not read counts as new. */
+  forbidden?: ForbiddenKeys | undefined;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
   faults: ImportError[];

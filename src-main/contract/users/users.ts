@@ -33,7 +33,8 @@ export const USER_CALLS = {
   },
   /** Returns null if authentication is disabled or the connection has no user. */
   'users.current': {
-    input: inCluster({}),
+    /** With `isPoll`, it may take minutes to notice that authentication was disabled, which saves a denied request. */
+    input: inCluster({ isPoll: z.boolean().optional() }),
     output: gives<CurrentUser | null>(),
     effect: 'read',
     cost: 'constant',
@@ -144,10 +145,17 @@ export interface CurrentUser {
   permissions: Permission[];
 }
 
+/** The keys of a plan that the user may not change. */
+export interface ForbiddenKeys {
+  count: number;
+  /** The first of them. */
+  keys: Uint8Array[];
+}
+
 export interface UserTable {
   /** Authentication is enabled. */
   enabled: boolean;
-  /** The logged-in user; null if there is no login, or a client certificate identifies the user. */
+  /** The user that the login or the client certificate names; null if there is none. */
   me: string | null;
   /** The table is incomplete, because only root can list other users. */
   isPartial: boolean;

@@ -81,6 +81,8 @@ export const WATCH_STREAMS = {
       followsOutage: z.boolean().optional(),
       /** Observes the leases of the watched keys, so that `leases.ofDeletions` can report why one has ended. */
       observesLeases: z.boolean().optional(),
+      /** Watches the parts of the range that the user may read, instead of failing. Such a watch has no checkpoints. */
+      acceptsReadable: z.boolean().optional(),
     }),
     output: gives<WatchItem>(),
     effect: 'read',
@@ -140,9 +142,21 @@ export interface WatchEventView {
   receivedAtMs: number;
 }
 
+export interface WatchedRange {
+  key: Uint8Array;
+  rangeEnd: Uint8Array;
+}
+
 export type WatchItem =
   /** With `isUnchecked`, the watch has reconnected and cannot check whether the cluster was restored meanwhile. */
-  | { kind: 'opened'; revision: number; node: string; isUnchecked?: true }
+  | {
+      kind: 'opened';
+      revision: number;
+      node: string;
+      isUnchecked?: true;
+      /** Set if only these parts are watched; see `acceptsReadable`. */
+      ranges?: WatchedRange[];
+    }
   /** With `isFragment`, the next item may have more events of the last revision. */
   | { kind: 'events'; events: WatchEventView[]; isFragment?: true }
   /** Packed events (see batch.ts), if the watch was opened with `packed`. With `isComplete`, so is their last revision. */

@@ -81,7 +81,7 @@ export class ContractClient {
       }),
       (frame, resolve, reject) => {
         if (frame.t === 'result') resolve(frame.output as CallOutput<N>);
-        else if (frame.t === 'error') reject(new CallError(frame.error));
+        else if (frame.t === 'error') reject(new CallError(frame.error, name, input));
       },
     );
   }
@@ -119,7 +119,7 @@ export class ContractClient {
           if (isDone) return true;
           if (frame.t === 'end') {
             if (frame.error === undefined) resolve(false);
-            else reject(new CallError(frame.error));
+            else reject(new CallError(frame.error, name, input));
           }
           if (frame.t !== 'items') return false;
           for (const item of frame.items) {
@@ -306,9 +306,17 @@ export class CallError extends CodedError<ContractErrorCode> {
   readonly outcome: ContractError['outcome'];
   /** The id of the message in its catalogue, if it has one. */
   readonly messageId: string | undefined;
+  /** The call or stream that has failed. */
+  readonly request: { name: string; clusterId: string | undefined } | undefined;
 
-  constructor({ code, message, hint, outcome, messageRef }: ContractError) {
+  constructor(
+    { code, message, hint, outcome, messageRef }: ContractError,
+    name?: string,
+    input?: unknown,
+  ) {
     super(code, message, { hint });
+    const { clusterId } = (input ?? {}) as { clusterId?: string };
+    this.request = name === undefined ? undefined : { name, clusterId };
     this.messageId = messageRef?.id;
     this.outcome = outcome;
   }

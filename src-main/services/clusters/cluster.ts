@@ -150,7 +150,9 @@ export class Cluster implements Disposable {
     const options = { access, onRevision, electionWaitMs: ELECTION_WAIT_MS };
     this.etcd = this.#disposables.add(new EtcdConnection(endpoints, options));
     const name = () => this.user ?? this.certificateUser;
-    this.access = new ClusterAccess({ etcd: this.etcd, clock: times.clock, name });
+    const isCertificate = () => this.user === null;
+    this.access = new ClusterAccess({ etcd: this.etcd, clock: times.clock, name, isCertificate });
+    access.permissions = this.access;
     const members =
       supervisor === null
         ? new RemoteMembers(this.etcd, () => this.#endpoints, traits().clientHost)
@@ -187,7 +189,7 @@ export class Cluster implements Disposable {
         monitor: this.monitor,
         clock: times.clock,
         wallClockMs: times.wallClockMs,
-        access,
+        access: this.access,
         supervisor,
       }),
     );
@@ -220,7 +222,7 @@ export class Cluster implements Disposable {
       }),
     );
     this.bulk = this.#disposables.add(
-      new BulkOperations(this.etcd, operationsDir, { clock: times.clock }),
+      new BulkOperations(this.etcd, operationsDir, { clock: times.clock, access: this.access }),
     );
     if (supervisor !== null) {
       const onChange = (): void => {

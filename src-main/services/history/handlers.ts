@@ -4,6 +4,7 @@ import { replayPolicy } from '../keys/history/replay-policy.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
+import type { ClusterAccess } from '../users/access.ts';
 import { readValues } from './entry.ts';
 import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
@@ -15,6 +16,7 @@ import { readSummaries } from './summaries.ts';
 
 interface HistoryCluster extends PageSource {
   name: string;
+  access: ClusterAccess;
   bulk: BulkOperations;
   monitor: ClusterMonitor;
   revisionTimes: RevisionTimes;
@@ -55,7 +57,9 @@ export function historyHandlers(
       'history.revertCheck': {
         mode: 'latest',
         open: (input, sink) =>
-          pausable(sink, (signal) => checkRevert(cluster(input), input, previewed, signal)),
+          pausable(sink, (signal) =>
+            checkRevert(cluster(input), input, previewed, signal, cluster(input).access),
+          ),
       },
       'history.revert': {
         mode: 'latest',

@@ -13,6 +13,8 @@ import type { BulkChange } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { failure } from '../shared/errors.ts';
 import { encodeRecord } from '../shared/record-format.ts';
+import type { ClusterAccess } from '../users/access.ts';
+import { RoleCheck } from '../users/role-check.ts';
 import { findChangedKeys } from './changed-keys.ts';
 import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
 import type { HistorySource } from './events.ts';
@@ -35,7 +37,9 @@ export async function* checkRevert(
   input: StreamParsed<'history.revertCheck'>,
   previewed: PreviewedKeys,
   signal: AbortSignal,
+  access?: ClusterAccess,
 ): AsyncGenerator<RevertCheck> {
+  const role = await RoleCheck.begin(access);
   const [{ key: readableKey }] = await listedRanges(source, input.filter);
   const { revision: checkedAt } = await locate(source.etcd, readableKey, signal);
   if (checkedAt < input.revision) throw previousUnknown(input.revision);
@@ -62,11 +66,13 @@ export async function* checkRevert(
     }
     if (isLeased(versions)) counts.leased += 1;
     if (isLeased(versions) && !input.includesLeased) continue;
+    role.noteWrite(change.key);
     const isDeleted = change.put === null;
     counts[isDeleted ? 'deletes' : 'restores'] += 1;
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
     hash.update(encodeRecord(change));
   }
+  role.finish();
   const digest = hash.digest('hex');
   previewed.keep({ ...revert, digest }, keys);
   yield { ...totals(), isDone: true, digest };

@@ -7,6 +7,7 @@ import { RemoteError } from '#remote/errors.ts';
 import { untracked } from '#remote/write-tracker.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
+import type { ClusterAccess } from '../users/access.ts';
 import { deleteKeys, putKey } from './keys.ts';
 
 /** A change to one key that has been applied. */
@@ -22,6 +23,8 @@ export interface AppliedEdit {
 
 export interface EditCluster {
   etcd: EtcdConnection;
+  /** Lets a save name the keys that the user may not change. */
+  access?: ClusterAccess;
   /** `recordEdit` returns the id of the new operation. */
   bulk: { recordEdit(...edits: [AppliedEdit, ...AppliedEdit[]]): Promise<string> };
 }

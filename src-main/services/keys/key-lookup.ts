@@ -1,5 +1,6 @@
 import { compareBytes, successor } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
+import type { KeyAccess } from '#common/users/key-access.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { RangeRequest, type RequestOp } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -20,6 +21,11 @@ const MAX_BYTES = 1024 * 1024;
 
 export type LookupEtcd = Pick<EtcdConnection, 'range' | 'txn'>;
 
+interface LookupOptions {
+  keysOnly: boolean;
+  access?: KeyAccess | undefined;
+}
+
 /**
  * Looks up a list of keys. It uses a few range requests while the keys are close together, as in an exported or copied
  * folder, and otherwise reads each key individually.
@@ -27,10 +33,13 @@ export type LookupEtcd = Pick<EtcdConnection, 'range' | 'txn'>;
 export class KeyLookup {
   readonly #etcd: LookupEtcd;
   readonly #keysOnly: boolean;
+  readonly #access: KeyAccess | undefined;
   /** Set when the user lacks permission for the range between the keys. */
   #isRefused = false;
 
-  constructor(etcd: LookupEtcd, { keysOnly }: { keysOnly: boolean }) {
+  /** With `access`, a key that the user may not read counts as missing, so that a plan can go on to name it. */
+  constructor(etcd: LookupEtcd, { keysOnly, access }: LookupOptions) {
+    this.#access = access;
     this.#etcd = etcd;
     this.#keysOnly = keysOnly;
   }
@@ -41,7 +50,7 @@ export class KeyLookup {
     revision: number,
     options: CallOptions,
   ): Promise<(KeyValue | null)[]> {
-    const sorted = keys.toSorted(compareBytes);
+    const sorted = keys.filter((key) => this.#access?.canRead(key) ?? true).sort(compareBytes);
     const found = new Map<string, KeyValue>();
     const take = (kv: KeyValue) => found.set(nameOf(kv.key), kv);
     const rest = await this.#together(sorted, revision, options, take);

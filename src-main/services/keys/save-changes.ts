@@ -7,6 +7,7 @@ import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { hexToLease } from '../shared/ids.ts';
 import { mapInParallel } from '../shared/parallel.ts';
+import { RoleCheck } from '../users/role-check.ts';
 import { type BulkChange, toReads, toTxn } from './bulk-change.ts';
 import type { AppliedEdit, EditCluster } from './key-edit.ts';
 import { nameOf } from './key-lookup.ts';
@@ -26,14 +27,19 @@ interface CheckedChange {
 
 /** Returns the cluster's errors in the result, because a split save may have written some keys before them. */
 export async function saveChanges(
-  { etcd, bulk }: EditCluster,
+  { etcd, bulk, access }: EditCluster,
   { changes, maySplit = false }: { changes: readonly KeyChange[]; maySplit?: boolean | undefined },
 ): Promise<SaveResult> {
   if (new Set(changes.map(({ key }) => nameOf(key))).size < changes.length) {
     throw failure('InvalidArgument', 'changes must not contain a key twice');
   }
-  const save = new Save(etcd, maySplit);
-  const stop = await save.run(changes);
+  // A single transaction is atomic, so the role is read only to explain why it was rejected.
+  const save = new Save(etcd, maySplit, await RoleCheck.begin(maySplit ? access : undefined));
+  let stop = await save.run(changes);
+  const isDenied = stop?.kind === 'failed' && stop.error.code === 'PermissionDenied';
+  if (!maySplit && (isDenied || stop?.kind === 'overLimit')) {
+    stop = save.findForbidden(changes, await RoleCheck.begin(access)) ?? stop;
+  }
   const { revisions, edits } = save;
   const [first, ...others] = edits;
   // The write has succeeded, so a full disk only costs the undo.
@@ -47,22 +53,40 @@ class Save {
   readonly edits: AppliedEdit[] = [];
   readonly #etcd: EtcdConnection;
   readonly #maySplit: boolean;
+  readonly #role: RoleCheck;
+  /** The changes that need no write. */
+  readonly #present = new Set<KeyChange>();
 
-  constructor(etcd: EtcdConnection, maySplit: boolean) {
+  constructor(etcd: EtcdConnection, maySplit: boolean, role: RoleCheck) {
+    this.#role = role;
     this.#etcd = etcd;
     this.#maySplit = maySplit;
   }
 
-  /** Checks every key first, so that a split save does not start with a known conflict. */
+  /** Checks every key first, so that a split save does not start with a known conflict or denial. */
   async run(changes: readonly KeyChange[]): Promise<SaveStop | null> {
+    const readable = changes.filter(({ key }) => this.#role.keys.canRead(key));
     let checked: CheckedChange[];
     try {
-      checked = await mapInParallel(changes, MAX_PARALLEL_READS, (change) => this.#check(change));
+      checked = await mapInParallel(readable, MAX_PARALLEL_READS, (change) => this.#check(change));
     } catch (error) {
       return { kind: 'failed', error: toContractError(error) };
     }
+    for (const { change, state } of checked) if (state === 'present') this.#present.add(change);
+    const refusal = this.findForbidden(changes, this.#role);
+    if (refusal !== null) return refusal;
     const keys = checked.filter(({ state }) => state === 'conflict').map(({ key }) => key);
     return keys.length > 0 ? { kind: 'conflict', keys } : this.#write(checked);
+  }
+
+  findForbidden(changes: readonly KeyChange[], role: RoleCheck): SaveStop | null {
+    for (const change of changes) if (!this.#present.has(change)) role.noteWrite(change.key);
+    try {
+      role.finish();
+      return null;
+    } catch (error) {
+      return { kind: 'failed', error: toContractError(error) };
+    }
   }
 
   async #check(change: KeyChange): Promise<CheckedChange> {

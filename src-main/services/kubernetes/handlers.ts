@@ -33,13 +33,18 @@ export function kubernetesStoreHandlers(
           const source = cluster(input);
           return pausable(sink, async function* (signal) {
             const { takeInventory } = await import('./inventory.ts');
-            const inventory = await takeInventory(source, input.store, {
-              isPaced: can(source.description, 'live'),
-              clock: source.times.clock,
-              signal,
-              policy: replayPolicy(input, source.storage),
-              onProgress: (progress) => sink.push({ kind: 'progress', progress }),
-            });
+            const { etcd, values, access } = source;
+            const inventory = await takeInventory(
+              { etcd, values, user: access.name },
+              input.store,
+              {
+                isPaced: can(source.description, 'live'),
+                clock: source.times.clock,
+                signal,
+                policy: replayPolicy(input, source.storage),
+                onProgress: (progress) => sink.push({ kind: 'progress', progress }),
+              },
+            );
             yield { kind: 'done', inventory } as const;
           });
         },
@@ -69,13 +74,13 @@ async function* exportManifests(
       import('./store-reader.ts'),
       import('./read-object.ts'),
     ]);
-  const { etcd, user, kubernetes, times, values } = cluster;
+  const { etcd, access, kubernetes, times, values } = cluster;
   const decrypter = encryptionConfig === undefined ? values : decrypterOf(encryptionConfig);
   const readObject = await objectReader(decrypter);
   const reader = new StoreReader({
     etcd,
     keys: readerOf(cluster),
-    user,
+    user: access.name,
     readObject,
     ...times,
     signal,

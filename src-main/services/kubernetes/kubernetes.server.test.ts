@@ -105,7 +105,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
   it('stays recognised after its keys are deleted, until the connection changes', async () => {
     const idle = { observe: () => ({ dispose() {} }), poke() {} };
     const monitor = idle as unknown as ClusterMonitor;
-    const finder = new StoreFinder({ etcd, monitor, user: null }, systemClock);
+    const finder = new StoreFinder({ etcd, monitor, access: { name: null } }, systemClock);
     await fillStore(etcd);
     await finder.find();
     await remove('/registry/');

@@ -24,7 +24,7 @@ const PAGE_PAUSE_FACTOR = 5;
 export interface StoreSource {
   readonly etcd: EtcdConnection;
   readonly monitor: ClusterMonitor;
-  readonly user: string | null;
+  readonly access: { readonly name: string | null };
 }
 
 /** Remembers whether a cluster is a Kubernetes store. It searches while the cluster is monitored and its keys change. */
@@ -85,10 +85,10 @@ export class StoreFinder implements Disposable {
   }
 
   async #search(): Promise<KubernetesStore | null> {
-    const { etcd, user, monitor } = this.#source;
+    const { etcd, access, monitor } = this.#source;
     const { signal } = this.#abort;
     const options = { pace: this.#createPacer(signal), isLarge: this.#isLarge };
-    const current = await findPrefixes(etcd, user, signal, options);
+    const current = await findPrefixes(etcd, access.name, signal, options);
     const prefixes = [...new Set([...this.#found, ...current])];
     if (!signal.aborted) this.#found = prefixes;
     if (prefixes.join('\n') !== (this.#store?.prefixes.join('\n') ?? '')) {

@@ -3,7 +3,7 @@ import type { Clock } from '#base/clock.ts';
 import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
-import type { Denial } from '../users/access.ts';
+import type { Denial } from '#remote/probe-permissions.ts';
 
 /** A lease may have a million keys, and the user has requested them. */
 export const ALL_KEYS_TIMEOUT_MS = 30_000;

@@ -104,7 +104,13 @@ export class ClusterMonitor implements Disposable {
     const state = new ClusterState({ sampler, clock, wallClockMs, isPolled, onChange });
     this.metrics = new MetricsSource(options.access);
     const members = () => countedMembers(sampler.facts());
-    this.keys = new KeyCounter({ etcd: sampler.toCluster, metrics: this.metrics, clock, members });
+    this.keys = new KeyCounter({
+      etcd: sampler.toCluster,
+      metrics: this.metrics,
+      clock,
+      members,
+      denial: options.access.permissions.denial(),
+    });
     this.#clock = clock;
     this.#attention = new Attention(clock);
     this.#roundTrip = options.access.roundTrip;

@@ -80,7 +80,7 @@ function summarize(
 ): ClusterSummary {
   const { sampler, quotaWarning } = sources;
   const { members } = current;
-  const { tokens, missing } = sources.access;
+  const { tokens, missing, permissions } = sources.access;
   const traits = sources.traits();
   const findings = diagnosis.findings
     .filter(isProblem)
@@ -91,6 +91,7 @@ function summarize(
   const isRejected =
     tokens?.isRefused ||
     sampler.probe.isUnauthenticated ||
+    (sampler.probe.isDenied && permissions.isUnknownName) ||
     members.some(({ reach, error }) => reach === 'refuses' && error !== null);
   // A login cannot succeed during an outage, and the app logs in automatically after it has secured a cluster.
   const canLogIn = upCount > 0 && health !== 'noQuorum' && health !== 'noDatabase';

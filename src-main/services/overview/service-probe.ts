@@ -28,7 +28,9 @@ export class ServiceProbe {
   servedAtMs: number | null = null;
   /** The last read was rejected for a missing or invalid login. */
   isUnauthenticated = false;
-  readonly #etcd: Pick<EtcdConnection, 'range'>;
+  /** The last response showed that the user can read no known key. */
+  isDenied = false;
+  readonly #etcd: Pick<EtcdConnection, 'confirmQuorum'>;
   readonly #roundTrip: RoundTrip;
   readonly #wallClockMs: () => number;
   /** The result of the last read; null if it was inconclusive. */
@@ -38,7 +40,7 @@ export class ServiceProbe {
   readonly #slowRead = new AdaptiveTimeout(SLOW_READ_MS.min, SLOW_READ_MS.max);
 
   constructor(
-    etcd: Pick<EtcdConnection, 'range'>,
+    etcd: Pick<EtcdConnection, 'confirmQuorum'>,
     roundTrip: RoundTrip,
     wallClockMs: () => number,
   ) {
@@ -58,6 +60,7 @@ export class ServiceProbe {
     this.#isServed = null;
     this.lastRead = null;
     this.hasCompleted = false;
+    this.isDenied = false;
     this.isUnauthenticated = false;
   }
 
@@ -65,11 +68,9 @@ export class ServiceProbe {
     if (this.#startedAtMs !== null) return;
     this.#startedAtMs = this.#wallClockMs();
     try {
-      const key = Buffer.from([0]);
-      const { header } = await this.#etcd.range(
-        { key, countOnly: true },
-        { timeoutMs: TIMEOUT_FACTOR * this.#slowRead.ms },
-      );
+      const timeoutMs = TIMEOUT_FACTOR * this.#slowRead.ms;
+      const { header, isDenied } = await this.#etcd.confirmQuorum({ timeoutMs });
+      this.isDenied = isDenied;
       if (header?.raftTerm)
         this.lastRead = { startedAtMs: this.#startedAtMs, term: header.raftTerm };
       this.#isServed = true;

@@ -4,6 +4,7 @@ import { hasFewKeys, MANY_KEYS } from '#common/overview/few-keys.ts';
 import type { KeyCount } from '#contract/storage/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
+import type { Denial } from '#remote/probe-permissions.ts';
 import type { MemberAddress, MetricsSource } from './metrics-source.ts';
 
 const ALL_KEYS = { key: Buffer.of(0), rangeEnd: Buffer.of(0), countOnly: true, serializable: true };
@@ -26,6 +27,7 @@ interface Sources {
   clock: Clock;
   /** Returns the members that respond. */
   members(): CountedMember[];
+  denial?: Denial;
 }
 
 /** Counts a few keys. For many, it reads etcd's metric, and without metrics all callers share one rare count. */
@@ -42,7 +44,8 @@ export class KeyCounter {
 
   /** Throws RemoteError, also if the user may not read all keys. */
   read(): Promise<KeyCount> {
-    const { clock, members } = this.#sources;
+    const { clock, members, denial } = this.#sources;
+    if (this.#shared !== null && denial?.isActive) return this.#shared.result;
     const startedAtMs = clock.nowMs();
     if (this.#shared !== null && startedAtMs < this.#shared.untilMs) return this.#shared.result;
     const shared = { result: this.#readNow(), untilMs: Number.POSITIVE_INFINITY };
@@ -58,7 +61,11 @@ export class KeyCounter {
     this.#shared = shared;
     shared.result.then(
       ({ count }) => finish(count),
-      () => finish(null),
+      (error: unknown) => {
+        const isDenied = error instanceof RemoteError && error.code === 'PermissionDenied';
+        if (isDenied && this.#shared === shared) denial?.note();
+        finish(null);
+      },
     );
     return shared.result;
   }

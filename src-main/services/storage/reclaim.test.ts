@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { KeyAccess } from '#common/users/key-access.ts';
 import type { NodeRole, NodeView } from '#contract/overview/overview.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import type { StreamParsed } from '#contract/streams.ts';
@@ -36,6 +37,9 @@ function fullCluster(
   });
   const storage: ReclaimedStorage = {
     examine: async () => ({ view: { ...view }, nodes, diverged }),
+    access: {
+      fresh: async () => ({ kind: 'unrestricted', user: null, keys: new KeyAccess(null) }),
+    },
     viewWhere: async () => view,
     requireAddressable: async () => {},
     compact: async ({ revision }) => {

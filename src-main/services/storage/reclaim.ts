@@ -6,8 +6,10 @@ import type { ReclaimEvent, ReclaimPlan } from '#contract/storage/reclaim.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { storageMessage } from '#messages/storage.ts';
+import { usersMessage } from '#messages/users.ts';
 import { maintenanceEffect } from '../members/quorum-guard.ts';
 import { failure, toContractError } from '../shared/errors.ts';
+import type { ClusterAccess } from '../users/access.ts';
 import { checkEqualData } from './equal-data.ts';
 import { disarmRefusal, fullMember } from './free-space.ts';
 import type { Examined, StorageInspector } from './storage.ts';
@@ -20,7 +22,7 @@ const UNEVEN_FACTOR = 1.5;
 export type ReclaimedStorage = Pick<
   StorageInspector,
   'examine' | 'viewWhere' | 'requireAddressable' | 'compact' | 'defragment' | 'disarm'
->;
+> & { access: Pick<ClusterAccess, 'fresh'> };
 type Request = StreamParsed<'storage.reclaim'>;
 type Events<Result = void> = AsyncGenerator<ReclaimEvent, Result>;
 
@@ -32,13 +34,17 @@ export async function planReclaim(
   storage: ReclaimedStorage,
   requiresAll: boolean,
 ): Promise<ReclaimPlan> {
-  return planOf(await storage.examine(), requiresAll);
+  const examined = await storage.examine();
+  await requireRoot(storage, examined);
+  return planOf(examined, requiresAll);
 }
 
 /** Stops at the first failure, so that at most one member is unavailable. A consumer that leaves stops it between steps. */
 export async function* reclaim(storage: ReclaimedStorage, request: Request): Events {
   const examined = await storage.examine();
   const plan = planOf(examined, request.requiresAll);
+  const isOnlyCompaction = request.nodes.length === 0 && plan.members.length > 0;
+  if (!isOnlyCompaction) await requireRoot(storage, examined);
   const members = requireSafe(plan, request);
   // A proxy that balances each request passes the compaction, which cannot be undone, but no defragmentation.
   for (const node of examined.nodes) {
@@ -60,6 +66,14 @@ export async function* reclaim(storage: ReclaimedStorage, request: Request): Eve
   };
   if (plan.isFull) yield* disarm(storage, request);
   yield { kind: 'done' };
+}
+
+/** Only root may defragment, but older versions of etcd let any user compact. Nodes on a SQL database have no files. */
+async function requireRoot({ access }: ReclaimedStorage, { view }: Examined): Promise<void> {
+  if (view.store === 'database') return;
+  const { kind } = await access.fresh();
+  if (kind !== 'restricted' && kind !== 'unknownName') return;
+  throw failure('PermissionDenied', usersMessage('reclaimNeedsRoot'), usersMessage('useRoot'));
 }
 
 function planOf({ view, nodes, diverged }: Examined, requiresAll: boolean): ReclaimPlan {

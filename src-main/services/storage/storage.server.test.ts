@@ -13,6 +13,7 @@ import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { RemoteMembers } from '../overview/member-list.ts';
+import { ClusterAccess } from '../users/access.ts';
 import { defragment } from './defragment.ts';
 import { StorageInspector } from './storage.ts';
 import { compareHashes } from './storage-checks.ts';
@@ -66,7 +67,7 @@ describe.skipIf(!hasEtcd)('storage inspection of a real etcd', () => {
       monitor,
       clock,
       wallClockMs: Date.now,
-      access,
+      access: new ClusterAccess({ etcd, clock, name: () => null }),
       supervisor: null,
     });
   });

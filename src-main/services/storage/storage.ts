@@ -11,7 +11,6 @@ import type { AutoCompaction, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import { featuresMessage } from '#messages/features.ts';
 import { storageMessage } from '#messages/storage.ts';
-import type { Access } from '#remote/access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { CompactionProbe } from '../keys/history/compaction-probe.ts';
@@ -23,7 +22,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
-import { currentUser } from '../users/users.ts';
+import type { ClusterAccess } from '../users/access.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { CompactionTime } from './compaction-time.ts';
 import { defragment } from './defragment.ts';
@@ -73,6 +72,7 @@ export class StorageInspector implements Disposable {
   #timeline = new RevisionTimeline();
   #inUseLag = new InUseLag();
   #compactionTime = new CompactionTime();
+  readonly access: ClusterAccess;
   readonly usage: UsageInspector;
   readonly writes: WriteSampler;
   readonly #observing: Disposable;
@@ -91,10 +91,12 @@ export class StorageInspector implements Disposable {
     monitor: ClusterMonitor;
     clock: Clock;
     wallClockMs: () => number;
-    access: Access;
+    access: ClusterAccess;
     supervisor: ClusterSupervisor | null;
   }) {
     this.#etcd = options.etcd;
+    const { access } = options;
+    this.access = access;
     this.#monitor = options.monitor;
     this.#clock = options.clock;
     const { supervisor, monitor } = options;
@@ -109,10 +111,7 @@ export class StorageInspector implements Disposable {
       members: () => monitor.observations().members,
       requestedAtMs: () => monitor.requestedAtMs(),
       isCopied: (memberId) => this.work.isRunning('snapshot', memberId),
-      permissions: async () => {
-        const user = options.access.tokens?.user ?? options.access.tls().commonName ?? null;
-        return (await currentUser(options.etcd, user))?.permissions ?? [];
-      },
+      permissions: async () => (await access.current()).user?.permissions ?? [],
     };
     this.samples = new ClusterSamples(new SizeSignals(this.#signalSources));
     this.usage = new UsageInspector({
@@ -121,7 +120,7 @@ export class StorageInspector implements Disposable {
       clock,
       openCopy: (...request) => this.openCopy(...request),
       timeline: () => this.timeline(),
-      user: () => options.access.tokens?.user ?? null,
+      user: () => access.name,
       isInUseStale: (bounds) => this.#isInUseStale(bounds),
     });
     this.writes = new WriteSampler({
@@ -129,8 +128,7 @@ export class StorageInspector implements Disposable {
       clock,
       wallClockMs: options.wallClockMs,
       points: () => this.samples.after(0),
-      user: () => options.access.tokens?.user ?? null,
-      certificateUser: () => options.access.tls().commonName ?? null,
+      access,
     });
     this.#observingRevisions = monitor.observeRevisions(({ atMs, revision }) => {
       if (revision !== null) this.#timeline.record(atMs, revision);
@@ -384,6 +382,7 @@ export class StorageInspector implements Disposable {
   }
 
   async #readCompaction(revision: number): Promise<void> {
+    if (this.access.probeKey === null) return;
     await this.#probe.refresh(revision);
     const { compactRevision } = this.#probe;
     if (compactRevision === null) return;

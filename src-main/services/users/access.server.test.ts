@@ -80,6 +80,16 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       expect(reads).not.toHaveBeenCalled();
     });
 
+    it('does not restrict a certificate whose requests a proxy sends as root', async ({
+      onTestFinished,
+    }) => {
+      const { access } = await logIn(onTestFinished);
+      expect(await access.fresh()).toMatchObject({ kind: 'restricted' });
+      const sources = { clock: systemClock, name: () => 'orders', isCertificate: () => true };
+      const proxied = new ClusterAccess({ ...sources, etcd: rig.direct });
+      expect(await proxied.fresh()).toMatchObject({ kind: 'unrestricted' });
+    });
+
     it('sends nothing if the connection names no user', async ({ onTestFinished }) => {
       const { access, reads } = await logIn(onTestFinished, null);
       expect(await access.fresh()).toMatchObject({ kind: 'unknown' });

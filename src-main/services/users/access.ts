@@ -7,7 +7,12 @@ import { KeyAccess } from '#common/users/key-access.ts';
 import { contains, intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { CurrentUser } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { isEnabled, readPermissions } from './users.ts';
+import {
+  DEFAULT_PROBE_KEY,
+  type Denial,
+  type ProbePermissions,
+} from '#remote/probe-permissions.ts';
+import { isEnabled, isRoot, readPermissions } from './users.ts';
 
 /** An administrator can change a role at any time, and etcd has no way to watch that. */
 export const RESTRICTED_FOR_MS = 10_000;
@@ -46,24 +51,19 @@ export interface PermittedParts {
   isComplete: boolean;
 }
 
-/** Remembers that one kind of request was denied, so that a poll does not repeat it. */
-export interface Denial {
-  note(): void;
-  /** True from `note` until the user or the role has changed, or `DENIED_FOR_MS` has passed. */
-  readonly isActive: boolean;
-}
-
 export interface AccessSources {
   etcd: EtcdConnection;
   clock: Clock;
   /** Returns the logged-in user or, without a login, the one that the client certificate names. May throw. */
   name(): string | null;
+  /** Returns whether that name comes from a certificate. */
+  isCertificate?(): boolean;
 }
 
 const UNKNOWN = principal('unknown', null);
 
 /** Has no timer, and sends no request unless a caller needs the result and the connection names a user. */
-export class ClusterAccess {
+export class ClusterAccess implements ProbePermissions {
   readonly #sources: AccessSources;
   readonly #changes = new Emitter<void>();
   #generation = 0;
@@ -72,9 +72,11 @@ export class ClusterAccess {
   #startedAtMs = Number.NEGATIVE_INFINITY;
   /** Numbers the reads, so that a slow one cannot replace a newer result or that of another login. */
   #newestRead = 0;
+  readonly #probeDenial: Denial;
 
   constructor(sources: AccessSources) {
     this.#sources = sources;
+    this.#probeDenial = this.denial();
   }
 
   /** Null if the connection names no user, or its certificate cannot be read. */
@@ -96,6 +98,21 @@ export class ClusterAccess {
     return this.#generation;
   }
 
+  get probeKey(): Buffer | null {
+    if (this.#probeDenial.isActive) return null;
+    const [first] = this.known.keys.readSpans;
+    return first === undefined ? DEFAULT_PROBE_KEY : Buffer.from(first.start);
+  }
+
+  get isUnknownName(): boolean {
+    return this.known.kind === 'unknownName';
+  }
+
+  noteProbeDenied(): void {
+    this.#probeDenial.note();
+    void this.current();
+  }
+
   /** Calls the listener whenever `generation` has increased. */
   onChange(listener: () => void): Disposable {
     return this.#changes.on(listener);
@@ -115,9 +132,9 @@ export class ClusterAccess {
     return this.read().catch(() => UNKNOWN);
   }
 
-  /** Like `fresh`, but throws if the permissions cannot be read. */
-  read(): Promise<Principal> {
-    return this.#read(true);
+  /** Like `fresh`, but throws if the permissions cannot be read. A poll repeats no request that was denied. */
+  async read({ isPoll = false } = {}): Promise<Principal> {
+    return isPoll && this.isUnknownName && this.#isRecent() ? this.known : this.#read(!isPoll);
   }
 
   /** Returns the parts of a range that the user may read. */
@@ -200,11 +217,16 @@ export class ClusterAccess {
       const user = await readPermissions(etcd, name);
       found = principal(!user ? 'unknownName' : user.isRoot ? 'unrestricted' : 'restricted', user);
     }
+    const isNew = () =>
+      found.kind !== this.known.kind || !isDeepStrictEqual(found.user, this.known.user);
+    // A gRPC proxy replaces the client's certificate with its own, which may be root's.
+    const mayBeProxied = found.kind !== 'unrestricted' && this.#sources.isCertificate?.();
+    if (mayBeProxied && isNew() && (await isRoot(etcd))) found = principal('unrestricted', null);
     if (number !== this.#newestRead) return found;
-    const { kind, user } = this.known;
+    const hasChanged = isNew();
     const enabledAtMs = isStillEnabled ? last.enabledAtMs : atMs;
     this.#last = { name, principal: found, atMs, enabledAtMs };
-    if (kind !== found.kind || !isDeepStrictEqual(user, found.user)) this.#noteChange();
+    if (hasChanged) this.#noteChange();
     return found;
   }
 

@@ -20,8 +20,11 @@ export function userHandlers(
   };
   return {
     calls: {
-      'users.table': (input) => userTable(etcd(input), cluster(input).user),
-      'users.current': async (input) => (await cluster(input).access.read()).user,
+      'users.table': (input) => userTable(etcd(input), cluster(input).access.name),
+      'users.current': async (input) => {
+        const { access } = cluster(input);
+        return (await access.read({ isPoll: input.isPoll === true })).user;
+      },
       'users.add': (input) => edit(input, addUser(etcd(input), input)),
       'users.setRoles': (input) => edit(input, setRoles(etcd(input), input)),
       'users.remove': (input) =>

@@ -1,7 +1,10 @@
 /** Reads users, roles and whether authentication is enabled. */
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { displayText } from '#common/escapes.ts';
 import { type Right, ROOT } from '#contract/users/rights.ts';
 import type { CurrentUser, Permission, UserTable } from '#contract/users/users.ts';
+import { remoteMessage } from '#messages/remote.ts';
+import { usersMessage } from '#messages/users.ts';
 import {
   AuthRoleListRequest,
   AuthService,
@@ -11,6 +14,7 @@ import {
 import { Permission_Type } from '#proto/etcd/authpb.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { concurrencyFor } from '../shared/distance.ts';
+import { failure } from '../shared/errors.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 
 export const PERMISSION_TYPES: Readonly<Record<Right, Permission_Type>> = {
@@ -31,7 +35,12 @@ export interface Login {
 
 /** Returns the users and roles that the user `me` has permission to see. */
 export async function userTable(etcd: EtcdConnection, me: string | null): Promise<UserTable> {
-  const [enabled, visible] = await Promise.all([isEnabled(etcd), visibleEntries(etcd, me)]);
+  const reading = Promise.all([isEnabled(etcd), visibleEntries(etcd, me)]);
+  const [enabled, visible] = await reading.catch((error: unknown) => {
+    if (!isUnknownName(error)) throw error;
+    const message = usersMessage('unknownName', { name: displayText(me ?? '') });
+    throw failure('Unauthenticated', message, remoteMessage('loginRequiredHint'));
+  });
   return { enabled, me: enabled ? me : null, ...visible };
 }
 
@@ -168,7 +177,13 @@ export async function tryLogin(etcd: EtcdConnection, login: Login): Promise<Logi
 }
 
 function isRefusal(error: unknown): boolean {
-  return isCode(error, 'PermissionDenied') || isCode(error, 'Unauthenticated');
+  const isDenied = isCode(error, 'PermissionDenied') || isCode(error, 'Unauthenticated');
+  return isDenied || isUnknownName(error);
+}
+
+/** A request that needs the root role fails like this if the caller's certificate names no user. */
+function isUnknownName(error: unknown): boolean {
+  return /user name not found/.test(errorMessage(error));
 }
 
 export function isCode(error: unknown, code: string): boolean {

@@ -1,23 +1,34 @@
 import type { Clock } from '#base/clock.ts';
 import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import type { WatchItem } from '#contract/watch/watch.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { toRange } from '../keys/keys.ts';
 import type { LeaseInspector } from '../leases/leases.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import type { StreamSink } from '../session/stream.ts';
+import type { ClusterAccess } from '../users/access.ts';
 import { openGuarded } from './guarded-watch.ts';
 import { readEvidence } from './history-evidence.ts';
+import { ReadableWatch } from './readable-watch.ts';
 import { type OpenWatch, openWatch, sizeOfWatchItem } from './watch.ts';
 
+interface WatchedCluster {
+  etcd: EtcdConnection;
+  access: ClusterAccess;
+  description: ConnectionType;
+  leases: LeaseInspector;
+  monitor: ClusterMonitor;
+  times: { clock: Clock };
+  nodeName(endpoint: string): string;
+}
+
+type Input = StreamParsed<'watch.open'>;
+type Sink = StreamSink<WatchItem>;
+
 export function watchHandlers(
-  clusterOf: ClusterLookup<{
-    etcd: EtcdConnection;
-    description: ConnectionType;
-    leases: LeaseInspector;
-    monitor: ClusterMonitor;
-    times: { clock: Clock };
-    nodeName(endpoint: string): string;
-  }>,
+  clusterOf: ClusterLookup<WatchedCluster>,
 ): FeatureHandlers<`watch.${string}`> {
   /** The watches that report progress, with the IDs of their clusters. */
   const reporting = new Map<OpenWatch, string>();
@@ -37,22 +48,39 @@ export function watchHandlers(
         sizeOf: sizeOfWatchItem,
         open: (input, sink) => {
           const cluster = clusterOf(input);
-          const nodeName = (endpoint: string) => cluster.nodeName(endpoint);
-          const { etcd, times } = cluster;
-          const observesLeases = input.observesLeases && can(cluster.description, 'leases');
-          const leases = observesLeases ? cluster.leases.watched : undefined;
-          const open = () => openWatch(etcd, input, sink, nodeName, times.clock, leases);
-          const watch = openGuarded(etcd, input, sink, times.clock, open);
-          if (input.progress) reporting.set(watch, input.clusterId);
-          return {
-            ...watch,
-            dispose() {
-              reporting.delete(watch);
-              watch.dispose();
-            },
+          const register = (watch: OpenWatch) => {
+            if (input.progress) reporting.set(watch, input.clusterId);
+            return {
+              pause: () => watch.pause?.(),
+              resume: () => watch.resume?.(),
+              dispose() {
+                reporting.delete(watch);
+                watch.dispose();
+              },
+            };
           };
+          if (input.acceptsReadable) return openReadable(cluster, input, sink).then(register);
+          return register(openRange(cluster, input, sink));
         },
       },
     },
   };
+}
+
+async function openReadable(cluster: WatchedCluster, input: Input, sink: Sink): Promise<OpenWatch> {
+  const { access, times } = cluster;
+  const parts = await access.readable(toRange(input));
+  const open = (part: Input, partSink: Sink) => openRange(cluster, part, partSink);
+  // If nothing is readable, etcd gives the reason.
+  if (parts.isComplete || parts.ranges.length === 0) return open(input, sink);
+  return new ReadableWatch({ access, clock: times.clock, open }, input, parts, sink);
+}
+
+function openRange(cluster: WatchedCluster, input: Input, sink: Sink): OpenWatch {
+  const nodeName = (endpoint: string) => cluster.nodeName(endpoint);
+  const { etcd, times } = cluster;
+  const observesLeases = input.observesLeases && can(cluster.description, 'leases');
+  const leases = observesLeases ? cluster.leases.watched : undefined;
+  const open = () => openWatch(etcd, input, sink, nodeName, times.clock, leases);
+  return openGuarded(etcd, input, sink, times.clock, open);
 }

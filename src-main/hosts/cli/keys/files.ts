@@ -92,7 +92,7 @@ async function importStaged(
   const prefix = parseArgument(flags.to ?? '', flags);
   const check = await checked(
     target,
-    { id, overwrite, prefix, encoding: flags.encoding, skipLeased: flags.skipLeased },
+    { id, overwrite, except, prefix, encoding: flags.encoding, skipLeased: flags.skipLeased },
     output,
   );
   if (check.file?.question) throw ask(check.file.question, output);
@@ -193,6 +193,7 @@ async function checked(
   input: {
     id: string;
     overwrite: boolean;
+    except: Uint8Array[];
     prefix: Uint8Array;
     encoding: ImportEncoding | undefined;
     skipLeased: true | undefined;

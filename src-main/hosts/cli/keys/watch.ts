@@ -11,6 +11,8 @@ import type {
   WatchEventView,
   WatchItem,
 } from '#contract/watch/watch.ts';
+import { CallError } from '#hosts/control/client.ts';
+import { remoteMessage } from '#messages/remote.ts';
 import { Backoff } from '#remote/retry-policy.ts';
 import type { WitnessQuery } from '#remote/watch-evidence.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
@@ -150,7 +152,8 @@ async function follow(watch: Watch): Promise<void> {
       return true;
     } else if (item.kind === 'replaced') {
       throw position.isOpen ? position.replaced() : position.aheadOf(item.revision);
-    } else if (item.kind === 'compacted' || item.kind === 'failed') throw errorOf(item, flags);
+    } else if (item.kind === 'failed') throw failureOf(item.error, clusterId);
+    else if (item.kind === 'compacted') throw errorOf(item, flags);
     return false;
   };
   // A signal closes the client and may end the program. Any other failure counts even after it.
@@ -241,11 +244,19 @@ async function handle(
   return true;
 }
 
+/** A watch reports only the text of its failure. */
+function failureOf(message: string, clusterId: string): Error {
+  const { text, ref: messageRef } = remoteMessage('permissionDenied');
+  if (message !== text) return new CodedError<ContractErrorCode>('FailedPrecondition', message);
+  return new CallError({ code: 'PermissionDenied', message, messageRef }, 'watch.open', {
+    clusterId,
+  });
+}
+
 function errorOf(
-  item: Extract<WatchItem, { kind: 'compacted' | 'failed' }>,
+  item: Extract<WatchItem, { kind: 'compacted' }>,
   { resume }: WatchFlags,
 ): CodedError<ContractErrorCode> {
-  if (item.kind === 'failed') return new CodedError('FailedPrecondition', item.error);
   const restart = resume === undefined ? '' : `delete ${resume}, and `;
   const deletions = item.mayLackDeletions ? ', and possibly the deletions in that revision' : '';
   const message = `the changes before revision ${item.compactRevision} have been compacted${deletions}`;

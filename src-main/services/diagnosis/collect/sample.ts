@@ -8,9 +8,9 @@ import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import type { Access } from '#remote/access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { hostAndPort, isLoopback, parseEndpoint } from '#remote/endpoint.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { Denial } from '#remote/probe-permissions.ts';
-import { hostAndPort, isLoopback, parseEndpoint } from '#remote/endpoint.ts';
 import type { KeyCounter } from '../../shared/key-counter.ts';
 import type { MetricsSource } from '../../shared/metrics-source.ts';
 import { readText } from '../../shared/prometheus-text.ts';
@@ -50,7 +50,10 @@ const PROBES_FIRST_MS = 50;
 
 export interface SampleSources {
   /** Has a connection to every member's address. */
-  toMembers: Pick<EtcdConnection, 'status' | 'confirmQuorum' | 'memberListAt' | 'openChannel' | 'probeKey'>;
+  toMembers: Pick<
+    EtcdConnection,
+    'status' | 'confirmQuorum' | 'memberListAt' | 'openChannel' | 'probeKey'
+  >;
   toCluster: Pick<EtcdConnection, 'leases' | 'range'>;
   access: Access;
   metrics: MetricsSource;

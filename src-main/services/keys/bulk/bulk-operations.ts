@@ -20,22 +20,24 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
+import type { ClusterAccess } from '../../users/access.ts';
+import { RoleCheck } from '../../users/role-check.ts';
 import type { BulkChange } from '../bulk-change.ts';
 import type { ReplayPolicy } from '../history/replay-policy.ts';
 import type { AppliedEdit } from '../key-edit.ts';
-import { checkBulk, type PlanEtcd } from './bulk-plan.ts';
+import { bulkSteps, checkBulk, type PlanEtcd } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';
 import { runBulk } from './bulk-runner.ts';
 import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import { findUnsettled, JournalRecovery, type OpenJournal } from './journal-recovery.ts';
-import type { ImportChoice, ImportRules } from './key-import.ts';
+import { type CheckedRules, type ImportChoice, importSteps } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
 import { type ApplyWork, editOf, isRevert, type Work } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 import { placesOf, toProgress, toView, unreadableView, writesPerKey } from './operation-view.ts';
-import { remainingWork, unsentUndo } from './operation-work.ts';
+import { remainingWork, stepsToCheck, undoStepsToCheck, unsentUndo } from './operation-work.ts';
 import { type RetryOptions, retryingReader, withRetries } from './retry.ts';
 import { recheckAfterOutage } from './same-cluster.ts';
 import { firstChangedKey, stageChanges } from './staged-changes.ts';
@@ -59,17 +61,24 @@ interface Detachable {
   stays?: boolean;
 }
 
+interface Options extends Omit<RetryOptions, 'signal'> {
+  access?: ClusterAccess;
+}
+
 export class BulkOperations implements Disposable {
   readonly imports: ImportStaging;
   readonly downloads = new UndoDownloads();
   readonly #etcd: EtcdConnection;
+  readonly #access: ClusterAccess | undefined;
   readonly #folder: OperationFolder;
   readonly #retry: { retryForMs?: number; clock: Clock };
   readonly #changes = new Emitter<void>();
   #running: { id: string; controller: AbortController } | null = null;
   #isDisposed = false;
 
-  constructor(etcd: EtcdConnection, folder: string, retry: Omit<RetryOptions, 'signal'> = {}) {
+  /** With `access`, every plan is checked against the user's role before its first write. */
+  constructor(etcd: EtcdConnection, folder: string, { access, ...retry }: Options = {}) {
+    this.#access = access;
     this.#etcd = etcd;
     this.imports = new ImportStaging(folder);
     this.#folder = new OperationFolder(folder);
@@ -82,9 +91,11 @@ export class BulkOperations implements Disposable {
     sink: StreamSink<BulkCheck>,
   ): StreamSource {
     const { scope, action, sampleSize, matchedAt } = input;
-    return pausable(sink, (signal) =>
-      checkBulk(this.#etcd, scope, action, signal, sampleSize, matchedAt),
-    );
+    const [etcd, access] = [this.#etcd, this.#access];
+    return pausable(sink, async function* (signal) {
+      const role = await RoleCheck.begin(access);
+      yield* checkBulk(etcd, scope, action, signal, { sampleSize, matchedAt, role });
+    });
   }
 
   /** Streams a preview of a staged import. Each item holds the totals so far. Throws NotFound. */
@@ -94,8 +105,10 @@ export class BulkOperations implements Disposable {
       overwrite,
       keepsLeases,
       isOwnPast,
+      except,
+      listsForbidden,
       ...choice
-    }: { id: string } & ImportRules & ReadingChoice,
+    }: { id: string } & CheckedRules & ReadingChoice,
     sink: StreamSink<ImportCheck>,
   ): StreamSource {
     const read = this.imports.read.bind(this.imports, id, choice);
@@ -103,9 +116,10 @@ export class BulkOperations implements Disposable {
       readAndCheck(
         this.#etcd,
         read,
-        { overwrite, keepsLeases, isOwnPast },
+        { overwrite, keepsLeases, isOwnPast, except, listsForbidden },
         signal,
         this.#retry.clock,
+        RoleCheck.begin(this.#access),
       ),
     );
   }
@@ -115,7 +129,8 @@ export class BulkOperations implements Disposable {
     { stays, ...request }: { scope: BulkScope; action: BulkAction; revision: number } & Detachable,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
-    return this.#start(sink, stays, () => {
+    return this.#start(sink, stays, async (role, signal) => {
+      await role.checkSteps(() => bulkSteps(this.#startupReader, request, signal, role.keys));
       const [first = { key: new Uint8Array() }] = placesOf(request.scope);
       return this.#create({ kind: 'bulk', ...request }, first.key);
     });
@@ -126,11 +141,13 @@ export class BulkOperations implements Disposable {
     { id, stays, skipFaults = false, ...choice }: ImportRunInput & Detachable,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
-    return this.#start(sink, stays, () =>
+    return this.#start(sink, stays, (role, signal) =>
       this.imports.beginOperation(id, async (file) => {
         checkReading(file, skipFaults);
-        await checkCreateOnly(this.#etcd, file, choice);
         const { path, count, isNew } = file;
+        const all = { ...choice, count, isNew, done: 0 };
+        await role.checkSteps(() => importSteps(this.#startupReader, path, all, signal, role.keys));
+        await checkCreateOnly(this.#etcd, file, choice);
         const work: Work = { kind: 'import', format: 'jsonl', count, isNew, ...choice };
         return this.#create(work, await firstStagedKey(path), path);
       }),
@@ -143,9 +160,9 @@ export class BulkOperations implements Disposable {
     changes: AsyncIterable<BulkChange>,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
-    return this.#start(sink, stays, () =>
+    return this.#start(sink, stays, (role) =>
       this.imports.withScratchFile(async (path) => {
-        const count = await stageChanges(path, changes);
+        const count = await stageChanges(path, role.checked(changes));
         if (count === 0) throw failure('FailedPrecondition', diffMessage('nothingSelected'));
         return this.#create({ kind: 'apply', count, ...work }, await firstChangedKey(path), path);
       }),
@@ -158,13 +175,15 @@ export class BulkOperations implements Disposable {
     sink: StreamSink<BulkProgress>,
     policy: ReplayPolicy = {},
   ) {
-    return this.#start(sink, stays, async () => {
+    return this.#start(sink, stays, async (role, signal) => {
       const undone = await this.#recovery.settleTree(id, (one) =>
         one.undos.find(({ canResume }) => canResume),
       );
       const unfinished = undone.requireUndoable();
-      if (unfinished !== undefined) return { ...(await this.#reopen(unfinished)), policy };
+      if (unfinished) return { ...(await this.#reopen(unfinished, role, signal)), policy };
       await this.#recovery.settle(id);
+      const planned = { target: undone, earlierUndos: undone.undos, journal: undefined };
+      await role.checkSteps(() => undoStepsToCheck(this.#folder, planned));
       const { firstKey, work } = undone.header;
       const edit = await this.#folder.planEditUndo(this.#startupReader, undone);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
@@ -185,10 +204,13 @@ export class BulkOperations implements Disposable {
     await journal.close();
     const resumed = before && (await folder.open(before.id, { withPending: true }));
     await resumed?.close();
+    const earlierUndos = before?.earlierUndos ?? undone.undos;
+    const planned = { target: undone, earlierUndos, journal: resumed };
+    const role = await RoleCheck.begin(this.#access);
+    await role.checkSteps(() => undoStepsToCheck(folder, planned));
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
-    const earlierUndos = before?.earlierUndos ?? undone.undos;
-    const undo = unsentUndo(source, { target: undone, earlierUndos, edit, journal: resumed });
+    const undo = unsentUndo(source, { ...planned, edit });
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
     const uncertain = undone.progress.uncertain + undone.undoneUncertain;
     const check = await checkUndo(etcd, undo.steps, uncertain, { signal, rejectsConflicts });
@@ -208,10 +230,10 @@ export class BulkOperations implements Disposable {
     sink: StreamSink<BulkProgress>,
     policy: ReplayPolicy = {},
   ) {
-    return this.#start(sink, stays, async () => {
+    return this.#start(sink, stays, async (role, signal) => {
       const operation = await this.#recovery.settleTree(id, (one) => one);
       operation.requireResumable();
-      return { ...(await this.#reopen(operation)), policy };
+      return { ...(await this.#reopen(operation, role, signal)), policy };
     });
   }
 
@@ -290,7 +312,7 @@ export class BulkOperations implements Disposable {
   async #start(
     sink: StreamSink<BulkProgress>,
     stays: boolean | undefined,
-    open: () => Promise<Opened>,
+    open: (role: RoleCheck, signal: AbortSignal) => Promise<Opened>,
   ): Promise<StreamSource> {
     if (this.#running !== null) await this.#waitForAbandoned();
     this.#requireIdle();
@@ -299,7 +321,7 @@ export class BulkOperations implements Disposable {
     this.#running = running;
     try {
       await this.#folder.claim(() => controller.abort());
-      const opened = await open();
+      const opened = await open(await RoleCheck.begin(this.#access), controller.signal);
       this.#folder.announce(opened.id);
       running.id = opened.id;
       const operation = await this.#folder.get(opened.id);
@@ -402,9 +424,20 @@ export class BulkOperations implements Disposable {
   }
 
   /** An undo that has changed nothing yet cannot identify its cluster, but the operation that it undoes can. */
-  async #reopen({ id, parent }: Operation): Promise<Opened> {
+  async #reopen(operation: Operation, role: RoleCheck, signal: AbortSignal): Promise<Opened> {
+    const { id, parent } = operation;
     if (parent !== undefined) await this.#recovery.settle(parent.id);
-    return this.#recovery.open(id);
+    const opened = await this.#recovery.open(id);
+    const { journal } = opened;
+    const [etcd, retry] = [this.#startupReader, { ...this.#retry, signal }];
+    const source = { etcd, connection: this.#etcd, folder: this.#folder, id, journal, retry };
+    try {
+      await role.checkSteps(() => stepsToCheck(source, operation, role.keys));
+    } catch (error) {
+      await journal.close();
+      throw error;
+    }
+    return opened;
   }
 }
 

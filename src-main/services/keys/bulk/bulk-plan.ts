@@ -1,6 +1,7 @@
 /** Plans a bulk operation key by key, both for the preview and for the run. */
 
 import { compareBytes, successor } from '#base/bytes.ts';
+import type { KeyAccess } from '#common/users/key-access.ts';
 import type { BulkAction, BulkCheck, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk-limits.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
@@ -10,6 +11,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
 import { hexToLease } from '../../shared/ids.ts';
 import { leaseTimeOf, rejectOverdue } from '../../shared/lease-time.ts';
+import type { RoleCheck } from '../../users/role-check.ts';
 import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import { KEYS_WITH_LEASES } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
@@ -60,6 +62,15 @@ export interface PlanOptions {
   mayMix?: boolean;
   /** See ScanOptions. */
   readsAhead?: boolean;
+  /** See KeyLookup. */
+  access?: KeyAccess | undefined;
+}
+
+/** See `keys.bulkCheck`. */
+interface CheckOptions {
+  sampleSize?: number | undefined;
+  matchedAt?: number | undefined;
+  role: RoleCheck;
 }
 
 /** An operation as it was previewed, and its progress. */
@@ -96,7 +107,7 @@ export async function* planKeys(
   signal: AbortSignal,
   rest = scope,
 ): AsyncGenerator<PlannedPage, undefined> {
-  const planner = new Planner(etcd, scope, action, options.keysOnly);
+  const planner = new Planner(etcd, scope, action, options);
   const plan = async ({ rows, revision, remaining, isLast }: RowPage): Promise<PlannedPage> => {
     const keys = await planner.plan(rows, options.mayMix ? 0 : revision, signal);
     return { keys, revision, remaining, isLast };
@@ -105,14 +116,13 @@ export async function* planKeys(
   yield* overlapReads(etcd, scopeRows(etcd, rest, options, signal), plan, rowsOf);
 }
 
-/** Previews an operation, yielding the running totals after each page. */
+/** Previews an operation, yielding the running totals after each page. Throws PermissionDenied before the last ones. */
 export async function* checkBulk(
   etcd: PlanEtcd,
   scope: BulkScope,
   action: BulkAction,
   signal: AbortSignal,
-  sampleSize: number = MAX_BULK_SAMPLE,
-  matchedAt: number = Number.POSITIVE_INFINITY,
+  { sampleSize = MAX_BULK_SAMPLE, matchedAt = Number.POSITIVE_INFINITY, role }: CheckOptions,
 ): AsyncGenerator<BulkCheck, undefined> {
   const sample: BulkCheck['sample'] = [];
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
@@ -121,12 +131,14 @@ export async function* checkBulk(
   let outdated = 0;
   const unseen = namedKeys(scope);
   // Only a copy compares values.
-  const options = { revision: 0, keysOnly: action.kind !== 'copy' };
+  const options = { revision: 0, keysOnly: action.kind !== 'copy', access: role.keys };
   for await (const page of planKeys(etcd, scope, action, options, signal)) {
     const total = check.looked + page.remaining;
     for (const { row, target, present, verdict } of page.keys) {
       check.looked += 1;
       unseen.delete(nameOf(row.key));
+      if (verdict === 'change' && target !== null) role.noteWrite(target);
+      if (verdict === 'change' && action.kind !== 'copy') role.noteWrite(row.key);
       if (verdict === 'change' && row.modRevision > matchedAt) {
         outdated += 1;
         continue;
@@ -146,6 +158,7 @@ export async function* checkBulk(
       }
     }
     const { isLast } = page;
+    if (isLast) role.finish();
     const revision = Math.min(page.revision, matchedAt);
     const totals: BulkCheck = { ...check, total, revision, sample: [...sample], isDone: isLast };
     if (permanent > 0) totals.permanent = permanent;
@@ -165,9 +178,10 @@ export async function* bulkSteps(
   etcd: PlanEtcd,
   { scope, action, revision, after }: CheckedBulk,
   signal: AbortSignal,
+  access?: KeyAccess,
 ): AsyncGenerator<BulkStep, undefined> {
   if (action.kind === 'lease' && action.lease !== null) await checkLease(etcd, action.lease);
-  const options = { revision: 0, keysOnly: false, mayMix: true };
+  const options = { revision: 0, keysOnly: false, mayMix: true, access };
   const rest = after === undefined ? scope : restOf(scope, after);
   for await (const page of planKeys(etcd, scope, action, options, signal, rest)) {
     for (const [i, planned] of page.keys.entries()) {
@@ -232,8 +246,8 @@ class Planner {
   readonly #action: BulkAction;
   readonly #covers: (key: Buffer) => boolean;
 
-  constructor(etcd: PlanEtcd, scope: BulkScope, action: BulkAction, keysOnly: boolean) {
-    this.#targets = new KeyLookup(etcd, { keysOnly });
+  constructor(etcd: PlanEtcd, scope: BulkScope, action: BulkAction, options: PlanOptions) {
+    this.#targets = new KeyLookup(etcd, options);
     this.#action = action;
     this.#covers = scopeTest(scope);
     checkRenaming(action);

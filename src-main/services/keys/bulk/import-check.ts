@@ -5,11 +5,12 @@ import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
+import type { RoleCheck } from '../../users/role-check.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
-import { checkImport, type ImportChoice, type ImportRules, importSteps } from './key-import.ts';
+import { type CheckedRules, checkImport, type ImportChoice, importSteps } from './key-import.ts';
 
 const PROGRESS_EVERY_MS = 100;
 const NOTHING_READ: ImportCheck = {
@@ -34,14 +35,15 @@ type Reading = (signal: AbortSignal, onRead: (share: number) => void) => Promise
 export async function* readAndCheck(
   etcd: PlanEtcd,
   start: Reading,
-  rules: ImportRules,
+  rules: CheckedRules,
   signal: AbortSignal,
   clock: Clock,
+  role: Promise<RoleCheck>,
 ): AsyncGenerator<ImportCheck, undefined> {
   let read = 0;
   const reading = start(signal, (share) => (read = share));
   while (!(await settlesWithin(PROGRESS_EVERY_MS, reading, clock))) yield { ...NOTHING_READ, read };
-  yield* checkImport(etcd, await reading, rules, signal);
+  yield* checkImport(etcd, await reading, rules, signal, await role);
 }
 
 /** Throws InvalidArgument if the format is ambiguous, or if the file has errors and `skipFaults` is not set. */

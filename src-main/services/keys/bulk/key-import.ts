@@ -1,5 +1,6 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
 
+import type { KeyAccess } from '#common/users/key-access.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import {
   IMPORT_SAMPLE_BYTES,
@@ -8,6 +9,7 @@ import {
   MAX_IMPORT_CHOICES,
 } from '#contract/keys/transfer.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
+import { RoleCheck } from '../../users/role-check.ts';
 import type { BulkStep } from '../bulk-change.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged, type StagedPage } from '../files/staged-entries.ts';
@@ -39,6 +41,12 @@ export interface ImportChoice {
 
 export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOwnPast'>;
 
+/** See `keys.importCheck`. */
+export interface CheckedRules extends ImportRules {
+  except?: readonly Uint8Array[] | undefined;
+  listsForbidden?: boolean | undefined;
+}
+
 interface ImportWork extends ImportChoice {
   /** Number of entries in the file; `done` of them are already processed. */
   count: number;
@@ -57,10 +65,12 @@ interface Found {
 export async function* checkImport(
   etcd: PlanEtcd,
   file: StagedKeys,
-  choice: ImportRules,
+  choice: CheckedRules,
   signal: AbortSignal,
+  role: RoleCheck = new RoleCheck(),
 ): AsyncGenerator<ImportCheck, undefined> {
   let revision = 0;
+  const excepted = new Set(choice.except?.map(nameOf));
   const counts = {
     looked: 0,
     adds: 0,
@@ -86,8 +96,9 @@ export async function* checkImport(
     isDone,
   });
   const read = async ({ at, entries }: StagedPage) => {
-    revision ||= await revisionNow(etcd, (entries[0] as FileEntry).key, { signal });
-    return { at, all: await lookUp(etcd, entries, revision, signal) };
+    const readable = entries.find(({ key }) => role.keys.canRead(key));
+    if (readable) revision ||= await revisionNow(etcd, readable.key, { signal });
+    return { at, all: await lookUp(etcd, entries, revision, signal, role.keys) };
   };
   const pages = overlapReads(etcd, readStaged(file.path), read, ({ all }) => rowsOf(all));
   for await (const { at, all } of pages) {
@@ -104,12 +115,17 @@ export async function* checkImport(
       const isConflict = (what === 'change' || what === 'occupied') && isUnknown(found);
       if (isConflict) counts.conflicts += 1;
       if (what === 'same') continue;
+      const { key } = found.entry;
+      const isInverted = excepted.size > 0 && excepted.has(nameOf(key));
+      if (what === 'add' || (what === 'change') !== isInverted) role.noteWrite(key);
       samples.add(found, isConflict ? 'conflict' : what === 'add' ? 'add' : 'change');
     }
     yield report(false);
   }
   file.isNew = isNew;
-  yield report(true);
+  if (!choice.listsForbidden) role.finish();
+  const { forbidden } = role;
+  yield { ...report(true), ...(forbidden && { forbidden }) };
 }
 
 function rulesFor(
@@ -162,12 +178,17 @@ export async function* importSteps(
   path: string,
   { except, revision, count, done, isNew = new Uint8Array(), ...choice }: ImportWork,
   signal: AbortSignal,
+  access?: KeyAccess,
 ): AsyncGenerator<BulkStep, undefined> {
   const others = new Set(except.map(nameOf));
   const read = async ({ at, entries }: StagedPage) => {
     // New keys need no second lookup: if one exists now, its condition fails.
     const known = entries.filter((_, i) => !hasBit(isNew, at + i));
-    return { at, entries, present: known.length === 0 ? [] : await lookUp(etcd, known, 0, signal) };
+    return {
+      at,
+      entries,
+      present: known.length === 0 ? [] : await lookUp(etcd, known, 0, signal, access),
+    };
   };
   const pages = overlapReads(etcd, readStaged(path, done), read, ({ present }) => rowsOf(present));
   for await (const { at, entries, present } of pages) {
@@ -203,8 +224,9 @@ async function lookUp(
   entries: readonly FileEntry[],
   revision: number,
   signal: AbortSignal,
+  access: KeyAccess | undefined,
 ): Promise<Found[]> {
-  const lookup = new KeyLookup(etcd, { keysOnly: false });
+  const lookup = new KeyLookup(etcd, { keysOnly: false, access });
   const keys = entries.map(({ key }) => key);
   const found = await lookup.find(keys, revision, { signal });
   return entries.map((entry, i) => ({ entry, present: found[i] ?? null }));

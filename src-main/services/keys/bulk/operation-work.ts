@@ -2,6 +2,7 @@
 
 import { rename, rm } from 'node:fs/promises';
 import type { Clock } from '#base/clock.ts';
+import type { KeyAccess } from '#common/users/key-access.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
@@ -55,7 +56,51 @@ export function remainingWork(source: Source, operation: Operation): RemainingWo
   return remainingUndo(source, { target, earlierUndos, edit: header.work.edit, journal });
 }
 
-async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
+/** Yields the remaining steps for a check against the user's role. It reads no history. */
+export function stepsToCheck(
+  source: Omit<Source, 'policy'>,
+  { parent: target, earlierUndos }: Operation,
+  access: KeyAccess,
+): AsyncGenerator<BulkStep, undefined> {
+  const { folder, journal } = source;
+  if (target === undefined) return stepsOf(source, access);
+  return undoStepsToCheck(folder, { target, earlierUndos, journal });
+}
+
+/** Like `stepsToCheck`, for an undo that may not have started. */
+export async function* undoStepsToCheck(
+  folder: OperationFolder,
+  work: Omit<UndoWork, 'edit'>,
+): AsyncGenerator<BulkStep, undefined> {
+  const later = await addEarlierUndos(folder, work, new LaterWrites());
+  const undone = await folder.open(work.target.id);
+  try {
+    yield* undoSteps(undone, undoPosition(work.journal), later);
+  } finally {
+    await undone.close();
+  }
+}
+
+async function addEarlierUndos(
+  folder: OperationFolder,
+  { target, earlierUndos }: Pick<UndoWork, 'target' | 'earlierUndos'>,
+  writes: LaterWrites,
+): Promise<LaterWrites> {
+  for (const { id, isReversal } of earlierUndos.flatMap(({ tree }) => tree)) {
+    await folder.withJournal(id, (one) => writes.add(one, isReversal !== target.isReversal));
+  }
+  return writes;
+}
+
+function undoPosition(journal: UndoWork['journal']): { entry: number; step: number } | undefined {
+  const cursor = journal?.pending?.end.cursor ?? journal?.progress.cursor;
+  return (cursor as { entry: number; step: number } | null) ?? undefined;
+}
+
+async function* stepsOf(
+  source: Omit<Source, 'policy'>,
+  access?: KeyAccess,
+): AsyncGenerator<BulkStep, undefined> {
   const { etcd, folder, id, journal, retry } = source;
   const { signal } = retry;
   const { header, progress, pending } = journal;
@@ -64,13 +109,19 @@ async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
   const cursor = pending?.end.cursor ?? progress.cursor;
   if (work.kind === 'bulk') {
     const after = cursor === null ? {} : { after: cursor as Buffer };
-    yield* bulkSteps(etcd, { ...work, ...after }, signal);
+    yield* bulkSteps(etcd, { ...work, ...after }, signal, access);
   } else if (work.kind === 'apply') {
     yield* stagedSteps(folder.importPath(id), { ...work, done: (cursor as number | null) ?? 0 });
   } else if (work.kind === 'import') {
     const path = folder.importPath(id);
     if (work.isNew === undefined) await convertLegacyImport(path, work.format, signal);
-    yield* importSteps(etcd, path, { ...work, done: (cursor as number | null) ?? 0 }, signal);
+    yield* importSteps(
+      etcd,
+      path,
+      { ...work, done: (cursor as number | null) ?? 0 },
+      signal,
+      access,
+    );
   } else {
     // The operation was dismissed while its undo started.
     throw failure('NotFound', keysMessage('operationUnknown'));
@@ -101,15 +152,10 @@ function remainingUndo(
   async function readLater(undone: OperationFile): Promise<LaterWrites> {
     const deletions = await deletedSince(connection, undone, retry, policy);
     isUnchecked = !deletions.isComplete;
-    const writes = new LaterWrites(deletions.revisions);
-    for (const { id, isReversal } of earlierUndos.flatMap(({ tree }) => tree)) {
-      await folder.withJournal(id, (one) => writes.add(one, isReversal !== target.isReversal));
-    }
-    return writes;
+    return addEarlierUndos(folder, { target, earlierUndos }, new LaterWrites(deletions.revisions));
   }
   async function* steps(): AsyncGenerator<BulkStep, undefined> {
-    const cursor = journal?.pending?.end.cursor ?? journal?.progress.cursor;
-    const from = (cursor as { entry: number; step: number } | null) ?? undefined;
+    const from = undoPosition(journal);
     const undone = await folder.open(target.id);
     try {
       later ??= await readLater(undone);

@@ -17,14 +17,18 @@ export type ProbedStore = Pick<EtcdConnection, 'range'> | EtcdConnection;
  */
 export class CompactionProbe {
   readonly #etcd: ProbedStore;
-  readonly #key: Buffer;
+  readonly #givenKey: Buffer | undefined;
   /** Null until it is known; 0 if nothing was compacted. */
   #compactRevision: number | null = null;
 
   /** The probes read `key`. It does not have to exist, but the user needs permission to read it. */
-  constructor(etcd: ProbedStore, key = FIRST_KEY) {
+  constructor(etcd: ProbedStore, key?: Buffer) {
     this.#etcd = etcd;
-    this.#key = key;
+    this.#givenKey = key;
+  }
+
+  get #key(): Buffer {
+    return this.#givenKey ?? ('probeKey' in this.#etcd ? this.#etcd.probeKey : FIRST_KEY);
   }
 
   get compactRevision(): number | null {

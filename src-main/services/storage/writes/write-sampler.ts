@@ -1,14 +1,14 @@
 /** Finds what is growing from a short watch, without reading the stored keys. README.md explains the limits. */
 import { type Clock, sleep } from '#base/clock.ts';
 import { untilAborted } from '#base/until-aborted.ts';
-import { contains, type Span, spansWith } from '#common/users/spans.ts';
+import { contains, type Span } from '#common/users/spans.ts';
 import type { SampleGap, WriteSample } from '#contract/storage/writes.ts';
 import { storageMessage } from '#messages/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { readStoreSize } from '../../keys/history/replay-cost.ts';
 import { FIRST_KEY, revisionNow } from '../../keys/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import { currentUser } from '../../users/users.ts';
+import type { ClusterAccess } from '../../users/access.ts';
 import { BoundedWatch } from './bounded-watch.ts';
 import { findRecentBurst, type StorePoint } from './recent-burst.ts';
 import { covers } from './write-tally.ts';
@@ -29,9 +29,7 @@ export interface SamplerSources {
   wallClockMs(): number;
   /** Returns the recent sizes, oldest first. */
   points(): StorePoint[];
-  /** The logged-in user, and the one that the client certificate names. */
-  user(): string | null;
-  certificateUser(): string | null;
+  access: ClusterAccess;
 }
 
 /** The part of the history that a sample describes. */
@@ -56,7 +54,7 @@ export class WriteSampler {
   /** Returns the last result, unless it is old or another user has logged in, who may have fewer permissions. */
   recent(): WriteSample | null {
     const last = this.#last;
-    if (last === null || last.user !== this.#sources.user()) return null;
+    if (last === null || last.user !== this.#sources.access.name) return null;
     return this.#sources.wallClockMs() - last.sample.atMs <= REMEMBERED_MS ? last.sample : null;
   }
 
@@ -71,9 +69,9 @@ export class WriteSampler {
     replaysBurst = true,
   ): AsyncGenerator<WriteSample> {
     const { etcd, clock, wallClockMs } = this.#sources;
-    const user = this.#sources.user();
+    const user = this.#sources.access.name;
     const previous = this.recent();
-    const spans = await this.#readableSpans(user ?? this.#sources.certificateUser());
+    const spans = await this.#readableSpans();
     const isRestricted = !contains(spans, ALL_KEYS);
     const readPoint = () => this.#readPoint(spans[0] ?? ALL_KEYS, signal);
     let end = await readPoint();
@@ -121,10 +119,8 @@ export class WriteSampler {
     }
   }
 
-  async #readableSpans(name: string | null): Promise<Span[]> {
-    const user = await currentUser(this.#sources.etcd, name);
-    if (user === null || user.isRoot) return [ALL_KEYS];
-    const spans = spansWith(user.permissions, 'read');
+  async #readableSpans(): Promise<Span[]> {
+    const spans = (await this.#sources.access.fresh()).keys.readSpans;
     if (spans.length > 0) return spans.slice(0, MAX_WATCHES);
     throw failure(
       'PermissionDenied',

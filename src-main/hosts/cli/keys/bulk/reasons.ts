@@ -3,8 +3,8 @@
 import { CodedError } from '#base/errors.ts';
 import type { AccessInput, EndpointProblem } from '#contract/clusters/profiles.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
-import type { ContractClient } from '#hosts/control/client.ts';
-import { DeniedScan } from '../readable-keys.ts';
+import { CallError, type ContractClient } from '#hosts/control/client.ts';
+import { ExplainedDenial } from '../denial-hint.ts';
 
 const REASONS: Partial<Record<EndpointProblem, [message: string, hint: string]>> = {
   tlsExpected: ['requires TLS', 'use an https:// address'],
@@ -40,7 +40,9 @@ export async function reasonOf(
   address: AccessInput,
   client: ContractClient,
 ): Promise<unknown> {
-  if (!(error instanceof CodedError) || error instanceof DeniedScan) return error;
+  if (!(error instanceof CodedError) || error instanceof ExplainedDenial) return error;
+  // The app has named what the role forbids.
+  if (error instanceof CallError && error.messageId?.startsWith('users.')) return error;
   // The hints below name etcd's flags and schemes, and the drivers have their own.
   if (address.endpoints.some(productOf)) return error;
   const hint = hintFor(error, address);

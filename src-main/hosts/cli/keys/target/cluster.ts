@@ -18,8 +18,8 @@ import { withDataFolder } from '../../data-folder.ts';
 import { Deadline } from '../../deadline.ts';
 import type { Output } from '../../output/output.ts';
 import { completeHint, dataDirFlag, suggest } from '../../suggested-command.ts';
+import { explainDenial } from '../denial-hint.ts';
 import { warnBeforeWrites } from '../kubernetes-warning.ts';
-import { withReadableKeys } from '../readable-keys.ts';
 import { prepareStore } from '../store-reads.ts';
 import { type Addresses, type AddressFlags, addressOf } from './address.ts';
 import { credentialRoute, promptedPassword, tlsOf } from './credentials.ts';
@@ -271,7 +271,7 @@ async function workAndReport<T>(target: Target, { work, output, flags }: Command
       if (hint !== error.hint)
         throw new CodedError(error.code, error.message, { cause: error, hint });
     }
-    throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;
+    throw target.product ? error : await explainDenial(error, target, flags.isScan === true);
   };
   try {
     if (target.product) await prepareStore(target);

@@ -13,8 +13,9 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
   const dir = tempDir();
   let etcd: TestMember;
   const ctl = (...args: string[]) => etcdctl('--endpoints', etcd.address, ...args);
-  const keys = (...args: string[]) =>
-    runInProcess(['keys', ...args, '--endpoints', etcd.address, '--data-dir', join(dir, 'data')]);
+  const raftdeck = (...args: string[]) =>
+    runInProcess([...args, '--endpoints', etcd.address, '--data-dir', join(dir, 'data')]);
+  const keys = (...args: string[]) => raftdeck('keys', ...args);
   beforeAll(async () => {
     etcd = await startMember('etcd', ['--bcrypt-cost', '4']);
     ctl('put', '/app/config', '1');
@@ -77,6 +78,25 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
       const { code, stderr } = await keys(...command, '--user', 'somebody:word');
       expect(code).toBe(1);
       expect(stderr).toContain('somebody can read only the prefix /app/;');
+    }
+  });
+
+  it('names what the role allows when another command is denied', inFull, async () => {
+    requireLogin();
+    const file = join(dir, 'forbidden.json');
+    writeFileSync(file, JSON.stringify({ '/app/new': '1', '/other': '1' }));
+    const hints = {
+      'keys watch --prefix /':
+        'can read only the prefix /app/; limit the command to these keys with --prefix',
+      'keys put /other 1': 'somebody can write only the prefix /app/;',
+      [`keys import ${file} --dry-run`]: 'somebody may not change the key /other',
+      [`backup --to ${join(dir, 'backups')}`]: 'this needs the root role',
+      'storage reclaim --dry-run': 'only root may defragment',
+    };
+    for (const [line, hint] of Object.entries(hints)) {
+      const { code, stderr } = await raftdeck(...line.split(' '), '--user', 'somebody:word');
+      expect([code, stderr], line).toEqual([1, expect.stringContaining(hint)]);
+      expect(stderr).not.toMatch(/rpc error|Users and roles/);
     }
   });
 

@@ -1,0 +1,65 @@
+/** Tells a user whose command was denied what the role allows, in place of the hint for the window. */
+import { equalBytes, prefixEnd, successor } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import { KeyAccess } from '#common/users/key-access.ts';
+import type { Span } from '#common/users/spans.ts';
+import { CallError, type ContractClient } from '../../control/client.ts';
+import { formatBytes } from './escaping.ts';
+
+const MAX_LISTED = 10;
+/** The requests that etcd permits only to root. */
+const FOR_ROOT = /^(members|backups)\.|^storage\.(snapshot|compact|defragment|disarm|reclaim)/;
+/** The requests of commands that take --prefix, although they are not scans. */
+const RANGED = /^(leases\.|watch\.|keys\.bulkCheck)/;
+
+/** A denial whose hint describes the user's permissions. */
+export class ExplainedDenial extends CodedError {}
+
+/** Returns a denial with a hint for the command line, and any other error unchanged. */
+export async function explainDenial(
+  error: unknown,
+  { client, clusterId }: { client: ContractClient; clusterId: string },
+  isScan: boolean,
+): Promise<unknown> {
+  if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') return error;
+  const call = error instanceof CallError ? error : undefined;
+  // A command may use two clusters, and the app's own refusals have their own hints.
+  const isFromEtcd =
+    call?.messageId === 'remote.permissionDenied' && call.request?.clusterId === clusterId;
+  if (!isScan && !isFromEtcd) return error;
+  const user = await client.call('users.current', { clusterId }).catch(() => null);
+  const request = call?.request?.name ?? '';
+  if (user === null || user.isRoot) {
+    const hint = `log in with --user as a user with ${FOR_ROOT.test(request) ? 'the root role' : 'a role that allows it'}`;
+    return new CodedError(error.code, error.message, { cause: error, hint });
+  }
+  const name = formatBytes(Buffer.from(user.name), {});
+  const { readSpans, writeSpans } = new KeyAccess(user);
+  let hint = describeRole(name, 'read', readSpans, isScan || RANGED.test(request));
+  if (FOR_ROOT.test(request)) hint = `this needs the root role, which ${name} does not have`;
+  else if (call?.outcome !== undefined) hint = describeRole(name, 'write', writeSpans, false);
+  return new ExplainedDenial(error.code, error.message, { cause: error, hint });
+}
+
+function describeRole(
+  name: string,
+  right: 'read' | 'write',
+  spans: readonly Span[],
+  takesPrefix: boolean,
+): string {
+  if (spans.length === 0) {
+    return `${name} cannot ${right} any keys; ask an administrator for a role with ${right} permission`;
+  }
+  const places = spans.slice(0, MAX_LISTED).map(describe).join(', ');
+  const more = spans.length > MAX_LISTED ? ` and ${spans.length - MAX_LISTED} more` : '';
+  const how = takesPrefix ? ' with --prefix' : '';
+  return `${name} can ${right} only ${places}${more}; limit the command to these keys${how}`;
+}
+
+function describe({ start, end }: Span): string {
+  const first = formatBytes(start, {});
+  if (end === null) return `the keys from ${first}`;
+  if (equalBytes(end, successor(start))) return `the key ${first}`;
+  if (equalBytes(end, prefixEnd(start))) return `the prefix ${first}`;
+  return `the keys from ${first} to before ${formatBytes(end, {})}`;
+}

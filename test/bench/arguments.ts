@@ -17,6 +17,7 @@ export interface BenchArguments {
   large: boolean;
   incident: boolean;
   idle: boolean;
+  connections: boolean;
   scale: Scale;
   idleScale: IdleScale;
   /** Selects the workloads whose id contains one of these strings, or all workloads if empty. */
@@ -59,7 +60,9 @@ export const HELP = `npm run bench -- [options]
                     --quick runs the small jobs once at 100 ms
   --all             with --remote, run every job on all twelve links
   --idle            measure the CPU time, wake-ups and memory of an idle cluster
-  --before DIR      compare with another built checkout: its node, or with --commands, --large or --remote its commands
+  --connections     measure the app's CPU time with 1 and with 25 saved connections, of which 15 are unreachable
+  --before DIR      compare with another built checkout: its node, or with --commands, --large or --remote its commands,
+                    or with --connections its app
   --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH
   --node N          use this major version of Node if it can be installed; the default is ${APP_NODE}, as in the desktop app
   --no-etcd         skip etcd and measure only the node
@@ -88,6 +91,10 @@ const QUICK_REMOTE: Scale = { ...QUICK, rounds: 1 };
 const IDLE: IdleScale = { restMs: 20_000, durationMs: 30_000 };
 const QUICK_IDLE: IdleScale = { restMs: 5_000, durationMs: 10_000 };
 
+/** The duration is the longest interval at which an unused cluster is checked. */
+const CONNECTIONS: IdleScale = { restMs: 60_000, durationMs: 300_000 };
+const QUICK_CONNECTIONS: IdleScale = { restMs: 60_000, durationMs: 60_000 };
+
 /** Parses the command line. Throws on an unknown option. */
 export function parseArguments(args: string[]): BenchArguments {
   const { values } = parseArgs({
@@ -102,6 +109,7 @@ export function parseArguments(args: string[]): BenchArguments {
       incident: { type: 'boolean', default: false },
       remote: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
+      connections: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       rounds: { type: 'string' },
       seconds: { type: 'string' },
@@ -117,7 +125,10 @@ export function parseArguments(args: string[]): BenchArguments {
   const [full, quick] =
     values.remote || values.large || values.incident ? [REMOTE, QUICK_REMOTE] : [FULL, QUICK];
   const base = values.quick ? quick : full;
-  const idle = values.quick ? QUICK_IDLE : IDLE;
+  const [fullIdle, quickIdle] = values.connections
+    ? [CONNECTIONS, QUICK_CONNECTIONS]
+    : [IDLE, QUICK_IDLE];
+  const idle = values.quick ? quickIdle : fullIdle;
   const rounds = positive('rounds', values.rounds);
   const seconds = positive('seconds', values.seconds);
   const keys = positive('keys', values.keys);
@@ -133,6 +144,7 @@ export function parseArguments(args: string[]): BenchArguments {
     large: values.large,
     incident: values.incident,
     idle: values.idle,
+    connections: values.connections,
     scale: {
       ...base,
       rounds: rounds ?? base.rounds,

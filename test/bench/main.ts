@@ -41,7 +41,9 @@ async function main(args: string[]): Promise<void> {
     if (folder !== undefined) return runAgainWith(join(folder, 'node'));
     console.warn(`Node ${wanted.node} cannot be installed: using ${process.version}`);
   }
-  const go = await goPrograms(!wanted.commands && !wanted.remote && !wanted.incident);
+  const go = await goPrograms(
+    !wanted.commands && !wanted.remote && !wanted.incident && !wanted.connections,
+  );
   const etcd = noEtcd ? undefined : etcdEngine(wanted.etcd ?? go?.etcd);
   if (etcd === undefined && !noEtcd) console.warn('etcd is not on PATH: figures without a ratio');
   const engines = [

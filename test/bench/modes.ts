@@ -8,9 +8,10 @@ import { runIdle } from './idle.ts';
 import { QUESTIONS, tabulateIncident } from './incident/rows.ts';
 import { BASELINE, tabulateLarge } from './large/jobs.ts';
 import { LoadGenerator } from './load-generator.ts';
+import { tabulateConnections } from './report/connections-table.ts';
 import { idleTable, sustainedTable } from './report/node-tables.ts';
 import type { PageTable } from './report/publish.ts';
-import { compact, markdownTable } from './report/table.ts';
+import { compact, markdown, markdownTable } from './report/table.ts';
 import { type Plan, runPlan } from './run.ts';
 
 const LARGE_KEYS = 500_000;
@@ -53,6 +54,18 @@ export async function runMode(
     const questions = QUESTIONS.filter(({ id }) => plan.wants(id));
     await runIncident({ ...plan, etcd, builds, keys, rounds: plan.scale.rounds, fail }, questions);
     return { tables: [tabulateIncident(plan.results)] };
+  }
+  if (wanted.connections) {
+    if (etcd === undefined) throw new Error('--connections needs etcd');
+    if (wanted.tls) throw new Error('--connections cannot be combined with --tls');
+    const { runConnections } = await import('./connections.ts');
+    const builds = await listBuilds(wanted);
+    await runConnections({ ...plan, ...wanted.idleScale, etcd, builds, rounds: plan.scale.rounds });
+    if (builds.has('before')) {
+      const { head, rows } = tabulateConnections(plan.results, 'before');
+      plan.say(`\nBefore:\n\n${markdown(head, rows)}`);
+    }
+    return { tables: [tabulateConnections(plan.results)] };
   }
   if (wanted.idle) {
     await runIdle({ ...plan, scale: wanted.idleScale });

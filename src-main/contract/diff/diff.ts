@@ -47,7 +47,15 @@ export const DIFF_CALLS = {
   },
   /** Returns one page of a finished comparison, grouped by folder. Throws NotFound once its stream has closed. */
   'diff.page': {
-    input: z.object({ id, filter, page: index }).strict(),
+    input: z
+      .object({
+        id,
+        filter,
+        page: index,
+        /** Gives no heading to consecutive folders that have one key each. */
+        omitsLoneHeadings: z.boolean().optional(),
+      })
+      .strict(),
     output: gives<DiffPage>(),
     effect: 'app',
   },
@@ -176,6 +184,8 @@ export interface DiffEntry {
   left: DiffVersion | null;
   right: DiffVersion | null;
   summary: DiffSummary;
+  /** The row has no heading, because of `omitsLoneHeadings`. */
+  isLone?: true;
 }
 
 export interface DiffFolder {

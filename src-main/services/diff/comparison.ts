@@ -79,11 +79,12 @@ export class Comparison {
     }
   }
 
-  async page(filter: DiffFilter, page: number): Promise<DiffPage> {
-    const grouped = await this.#grouped(filter);
+  async page(filter: DiffFilter, page: number, omitsLoneHeadings = false): Promise<DiffPage> {
+    const grouped = await this.#grouped(filter, omitsLoneHeadings);
     const rows: DiffPage['rows'] = [];
     for (const row of await grouped.page(page)) {
-      rows.push('kind' in row ? row : await this.#entryOf(row));
+      if ('kind' in row) rows.push(row);
+      else rows.push({ ...(await this.#entryOf(row)), ...(row.isLone && { isLone: true }) });
     }
     return { rows, rowCount: grouped.length };
   }
@@ -236,13 +237,16 @@ export class Comparison {
     });
   }
 
-  #grouped(filter: DiffFilter): Promise<GroupedRows> {
+  #grouped(filter: DiffFilter, omitsLoneHeadings: boolean): Promise<GroupedRows> {
     const { differences } = this.#finished;
-    const text = JSON.stringify(filter);
+    const text = JSON.stringify([filter, omitsLoneHeadings]);
     if (this.#listed?.filter === text) return this.#listed.rows;
     this.#dropListed();
     const controller = new AbortController();
-    const rows = GroupedRows.from(differences.filtered(filter, controller.signal));
+    const rows = GroupedRows.from(
+      differences.filtered(filter, controller.signal),
+      omitsLoneHeadings,
+    );
     this.#listed = { filter: text, rows, controller };
     return rows;
   }

@@ -21,8 +21,8 @@ async function added(names: readonly string[]): Promise<Differences> {
   return differences;
 }
 
-async function grouped(differences: Differences, text = ''): Promise<string[]> {
-  const rows = await GroupedRows.from(differences.filtered({ ...filter, text }, signal));
+async function grouped(differences: Differences, text = '', omitsLone = false): Promise<string[]> {
+  const rows = await GroupedRows.from(differences.filtered({ ...filter, text }, signal), omitsLone);
   const lines: string[] = [];
   for (let page = 0; page * DIFF_PAGE_ROWS < rows.length; page++) {
     for (const row of await rows.page(page)) {
@@ -32,6 +32,13 @@ async function grouped(differences: Differences, text = ''): Promise<string[]> {
   await rows.close();
   return lines;
 }
+
+it('omits the headings of three or more consecutive folders with one key each', async () => {
+  const differences = await added(['a/1', 'b/1', 'c/1', 'd/1', 'd/2', 'e/1', 'f/1']);
+  expect((await grouped(differences, '', true)).join()).toBe(
+    'a/1,b/1,c/1,d/ (2),d/1,d/2,e/ (1),e/1,f/ (1),f/1',
+  );
+});
 
 it('lists the keys of a folder together, although a subfolder sorts between them', async () => {
   const differences = await added(['a/1', 'a/b/1', 'a/z']);

@@ -1,6 +1,6 @@
 /** Arranges differences for the list: a heading for each folder, followed by the keys directly in it. */
 import { crosses } from '#base/threshold.ts';
-import type { DiffFolder } from '#contract/diff/diff.ts';
+import type { DiffEntry, DiffFolder } from '#contract/diff/diff.ts';
 import { DIFF_PAGE_ROWS, folderOf } from '#contract/diff/kinds.ts';
 import type { StoredDifference } from './differences.ts';
 import { SpooledList } from './spooled-list.ts';
@@ -11,20 +11,28 @@ import { SpooledList } from './spooled-list.ts';
  */
 const REGROUP_KEYS = 5_000;
 
-type Row = StoredDifference | DiffFolder;
+/** With `omitsLoneHeadings`, at least this many consecutive folders with one key each lose their headings. */
+const MIN_LONE_RUN = 3;
+
+type Row = (StoredDifference & Pick<DiffEntry, 'isLone'>) | DiffFolder;
 
 export class GroupedRows {
   readonly #list: SpooledList<Row>;
   /** The headings that were still growing when they were written, by row. */
   readonly #continued = new Map<number, DiffFolder>();
+  readonly #omitsLoneHeadings: boolean;
   #last: { row: number; heading: DiffFolder } | null = null;
 
-  private constructor(list: SpooledList<Row>) {
+  private constructor(list: SpooledList<Row>, omitsLoneHeadings: boolean) {
     this.#list = list;
+    this.#omitsLoneHeadings = omitsLoneHeadings;
   }
 
-  static async from(blocks: AsyncIterable<readonly StoredDifference[]>): Promise<GroupedRows> {
-    const rows = new GroupedRows(await SpooledList.open(DIFF_PAGE_ROWS));
+  static async from(
+    blocks: AsyncIterable<readonly StoredDifference[]>,
+    omitsLoneHeadings = false,
+  ): Promise<GroupedRows> {
+    const rows = new GroupedRows(await SpooledList.open(DIFF_PAGE_ROWS), omitsLoneHeadings);
     try {
       const pending: StoredDifference[] = [];
       for await (const block of blocks) {
@@ -59,7 +67,13 @@ export class GroupedRows {
       .map((difference) => ({ difference, folder: folderOf(difference.name) }))
       .sort((a, b) => Buffer.compare(a.folder, b.folder));
     const rows: Row[] = [];
-    for (const { difference, folder } of sorted) {
+    const lone = this.#omitsLoneHeadings ? findLone(sorted.map(({ folder }) => folder)) : null;
+    for (const [index, { difference, folder }] of sorted.entries()) {
+      if (lone?.has(index)) {
+        rows.push({ ...difference, isLone: true });
+        this.#last = null;
+        continue;
+      }
       if (this.#last === null || Buffer.compare(this.#last.heading.name, folder) !== 0) {
         const heading: DiffFolder = { kind: 'folder', name: new Uint8Array(folder), keys: 0 };
         this.#last = { row: this.#list.length + rows.length, heading };
@@ -71,4 +85,16 @@ export class GroupedRows {
     if (this.#last !== null) this.#continued.set(this.#last.row, this.#last.heading);
     await this.#list.add(rows);
   }
+}
+
+/** Returns the indexes of the sorted folders that occur once, in a run of such folders. */
+function findLone(folders: readonly Uint8Array[]): Set<number> {
+  const lone = new Set<number>();
+  let run = 0;
+  for (const [index, folder] of folders.entries()) {
+    const neighbours = [folders[index - 1], folders[index + 1]];
+    run = neighbours.some((other) => other && Buffer.compare(other, folder) === 0) ? 0 : run + 1;
+    if (run >= MIN_LONE_RUN) for (let back = 0; back < MIN_LONE_RUN; back++) lone.add(index - back);
+  }
+  return lone;
 }

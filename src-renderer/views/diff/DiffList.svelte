@@ -65,9 +65,14 @@ function isLeased({ left, right }: DiffEntry): boolean {
   return Boolean(left?.isLeased || right?.isLeased);
 }
 
+/** Returns the start of the key that its heading shows. */
+function headingOf({ name, isLone }: DiffEntry): string {
+  return isLone ? '' : folderText(folderOf(name));
+}
+
 function nameCells(entry: DiffEntry): number {
   const shown = textOf(entry.name);
-  const name = shown.slice(omittedLength(shown, folderText(folderOf(entry.name))));
+  const name = shown.slice(omittedLength(shown, headingOf(entry)));
   return cellsOf(name) + (isLeased(entry) ? LEASE_CELLS : 0);
 }
 
@@ -168,7 +173,7 @@ function sizesOf({ left, right }: DiffEntry): string {
   <div class="cells" data-testid="diff-row" data-kind={entry.kind}>
     <span role="gridcell" class="name" title={shown}>
       {@render mark(index, shown)}
-      <KeyName {shown} prefix={folderText(folderOf(entry.name))} />
+      <KeyName {shown} prefix={headingOf(entry)} />
       {#if isLeased(entry)}<span class="faint xs">{w(wording.product === undefined ? 'lease' : 'transient')}</span>{/if}
     </span>
     <span role="gridcell" class="ell {sides ? 'changed' : entry.kind}" title={wording.kinds[entry.kind]}>{wording.kinds[entry.kind]}</span>

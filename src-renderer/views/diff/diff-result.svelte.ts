@@ -175,7 +175,7 @@ export class DiffResult {
     this.#pages.set(page, []);
     const { signal } = this.#listing;
     try {
-      const input = { id: this.id, filter: this.filter, page };
+      const input = { id: this.id, filter: this.filter, page, omitsLoneHeadings: true };
       const { rows, rowCount } = await this.client.call('diff.page', input, { signal });
       if (signal.aborted) return;
       this.#pages.set(page, rows);

@@ -21,6 +21,8 @@ export const THRESHOLDS: Record<string, string> = {
   'reads: scattered keys': 'src-main/services/keys/key-lookup.server.test.ts',
   'replay: expensive history': 'src-main/services/watch/backlog-guard.server.test.ts',
   'replay: long history': 'src-main/services/history/net/net-page.test.ts',
+  'storage: sample of writes at its limit':
+    'src-main/services/storage/writes/write-sampler.server.test.ts',
   'storage: usage tree over its budget': 'src-main/services/storage/usage.test.ts',
   'timeouts: distant cluster': 'src-main/remote/round-trip.test.ts',
   'watch: backlog in a large database': 'src-main/services/watch/backlog-guard.server.test.ts',

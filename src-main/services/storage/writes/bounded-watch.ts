@@ -1,6 +1,7 @@
 /** Tallies the events of some key ranges, and closes its watches once it has received enough. */
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { crosses } from '#base/threshold.ts';
 import type { Span } from '#common/users/spans.ts';
 import { storageMessage } from '#messages/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -60,7 +61,8 @@ export class BoundedWatch implements Disposable {
       for (const { kv } of report.events) if (kv !== undefined) this.tally.add(kv);
       this.revision = Math.max(this.revision, report.events.at(-1)?.kv?.modRevision ?? 0);
       const { bytes, writes } = this.tally;
-      if (bytes >= MAX_SAMPLED_BYTES || writes >= MAX_SAMPLED_WRITES) {
+      const isFull = bytes >= MAX_SAMPLED_BYTES || writes >= MAX_SAMPLED_WRITES;
+      if (crosses('storage: sample of writes at its limit', isFull)) {
         this.state = 'full';
         this.dispose();
       }

@@ -1,6 +1,7 @@
 /** Samples known workloads on real servers. */
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import type { CallInput } from '#contract/calls.ts';
 import type { WriteSample } from '#contract/storage/writes.ts';
@@ -79,6 +80,7 @@ it('names the folder that grows, and still names it after its writer has stopped
 
 describe('a sample', inFull, () => {
   it('stops receiving at its limit, and extrapolates the rate', async () => {
+    expectToCross('storage: sample of writes at its limit');
     const { member, keepWriting, connect } = await start();
     const link = await openLink(member.clientUrl, 40e6);
     const { sample } = await connect({ endpoints: [link.url] });

@@ -111,3 +111,30 @@ test.each([true, false])(
     expect(task.errorText).toBe(isClosed ? '' : 'No leader.');
   },
 );
+
+test('an action replaces a poll, and a poll never replaces an action or its error', async () => {
+  const fake = new FakeClient();
+  const call = new Call();
+  call.shown();
+  const work = (signal?: AbortSignal) => fake.call('leases.revoke', {}, signal && { signal });
+  const polled = call.poll(work);
+  expect(call.isRunning).toBe(false);
+  const written = call.write(WRITE, work);
+  expect(await call.poll(work)).toEqual({ ok: false, error: null });
+  expect(fake.calls).toHaveLength(2);
+  fake.calls[0]?.reject(failure());
+  expect(await polled).toEqual({ ok: false, error: null });
+  fake.calls[1]?.reject(failure());
+  await written;
+  expect(await call.poll(async () => 1)).toEqual({ ok: true, value: 1 });
+  expect(call.error?.code).toBe('NoLeader');
+});
+
+test('the error of a read stays until a poll has succeeded', async () => {
+  const call = new Call();
+  await call.read(() => Promise.reject(failure()));
+  const polled = call.poll(async () => 1);
+  expect(call.error?.code).toBe('NoLeader');
+  await polled;
+  expect(call.error).toBeNull();
+});

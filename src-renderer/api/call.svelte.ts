@@ -65,6 +65,25 @@ export class Call {
     }
   }
 
+  /**
+   * Runs a read that the user did not request. It is skipped while anything else runs, and any action replaces it. It
+   * does not count as running, keeps the error until it has a result, and never replaces the error of a write.
+   */
+  async poll<T>(work: (signal: AbortSignal) => Promise<T>): Promise<CallResult<T>> {
+    if (this.#current !== null) return { ok: false, error: null };
+    const run = { abort: new AbortController() };
+    this.#current = run;
+    const result = await work(run.abort.signal).then(
+      (value) => ({ ok: true, value }) as const,
+      (thrown: unknown) => ({ ok: false, error: asCallError(thrown) }) as const,
+    );
+    if (!this.#end(run)) return { ok: false, error: null };
+    if (this.#failure.isOfWrite) return result;
+    if (result.ok) this.#failure.clear();
+    else this.#failure.set(result.error);
+    return result;
+  }
+
   /** Clears the error and aborts a read. A running write continues, and its failure becomes a toast. */
   reset(): void {
     this.#current?.abort?.abort();

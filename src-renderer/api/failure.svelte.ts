@@ -39,6 +39,10 @@ export class Failure {
     return this.#current?.error ?? null;
   }
 
+  get isOfWrite(): boolean {
+    return this.#current?.isWrite === true;
+  }
+
   get text(): string {
     if (this.#current === null) return '';
     const { error, isWrite } = this.#current;

@@ -3,6 +3,7 @@ import { useT } from '#lib/context.ts';
 import {
   type DiffGap,
   type DiffRow,
+  keysOfRows,
   type MarkedLine,
   type MarkLimits,
   markLine,
@@ -31,6 +32,8 @@ const NARROW: MarkLimits = { wholeUpTo: 0, around: 60, changed: 2_000 };
 const MAX_REVIEWED_CHARS = 100_000;
 
 const shown = $derived(rows.slice(0, MAX_ROWS));
+/** A row that keeps its element also keeps its selection, and the browser anchors the scroll position to it. */
+const keys = $derived(keysOfRows(shown));
 
 function parts({ text, partner }: DiffRow): MarkedLine {
   // A line without a counterpart has no changed part to shorten around.
@@ -50,7 +53,7 @@ function parts({ text, partner }: DiffRow): MarkedLine {
   aria-label={label}
   data-testid={testid}
 >
-  {#each shown as row, index (index)}
+  {#each shown as row, index (keys[index])}
     {#if row.sign === '…'}
       <div class="gap"><span class="n"></span><span class="sign">⋯</span><span>{t('common.equalLines', { n: row.count })}</span></div>
     {:else}

@@ -6,6 +6,7 @@ import {
   countChanged,
   diffLines,
   diffRows,
+  keysOfRows,
   MAX_EDITS,
   markLine,
   splitLines,
@@ -145,4 +146,13 @@ describe('the diff of a watch event', () => {
       null,
     ]);
   });
+});
+
+it('rows keep their distinct keys when lines are inserted above them', () => {
+  const keysOf = (lines: string[]) => keysOfRows(diffRows([], lines, diffLines([], lines)));
+  const lines = ['b', '}', '}', 'x'.repeat(2_000), 'c', '}'];
+  const keys = keysOf(['}', 'a', '}', ...lines]);
+  expect(new Set(keys).size).toBe(keys.length);
+  expect(keys.slice(3)).toEqual(keysOf(lines));
+  expect(keys.join().length).toBeLessThan(100);
 });

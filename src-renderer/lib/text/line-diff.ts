@@ -73,6 +73,7 @@ export interface DiffGap {
 }
 
 export const CONTEXT_LINES = 3;
+const MAX_KEY_CHARS = 1_000;
 
 export function countChanged(hunks: readonly Hunk[]): { added: number; removed: number } {
   let added = 0;
@@ -122,6 +123,22 @@ export function diffRows(
   });
   between(at, b.length, hunks.length === 0, true);
   return rows;
+}
+
+/**
+ * Returns a distinct key for each row, which stays the same when rows are inserted elsewhere. A repeated line, such as a
+ * closing brace, is named by its distance from the last unique one.
+ */
+export function keysOfRows(rows: readonly (DiffRow | DiffGap)[]): string[] {
+  const names = rows.map((row) => (row.sign === '…' ? row.sign : row.sign + row.text));
+  const counts = new Map<string, number>();
+  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  let [unique, uniqueAt] = ['', -1];
+  return names.map((name, at) => {
+    // A long line would be repeated in the keys of all rows after it.
+    if (counts.get(name) === 1 && name.length <= MAX_KEY_CHARS) [unique, uniqueAt] = [name, at];
+    return `${at - uniqueAt} ${unique}`;
+  });
 }
 
 /** Returns the range of a line between the prefix and suffix that it shares with the other line. */

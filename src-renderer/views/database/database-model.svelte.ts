@@ -65,9 +65,8 @@ export class DatabaseModel {
 
   /** Appends the samples taken since the last read. */
   async #readSamples(): Promise<void> {
-    if (this.#reading.isRunning) return;
     const input = { clusterId: this.#clusterId, afterMs: this.samples.at(-1)?.atMs ?? 0 };
-    const result = await this.#reading.read(() => this.#client.call('database.samples', input));
+    const result = await this.#reading.poll(() => this.#client.call('database.samples', input));
     // After a failure the plots end at the last known sample. The stream reports the error.
     if (!result.ok || result.value.length === 0) return;
     this.samples = [...this.samples, ...result.value].slice(-MAX_SAMPLES);

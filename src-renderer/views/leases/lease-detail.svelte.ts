@@ -45,7 +45,7 @@ export class LeaseDetail {
   refresh(listedCount: number | null): void {
     // The ID may have been granted again.
     this.ended = null;
-    if (!this.#historyCall.isRunning) void this.#readHistory();
+    void this.#readHistory();
     const hasChanged = listedCount !== this.#listedCount && listedCount !== this.keys?.length;
     if (this.#keysCall.isRunning || (this.#nowMs() < this.#keysDueAtMs && !hasChanged)) return;
     this.#listedCount = listedCount;
@@ -54,8 +54,8 @@ export class LeaseDetail {
 
   /** Reads the last observations of a lease that is gone, unless they have been read. */
   async readEnd(): Promise<void> {
-    if (this.ended !== null || this.#endCall.isRunning) return;
-    const result = await this.#endCall.read((signal) =>
+    if (this.ended !== null) return;
+    const result = await this.#endCall.poll((signal) =>
       this.#client.call('leases.ended', this.#input, { signal }),
     );
     const [ended] = result.ok ? result.value : [];
@@ -74,7 +74,7 @@ export class LeaseDetail {
   }
 
   async #readHistory(): Promise<void> {
-    const result = await this.#historyCall.read((signal) =>
+    const result = await this.#historyCall.poll((signal) =>
       this.#client.call('leases.history', this.#input, { signal }),
     );
     if (result.ok && result.value !== null) this.history = { ...result.value, atMs: this.#nowMs() };

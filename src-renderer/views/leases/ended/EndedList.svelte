@@ -51,7 +51,7 @@ function onkey(event: KeyboardEvent): void {
 </script>
 
 {#if ended.leases === null && ended.call.error !== null}
-  <ReadFailure title={w('failedTitle')} text={ended.call.errorText} onretry={() => void ended.refresh()} />
+  <ReadFailure title={w('failedTitle')} text={ended.call.errorText} onretry={() => void ended.refresh(true)} />
 {:else if ended.leases === null}
   <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('statusLoading')} />
 {:else if rows.length === 0}

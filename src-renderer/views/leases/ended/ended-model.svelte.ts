@@ -19,11 +19,11 @@ export class EndedModel {
     this.#clusterId = clusterId;
   }
 
-  /** Reads the list if it is outdated. */
-  async refresh(): Promise<void> {
-    if (!this.isOutdated || this.call.isRunning) return;
+  /** Reads the list if it is outdated, or at the user's request. */
+  async refresh(isRequested = false): Promise<void> {
+    if (!this.isOutdated && !isRequested) return;
     this.isOutdated = false;
-    const result = await this.call.read((signal) =>
+    const result = await this.call[isRequested ? 'read' : 'poll']((signal) =>
       this.#client.call('leases.ended', { clusterId: this.#clusterId }, { signal }),
     );
     if (result.ok) this.leases = result.value;

@@ -140,8 +140,8 @@ export const upgradeMessage = defineMessages('upgrade', {
     zh: '领导者的 /debug/vars 不可用或未列出 {name}，因此它可能是残留成员，移除它会使 etcd 3.6 崩溃',
   },
   confirmNotStale: {
-    en: 'if it was a member only before a restore or a forced start, first restart each member with --snapshot-count=1 and again without it; in either case, confirm with raftdeck members remove {id} --prepared',
-    zh: '如果它只在某次恢复或强制启动之前是成员，请先用 --snapshot-count=1 重启每个成员，再去掉该参数重启一次；无论哪种情况，都请用 raftdeck members remove {id} --prepared 确认',
+    en: 'if it was a member only before a restore or a forced start, first restart each member with --snapshot-count=1 and again without it; in either case, confirm with raftdeck members remove {id} --prepared --cluster {clusterId}',
+    zh: '如果它只在某次恢复或强制启动之前是成员，请先用 --snapshot-count=1 重启每个成员，再去掉该参数重启一次；无论哪种情况，都请用 raftdeck members remove {id} --prepared --cluster {clusterId} 确认',
   },
   followPlan: {
     en: 'follow the plan in the Overview or from raftdeck doctor',

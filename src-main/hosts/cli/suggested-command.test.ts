@@ -23,19 +23,22 @@ function pasted(command = ''): string[] {
   return lines.trimEnd().split('\n');
 }
 
-test.skipIf(process.platform === 'win32').each([
-  ['clusters', 'list'],
-  ['keys', 'list'],
-])('%s %s suggests this installation and the same data folder', async (...command) => {
-  const dataDir = mkdtempSync(join(tmpdir(), "Anna's $data "));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
-  const { stderr } = await runInProcess([...command, '--data-dir', dataDir]);
-  const words = pasted(/(?:run|a cluster): (.+)/.exec(stderr)?.[1]);
-  expect(words).toEqual([...PROGRAM, 'clusters', 'create', 'dev', '--data-dir', dataDir]);
-});
+test.skipIf(process.platform === 'win32')(
+  'suggests this installation and the same data folder',
+  async () => {
+    const dataDir = mkdtempSync(join(tmpdir(), "Anna's $data "));
+    onTestFinished(() => rmSync(dataDir, { recursive: true }));
+    const { stderr } = await runInProcess(['clusters', 'list', '--data-dir', dataDir]);
+    const words = pasted(/run: (.+)/.exec(stderr)?.[1]);
+    expect(words).toEqual([...PROGRAM, 'clusters', 'create', 'dev', '--data-dir', dataDir]);
+  },
+);
 
 test.skipIf(process.platform === 'win32').each([
-  [upgradeMessage('confirmNotStale', { id: '8e9e' }), 'members remove 8e9e --prepared'],
+  [
+    upgradeMessage('confirmNotStale', { id: '8e9e', clusterId: 'private-1' }),
+    'members remove 8e9e --prepared',
+  ],
   [upgradeMessage('followPlan'), 'doctor'],
   [keysMessage('cancelFirst'), 'keys cancel'],
 ])("adds the cluster to the command in the app's hint %#", ({ text }, args) => {

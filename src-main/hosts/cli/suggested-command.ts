@@ -6,8 +6,12 @@ import { commandFor } from '#common/shell/command.ts';
 import { ownProgram } from '#services/app/own-program.ts';
 import { shellQuote, userShell } from './environment.ts';
 
-/** The complete commands with which a hint of the app can end, or a clause of it. The app cannot know the flags. */
-const APP_COMMAND = /(?<= )raftdeck (doctor|keys cancel|members remove \w+ --prepared)(?=$|;)/;
+/**
+ * The complete commands with which a hint of the app, or a clause of it, can end. Their `--cluster` is replaced, because
+ * it may be an ID in the command's private app.
+ */
+const APP_COMMAND =
+  /(?<= )raftdeck (doctor|keys cancel|members remove \w+ --prepared)(?: --cluster [\w-]+)?(?=$|;)/;
 
 /** Returns a command for the user's shell. `quotedFlags` is `Target.again` or the result of `dataDirFlag`. */
 export function suggest(args: readonly string[], quotedFlags = ''): string {

@@ -9,7 +9,7 @@ import { failure } from '../shared/errors.ts';
 /** Returns whether the member is stale. Throws FailedPrecondition if removing it may crash the other members. */
 export async function checkStaleRemoval(
   monitor: ClusterMonitor,
-  { id, isPrepared, insist, refusesUnconfirmed }: CallParsed<'members.remove'>,
+  { clusterId, id, isPrepared, insist, refusesUnconfirmed }: CallParsed<'members.remove'>,
 ): Promise<boolean> {
   const isTarget = ({ memberId }: NodeView): boolean => memberId === id;
   const known = (await monitor.freshOverview()).nodes;
@@ -24,7 +24,11 @@ export async function checkStaleRemoval(
     const needsProof = refusesUnconfirmed && !isPrepared && !insist;
     if (!needsProof || !mayBeStale(monitor.observations(), id)) return false;
     const message = upgradeMessage('mayBeStale', { name: target.name });
-    throw failure('FailedPrecondition', message, upgradeMessage('confirmNotStale', { id }));
+    throw failure(
+      'FailedPrecondition',
+      message,
+      upgradeMessage('confirmNotStale', { id, clusterId }),
+    );
   }
   const mayCrash = nodes.some(
     ({ isStale, version }) =>

@@ -4,6 +4,10 @@ import { defineMessages } from '#base/message.ts';
 export const rendererMessage = defineMessages('renderer', {
   connectionLost: { en: 'the connection to Raftdeck is lost', zh: '与 Raftdeck 的连接已断开' },
   notConnected: { en: 'not connected to Raftdeck', zh: '未连接到 Raftdeck' },
+  requestTooLarge: {
+    en: 'the request exceeds {mib} MiB; select fewer keys',
+    zh: '请求超过了 {mib} MiB，请选中较少的键',
+  },
   cancelled: { en: 'the call was cancelled', zh: '调用已取消' },
   leaseHasNewKeys: {
     en: 'More keys were attached after the preview. Review them and revoke again.',

@@ -361,6 +361,7 @@ function cancelled(wasSent: boolean): ContractCallError {
 }
 
 function sendError(error: unknown): ContractCallError {
+  if (error instanceof ContractCallError) return error;
   const message = error instanceof Error ? error.message : String(error);
   return new ContractCallError('Internal', message, null, { outcome: 'notApplied' });
 }

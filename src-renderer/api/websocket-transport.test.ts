@@ -1,6 +1,7 @@
 import { decode, encode } from '@msgpack/msgpack';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { ServerFrame } from '#contract/wire.ts';
+import { MAX_FRAME_BYTES, type ServerFrame } from '#contract/wire.ts';
+import { ContractClient } from './client.ts';
 import {
   FIRST_RETRY_MS,
   MAX_RETRY_MS,
@@ -114,4 +115,13 @@ describe('socketUrl', () => {
     expect(socketUrl('http://127.0.0.1:8080/?token=x#/c/a')).toBe('ws://127.0.0.1:8080/ws');
     expect(socketUrl('https://box.example/')).toBe('wss://box.example/ws');
   });
+});
+
+it('rejects a request above the frame limit without sending it', async () => {
+  const { transport, socket } = setup();
+  socket().onopen?.();
+  const input = { clusterId: 'c1', keys: [new Uint8Array(MAX_FRAME_BYTES)] };
+  const call = new ContractClient(transport).call('keys.previews', input);
+  await expect(call).rejects.toMatchObject({ code: 'TooLarge', outcome: 'notApplied' });
+  expect(socket().sent).toEqual([]);
 });

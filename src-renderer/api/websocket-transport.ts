@@ -1,6 +1,12 @@
 import { decode, encode } from '@msgpack/msgpack';
-import type { ClientFrame, ServerFrame, Transport } from '#contract/wire.ts';
+import {
+  type ClientFrame,
+  MAX_FRAME_BYTES,
+  type ServerFrame,
+  type Transport,
+} from '#contract/wire.ts';
 import { rendererMessage } from '#messages/renderer.ts';
+import { clientError } from './errors.ts';
 
 /** The first reconnect delay. It doubles after each failed attempt. */
 export const FIRST_RETRY_MS = 250;
@@ -35,7 +41,13 @@ export class WebSocketTransport implements Transport {
   send(frame: ClientFrame): void {
     if (this.#state !== 'open' || this.#socket === null)
       throw new Error(rendererMessage('notConnected').text);
-    this.#socket.send(encode(frame, { ignoreUndefined: true }));
+    const bytes = encode(frame, { ignoreUndefined: true });
+    // The server would close the connection, and with it every other call and stream.
+    if (bytes.length > MAX_FRAME_BYTES) {
+      const message = rendererMessage('requestTooLarge', { mib: MAX_FRAME_BYTES / 1024 ** 2 });
+      throw clientError('TooLarge', message, 'notApplied');
+    }
+    this.#socket.send(bytes);
   }
 
   onFrame(listener: (frame: ServerFrame) => void): void {

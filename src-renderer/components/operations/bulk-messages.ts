@@ -47,6 +47,12 @@ const en = {
     other: '{n} keys: the destinations already exist',
   },
   same: { one: '{n} key: no change needed', other: '{n} keys: no change needed' },
+  outdated: {
+    one: '{n} key: written since the search, so it may no longer match',
+    other: '{n} keys: written since the search, so they may no longer match',
+  },
+  moreMatches:
+    'The search has more matches than it shows, and they are not included. Search again afterwards, or narrow the search.',
   detached: {
     one: '{n} overwritten key loses its lease.',
     other: '{n} overwritten keys lose their leases.',
@@ -166,6 +172,9 @@ const zh: Translation<typeof en> = {
   rowUndo: '撤销',
   occupied: '{n} 个键：目标键已存在',
   same: '{n} 个键：无需更改',
+  outdated: '{n} 个键：搜索之后被写入，可能已不再匹配',
+  moreMatches:
+    '搜索的匹配多于已显示的数量，未显示的匹配不包括在内。请在之后重新搜索，或缩小搜索范围。',
   detached: '{n} 个被覆盖的键将失去租约。',
   replaces: '并覆盖 {n} 个键',
   leasesDelete: '{n} 个；租约本身保留',

@@ -4,6 +4,7 @@
  */
 import type { ClusterKind } from '#contract/clusters/summary.ts';
 import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
+import { MAX_COMMAND_KEYS } from '#contract/keys/bulk-limits.ts';
 import { equalBytes, utf8Decode } from '../bytes.ts';
 import { inShell, type ShellText } from './command.ts';
 import { operands } from './etcdctl.ts';
@@ -31,6 +32,11 @@ export interface ImportRule {
 
 /** Bytes are a key or part of a key. A string is an argument that needs no key escapes. */
 type KeysWord = string | Uint8Array;
+
+/** Returns whether a command accepts as many keys as the scope lists. */
+export function fitsCommand(scope: BulkScope): boolean {
+  return keysOf(scope).length <= MAX_COMMAND_KEYS;
+}
 
 export function changeCommand(
   target: CommandTarget,

@@ -154,6 +154,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
   <ExportDialog
     run={dialog.run}
     scope={dialog.scope}
+    hasMore={dialog.hasMore}
     past={browser.past}
     {commandTarget}
     {onclose}

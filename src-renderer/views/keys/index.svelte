@@ -20,9 +20,8 @@ import KeysHead from './KeysHead.svelte';
 import { type KeysActions, useKeysActions, WRITE_ACTIONS } from './keys-actions.ts';
 import type { Refusal } from './keys-model.svelte.ts';
 import ListPane from './ListPane.svelte';
-import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
-import { copyParams } from './list/scope-items.ts';
+import { copyToCluster } from './list/scope-items.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import PastBar from './past/PastBar.svelte';
@@ -131,7 +130,7 @@ const actions: KeysActions = {
   bulk: (kind) => withScope((scope) => model.change(kind, scope)),
   exportKeys: () => withScope((scope) => model.export(scope)),
   importKeys: () => model.import(),
-  copyTo: () => withScope((scope) => app.navigate('diff', copyParams(scope))),
+  copyTo: () => withScope((scope) => copyToCluster(app, model, scope)),
 };
 const { shortcuts, palette } = useKeysActions(actions);
 const isAway = $derived(panel !== 'list' || model.past !== null);
@@ -157,7 +156,7 @@ $effect(() => app.offer(() => offered));
 function withScope(run: (scope: BulkScope) => void): void {
   const scope = model.currentScope;
   if (scope !== null) run(scope);
-  else app.toasts.failed(listMessages('scopeUnknown', { max: MAX_MARKED }));
+  else app.toasts.failed(listMessages('scopeUnknown'));
 }
 
 /** Opens a dropped snapshot, and imports any other file. */

@@ -1,5 +1,6 @@
 import type { ContractClient } from '#api/client.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
+import { MAX_BULK_KEYS } from '#contract/keys/bulk-limits.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder } from '#contract/keys/search.ts';
 import type { UserTable } from '#contract/users/users.ts';
@@ -10,9 +11,10 @@ import type { KeyPages } from './key-pages.svelte.ts';
 import { DEFAULT_SEPARATOR } from './list/list-mode.svelte.ts';
 import type { Listed } from './list/listed.ts';
 import { LiveRows } from './list/live/live-rows.svelte.ts';
-import { isWithin, MAX_MARKED, MarkedFolders } from './list/marked-folders.svelte.ts';
+import { isWithin, MarkedFolders } from './list/marked-folders.svelte.ts';
 import { KeyResults } from './search/key-results.svelte.ts';
 import { parseQuery, type QueryOptions } from './search/query.ts';
+import { type SelectedMatches, selectedMatches } from './search/selected-matches.ts';
 
 /** The debounce delay before the typed text is listed. */
 export const SEARCH_DELAY_MS = 50;
@@ -301,6 +303,10 @@ export class KeyBrowser {
     return { kind: 'several', ranges, keys };
   }
 
+  matchesIn(scope: BulkScope): SelectedMatches {
+    return selectedMatches(scope, this.results.scan, this.marked);
+  }
+
   /** Selects a folder with its contents, or deselects a fully selected one. Returns false at the selection limit. */
   toggleFolder(prefix: Uint8Array): boolean {
     if (!this.folders.setFolder(prefix, this.markOf(prefix) !== 'all')) return false;
@@ -311,7 +317,7 @@ export class KeyBrowser {
 
   /** The limit that was reached when a selection was rejected. */
   get limitOf(): 'keys' | 'folders' {
-    return this.marked.size >= MAX_MARKED ? 'keys' : 'folders';
+    return this.marked.size >= MAX_BULK_KEYS ? 'keys' : 'folders';
   }
 
   /** Toggles the selection of a row if it has loaded. Returns false at the selection limit. */
@@ -327,7 +333,7 @@ export class KeyBrowser {
     if (!marked.delete(name)) {
       if (this.folders.hasKey(row.key)) return this.folders.takeOut(row.key);
       if (this.folders.putBack(row.key)) return true;
-      if (marked.size >= MAX_MARKED) return false;
+      if (marked.size >= MAX_BULK_KEYS) return false;
       marked.set(name, row);
     }
     this.marked = marked;
@@ -344,7 +350,7 @@ export class KeyBrowser {
     let all = true;
     for (const row of rows) {
       if (row !== undefined && this.folders.hasKey(row.key)) continue;
-      all = row !== undefined && marked.size < MAX_MARKED;
+      all = row !== undefined && marked.size < MAX_BULK_KEYS;
       if (row === undefined || !all) break;
       marked.set(toHex(row.key), row);
     }

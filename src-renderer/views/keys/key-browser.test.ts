@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
+import { MAX_BULK_KEYS } from '#contract/keys/bulk-limits.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { KeyBrowser, OPEN_DELAY_MS, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
-import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 const plain = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
@@ -154,8 +154,9 @@ test('marks are limited in number, and cleared when the search changes', async (
   expect(browser.toggleMark(100)).toBe(true);
   expect(bench.browser.toggleMark(2)).toBe(true);
   expect(bench.browser.marked.size).toBe(4);
-  expect(browser.markRange(rows(0, 1_900), true)).toBe(false);
-  expect(bench.browser.marked.size).toBe(MAX_MARKED);
+  const tooMany = Array.from({ length: MAX_BULK_KEYS + 1 }, (_, i) => bench.row(i));
+  expect(browser.markRange(tooMany, true)).toBe(false);
+  expect(bench.browser.marked.size).toBe(MAX_BULK_KEYS);
   bench.browser.type('x');
   await bench.pause();
   expect(bench.browser.marked.size).toBe(0);

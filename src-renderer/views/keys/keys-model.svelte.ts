@@ -37,7 +37,7 @@ export type KeysDialog =
   | { kind: 'review'; review: ChangeReview }
   | { kind: 'delete'; plan: DeletePlan }
   | { kind: 'restore'; plan: RestorePlan }
-  | { kind: 'export'; run: ExportRun; scope: BulkScope }
+  | { kind: 'export'; run: ExportRun; scope: BulkScope; hasMore: boolean }
   | { kind: 'import'; run: ImportRun }
   | { kind: 'bulk'; model: BulkModel };
 
@@ -383,7 +383,8 @@ export class KeysModel {
     }
     const folder = () => folderAround(scope, typedBytes(this.mode.separator));
     const from = displayBytes(isOne ? only : folder());
-    this.dialog = { kind: 'bulk', model: new BulkModel(...this.#source, { scope, kind, from }) };
+    const options = { scope, kind, from, ...this.browser.matchesIn(scope) };
+    this.dialog = { kind: 'bulk', model: new BulkModel(...this.#source, options) };
   }
 
   /** The selection or, without one, the keys of the search box. Null if those are not a definite set. */
@@ -399,7 +400,8 @@ export class KeysModel {
   }
 
   export(scope: BulkScope): void {
-    this.dialog = { kind: 'export', run: new ExportRun(...this.#source), scope };
+    const { hasMore = false } = this.browser.matchesIn(scope);
+    this.dialog = { kind: 'export', run: new ExportRun(...this.#source), scope, hasMore };
   }
 
   /** Opens the import dialog, which prompts for a file if none is given. */

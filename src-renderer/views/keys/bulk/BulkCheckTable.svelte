@@ -32,7 +32,8 @@ const leases = $derived.by(() => {
   if (kind === 'copy') return w('leasesCopy', { n });
   return kind === 'move' ? w('leasesMove', { n }) : w('leasesLease', { n });
 });
-const { sample } = $derived(check);
+const { sample, outdated = 0 } = $derived(check);
+const skipped = $derived(check.occupied + check.same + outdated);
 const keys = $derived(sample.map(({ key }) => displayBytes(key)));
 const targets = $derived(sample.map(({ key, target }) => displayBytes(target ?? key)));
 const others = $derived(check.changes + check.occupied - sample.length);
@@ -56,7 +57,7 @@ const columns: Columns<BulkSample> = $derived([
   {#if exists}<span class="xs t-warn">{w('exists')}</span>{/if}
 {/snippet}
 
-{#if check.changes === 0 && check.occupied === 0 && check.same === 0 && leased === 0}
+{#if check.changes === 0 && skipped === 0 && leased === 0}
   <p data-testid="bulk-nothing">{w('nothing')}</p>
 {:else}
   <dl class="kv" data-testid="bulk-figures">
@@ -65,11 +66,12 @@ const columns: Columns<BulkSample> = $derived([
       {does}
       {#if check.replaces > 0}<span class="t-warn">{w('replaces', { n: check.replaces })}</span>{/if}
     </dd>
-    {#if check.occupied + check.same > 0}
+    {#if skipped > 0}
       <dt>{w('rowLeft')}</dt>
       <dd data-testid="bulk-left">
         {#if check.occupied > 0}<p>{w('occupied', { n: check.occupied })}</p>{/if}
         {#if check.same > 0}<p>{w('same', { n: check.same })}</p>{/if}
+        {#if outdated > 0}<p>{w('outdated', { n: outdated })}</p>{/if}
       </dd>
     {/if}
     {#if leased > 0 || check.detached}

@@ -4,11 +4,12 @@ import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import KeyName from '#components/KeyName.svelte';
+import Notice from '#components/Notice.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import { displayBytes } from '#lib/bytes.ts';
-import { type CommandTarget, changeCommand } from '#lib/code/raftdeck.ts';
+import { type CommandTarget, changeCommand, fitsCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import LeaseField from '../LeaseField.svelte';
@@ -82,7 +83,7 @@ $effect(() => {
 </script>
 
 <ChangeDialog
-  command={phase === 'checked' ? changeCommand(commandTarget, model.scope, model.action) : null}
+  command={phase === 'checked' && fitsCommand(model.scope) ? changeCommand(commandTarget, model.scope, model.action) : null}
   run={model}
   name="bulk"
   {title}
@@ -96,6 +97,7 @@ $effect(() => {
   {onclose}
 >
   {#if subject !== null && !isSubjectInForm}<div data-testid="bulk-subject"><KeyName shown={subject} wrap /></div>{/if}
+  {#if model.hasMore}<Notice tone="warn" testid="bulk-more">{w('moreMatches')}</Notice>{/if}
   {#if !isOver && !isWriting}
     {@render warning?.()}
     {#if model.kind === 'copy' || model.kind === 'move'}

@@ -4,6 +4,7 @@ import { ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { typedBytes } from '#lib/bytes.ts';
+import type { SelectedMatches } from '../search/selected-matches.ts';
 
 export type BulkKind = BulkAction['kind'];
 
@@ -14,6 +15,9 @@ const SAMPLE_KEYS = 200;
 export class BulkModel extends ChangeRun<BulkCheck> {
   readonly scope: BulkScope;
   readonly kind: BulkKind;
+  /** See SelectedMatches. */
+  readonly hasMore: boolean;
+  readonly #matchedAt: number | undefined;
   from = $state('');
   to = $state('');
   replace = $state(false);
@@ -23,11 +27,13 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   constructor(
     client: ContractClient,
     clusterId: string,
-    options: { scope: BulkScope; kind: BulkKind; from: string },
+    options: { scope: BulkScope; kind: BulkKind; from: string } & SelectedMatches,
   ) {
     super(client, clusterId);
     this.scope = options.scope;
     this.kind = options.kind;
+    this.hasMore = options.hasMore ?? false;
+    this.#matchedAt = options.matchedAt;
     this.from = options.from;
     this.to = options.from;
   }
@@ -104,7 +110,7 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     this.task.run(
       this.client,
       'keys.bulkCheck',
-      { clusterId, scope, action, sampleSize: SAMPLE_KEYS },
+      { clusterId, scope, action, sampleSize: SAMPLE_KEYS, matchedAt: this.#matchedAt },
       handlers,
     );
   }

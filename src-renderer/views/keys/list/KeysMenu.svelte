@@ -13,7 +13,6 @@ import { keysTxnMessages } from '../txn/messages.ts';
 import BookmarkList from './BookmarkList.svelte';
 import type { OptionalColumn } from './list-mode.svelte.ts';
 import { isEveryKey, listedText } from './listed.ts';
-import { MAX_MARKED } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';
 import { useScopeItems } from './scope-items.ts';
 
@@ -42,8 +41,10 @@ let popover = $state<'bookmarks' | 'separator' | null>(null);
 /** Names the keys that the menu's actions apply to. */
 const scopeNote = $derived.by(() => {
   const { scope } = results;
-  if (scope === null) return w('scopeUnknown', { max: MAX_MARKED });
-  if (scope.kind !== 'prefix') return w('scopeMatches', { n: scope.keys.length });
+  if (scope === null) return w('scopeUnknown');
+  if (scope.kind !== 'prefix') {
+    return w(results.scan.isComplete ? 'scopeMatches' : 'scopeShown', { n: scope.keys.length });
+  }
   if (isEveryKey(scope)) return w('scopeAll');
   const prefix = listedText(scope, 200);
   if (scope.rangeEnd !== undefined) return w('scopeRange', { range: prefix });

@@ -14,7 +14,7 @@ import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { isDenied } from '../search/key-results.svelte.ts';
 import { keysSearchMessages } from '../search/messages.ts';
-import { meantPrefix } from '../search/query.ts';
+import { meantPattern, meantPrefix } from '../search/query.ts';
 import { isEveryKey, listedText } from './listed.ts';
 import { keysListMessages } from './messages.ts';
 
@@ -49,11 +49,17 @@ const emptyFolder = $derived(
   results.query.isFolder && pages.loaded ? listedText(pages.listed, PREFIX_CHARS) : null,
 );
 const meant = $derived(meantPrefix(results.query));
+const pattern = $derived(meantPattern(results.query));
 let hasV2Keys = $state(false);
 
 $effect(() => {
   if (isStoreEmpty) void model.hasV2Keys().then((found) => (hasV2Keys = found));
 });
+
+function searchFor(regex: string): void {
+  browser.type(regex);
+  browser.setOptions({ isRegex: true });
+}
 </script>
 
 {#snippet create()}
@@ -69,6 +75,11 @@ $effect(() => {
     {@const prefix = meant}
     <Button variant="primary" testid="find-prefix" onclick={() => browser.type(prefix)}>
       {searchMessages('showPrefix', { prefix: displayShort(typedBytes(prefix), 60) })}
+    </Button>
+  {:else if pattern !== null}
+    {@const regex = pattern}
+    <Button variant="primary" testid="find-pattern" onclick={() => searchFor(regex)}>
+      {searchMessages('usePattern', { pattern: regex.length > 60 ? `${regex.slice(0, 60)}…` : regex })}
     </Button>
   {/if}
 {/snippet}

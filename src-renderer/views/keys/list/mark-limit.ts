@@ -1,6 +1,7 @@
+import { MAX_BULK_KEYS } from '#contract/keys/bulk-limits.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
-import { MAX_MARKED, MAX_MARKED_FOLDERS } from './marked-folders.svelte.ts';
+import { MAX_MARKED_FOLDERS } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';
 
 /** Returns a function that shows a toast about a selection limit. Must be called during component initialisation. */
@@ -11,7 +12,7 @@ export function useMarkLimit(): (of: 'keys' | 'folders') => void {
   return (of) =>
     app.toasts.failed(
       of === 'keys'
-        ? w('markLimit', { max: MAX_MARKED })
+        ? w('markLimit', { max: MAX_BULK_KEYS })
         : l('markFolders', { max: MAX_MARKED_FOLDERS }),
     );
 }

@@ -1,8 +1,6 @@
 import type { BulkRange } from '#contract/keys/bulk.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
 
-/** The maximum number of selected keys, which is the limit of one delete call. */
-export const MAX_MARKED = 1_000;
 /** The maximum number of selected folders plus exclusions that one operation accepts. */
 export const MAX_MARKED_FOLDERS = 100;
 

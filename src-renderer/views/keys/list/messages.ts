@@ -47,8 +47,10 @@ const en = {
     one: 'Actions apply to the 1 match.',
     other: 'Actions apply to the {n} matches.',
   },
-  scopeUnknown:
-    'Actions need a finished search with 1 to {max} matches. Narrow it, or select keys.',
+  scopeUnknown: 'Actions need a finished search with matches. Finish the search, or select keys.',
+  scopeShown: 'Actions apply to the {n} matches that are shown. The search has found more.',
+  copyTooLong:
+    'The names of these keys are too long to copy them together. Select fewer keys, or export and import them.',
   statusCount: { one: '1 key.', other: '{n} keys.' },
   statusNone: 'No keys.',
   statusCounting: 'Counting the keys…',
@@ -124,7 +126,9 @@ const zh: Translation<typeof en> = {
   scopePrefixOnly: '操作仅应用于以 {prefix} 开头的键。如需包含其他匹配，请选中它们。',
   scopeRange: '操作将应用于范围 {range} 内的键',
   scopeMatches: '操作将应用于 {n} 个匹配。',
-  scopeUnknown: '操作需要已完成且有 1 到 {max} 个匹配的搜索。请缩小范围或选中键。',
+  scopeUnknown: '操作需要已完成且有匹配的搜索。请完成搜索或选中键。',
+  scopeShown: '操作将应用于已显示的 {n} 个匹配。搜索还找到了更多匹配。',
+  copyTooLong: '这些键的名称过长，无法一起复制。请选中较少的键，或先导出再导入。',
   statusCount: '共 {n} 个键。',
   statusNone: '没有键。',
   statusCounting: '正在统计键数…',

@@ -3,14 +3,13 @@ import type { MenuItem } from '#components/overlays/Menu.svelte';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { displayBytes } from '#lib/bytes.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { type AppContext, useApp, useMessages } from '#lib/context.ts';
 import { scopeParams } from '#lib/scope-param.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import { MAX_DRAFTS } from '../detail/drafts/editor.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysTransferMessages } from '../transfer/messages.ts';
-import { MAX_MARKED } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';
 
 interface Options {
@@ -28,8 +27,24 @@ interface Options {
 /** A null scope disables the items. */
 type ScopeItems = (model: KeysModel, scope: BulkScope | null, options: Options) => MenuItem[];
 
-/** Returns the parameters of the diff view that open its copy dialog for a set of keys. */
-export function copyParams(scope: BulkScope): Record<string, string> {
+/** Chromium rejects a URL above 2 MiB, and the route lists the keys to copy. */
+export const MAX_ROUTE_KEYS_CHARS = 2_000_000;
+
+/** Opens the dialog that copies a set of keys to another cluster. */
+export function copyToCluster(app: AppContext, { browser }: KeysModel, scope: BulkScope): void {
+  const w = app.i18n.messages(keysListMessages);
+  const params = copyParams(scope);
+  if ((params.within?.length ?? 0) > MAX_ROUTE_KEYS_CHARS) {
+    app.toasts.failed(w('copyTooLong'));
+    return;
+  }
+  if (browser.matchesIn(scope).hasMore) {
+    app.toasts.failed(w('scopeShown', { n: browser.results.scan.hits.length }));
+  }
+  app.navigate('diff', browser.past === null ? params : { ...params, rev: String(browser.past) });
+}
+
+function copyParams(scope: BulkScope): Record<string, string> {
   const copy = { mode: 'compare', copy: '1' };
   const [key, ...others] = scope.kind === 'keys' ? scope.keys : [];
   if (key !== undefined && others.length === 0) return { ...copy, key: displayBytes(key) };
@@ -54,7 +69,8 @@ export function useScopeItems(): ScopeItems {
     const { past } = model.browser;
     const compare = { mode: 'compare', ...(past === null ? {} : { rev: String(past) }) };
     if (scope === null) return [];
-    const copy = item('copy-to', w('copyToCluster'), { ...compare, ...copyParams(scope) });
+    const run = () => copyToCluster(app, model, scope);
+    const copy = { id: 'copy-to', label: w('copyToCluster'), run };
     if (scope.kind !== 'prefix' || scope.rangeEnd !== undefined) return [copy];
     const prefix = displayBytes(scope.prefix);
     const changes = {
@@ -84,7 +100,7 @@ export function useScopeItems(): ScopeItems {
   }
 
   return (model, scope, { id, refusal, isSeparated = false, hasImport = false, rows = [] }) => {
-    const unknown = scope === null ? w('scopeUnknown', { max: MAX_MARKED }) : null;
+    const unknown = scope === null ? w('scopeUnknown') : null;
     const change = (
       kind: BulkKind,
       label: string,

@@ -5,7 +5,6 @@ import type { KeyOrder, SearchHit } from '#contract/keys/search.ts';
 import { prefixRangeEnd, toHex, typedBytes } from '#lib/bytes.ts';
 import { KeyPages } from '../key-pages.svelte.ts';
 import { EVERY_KEY, type Listed, oneKey } from '../list/listed.ts';
-import { MAX_MARKED } from '../list/marked-folders.svelte.ts';
 import { KeyScan, type ScanPlan } from './key-scan.svelte.ts';
 import { parseQuery, type Query } from './query.ts';
 
@@ -93,13 +92,13 @@ export class KeyResults {
   }
 
   /**
-   * The keys for an action on the entire list: those with the typed prefix or, for a search, exactly the matches. It is
-   * null if the matches are incomplete, or too many to name.
+   * The keys for an action on the entire list: those with the typed prefix or, for a search, exactly the matches that are
+   * shown. It is null until the search has finished, and if nothing matches.
    */
   get scope(): BulkScope | null {
     if (!this.isSearch) return { kind: 'prefix', ...this.pages.listed };
-    const { hits, isComplete } = this.scan;
-    if (!isComplete || hits.length === 0 || hits.length > MAX_MARKED) return null;
+    const { hits, state } = this.scan;
+    if (state !== 'done' || hits.length === 0) return null;
     return { kind: 'keys', keys: hits.map(({ row }) => row.key) };
   }
 

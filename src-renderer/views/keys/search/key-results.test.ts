@@ -134,7 +134,7 @@ test('actions apply to the prefix, or to exactly the matches of a finished searc
   expect(model.currentScope).toEqual({ kind: 'keys', keys: [utf8Encode('/app/pay')] });
   await type('/app/ p');
   finish(['/app/pay'], true);
-  expect(model.currentScope).toBeNull();
+  expect(model.currentScope).toEqual({ kind: 'keys', keys: [utf8Encode('/app/pay')] });
 });
 
 test('a new key starts with the pending prefix, or with the folder of a search', async () => {

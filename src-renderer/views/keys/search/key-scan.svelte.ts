@@ -27,6 +27,7 @@ export class KeyScan {
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #task = new Task<'keys.search' | 'keys.sort'>();
+  readonly #foundAt = new WeakMap<KeyRow, number>();
   /** Resolves the promise of `run`. */
   #ended: () => void = () => {};
 
@@ -54,6 +55,11 @@ export class KeyScan {
     return this.state === 'done' && this.progress?.isCapped === false;
   }
 
+  /** Returns the revision at which the row of a hit was found, also after the scan has been repeated. */
+  foundAt(row: KeyRow): number | undefined {
+    return this.#foundAt.get(row);
+  }
+
   /** Discards the results, and sets the scan that `run` starts. */
   reset(plan: ScanPlan | null = null): void {
     this.#task.reset();
@@ -69,9 +75,13 @@ export class KeyScan {
     this.reset(plan);
     if (keepsHits) this.hits = hits;
     let found: readonly SearchHit[] = [];
+    let startedAt: number | undefined;
     const handlers = {
       onItems: (items: readonly SearchProgress[]) => {
         const added = items.flatMap((item) => item.hits);
+        // A compaction moves a scan to a later revision, but a sort does not report which hits that affects.
+        startedAt ??= items[0]?.revision;
+        for (const { row } of added) this.#foundAt.set(row, startedAt ?? 0);
         if (added.length > 0) found = [...found, ...added];
         if (!keepsHits) this.hits = found;
       },
@@ -119,6 +129,7 @@ export class KeyScan {
     const hit = this.hits[at];
     if (hit === undefined || hit.row.modRevision >= modRevision) return;
     const row = { key, createRevision, modRevision, version, lease, valueBytes };
+    this.#foundAt.set(row, this.foundAt(hit.row) ?? 0);
     this.hits = this.hits.with(at, { ...hit, row, inValue: null });
   }
 }

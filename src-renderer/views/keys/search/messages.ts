@@ -58,6 +58,7 @@ const en = {
   },
   none: 'No matches',
   showPrefix: 'Show keys that start with {prefix}',
+  usePattern: 'Search with Regex: {pattern}',
   noneText: { one: 'Searched the name of 1 key.', other: 'Searched the names of {n} keys.' },
   noneInValues: {
     one: 'Searched the name and value of 1 key. Masked secrets are not searched.',
@@ -108,6 +109,7 @@ const zh: Translation<typeof en> = {
   noneInSomeValues: '已搜索 {n} 个键的名称，但未能搜索全部的值。',
   none: '没有匹配',
   showPrefix: '显示以 {prefix} 开头的键',
+  usePattern: '使用正则搜索：{pattern}',
   noneText: '已搜索 {n} 个键的名称。',
   noneInValues: '已搜索 {n} 个键的名称和值。已遮盖的机密不在搜索范围内。',
   failed: '搜索失败',

@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest';
 import { wordSpans } from '#lib/text/search-words.ts';
-import { excerptOf, foldsCase, matchSpans, meantPrefix, parseQuery } from './query.ts';
+import {
+  excerptOf,
+  foldsCase,
+  matchSpans,
+  meantPattern,
+  meantPrefix,
+  parseQuery,
+} from './query.ts';
 
 const TEXT = { isRegex: false, inValues: false };
 const REGEX = { isRegex: true, inValues: false };
@@ -23,8 +30,21 @@ test.each([
   ['/app/', null],
   ['eu timeouts', null],
   ['--prefix', null],
+  ['*leader*', null],
+  ['/svc/*/leader/*', null],
 ])('suggests for the text %j the prefix %j', (text, prefix) => {
   expect(meantPrefix(parseQuery(text, TEXT, '/'))).toBe(prefix);
+});
+
+test.each([
+  ['/svc/*/leader', '^/svc/.*/leader$'],
+  ['*leader*', 'leader'],
+  ['"/a(1)/**/*.json"', '^/a\\(1\\)/.*/.*\\.json$'],
+  ['/svc/.*/leader', '/svc/.*/leader'],
+  ['/app/*', null],
+  ['a * b', null],
+])('%s suggests the regular expression %s', (text, pattern) => {
+  expect(meantPattern(parseQuery(text, TEXT, '/'))).toBe(pattern);
 });
 
 test('a pattern is neither split into words nor read as a range', () => {

@@ -45,7 +45,17 @@ export function meantPrefix({ text, isRegex }: Query): string | null {
   const [word, ...others] = words.filter((one) => !/^--(?:prefix|keys-only)(?:=true)?$/.test(one));
   if (isRegex || word === undefined || others.length > 0) return null;
   const prefix = word.replace(/^(["'])(.*)\1$/, '$2').replace(/\*$/, '');
-  return prefix === '' || prefix === text.trim() ? null : prefix;
+  return prefix === '' || prefix === text.trim() || prefix.includes('*') ? null : prefix;
+}
+
+/** Returns the regular expression for a word with wildcards, such as `*leader*`, unless that is only a prefix. */
+export function meantPattern({ text, isRegex }: Query): string | null {
+  const word = text.trim().replace(/^(["'])(.*)\1$/, '$2');
+  if (isRegex || /\s/.test(word) || !/\*[^*]/.test(word)) return null;
+  // The user has written a regular expression, but has not turned Regex on.
+  if (word.includes('.*')) return word;
+  const parts = word.split(/\*+/).map((part) => part.replace(/[\\^$.+?()[\]{}|]/g, '\\$&'));
+  return `^${parts.join('.*')}$`.replace(/^\^\.\*|\.\*\$$/g, '');
 }
 
 /** Case is ignored, except in a pattern with a capital letter that is not part of an escape. */

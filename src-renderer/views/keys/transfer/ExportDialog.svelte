@@ -7,11 +7,12 @@ import Segments from '#components/controls/Segments.svelte';
 import KeyName from '#components/KeyName.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
+import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import Dialog from '#components/overlays/Dialog.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { type ExportFormat, extensionOf } from '#contract/keys/file-formats.ts';
-import { type CommandTarget, exportCommand } from '#lib/code/raftdeck.ts';
+import { type CommandTarget, exportCommand, fitsCommand } from '#lib/code/raftdeck.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatInteger } from '#lib/format.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
@@ -22,15 +23,18 @@ import { keysTransferMessages } from './messages.ts';
 interface Props {
   run: ExportRun;
   scope: BulkScope;
+  /** The search has more matches than the scope. */
+  hasMore?: boolean;
   /** The revision to export, or null for the latest. */
   past: number | null;
   commandTarget: CommandTarget;
   onclose: () => void;
 }
 
-const { run, scope, past, commandTarget, onclose }: Props = $props();
+const { run, scope, hasMore = false, past, commandTarget, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(keysTransferMessages);
+const bulkMessages = useMessages(keysBulkMessages);
 const storeMessages = useMessages(keysStoreMessages);
 
 const hasRevisions = $derived(app.cluster === null || can(app.cluster, 'history'));
@@ -43,6 +47,10 @@ const title = $derived.by(() => {
 });
 /** Part of the suggested file name. */
 const folder = $derived(scope.kind === 'prefix' ? listedText(scope, 40) : 'marked');
+const file = $derived(`keys.${extensionOf(run.format)}`);
+const command = $derived(
+  fitsCommand(scope) ? exportCommand(commandTarget, scope, file, past) : null,
+);
 
 onDestroy(() => run.cancel());
 
@@ -60,6 +68,7 @@ function start(): void {
 >
   <div class="stack" data-state={run.state} data-testid="export-state">
     {#if scope.kind === 'prefix' && !isEveryKey(scope)}<KeyName shown={listedText(scope)} wrap />{/if}
+    {#if hasMore}<Notice tone="warn" testid="export-more">{bulkMessages('moreMatches')}</Notice>{/if}
     {#if run.state !== 'running'}
       <Segments
         bind:value={run.format}
@@ -101,7 +110,7 @@ function start(): void {
   </div>
   {#snippet footer()}
     <div class="grow">
-      <CommandButton command={exportCommand(commandTarget, scope, `keys.${extensionOf(run.format)}`, past)} testid="export-code" />
+      <CommandButton {command} testid="export-code" />
     </div>
     <Button onclick={onclose} kbd="Esc">{run.state === 'done' ? w('close') : w('cancel')}</Button>
     <span data-autofocus>

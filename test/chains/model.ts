@@ -176,8 +176,8 @@ export class Model {
         (unit.isPlanned || operation.parent !== null) &&
         unit.keys.every((key) => this.#isUntouched(key, unit) || isKnown(key, unit)),
     );
-    // The undo of a save may be refused for any of its keys, even one that is undone already.
-    const isBlocked = operation.isEdit && due.length < (parent?.written.size ?? 0);
+    // The undo of a save is refused entirely for any key that it would restore.
+    const isBlocked = operation.isEdit && due.length < (parent?.inEffect.length ?? 0);
     return isBlocked ? [] : due;
   }
 

@@ -178,11 +178,11 @@ export class OperationFolder {
   }
 
   /** Returns the fields that the undo of an edit adds to its work; none for a bulk operation. Throws Conflict. */
-  async planEditUndo(etcd: PlanEtcd, undone: StoredOperation): Promise<{ edit?: EditInfo }> {
+  async planEditUndo(etcd: PlanEtcd, undone: Operation): Promise<{ edit?: EditInfo }> {
     const info = editOf(undone.header.work);
     if (info === null) return {};
     const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
-    const recorded = await this.#recordedEdits(undone.id);
+    const recorded = await this.#recordedEdits(undone);
     const [first] = recorded;
     if (first === undefined) return { edit };
     if (info.keys === undefined) return { edit: { ...edit, ...(await planUndo(etcd, first)) } };
@@ -190,21 +190,27 @@ export class OperationFolder {
     return { edit: { ...edit, keys, dropsLease: keys.some(({ dropsLease }) => dropsLease) } };
   }
 
-  async #recordedEdits(id: string): Promise<RecordedEdit[]> {
-    const edits = await this.#writesOf(id);
+  /** Returns the writes of an edit that are in effect. The undo skips those that an earlier one has reverted. */
+  async #recordedEdits(undone: Operation): Promise<RecordedEdit[]> {
+    const edits = await this.#writesOf(undone.id);
     const undoneAt = new Map(edits.map(({ key }) => [nameOf(key), 0]));
-    for (const { id: undo, header } of await this.all()) {
+    const ownUndos = new Set(undone.tree.slice(1).map(({ id }) => id));
+    const lastOwn = new Map<string, { revision: number; isReverted: boolean }>();
+    for (const { id: undo, header, isReversal } of await this.all()) {
       if (header.work.kind !== 'undo') continue;
       if (!editedKeys(header).some((key) => undoneAt.has(nameOf(key)))) continue;
       // An undo can need several transactions, so its keys can have different revisions.
       for (const { key, revision } of await this.#writesOf(undo)) {
-        undoneAt.set(nameOf(key), Math.max(undoneAt.get(nameOf(key)) ?? 0, revision));
+        const name = nameOf(key);
+        undoneAt.set(name, Math.max(undoneAt.get(name) ?? 0, revision));
+        if (ownUndos.has(undo) && revision > (lastOwn.get(name)?.revision ?? 0)) {
+          lastOwn.set(name, { revision, isReverted: isReversal !== undone.isReversal });
+        }
       }
     }
-    return edits.map((edit) => ({
-      ...edit,
-      lastUndoRevision: undoneAt.get(nameOf(edit.key)) ?? 0,
-    }));
+    return edits
+      .filter(({ key }) => !lastOwn.get(nameOf(key))?.isReverted)
+      .map((edit) => ({ ...edit, lastUndoRevision: undoneAt.get(nameOf(edit.key)) ?? 0 }));
   }
 
   #writesOf(id: string): Promise<Omit<RecordedEdit, 'lastUndoRevision'>[]> {

@@ -43,6 +43,14 @@ export const importsMessage = defineMessages('imports', {
     en: 'The file also fits another format, which gives different keys or values: {others}.',
     zh: '该文件也符合另一种格式，按其读取会得到不同的键或值：{others}。',
   },
+  mayBeBase64: {
+    en: 'The values look like base64, but are imported as they are. If this file is for Consul, choose the format consul to decode them.',
+    zh: '这些值看起来是 base64，但会按原样导入。如果这是 Consul 的文件，请选择 consul 格式以解码。',
+  },
+  v2Folder: {
+    en: 'this is a folder of etcd v2 ("dir": true), and v3 has no folders; remove the entry, or skip the errors',
+    zh: '这是 etcd v2 的目录（"dir": true），而 v3 没有目录；请删除该条目，或跳过错误',
+  },
   mayBeKeysOnly: {
     en: 'The file may list keys without their values, as etcdctl get --keys-only does, so it can only create keys.',
     zh: '该文件可能只有键而没有值（如 etcdctl get --keys-only 的输出），因此只能用于创建键。',

@@ -54,3 +54,9 @@ it('masks a credential in another encoding, or beside binary data', () => {
   const isMasked = (value: string) => isMaskedInLists(Buffer.from('/k'), Buffer.from(value));
   expect(['\0password=hunter2', '\0host=db1'].map(isMasked)).toEqual([true, false]);
 });
+
+it('keeps a final line break, and joins other lines with a space', () => {
+  const text = (value: string) => plainPreview(Buffer.from('/a'), Buffer.from(value)).text;
+  expect(['on\n', 'on ', 'a\n  b\r\n'].map(text)).toEqual(['on\n', 'on ', 'a b\r\n']);
+  expect(text(`${'x'.repeat(159)}\ny`)).toBe(`${'x'.repeat(159)} `);
+});

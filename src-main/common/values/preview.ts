@@ -36,7 +36,10 @@ export function textPreview(key: Uint8Array, text: string, label = ''): ValuePre
     return { ...MASKED, label };
   // A character must not be cut between its surrogates.
   const start = text.slice(0, PREVIEW_LENGTH).replace(/[\ud800-\udbff]$/, '');
-  return { kind: label === '' ? 'text' : 'decoded', label, text: start.replace(/\s*\n\s*/g, ' ') };
+  // The line breaks at the end of a value stay, so that they are not mistaken for spaces.
+  const end = label === '' && start === text ? start.trimEnd().length : start.length;
+  const line = start.slice(0, end).replace(/\s*\n\s*/g, ' ') + start.slice(end);
+  return { kind: label === '' ? 'text' : 'decoded', label, text: line };
 }
 
 function readableStart(value: Uint8Array): string | null {

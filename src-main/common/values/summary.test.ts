@@ -180,3 +180,18 @@ it.each([
   const version = (value: Uint8Array) => ({ key: Buffer.from('/tablet'), value, decoder });
   expect(await summarize(version(before), version(after))).toMatchObject(expected);
 });
+
+it.each([
+  ['8080', '8080\n', '8080', '8080\n'],
+  ['on ', 'on', 'on ', 'on'],
+  ['a: 1\nb: 2\n', 'a: 1\nb: 2\r\n', '…b: 2\n', '…b: 2\r\n'],
+  ['{"a":1}', '{"a":1}\n', '{"a":1}', '{"a":1}\n'],
+  ['', ' ', null, ' '],
+])('shows the final whitespace in which %j and %j differ', async (before, after, left, right) => {
+  expect(await summaryOf('/a', before, after)).toEqual({ left, right, lines: 1 });
+});
+
+it('masks a credential that has gained a final newline', async () => {
+  const summary = await summaryOf('/db/password', 'hunter2', 'hunter2\n');
+  expect(summary).toMatchObject({ left: null, right: null, isMasked: true });
+});

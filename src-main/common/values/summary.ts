@@ -133,6 +133,9 @@ function summarizeDecoded(left: DecodedVersion | null, right: DecodedVersion | n
   const isSecret = (text: string) =>
     mayBeCredential(left.key, text) || mayBeCredential(right.key, text);
   if (before.isWire || after.isWire) return summarizeWire(before.text, after.text, isSecret);
+  if (before.text !== after.text && before.text.trimEnd() === after.text.trimEnd()) {
+    return isSecret(before.text) ? MASKED : summarizeEnds(before.text, after.text);
+  }
   const [from, to] = [splitFields(before.text), splitFields(after.text)];
   const lines = [...from, ...to];
   if (!before.isObject || !after.isObject)
@@ -142,6 +145,19 @@ function summarizeDecoded(left: DecodedVersion | null, right: DecodedVersion | n
   // The texts are not checked, because a complete Kubernetes object nearly always mentions a secret.
   const sides = { lines, isSecret: isMasked ? () => false : isSecret, namesSection: true };
   return summarizeObjects(from, to, sides);
+}
+
+/** Describes texts that differ only in their final whitespace, which a comparison of lines ignores. */
+function summarizeEnds(before: string, after: string): DiffSummary {
+  const content = before.trimEnd();
+  const lastLine = content.slice(content.lastIndexOf('\n') + 1);
+  const kept = [...lastLine.slice(-2 * MAX_COMMON_CHARS)]
+    .slice(-MAX_COMMON_CHARS)
+    .join('')
+    .trimStart();
+  const lead = kept === content ? kept : `…${kept}`;
+  const end = (text: string) => (lead + text.slice(content.length)).slice(0, MAX_CHARS) || null;
+  return { left: end(before), right: end(after), lines: 1 };
 }
 
 /** Describes protobuf without a schema. A nested field is named by its path, such as `1.2`. */

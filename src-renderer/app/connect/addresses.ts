@@ -10,6 +10,10 @@ export type AddressProblem =
 /** Whitespace that is followed by another address, and so is not part of a socket's path. */
 const NEXT_ADDRESS = /\s+(?=unixs?:|https?:\/\/|[\w.:[\]-]+:\d+(?:\s|$))/i;
 
+/** Many applications name a cluster as `etcd://host:port,host:port/prefix`. The group has the addresses. */
+const ETCD_SCHEME =
+  /(?<![^\s,;])etcd(?:v?3)?:\/\/([^\s/?@]+?)(?:[/?][^\s,;]*|(?=\s|$|[,;]etcd(?:v?3)?:\/\/))/gi;
+
 /**
  * Splits a list of addresses at commas, semicolons and whitespace. A ZooKeeper or Consul address stays whole, and the
  * path of a socket may contain spaces.
@@ -17,6 +21,7 @@ const NEXT_ADDRESS = /\s+(?=unixs?:|https?:\/\/|[\w.:[\]-]+:\d+(?:\s|$))/i;
 export function splitAddresses(text: string): string[] {
   if (productOf(text) !== undefined) return [text.trim()];
   return text
+    .replace(ETCD_SCHEME, '$1')
     .split(/[\n,;，、]/u)
     .flatMap((part) => part.trim().split(NEXT_ADDRESS))
     .flatMap((part) => (readSocket(part) === null ? part.split(/\s+/) : part))

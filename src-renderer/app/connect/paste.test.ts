@@ -10,6 +10,10 @@ describe('readPasted', () => {
     ['curl -L http://10.0.0.1:2379/version', ['http://10.0.0.1:2379/version']],
     ['it is etcd.shop:2379 I think', ['etcd.shop:2379']],
     ['nothing that helps', []],
+    ['etcd://a:2379,b:2379/service/db', ['a:2379', 'b:2379']],
+    ['etcd://[::1]:2379', ['[::1]:2379']],
+    ['the store is etcd3://a:2379,b:2379?timeout=5', ['a:2379', 'b:2379']],
+    ['ETCD_ENDPOINTS=etcd://a:2379,etcd://b:2379/x', ['a:2379', 'b:2379']],
     [
       '8e9e05c52164694d, started, m0, https://a:2380, https://a:2379,https://b:2379, false\n' +
         '91bc3c398fb3c146, unstarted, , https://c:2380, , true\n',

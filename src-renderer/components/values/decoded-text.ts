@@ -10,7 +10,7 @@ import { unpackIfPossible } from '#common/values/unpack.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
 import { equalBytes } from '#lib/bytes.ts';
 import { toHexText } from '#lib/text/hex.ts';
-import { indentJson } from '#lib/text/json-text.ts';
+import { checkJson, indentJson } from '#lib/text/json-text.ts';
 import {
   compareLines,
   countChanged,
@@ -23,6 +23,8 @@ import type { DecoderClient } from './decoder-client.svelte.ts';
 
 /** Longer values are cut, because formatting and comparing them would block the UI. */
 export const MAX_SHOWN_BYTES = 512 * 1024;
+/** JSON cannot be formatted once it is cut, so it stays complete up to this size, which exceeds etcd's default limit. */
+export const MAX_JSON_BYTES = 2 * 1024 * 1024;
 
 export interface DecodedLines {
   lines: string[];
@@ -94,11 +96,17 @@ async function unguardedLines(
   if (mustMask) return { ...result, lines: [], isWithheld: true };
   if (plain !== undefined) return { ...result, lines: await plain(item.value) };
   const content = isRaw ? item.value : await unpackIfPossible(item, MAX_SHOWN_BYTES);
-  const value = wholeCharacters(content, MAX_SHOWN_BYTES);
+  const value = isLongJson(content) ? content : wholeCharacters(content, MAX_SHOWN_BYTES);
   const stored = (isRaw ? null : printBinary(value)?.text) ?? textOf(value);
   const json = stored === null ? null : indentJson(stored);
   const text = json === null ? (stored ?? toHexText(value)) : readableJson(json);
   return { ...result, lines: splitLines(text), isCut: value.length < content.length };
+}
+
+function isLongJson(value: Uint8Array): boolean {
+  if (value.length <= MAX_SHOWN_BYTES || value.length > MAX_JSON_BYTES) return false;
+  const text = textOf(value) ?? '';
+  return /^\s*[[{]/.test(text) && checkJson(text).ok;
 }
 
 export interface DiffSide extends StoredValue {

@@ -10,11 +10,12 @@ import { writeMessages } from '#components/overlays/write-messages.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { hasTypedBytes } from '#lib/bytes.ts';
+import { displayBytes, hasTypedBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { type CommandTarget, createCommand } from '#lib/code/raftdeck.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatTtl } from '#lib/format.ts';
+import { exactParts } from '#lib/text/exact-parts.ts';
 import type { CreateForm } from './create-form.svelte.ts';
 import { commandChoice } from './detail/command-choice.ts';
 import { type Editor, MAX_DRAFTS } from './detail/drafts/editor.svelte.ts';
@@ -63,6 +64,14 @@ const keyError = $derived.by(() => {
   if (problem.kind === 'empty') return form.tried ? w('keyEmpty') : null;
   return w('keyTooLarge', { size: problem.bytes, max: problem.maxBytes });
 });
+/** A text field cannot mark invisible characters, so the hint repeats the key with its marks. */
+const keyHint = $derived.by(() => {
+  if (hasTypedBytes(form.key)) return w('keyHasBytes');
+  const parts = exactParts(displayBytes(form.keyBytes));
+  if (parts.every(({ mark }) => mark === null)) return undefined;
+  const marked = parts.map(({ text, mark }) => mark ?? shorten(text)).join('');
+  return w('keyHasInvisible', { key: marked });
+});
 const valueError = $derived.by(() => {
   const problem = form.problem('value');
   if (problem?.field !== 'value') return null;
@@ -89,6 +98,10 @@ const choice = $derived.by(() => {
     clientSettings,
   );
 });
+
+function shorten(text: string): string {
+  return text.replace(/^(.{20}).{2,}(.{20})$/su, '$1…$2');
+}
 
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
@@ -129,7 +142,7 @@ function onkeydown(event: KeyboardEvent): void {
       mono
       required
       error={keyError}
-      hint={hasTypedBytes(form.key) ? w('keyHasBytes') : undefined}
+      hint={keyHint}
       testid="create-key"
       {onkeydown}
     />

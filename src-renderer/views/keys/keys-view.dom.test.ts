@@ -423,3 +423,13 @@ test('Merge… in the review focuses the first conflict, not the field that had 
   await settled();
   expect(block.contains(document.activeElement)).toBe(true);
 });
+
+test('New key marks a trailing space in the key', async () => {
+  const { model, find } = await opened('/app');
+  flushSync(() => model.create());
+  const dialog = await find('[data-testid=create-dialog]');
+  for (const key of ['/a b', '/a b ']) {
+    flushSync(() => model.dialog?.kind === 'create' && Object.assign(model.dialog.form, { key }));
+    expect(dialog.textContent.includes('easy to miss: /a b·')).toBe(key.endsWith(' '));
+  }
+});

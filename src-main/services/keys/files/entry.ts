@@ -121,6 +121,9 @@ export function recordEntry(content: unknown, line: number, format: RecordFormat
   const kind = formatOfRecord(record) ?? format;
   const name = record.key ?? record.Key;
   const text = 'value' in record ? record.value : record.Value;
+  if (kind === 'jsonl' && record.dir === true && (text ?? record.valueBase64) === undefined) {
+    return { line, message: importsMessage('v2Folder').text };
+  }
   // etcdctl and Consul omit an empty value. Consul's keys are plain text.
   const key =
     kind === 'etcdctl' ? base64Bytes(name, 'key') : ownBytes('key', name, record.keyBase64);

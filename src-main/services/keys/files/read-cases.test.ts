@@ -292,3 +292,21 @@ it.each<[string, number[]]>([
   );
   expect(titles.map(Number)).toEqual(lines);
 });
+
+it.each([
+  [[base64('8080'), base64('db.example.com')], true],
+  [[base64('8080'), 'db.example.com'], false],
+  [['true', '8080'], false],
+  [['', ''], false],
+])('records with the values %j get a warning about base64: %s', (values, warns) => {
+  const found = read(json(values.map((value, i) => ({ key: `app/k${i}`, value }))));
+  expect(pairs(found).map(([, value]) => value)).toEqual(values);
+  expect(found.warnings.some((text) => text.includes('format consul'))).toBe(warns);
+});
+
+it.each([{ value: null }, {}])('explains a folder of a v2 dump with the fields %j', (fields) => {
+  const folder = { key: '/app', dir: true, ...fields };
+  const found = read(json([folder, { key: '/app/a', value: 'x y', dir: false }]));
+  expect(pairs(found)).toEqual([['/app/a', 'x y']]);
+  expect(found.faults).toMatchObject([{ message: expect.stringContaining('folder of etcd v2') }]);
+});

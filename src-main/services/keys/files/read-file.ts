@@ -4,7 +4,7 @@ import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.t
 import type { ImportError, ImportedFile } from '#contract/keys/transfer.ts';
 import { exportsMessage } from '#messages/exports.ts';
 import { importsMessage } from '#messages/imports.ts';
-import { chooseFormat, encodingQuestion } from './detect/choose-reading.ts';
+import { chooseFormat, encodingQuestion, mayHaveBase64Values } from './detect/choose-reading.ts';
 import { readAs } from './detect/recognize.ts';
 import type { FileEntry } from './entry.ts';
 import { EntryWriter } from './entry-writer.ts';
@@ -99,6 +99,9 @@ function detect(file: TextFile, found: Found, notes: Notes): ImportFormat {
   found.choices = question?.readings.map((reading) => reading.format) ?? [];
   if (others)
     notes.warnings.add(importsMessage('otherReading', { others: others.join(', ') }).text);
+  if (format === 'jsonl' && question === undefined && mayHaveBase64Values(file)) {
+    notes.warnings.add(importsMessage('mayBeBase64').text);
+  }
   const kind = format === 'json' ? jsonShape(file).layout.kind : null;
   if (kind === 'status') notes.forbidOverwriting('mayBeError');
   if (kind === 'response') notes.warnings.add(importsMessage('otherResponse').text);

@@ -2,6 +2,8 @@
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportQuestion } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
+import { formatOfRecord } from '../entry.ts';
+import { jsonShape } from '../json-layout.ts';
 import { ParseError, type TextFile } from '../text.ts';
 import { distinct, MAX_MISFITS, previews, type Reading, tryReading } from './readings.ts';
 import { formatsOf, isValidAs } from './recognize.ts';
@@ -47,6 +49,15 @@ export function chooseFormat(file: TextFile): FormatChoice {
   const format = usualFormat(file, names);
   if (format === null || !isValidAs(file, format)) return ask(readings);
   return { format, others: names.filter((name) => name !== format) };
+}
+
+/** Returns whether plain records have readable values in base64, as a Consul file without `flags` does. */
+export function mayHaveBase64Values(file: TextFile): boolean {
+  const { layout, record } = jsonShape(file);
+  if (layout.kind === 'v2' || record === null || formatOfRecord(record) !== null) return false;
+  const decoded = tryReading(file, 'consul', 0);
+  if (!decoded.fits || decoded.faultCount > 0) return false;
+  return decoded.content !== tryReading(file, 'jsonl').content;
 }
 
 function ask(readings: readonly Reading[]): FormatChoice {

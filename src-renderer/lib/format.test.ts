@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import {
   formatBytes,
   formatClock,
@@ -10,6 +10,7 @@ import {
   formatPercent,
   formatTtl,
   formatWhen,
+  formatZone,
   roundDuration,
 } from './format.ts';
 
@@ -88,4 +89,15 @@ it.each([
 ] as const)('rounds %i ms %s to one unit', (ms, rounding, expected) => {
   const { count, unit } = roundDuration(ms, rounding);
   expect(`${count} ${unit}`).toBe(expected);
+});
+
+it.each([
+  [0, 'UTC'],
+  [-480, 'UTC+8'],
+  [210, 'UTC−3:30'],
+])('names the zone that is %i minutes behind UTC as %s', (minutes, name) => {
+  const offset = vi.spyOn(Date.prototype, 'getTimezoneOffset').mockReturnValue(minutes);
+  const zone = formatZone(0);
+  offset.mockRestore();
+  expect(zone).toBe(name);
 });

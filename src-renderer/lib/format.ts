@@ -93,6 +93,14 @@ export function formatClockMs(atMs: number): string {
   return `${formatClock(atMs)}.${String(new Date(atMs).getMilliseconds()).padStart(3, '0')}`;
 }
 
+/** "UTC+5:30": the time zone in which a time is formatted. */
+export function formatZone(atMs: number): string {
+  const minutes = -new Date(atMs).getTimezoneOffset();
+  if (minutes === 0) return 'UTC';
+  const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
+  return `UTC${minutes < 0 ? '−' : '+'}${hours}${rest === 0 ? '' : `:${pad2(rest)}`}`;
+}
+
 /** "2026-11-22 14:07:30". */
 export function formatDateTime(atMs: number): string {
   const date = new Date(atMs);

@@ -18,7 +18,7 @@ import { displayBytes, equalBytes, plainText } from '#lib/bytes.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes, formatClockMs } from '#lib/format.ts';
+import { formatBytes, formatClockMs, formatZone } from '#lib/format.ts';
 import { watchMessages } from '../messages.ts';
 import { kindOf, type LogEvent } from './event-log.ts';
 
@@ -47,7 +47,7 @@ const note = $derived.by(() => {
 });
 const facts = $derived(
   [
-    !event.isPast && formatClockMs(event.receivedAtMs),
+    !event.isPast && `${formatClockMs(event.receivedAtMs)} ${formatZone(event.receivedAtMs)}`,
     w('revision', { revision: modRevision }),
     kind === 'changed' && event.version > 0 && w('version', { version: event.version }),
     kind === 'changed' && w('createdAt', { revision: event.createRevision }),

@@ -8,7 +8,7 @@ import StreamList from '#components/lists/StreamList.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
-import { formatInteger } from '#lib/format.ts';
+import { formatInteger, formatZone } from '#lib/format.ts';
 import { type Hidden, offerToHide } from '#lib/hidden.ts';
 import { measureNames } from '#lib/text/key-folders.ts';
 import { fitMost, namePx } from '#lib/text/key-width.ts';
@@ -101,7 +101,7 @@ function closeDetail(): void {
   >
     {#snippet heads()}
       <div class="heads watch-columns" role="row">
-        <ColumnHead label={w('colTime')} />
+        <ColumnHead label="{w('colTime')} {formatZone(Date.now())}" />
         <ColumnHead label={w('colType')} />
         <ColumnHead label={w('colKey')} />
         <ColumnHead label={w('change')} />

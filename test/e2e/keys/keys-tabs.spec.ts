@@ -311,3 +311,32 @@ test(
     await screenshots(page, 'tabs-versions');
   },
 );
+
+test('an edit of a busy key is merged, saved and reverted', async ({ page, etcd3: client }) => {
+  const value = (tick: number, limit: number) =>
+    `{"id":18446744073709551615,"changeTime":"t${tick}","limit":${limit}}`;
+  await client.put('/busy').value(value(0, 100));
+  await keepToasts(page);
+  await goTo(page, 'keys');
+  await edit(page, '/busy', value(0, 200));
+  await page.getByTestId('changes-review').click();
+  const diff = page.getByTestId('change-diff');
+  await expect(diff).toContainText('200');
+  await client.put('/busy').value(value(1, 100));
+  const save = page.getByTestId('changes-save');
+  await expect(save).toContainText('Merge and save');
+  await expect(diff).not.toContainText('t1');
+  await screenshots(page, 'tabs-merge-and-save');
+  await client.put('/busy').value(value(2, 100));
+  await save.click();
+  const toast = page.getByTestId('toast');
+  await expect(toast).toContainText('Merged and saved /busy');
+  expect(await client.get('/busy')).toBe(value(2, 200));
+
+  await client.put('/busy').value(value(3, 200));
+  await toast.getByRole('button', { name: 'Undo' }).click();
+  await toast.getByRole('button', { name: 'Revert my edit…' }).click();
+  await expect(save).toContainText('Merge and save');
+  await save.click();
+  await expect.poll(() => client.get('/busy').string()).toBe(value(3, 100));
+});

@@ -49,7 +49,7 @@ afterAll(async () => {
 
 function expectReason(error: Result['error'], named = ''): void {
   expect(error, 'the refusal').toMatchObject({ code: 'PermissionDenied' });
-  expect(error?.message).toMatch(/permission|root/);
+  expect(error?.message).toMatch(/permission|root|may not/);
   expect(error?.message).not.toContain('rpc error');
   expect(error?.message).toContain(named);
 }

@@ -43,7 +43,7 @@ export const VIEW_READS: Read[] = [
   ),
   call('history.page', async (scene) => ({ filter, after: (await touchEveryPrefix(scene)) - 1 })),
   call('leases.choices', { acceptsReadable }),
-  stream('leases.follow', { read: 'none', acceptsReadable }, ({ rows }) => rows.length > 0),
+  stream('leases.follow', { read: 'seen', acceptsReadable }, ({ total }) => total > 0),
   stream('leases.locks', { acceptsReadable }, ({ isLoading }) => !isLoading),
   call('leases.keys', { id: APP_LEASE.toString(16) }),
   call('users.current', {}),

@@ -103,7 +103,8 @@ export class UserApp {
     );
     for (const stream of client.streams) stream.close();
     const names = textsIn(client.outputs).flatMap((text) => text.match(NAMES) ?? []);
-    return { names: [...new Set(names)].sort(), error };
+    // A restricted user's outputs may also state which prefixes they cover.
+    return { names: [...new Set(names)].filter((name) => !READABLE.includes(name)).sort(), error };
   }
 
   async close(): Promise<void> {

@@ -56,7 +56,8 @@ export const KEY_SEARCH_STREAMS = {
   'keys.search': {
     input: inCluster({
       ...search,
-      text,
+      /** Without a text, every key matches. */
+      text: text.optional(),
       /** Returns keys that start with the text first, without waiting for the full scan. */
       beginsFirst: z.boolean().default(false),
       /** Skips the keys with this prefix, because the caller lists them. */

@@ -1,16 +1,19 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { systemClock } from '#base/clock.ts';
 import type { BulkCheck, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { newBulk } from '../testing/bulk.ts';
+import { newBulk, newFolder } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
+import { ClusterAccess } from '../users/access.ts';
 import { setRole } from '../users/role-changes.ts';
 import { addUser } from '../users/user-changes.ts';
-import type { BulkOperations } from './bulk/bulk-operations.ts';
+import { BulkOperations } from './bulk/bulk-operations.ts';
 import { replayDeletions } from './history/deletion-search.ts';
 import { historyBounds } from './history/history-bounds.ts';
 import { keyTrash } from './history/key-trash.ts';
@@ -64,6 +67,37 @@ describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
       bulk.run({ scope, action, revision }, sink),
     );
     expect(done).toMatchObject({ changed: 3, ended: 'done' });
+  });
+
+  it('resumes an operation only once the role allows all of its remaining keys', async () => {
+    const root = new Access({ user: { name: 'root', password: 'secret' } });
+    const all = new EtcdConnection([server.clientUrl], { access: root });
+    const grant = (right: 'read' | 'both') =>
+      setRole(all, {
+        name: 'extra',
+        permissions: [{ right, key: Buffer.from('/b'), rangeEnd: Buffer.alloc(0) }],
+      });
+    await grant('read');
+    await all.write(AuthService.userGrantRole, { user: 'somebody', role: 'extra' });
+    await all.put({ key: Buffer.from('/b') });
+    const revision = await put('/app/resumed');
+    const keys = ['/app/resumed', '/b'].map((key) => Buffer.from(key));
+    const request = {
+      scope: { kind: 'keys' as const, keys },
+      action: { kind: 'delete' as const },
+      revision,
+    };
+    // Without the check, as in earlier releases, etcd stops the operation.
+    const folder = newFolder();
+    const unchecked = new BulkOperations(etcd, folder);
+    await expect(lastItem((sink) => unchecked.run(request, sink))).rejects.toThrow('permission');
+    const access = new ClusterAccess({ etcd, clock: systemClock, name: () => 'somebody' });
+    const checked = new BulkOperations(etcd, folder, { access });
+    const resume = () => lastItem<BulkProgress>((sink) => checked.resume({ id: 'b1' }, sink));
+    await expect(resume()).rejects.toThrow('somebody may not change the key /b');
+    await grant('both');
+    expect(await resume()).toMatchObject({ changed: 2, ended: 'done' });
+    all.dispose();
   });
 
   it('finds deleted keys in that prefix, and gets PermissionDenied outside it', async () => {

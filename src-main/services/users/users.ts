@@ -67,7 +67,7 @@ async function visibleEntries(
   }
 }
 
-/** Returns the roles and permissions of the connection's own user, which etcd lets every user read. */
+/** Like `readPermissions`, but returns null if authentication is disabled. Prefer ClusterAccess, which caches. */
 export async function currentUser(
   etcd: EtcdConnection,
   name: string | null,

@@ -22,7 +22,11 @@ function part(name: string) {
     return watch;
   };
   const event = (modRevision: number, bytes = 0) =>
-    ({ key: Buffer.from(name), modRevision, value: Buffer.alloc(bytes) }) as WatchEventView;
+    ({
+      key: Buffer.from(name),
+      modRevision,
+      value: Buffer.alloc(bytes),
+    }) as unknown as WatchEventView;
   const events = (...revisions: number[]) =>
     state.push({ kind: 'events', events: revisions.map((revision) => event(revision)) });
   return { ...watch, state, open, event, events, push: (item: WatchItem) => state.push(item) };

@@ -57,14 +57,22 @@ export function remainingWork(source: Source, operation: Operation): RemainingWo
 }
 
 /** Yields the remaining steps for a check against the user's role. It reads no history. */
-export function stepsToCheck(
+export async function* stepsToCheck(
   source: Omit<Source, 'policy'>,
   { parent: target, earlierUndos }: Operation,
   access: KeyAccess,
 ): AsyncGenerator<BulkStep, undefined> {
   const { folder, journal } = source;
-  if (target === undefined) return stepsOf(source, access);
-  return undoStepsToCheck(folder, { target, earlierUndos, journal });
+  if (target !== undefined)
+    return yield* undoStepsToCheck(folder, { target, earlierUndos, journal });
+  yield* unsentSteps(journal);
+  yield* stepsOf(source, access);
+}
+
+/** Returns the pending steps that have certainly not been applied. */
+function unsentSteps(journal: UndoWork['journal']): BulkStep[] {
+  const attempts = journal?.pending?.attempts ?? [];
+  return attempts.flatMap(({ mayBeApplied, steps }) => (mayBeApplied ? [] : steps));
 }
 
 /** Like `stepsToCheck`, for an undo that may not have started. */
@@ -72,6 +80,7 @@ export async function* undoStepsToCheck(
   folder: OperationFolder,
   work: Omit<UndoWork, 'edit'>,
 ): AsyncGenerator<BulkStep, undefined> {
+  yield* unsentSteps(work.journal);
   const later = await addEarlierUndos(folder, work, new LaterWrites());
   const undone = await folder.open(work.target.id);
   try {

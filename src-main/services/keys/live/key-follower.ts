@@ -104,7 +104,7 @@ export class KeyFollower implements StreamSource {
         if (unopened.size === 0) this.#invalidate(this.#spans);
       } else if (report.kind === 'events') {
         if (unopened.size === 0) this.#onEvents(report.events);
-      } else if (report.kind === 'failed') this.#end(failure('Unavailable', report.error));
+      } else if (report.kind === 'failed') this.#end(failureOf(report.error));
       else if (report.kind === 'reconnecting') this.#end(report.error);
       else if (report.kind !== 'skipped') this.#end();
     };
@@ -220,4 +220,9 @@ function affects({ type, kv }: Event, span: Span): boolean {
   if (kv === undefined) return false;
   const isUpdate = type === Event_EventType.PUT && kv.createRevision !== kv.modRevision;
   return (span.limit > 0 || !isUpdate) && contains(span, kv.key);
+}
+
+/** A denial must not look like an outage, after which the caller would try again. */
+function failureOf(reason: string): Error {
+  return failure(/permission denied/.test(reason) ? 'PermissionDenied' : 'Unavailable', reason);
 }

@@ -1,27 +1,19 @@
 <script lang="ts">
-import { onMount } from 'svelte';
-import type { UserTable } from '#contract/users/users.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useT } from '#lib/context.ts';
-import { readableBy } from '#lib/permissions.ts';
 import Button from './controls/Button.svelte';
 
 interface Props {
-  users: () => Promise<UserTable>;
   /** Receives the key as display text. `isPrefix` is false for a single key. */
   onchoose: (key: string, isPrefix: boolean) => void;
 }
 
-/** Lists the ranges that a restricted user can read. etcd lets users read their own roles. */
-const { users, onchoose }: Props = $props();
+/** Lists the ranges that a restricted user can read. */
+const { onchoose }: Props = $props();
 const t = useT();
-let ranges = $state.raw<ReturnType<typeof readableBy>>([]);
-
-onMount(async () => {
-  // An anonymous client has no roles to list, so the user must type a prefix.
-  const table = await users().catch(() => null);
-  if (table?.me != null) ranges = readableBy(table.me, table);
-});
+const access = useAccess();
+const ranges = $derived(access.readable);
 </script>
 
 {#if ranges.length > 0}

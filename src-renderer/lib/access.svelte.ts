@@ -74,10 +74,10 @@ export function followAccess(source: Source): UserAccess {
     // Retries as soon as an unreachable cluster is back.
     void [health, view];
     const abort = new AbortController();
-    const load = async () => {
+    const load = async (options: { isPoll?: true } = {}) => {
       // After a failure the last known permissions stay, and calls report their own errors.
       const user = await client
-        .call('users.current', { clusterId }, { signal: abort.signal })
+        .call('users.current', { clusterId, ...options }, { signal: abort.signal })
         .catch(() => undefined);
       if (abort.signal.aborted) return;
       const isNew = user !== undefined && JSON.stringify(user) !== JSON.stringify(access.user);
@@ -85,7 +85,7 @@ export function followAccess(source: Source): UserAccess {
       access.isLoaded = true;
     };
     void load();
-    const timer = setInterval(() => document.hidden || void load(), REFRESH_MS);
+    const timer = setInterval(() => document.hidden || void load({ isPoll: true }), REFRESH_MS);
     return () => {
       abort.abort();
       clearInterval(timer);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { readableRanges } from '#common/users/spans.ts';
 import type { Right } from '#contract/users/rights.ts';
 import type { Permission, UserTable } from '#contract/users/users.ts';
 import { utf8Decode, utf8Encode } from './bytes.ts';
@@ -10,7 +11,6 @@ import {
   permissionFor,
   type RangeKind,
   rangeKindOf,
-  readableBy,
   usersWithAccess,
 } from './permissions.ts';
 
@@ -72,13 +72,14 @@ describe('permissions', () => {
 
   it('determine the prefixes and keys that a user can read', () => {
     const begins = (name: string) =>
-      readableBy(name, table).map(({ key, isPrefix }) => [utf8Decode(key), isPrefix]);
+      readableRanges(grantedTo(name, table).map(({ permission }) => permission)).map(
+        ({ key, isPrefix }) => [utf8Decode(key), isPrefix],
+      );
     expect(begins('billing')).toEqual([
       ['/billing/', true],
       ['/config/shared/', true],
       ['/config/limits', false],
     ]);
-    expect(begins('root')).toEqual([]);
   });
 
   it('are implied by permissions with a wider range', () => {

@@ -1,14 +1,6 @@
 // Interprets etcd's permissions: their ranges, and the access that they give to users.
 
-import {
-  contains,
-  overlaps,
-  type ReadableRange,
-  readableRanges,
-  spanOf,
-  spansWith,
-  toSpan,
-} from '#common/users/spans.ts';
+import { contains, overlaps, spanOf, spansWith, toSpan } from '#common/users/spans.ts';
 import { type Right, ROOT } from '#contract/users/rights.ts';
 import type { Permission, UserTable } from '#contract/users/users.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from './bytes.ts';
@@ -55,12 +47,6 @@ export function grantedTo(name: string, { users, roles }: UserTable): Granted[] 
       permissions.map((permission) => ({ permission, role })),
     )
     .sort((a, b) => compareBytes(a.permission.key, b.permission.key));
-}
-
-/** Returns the places that a user can read. The list is empty if the user can read every key. */
-export function readableBy(name: string, table: UserTable): ReadableRange[] {
-  if (isRoot(name, table)) return [];
-  return readableRanges(grantedTo(name, table).map(({ permission }) => permission));
 }
 
 /** Returns whether a user has the root role. */

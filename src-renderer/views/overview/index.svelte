@@ -245,7 +245,7 @@ $effect(() => {
       <Skeleton rows={4} columns={['160px', '64px', '48px', '48px', '120px']} />
     {:else}
       {@const { diagnosis } = overview}
-      {@const context = { app, cluster, actions, checkRun, members, canChangeMembers: refusal === null, onforce }}
+      {@const context = { app, cluster, actions, checkRun, members, canChangeMembers: refusal === null, isRestricted: access.isRestricted, onforce }}
       {#snippet figures()}
         {#if isMeasured}<FiguresSection {overview} {client} metrics={hasMetrics ? metrics : null} />{/if}
       {/snippet}

@@ -7,12 +7,17 @@ import { useMessages } from '#lib/context.ts';
 import { useOutage } from '#lib/outage.svelte.ts';
 import { watchMessages } from './messages.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
+import { rangeText } from './watch-target.ts';
 
 const { session }: { session: WatchSession } = $props();
 const w = useMessages(watchMessages);
 const outage = useOutage();
 </script>
 
+{#if session.readableRanges}
+  {@const ranges = session.readableRanges.map(rangeText).join(w('comma'))}
+  <p class="readable sm faint ell" title={ranges} data-testid="watch-readable">{w('onlyReadable', { ranges })}</p>
+{/if}
 {#if session.hold.isFull}
   <Notice tone="warn" testid="watch-hold-full">{w('holdFull', { revision: session.lastRevision })}</Notice>
 {:else if session.status === 'live' && session.lag.behind !== null}
@@ -65,3 +70,11 @@ const outage = useOutage();
     {/snippet}
   </Notice>
 {/if}
+
+<style>
+  .readable {
+    flex: none;
+    padding: var(--s-1) var(--gutter);
+    border-bottom: 1px solid var(--line-1);
+  }
+</style>

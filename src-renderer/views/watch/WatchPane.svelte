@@ -45,13 +45,14 @@ let table: EventTable | undefined = $state();
 const name = $derived(targetText(target, w('everyKey')));
 /** Only a prefix has a key that is certain to be watched and unlikely to be in use. */
 const example = $derived.by(() => {
-  if (cluster.readOnly || cluster.guarded) return null;
+  if (cluster.readOnly || cluster.guarded || session.readableRanges) return null;
   if (target.scope !== 'prefix' || target.only === 'delete') return null;
   const key = new Uint8Array([...target.key, ...utf8Encode('example')]);
   return toEtcdctl({ kind: 'put', key, value: utf8Encode('hello') }, cluster);
 });
 const waiting = $derived.by(() => {
   const { scope, key } = target;
+  if (session.readableRanges) return w('waitingReadable');
   if (scope === 'key') return w('waitingKey', { target: displayBytes(key) });
   if (scope === 'range') return w('waitingRange', { target: name });
   return key.length === 0 ? w('waitingAny') : w('waitingPrefix', { target: displayBytes(key) });
@@ -114,7 +115,7 @@ export function focusSearch(): void {
         />
       {:else if session.isOpen || session.status === 'lost'}
         <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
-          {#if isEveryKey(target)}<SampleButton {cluster} />{/if}
+          {#if isEveryKey(target) && !session.readableRanges}<SampleButton {cluster} />{/if}
           {#if example !== null}
             <div class="example">
               <p class="field-label">{w('waitingCommand')}</p>

@@ -15,7 +15,8 @@ const { board }: { board: WatchBoard } = $props();
 const app = useApp();
 const w = useMessages(watchMessages);
 
-const nameOf = ({ target }: WatchSession) => targetText(target, w('allKeys'));
+const nameOf = ({ target, readableRanges }: WatchSession) =>
+  targetText(target, w(readableRanges ? 'allReadable' : 'allKeys'));
 const isAlert = (status: Status | null) => status !== null && status.tone !== 'plain';
 
 function lastEventOf({ rate }: WatchSession): string[] {
@@ -42,7 +43,7 @@ function lastEventOf({ rate }: WatchSession): string[] {
     {@const { target, rate } = session}
     {@const status = tabStatusOf(session, w)}
     {#if isEveryKey(target)}
-      <span>{w('allKeys')}</span>
+      <span>{nameOf(session)}</span>
     {:else}
       <span class="name"><KeyName shown={nameOf(session)} /></span>
     {/if}

@@ -51,7 +51,8 @@ let pane: WatchPane | undefined = $state();
 const isStopped = $derived(cluster.health === 'stopped');
 const active = $derived(board.active);
 const isEmpty = $derived(board.sessions.length === 0);
-const canWatchAll = $derived(access.canReadPrefix(new Uint8Array()));
+const isLimited = $derived(access.readable.length > 0);
+const canWatchAll = $derived(isLimited || access.canReadPrefix(new Uint8Array()));
 const refusal = $derived.by(() => {
   if (isStopped) return w('clusterStopped');
   return board.isFull ? w('tooMany', { max: MAX_SESSIONS }) : null;
@@ -114,8 +115,8 @@ const actions = {
   stop: () => active !== null && (active.isOpen ? active.stop() : active.restart()),
   clear: () => active?.clear(),
   close: () => active !== null && board.close(active.id),
-  copy: () => active !== null && copyCommand(active),
-  copyTypeScript: () => active !== null && void copy(typeScriptCode(active)),
+  copy: () => active !== null && hasCommand(active) && copyCommand(active),
+  copyTypeScript: () => active !== null && hasCommand(active) && void copy(typeScriptCode(active)),
 };
 
 // The shortcuts and palette actions are registered while the view is open.
@@ -173,6 +174,12 @@ function actionOf({ target }: WatchSession): KeyAction {
 const command = (session: WatchSession) => toEtcdctl(actionOf(session), cluster);
 const typeScriptCode = (session: WatchSession) => toTypeScript(actionOf(session), cluster);
 
+/** etcd would deny the command for all keys to a user who can read only some. */
+function hasCommand({ readableRanges }: WatchSession): boolean {
+  if (readableRanges) app.toasts.failed(w('noSingleCommand'));
+  return !readableRanges;
+}
+
 function copyCommand(session: WatchSession): void {
   const text = command(session)(app.shell);
   if (text !== null) void copy(text);
@@ -204,7 +211,6 @@ async function exportEvents(session: WatchSession): Promise<void> {
 
 {#snippet readable()}
   <ReadableRanges
-    users={() => client.call('users.table', { clusterId: cluster.id })}
     onchoose={(key, isPrefix) => app.navigate('watch', isPrefix ? { key, prefix: '1' } : { key })}
   />
 {/snippet}
@@ -253,10 +259,10 @@ async function exportEvents(session: WatchSession): Promise<void> {
     <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="watch-empty">
       {#if canWatchAll}
         <Button variant={formBar.isOpen ? 'default' : 'primary'} icon="activity" testid="watch-all" onclick={watchAll}>
-          {w('watchAll')}
+          {w(isLimited ? 'watchReadable' : 'watchAll')}
         </Button>
       {/if}
-      {#if cluster.user !== undefined}{@render readable()}{/if}
+      {@render readable()}
     </EmptyState>
   {/if}
 </div>

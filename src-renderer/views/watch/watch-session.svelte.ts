@@ -4,7 +4,7 @@ import { Task } from '#api/task.svelte.ts';
 import { WatchCursor } from '#common/watch/watch-cursor.ts';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { EventBatch } from '#contract/watch/batch.ts';
-import type { WatchCheckpoint, WatchItem } from '#contract/watch/watch.ts';
+import type { WatchCheckpoint, WatchedRange, WatchItem } from '#contract/watch/watch.ts';
 import { EventList } from './events/event-list.svelte.ts';
 import type { EventLog, LogEvent } from './events/event-log.ts';
 import { type Gap, gapBatch } from './events/gap.ts';
@@ -13,7 +13,7 @@ import { type Arrival, Hold, type HoldReason } from './hold.svelte.ts';
 import { Lag, ObservedRevisions } from './lag.svelte.ts';
 import { RateHistory } from './rate-history.svelte.ts';
 import type { SavedWatch } from './saved-watches.ts';
-import { targetEnd, type WatchTarget } from './watch-target.ts';
+import { isEveryKey, targetEnd, type WatchTarget } from './watch-target.ts';
 
 /** Flushes without waiting for a frame at this many events, because a background tab gets no frames. */
 export const MAX_WAITING_EVENTS = 5_000;
@@ -70,6 +70,8 @@ export class WatchSession {
   replacedRevision = $state(0);
   /** Whether the watch has resumed without evidence that the store was not replaced, until the notice is dismissed. */
   isUnchecked = $state(false);
+  /** Set if a watch of all keys covers only these ranges, because the user may read no others. */
+  readableRanges = $state.raw<readonly WatchedRange[] | undefined>();
   /** The revision at which the stream resumes after a reconnect. */
   nextRevision = $state(0);
   /** The sequence number of the selected event. */
@@ -253,6 +255,7 @@ export class WatchSession {
       packed: true,
       progress: true,
       observesLeases: only !== 'put',
+      ...(isEveryKey(target) && { acceptsReadable: true }),
       ...guard,
     };
     // An item can replace the stream, which discards the rest of its batch.
@@ -288,6 +291,7 @@ export class WatchSession {
       case 'opened':
         this.status = 'live';
         this.node = item.node;
+        this.readableRanges = item.ranges;
         if (item.isUnchecked) this.isUnchecked = true;
         this.error = '';
         this.#openedRevision ||= item.revision;

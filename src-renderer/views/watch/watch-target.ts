@@ -1,3 +1,4 @@
+import type { WatchedRange } from '#contract/watch/watch.ts';
 import { displayBytes, displayShort, equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
 
 export type Scope = 'prefix' | 'range' | 'key';
@@ -57,6 +58,13 @@ function isBefore(a: Uint8Array, b: Uint8Array): boolean {
     if (a[i] !== b[i]) return (a[i] ?? 0) < (b[i] ?? 0);
   }
   return a.length < b.length;
+}
+
+/** Formats a range in etcd's notation like the target that selects it. */
+export function rangeText({ key, rangeEnd }: WatchedRange): string {
+  if (equalBytes(rangeEnd, Uint8Array.of(...key, 0))) return displayBytes(key);
+  if (equalBytes(rangeEnd, prefixRangeEnd(key))) return `${displayBytes(key)}*`;
+  return `${displayBytes(key)} … ${equalBytes(rangeEnd, END_OF_KEYS) ? '' : displayBytes(rangeEnd)}`;
 }
 
 /** Formats a target as a title: "/config/*", "/a … /m" or "/leader". `everyKey` is the label for all keys. */

@@ -123,7 +123,7 @@ test('the pause button counts the buffered events and shows them', async () => {
   expect([textOf(button), textOf(await bar.find('watch-count'))]).toEqual(['Pause', '12 events']);
 });
 
-test('Watch all keys is not offered to a user who cannot read all keys', async () => {
+test('Watch all keys is not offered to a user who can read no key', async () => {
   const fake = new FakeClient();
   const cluster = summary({ user: 'app' });
   const withAccess: Component<ViewProps> = (anchor, props) => {
@@ -139,6 +139,22 @@ test('Watch all keys is not offered to a user who cannot read all keys', async (
     .resolve({ name: 'app', roles: [], isRoot: false, permissions: [] });
   await until(() => view.querySelector('[data-testid=watch-all]') === null);
   expect((await find('watch-new')).classList).toContain('primary');
+});
+
+test('a watch of all keys names the ranges that a restricted user gets', () => {
+  const bench = new Bench();
+  const board = bench.board();
+  const session = board.start(target(''));
+  if (!session) throw new Error('The watch did not start.');
+  const stream = bench.fake.lastStream('watch.open');
+  expect(stream.input).toMatchObject({ acceptsReadable: true });
+  const ranges = [
+    { key: utf8('/a/'), rangeEnd: utf8('/a0') },
+    { key: utf8('/b'), rangeEnd: utf8('/b\0') },
+  ];
+  stream.push({ kind: 'opened', revision: 5, node: 'm1', ranges });
+  expect(textOf(renderInApp(WatchTabs, { board }).view)).toContain('All readable keys');
+  expect(textOf(renderInApp(PaneNotices, { session }).view)).toContain('can read: /a/*, /b');
 });
 
 test('only the notice shows the failure of the active watch, and a denied one offers no resume', () => {

@@ -55,7 +55,6 @@ const emptyText = $derived.by(() => {
 {:else if error !== null && asCallError(error).code === 'PermissionDenied'}
   <EmptyState title={w('failed')} text={errorText(error)} testid="history-failed">
     <ReadableRanges
-      users={() => model.client.call('users.table', { clusterId: cluster.id })}
       onchoose={(prefix, isPrefix) => onchoose({ prefix, isKey: !isPrefix })}
     />
   </EmptyState>

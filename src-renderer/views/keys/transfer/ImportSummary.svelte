@@ -8,7 +8,7 @@ import Notice from '#components/Notice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
-import { displayBytes, typedBytes } from '#lib/bytes.ts';
+import { displayBytes, displayShort, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
@@ -21,6 +21,7 @@ interface Props {
 const { run, check }: Props = $props();
 const w = useMessages(keysTransferMessages);
 type Choice = 'keep' | 'take';
+const MAX_NAMED_KEYS = 5;
 
 const isEmpty = $derived(check.total === 0 && check.faultCount === 0);
 const isDone = $derived(check.faultCount === 0 && check.adds + check.changes + check.kept === 0);
@@ -45,6 +46,13 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     {/each}
   </ul>
   <Checkbox bind:checked={run.skipFaults} testid="import-skip">{w('skipFaults')}</Checkbox>
+{/if}
+{#if run.forbidden.count > 0}
+  {@const { count, keys } = run.forbidden}
+  {@const named = keys.slice(0, MAX_NAMED_KEYS).map((key) => displayShort(key, 80))}
+  <Notice tone="danger" testid="import-forbidden">
+    {w('forbidden', { n: count, keys: [...named, ...(count > named.length ? ['…'] : [])].join(', ') })}
+  </Notice>
 {/if}
 <JoinNotice join={{ from: new Uint8Array(), to: typedBytes(run.prefix) }} results={check.sample.map(({ key }) => key)} />
 {#if isEmpty}

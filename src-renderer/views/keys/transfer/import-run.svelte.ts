@@ -2,6 +2,7 @@ import type { StreamHandlers } from '#api/client.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
+import type { ForbiddenKeys } from '#contract/users/users.ts';
 import { equalBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_IMPORT_CHUNK_BYTES } from '#lib/limits.ts';
 
@@ -39,10 +40,17 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     (this.check?.kept ?? 0) + (this.check?.changes ?? 0) - this.changes,
   );
 
+  /** The keys that the import would write although the user may not, without those that the user keeps. */
+  readonly forbidden: ForbiddenKeys = $derived.by(() => {
+    const { count = 0, keys: all = [] } = this.check?.forbidden ?? {};
+    const keys = all.filter((key) => !this.except.some((other) => equalBytes(other, key)));
+    return { count: count - (all.length - keys.length), keys };
+  });
+
   protected get writes(): number {
     const { check, skipFaults } = this;
     if (check === null || (check.faultCount > 0 && !skipFaults)) return 0;
-    return this.isAmbiguous ? 0 : check.adds + this.changes;
+    return this.isAmbiguous || this.forbidden.count > 0 ? 0 : check.adds + this.changes;
   }
 
   /** Whether the user has yet to choose the format or the encoding. */
@@ -135,6 +143,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       prefix,
       encoding,
       skipLeased,
+      listsForbidden: true,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,

@@ -104,6 +104,11 @@ const en = {
   import: 'Import',
   run: { one: 'Import {n} key', other: 'Import {n} keys' },
   running: 'Written so far: {n}',
+  forbidden: {
+    one: 'This user may not change {keys}. Keep its value, change the prefix, or remove it from the file.',
+    other:
+      'This user may not change {n} keys: {keys}. Keep their values, change the prefix, or remove them from the file.',
+  },
   unreadable: 'Cannot read the file: {error}',
   another: 'Choose another file…',
   cancel: 'Cancel',
@@ -198,6 +203,7 @@ const zh: Translation<typeof en> = {
   import: '导入',
   run: '导入 {n} 个键',
   running: '已写入 {n} 个键',
+  forbidden: '该用户无权更改 {n} 个键：{keys}。请保留其现有值、更改前缀，或将其从文件中删除。',
   unreadable: '无法读取文件：{error}',
   another: '另选文件…',
   cancel: '取消',

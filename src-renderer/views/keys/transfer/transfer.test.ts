@@ -166,6 +166,17 @@ describe('an import', () => {
     expect([run.takes(a), run.takes(b), run.changes, run.skipped]).toEqual([true, false, 1, 1]);
   });
 
+  it('cannot run until the user keeps the keys that the role forbids', async () => {
+    const { run, checked } = setup();
+    const key = Uint8Array.of(97);
+    run.overwrite = true;
+    await run.uploadFile(file('a.jsonl', 1));
+    checked({ adds: 1, changes: 1, forbidden: { count: 1, keys: [key] } });
+    expect([run.canRun, run.forbidden.keys]).toEqual([false, [key]]);
+    run.choose(key, false);
+    expect([run.canRun, run.forbidden.count]).toEqual([true, 0]);
+  });
+
   it('with errors or without changes is not written', async () => {
     const { fake, run, checked } = setup();
     await run.uploadFile(file('a.jsonl', 1));

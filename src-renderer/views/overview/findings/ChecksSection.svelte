@@ -3,6 +3,7 @@ import Button from '#components/controls/Button.svelte';
 import Fold from '#components/Fold.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { Check } from '#contract/diagnosis/findings.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';
 import AddMetricsButton from './AddMetricsButton.svelte';
@@ -19,6 +20,7 @@ interface Props {
 
 const { cluster, checks, checkRun }: Props = $props();
 const w = useMessages(findingsMessages);
+const access = useAccess();
 
 let isOpen = $state(false);
 let element = $state<HTMLElement>();
@@ -47,7 +49,7 @@ export function reveal(): void {
     {#snippet actions()}
       <span class="sm faint" role="status" data-testid="checks-progress">{progress}</span>
       {#if gapsNeeding(checks, 'metrics').length > 0}<AddMetricsButton {cluster} />{/if}
-      {#if gapsNeeding(checks, 'hash').length > 0}
+      {#if gapsNeeding(checks, 'hash').length > 0 && !access.isRestricted}
         <Button
           size="sm"
           busy={checkRun.running !== null}

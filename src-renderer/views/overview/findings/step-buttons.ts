@@ -19,6 +19,8 @@ export interface StepContext {
   members: MembersModel;
   /** False if this user may not change the membership, or if nobody can at the moment. */
   canChangeMembers: boolean;
+  /** The user lacks the root role. */
+  isRestricted?: boolean;
   /** Opens the dialog that forces a new cluster. Null if no node could continue alone. */
   onforce: (() => void) | null;
 }
@@ -68,6 +70,7 @@ export function buttonsOf(step: Step, context: StepContext): StepButton[] {
     case 'openLeases':
       return [{ id: action, label: w('openLeases'), run: () => app.navigate('leases') }];
     case 'compareData':
+      if (context.isRestricted) return [];
       return [
         { id: action, label: w('compareData'), isBusy, run: () => void checkRun.start('compare') },
       ];

@@ -102,9 +102,10 @@ onMount(() => {
 });
 
 $effect(() =>
-  app.offer(() => [
-    { id: 'storage.backups', label: () => w('scheduleTitle'), icon: 'clock', run: openSchedule },
-  ]),
+  app.offer(() => {
+    const label = () => w('scheduleTitle');
+    return refusal ? [] : [{ id: 'storage.backups', label, icon: 'clock', run: openSchedule }];
+  }),
 );
 </script>
 
@@ -152,7 +153,7 @@ $effect(() =>
     <Button bind:element={anchor} haspopup="menu" expanded={opened === 'menu'} testid="restore-open" onclick={() => (opened = 'menu')}>
       {w('restore')}
     </Button>
-    <Button disabled={status === null} haspopup="dialog" testid="backup-open-schedule" onclick={openSchedule}>{w('schedule')}</Button>
+    <Button disabled={status === null || refusal !== ''} title={refusal} haspopup="dialog" testid="backup-open-schedule" onclick={openSchedule}>{w('schedule')}</Button>
     <CommandButton {command} testid="backup-code" />
   </div>
 </section>

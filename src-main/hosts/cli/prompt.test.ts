@@ -22,7 +22,7 @@ function terminal(reply: string) {
 
 test.each([
   ['the installed command line on Windows', { ...terminal('yes\n'), ...WINDOWS_APP }],
-  ['redirected input', { ...terminal(''), stdin: Readable.from(['yes\n']) }],
+  ['that command line and no input', { ...terminal(''), stdin: {}, ...WINDOWS_APP }],
 ])('shows the plan and requires --yes on a terminal with %s', async (_, members) => {
   const { consent, printed } = consentIn(members);
   await expect(consent).rejects.toBeInstanceOf(UsageError);
@@ -31,11 +31,14 @@ test.each([
   await expect(consentIn(members, { yes: true }).consent).resolves.toBeUndefined();
 });
 
-test.each([{}, WINDOWS_APP])('needs no consent without a terminal (%j)', async (runtime) => {
-  const { consent, printed } = consentIn({ stdin: {}, stderr: {}, ...runtime });
-  await consent;
-  expect(printed).toEqual([]);
-});
+test.each([{}, WINDOWS_APP, { stderr: { isTTY: true } }])(
+  'needs no consent in a script (%j)',
+  async (runtime) => {
+    const { consent, printed } = consentIn({ stdin: {}, stderr: {}, ...runtime });
+    await consent;
+    expect(printed).toEqual([]);
+  },
+);
 
 test('continues only if the reply is yes', async () => {
   await consentIn(terminal('yes\n')).consent;

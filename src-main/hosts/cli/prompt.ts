@@ -3,16 +3,19 @@ import { Writable } from 'node:stream';
 import { CodedError } from '#base/errors.ts';
 import { type Output, UsageError } from './output/output.ts';
 
-/** Returns whether a person sees the messages. Without a terminal, the command is part of a script. */
+/** On Windows, Electron is a GUI program, which receives no input from the console. */
+function lacksConsoleInput(): boolean {
+  return process.platform === 'win32' && process.versions.electron !== undefined;
+}
+
+/** Returns whether a person runs the command. If its input or its messages are redirected, it is part of a script. */
 export function isOnTerminal(): boolean {
-  return process.stderr.isTTY === true;
+  return process.stderr.isTTY === true && (process.stdin.isTTY === true || lacksConsoleInput());
 }
 
 /** Returns whether a reply can be read. A protection must depend on `isOnTerminal` instead. */
 export function canPrompt(): boolean {
-  // On Windows, Electron is a GUI program, which receives no input from the console.
-  if (process.platform === 'win32' && process.versions.electron !== undefined) return false;
-  return process.stdin.isTTY === true && isOnTerminal();
+  return isOnTerminal() && !lacksConsoleInput();
 }
 
 /** Resolves with the line that the user typed, or null after Ctrl-C or Ctrl-D. A secret is not echoed. */

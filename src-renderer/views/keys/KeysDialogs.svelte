@@ -155,6 +155,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     run={dialog.run}
     scope={dialog.scope}
     hasMore={dialog.hasMore}
+    isAllReadable={dialog.isAllReadable}
     past={browser.past}
     {commandTarget}
     {onclose}

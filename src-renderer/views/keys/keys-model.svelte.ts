@@ -5,7 +5,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
-import { displayBytes, typedBytes } from '#lib/bytes.ts';
+import { displayBytes, equalBytes, prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
 import { memoryStorage, type TextStorage } from '#lib/text-storage.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
@@ -19,7 +19,7 @@ import { KeyBookmarks } from './list/key-bookmarks.svelte.ts';
 import { KeyPreviews } from './list/key-previews.svelte.ts';
 import { KeyTree } from './list/key-tree.svelte.ts';
 import { type ListKind, ListMode } from './list/list-mode.svelte.ts';
-import { END_OF_KEYS, type Listed, listedText } from './list/listed.ts';
+import { END_OF_KEYS, isEveryKey, type Listed, listedText } from './list/listed.ts';
 import { PastModel } from './past/past-model.svelte.ts';
 import { RestorePlan } from './past/restore-plan.svelte.ts';
 import { KeyTabs } from './tabs/key-tabs.svelte.ts';
@@ -37,7 +37,7 @@ export type KeysDialog =
   | { kind: 'review'; review: ChangeReview }
   | { kind: 'delete'; plan: DeletePlan }
   | { kind: 'restore'; plan: RestorePlan }
-  | { kind: 'export'; run: ExportRun; scope: BulkScope; hasMore: boolean }
+  | { kind: 'export'; run: ExportRun; scope: BulkScope; hasMore: boolean; isAllReadable: boolean }
   | { kind: 'import'; run: ImportRun }
   | { kind: 'bulk'; model: BulkModel };
 
@@ -315,7 +315,10 @@ export class KeysModel {
   #readableRanges(): Listed[] {
     const { readable, user } = this.access;
     const spans = readable.length === 0 ? [] : spansWith(user?.permissions ?? [], 'read');
-    return spans.map(({ start, end }) => ({ prefix: start, rangeEnd: end ?? END_OF_KEYS }));
+    return spans.map(({ start: prefix, end }) => {
+      const rangeEnd = end ?? END_OF_KEYS;
+      return equalBytes(rangeEnd, prefixRangeEnd(prefix)) ? { prefix } : { prefix, rangeEnd };
+    });
   }
 
   /** Reloads the list and repeats its search, as after a bulk change. */
@@ -399,9 +402,19 @@ export class KeysModel {
     this.dialog = { kind: 'restore', plan };
   }
 
-  export(scope: BulkScope): void {
-    const { hasMore = false } = this.browser.matchesIn(scope);
-    this.dialog = { kind: 'export', run: new ExportRun(...this.#source), scope, hasMore };
+  /** For a restricted user, all keys are those that the user can read. */
+  export(wanted: BulkScope): void {
+    const { hasMore = false } = this.browser.matchesIn(wanted);
+    const ranges = wanted.kind === 'prefix' && isEveryKey(wanted) ? this.#readableRanges() : [];
+    const isAllReadable = ranges.length > 0;
+    const scope: BulkScope = isAllReadable ? { kind: 'several', ranges, keys: [] } : wanted;
+    this.dialog = {
+      kind: 'export',
+      run: new ExportRun(...this.#source),
+      scope,
+      hasMore,
+      isAllReadable,
+    };
   }
 
   /** Opens the import dialog, which prompts for a file if none is given. */

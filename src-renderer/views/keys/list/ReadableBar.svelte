@@ -1,13 +1,15 @@
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
-import { useT } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { listedText } from './listed.ts';
+import { keysListMessages } from './messages.ts';
 
 /** Offers the prefixes, ranges and keys that a restricted user can read. */
 const { model }: { model: KeysModel } = $props();
 const { browser, access } = $derived(model);
 const t = useT();
+const w = useMessages(keysListMessages);
 
 function show(name: string, isKey: boolean): void {
   void model.applyParams(isKey ? { prefix: name, key: name } : { prefix: name });
@@ -22,6 +24,9 @@ function show(name: string, isKey: boolean): void {
       ><span class="mono">{name}</span></Button
     >
   {/each}
+  {#if access.readable.length > 1}
+    <Button size="sm" variant="quiet" pressed={browser.text === ''} onclick={() => browser.type('')}>{w('allReadable')}</Button>
+  {/if}
 </div>
 
 <style>

@@ -19,10 +19,11 @@ export function useListStatus(): (browser: KeyBrowser) => string {
   const searchMessages = useMessages(keysSearchMessages);
   const storeMessages = useMessages(keysStoreMessages);
 
-  function ofMatches({ scan, folder }: KeyResults): string {
+  function ofMatches({ scan, folder, query }: KeyResults): string {
     const n = scan.hits.length;
     if (scan.progress === null || (n === 0 && !scan.isComplete)) return '';
     const found = { n, total: scan.progress.total, folder };
+    if (query.terms.length === 0) return w('statusReadable', { n: scan.progress.total });
     if (!scan.isComplete) return searchMessages('statusAtLeast', found);
     return searchMessages(folder === '' ? 'status' : 'statusUnder', found);
   }
@@ -44,7 +45,7 @@ export function useListStatus(): (browser: KeyBrowser) => string {
   }
 
   return ({ results, pages, past }) => {
-    const isSearch = results.prefixCount === 0 && results.query.terms.length > 0;
+    const isSearch = results.prefixCount === 0 && (results.query.terms.length > 0 || !pages.loaded);
     const hasMatches = isSearch && (pages.loaded || results.scan.plan !== null);
     if (!hasMatches && !pages.loaded)
       return pages.problem === null ? viewMessages('statusLoading') : '';

@@ -4,7 +4,7 @@ import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder, SearchHit } from '#contract/keys/search.ts';
 import { prefixRangeEnd, toHex, typedBytes } from '#lib/bytes.ts';
 import { KeyPages } from '../key-pages.svelte.ts';
-import { EVERY_KEY, type Listed, oneKey } from '../list/listed.ts';
+import { EVERY_KEY, isEveryKey, type Listed, oneKey } from '../list/listed.ts';
 import { KeyScan, type ScanPlan } from './key-scan.svelte.ts';
 import { parseQuery, type Query } from './query.ts';
 
@@ -223,7 +223,9 @@ export class KeyResults {
     };
     const sorted = order === null || prefixCount === 0 ? null : { plan: ofListing, folder: '' };
     const isOneKey = prefixCount > 0 && pages.listed.rangeEnd !== undefined;
-    if (query.terms.length === 0 || isOneKey) return sorted;
+    // etcd lists only one range, so the keys that a restricted user can read are scanned.
+    const isAllReadable = !pages.loaded && isEveryKey(query.listed) && this.#readable().length > 0;
+    if ((query.terms.length === 0 && !isAllReadable) || isOneKey) return sorted;
 
     if (pages.isUnlisted && prefixCount > 0) {
       // Counting would read the entire tree, so the search waits for the user.

@@ -155,7 +155,7 @@ test('a read-only user starts at a readable prefix, searches only readable keys,
     rangeEnd: prefixRangeEnd(key),
   }));
   access.user = { name: 'reader', isRoot: false, roles: ['reader'], permissions };
-  const { model, scans, type, names } = setup(3, access);
+  const { model, scans, type, names, finish } = setup(3, access);
   await model.applyParams({});
   expect(names()).toEqual(['/app/a', '/app/pay']);
   expect([model.isWritable, model.offers('delete', model.currentScope)]).toEqual([false, false]);
@@ -164,4 +164,12 @@ test('a read-only user starts at a readable prefix, searches only readable keys,
     prefix: utf8Encode('/app/'),
     moreRanges: [{ prefix: utf8Encode('pay/') }],
   });
+
+  await type('');
+  const ranges = [{ prefix: utf8Encode('/app/') }, { prefix: utf8Encode('pay/') }];
+  expect(scans[1]?.input).toMatchObject({ ...ranges[0], moreRanges: [ranges[1]], text: undefined });
+  finish(['/app/a', 'pay/x']);
+  expect(names()).toEqual(['/app/a', 'pay/x']);
+  model.export({ kind: 'prefix', prefix: new Uint8Array() });
+  expect(model.dialog).toMatchObject({ isAllReadable: true, scope: { kind: 'several', ranges } });
 });

@@ -9,7 +9,7 @@ import { foldsCase, type QueryOptions } from './query.ts';
 /** `waiting` is a scan that is not started automatically. */
 export type ScanState = TaskState | 'waiting';
 
-/** A search, a sort or both. Without `order`, there is at least one term. */
+/** A search, a sort or both. With neither, it lists the keys of several ranges. */
 export interface ScanPlan extends QueryOptions {
   ranges: readonly [Listed, ...Listed[]];
   /** The number of keys in the ranges. */
@@ -107,7 +107,7 @@ export class KeyScan {
     return new Promise((resolve) => {
       this.#ended = resolve;
       if (order === null) {
-        const search = { ...input, text: text ?? '', exceptPrefix };
+        const search = { ...input, text, exceptPrefix };
         this.#task.run(this.#client, 'keys.search', search, handlers);
       } else this.#task.run(this.#client, 'keys.sort', { ...input, text, order }, handlers);
     });

@@ -25,13 +25,23 @@ interface Props {
   scope: BulkScope;
   /** The search has more matches than the scope. */
   hasMore?: boolean;
+  /** The scope stands for all keys, of which the user can read only these. */
+  isAllReadable?: boolean;
   /** The revision to export, or null for the latest. */
   past: number | null;
   commandTarget: CommandTarget;
   onclose: () => void;
 }
 
-const { run, scope, hasMore = false, past, commandTarget, onclose }: Props = $props();
+const {
+  run,
+  scope,
+  hasMore = false,
+  isAllReadable = false,
+  past,
+  commandTarget,
+  onclose,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(keysTransferMessages);
 const bulkMessages = useMessages(keysBulkMessages);
@@ -40,13 +50,16 @@ const storeMessages = useMessages(keysStoreMessages);
 const hasRevisions = $derived(app.cluster === null || can(app.cluster, 'history'));
 const intro = $derived(hasRevisions ? w('exportIntro') : storeMessages('exportIntro'));
 const title = $derived.by(() => {
+  if (isAllReadable) return w('exportTitleReadable');
   if (scope.kind === 'keys') return w('exportTitleKeys', { n: scope.keys.length });
   if (scope.kind === 'several') return w('exportTitleSeveral');
   if (isEveryKey(scope)) return w('exportTitleAll');
   return w(scope.rangeEnd === undefined ? 'exportTitle' : 'exportTitleRange');
 });
 /** Part of the suggested file name. */
-const folder = $derived(scope.kind === 'prefix' ? listedText(scope, 40) : 'marked');
+const folder = $derived(
+  scope.kind === 'prefix' ? listedText(scope, 40) : isAllReadable ? 'readable' : 'marked',
+);
 const file = $derived(`keys.${extensionOf(run.format)}`);
 const command = $derived(
   fitsCommand(scope) ? exportCommand(commandTarget, scope, file, past) : null,
@@ -68,6 +81,12 @@ function start(): void {
 >
   <div class="stack" data-state={run.state} data-testid="export-state">
     {#if scope.kind === 'prefix' && !isEveryKey(scope)}<KeyName shown={listedText(scope)} wrap />{/if}
+    {#if isAllReadable && scope.kind === 'several'}
+      <p class="sm" data-testid="export-readable">
+        {app.i18n.t('common.readable')}
+        <span class="mono ranges">{scope.ranges.map((range) => listedText(range, 80)).join(', ')}</span>
+      </p>
+    {/if}
     {#if hasMore}<Notice tone="warn" testid="export-more">{bulkMessages('moreMatches')}</Notice>{/if}
     {#if run.state !== 'running'}
       <Segments
@@ -126,6 +145,9 @@ function start(): void {
 </Dialog>
 
 <style>
+  .ranges {
+    overflow-wrap: anywhere;
+  }
   .stack {
     display: grid;
     gap: var(--s-3);

@@ -49,7 +49,7 @@ export async function runConnections(plan: ConnectionsPlan): Promise<void> {
   const silent: Server[] = [];
   try {
     const etcd = new EtcdConnection(cluster.clientUrls);
-    const key = Buffer.from('/config/mode');
+    const key = Buffer.from('mode');
     await etcd.put({ key, value: key }).finally(() => etcd.dispose());
     const connections = [
       ...Array.from({ length: HEALTHY }, () => cluster.clientUrls),
@@ -116,11 +116,17 @@ async function openAtFirstKey(setup: Setup): Promise<OpenApp> {
   const served = await serve(dataDir, setup.command);
   const stop = () => served.process.kill();
   process.once('exit', stop);
-  const window = await openInBrowser({ ...served, url: `${served.url}#/c/${clusterId}/keys` });
-  await window.page
-    .getByTestId('key-row')
-    .first()
-    .waitFor({ state: 'attached', timeout: FIRST_KEY_TIMEOUT_MS });
+  const window = await openInBrowser(served);
+  try {
+    // The first address redirects, and loses its fragment.
+    await window.page.getByRole('navigation').first().waitFor();
+    await window.page.goto(`${window.page.url().split('#')[0]}#/c/${clusterId}/keys`);
+    const rows = window.page.getByTestId('key-row');
+    await rows.first().waitFor({ state: 'attached', timeout: FIRST_KEY_TIMEOUT_MS });
+  } catch (error) {
+    await window.close();
+    throw error;
+  }
   return {
     column: setup.column,
     readCpuMs: () => 1_000 * cpuSeconds(served.process.pid ?? 0),

@@ -318,7 +318,11 @@ test('an edit of a busy key is merged, saved and reverted', async ({ page, etcd3
   await client.put('/busy').value(value(0, 100));
   await keepToasts(page);
   await goTo(page, 'keys');
-  await edit(page, '/busy', value(0, 200));
+  await row(page, '/busy').click();
+  await page.keyboard.press('e');
+  await expect(page.getByTestId('draft-input')).toBeFocused();
+  await page.keyboard.press('ControlOrMeta+A');
+  await page.keyboard.insertText(value(0, 200));
   await page.getByTestId('changes-review').click();
   const diff = page.getByTestId('change-diff');
   await expect(diff).toContainText('200');

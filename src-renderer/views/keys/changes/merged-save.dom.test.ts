@@ -1,5 +1,6 @@
 import { flushSync } from 'svelte';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { DecodedValue } from '#contract/values/decoded.ts';
 import { utf8Encode as bytes } from '#lib/bytes.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { fakeApp, renderInApp, until } from '#testing/app.ts';
@@ -149,6 +150,38 @@ describe('a save that merges', () => {
     await review.check();
     await review.save(drafts, MERGES);
     expect([review.stop?.kind, saves()]).toEqual(['brokenMerge', 0]);
+  });
+
+  test('encodes a merged protobuf message on top of the newest stored bytes', async () => {
+    const { served, editor, review } = await setup(json, []);
+    const printed: Value = (seen, limit) => JSON.stringify({ seen, limit }, null, 2);
+    // The stored form is the JSON, followed by a field that the schema does not know.
+    const jsonOf = (stored: Uint8Array) => Buffer.from(stored).toString().split('#')[0] ?? '';
+    vi.spyOn(editor.decoder, 'decode').mockImplementation(
+      async ({ value }) => ({ format: 'protobuf', text: jsonOf(value) }) as DecodedValue,
+    );
+    vi.spyOn(editor.decoder, 'encode').mockImplementation(async (_type, text, stored) =>
+      bytes(
+        text +
+          Buffer.from(stored ?? [])
+            .toString()
+            .slice(-2),
+      ),
+    );
+    served.put('/m', `${printed(0, 100)}#0`);
+    const detail = await served.client.call('keys.get', { clusterId: 'c1', key: bytes('/m') });
+    if (detail !== null) {
+      editor.begin(detail, 'message', { type: 'M', json: printed(0, 100) })?.type(printed(0, 200));
+    }
+    served.put('/m', `${printed(1, 100)}#1`);
+    await review.check();
+    const saved = await review.save(editor.changed, MERGES);
+    expect(served.stored('/m')?.value).toBe(`${printed(1, 200)}#1`);
+    editor.restore(saved?.reverse ?? []);
+    served.put('/m', `${printed(2, 200)}#2`);
+    await review.check();
+    await review.save(editor.changed, MERGES);
+    expect(served.stored('/m')?.value).toBe(`${printed(2, 100)}#2`);
   });
 
   test('is offered for bytes only if the other client wrote the same value', async () => {

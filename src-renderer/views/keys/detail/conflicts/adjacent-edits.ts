@@ -42,7 +42,7 @@ export function splitAdjacentEdits(chunk: Chunk): Chunk[] {
   return chunks.some(({ kind }) => kind === 'conflict') ? [chunk] : chunks;
 }
 
-/** Returns the edits of both sides in order, or null if they cannot be told apart. */
+/** Returns the edits of both sides in order, or null if they overlap or their order is ambiguous. */
 function regionsOf(chunk: Chunk): Region[] | null {
   const [theirs, mine] = [editsOf(chunk, 'theirs'), editsOf(chunk, 'mine')];
   const insertsInto = (edits: LineEdit[], others: LineEdit[]): boolean =>

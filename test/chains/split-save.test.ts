@@ -20,7 +20,7 @@ async function partlyRedone() {
     };
   });
   const undo = (id: string, dryRun = false) =>
-    terminal.run((output) => undoOperation(id, { dryRun }, output));
+    terminal.run((output) => undoOperation(id, dryRun ? { dryRun } : {}, output));
   const values = () =>
     KEYS.map((key) => cluster.log.findLast(({ rows }) => rows.has(key))?.rows.get(key)?.value);
   await terminal.save(changes, true);

@@ -1,4 +1,4 @@
-/** Tells a user whose command was denied what the role allows, in place of the hint for the window. */
+/** Explains a denied command with what the user's role allows, in place of the hint for the window. */
 import { equalBytes, prefixEnd, successor } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { KeyAccess } from '#common/users/key-access.ts';

@@ -106,9 +106,9 @@ const en = {
   run: { one: 'Import {n} key', other: 'Import {n} keys' },
   running: 'Written so far: {n}',
   forbidden: {
-    one: 'This user may not change {keys}. Keep its value, change the prefix, or remove it from the file.',
+    one: 'This user may not change {keys}. Remove it from the file, change the prefix, or keep its existing value.',
     other:
-      'This user may not change {n} keys: {keys}. Keep their values, change the prefix, or remove them from the file.',
+      'This user may not change {n} keys: {keys}. Remove them from the file, change the prefix, or keep their existing values.',
   },
   unreadable: 'Cannot read the file: {error}',
   another: 'Choose another file…',

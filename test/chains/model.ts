@@ -34,6 +34,8 @@ export interface Unit {
 
 export class Operation {
   id = '';
+  /** The step of the chain in which it started. */
+  firstStep: number | undefined;
   readonly change: Change;
   readonly units: Unit[];
   readonly parent: Operation | null;
@@ -95,8 +97,9 @@ export class Model {
   readonly #rows = new Map<string, Row>();
   /** The commits that changed each key, oldest first. */
   readonly #commits = new Map<string, Commit[]>();
-  readonly #endedLeases = new Set<bigint>();
-  readonly #endedInStep = new Set<bigint>();
+  /** The step in which each lease has ended. */
+  readonly #endedLeases = new Map<bigint, number>();
+  #step = 0;
   /** The undo or redo that wrote each revision. */
   readonly #undos = new Map<number, Operation>();
   #revision = 0;
@@ -105,7 +108,7 @@ export class Model {
 
   beginStep(): void {
     this.#stepStart = this.#revision;
-    this.#endedInStep.clear();
+    this.#step += 1;
   }
 
   /** A deletion up to this revision may have left no trace. */
@@ -132,6 +135,7 @@ export class Model {
 
   add(operation: Operation, id: string): void {
     operation.id = id;
+    operation.firstStep = this.#step;
     operation.parent?.undos.push(operation);
     this.operations.push(operation);
   }
@@ -143,10 +147,7 @@ export class Model {
       this.#attribute(commit, running);
       if (running.parent !== null) this.#undos.set(commit.revision, running);
     }
-    if (commit.endedLease) {
-      this.#endedLeases.add(commit.endedLease);
-      this.#endedInStep.add(commit.endedLease);
-    }
+    if (commit.endedLease) this.#endedLeases.set(commit.endedLease, this.#step);
     this.#revision = commit.revision;
     for (const [key, row] of commit.rows) {
       this.#rows.set(key, row);
@@ -168,8 +169,10 @@ export class Model {
       return Boolean(undo?.isEdit && undo.isListed && !undo.wasKilled);
     };
     // The undo of a save drops a lease that has ended before it starts, and skips the key if the lease ends later.
-    const losesLease = (unit: Unit): boolean =>
-      operation.isEdit && this.#endedInStep.has(parent?.written.get(unit)?.before[0]?.lease ?? 0n);
+    const losesLease = (unit: Unit): boolean => {
+      const endedIn = this.#endedLeases.get(parent?.written.get(unit)?.before[0]?.lease ?? 0n);
+      return operation.isEdit && (endedIn ?? -1) >= (operation.firstStep ?? this.#step);
+    };
     const due = this.allowed(operation).filter(
       (unit) =>
         !losesLease(unit) &&

@@ -118,6 +118,8 @@ class BulkRun {
       await this.#writeAll().finally(() => this.#stop());
       if (this.#isCancelled) return { ...this.#progress, ended: 'cancelled' };
       if (this.#tooLarge.length > 0) throw tooLargeError(this.#tooLarge, this.#sizeError);
+      // A run that was killed during its last transaction has not recorded its doubt.
+      if (this.#progress.changed > 0) this.#noteDoubt();
       return { ...this.#progress, unread: 0, ended: 'done' };
     } catch (thrown) {
       const progress = { ...this.#progress, uncertain: countUncertain(this.#pending) };
@@ -185,10 +187,14 @@ class BulkRun {
     await this.#queue.close();
   }
 
-  async #writeRound(pending: PendingWrites, round: readonly PendingAttempt[]): Promise<void> {
+  #noteDoubt(): void {
     if (this.#options.mayRestoreDeleted?.()) {
       this.#progress = { ...this.#progress, mayRestoreDeleted: true };
     }
+  }
+
+  async #writeRound(pending: PendingWrites, round: readonly PendingAttempt[]): Promise<void> {
+    this.#noteDoubt();
     const attempts = pending.attempts.map((attempt) =>
       round.includes(attempt) ? { ...attempt, mayBeApplied: true } : attempt,
     );

@@ -94,8 +94,10 @@ const headline = $derived.by(() => {
   const since = model?.since ?? null;
   if (since === null || since === 'unknown') return '';
   const { prefix, isKey, only } = query;
-  const scope = only === 'own' || access.canReadPrefix(typedBytes(prefix)) ? 'keys' : 'readable';
-  const keys = isKey ? prefix : w(`${scope}${prefix === '' ? 'All' : 'Under'}`, { prefix });
+  const isPart = only !== 'own' && !access.canReadPrefix(typedBytes(prefix));
+  const all = w(isPart ? 'readableAll' : 'keysAll');
+  const under = isKey ? prefix : w(isPart ? 'readableUnder' : 'keysUnder', { prefix });
+  const keys = prefix === '' ? all : under;
   if (since.revision === 0) return w(only === 'own' ? 'sayOwn' : 'sayAll', { keys });
   return since.atMs === null
     ? w('sayRevision', { keys, revision: since.revision })

@@ -56,7 +56,7 @@ export const upgradeMessage = defineMessages('upgrade', {
   },
   finding: {
     en: '{title}. {evidence}',
-    zh: '{title}。{evidence}',
+    zh: '{title}. {evidence}',
   },
   harmless: {
     en: '{title}. That does not prevent the upgrade.',

@@ -4,7 +4,7 @@ import { defineMessages } from '#base/message.ts';
 export const usersMessage = defineMessages('users', {
   forbiddenKeys: {
     en: {
-      one: 'permission denied: {user} may not change the key {keys}',
+      one: 'permission denied: {user} may not change {n} key: {keys}',
       other: 'permission denied: {user} may not change {n} keys: {keys}',
     },
     zh: '权限不足：{user} 无权更改 {n} 个键：{keys}',

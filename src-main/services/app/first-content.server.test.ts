@@ -18,6 +18,7 @@ import { createOps } from '../sample/company-keys.ts';
 import { bytes, text } from '../testing/client.ts';
 import { below } from '../testing/history-scene.ts';
 import { countRoundTrips } from '../testing/round-trips.ts';
+import { ClusterAccess } from '../users/access.ts';
 import { userTable } from '../users/users.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
 
@@ -120,6 +121,7 @@ describe('History', () => {
   const input = { clusterId, filter: below(''), after: 0, compactedAt: 0 };
   const sourceOf = (connection: EtcdConnection): PageSource => ({
     etcd: connection,
+    access: new ClusterAccess({ etcd: connection, clock: systemClock, name: () => null }),
     values: new ValueDecoder(null),
     growth: new RecentGrowth(Date.now),
     times: { clock: systemClock },

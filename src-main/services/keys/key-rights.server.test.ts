@@ -94,7 +94,7 @@ describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
     const access = new ClusterAccess({ etcd, clock: systemClock, name: () => 'somebody' });
     const checked = new BulkOperations(etcd, folder, { access });
     const resume = () => lastItem<BulkProgress>((sink) => checked.resume({ id: 'b1' }, sink));
-    await expect(resume()).rejects.toThrow('somebody may not change the key /b');
+    await expect(resume()).rejects.toThrow('somebody may not change 1 key: /b');
     await grant('both');
     expect(await resume()).toMatchObject({ changed: 2, ended: 'done' });
     all.dispose();

@@ -110,7 +110,7 @@ describe.skipIf(NEWEST === undefined)('a user with a password', inFull, () => {
       await until('the preview', () => ends.length > 0);
       return ends[0]?.message;
     };
-    expect(await preview()).toContain('team may not change the key /registry/pods/shop/web');
+    expect(await preview()).toContain('team may not change 1 key: /registry/pods/shop/web');
     await setTeamRole(store, ['/registry/']);
     expect(await preview()).toBeUndefined();
   });

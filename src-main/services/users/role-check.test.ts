@@ -25,7 +25,7 @@ it('accepts keys that the user may read and write', () => {
 });
 
 it('refuses a key that the user may write but not read', () => {
-  expect(() => check('/a/1', '/w/1').finish()).toThrow('ann may not change the key /w/1');
+  expect(() => check('/a/1', '/w/1').finish()).toThrow('ann may not change 1 key: /w/1');
 });
 
 it('counts all forbidden keys, but keeps and names only the first', () => {

@@ -43,6 +43,8 @@ export class Upgrader {
   readonly members: [Member, Member, Member];
   /** The ids of the fallbacks that applied. */
   readonly fallbacks: string[] = [];
+  /** Whether /health is probed all the time. */
+  isProbed = true;
   #hasV2Content = false;
 
   private constructor(lab: Lab, members: [Member, Member, Member]) {
@@ -75,6 +77,7 @@ export class Upgrader {
 
   /** Does what a kubelet or a load balancer does. On some versions, that writes a v2 request to the WAL. */
   async probeHealth(): Promise<void> {
+    if (!this.isProbed) return;
     const probe = ({ clientUrl }: Member) =>
       fetch(`${clientUrl}/health`, { signal: AbortSignal.timeout(5_000) }).then((one) =>
         one.text(),

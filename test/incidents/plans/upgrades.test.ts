@@ -19,6 +19,8 @@ const CLEAN_3_5 = { 'v2-data': 'unknown' };
 async function restoreOn34(): Promise<Upgrader> {
   const upgrader = await Upgrader.start('3.4', 3);
   const { shell, members, lab } = upgrader;
+  // These tests install 3.6 without the check, which a v2 request in the WAL would prevent.
+  upgrader.isProbed = false;
   await shell.succeed(upgrader.line('backup --to saved'));
   await Promise.all(members.map((member) => member.stop('SIGKILL')));
   const [{ peerUrl }] = await lab.prepare(1);

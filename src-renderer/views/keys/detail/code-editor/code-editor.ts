@@ -188,7 +188,10 @@ export class CodeEditorView {
     const scroll = left?.scroll && { scrollTo: left.scroll };
     this.#view = new EditorView({ parent, root: parent, state, ...scroll });
     // A dialog returns the focus to the shadow host, which passes it to the scroller instead of the text.
-    this.#view.scrollDOM.addEventListener('focus', () => this.focus());
+    // Moving it during `focus` would suppress `focusin`, which `keepFocus` needs to follow the focus.
+    this.#view.scrollDOM.addEventListener('focusin', ({ target, currentTarget }) => {
+      if (target === currentTarget) this.focus();
+    });
     // A merge may have changed the text since the previous editor was closed.
     if (left?.undo) this.setText(text);
     this.#view.dispatch({ effects: setBaseline.of(settings.baseline) });

@@ -1,6 +1,8 @@
 import { AsyncResource } from 'node:async_hooks';
 import { decode, encode } from '@msgpack/msgpack';
 import { type Page, test, type WebSocketRoute } from '@playwright/test';
+import { CALLS } from '#contract/calls.ts';
+import type { Calls } from '#contract/define.ts';
 import type { ContractError } from '#contract/errors.ts';
 import type { ClientFrame, ServerFrame } from '#contract/wire.ts';
 import { isAllowed, type Reach } from '../../support/walk-confinement.ts';
@@ -19,6 +21,19 @@ const REFUSAL: ContractError = {
   outcome: 'notApplied',
 };
 
+export interface SentCall {
+  /** The name and the fields of its input, which distinguish a poll from another use of the same call. */
+  shape: string;
+  effect: Calls[string]['effect'] | undefined;
+}
+
+export interface HeldReads {
+  shapes: string[];
+  /** Lets later requests pass. */
+  stopCollecting(): void;
+  release(): void;
+}
+
 interface Request {
   name: string;
   isStream: boolean;
@@ -31,6 +46,8 @@ interface Request {
 export class Gateway {
   /** The names of the refused requests, and the refused URLs. */
   readonly refused: Set<string> = new Set();
+  /** The calls since a check last emptied this list. */
+  readonly calls: SentCall[] = [];
   readonly #reach: Reach;
   readonly #onException: (text: string) => void;
   #requests = new Map<number, Request>();
@@ -40,6 +57,10 @@ export class Gateway {
   readonly #responses = new Map<string, number>();
   /** The delayed frames, or null if none are being delayed. */
   #delayed: (() => void)[] | null = null;
+  /** The highest revision in the responses to each call or stream since `forgetRevisions`. */
+  readonly #revisions = new Map<string, number>();
+  #held: { shapes: string[]; sends: (() => void)[] } | null = null;
+  #failedShape: string | null = null;
 
   constructor(reach: Reach, onException: (text: string) => void) {
     this.#reach = reach;
@@ -79,6 +100,39 @@ export class Gateway {
     return result;
   }
 
+  /** Keeps the following reads from the app, as a slow cluster would. The walk does not wait for them. */
+  holdReads(): HeldReads {
+    const held = { shapes: [], sends: [] as (() => void)[] };
+    this.#held = held;
+    return {
+      shapes: held.shapes,
+      stopCollecting: () => {
+        this.#held = null;
+      },
+      release: () => {
+        for (const send of held.sends) send();
+      },
+    };
+  }
+
+  /** Responds with an error to the calls of one shape during `work`. */
+  async failing(shape: string, work: () => Promise<void>): Promise<void> {
+    this.#failedShape = shape;
+    await work();
+    this.#failedShape = null;
+  }
+
+  /** Returns the highest revision that the page has received from one call, or from any. */
+  newestRevision(name?: string): number {
+    return name === undefined
+      ? Math.max(0, ...this.#revisions.values())
+      : (this.#revisions.get(name) ?? 0);
+  }
+
+  forgetRevisions(): void {
+    this.#revisions.clear();
+  }
+
   startStep(): void {
     this.#sent.clear();
     this.#responses.clear();
@@ -105,9 +159,20 @@ export class Gateway {
       if (frame.t === 'call' || frame.t === 'open') {
         const { id, name, input } = frame;
         const isStream = frame.t === 'open';
-        if (!isAllowed(name, input, this.#reach)) {
-          this.refused.add(name);
+        const call = describeCall(name, input);
+        const isRefused = !isAllowed(name, input, this.#reach);
+        if (!isStream) this.calls.push(call);
+        if (isRefused || call.shape === this.#failedShape) {
+          if (isRefused) this.refused.add(name);
           renderer.send(Buffer.from(encode({ t: isStream ? 'end' : 'error', id, error: REFUSAL })));
+          return;
+        }
+        if (this.#held !== null && call.effect === 'read') {
+          this.#held.shapes.push(call.shape);
+          this.#held.sends.push(() => {
+            requests.set(id, { name, isStream, awaitedUntilMs: Infinity });
+            scope.runInAsyncScope(() => app.send(bytes));
+          });
           return;
         }
         // A view's error boundary catches its exceptions, and reports them with this call.
@@ -130,6 +195,10 @@ export class Gateway {
       if (isUpdate && this.#delayed !== null) this.#delayed.push(send);
       else send();
       if (request === undefined) return;
+      this.#revisions.set(
+        request.name,
+        Math.max(this.newestRevision(request.name), revisionIn(frame)),
+      );
       if (frame.t === 'result')
         this.#responses.set(request.name, (this.#responses.get(request.name) ?? 0) + 1);
       request.hasResponse = true;
@@ -140,4 +209,20 @@ export class Gateway {
       }
     });
   }
+}
+
+function describeCall(name: string, input: unknown): SentCall {
+  const fields = Object.entries(input ?? {}).filter(([, value]) => value != null);
+  const shape = `${name}(${fields.map(([field]) => field).sort()})`;
+  return { shape, effect: (CALLS as Calls)[name]?.effect };
+}
+
+/** Returns the highest revision that a response mentions. */
+function revisionIn(value: unknown): number {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return 0;
+  return Object.entries(value).reduce((highest, [field, inner]) => {
+    const isRevision =
+      (field === 'revision' || field === 'modRevision') && typeof inner === 'number';
+    return Math.max(highest, isRevision ? inner : revisionIn(inner));
+  }, 0);
 }

@@ -9,6 +9,8 @@ import {
   readShortcutSheet,
 } from './in-page.ts';
 
+/** This page mounts no view, so whatever a view leaves behind can be counted there. */
+export const NO_VIEW = '#/add';
 /** Input for any field: names that exist, numbers at their limits, broken syntax and unusual characters. */
 const TEXTS = [
   ...[

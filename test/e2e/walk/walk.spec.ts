@@ -2,14 +2,19 @@
 import type { Page } from '@playwright/test';
 import { connectToApp } from '#hosts/control/client.ts';
 import { EtcdConnection } from '#remote/connection.ts';
-import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { ANY_ENGINE, hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { startMember } from '../../support/cluster.ts';
+import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { openCompany } from '../company.ts';
 import { test as base, endpoints, expect, healthy, ownApp, sidebarViews } from '../fixtures.ts';
 import { Driver } from './driver.ts';
+import { SCENES } from './live-scenes.ts';
+import { KINDS, SCHEMAS } from './live-values.ts';
 import { Walk, type WalkPlan } from './walk.ts';
+import { Writer } from './writer.ts';
 
 const RUN = 'npm run test:e2e -- --project=browser walk.spec';
 /** This seed visits Keys in Chinese, which also checks the translations. */
@@ -25,11 +30,19 @@ interface Fixtures {
   isLong: boolean;
   /** Provides `dev` with a running application, and a remote cluster with Kubernetes objects. */
   prepareClusters: WalkPlan['prepareClusters'];
+  /** Has a writer for `dev`. `prepareClusters` adds one for its remote cluster. */
+  writers: Map<string, Writer>;
 }
 
 const test = base.extend<Fixtures>({
   isLong: [false, { option: true }],
-  prepareClusters: async ({ app: { page }, dataDir, isLong }, use) => {
+  writers: async ({ app: { page } }, use) => {
+    await healthy(page);
+    const writers = new Map([['dev', new Writer(await endpoints(page))]]);
+    await use(writers);
+    for (const writer of writers.values()) writer.dispose();
+  },
+  prepareClusters: async ({ app: { page }, dataDir, isLong, writers }, use) => {
     const [member] = await Promise.all([
       startMember(isLong ? ANY_ENGINE : 'raftdeck'),
       healthy(page),
@@ -42,7 +55,12 @@ const test = base.extend<Fixtures>({
     );
     const app = await connectToApp(dataDir);
     if (app === null) throw new Error('The app is not running.');
-    await app.call('clusters.addRemote', { name: 'far', endpoints: [member.address] });
+    const far = await app.call('clusters.addRemote', { name: 'far', endpoints: [member.address] });
+    writers.set(far.id, new Writer([member.clientUrl]));
+    await writers.get('dev')?.create(['json', 'gzip', 'message']);
+    await writers.get(far.id)?.create(KINDS);
+    for (const clusterId of writers.keys())
+      await app.call('values.setSchemas', { clusterId, ...SCHEMAS });
 
     await use(async () => {
       const clusters = await app.call('clusters.list', {});
@@ -72,37 +90,123 @@ test.beforeEach(({}, { project }) => {
   );
 });
 
-test('a short walk through a local cluster finds no problem', ownApp, async ({ app: { page } }) => {
-  await healthy(page);
-  const views = await sidebarViews(page);
-  const company = await openCompany(await endpoints(page), CALM_COMPANY);
-  try {
-    const driver = await Driver.attach(page, { reach: 'keys' });
-    const command = `${RUN} -g "short walk"`;
-    const plan = { ...QUICK_PLAN, seed: SHORT_SEED, activeViews: ['keys'], command };
-    const walk = new Walk(driver, { ...plan, prepareClusters: async () => ['dev'] });
-    await walk.run();
-    const visited = walk.visits.map((visit) => visit.replace(/^dev\/| \w+$/g, ''));
-    expect(visited).toEqual(expect.arrayContaining(views));
-    expect(walk.visits).toContain('dev/keys zh');
-    expect(driver.steps).toEqual(expect.arrayContaining(['press mod+/', 'press /', 'press F']));
-  } finally {
-    await company.close();
-  }
-});
+function scenesNamed(...names: string[]) {
+  return SCENES.filter(({ name }) => names.includes(name));
+}
+
+test(
+  'a short walk through a local cluster finds no problem',
+  ownApp,
+  async ({ app: { page }, writers }) => {
+    const views = await sidebarViews(page);
+    const company = await openCompany(await endpoints(page), CALM_COMPANY);
+    try {
+      const driver = await Driver.attach(page, { reach: 'keys' });
+      const command = `${RUN} -g "short walk"`;
+      const plan = { ...QUICK_PLAN, seed: SHORT_SEED, activeViews: ['keys'], command };
+      const live = { writers, scenes: scenesNamed('reading gzip') };
+      const walk = new Walk(driver, { ...plan, live, prepareClusters: async () => ['dev'] });
+      await walk.run();
+      expect(walk.live.comparisons).toBeGreaterThan(5);
+      const visited = walk.visits.map((visit) => visit.replace(/^dev\/| \w+$/g, ''));
+      expect(visited).toEqual(expect.arrayContaining(views));
+      expect(walk.visits).toContain('dev/keys zh');
+      expect(driver.steps).toEqual(expect.arrayContaining(['press mod+/', 'press /', 'press F']));
+    } finally {
+      await company.close();
+    }
+  },
+);
 
 test('a walk through every view finds no problem', { tag: [ownApp.tag, inFull.tag] }, async ({
   app,
   prepareClusters,
+  writers,
 }) => {
   const driver = await Driver.attach(app.page, { reach: 'keys' });
   const command = `${RUN} -g "every view"`;
-  const walk = new Walk(driver, { ...QUICK_PLAN, command, prepareClusters });
+  const walk = new Walk(driver, {
+    ...QUICK_PLAN,
+    live: { writers, scenes: [] },
+    command,
+    prepareClusters,
+  });
   await walk.run();
+  expect(walk.live.comparisons).toBeGreaterThan(5);
   const visited = walk.visits.join('\n');
   for (const part of [/^dev\/keys /m, /\/kubernetes /, / en$/m, / zh$/m])
     expect(visited).toMatch(part);
 });
+
+test('a writer disturbs no scene', { tag: [ownApp.tag, inFull.tag] }, async ({
+  app,
+  prepareClusters,
+  writers,
+}) => {
+  const driver = await Driver.attach(app.page, { reach: 'keys' });
+  const live = { writers, scenes: SCENES, skipsRest: true } as const;
+  const walk = new Walk(driver, {
+    ...QUICK_PLAN,
+    live,
+    command: `${RUN} -g "no scene"`,
+    prepareClusters,
+  });
+  await walk.run();
+  expect(driver.steps).toEqual(expect.arrayContaining(SCENES.map(({ name }) => `scene: ${name}`)));
+  expect(walk.live.comparisons).toBeGreaterThan(SCENES.length * 4);
+  expect(walk.live.racedButtons).toContain('history-older');
+});
+
+test('a walk as a restricted user finds no problem', { tag: [ownApp.tag, inFull.tag] }, async ({
+  app: { page },
+  dataDir,
+}) => {
+  // etcd 3.4 lets every user list the leases.
+  const etcd = builtEtcd('3.7.4');
+  test.skip(!hasEtcd || !etcd, 'etcdctl or the build of etcd 3.7 is missing');
+  const [member] = await Promise.all([
+    startMember('etcd', [], { command: [etcd as string] }),
+    healthy(page),
+  ]);
+  const app = await connectToApp(dataDir);
+  try {
+    if (app === null) throw new Error('The app is not running.');
+    shareBetweenTeams((...args) => etcdctl(`--endpoints=${member.address}`, ...args));
+    const user = { name: 'somebody', password: 'word' };
+    const { id } = await app.call('clusters.addRemote', {
+      name: 'shared',
+      endpoints: [member.address],
+      user,
+    });
+    const driver = await Driver.attach(page, { reach: 'keys' });
+    const plan = {
+      ...QUICK_PLAN,
+      actions: 6,
+      isRestricted: true,
+      command: `${RUN} -g "restricted user"`,
+    } as const;
+    const walk = new Walk(driver, { ...plan, prepareClusters: async () => [id] });
+    await walk.run();
+    for (const view of ['keys', 'watch', 'history', 'leases'])
+      expect(walk.visits.join()).toContain(`/${view} `);
+  } finally {
+    app?.close();
+    await member.dispose();
+  }
+});
+
+/** Lets `somebody` write two prefixes and read a third. Those and another team's prefix have a plain and a leased key. */
+function shareBetweenTeams(ctl: (...args: string[]) => string): void {
+  for (const prefix of ['/app/', '/services/app/', '/shared/', '/services/other/']) {
+    const [, lease] = ctl('lease', 'grant', '3600').split(' ');
+    ctl('put', `${prefix}settings`, '{"retries":3}');
+    ctl('put', `${prefix}instance`, 'up', `--lease=${lease}`);
+  }
+  enableAuth(ctl);
+  const grant = ['--user=root:secret', 'role', 'grant-permission', '--prefix', 'app'];
+  ctl(...grant, 'readwrite', '/services/app/');
+  ctl(...grant, 'read', '/shared/');
+}
 
 test('a walk in two windows finds no problem', { tag: [ownApp.tag, inFull.tag] }, async ({
   app: { page },
@@ -130,12 +234,18 @@ test.describe(() => {
     test(
       `a long walk with seed ${seed} finds no problem`,
       ownApp,
-      async ({ app, dataDir, prepareClusters }) => {
+      async ({ app, dataDir, prepareClusters, writers }) => {
         const driver = await Driver.attach(app.page, { reach: 'clusters' });
         const command = `WALK_SEED=${seed} ${RUN} -g "long walk"`;
         const plan = { seed, repeatedViews: 4, actions: 50, isThorough: true };
         const twoWindows = { dataDir, controls: 3 };
-        await new Walk(driver, { ...plan, twoWindows, command, prepareClusters }).run();
+        await new Walk(driver, {
+          ...plan,
+          twoWindows,
+          live: { writers, scenes: SCENES },
+          command,
+          prepareClusters,
+        }).run();
         console.log(
           `${driver.steps.length} steps. Refused: ${[...driver.gateway.refused].join(', ')}`,
         );
@@ -197,9 +307,62 @@ const DEFECTS: [title: string, report: RegExp, plant: () => void][] = [
   ],
 ];
 
+/** These defects appear only beside a writer, in the named scene. */
+const LIVE_DEFECTS: [title: string, report: RegExp, scene: string, plant: () => void][] = [
+  [
+    'a value that scrolls when it is written',
+    /^Disturbed by a write: the top line/,
+    'reading json',
+    () =>
+      addEventListener('animationstart', ({ target }) => {
+        if ((target as HTMLElement).dataset.testid !== 'key-changed') return;
+        document
+          .querySelector('.code')
+          ?.shadowRoot?.querySelector('.cm-scroller')
+          ?.scrollBy(0, 100);
+      }),
+  ],
+  [
+    'a click that is ignored during a poll',
+    /^Dropped action: history-older/,
+    'the buttons of a long list',
+    () => {
+      // History's second request for a page is its poll.
+      const { send } = WebSocket.prototype;
+      let pages = 0;
+      WebSocket.prototype.send = function (frame) {
+        const text = new TextDecoder().decode(frame as Uint8Array);
+        if (text.includes('history.page')) pages++;
+        send.call(this, frame);
+      };
+      addEventListener('hashchange', () => {
+        pages = 0;
+      });
+      addEventListener('click', (event) => pages > 1 && event.stopPropagation(), true);
+    },
+  ],
+];
+
 /** Plants a defect after every load, because the walk reloads the page. */
 async function plantDefect(page: Page, plant: () => void): Promise<void> {
   await page.addInitScript(`addEventListener('DOMContentLoaded', ${plant})`);
+}
+
+function reportOf(walk: Walk): Promise<string> {
+  return walk.run().then(
+    () => 'It found nothing.',
+    (error: Error) => error.message,
+  );
+}
+
+for (const [title, report, scene, plant] of LIVE_DEFECTS) {
+  test(`the walk reports ${title}`, inFull, async ({ app: { page }, writers }) => {
+    const driver = await Driver.attach(page, { reach: 'keys' });
+    await plantDefect(page, plant);
+    const live = { writers, scenes: scenesNamed(scene), skipsRest: true } as const;
+    const plan = { ...QUICK_PLAN, live, command: 'again', prepareClusters: async () => ['dev'] };
+    expect(await reportOf(new Walk(driver, plan))).toMatch(report);
+  });
 }
 
 for (const [title, report, plant] of DEFECTS) {
@@ -210,10 +373,7 @@ for (const [title, report, plant] of DEFECTS) {
     await plantDefect(page, plant);
     const plan = { seed: 2, repeatedViews: 0, actions: 0, isThorough: false, command: 'again' };
     const walk = new Walk(driver, { ...plan, prepareClusters: async () => ['dev'] });
-    const message = await walk.run().then(
-      () => 'It found nothing.',
-      (error: Error) => error.message,
-    );
+    const message = await reportOf(walk);
     expect(message).toMatch(report);
     expect(message).toMatch(/seed 2 failed.*\n(?: {2}.+\n)+To repeat it: again$/);
   });

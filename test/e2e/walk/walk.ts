@@ -1,13 +1,19 @@
 import { test } from '@playwright/test';
+import { findMisreportedDenial } from './denials.ts';
 import type { Driver } from './driver.ts';
+import { LiveChecks } from './live-checks.ts';
+import type { Scene } from './live-scenes.ts';
+import { CHANGES } from './live-values.ts';
 import { TwoWindows } from './two-windows.ts';
-import { User } from './user.ts';
+import { NO_VIEW, User } from './user.ts';
+import type { Writer } from './writer.ts';
 
-/** This page mounts no view, so whatever a view leaves behind can be counted there. */
-const NO_VIEW = '#/add';
+const SCENE_SIZE = { width: 1_280, height: 800 };
 const VIEW_ITEM = 'palette-view-';
 const STEPS_IN_REPORT = 30;
 const ACTIONS_IN_DIALOG = 6;
+/** The writer writes during one of this many random actions, and again after it. */
+const ACTIONS_PER_WRITE = 3;
 /** A walk that is not thorough looks for leaks only in its first views, because each check loads the view again. */
 const QUICK_LEAK_CHECKS = 2;
 
@@ -23,6 +29,10 @@ export interface WalkPlan {
   isThorough: boolean;
   /** Starts with two windows in the first cluster. `controls` limits the choices at each level of a view. */
   twoWindows?: { dataDir: string; controls: number; skipsRest?: true };
+  /** Another client of each cluster, by its ID, and the scenes that are played in the first cluster that has their view. */
+  live?: { writers: ReadonlyMap<string, Writer>; scenes: readonly Scene[]; skipsRest?: true };
+  /** The user may read only some keys, so each view is checked for how it reports the denials. */
+  isRestricted?: true;
   /** The shell command that repeats the walk. */
   command: string;
   /** Returns the IDs of the clusters, and makes them usable again if the walk has stopped or locked them. */
@@ -35,6 +45,7 @@ export class Walk {
   readonly visits: string[] = [];
   /** The saved values that survived a write of the second window. */
   readonly sharedValues: string[] = [];
+  readonly live: LiveChecks;
   readonly #driver: Driver;
   readonly #user: User;
   readonly #plan: WalkPlan;
@@ -47,6 +58,7 @@ export class Walk {
   constructor(driver: Driver, plan: WalkPlan) {
     this.#driver = driver;
     this.#user = new User(driver);
+    this.live = new LiveChecks(driver, this.#user);
     this.#plan = plan;
   }
 
@@ -83,6 +95,9 @@ export class Walk {
     const views = items.map((item) => item.slice(VIEW_ITEM.length));
     // A remote cluster's ID is random, so it must not affect the choices.
     const seed = `${this.#plan.seed} ${index}`;
+    // The scenes come first, because random actions may lock or stop the cluster.
+    for (const view of views) await this.#playScenes(id, view);
+    if (this.#plan.live?.skipsRest) return;
     if (index === 0) await this.#visitInTwoWindows(id, views);
     if (this.#plan.twoWindows?.skipsRest) return;
     user.reseed(seed);
@@ -124,6 +139,7 @@ export class Walk {
     await user.goTo(route);
     this.visits.push(`${clusterId}/${view} ${this.#driver.screen.isChinese ? 'zh' : 'en'}`);
 
+    if (this.#plan.isRestricted) await this.#checkDenials();
     if (this.#plan.activeViews?.includes(view) === false) {
       await this.#driver.linger();
       await user.readShortcuts();
@@ -132,7 +148,15 @@ export class Walk {
     const shortcuts = await this.#pressShortcuts(route);
     await this.#openMenus(route);
     if (isThorough) await this.#runPaletteItems(route);
-    for (let i = 0; i < actions; i++) await user.improvise(shortcuts);
+    const writer = this.#plan.live?.writers.get(clusterId);
+    for (let i = 0; i < actions; i++) {
+      if (writer === undefined || i % ACTIONS_PER_WRITE !== 1) await user.improvise(shortcuts);
+      else {
+        await this.live.writeDuring(writer, () => user.improvise(shortcuts));
+        await this.live.rewrite(writer, [user.choose(CHANGES)]);
+      }
+    }
+    if (writer !== undefined && isThorough) await this.live.raceButtons(writer, route);
     await this.#driver.linger();
     // A selection or a dialog's result may have enabled more shortcuts and menus.
     if (isThorough) {
@@ -149,6 +173,28 @@ export class Walk {
       if (isThorough) for (const keys of shortcuts) await this.#pressAndReturn(keys, route);
       await user.goTo(NO_VIEW);
     });
+  }
+
+  async #playScenes(clusterId: string, view: string): Promise<void> {
+    const [driver, user] = [this.#driver, this.#user];
+    const writer = this.#plan.live?.writers.get(clusterId);
+    const route = `#/c/${clusterId}/${view}`;
+    for (const { view: its, name, kinds, play } of this.#plan.live?.scenes ?? []) {
+      if (writer === undefined || its !== view || !this.#isNew(`scene ${view} ${name}`)) continue;
+      await user.dismiss();
+      await user.goTo(NO_VIEW);
+      await driver.step(`scene: ${name}`, async () => {
+        await driver.page.setViewportSize(SCENE_SIZE);
+        await writer.create(kinds);
+      });
+      await play({ driver, user, checks: this.live, writer, route });
+    }
+  }
+
+  async #checkDenials(): Promise<void> {
+    await this.#driver.linger();
+    const problem = await findMisreportedDenial(this.#driver.page);
+    if (problem !== null) throw new Error(problem);
   }
 
   #isNew(name: string): boolean {

@@ -27,7 +27,8 @@ const planText = $derived.by(() => {
     maxBytes === null
       ? w('plan', { keys, revisions })
       : w('planSized', { keys, revisions, size: formatBytes(maxBytes) });
-  if (plan.isHeavy) return joinSentences(reads, w(access.isRestricted ? 'planHeavyRestricted' : 'planHeavy'));
+  if (plan.isHeavy)
+    return joinSentences(reads, w(access.isRestricted ? 'planHeavyRestricted' : 'planHeavy'));
   if (bytesPerSecond === null) return reads;
   return joinSentences(reads, w('planPaced', { rate: formatBytes(bytesPerSecond) }));
 });

@@ -14,8 +14,8 @@ export const usersMessage = defineMessages('users', {
     zh: '未写入任何内容。请排除这些键，或向管理员申请它们的读写权限。',
   },
   reclaimNeedsRoot: {
-    en: 'permission denied: only root may defragment, so the history was not compacted either',
-    zh: '权限不足：只有 root 可以整理碎片，因此也未压缩历史',
+    en: 'permission denied: only root may defragment, so nothing was changed',
+    zh: '权限不足：只有 root 可以整理碎片，因此未做任何更改',
   },
   unknownName: {
     en: 'the cluster has no user named {name}, so a login is required',

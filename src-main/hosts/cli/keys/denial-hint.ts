@@ -1,12 +1,14 @@
 /** Explains a denied command with what the user's role allows, in place of the hint for the window. */
 import { equalBytes, prefixEnd, successor } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { Message } from '#base/message.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { Span } from '#common/users/spans.ts';
 import { CallError, type ContractClient } from '../../control/client.ts';
 import { formatBytes } from './escaping.ts';
 
 const MAX_LISTED = 10;
+const DENIED_ID = 'remote.permissionDenied';
 /** The requests that etcd permits only to root. */
 const FOR_ROOT = /^(members|backups)\.|^storage\.(snapshot|compact|defragment|disarm|reclaim)/;
 /** The requests of commands that take --prefix, although they are not scans. */
@@ -24,8 +26,9 @@ export async function explainDenial(
   if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') return error;
   const call = error instanceof CallError ? error : undefined;
   // A command may use two clusters, and the app's own refusals have their own hints.
-  const isFromEtcd =
-    call?.messageId === 'remote.permissionDenied' && call.request?.clusterId === clusterId;
+  const isFromEtcd = call
+    ? call.messageId === DENIED_ID && call.request?.clusterId === clusterId
+    : error.text instanceof Message && error.text.ref.id === DENIED_ID;
   if (!isScan && !isFromEtcd) return error;
   const user = await client.call('users.current', { clusterId }).catch(() => null);
   const request = call?.request?.name ?? '';

@@ -88,6 +88,7 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
     const hints = {
       'keys watch --prefix /':
         'can read only the prefix /app/; limit the command to these keys with --prefix',
+      'keys get /other': 'somebody can read only the prefix /app/;',
       'keys put /other 1': 'somebody can write only the prefix /app/;',
       [`keys import ${file} --dry-run`]: 'somebody may not change 1 key: /other',
       [`backup --to ${join(dir, 'backups')}`]: 'this needs the root role',

@@ -69,7 +69,8 @@ onMount(() => {
     </ul>
     <h3 class="sm strong">{w('steps')}</h3>
     {#if hasHostSteps(report.steps)}
-      <DeploymentChoice deployment={report.deployment ?? null} onchoose={choose} />
+      <!-- A choice clears the report, and the control then reads its value once more. -->
+      <DeploymentChoice deployment={report?.deployment ?? null} onchoose={choose} />
     {/if}
     <PlanSteps steps={report.steps} {cluster} />
   {/if}

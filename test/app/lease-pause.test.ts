@@ -132,7 +132,7 @@ it(
     await sleep(BEYOND_TTL_MS);
     expect(await Promise.all(endpoints.map(locks))).toEqual([1, 1, 1]);
 
-    const [, printed = ''] = /run: raftdeck (.*)/.exec(up.stderr()) ?? [];
+    const [, printed = ''] = /run: .*?bin\/raftdeck (.*)/.exec(up.stderr()) ?? [];
     expect(await json(...printed.split(' '))).toEqual({ id: 'up', isLeaseExpiryPaused: false });
     await expect.poll(() => locks(endpoint)).toBe(0);
     up.process.kill('SIGTERM');

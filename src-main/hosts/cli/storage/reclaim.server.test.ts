@@ -8,6 +8,7 @@ import { openApp, TestClient } from '#services/testing/client.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { addLearner, startMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
+import { suggest } from '../suggested-command.ts';
 import { runInProcess } from '../testing/in-process.ts';
 
 const QUOTA_BYTES = 16 * 1024 ** 2;
@@ -39,7 +40,11 @@ describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
     });
     const { error } = JSON.parse(stderr.trimEnd().split('\n').at(-1) ?? '');
     expect(error.code).toBe('NoSpace');
-    const argsIn = (text: string) => /run: raftdeck (.*)/.exec(text)?.[1]?.split(' ') ?? [];
+    const argsIn = (text: string) =>
+      text
+        .split(`run: ${suggest([])} `)[1]
+        ?.split('\n')[0]
+        ?.split(' ') ?? [];
     expect(await runInProcess([...argsIn(error.hint), '--yes'])).toMatchObject({ code: 0 });
     expect(await runInProcess(argsIn(stderr))).toMatchObject({ code: 0 });
     expect((await member.client.get('/imported')).kvs).toHaveLength(1);

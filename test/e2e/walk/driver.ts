@@ -48,6 +48,8 @@ export class Driver {
     this.#options = options;
     this.settleTimeoutMs = options.settleTimeoutMs ?? SETTLE_TIMEOUT_MS;
     this.gateway = new Gateway(options.reach, (text) => this.#errors.push(`Exception: ${text}`));
+    // A scene's locator must fail with the walk's report, instead of waiting for the test's timeout.
+    page.setDefaultTimeout(SETTLE_TIMEOUT_MS);
     page.on('pageerror', (error) =>
       this.#errors.push(`Exception: ${error.stack || error.message}`),
     );

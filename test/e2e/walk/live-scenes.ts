@@ -155,7 +155,7 @@ export const SCENES: readonly Scene[] = [
   }),
   scene('history', 'an entry', async (stage) => {
     await stage.writer.writeManyEvents();
-    await stage.writer.create(['gzip']);
+    await stage.writer.writeLongChange('gzip');
     await open(stage, { prefix: LIVE_PREFIX });
     await click(stage, '[data-testid=history-entry]:has-text("gzip")');
     await scroll(stage, '[data-testid=history-values]', 1_200);

@@ -35,6 +35,12 @@ export class Writer {
     }
   }
 
+  /** Writes a change in which every line of a long value is new. */
+  async writeLongChange(kind: Kind): Promise<void> {
+    await this.#etcd.put({ key: Buffer.from(keyOf(kind)), value: Buffer.from('short') });
+    await this.create([kind]);
+  }
+
   async writeManyEvents(): Promise<void> {
     const key = Buffer.from(`${LIVE_PREFIX}counter`);
     const values = Array.from({ length: COUNTER_WRITES }, (_, i) => Buffer.from(String(i)));

@@ -18,7 +18,7 @@ export interface ProbePermissions {
 
 export const DEFAULT_PROBE_KEY: Buffer = Buffer.of(0);
 
-/** For a connection whose user nobody tracks. */
+/** For a connection whose user is not tracked. */
 export const UNTRACKED: ProbePermissions = {
   probeKey: DEFAULT_PROBE_KEY,
   isUnknownName: false,

@@ -26,8 +26,10 @@ describe.each(SERVERS)('the history of a restricted user on %s', (_, options, co
       await put('/other/currency');
       const range = { key: Buffer.from('/apps/'), rangeEnd: Buffer.from('/services0') };
       const upTo = (await rig.direct.deleteRange(range)).header?.revision ?? 0;
-      const rights = ['/apps/orders/*', '/services/orders/*'].map((one) => permission('both', one));
-      await rig.addRole('orders', ...rights, permission('read', '/shared/*'));
+      const writable = ['/apps/orders/*', '/services/orders/*'].map((one) =>
+        permission('both', one),
+      );
+      await rig.addRole('orders', ...writable, permission('read', '/shared/*'));
       await rig.addUser('orders', 'word', 'orders');
       await rig.enable();
       await rig.call('users.logIn', { name: 'orders', password: 'word' });

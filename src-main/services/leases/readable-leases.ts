@@ -14,7 +14,7 @@ import type { ClusterAccess, PermittedParts } from '../users/access.ts';
 import type { LeaseObserver } from './lease-observer.ts';
 import { isDenied } from './lease-reader.ts';
 
-/** The keys beyond this number in one range are not checked, and the result says so. */
+/** The keys beyond this number in one range are not checked, and the result is marked as partial. */
 export const MAX_RANGE_KEYS = 100_000;
 const MIN_PAUSE_MS = 2_000;
 /** A range is listed again after this multiple of the time that it took, so a large one does not delay a small one. */
@@ -157,7 +157,7 @@ export class ReadableLeases {
     for await (const { rows, revision, isLast } of scanPages(this.#etcd, scan, limits.signal)) {
       result.revision ||= revision;
       result.isComplete = isLast;
-      // After a restore, or beyond the limit, the previous result says nothing about an unchanged key.
+      // After a restore, or beyond the limit, the previous result does not cover an unchanged key.
       const knownUpTo = before?.isComplete && before.revision <= revision ? before.revision : 0;
       const written = rows.filter(({ modRevision }) => modRevision > knownUpTo);
       for (const { key } of rows.filter(({ modRevision }) => modRevision <= knownUpTo)) {

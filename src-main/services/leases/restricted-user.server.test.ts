@@ -21,8 +21,10 @@ describe.each(SERVERS)('the leases of a restricted user on %s', (name, options, 
     const revoke = (id: string) => rig.direct.leaseRevoke(BigInt(`0x${id}`));
 
     async function logIn() {
-      const rights = ['/apps/orders/*', '/services/orders/*'].map((one) => permission('both', one));
-      await rig.addRole('orders', ...rights, permission('read', '/shared/*'));
+      const writable = ['/apps/orders/*', '/services/orders/*'].map((one) =>
+        permission('both', one),
+      );
+      await rig.addRole('orders', ...writable, permission('read', '/shared/*'));
       await rig.addUser('orders', 'word', 'orders');
       await rig.enable();
       await rig.call('users.logIn', { name: 'orders', password: 'word' });

@@ -1,6 +1,6 @@
 // The open value while another client rewrites it, and when a search has found it. The walk checks the scroll position.
 import { gzipSync } from 'node:zlib';
-import { foldable, foldEffect, foldedRanges } from '@codemirror/language';
+import { foldable, foldEffect, foldedRanges, forceParsing } from '@codemirror/language';
 import type { EditorView } from '@codemirror/view';
 import { flushSync } from 'svelte';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -80,7 +80,9 @@ function selectedText({ state }: EditorView): string {
   return state.sliceDoc(state.selection.main.from, state.selection.main.to);
 }
 
-function blockOf({ state }: EditorView) {
+function blockOf(view: EditorView) {
+  forceParsing(view, view.state.doc.length, 60_000);
+  const { state } = view;
   const { from, to } = state.doc.lineAt(state.doc.toString().indexOf('block'));
   return foldable(state, from, to) ?? expect.unreachable();
 }

@@ -1,10 +1,18 @@
-import { foldable, foldEffect, foldedRanges, unfoldEffect } from '@codemirror/language';
+import {
+  foldable,
+  foldEffect,
+  foldedRanges,
+  forceParsing,
+  unfoldEffect,
+} from '@codemirror/language';
 import type { ChangeSet, EditorState, StateEffect } from '@codemirror/state';
 import type { EditorView } from '@codemirror/view';
 import { editsBetween } from './text-edits.ts';
 
 /** CodeMirror's own tolerance for the end of the scroll range. */
 const END_PX = 4;
+/** Without a syntax tree after this time, a fold keeps only its former lines. */
+const PARSE_MS = 500;
 
 /** Changes an editor's text, and keeps its top line, selection, folds and undo history. */
 export function replaceText(view: EditorView, text: string): void {
@@ -17,20 +25,20 @@ export function replaceText(view: EditorView, text: string): void {
   const { scrollTop, scrollHeight, clientHeight } = view.scrollDOM;
   const isAtEnd = scrollTop > 0 && scrollTop >= scrollHeight - clientHeight - END_PX;
   view.dispatch({ changes, effects: (isAtEnd ? view.scrollSnapshot().map(changes) : null) ?? [] });
-  const effects = refold(before, changes, view.state);
+  const effects = refold(before, changes, view);
   if (effects.length > 0) view.dispatch({ effects });
 }
 
 /** Extends each fold to the lines that were inserted at its edges, which CodeMirror leaves outside. */
-function refold(
-  before: EditorState,
-  changes: ChangeSet,
-  after: EditorState,
-): StateEffect<unknown>[] {
+function refold(before: EditorState, changes: ChangeSet, view: EditorView): StateEffect<unknown>[] {
   const effects: StateEffect<unknown>[] = [];
+  const deadlineMs = Date.now() + PARSE_MS;
   foldedRanges(before).between(0, before.doc.length, (from, to) => {
     const mapped = { from: changes.mapPos(from, 1), to: changes.mapPos(to, -1) };
-    if (mapped.from >= mapped.to) return;
+    const isEdgeChanged = changes.touchesRange(from) || changes.touchesRange(to);
+    if (mapped.from >= mapped.to || !isEdgeChanged) return;
+    forceParsing(view, view.state.doc.length, Math.max(0, deadlineMs - Date.now()));
+    const after = view.state;
     const heading = after.doc.lineAt(changes.mapPos(from, -1));
     const block = foldable(after, heading.from, heading.to);
     if (block === null || (block.from === mapped.from && block.to === mapped.to)) return;

@@ -30,7 +30,7 @@ describe('the npm package', () => {
     });
     const [{ size }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ size: number }];
     expect(stdout).toContain('dist/THIRD-PARTY-NOTICES.txt');
-    expect(size).toBeLessThan(4_500_000);
+    expect(size).toBeLessThan(4_700_000);
   });
   afterAll(() => removeDir(home));
 

@@ -4,6 +4,7 @@ import { type ContractClient, errorText, isPortTaken } from '#api/client.ts';
 import type { Shell } from '#common/shell/command.ts';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import type { AppCommand, AppInfo } from '#contract/app/app.ts';
+import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import type { SecretsState } from '#contract/clusters/secrets.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { NodeFaults } from '#contract/raft/raft.ts';
@@ -414,7 +415,7 @@ export class AppState implements AppContext {
     } else if (command.name === 'addCluster') this.router.navigate({ kind: 'add' });
     else if (command.name === 'showSnapshot') this.goTo(command.clusterId, 'overview');
     else if (command.name === 'openSnapshot') this.openSnapshot();
-    else if (command.name === 'find') this.find();
+    else if (command.name === 'find') this.shortcuts.run(APP_SHORTCUTS.find);
     else {
       if (command.name === 'palette') this.paletteQuery = '';
       this.dialog = command.name;

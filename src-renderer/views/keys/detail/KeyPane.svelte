@@ -411,7 +411,7 @@ function choose(next: ViewKind | 'auto'): void {
         {/key}
       {:else if draft !== null}
         {#key draft}
-          <DraftPane {draft} {typeAhead} wrap={preferences.wrap} onback={() => leaveDraft(draft)} />
+          <DraftPane {draft} {typeAhead} {viewerMemory} wrap={preferences.wrap} onback={() => leaveDraft(draft)} />
         {/key}
       {:else if detail !== null}
         {#key text}

@@ -114,6 +114,24 @@ test.each<[string, (n: number) => Uint8Array]>([
   expect(foldedRanges(before.state).size).toBe(1);
 });
 
+test('E in the viewer starts an edit at its caret, unless it is typed into Find', async () => {
+  const { app, model, editor, text } = await open(utf8Encode(yaml(1)));
+  const viewer = await editor();
+  const at = text()?.indexOf('kept') ?? 0;
+  viewer.dispatch({ selection: { anchor: at, head: at + 4 } });
+  const press = (target: Element) =>
+    target.dispatchEvent(
+      new KeyboardEvent('keydown', { key: 'e', code: 'KeyE', bubbles: true, composed: true }),
+    );
+  app.shortcuts.run('mod+f');
+  press(await until(() => viewer.dom.querySelector('.cm-search input')));
+  expect(model.browser.editor.of(utf8Encode('/a'))).toBeFalsy();
+
+  press(viewer.contentDOM);
+  await expect.poll(async () => (await editor()).state.readOnly).toBe(false);
+  expect((await editor()).state.selection.main).toMatchObject({ from: at + 4, to: at + 4 });
+});
+
 test('the previous text stays until the next is decoded, but not under another key', async () => {
   const { model, stored, text, write, holdDecoder } = await open(object('a: 1'));
   const release = holdDecoder();

@@ -3,6 +3,7 @@ import { onMount, untrack } from 'svelte';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { isPressed } from '#lib/keyboard.ts';
 import { keystrokeOf, usesAltGr } from '#lib/keystroke.ts';
 import { keysMessages } from '../../messages.ts';
 import type { Issue } from '../issue.ts';
@@ -35,6 +36,8 @@ interface Props {
   tabLeaves?: boolean;
   /** Keeps the undo history, selection and scroll position for the next editor of this value. */
   memory?: EditorMemory | undefined;
+  /** The memory of the viewer that this editor replaces. It applies if the editor has none of its own. */
+  viewerMemory?: EditorMemory | undefined;
   /** A search's match, which is selected once. */
   match?: TextMatch | null | undefined;
   /** While it is waiting, the editor takes its text and the focus as soon as it has loaded. */
@@ -58,6 +61,7 @@ const {
   marks = [],
   tabLeaves = false,
   memory,
+  viewerMemory,
   match = null,
   typeAhead,
   autoselect = false,
@@ -99,14 +103,15 @@ const settings: EditorSettings = $derived({
 onMount(() => {
   let isGone = false;
   void import('./code-editor.ts')
-    .then(({ CodeEditorView: View }) => {
+    .then(({ CodeEditorView: View, continueFrom }) => {
       if (isGone || host === undefined) return;
       const root = host.attachShadow({ mode: 'open', delegatesFocus: true });
       const events: EditorEvents = {
         onedit: (next, edits) => onedit?.(next, edits),
         onescape: () => onescape?.(),
       };
-      view = new View(root, text, settings, events, memory);
+      const start = memory?.left || !viewerMemory ? memory : continueFrom(viewerMemory, text);
+      view = new View(root, text, settings, events, start);
       if (memory) memory.left = undefined;
     })
     .catch(() => {
@@ -186,10 +191,13 @@ export function reveal(at: number): void {
 
 /**
  * Stops typed characters from triggering shortcuts. Outside the shadow root the event target is this div, which does
- * not look like a text field.
+ * not look like a text field. In a viewer's text, E still starts an edit.
  */
 function onkeydown(event: KeyboardEvent): void {
   if (!event.ctrlKey && !event.metaKey && !event.altKey) event.stopPropagation();
+  const isInFind = event.composedPath()[0] instanceof HTMLInputElement;
+  if (readOnly && !isInFind && isPressed(event, 'e') && app.shortcuts.run('e'))
+    event.preventDefault();
 }
 
 /** Hides a character that is typed with AltGr from CodeMirror too, which would run Ctrl-Alt-[ instead of typing it. */

@@ -86,6 +86,8 @@ export interface EditorMemory {
   match?: TextMatch;
   left?:
     | {
+        /** Identifies the text to which the selection refers, without retaining it. */
+        textHash: number;
         selection: EditorSelection;
         scroll: StateEffect<unknown> | undefined;
         /** The serialised text and undo history. A viewer leaves none, so that it retains no value. */
@@ -180,7 +182,7 @@ export class CodeEditorView {
       this.#settings.of(extensionsOf(settings)),
     ];
     // CodeMirror counts a CRLF as one character.
-    const selection = within(text.replaceAll('\r\n', '\n'), left?.selection);
+    const selection = selectionIn(text.replaceAll('\r\n', '\n'), left);
     const state =
       left?.undo?.notation === settings.notation
         ? EditorState.fromJSON(left.undo.state, { extensions }, KEPT_FIELDS)
@@ -286,7 +288,8 @@ export class CodeEditorView {
     const { state } = this.#view;
     const { readOnly, notation } = this.#current;
     const undo = readOnly ? null : { notation, state: state.toJSON(KEPT_FIELDS) };
-    return { selection: state.selection, scroll: this.#scroll, undo };
+    const textHash = hashOf(state.doc.toString());
+    return { textHash, selection: state.selection, scroll: this.#scroll, undo };
   }
 
   focus(): void {
@@ -298,10 +301,24 @@ export class CodeEditorView {
   }
 }
 
-/** Returns the main selection, limited to a text that may have become shorter. */
-function within(text: string, selection: EditorSelection | undefined): EditorSelection {
-  const { anchor = 0, head = 0 } = selection?.main ?? {};
-  return EditorSelection.single(Math.min(anchor, text.length), Math.min(head, text.length));
+/** Returns where an editor starts that replaces a viewer: at its position and caret, if the text is the same. */
+export function continueFrom({ left }: EditorMemory, text: string): EditorMemory {
+  if (left === undefined || left.textHash !== hashOf(text.replaceAll('\r\n', '\n'))) return {};
+  return { left: { ...left, selection: EditorSelection.single(left.selection.main.head) } };
+}
+
+/** Returns the previous selection. If the text has changed, that would select other characters, so only a caret remains. */
+function selectionIn(text: string, left: EditorMemory['left']): EditorSelection {
+  const { anchor = 0, head = 0 } = left?.selection.main ?? {};
+  if (left !== undefined && left.textHash === hashOf(text))
+    return EditorSelection.single(anchor, head);
+  return EditorSelection.single(Math.min(head, text.length));
+}
+
+function hashOf(text: string): number {
+  let hash = text.length;
+  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) | 0;
+  return hash;
 }
 
 /** A viewer has no history, because CodeMirror's Ctrl+U undoes changes even in a read-only editor. */

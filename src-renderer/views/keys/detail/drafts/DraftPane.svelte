@@ -6,6 +6,7 @@ import Notice from '#components/Notice.svelte';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { keysMessages } from '../../messages.ts';
 import CodeEditor from '../code-editor/CodeEditor.svelte';
+import type { EditorMemory } from '../code-editor/code-editor.ts';
 import type { TypeAhead } from '../code-editor/type-ahead.svelte.ts';
 import { kindLabel } from '../kind-label.ts';
 import { keyDetailMessages } from '../messages.ts';
@@ -16,11 +17,12 @@ interface Props {
   draft: Draft;
   /** The editor takes the focus only if this is waiting. A revisited draft leaves the focus in the list. */
   typeAhead?: TypeAhead | undefined;
+  viewerMemory?: EditorMemory | undefined;
   wrap: boolean;
   onback: () => void;
 }
 
-const { draft, typeAhead, wrap, onback }: Props = $props();
+const { draft, typeAhead, viewerMemory, wrap, onback }: Props = $props();
 const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
@@ -97,6 +99,7 @@ function editAsText(ending: DraftLineEnding): void {
   baseline={draft.baseText}
   {issue}
   memory={draft.hasSecrets ? undefined : draft.editorMemory}
+  {viewerMemory}
   {typeAhead}
   autoselect={!draft.isChanged && draft.mode === 'text' && !draft.text.includes('\n')}
   onedit={(text) => draft.type(text)}

@@ -1,14 +1,21 @@
 <script lang="ts">
 // Shows a comparison that has no result: it is running, has failed or was cancelled.
-import { errorText } from '#api/client.ts';
+import { asCallError, errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Meter from '#components/Meter.svelte';
+import ReadableRanges from '#components/ReadableRanges.svelte';
 import { useMessages, useT } from '#lib/context.ts';
 import type { DiffModel } from './diff-model.svelte.ts';
 import { diffMessages } from './messages.ts';
 
-const { model }: { model: DiffModel } = $props();
+interface Props {
+  model: DiffModel;
+  /** Compares only a prefix or key that the user can read. */
+  onchoose: (key: string, isPrefix: boolean) => void;
+}
+
+const { model, onchoose }: Props = $props();
 const t = useT();
 const w = useMessages(diffMessages);
 
@@ -21,6 +28,9 @@ const { read = 0, total = 0 } = $derived(model.result?.progress ?? { read: 0, to
     text={model.error === null ? undefined : errorText(model.error)}
     testid="diff-failed"
   >
+    {#if model.error !== null && asCallError(model.error).code === 'PermissionDenied'}
+      <ReadableRanges omitsRanges {onchoose} />
+    {/if}
     <Button onclick={() => model.refresh()}>{t('common.retry')}</Button>
   </EmptyState>
 {:else}

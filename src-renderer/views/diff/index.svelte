@@ -88,10 +88,10 @@ let choice = $state.raw<ApplyChoice | null>(null);
 let checked = $state.raw<{ from: SideName; product: StoreProduct } | null>(null);
 let isChecked = $state(false);
 
-/** A restricted user starts with the first prefix that they can read. */
+/** A restricted user's form starts with a prefix that they can read. A requested comparison is never narrowed. */
 function withReadablePrefix(given: ViewParams): ViewParams {
-  const [first] = access.readable;
-  if (first === undefined || given.prefix || given.key) return given;
+  const first = access.readable.find(({ rangeEnd }) => rangeEnd === undefined);
+  if (first === undefined || given.prefix || given.key || given.to) return given;
   return { ...given, [first.isPrefix ? 'prefix' : 'key']: displayBytes(first.key) };
 }
 
@@ -110,6 +110,10 @@ function showParams(next: ViewParams): void {
 
 function compare(left: SideForm, right: SideForm, more: ViewParams = {}): void {
   showParams({ ...paramsOf(left, right, request.isKey), ...more });
+}
+
+function narrow(prefix: string, isPrefix: boolean): void {
+  showParams(paramsOf({ ...request.left, prefix }, { ...request.right, prefix }, !isPrefix));
 }
 
 function startApply({ to }: Direction, entry?: DiffEntry): void {
@@ -176,7 +180,7 @@ function closeCopy(hasWritten: boolean): void {
       {@const aloneText = can(cluster, 'etcd') ? 'noLiveText' : 'noEtcdText'}
       <EmptyState title={w('chooseTitle')} text={w(isAlone ? aloneText : 'chooseText')} />
     {:else if result === null}
-      <ScanState {model} />
+      <ScanState {model} onchoose={narrow} />
     {:else}
       <ResultPane {client} {result} {wording} onapply={startApply} />
     {/if}

@@ -13,7 +13,7 @@ import { type Arrival, Hold, type HoldReason } from './hold.svelte.ts';
 import { Lag, ObservedRevisions } from './lag.svelte.ts';
 import { RateHistory } from './rate-history.svelte.ts';
 import type { SavedWatch } from './saved-watches.ts';
-import { isEveryKey, targetEnd, type WatchTarget } from './watch-target.ts';
+import { targetEnd, type WatchTarget } from './watch-target.ts';
 
 /** Flushes without waiting for a frame at this many events, because a background tab gets no frames. */
 export const MAX_WAITING_EVENTS = 5_000;
@@ -255,7 +255,7 @@ export class WatchSession {
       packed: true,
       progress: true,
       observesLeases: only !== 'put',
-      ...(isEveryKey(target) && { acceptsReadable: true }),
+      ...(target.scope !== 'key' && { acceptsReadable: true }),
       ...guard,
     };
     // An item can replace the stream, which discards the rest of its batch.

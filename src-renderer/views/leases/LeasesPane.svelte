@@ -81,9 +81,17 @@ afterLastRow(
 export function focus(): void {
   (list ?? search)?.focus();
 }
+
+/** Opens the lease whose ID was typed. For other text, the focus moves to the results. */
+function enter(): void {
+  const listedId = leaseIdReadings(table.query).find((id) => table.has(id));
+  const id = listedId ?? (rows.length === 0 ? unlistedId : undefined);
+  if (id !== undefined) model.open(id);
+  focus();
+}
 </script>
 
-<LeasesBar bind:search {model} {cluster} onenter={() => (rows.length === 0 && unlistedId !== undefined ? model.open(unlistedId) : focus())} />
+<LeasesBar bind:search {model} {cluster} onenter={enter} />
 <div class="split beside" class:open={table.loaded && model.detail !== null}>
   <div class="pane">
     {#if table.filter === 'noKeys' && table.loaded && table.scope === undefined}

@@ -53,10 +53,11 @@ function describeRole(
   if (spans.length === 0) {
     return `${name} cannot ${right} any keys; ask an administrator for a role with ${right} permission`;
   }
-  const places = spans.slice(0, MAX_LISTED).map(describe).join(', ');
-  const more = spans.length > MAX_LISTED ? ` and ${spans.length - MAX_LISTED} more` : '';
+  const more = spans.length > MAX_LISTED ? [`${spans.length - MAX_LISTED} more`] : [];
+  const listed = [...spans.slice(0, MAX_LISTED).map(describe), ...more];
+  const places = new Intl.ListFormat('en-GB').format(listed);
   const how = takesPrefix ? ' with --prefix' : '';
-  return `${name} can ${right} only ${places}${more}; limit the command to these keys${how}`;
+  return `${name} can ${right} only ${places}; limit the command to these keys${how}`;
 }
 
 function describe({ start, end }: Span): string {

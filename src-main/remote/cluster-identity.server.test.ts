@@ -101,6 +101,7 @@ const CALLS: Record<string, Call> = {
   },
   leases: (c) => c.leases(),
   memberList: (c) => c.memberList(),
+  confirmQuorum: (c) => c.confirmQuorum({}),
   memberListAt: (c, url) => c.memberListAt(url),
   memberAdd: (c) => c.memberAdd({ peerURLs: ['http://127.0.0.1:1'], isLearner: true }),
   memberRemove: (c) => c.memberRemove(1n),

@@ -111,7 +111,7 @@ describe.runIf(hasEtcd)('raftdeck keys on single keys', () => {
     expect(await result('get', '/i/a')).toBe('one\n');
   });
 
-  it.each(['/u/a', "-u/it's $x\\n"])(
+  it.each(['/hint/a', "-u/it's $x\\n"])(
     'prints a command that restores the deleted key %s',
     async (key) => {
       await result('put', '--', key, 'one');

@@ -79,6 +79,7 @@ export class KeysModel {
   /** The key that the user chose last, in display form. */
   #chosen: string | undefined;
   #hasListed = false;
+  #hasChosenRange = false;
   /** The value from the previous call to `reloadOnRecovery`. */
   #outage: KeysModel['outage'] | undefined;
 
@@ -295,9 +296,11 @@ export class KeysModel {
   /** Shows a restricted user the keys that they can read, once their permissions are known. */
   listReadableKeys(): void {
     const { browser } = this;
-    if (this.#firstReadableRange !== '' && !browser.pages.loaded) {
-      void browser.start(browser.text || this.#firstReadableRange);
-    }
+    if (this.#firstReadableRange === '') return;
+    // From then on, an empty text is the user's choice of all readable keys.
+    const text = browser.text || (this.#hasChosenRange ? '' : this.#firstReadableRange);
+    this.#hasChosenRange = true;
+    if (text !== '' && !browser.pages.loaded) void browser.start(text);
   }
 
   get #firstReadableRange(): string {

@@ -100,8 +100,13 @@ test(
     await expect(page.getByTestId('key-row')).toHaveText(/\/config\/limits/);
     await expect(page.getByTestId('key-name')).toContainText('/config/limits');
     await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live');
+    const allReadable = readable.getByRole('button', { name: 'All readable keys' });
+    await allReadable.click();
+    await expect(page.getByTestId('key-row')).toHaveCount(3);
     await goTo(page, 'overview');
     await goTo(page, 'keys');
+    await expect(page.getByTestId('key-row')).toHaveCount(3);
+    await expect(allReadable).toHaveAttribute('aria-pressed', 'true');
     await page.getByTestId('keys-readable').getByRole('button', { name: '/billing/' }).click();
     await expect(page.getByTestId('key-row')).toHaveCount(2);
     await goTo(page, 'watch');

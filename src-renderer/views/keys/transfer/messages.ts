@@ -106,9 +106,9 @@ const en = {
   run: { one: 'Import {n} key', other: 'Import {n} keys' },
   running: 'Written so far: {n}',
   forbidden: {
-    one: 'This user may not change {keys}. Remove it from the file, or change the prefix.',
+    one: 'This user may not change {keys}. Remove it from the file or change the prefix, or keep its value if the list shows one.',
     other:
-      'This user may not change {n} keys: {keys}. Remove them from the file, or change the prefix.',
+      'This user may not change {n} keys: {keys}. Remove them from the file or change the prefix, or keep the values that the list shows.',
   },
   unreadable: 'Cannot read the file: {error}',
   another: 'Choose another file…',
@@ -205,7 +205,8 @@ const zh: Translation<typeof en> = {
   import: '导入',
   run: '导入 {n} 个键',
   running: '已写入 {n} 个键',
-  forbidden: '该用户无权更改 {n} 个键：{keys}。请将其从文件中删除，或更改前缀。',
+  forbidden:
+    '该用户无权更改 {n} 个键：{keys}。请将其从文件中删除或更改前缀；列表中显示了现有值的键也可以保留该值。',
   unreadable: '无法读取文件：{error}',
   another: '另选文件…',
   cancel: '取消',

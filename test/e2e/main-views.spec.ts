@@ -26,7 +26,9 @@ test('the five main views show a live cluster', async ({ page, etcd3 }) => {
 
   await test.step('Storage', async () => {
     await goTo(page, 'storage');
-    await expect(page.getByTestId('storage-say')).toHaveText(/being measured|has enough space/);
+    // The cluster is shared, so an earlier test may have compacted it.
+    const forecasts = /being measured|has enough space|The space lasts/;
+    await expect(page.getByTestId('storage-say')).toHaveText(forecasts);
   });
 
   await test.step('ZooKeeper, Consul', async () => {

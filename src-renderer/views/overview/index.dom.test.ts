@@ -60,7 +60,7 @@ test('shows the plan with its commands and warnings, and marks the member that d
   expect((await find('step-command')).textContent).toContain(
     `raftdeck backup --to 'a b' --cluster ${cluster.id}`,
   );
-  expect((await find('step-warning')).textContent).toContain('Requests to the member fail');
+  expect((await find('step-warning')).textContent).toContain('requests to it fail');
   expect((await find('node-n1')).textContent).toContain('Data differs');
   expect((await find('node-n2')).textContent).toContain('In sync');
   expect(view.querySelectorAll('[data-testid=ring-differs]')).toHaveLength(1);

@@ -35,5 +35,5 @@ it('counts all forbidden keys, but keeps and names only the first', () => {
 });
 
 it('shortens a long key, and escapes its control characters', () => {
-  expect(() => check(`\x1b${'x'.repeat(300)}`).finish()).toThrow(/key \\x1bx{196}…$/);
+  expect(() => check(`\x1b${'x'.repeat(300)}`).finish()).toThrow(/key: \\x1bx{196}…$/);
 });

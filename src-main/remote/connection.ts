@@ -51,6 +51,7 @@ import {
   type RequestsRequest,
   type RequestsResponse,
 } from '#proto/raftdeck/recorder.ts';
+import { DeniedStatuses } from './denied-statuses.ts';
 import { parseEndpoint } from './endpoint.ts';
 import {
   isAbandoned,
@@ -72,6 +73,7 @@ import { ATTEMPT_TIMEOUT_MS, FAIL_OVER_MS } from './retry-policy.ts';
 const MAINTENANCE_TIMEOUT_MS = 120_000;
 
 const AGREED_MEMBERS = MemberListRequest.create({ linearizable: true });
+const LOCAL_MEMBERS = MemberListRequest.create({ linearizable: false });
 
 /** `isDenied` means that no key could be read. */
 interface QuorumRead {
@@ -85,6 +87,7 @@ type PinnedMember = 'range' | 'rangeStream' | 'txn' | 'leaseTimeToLive' | 'mayBe
 export class EtcdConnection extends FailOver {
   readonly #versions = new MemberVersions(this, this.clock);
   readonly #leaseQueries = new LeaseQueries(this, this.leaders);
+  readonly #deniedStatuses = new DeniedStatuses(() => this.permissions.denial());
 
   /** Returns whether any member may have this version-specific behaviour. Returns true if no version is known. */
   async mayBe(fact: EtcdFact, endpoints: readonly string[] = this.endpoints): Promise<boolean> {
@@ -221,8 +224,10 @@ export class EtcdConnection extends FailOver {
   }
 
   memberList(options?: CallOptions): Promise<MemberListResponse> {
-    const request = { ...MemberListRequest.create(), linearizable: false };
-    return this.read(ClusterService.memberList, request, { ...options, requireLeader: false });
+    return this.read(ClusterService.memberList, LOCAL_MEMBERS, {
+      ...options,
+      requireLeader: false,
+    });
   }
 
   /**
@@ -293,11 +298,10 @@ export class EtcdConnection extends FailOver {
 
   /** Returns the status of one member. */
   async status(endpoint: string, options: CallOptions = {}): Promise<StatusResponse> {
-    const status = await this.at(
+    const status = await this.#deniedStatuses.send(
       endpoint,
-      MaintenanceService.status,
-      StatusRequest.create(),
-      options,
+      () => this.at(endpoint, MaintenanceService.status, StatusRequest.create(), options),
+      () => this.at(endpoint, ClusterService.memberList, LOCAL_MEMBERS, options),
     );
     this.leaders.note(parseEndpoint(endpoint).url, status);
     return status;

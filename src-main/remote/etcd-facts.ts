@@ -46,7 +46,8 @@ export const ETCD_FACTS = {
       ['3.5.28', '3.5.31'],
       ['3.6.0', '3.6.11'],
     ],
-    workaround: 'A permission error counts as a response from a live member.',
+    workaround:
+      'A permission error counts as a response from a live member, which is then polled with MemberList.',
   },
   watchHidesStaleToken: {
     behaviour: 'A watch with an expired token is rejected with "permission denied".',

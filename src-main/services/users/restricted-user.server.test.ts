@@ -17,65 +17,81 @@ import { permission } from './testing/auth-rig.ts';
 
 const NEWEST = builtEtcd('3.7.4');
 
-describe.skipIf(NEWEST === undefined)('a user with a password', inFull, () => {
-  let store: Store;
+/** Starts a shared store for the enclosing suite. */
+function useSharedStore(command: string | undefined) {
+  const shared = { store: undefined as unknown as Store };
   beforeAll(async () => {
-    store = await startSharedStore({ engine: 'etcd', command: [NEWEST as string] });
+    shared.store = await startSharedStore({ engine: 'etcd', command: [command as string] });
   });
-  afterAll(() => store?.dispose());
+  afterAll(() => shared.store?.dispose());
+  return shared;
+}
 
-  const setRanges = (...ranges: string[]) =>
-    setRole(store.etcd, {
-      name: 'team',
-      permissions: ranges.map((one) => permission('both', one)),
+function setRanges({ etcd }: Store, ...ranges: string[]) {
+  return setRole(etcd, { name: 'team', permissions: ranges.map((one) => permission('both', one)) });
+}
+
+async function logIn({ url }: Store) {
+  const app = await openApp(await tempDir());
+  onTestFinished(() => app.close());
+  const client = new TestClient(app);
+  const profile = { name: 'team', endpoints: [url], timeoutSeconds: 60 };
+  const { id: clusterId } = await client.call('clusters.addRemote', profile);
+  await client.call('users.logIn', { clusterId, name: 'team', password: 'word' });
+  return { client, clusterId };
+}
+
+describe.for([
+  { version: '3.7.4', poll: '"Status"' },
+  // This version reports its status only to root.
+  { version: '3.6.11', poll: '"MemberList"' },
+])('an idle window on etcd $version', inFull, ({ version, poll }) => {
+  const command = builtEtcd(version);
+
+  describe.skipIf(command === undefined)('with a password', () => {
+    const shared = useSharedStore(command);
+
+    /** Returns etcd's own count of the calls with this label. */
+    async function handled(label: string): Promise<number> {
+      const lines = (await (await fetch(`${shared.store.url}/metrics`)).text()).split('\n');
+      return lines
+        .filter((line) => line.startsWith('grpc_server_handled_total') && line.includes(label))
+        .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+    }
+
+    it.each([
+      ['with a few prefixes', ['/app/*', '/scratch/*'], 0],
+      // A slow response makes the client probe its connection, for which this user has no key.
+      ['who can read nothing', [], 3],
+    ])('repeats no denied poll of a user %s', async (_, ranges, allowed) => {
+      await setRanges(shared.store, ...ranges);
+      const { client, clusterId } = await logIn(shared.store);
+      const overviews = client.open('cluster.overview', { clusterId }).items;
+      client.open('storage.follow', { clusterId });
+      const pollsPass = async (count: number) => {
+        const before = await handled(poll);
+        await until('the polls', async () => (await handled(poll)) >= before + count, 200_000);
+      };
+      await client.call('users.current', { clusterId });
+      await client.call('diagnosis.run', { clusterId, depth: 'full' });
+      await pollsPass(10);
+      const denied = await handled('"PermissionDenied"');
+      await pollsPass(15);
+      await client.call('users.current', { clusterId, isPoll: true });
+      expect((await handled('"PermissionDenied"')) - denied).toBeLessThanOrEqual(allowed);
+      expect(overviews.at(-1)?.cluster).toMatchObject({ health: 'healthy' });
+      expect(overviews.at(-1)?.cluster.needsLogin).toBeUndefined();
     });
-  const put = (key: string) => store.etcd.put({ key: Buffer.from(key) });
-
-  async function logIn() {
-    const app = await openApp(await tempDir());
-    onTestFinished(() => app.close());
-    const client = new TestClient(app);
-    const profile = { name: 'team', endpoints: [store.url], timeoutSeconds: 60 };
-    const { id: clusterId } = await client.call('clusters.addRemote', profile);
-    await client.call('users.logIn', { clusterId, name: 'team', password: 'word' });
-    return { client, clusterId };
-  }
-
-  /** Returns etcd's own count of the calls with this label. */
-  async function handled(label: string): Promise<number> {
-    const lines = (await (await fetch(`${store.url}/metrics`)).text()).split('\n');
-    return lines
-      .filter((line) => line.startsWith('grpc_server_handled_total') && line.includes(label))
-      .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
-  }
-
-  it.each([
-    ['with a few prefixes', ['/app/*', '/scratch/*'], 0],
-    // A slow response makes the client probe its connection, for which this user has no key.
-    ['who can read nothing', [], 3],
-  ])('repeats no denied poll in an idle window %s', async (_, ranges, allowed) => {
-    await setRanges(...ranges);
-    const { client, clusterId } = await logIn();
-    const overviews = client.open('cluster.overview', { clusterId }).items;
-    client.open('storage.follow', { clusterId });
-    const pollsPass = async (count: number) => {
-      const before = await handled('"Status"');
-      await until('the polls', async () => (await handled('"Status"')) >= before + count, 200_000);
-    };
-    await client.call('users.current', { clusterId });
-    await client.call('diagnosis.run', { clusterId, depth: 'full' });
-    await pollsPass(10);
-    const denied = await handled('"PermissionDenied"');
-    await pollsPass(15);
-    await client.call('users.current', { clusterId, isPoll: true });
-    expect((await handled('"PermissionDenied"')) - denied).toBeLessThanOrEqual(allowed);
-    expect(overviews.at(-1)?.cluster).toMatchObject({ health: 'healthy' });
-    expect(overviews.at(-1)?.cluster.needsLogin).toBeUndefined();
   });
+});
+
+describe.skipIf(NEWEST === undefined)('a user with a password', inFull, () => {
+  const shared = useSharedStore(NEWEST);
+  const put = (key: string) => shared.store.etcd.put({ key: Buffer.from(key) });
 
   it('watches all readable keys in order, and follows the role', async () => {
-    await setRanges('/app/*', '/scratch/*');
-    const { client, clusterId } = await logIn();
+    await setRanges(shared.store, '/app/*', '/scratch/*');
+    const { client, clusterId } = await logIn(shared.store);
     const all = { clusterId, key: bytes(''), rangeEnd: Uint8Array.of(0), acceptsReadable: true };
     const { items, ends } = client.open('watch.open', all);
     const watched = () => items.findLast((item) => item.kind === 'opened')?.ranges?.length;
@@ -85,21 +101,21 @@ describe.skipIf(NEWEST === undefined)('a user with a password', inFull, () => {
     for (const key of ['/scratch/1', '/many/2', '/app/3', '/scratch/4']) await put(key);
     await expect.poll(keys).toEqual(['/scratch/1', '/app/3', '/scratch/4']);
 
-    await setRanges('/app/*', '/scratch/*', '/one');
+    await setRanges(shared.store, '/app/*', '/scratch/*', '/one');
     await client.call('users.current', { clusterId });
     await until('the new range', () => watched() === 3);
     await put('/one');
     await expect.poll(keys).toEqual(['/scratch/1', '/app/3', '/scratch/4', '/one']);
 
-    await setRanges(...Array.from({ length: MAX_RANGES + 1 }, (_, i) => `/r/${i}/*`));
+    await setRanges(shared.store, ...Array.from({ length: MAX_RANGES + 1 }, (_, i) => `/r/${i}/*`));
     await client.call('users.current', { clusterId });
     await until('the end', () => ends.length > 0);
     expect(items.at(-1)).toMatchObject({ error: expect.stringContaining('separate ranges') });
   });
 
   it('gets a preview as soon as the role has been widened', async () => {
-    await setTeamRole(store);
-    const { client, clusterId } = await logIn();
+    await setTeamRole(shared.store);
+    const { client, clusterId } = await logIn(shared.store);
     const preview = async () => {
       const scope = { kind: 'prefix', prefix: bytes('/registry/') } as const;
       const { ends } = client.open('keys.bulkCheck', {
@@ -111,7 +127,7 @@ describe.skipIf(NEWEST === undefined)('a user with a password', inFull, () => {
       return ends[0]?.message;
     };
     expect(await preview()).toContain('team may not change 1 key: /registry/pods/shop/web');
-    await setTeamRole(store, ['/registry/']);
+    await setTeamRole(shared.store, ['/registry/']);
     expect(await preview()).toBeUndefined();
   });
 });

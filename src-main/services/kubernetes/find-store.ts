@@ -8,7 +8,14 @@ import type { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
 import { BUILT_IN_KINDS, type ObjectPath, possiblePrefixes } from './object-keys.ts';
-import { below, hasCode, intersect, type KeyRange, readableRanges } from './readable-ranges.ts';
+import {
+  below,
+  hasCode,
+  intersect,
+  type KeyRange,
+  type UserAccess,
+  within,
+} from './readable-ranges.ts';
 
 const DEFAULT_STORE = below('/registry/');
 /** Every store has this small folder, so it identifies a large default store without a count of all its keys. */
@@ -31,7 +38,7 @@ export type Pacer = (send: () => Promise<RangeResponse>) => Promise<RangeRespons
 /** Returns the prefixes in order. A restricted user's search covers the ranges that the user may read. */
 export async function findPrefixes(
   etcd: EtcdConnection,
-  user: string | null,
+  access: UserAccess,
   signal: AbortSignal,
   { pace = (send) => send(), isLarge = false }: { pace?: Pacer; isLarge?: boolean } = {},
 ): Promise<string[]> {
@@ -50,8 +57,8 @@ export async function findPrefixes(
     await searchAll([ANY_STORE]);
   } catch (error) {
     if (!hasCode(error, 'PermissionDenied')) throw error;
-    if (user !== null)
-      await searchAll((await readableRanges(etcd, user, ANY_STORE, signal)).ranges);
+    const { kind, keys } = await access.fresh();
+    if (kind === 'restricted') await searchAll(within(ANY_STORE, keys.readSpans));
   }
   return search.prefixes.sort();
 }
@@ -153,9 +160,9 @@ function folderOf(key: Buffer, depth: number): Buffer | null {
 /** Like findPrefixes, for a connection test: a search that fails or takes too long finds nothing. */
 export async function isKubernetesStore(
   etcd: EtcdConnection,
-  user: string | null,
+  access: UserAccess,
   timeoutMs: number,
 ): Promise<boolean> {
-  const prefixes = await findPrefixes(etcd, user, AbortSignal.timeout(timeoutMs)).catch(() => []);
+  const prefixes = await findPrefixes(etcd, access, AbortSignal.timeout(timeoutMs)).catch(() => []);
   return prefixes.length > 0;
 }

@@ -33,18 +33,13 @@ export function kubernetesStoreHandlers(
           const source = cluster(input);
           return pausable(sink, async function* (signal) {
             const { takeInventory } = await import('./inventory.ts');
-            const { etcd, values, access } = source;
-            const inventory = await takeInventory(
-              { etcd, values, user: access.name },
-              input.store,
-              {
-                isPaced: can(source.description, 'live'),
-                clock: source.times.clock,
-                signal,
-                policy: replayPolicy(input, source.storage),
-                onProgress: (progress) => sink.push({ kind: 'progress', progress }),
-              },
-            );
+            const inventory = await takeInventory(source, input.store, {
+              isPaced: can(source.description, 'live'),
+              clock: source.times.clock,
+              signal,
+              policy: replayPolicy(input, source.storage),
+              onProgress: (progress) => sink.push({ kind: 'progress', progress }),
+            });
             yield { kind: 'done', inventory } as const;
           });
         },
@@ -80,7 +75,7 @@ async function* exportManifests(
   const reader = new StoreReader({
     etcd,
     keys: readerOf(cluster),
-    user: access.name,
+    user: access,
     readObject,
     ...times,
     signal,

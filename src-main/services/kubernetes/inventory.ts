@@ -4,16 +4,16 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { scanVersions, type VersionScanOptions } from '../storage/version-scan.ts';
 import { InventoryTally, MAX_LISTED, topBy } from './inventory-tally.ts';
 import { type Decrypter, objectReader } from './read-object.ts';
-import { below, readableRanges } from './readable-ranges.ts';
+import { below, readableRanges, type UserAccess } from './readable-ranges.ts';
 
 /** Scans a store. For a restricted user, it scans the prefixes that the user may read. */
 export async function takeInventory(
-  { etcd, user, values }: { etcd: EtcdConnection; user: string | null; values: Decrypter },
+  { etcd, access, values }: { etcd: EtcdConnection; access: UserAccess; values: Decrypter },
   store: string,
   options: Omit<VersionScanOptions, 'prefix'>,
 ): Promise<Inventory> {
   const readObject = await objectReader(values);
-  const { ranges, isRestricted } = await readableRanges(etcd, user, below(store), options.signal);
+  const { ranges, isRestricted } = await readableRanges(etcd, access, below(store), options.signal);
   const parts: ReturnType<InventoryTally['report']>[] = [];
   for (const { key: prefix } of ranges.filter(({ key, end }) => prefixEnd(key).equals(end))) {
     const { collector } = await scanVersions(

@@ -26,6 +26,7 @@ import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { openApp, TestClient, text } from '../testing/client.ts';
+import { ClusterAccess } from '../users/access.ts';
 import { findPrefixes, type Pacer } from './find-store.ts';
 import { StoreFinder } from './store-finder.ts';
 import { fillStore, storedValue } from './testing/fill-store.ts';
@@ -57,6 +58,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
   const { signal } = new AbortController();
   let member: TestMember;
   let etcd: EtcdConnection;
+  const anonymous = () => new ClusterAccess({ etcd, clock: systemClock, name: () => null });
   let app: App;
   let client: TestClient;
 
@@ -105,7 +107,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
   it('stays recognised after its keys are deleted, until the connection changes', async () => {
     const idle = { observe: () => ({ dispose() {} }), poke() {} };
     const monitor = idle as unknown as ClusterMonitor;
-    const finder = new StoreFinder({ etcd, monitor, access: { name: null } }, systemClock);
+    const finder = new StoreFinder({ etcd, monitor, access: anonymous() }, systemClock);
     await fillStore(etcd);
     await finder.find();
     await remove('/registry/');
@@ -122,7 +124,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       '/git/pods/shop/web',
       '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"web","namespace":"shop"}}',
     );
-    expect(await findPrefixes(etcd, null, signal)).toEqual([]);
+    expect(await findPrefixes(etcd, anonymous(), signal)).toEqual([]);
 
     await Promise.all(
       ['/clusters/a/registry/', '/clusters/b/registry/'].map((one) => fillStore(etcd, one)),
@@ -133,12 +135,12 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       storedValue('/registry/example.com/widgets/team-0/w-0'),
     );
     const range = vi.spyOn(etcd, 'range');
-    expect(await findPrefixes(etcd, null, signal)).toEqual([
+    expect(await findPrefixes(etcd, anonymous(), signal)).toEqual([
       ...['/clusters/a/registry/', '/clusters/b/registry/', '/kubernetes.io/', '/tenant/'],
     ]);
     expect(range.mock.calls.length).toBeLessThan(25);
     range.mockRestore();
-    expect(await findPrefixes(etcd, null, signal, { isLarge: true })).toHaveLength(4);
+    expect(await findPrefixes(etcd, anonymous(), signal, { isLarge: true })).toHaveLength(4);
   });
 
   it('is found in a large database without a count of its keys', async () => {
@@ -154,7 +156,9 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       counted += response.count;
       return response;
     };
-    expect(await findPrefixes(etcd, null, signal, { isLarge: true, pace })).toContain('/registry/');
+    expect(await findPrefixes(etcd, anonymous(), signal, { isLarge: true, pace })).toContain(
+      '/registry/',
+    );
     expect(counted).toBeLessThan(storeKeys);
   });
 

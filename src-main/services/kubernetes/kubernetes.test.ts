@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { touchedPrefix } from '#common/kubernetes/store.ts';
+import { spansWith } from '#common/users/spans.ts';
 import { CASE_PREFIX, SPAN_CASES } from '#common/users/testing/span-cases.ts';
 import { inFull } from '#test/support/full.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
@@ -10,7 +11,7 @@ import { isRecreatedBy } from './generated.ts';
 import { HistoryClock } from './history-clock.ts';
 import { InventoryTally } from './inventory-tally.ts';
 import { BUILT_IN_KINDS, parsePath } from './object-keys.ts';
-import { below, permittedParts } from './readable-ranges.ts';
+import { below, within } from './readable-ranges.ts';
 
 describe('object keys', () => {
   it('give the kind, namespace and name that the API server reports', () => {
@@ -58,7 +59,7 @@ it.each([
 
 it.each(SPAN_CASES)('limits a scan to $title', ({ permissions, readable }) => {
   const range = below(CASE_PREFIX);
-  const parts = permittedParts(range, permissions);
+  const parts = within(range, spansWith(permissions, 'read'));
   if (readable === 'part') {
     expect([[], [range]]).not.toContainEqual(parts);
     for (const { end } of parts) expect(end.toString()).toMatch(/^\/app/);

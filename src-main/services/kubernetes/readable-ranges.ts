@@ -2,9 +2,10 @@
 import { prefixEnd, successor } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import * as spans from '#common/users/spans.ts';
-import type { Permission } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { currentUser } from '../users/users.ts';
+import type { ClusterAccess } from '../users/access.ts';
+
+export type UserAccess = Pick<ClusterAccess, 'fresh'>;
 
 export interface KeyRange {
   key: Buffer;
@@ -26,12 +27,8 @@ export function only(key: Buffer): KeyRange {
   return { key, end: successor(key) };
 }
 
-/** Returns the parts of a range that the permissions allow to read. */
-export function permittedParts(range: KeyRange, permissions: readonly Permission[]): KeyRange[] {
-  return within(range, spans.spansWith(permissions, 'read'));
-}
-
-function within(range: KeyRange, others: readonly spans.Span[]): KeyRange[] {
+/** Returns the parts of a range that lie in the spans. */
+export function within(range: KeyRange, others: readonly spans.Span[]): KeyRange[] {
   return spans
     .intersect(others, [spans.toSpan(range.key, range.end)])
     .map(({ start, end }) => ({ key: Buffer.from(start), end: Buffer.from(end ?? [0]) }));
@@ -43,11 +40,11 @@ export function hasCode(error: unknown, code: 'PermissionDenied' | 'Compacted'):
 
 /**
  * Returns the parts of a range that the user may read, in order and without overlap. Throws PermissionDenied if access
- * to the range is restricted and the user's name is unknown.
+ * to the range is restricted and the permissions are unknown.
  */
 export async function readableRanges(
   etcd: EtcdConnection,
-  user: string | null,
+  access: UserAccess,
   range: KeyRange,
   signal: AbortSignal,
 ): Promise<{ ranges: KeyRange[]; isRestricted: boolean }> {
@@ -56,9 +53,11 @@ export async function readableRanges(
   try {
     await etcd.range({ ...probe, serializable: true }, { signal, requireLeader: false });
   } catch (error) {
-    if (hasCode(error, 'PermissionDenied') && user !== null) {
-      const permissions = (await currentUser(etcd, user))?.permissions ?? [];
-      return { ranges: permittedParts(range, permissions), isRestricted: true };
+    if (hasCode(error, 'PermissionDenied')) {
+      const { kind, keys } = await access.fresh();
+      if (kind === 'unknownName') return { ranges: [], isRestricted: true };
+      if (kind === 'restricted')
+        return { ranges: within(range, keys.readSpans), isRestricted: true };
     }
     if (!hasCode(error, 'Compacted')) throw error;
   }

@@ -12,7 +12,7 @@ it.each([
   const clock = new FakeClock();
   const observe = vi.fn();
   const range = async () => RangeResponse.create({ count });
-  const source = { etcd: { range }, monitor: { observe }, access: { name: null } };
+  const source = { etcd: { range }, monitor: { observe } };
   const find = vi.spyOn(new StoreFinder(source as unknown as StoreSource, clock), 'find');
   for (let second = 0; second < 60; second++) {
     observe.mock.lastCall?.[0]({ cluster: { upCount: 1 }, revision: 2 + second, nodes: [] });
@@ -36,7 +36,7 @@ function inLargeStore() {
     const kvs = inside.slice(0, 1).map((one) => KeyValue.create({ key: Buffer.from(`${one}1`) }));
     return RangeResponse.create({ count, kvs, more: count > 0 });
   };
-  const source = { etcd: { range }, monitor: { observe }, access: { name: null } };
+  const source = { etcd: { range }, monitor: { observe } };
   const finder = new StoreFinder(source as unknown as StoreSource, clock);
   return { clock, observe, counts, finder };
 }

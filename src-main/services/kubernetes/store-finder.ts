@@ -7,6 +7,7 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { findPrefixes, type Pacer } from './find-store.ts';
+import type { UserAccess } from './readable-ranges.ts';
 
 /** The pause between searches doubles from the first value to the second. */
 const FIRST_PAUSE_MS = 2_000;
@@ -24,7 +25,7 @@ const PAGE_PAUSE_FACTOR = 5;
 export interface StoreSource {
   readonly etcd: EtcdConnection;
   readonly monitor: ClusterMonitor;
-  readonly access: { readonly name: string | null };
+  readonly access: UserAccess;
 }
 
 /** Remembers whether a cluster is a Kubernetes store. It searches while the cluster is monitored and its keys change. */
@@ -88,7 +89,7 @@ export class StoreFinder implements Disposable {
     const { etcd, access, monitor } = this.#source;
     const { signal } = this.#abort;
     const options = { pace: this.#createPacer(signal), isLarge: this.#isLarge };
-    const current = await findPrefixes(etcd, access.name, signal, options);
+    const current = await findPrefixes(etcd, access, signal, options);
     const prefixes = [...new Set([...this.#found, ...current])];
     if (!signal.aborted) this.#found = prefixes;
     if (prefixes.join('\n') !== (this.#store?.prefixes.join('\n') ?? '')) {

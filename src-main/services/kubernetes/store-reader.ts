@@ -12,7 +12,7 @@ import type { KeyReader } from '../keys/stale-reads.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { pathIn } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
-import { hasCode, type KeyRange, readableRanges } from './readable-ranges.ts';
+import { hasCode, type KeyRange, readableRanges, type UserAccess } from './readable-ranges.ts';
 
 /** etcd counts the rest of the store for every request, so small resources share a request. */
 const RESOURCE_ROWS = 2_000;
@@ -21,7 +21,7 @@ export interface StoreAccess {
   etcd: EtcdConnection;
   /** Reads keys, also while the cluster has no quorum. */
   keys: KeyReader;
-  user: string | null;
+  user: UserAccess;
   readObject: ReadObject;
   clock: Clock;
   signal: AbortSignal;

@@ -67,15 +67,6 @@ async function visibleEntries(
   }
 }
 
-/** Like `readPermissions`, but returns null if authentication is disabled. Prefer ClusterAccess, which caches. */
-export async function currentUser(
-  etcd: EtcdConnection,
-  name: string | null,
-): Promise<CurrentUser | null> {
-  if (name === null || !(await isEnabled(etcd))) return null;
-  return readPermissions(etcd, name);
-}
-
 /** Returns a user's roles and permissions, or null if there is no such user. etcd lets every user read their own. */
 export async function readPermissions(
   etcd: EtcdConnection,

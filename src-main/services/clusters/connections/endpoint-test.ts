@@ -13,6 +13,7 @@ import { holdsFor } from '#remote/etcd-facts.ts';
 import { surveyAddresses } from '#remote/survey.ts';
 import { isKubernetesStore } from '../../kubernetes/find-store.ts';
 import { failure } from '../../shared/errors.ts';
+import { ClusterAccess } from '../../users/access.ts';
 import { testStore } from '../store-connection.ts';
 import { checkPath, EndpointFailure, usesTls } from './endpoint-path.ts';
 
@@ -118,7 +119,8 @@ async function checkEtcd(endpoint: Endpoint, access: Access, clock: Clock): Prom
     const isOff = access.tokens !== null && access.tokens.known() === null;
     const isCertificateUser = access.tokens === null && !mayRead;
     const problem = isOff ? 'authOff' : isCertificateUser ? 'certificateUser' : null;
-    const isStore = await isKubernetesStore(etcd, access.tokens?.user ?? null, TIMEOUT_MS);
+    const user = new ClusterAccess({ etcd, clock, name: () => access.tokens?.user ?? null });
+    const isStore = await isKubernetesStore(etcd, user, TIMEOUT_MS);
     const result: EtcdTest = { ok: true, version, latencyMs, problem };
     if (isStore) result.isKubernetesStore = true;
     if (etcd.isKine) result.server = 'kine';

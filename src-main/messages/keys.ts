@@ -35,8 +35,8 @@ export const keysMessage = defineMessages('keys', {
   },
   stillRunning: { en: 'this operation is still running', zh: '此操作仍在执行' },
   cancelFirst: {
-    en: 'Cancel it first. In a terminal, run: raftdeck keys cancel',
-    zh: '请先将其取消。终端命令：raftdeck keys cancel',
+    en: 'Cancel it first. In a terminal, run: raftdeck keys cancel --cluster {clusterId}',
+    zh: '请先将其取消。终端命令：raftdeck keys cancel --cluster {clusterId}',
   },
   finishUndoFirst: {
     en: 'Resume the undo until it completes, or dismiss the undo first.',
@@ -56,8 +56,8 @@ export const keysMessage = defineMessages('keys', {
     zh: '此集群正在执行批量操作（进程 {pid}），因此无法移除',
   },
   claimInContainer: {
-    en: 'That process runs in another container, on the host {host}. Wait for it to finish, or run: raftdeck keys cancel',
-    zh: '该进程运行在主机 {host} 的另一个容器中。请等待其完成，或运行：raftdeck keys cancel',
+    en: 'That process runs in another container, on the host {host}. Wait for it to finish, or run: raftdeck keys cancel --cluster {clusterId}',
+    zh: '该进程运行在主机 {host} 的另一个容器中。请等待其完成，或运行：raftdeck keys cancel --cluster {clusterId}',
   },
   claimOnHost: {
     en: 'That process runs on the host {host}. If you are sure that it has exited, delete {path}.',
@@ -68,8 +68,8 @@ export const keysMessage = defineMessages('keys', {
     zh: '请释放该磁盘的空间，或将该文件夹设为可写。',
   },
   waitOrCancel: {
-    en: 'Wait for it to finish, or cancel it. In a terminal, run: raftdeck keys cancel',
-    zh: '请等待其完成或将其取消。终端命令：raftdeck keys cancel',
+    en: 'Wait for it to finish, or cancel it. In a terminal, run: raftdeck keys cancel --cluster {clusterId}',
+    zh: '请等待其完成或将其取消。终端命令：raftdeck keys cancel --cluster {clusterId}',
   },
   leaseMissing: { en: 'lease {id} does not exist or has expired', zh: '租约 {id} 不存在或已过期' },
   samePrefix: { en: 'the new prefix is the same as the old prefix', zh: '新前缀与旧前缀相同' },

@@ -40,7 +40,7 @@ test.skipIf(process.platform === 'win32').each([
     'members remove 8e9e --prepared',
   ],
   [upgradeMessage('followPlan'), 'doctor'],
-  [keysMessage('cancelFirst'), 'keys cancel'],
+  [keysMessage('cancelFirst', { clusterId: 'private-1' }), 'keys cancel'],
 ])("adds the cluster to the command in the app's hint %#", ({ text }, args) => {
   const hint = completeHint(text, ' --cluster prod');
   const words = pasted(hint.slice(text.lastIndexOf('raftdeck')));

@@ -297,7 +297,7 @@ export class BulkOperations implements Disposable {
     throw failure(
       'FailedPrecondition',
       keysMessage('operationRunning'),
-      keysMessage('waitOrCancel'),
+      keysMessage('waitOrCancel', { clusterId: this.#folder.clusterId }),
     );
   }
 

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LockHolder } from '#base/fs/file-lock.ts';
 import { leaveKilledGuard } from '#base/testing/killed-guard.ts';
@@ -89,7 +89,10 @@ it.each(['', 'command-line/operations/list'])(
     const dir = newFolder();
     const claim = await OperationClaim.acquire(join(dir, list), () => {});
     claim.announce('b1');
-    await expect(requireNoClaims(dir)).rejects.toThrow(`in process ${process.pid}`);
+    await expect(requireNoClaims(dir)).rejects.toMatchObject({
+      message: expect.stringContaining(`in process ${process.pid}`),
+      hint: expect.stringMatching(`raftdeck keys cancel --cluster ${basename(dir)}$`),
+    });
     claim.release();
     await expect(requireNoClaims(dir)).resolves.toBeUndefined();
   },

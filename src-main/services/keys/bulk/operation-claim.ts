@@ -9,7 +9,7 @@
  */
 import { randomInt, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Disposable } from '#base/disposable.ts';
 import { cleanUpSync } from '#base/fs/clean-up.ts';
@@ -82,7 +82,7 @@ export class OperationClaim {
         return claim;
       }
       claim.release();
-      if (!isPassing(other) || polls === MAX_POLLS) throw claimedBy(other);
+      if (!isPassing(other) || polls === MAX_POLLS) throw claimedBy(other, folder);
       // Two processes that have both withdrawn must not collide again.
       await sleep(randomInt(2 * POLL_MS));
     }
@@ -125,7 +125,7 @@ export async function requireNoClaims(clusterFolder: string): Promise<void> {
       const other = await findClaimant(folder);
       if (other === undefined) break;
       if (!isPassing(other) || polls === MAX_POLLS)
-        throw claimedBy(other, 'removalDuringOperation');
+        throw claimedBy(other, clusterFolder, 'removalDuringOperation');
       await sleep(POLL_MS);
     }
   }
@@ -181,15 +181,22 @@ export function requestCancel({ path }: Claimant): void {
   rmSync(join(path, CONTINUE_FILE), { force: true });
 }
 
+/** The app names a cluster's folder after its ID. A command with a list of its own replaces that ID in the hint. */
+export function clusterIdOf(folder: string): string {
+  return basename(folder);
+}
+
 export function claimedBy(
   { path, pid, host, isCertain }: Claimant,
+  folder: string,
   problem: 'operationRunningIn' | 'removalDuringOperation' = 'operationRunningIn',
 ): Error {
   const message = keysMessage(problem, { pid: String(pid) });
+  const clusterId = clusterIdOf(folder);
   if (host === undefined)
-    return failure('FailedPrecondition', message, keysMessage('waitOrCancel'));
+    return failure('FailedPrecondition', message, keysMessage('waitOrCancel', { clusterId }));
   const hint = isCertain
-    ? keysMessage('claimInContainer', { host })
+    ? keysMessage('claimInContainer', { host, clusterId })
     : keysMessage('claimOnHost', { host, path });
   return failure('FailedPrecondition', message, hint);
 }

@@ -30,6 +30,7 @@ import { type EditJournal, journalOf } from './edit-journal.ts';
 import {
   type Claimant,
   claimedBy,
+  clusterIdOf,
   findClaimant,
   namesIn,
   OperationClaim,
@@ -69,6 +70,10 @@ export class OperationFolder {
 
   constructor(path: string) {
     this.#path = path;
+  }
+
+  get clusterId(): string {
+    return clusterIdOf(this.#path);
   }
 
   /**
@@ -111,7 +116,7 @@ export class OperationFolder {
     if (this.#other === undefined) return;
     const work = running !== undefined && 'header' in running ? running.header.work : undefined;
     const used = [this.#other.id, work?.kind === 'undo' ? work.of : undefined];
-    if (id === undefined || used.includes(id)) throw claimedBy(this.#other);
+    if (id === undefined || used.includes(id)) throw claimedBy(this.#other, this.#path);
   }
 
   /** Keeps the list current, and calls the listener while other processes change it. */
@@ -326,7 +331,7 @@ export class OperationFolder {
       await this.remove(id);
       return [id];
     }
-    const dismissed = dismissedWith(operation);
+    const dismissed = dismissedWith(operation, this.clusterId);
     const deletable = deletableOf(all, dismissed);
     for (const one of deletable) await this.remove(one.id);
     for (const one of dismissed.filter((other) => !deletable.includes(other))) {

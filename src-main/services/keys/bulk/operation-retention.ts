@@ -13,9 +13,10 @@ import { editOf, isRevert } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 
 /** Returns an operation that the user dismisses, and those that it has finished undoing. Throws FailedPrecondition. */
-export function dismissedWith(operation: Operation): Operation[] {
+export function dismissedWith(operation: Operation, clusterId: string): Operation[] {
   if (operation.tree.some(({ isRunning }) => isRunning)) {
-    throw failure('FailedPrecondition', keysMessage('stillRunning'), keysMessage('cancelFirst'));
+    const hint = keysMessage('cancelFirst', { clusterId });
+    throw failure('FailedPrecondition', keysMessage('stillRunning'), hint);
   }
   if (operation.undos.some((undo) => undo.canResume && undo.hasWritten)) {
     throw failure(
@@ -29,7 +30,8 @@ export function dismissedWith(operation: Operation): Operation[] {
   // An undo that has skipped every key leaves its parent resumable.
   const coversParent = isComplete && (hasWritten || parent?.isFinished);
   const unstarted = operation.undos.filter((undo) => !undo.hasWritten);
-  return [operation, ...unstarted, ...(parent && coversParent ? dismissedWith(parent) : [])];
+  const covered = parent && coversParent ? dismissedWith(parent, clusterId) : [];
+  return [operation, ...unstarted, ...covered];
 }
 
 /** Returns the operations beyond the limits, except unfinished ones and what they need. Takes them newest first. */

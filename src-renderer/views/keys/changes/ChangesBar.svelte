@@ -39,7 +39,7 @@ const viewMessages = useMessages(keysMessages);
 const { editor, opened } = model.browser;
 const { changed } = $derived(editor);
 const only = $derived(changed.length === 1 ? changed[0] : undefined);
-const conflicts = $derived(changed.filter(({ conflict }) => conflict !== null).length);
+const conflicts = $derived(changed.filter(({ needsDecision }) => needsDecision).length);
 const isSaving = $derived(changed.some(({ save }) => save.kind === 'saving'));
 /** The review can be turned off only for a single edit that the user is looking at. */
 const skipsReview = $derived.by(() => {

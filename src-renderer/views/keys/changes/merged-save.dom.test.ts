@@ -264,6 +264,14 @@ describe('the review of a busy key', () => {
     expect((await find('changes-save')).matches('[disabled], [aria-disabled=true]')).toBe(true);
   });
 
+  test('counts a conflict in the bar only if the edit does not merge cleanly', async () => {
+    const { find, rewrite } = await reviewed();
+    await rewrite(json(1, 100));
+    expect((await find('changes-bar')).textContent).not.toContain('conflict');
+    await rewrite(json(2, 150));
+    expect((await find('changes-bar')).textContent).toContain('1 conflict');
+  });
+
   test('Undo restores the version that the merge replaced', async () => {
     const { served, click, rewrite, act } = await reviewed();
     await rewrite(json(1, 100));

@@ -42,7 +42,7 @@ let isMenuOpen = $state(false);
 function statusOf({ key }: KeyTab): 'conflict' | 'unsaved' | null {
   const draft = editor.of(key);
   if (draft === null || !draft.isChanged) return null;
-  return draft.conflict === null ? 'unsaved' : 'conflict';
+  return draft.needsDecision ? 'conflict' : 'unsaved';
 }
 
 function describe(tab: KeyTab) {

@@ -218,6 +218,8 @@ export class Draft {
     }
     return copy.bytes.ok ? copy : null;
   });
+  /** Whether another client's version prevents a save, and does not merge cleanly. */
+  readonly needsDecision: boolean = $derived(this.conflict !== null && this.merged === null);
   /** Whether the draft exposes a Kubernetes Secret or a Helm release. Such a draft is never stored. */
   readonly hasSecrets: boolean = $derived.by(() => {
     const { key, baseValue, bytes, latest, merge } = this;

@@ -46,7 +46,7 @@ const { id } = $derived(detail);
 const item = $derived(table.open);
 const language = $derived(app.i18n.language);
 const shownId = $derived(formatLeaseId(id));
-/** A lease that the list lacks may exist, so it counts as gone only once the cluster has said so. */
+/** A lease that the list lacks may exist, so it counts as gone only once the cluster has confirmed that. */
 const shown = $derived.by(() => {
   if (item !== null) return table.stateOf(item);
   return detail.ended === null ? 'unobserved' : 'gone';

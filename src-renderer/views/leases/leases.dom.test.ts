@@ -290,7 +290,14 @@ test('the list enters its selecting state, which shows every checkbox, once a le
   expect(list.closest('.selecting')).not.toBeNull();
 });
 
-test('says that only readable leases are listed, and opens another by its ID', async () => {
+test('opens a listed lease when Enter follows its ID', async () => {
+  const { page, textOf } = open({ search: `0${ROW.id}` });
+  const enter = new KeyboardEvent('keydown', { key: 'Enter', bubbles: true });
+  (await page.find('leases-search')).dispatchEvent(enter);
+  expect(await textOf('lease-keys')).toBe('/lock/job/a3f9b014fc3e412');
+});
+
+test('states that only readable leases are listed, and opens another by its ID', async () => {
   const { fake, page, textOf } = open({ search: '7b' });
   const stream = fake.lastStream('leases.follow');
   stream.push(leaseChange({ total: 1, scope: 'readable' }));
@@ -298,7 +305,7 @@ test('says that only readable leases are listed, and opens another by its ID', a
   fake.lastStream('leases.search').push({ matches: [], searched: 1, skipped: 0, total: 1 });
   (await page.find('leases-open-id')).click();
   expect(await textOf('leases-limit')).toContain('Only the leases of keys that you can read');
-  // The cluster has not yet said whether the lease exists.
+  // The cluster has not yet reported whether the lease exists.
   expect(await textOf('lease-left')).not.toContain('Expired');
   stream.push(
     leaseChange({ added: '7b', rows: [leaseRow('7b', 50)], total: 2, scope: 'readable' }),

@@ -6,7 +6,7 @@ const MAX_GAP_MS = 6_000;
 /** A burst adds this much between two sizes, at BURST_FACTOR times the lowest recent rate. */
 const MIN_BURST_BYTES = 256 * 1024;
 const BURST_FACTOR = 4;
-/** etcd loads the replayed revisions at once and sends them in few messages, so only the end of a larger burst is replayed. */
+/** etcd loads the replayed revisions together and sends them in few messages, so only the end of a larger burst is replayed. */
 const REPLAYED_BYTES = 32 * 1024 * 1024;
 /** Beyond either limit, nothing is replayed, because the bytes may all be in the last revisions. */
 const MAX_GROWN_BYTES = 128 * 1024 * 1024;
@@ -40,7 +40,7 @@ export function findRecentBurst(points: readonly StorePoint[]): Burst | null {
     const laterBytes = grownBytes;
     grownBytes += Math.max(0, bytes);
     if (grownBytes > MAX_GROWN_BYTES || now.revision - before.revision > MAX_REVISIONS) break;
-    // The size follows the writes with a delay, so a short step tells nothing about their rate.
+    // The size follows the writes with a delay, so a short step does not show their rate.
     steps.push({ before, after, bytes, laterBytes, rate: ms < 1_000 ? null : bytes / ms });
   }
   const lowestRate = Math.min(...steps.flatMap(({ rate }) => rate ?? []));

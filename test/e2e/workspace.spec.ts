@@ -235,10 +235,13 @@ test(
         name,
         endpoints: nodes.slice(0, 1),
       });
-      if (i < 5)
+      if (i < 20)
         await app.call('clusters.setLook', { clusterId, color: 'red', group: 'Production' });
     }
     app.close();
+    // The group has pushed the open cluster down the list.
+    await expect(page.getByTestId('sidebar-prod-us-west-10')).toBeAttached();
+    await expect(page.getByTestId('sidebar-dev')).toBeInViewport();
     await page.getByTestId('sidebar-prod-us-west-1').click();
     await expect(page.getByTestId('sidebar-prod-us-west-1')).toHaveText('prod-us-west-1');
     for (const id of ['add-cluster', 'nav-overview', 'nav-notes', 'open-settings']) {

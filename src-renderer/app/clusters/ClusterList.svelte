@@ -41,8 +41,11 @@ function describe(cluster: ClusterSummary): string {
     .join(', ');
 }
 
-/** Scrolls to a cluster that was selected elsewhere, such as in the palette. */
+const count = $derived(app.clusters.list.length);
+
+/** Scrolls to the open cluster if it was selected elsewhere, such as in the palette, or an import has moved it. */
 function reveal(entry: HTMLElement): void {
+  void count;
   entry.scrollIntoView({ block: 'nearest' });
 }
 </script>

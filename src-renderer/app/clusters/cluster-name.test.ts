@@ -13,6 +13,11 @@ test('names that differ in two places keep both', () => {
   expect(endsOf(...names)).toEqual(['1-a', '1-b', '2-a']);
 });
 
+test('names that differ in two distant places keep the later difference', () => {
+  const names = ['payments-prod-eu-central-1', 'payments-prod-eu-central-2', 'payments-staging'];
+  expect(endsOf(...names)).toEqual(['1', '2', 'staging']);
+});
+
 test('a long word is kept only near its difference', () => {
   expect(endsOf('eu-paymentscluster1', 'eu-paymentscluster2')).toEqual(['uster1', 'uster2']);
 });

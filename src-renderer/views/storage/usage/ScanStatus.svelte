@@ -49,7 +49,6 @@ const progressText = $derived.by(() => {
 {:else if isExpensive(model.error)}
   <div class="status sm">
     <p class="t-warn" role="status" data-testid="replay-prompt">{errorText(model.error)}</p>
-    {#if !model.isAutomatic}<p class="dim">{w('noSnapshot')}</p>{/if}
     <div><Button size="sm" testid="replay-confirm" onclick={() => model.scanAnyway()}>{t('common.replayAnyway')}</Button></div>
   </div>
 {:else}

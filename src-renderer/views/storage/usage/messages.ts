@@ -39,7 +39,6 @@ const en = {
     'The history is too large to replay safely, so the scan downloads a snapshot to a temporary file.',
   planHeavyRestricted:
     'The history may be too large to replay safely, and only root can scan a snapshot instead.',
-  noSnapshot: 'Raftdeck could not scan a snapshot instead, which needs root and free disk space.',
   copyPhase: 'Downloading a snapshot: {done} of {total}',
   progress: 'Scan progress',
   starting: 'Starting the scan',
@@ -133,7 +132,6 @@ const zh: Translation<typeof en> = {
   planPaced: '速度限制为每秒 {rate}，可随时取消。',
   planHeavy: '历史过大，无法安全回放，因此扫描会将快照下载到临时文件。',
   planHeavyRestricted: '历史可能过大，无法安全回放，而只有 root 才能改为扫描快照。',
-  noSnapshot: 'Raftdeck 无法改为扫描快照，这需要 root 权限和可用磁盘空间。',
   copyPhase: '正在下载快照：{done} / {total}',
   progress: '扫描进度',
   starting: '正在开始扫描',

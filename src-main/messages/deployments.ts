@@ -103,6 +103,10 @@ export const deploymentMessage = defineMessages('deployment', {
     en: "kubeadm selects etcd's version, which kubeadm upgrade plan shows; an etcd.local.imageTag in the ConfigMap kubeadm-config overrides it. If that is the right version, run kubeadm upgrade as {url} describes. If no Kubernetes release has the patch release that you need, change the tag of the image in /etc/kubernetes/manifests/etcd.yaml, which kubeadm never lowers.",
     zh: 'etcd 的版本由 kubeadm 选择，可用 kubeadm upgrade plan 查看；ConfigMap kubeadm-config 中的 etcd.local.imageTag 优先于该选择。如果版本正确，请按 {url} 运行 kubeadm upgrade。如果没有任何 Kubernetes 版本带有所需的补丁版本，请修改 /etc/kubernetes/manifests/etcd.yaml 中镜像的标签，kubeadm 不会将其降低。',
   },
+  'kubeadm.older': {
+    en: "kubeadm never lowers etcd's version, so change the tag of the image in /etc/kubernetes/manifests/etcd.yaml.",
+    zh: 'kubeadm 不会降低 etcd 的版本，因此请修改 /etc/kubernetes/manifests/etcd.yaml 中镜像的标签。',
+  },
   'kubeadm.renew': {
     en: 'To renew them, run kubeadm certs renew etcd-server and kubeadm certs renew etcd-peer on each host.',
     zh: '如需续期，请在每台主机上运行 kubeadm certs renew etcd-server 和 kubeadm certs renew etcd-peer。',
@@ -158,8 +162,8 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: '请将此临时参数写在单独文件（例如 /etc/rancher/{program}/config.yaml.d/zz-temporary.yaml）的 etcd-arg+ 下，撤销时删除该文件即可。',
   },
   'rancher.version': {
-    en: '{name} includes etcd, so choose a release of {name} whose release notes list that etcd version, and install exactly that one as {url} describes. Even a patch release of {name} can have the next minor version of etcd.',
-    zh: '{name} 内置 etcd，因此请选择发行说明中列有该 etcd 版本的 {name} 版本，并按 {url} 安装这一确切版本。即使是 {name} 的补丁版本，也可能带有 etcd 的下一个次版本。',
+    en: '{name} includes etcd, so choose a release of {name} whose release notes list that etcd version, and install exactly that one as {url} describes. Even a patch release of {name} can have the next minor version of etcd. Never skip a minor version of Kubernetes.',
+    zh: '{name} 内置 etcd，因此请选择发行说明中列有该 etcd 版本的 {name} 版本，并按 {url} 安装这一确切版本。即使是 {name} 的补丁版本，也可能带有 etcd 的下一个次版本。切勿跳过 Kubernetes 的次版本。',
   },
 
   'bitnami.saveLog': {

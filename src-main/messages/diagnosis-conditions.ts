@@ -358,6 +358,14 @@ export const CONDITION_MESSAGES = {
     en: 'The advertised client URLs cannot be verified from here.',
     zh: '从本机无法验证公布的客户端 URL。',
   },
+  'gap.peerAuthority': {
+    en: "The CA of the peer certificate is neither sent by the member nor in this connection's CA file.",
+    zh: '成员间证书的 CA 既未由该成员发送，也不在此连接的 CA 文件中。',
+  },
+  'gap.peerClient': {
+    en: 'The member shows the certificate of --peer-client-cert-file only to its peers.',
+    zh: '该成员只向其他成员出示 --peer-client-cert-file 指定的证书。',
+  },
   'gap.peerPort': {
     en: 'The peer port cannot be reached from here, or shows no certificate.',
     zh: '从本机无法连接对等端口，或该端口未出示证书。',

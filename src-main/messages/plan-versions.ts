@@ -34,8 +34,12 @@ export const VERSION_STEPS = {
     zh: '请将 {names} 逐个回退到 etcd {version} 的最新版本，并保留现有数据。只要还有其他成员运行 {version}，就可以这样回退。',
   },
   downgrade: {
-    en: 'Continue the enabled downgrade. Once the status of each member shows the storage version {version}, restart {names} with the latest release of etcd {version}, one at a time with the leader last, and wait until each serves again.',
-    zh: '请继续已启用的降级。待每个成员的状态都显示存储版本为 {version} 后，用 etcd {version} 的最新版本逐个重启 {names}（领导者最后），每次等待该成员恢复服务。',
+    en: 'Continue the enabled downgrade. Use only settings that etcd {version} has, because an unknown flag keeps it from starting. Once the status of each member shows the storage version {version}, restart {names} with the latest release of etcd {version}, one at a time with the leader last, and wait until each serves again.',
+    zh: '请继续已启用的降级。请只使用 etcd {version} 支持的设置，因为未知参数会导致它无法启动。待每个成员的状态都显示存储版本为 {version} 后，用 etcd {version} 的最新版本逐个重启 {names}（领导者最后），每次等待该成员恢复服务。',
+  },
+  'cancel-downgrade': {
+    en: 'No member has been downgraded yet, so run etcdctl downgrade cancel, unless you still want etcd {version}.',
+    zh: '目前还没有成员降级，因此除非仍要改用 etcd {version}，否则请运行 etcdctl downgrade cancel。',
   },
   'check-upgrade': {
     en: 'Check whether the cluster can be upgraded, and follow the steps of that check before you upgrade another member.',
@@ -66,8 +70,8 @@ export const VERSION_STEPS = {
     zh: '每个成员都必须在成员列表中它的对等 URL 上监听。',
   },
   'check-peer-dates': {
-    en: 'The peer certificate and its CA must be valid for {days} more days, which openssl x509 -noout -enddate -in FILE shows.',
-    zh: '成员间证书及其 CA 的剩余有效期必须至少为 {days} 天，可用 openssl x509 -noout -enddate -in FILE 查看。',
+    en: 'The certificates in peer-cert-file, peer-trusted-ca-file and any peer-client-cert-file must be valid for {days} more days, which openssl x509 -noout -enddate -in FILE shows.',
+    zh: 'peer-cert-file、peer-trusted-ca-file 以及 peer-client-cert-file（如有）中的证书，其剩余有效期必须至少为 {days} 天，可用 openssl x509 -noout -enddate -in FILE 查看。',
   },
   'check-process': {
     en: 'The recent log must show no repeated starts, no lost connections to peers and no "too many open files".',
@@ -130,8 +134,8 @@ export const VERSION_STEPS = {
     zh: '请取消设置 {variables}，否则新版本无法启动。',
   },
   'check-v2': {
-    en: "Run etcdutl check v2store --data-dir DIR on a new copy of each member's data folder, even if the v2 API was never enabled, because /health can write v2 requests too. Use etcdutl {patch} or a later release of {version}. Do not upgrade until it finds no v2 content in any copy.",
-    zh: '请对每个成员数据目录的新副本运行 etcdutl check v2store --data-dir DIR。即使从未启用 v2 API 也要执行，因为 /health 也可能写入 v2 请求。请使用 etcdutl {patch} 或 {version} 的更高补丁版本。在所有副本中都查不到 v2 内容之前，请勿升级。',
+    en: 'Run etcdutl check v2store --data-dir DIR for each member, where DIR is a new copy of its data folder. Do that even if the v2 API was never enabled, because /health can write v2 requests too. Use etcdutl {patch} or a later release of {version}. Do not upgrade until it finds no v2 content in any copy.',
+    zh: '请为每个成员运行 etcdutl check v2store --data-dir DIR，其中 DIR 是其数据目录的新副本。即使从未启用 v2 API 也要执行，因为 /health 也可能写入 v2 请求。请使用 etcdutl {patch} 或 {version} 的更高补丁版本。在所有副本中都查不到 v2 内容之前，请勿升级。',
   },
   'if-v2': {
     en: 'Only if that finds v2 content: make sure that no member has enable-v2 set, and continue with this step.',

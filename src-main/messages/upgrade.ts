@@ -59,8 +59,8 @@ export const upgradeMessage = defineMessages('upgrade', {
     zh: '{title}. {evidence}',
   },
   harmless: {
-    en: '{title}. That does not prevent the upgrade.',
-    zh: '{title}。这不妨碍升级。',
+    en: 'This finding does not prevent the upgrade: {title}.',
+    zh: '以下发现不妨碍升级：{title}。',
   },
   notChecked: {
     en: 'Not checked: {ids}. {reason}',

@@ -59,6 +59,19 @@ export async function withCertificates(
   return scene;
 }
 
+/** Gives the peer ports certificates of a new CA, which has the name of the old one. Returns the CA in PEM. */
+export function replacePeerAuthority(
+  members: readonly TestMember[],
+  spec: CertificateSpec,
+): string {
+  const authority = makeCertificate({ ...datesOf(spec), commonName: 'root', isAuthority: true });
+  for (const member of members) {
+    authorities.set(member, authority);
+    issue(member, 'peer');
+  }
+  return authority.certPem;
+}
+
 /** Writes or replaces a member's certificate. etcd reads the files for each new connection. */
 export function issue(
   member: TestMember,

@@ -27,6 +27,8 @@ export interface Deployment {
   settingsFor?: Partial<Record<Change, Sentences>>;
   /** Changes etcd's version. It is absent if the operator installs etcd. */
   changeVersion?: Message;
+  /** Replaces `changeVersion` for an older version. */
+  lowerVersion?: Message;
   /** Renews a member's certificates without a restart. */
   renewCertificates?: Message;
   /** Restarts a member after its settings have changed. */
@@ -143,6 +145,7 @@ export const DEPLOYMENTS: Readonly<Record<DeploymentId, Deployment>> = {
       changeVersion: text('kubeadm.version', {
         url: 'https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-upgrade',
       }),
+      lowerVersion: text('kubeadm.older'),
       renewCertificates: text('kubeadm.renew'),
       restart: [],
     },
@@ -235,6 +238,12 @@ export function usesBitnamiImage(lines: readonly string[]): boolean {
 /** Returns where to make a change of etcd's settings. */
 export function whereToSet({ settings, settingsFor }: Deployment, change: Change): Sentences {
   return settingsFor?.[change] ?? settings;
+}
+
+/** Like `whereToSet`, for a step that already has the user restart the member. It adds how the deployment does that. */
+export function howToApply(deployment: Deployment, change: Change): Sentences {
+  const restart = deployment === DEPLOYMENTS.flags ? [] : deployment.restart;
+  return [...whereToSet(deployment, change), ...restart];
 }
 
 /** The steps for plain flags fit any etcd whose configuration the operator writes, so they are the default. */

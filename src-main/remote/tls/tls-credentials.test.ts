@@ -14,7 +14,7 @@ afterAll(() => server.close());
 
 /** Returns the SNI name that a client sends when it expects this host. */
 async function askedFor(host: string): Promise<unknown> {
-  const given = { hasAuthority: false, hasCertificate: false };
+  const given = { authorities: [], hasCertificate: false };
   const material = { context, ...given, serverName: null, skipVerify: false };
   const connector = new TlsCredentials(material, host)._createSecureConnector(null, {});
   const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');

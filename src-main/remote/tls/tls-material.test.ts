@@ -37,7 +37,7 @@ describe.skipIf(!hasOpenssl)('loadTls', () => {
 
   it('expands ~ in a path to the home directory', () => {
     const path = `~/${relative(homedir(), authority.ca)}`;
-    expect(load({ ca: file(path) }).hasAuthority).toBe(true);
+    expect(load({ ca: file(path) }).authorities).not.toEqual([]);
     const stampOf = (ca: string) => tlsStamp({ ca: file(ca), skipVerify: false });
     expect(stampOf(path)).toBe(stampOf(authority.ca));
   });

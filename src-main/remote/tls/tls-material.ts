@@ -36,8 +36,8 @@ export interface TlsSettings {
 
 export interface TlsMaterial {
   context: SecureContext;
-  /** Whether the user gave a CA. */
-  hasAuthority: boolean;
+  /** The CAs that the user gave, in PEM. */
+  authorities: string[];
   /** Whether a client certificate is available. */
   hasCertificate: boolean;
   /** The common name of a PEM client certificate, which etcd takes as the user name. */
@@ -65,16 +65,13 @@ export function loadTls(settings: TlsSettings): TlsMaterial {
   const { ca, serverName, skipVerify } = settings;
   const identity = readIdentity(settings);
   try {
-    const context = clientTlsContext({
-      ...identity,
-      ...(ca === undefined ? {} : { ca: readAuthorities(ca) }),
-    });
+    const authorities = ca === undefined ? [] : readAuthorities(ca);
+    const context = clientTlsContext({ ...identity, ...(ca && { ca: authorities }) });
     const hasCertificate = Object.keys(identity).length > 0;
-    const hasAuthority = ca !== undefined;
     const subject = 'cert' in identity ? new X509Certificate(identity.cert).subject : '';
     const commonName = /^CN=(.+)$/m.exec(subject ?? '')?.[1]?.replace(/\\(.)/g, '$1');
     const names = { commonName, serverName: serverName ?? null };
-    return { context, hasAuthority, hasCertificate, ...names, skipVerify };
+    return { context, authorities, hasCertificate, ...names, skipVerify };
   } catch (error) {
     if (error instanceof RemoteError) throw error;
     throw pfxProblem(error as Error);

@@ -8,6 +8,7 @@ import { upgradeMessage } from '#messages/upgrade.ts';
 import type { Access } from '#remote/access.ts';
 import { appliesTo, fatalVariables, type Upgrade } from '#remote/etcd-facts.ts';
 import { probeV2Api } from '../keys/v2-keys.ts';
+import type { ClusterAccess } from '../users/access.ts';
 import { comparisonOf, type DiagnosedCluster, wasLimited } from './compare-data.ts';
 import { situationOf } from './plan/situation.ts';
 import { planUpgrade } from './plan/upgrade.ts';
@@ -20,7 +21,10 @@ import { compareDatabases, NOT_DOWNLOADED, type StoredCluster } from './stored-m
 const V2_TIMEOUT_MS = 5_000;
 
 export type UpgradedCluster = StoredCluster &
-  DiagnosedCluster & { connectionSettings(): { access: Access } };
+  DiagnosedCluster & {
+    access: Pick<ClusterAccess, 'current'>;
+    connectionSettings(): { access: Access };
+  };
 
 export async function reportUpgrade(
   cluster: UpgradedCluster,
@@ -58,12 +62,14 @@ export async function reportUpgrade(
   const checks = (Object.keys(judgements) as UpgradeCheck['id'][]).map((id) =>
     summarize(id, judgements),
   );
+  const isRestricted = (await cluster.access.current()).kind === 'restricted';
+  const limits = { needsDownload, wasUnlimited: download, isRestricted };
   return {
     target: upgrade.to,
     result: worstOf(checks),
     summary: summaryOf(upgrade, checks),
     checks,
-    steps: planUpgrade(situation, { upgrade, judgements, stale, needsDownload }),
+    steps: planUpgrade(situation, { upgrade, judgements, stale, ...limits }),
     needsDownload,
     deployment: situation.deployment,
   };

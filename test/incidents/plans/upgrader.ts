@@ -136,6 +136,14 @@ export class Upgrader {
     await this.#restart(members);
   }
 
+  /** Sends the request of `etcdctl downgrade`, which Debian's etcdctl does not have yet. */
+  async requestDowngrade(action: string, version = ''): Promise<void> {
+    const body = JSON.stringify({ action: action.toUpperCase(), version });
+    const url = `${this.members[0].clientUrl}/v3/maintenance/downgrade`;
+    const response = await fetch(url, { method: 'POST', body });
+    expect(response.status, await response.text()).toBe(200);
+  }
+
   /** Adds and starts a learner, and returns it with its ID. */
   async addLearner(): Promise<[Member, string]> {
     const [member] = await this.lab.prepare(1);
@@ -156,6 +164,8 @@ export class Upgrader {
       case 'upgrade-minor':
       case 'downgrade':
         return this.install(/latest release of etcd (3\.\d)/.exec(text)?.[1] ?? '', members);
+      case 'cancel-downgrade':
+        return this.requestDowngrade(/etcdctl downgrade (\w+)/.exec(text)?.[1] ?? '');
       case 'change-flags':
         for (const member of members) changeFlags(member, report);
         return this.#restart(members);

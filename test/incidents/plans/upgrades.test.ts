@@ -1,19 +1,31 @@
 /** Stages the failures of an upgrade on real etcd, and follows the printed steps to the end. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { UPGRADES } from '#remote/etcd-facts.ts';
 import { inFull } from '../../support/full.ts';
 import { programPath } from '../../support/programs/find.mjs';
-import { issue, withCertificates } from '../certificates.ts';
+import { issue, replacePeerAuthority, withCertificates } from '../certificates.ts';
 import type { Member } from '../startup/lab.ts';
 import { Shell } from './shell.ts';
 import { obstaclesOf, PROGRAMS, Upgrader } from './upgrader.ts';
 
 /** No running member shows that its folder has no v2 data. */
 const CLEAN_3_5 = { 'v2-data': 'unknown' };
+
+async function enableDowngrade(upgrader: Upgrader, version: string): Promise<void> {
+  for (const member of upgrader.members) await member.logs(/updated storage version/);
+  await upgrader.requestDowngrade('enable', version);
+  for (const member of upgrader.members) {
+    const etcd = upgrader.lab.connect(member);
+    await until('the storage is downgraded', async () => {
+      const { downgradeInfo, storageVersion } = await etcd.status(member.clientUrl);
+      return downgradeInfo?.enabled && storageVersion === `${version}.0`;
+    });
+  }
+}
 
 /** Restores a backup with 3.4. All members get new IDs, and the last one also a new peer URL. */
 async function restoreOn34(): Promise<Upgrader> {
@@ -124,7 +136,7 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       expect(upgrader.fallbacks).toEqual(['snapshot-v2', 'clear-v2']);
     });
 
-    test('waits for peer certificates that have expired since the members connected', async () => {
+    test('waits for peer certificates, or their own CA, that have expired since the members connected', async () => {
       const command = [PROGRAMS['3.6'] as string] as const;
       const scene = await withCertificates(Array(3).fill({ peer: {} }), { command });
       const shell = new Shell();
@@ -137,6 +149,11 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       expect(await check()).toMatch(/^1 Do not upgrade.*Certificate has expired.*peer/s);
       for (const member of scene.cluster.members) issue(member, 'peer');
       expect(await check()).toMatch(/^0 The cluster can be upgraded to etcd 3\.7\./);
+
+      const authority = replacePeerAuthority(scene.cluster.members, { daysLeft: -1 });
+      expect(await check()).toMatch(/^2 .*The CA of the peer certificate.*peer-trusted-ca-file/s);
+      appendFileSync(scene.ca as string, authority);
+      expect(await check()).toMatch(/^1 Do not upgrade.*Certificate has expired.*The CA/s);
     });
 
     test('waits for the cure of the stale members that a restore has left', async () => {
@@ -284,19 +301,18 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       expect(obstaclesOf(await upgrader.follow(report))).toEqual(CLEAN_3_5);
     });
 
+    test('cancels a downgrade that no member has begun', async () => {
+      const upgrader = await Upgrader.start('3.6', 1);
+      await enableDowngrade(upgrader, '3.5');
+      const report = await upgrader.check();
+      expect(report.steps[1]?.id).toBe('cancel-downgrade');
+      await upgrader.finish(await upgrader.follow(report), '3.7');
+    });
+
     test('gives way to an enabled downgrade', async () => {
       const upgrader = await Upgrader.start('3.7', 3);
       const [first] = upgrader.members;
-      for (const member of upgrader.members) await member.logs(/updated storage version.*"3\.7/);
-      const body = JSON.stringify({ action: 'ENABLE', version: '3.6' });
-      await fetch(`${first.clientUrl}/v3/maintenance/downgrade`, { method: 'POST', body });
-      for (const member of upgrader.members) {
-        const etcd = upgrader.lab.connect(member);
-        await until('the storage is downgraded', async () => {
-          const { downgradeInfo, storageVersion } = await etcd.status(member.clientUrl);
-          return downgradeInfo?.enabled && storageVersion === '3.6.0';
-        });
-      }
+      await enableDowngrade(upgrader, '3.6');
       await upgrader.install('3.6', [first]);
       const report = await upgrader.check();
       expect(report.steps[1]).toMatchObject({ id: 'downgrade', members: ['m1', 'm2'] });

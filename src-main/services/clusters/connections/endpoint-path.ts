@@ -180,7 +180,7 @@ async function diagnoseTls(
     }
     if (verifyError === 'CERT_NOT_YET_VALID')
       return new EndpointFailure('notYetValid', verifyError);
-    const isSignedByOther = material.hasAuthority && OTHER_SIGNER.test(verifyError);
+    const isSignedByOther = material.authorities.length > 0 && OTHER_SIGNER.test(verifyError);
     const message = clustersMessage('testUntrusted', { issuer: probe.issuer, code: verifyError });
     return new EndpointFailure(
       'untrusted',

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { connect } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
 import { shownName } from '#common/escapes.ts';
@@ -5,7 +6,7 @@ import type { Access } from '#remote/access.ts';
 import { certificateName, hostAndPort, parseEndpoint } from '#remote/endpoint.ts';
 import type { TlsMaterial } from '#remote/tls/tls-material.ts';
 import { probeTls, type TlsProbe } from '#remote/tls/tls-probe.ts';
-import type { Certificate, RejectedCertificate } from '../rules/observations.ts';
+import type { Certificate, PeerChain, RejectedCertificate } from '../rules/observations.ts';
 
 const TIMEOUT_MS = 3_000;
 /** OpenSSL's codes for a certificate that does not chain to a trusted CA. */
@@ -44,9 +45,19 @@ export async function readPeerCertificate(
   url: string,
   access: Access,
   signal: AbortSignal,
-): Promise<Certificate | null> {
-  const [certificate] = (await handshake(url, access, null, signal)).chain;
-  return certificate === undefined ? null : describe('peer', certificate);
+): Promise<PeerChain | null> {
+  const [leaf, ...sent] = (await handshake(url, access, null, signal)).chain;
+  if (leaf === undefined) return null;
+  const last = new X509Certificate((sent.at(-1) ?? leaf).raw);
+  const given = access.tls().authorities.map((pem) => new X509Certificate(pem));
+  // Unrelated CAs often have the same name, so only the signature identifies the issuer.
+  const root = [last, ...given].find(({ publicKey }) => last.verify(publicKey));
+  const authorities = root === undefined || root === last ? sent : [...sent, root.toLegacyObject()];
+  return {
+    ...describe('peer', leaf),
+    authorities: authorities.map((one) => describe('authority', one)),
+    lacksRoot: root === undefined,
+  };
 }
 
 function handshake(

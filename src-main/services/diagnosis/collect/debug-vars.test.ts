@@ -15,6 +15,13 @@ it.each([
 });
 
 it.each([
+  [['--peer-client-cert-file', 'client.crt'], true],
+  [['--peer-client-cert-file=', '--peer-client-cert-auth'], undefined],
+])('finds a separate certificate for the connections to peers in %j: %s', (flags, expected) => {
+  expect(flagsOf(flags)?.hasPeerClientCertificate).toBe(expected);
+});
+
+it.each([
   [['--force-new-cluster'], true],
   [['-force-new-cluster', '--name', 'a'], true],
   [['--force-new-cluster=True'], true],

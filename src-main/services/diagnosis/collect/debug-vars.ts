@@ -65,6 +65,7 @@ function parseFlags(cmdline: readonly string[]): MemberFlags {
     hasAutoCompaction: !NO_RETENTION.test(given.get('auto-compaction-retention') || '0'),
     advertisedPeerUrls: urlsOf('initial-advertise-peer-urls'),
     listenPeerUrls: urlsOf('listen-peer-urls'),
+    ...(given.get('peer-client-cert-file') && { hasPeerClientCertificate: true }),
     ...(isEtcd && { removedFlags }),
     deployment: detectDeployment([cmdline.join(' ')]),
   };

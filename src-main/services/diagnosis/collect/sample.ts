@@ -18,13 +18,13 @@ import { isExpiring } from '../rules/certificates.ts';
 import { isResponding } from '../rules/members.ts';
 import type {
   Address,
-  Certificate,
   ClusterSnapshot,
   LeaseCount,
   MemberFlags,
   MemberObservations,
   MemberSnapshot,
   Observations,
+  PeerChain,
   Replication,
 } from '../rules/observations.ts';
 import { type Handshake, readCertificates, readPeerCertificate } from './certificates.ts';
@@ -88,7 +88,7 @@ export class Sample implements Disposable {
   readonly #leaseDenial: Denial;
   /** By URL. */
   readonly #certificates = new Map<string, Handshake | null>();
-  readonly #peerCertificates = new Map<string, Certificate | null>();
+  readonly #peerCertificates = new Map<string, PeerChain | null>();
   /** By member name. `startUnixMs` identifies the process, if its metrics do. */
   readonly #flags = new Map<
     string,

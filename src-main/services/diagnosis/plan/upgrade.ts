@@ -1,8 +1,9 @@
 /** Derives the steps of the upgrade check: the cures, and then the upgrade itself or another check. */
 import type { Message } from '#base/message.ts';
-import { whereToSet } from '#common/diagnosis/deployments.ts';
+import { howToApply, whereToSet } from '#common/diagnosis/deployments.ts';
 import { joinMessages, step } from '#common/diagnosis/step.ts';
 import { DANGER_SHARE } from '#common/storage/quota-warning.ts';
+import { hasTlsScheme } from '#contract/clusters/address.ts';
 import type { CheckId } from '#contract/diagnosis/findings.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import type { UpgradeResult } from '#contract/diagnosis/upgrade.ts';
@@ -27,24 +28,28 @@ interface Checked {
   judgements: Judgements;
   stale: readonly Row[];
   needsDownload: boolean;
+  /** The user has lifted the limits, which the next check then needs too. */
+  wasUnlimited?: boolean;
+  /** The user is not root, so lifting the limits would not be enough. */
+  isRestricted?: boolean;
 }
 
 export function planUpgrade(situation: Situation, checked: Checked): Step[] {
-  const { judgements, needsDownload } = checked;
+  const { judgements, needsDownload, wasUnlimited } = checked;
   const { health, members, learners } = judgements;
   const draft = new Draft(situation, []);
-  const again = checkUpgrade(draft, needsDownload);
+  const again = checkUpgrade(draft, needsDownload || wasUnlimited);
   if (worstOf(health) === 'no') return [examine(draft, 'repair-first'), again];
   // Every cure restarts members too, so none is prescribed while a connection could still show that to be unsafe.
   if (health.some(({ result, gap }) => result === 'unknown' && !gap?.isHidden))
-    return [...resolveUnknown(draft, needsDownload), again];
+    return [...resolveUnknown(draft, checked), again];
   const prepare = [...checkHosts(draft, health), saveBackup()];
-  if (draft.path.downgrade) return [...prepare, ...joinPath(draft, []), again];
+  if (draft.path.downgrade) return [...prepare, ...endDowngrade(draft), again];
   if (worstOf(Object.values(judgements).flat()) === 'no')
     return [...prepare, ...cureRows(draft, checked), ...cureSettings(draft, checked), again];
   // The user can check the flags and the v2 data on the hosts, but not these.
   if (worstOf([...members, ...learners]) === 'unknown')
-    return [...resolveUnknown(draft, needsDownload), again];
+    return [...resolveUnknown(draft, checked), again];
   return [
     ...prepare,
     ...checkSettings(draft, checked),
@@ -54,11 +59,12 @@ export function planUpgrade(situation: Situation, checked: Checked): Step[] {
   ];
 }
 
-function resolveUnknown(draft: Draft, needsDownload: boolean): Step[] {
+function resolveUnknown(draft: Draft, { needsDownload, isRestricted }: Checked): Step[] {
   const members = namesOf(draft.members.filter(({ reach }) => reach === 'unseen'));
   if (members.length > 0)
     return [step('reach-all', planMessage('reach-all', { names: list(members) }), { members })];
-  return needsDownload ? [] : [step('resolve-unknown', planMessage('resolve-unknown'))];
+  if (needsDownload && !isRestricted) return [];
+  return [step('resolve-unknown', planMessage('resolve-unknown'))];
 }
 
 /** Lets the user run the checks that this connection cannot. */
@@ -68,7 +74,6 @@ function checkHosts(draft: Draft, health: Judgements['health']): Step[] {
   const members = [...new Set(gaps.flatMap(({ member }) => member ?? []))];
   const whenSkipped = (ids: CheckId[], ...sentences: Message[]): Message[] =>
     gaps.some(({ id }) => ids.includes(id)) ? sentences : [];
-  const dates = planMessage('check-peer-dates', { days: MIN_CERTIFICATE_DAYS });
   const text = joinMessages(
     planMessage('check-hosts', { names: list(members) }),
     ...whenSkipped(['forced-start'], planMessage('check-forced')),
@@ -78,10 +83,21 @@ function checkHosts(draft: Draft, health: Judgements['health']): Step[] {
       planMessage('check-process'),
     ),
     ...whenSkipped(['quota'], planMessage('check-quota', { percent: 100 * DANGER_SHARE })),
-    ...whenSkipped(['certificate-expiry'], dates, ...draft.renewal),
+    ...whenSkipped(['certificate-expiry'], ...checkPeerDates(draft)),
     ...(gaps.some(({ needs }) => needs === 'metrics') ? [planMessage('read-metrics')] : []),
   );
   return [step('check-hosts', text, { members })];
+}
+
+function checkPeerDates(draft: Draft): Message[] {
+  return [planMessage('check-peer-dates', { days: MIN_CERTIFICATE_DAYS }), ...draft.renewal];
+}
+
+/** A user who wants to upgrade need not complete a downgrade that no member has begun. */
+function endDowngrade(draft: Draft): Step[] {
+  const { downgrade } = draft.path;
+  if (downgrade?.remaining.length !== draft.members.length) return joinPath(draft, []);
+  return [step('cancel-downgrade', planMessage('cancel-downgrade', { version: downgrade.to }))];
 }
 
 function cureRows(draft: Draft, { judgements: { members, learners }, stale }: Checked): Step[] {
@@ -112,25 +128,30 @@ function changeFlags(draft: Draft, { judgements, upgrade }: Checked): Step[] {
   const text = joinMessages(
     planMessage('change-flags', { names: list(members) }),
     ...(hasGates ? [planMessage('feature-gates')] : []),
-    ...whereToSet(draft.deployment, 'cluster'),
+    ...howToApply(draft.deployment, 'cluster'),
   );
   return [restart(draft, 'change-flags', members, text)];
 }
 
-/** Even a member whose command line is known can have variables. */
+/** Even a member whose command line is known can have variables, which may name further certificates for its peers. */
 function checkSettings(draft: Draft, { judgements, upgrade }: Checked): Step[] {
   const guide = { version: upgrade.to, url: guideOf(upgrade) };
   const members = draft.path.behind;
+  const hasPeerTls =
+    draft.members.length > 1 && draft.members.some(({ peerUrls }) => peerUrls.some(hasTlsScheme));
+  const hasOwnStep = judgements.health.some(({ gap }) => gap?.id === 'certificate-expiry');
+  const dates = hasPeerTls && !hasOwnStep ? checkPeerDates(draft) : [];
   if (worstOf(judgements.flags) === 'unknown') {
     const where = whereToSet(draft.deployment, 'cluster');
     const flags = list(Object.keys(upgrade.removedFlags));
     const text = planMessage('compare-flags', { ...guide, names: list(members), flags });
-    return [step('compare-flags', joinMessages(text, ...where), { members })];
+    return [step('compare-flags', joinMessages(text, ...where, ...dates), { members })];
   }
   const variables = list(fatalVariables(upgrade));
   const text = joinMessages(
     planMessage('check-variables', { ...guide, names: list(members) }),
     ...(variables ? [planMessage('unset-variables', { variables })] : []),
+    ...dates,
   );
   return [step('check-variables', text, { members })];
 }

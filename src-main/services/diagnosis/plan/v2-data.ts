@@ -1,4 +1,5 @@
 /** The steps that remove the v2 keys, and the v2 requests in the WAL, with which etcd 3.6 does not start. */
+import { howToApply } from '#common/diagnosis/deployments.ts';
 import { joinMessages, step } from '#common/diagnosis/step.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import { planMessage } from '#messages/plan.ts';
@@ -32,6 +33,7 @@ export function verifyV2(draft: Draft): Step[] {
   );
   const ofKeys = joinMessages(
     planMessage('if-v2-keys'),
+    ...howToApply(draft.deployment, 'temporary'),
     planMessage('clear-v2'),
     planMessage('end-v2'),
   );

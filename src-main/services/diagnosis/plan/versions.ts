@@ -1,6 +1,6 @@
 /** Plans for unsafe or mixed versions, and for the stale members that an upgrade reveals. */
 import type { Message } from '#base/message.ts';
-import { whereToSet } from '#common/diagnosis/deployments.ts';
+import { howToApply } from '#common/diagnosis/deployments.ts';
 import { joinMessages, step } from '#common/diagnosis/step.ts';
 import { factsOf } from '#contract/diagnosis/facts.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
@@ -38,11 +38,11 @@ export function joinPath(draft: Draft, returning: string[]): Step[] {
   if (downgrade !== null) {
     const { to, remaining } = downgrade;
     const text = planMessage('downgrade', { names: list(remaining), version: to });
-    return remaining.length > 0 ? [changeVersion(draft, 'downgrade', remaining, text)] : [];
+    return remaining.length > 0 ? [lowerVersion(draft, 'downgrade', remaining, text)] : [];
   }
   const returns = planMessage('return-version', { names: list(returning), version });
   return [
-    changeVersion(draft, 'return-version', returning, returns),
+    lowerVersion(draft, 'return-version', returning, returns),
     changeVersion(draft, 'upgrade', unpatched, describePatch(draft)),
   ].filter(({ members }) => members.length > 0);
 }
@@ -118,13 +118,19 @@ function prepareRemoval(draft: Draft, members: string[]): Step[] {
 
 export function forceSnapshot(draft: Draft, members: readonly string[]): Message {
   const first = planMessage('force-snapshot', { names: list(members) });
-  const where = whereToSet(draft.deployment, 'temporary');
+  const where = howToApply(draft.deployment, 'temporary');
   return joinMessages(first, ...where, planMessage('end-force-snapshot'));
 }
 
 export function changeVersion(draft: Draft, id: string, members: string[], text: Message): Step {
   const how = draft.deployment.changeVersion;
   return restart(draft, id, members, how ? joinMessages(text, how) : text);
+}
+
+function lowerVersion(draft: Draft, id: string, members: string[], text: Message): Step {
+  const how = draft.deployment.lowerVersion;
+  if (how === undefined) return changeVersion(draft, id, members, text);
+  return restart(draft, id, members, joinMessages(text, how));
 }
 
 export function restart(draft: Draft, id: string, members: string[], text: Message): Step {

@@ -1,4 +1,5 @@
 /** Rules about the certificates that a new connection meets. */
+import { isDeepStrictEqual } from 'node:util';
 import { hasTlsScheme } from '#contract/clusters/address.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { isResponding, notExamined } from './members.ts';
@@ -60,13 +61,20 @@ function chainVerdicts(seen: Observations): Verdict[] {
 }
 
 function peerVerdicts(seen: Observations, member: Member): Verdict[] {
-  const { name, peerUrls, peerCertificate } = member;
+  const { name, peerUrls, peerCertificate, certificates, flags } = member;
   const url = peerUrls.find(hasTlsScheme);
   if (url === undefined) return [];
   if (peerCertificate === 'unread')
     return [skipped(name, diagnosisMessage('gap.peerCertificates'))];
   if (peerCertificate === null) return [skipped(name, diagnosisMessage('gap.peerPort'))];
-  return [expiry(seen, member, peerCertificate, url)];
+  const { authorities = [], lacksRoot } = peerCertificate;
+  const own = authorities.filter((one) => !certificates?.some((it) => isDeepStrictEqual(it, one)));
+  const hasClientCertificate = flags !== 'unread' && flags?.hasPeerClientCertificate;
+  return [
+    ...[peerCertificate, ...own].map((one) => expiry(seen, member, one, url)),
+    ...(lacksRoot ? [skipped(name, diagnosisMessage('gap.peerAuthority'))] : []),
+    ...(hasClientCertificate ? [skipped(name, diagnosisMessage('gap.peerClient'))] : []),
+  ];
 }
 
 function expiry(

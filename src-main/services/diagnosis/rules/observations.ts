@@ -139,7 +139,7 @@ export interface MemberObservations extends MemberSnapshot {
   /** Set if a new connection meets a certificate that it does not accept, for a reason other than its dates. */
   rejectedCertificate: RejectedCertificate | null;
   /** null if the peer port showed none. */
-  peerCertificate: Certificate | 'unread' | null;
+  peerCertificate: PeerChain | 'unread' | null;
   /** From the last command line that it reported; null if it reports none. */
   flags: MemberFlags | 'unread' | null;
 }
@@ -153,6 +153,8 @@ export interface MemberFlags {
   /** Empty if the flag is missing. */
   advertisedPeerUrls: string[];
   listenPeerUrls: string[];
+  /** The member connects to its peers with another certificate than the one that its peer port shows. */
+  hasPeerClientCertificate?: boolean;
   /** The flags that some upgrade removes. Absent if the program may not be etcd, but one that embeds it. */
   removedFlags?: string[];
   deployment: DeploymentId | null;
@@ -292,6 +294,14 @@ export interface Certificate {
   subject: string;
   issuedUnixMs: number;
   expiresUnixMs: number;
+}
+
+/** The certificate of a peer port. */
+export interface PeerChain extends Certificate {
+  /** The CAs that the member sent, and the root if the connection has it. */
+  authorities?: Certificate[];
+  /** The peers have a CA of their own, which only their hosts have. */
+  lacksRoot?: boolean;
 }
 
 export interface RejectedCertificate {

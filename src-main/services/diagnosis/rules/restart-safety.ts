@@ -52,17 +52,19 @@ const UNSAFE_FROM: Readonly<Record<CheckId, 'warning' | 'critical' | null>> = {
   'version-skew': null,
 };
 
-/** The operator can close these gaps on the member's host, as well as those that lack the metrics. */
-const HIDDEN = (['notInFlags', 'commandLine', 'peerPort', 'metric'] as const).map(
+const OF_PEER_TLS = (['peerPort', 'peerAuthority', 'peerClient'] as const).map(
   (reason) => diagnosisMessage(`gap.${reason}`).text,
 );
+/** The operator can close these gaps on the member's host, as well as those that lack the metrics. */
+const HIDDEN = (['notInFlags', 'commandLine', 'metric'] as const)
+  .map((reason) => diagnosisMessage(`gap.${reason}`).text)
+  .concat(OF_PEER_TLS);
 const NOTHING_TO_CHECK = [
   diagnosisMessage('gap.noTls'),
   diagnosisMessage('gap.noQuota'),
   // These versions must be patched first, and the check after that compares the users.
   diagnosisMessage('gap.authFailed', { error: diagnosisMessage('reason.authUnsafe') }),
 ].map(String);
-const NO_PEER_PORT = diagnosisMessage('gap.peerPort').text;
 
 export interface SafetyGap extends Gap {
   id: CheckId;
@@ -95,6 +97,6 @@ function isIrrelevant(seen: Observations, { id, member, reason }: SafetyGap): bo
   // etcd returns neither the hash nor the users of a learner, which does not vote.
   if (isLearner && (id === 'diverged' || id === 'auth-diverged')) return true;
   const hasNoPeers = seen.hasMemberList && seen.members.length === 1;
-  if (hasNoPeers && (id === 'peer-url' || reason.text === NO_PEER_PORT)) return true;
+  if (hasNoPeers && (id === 'peer-url' || OF_PEER_TLS.includes(reason.text))) return true;
   return NOTHING_TO_CHECK.includes(reason.text);
 }

@@ -17,6 +17,7 @@ import { planUpgrade } from '../plan/upgrade.ts';
 import { detection } from '../testing/arbitrary-cases.ts';
 import { readRecording } from '../testing/recordings.ts';
 import { diagnose } from './diagnose.ts';
+import type { MemberObservations } from './observations.ts';
 import { findSafetyGaps } from './restart-safety.ts';
 import { mayBeStale } from './stale.ts';
 import { compareRows, judgeUpgrade, type RowDifference, worstOf } from './upgrade.ts';
@@ -42,6 +43,9 @@ interface Given {
   v2?: { hasKeys: boolean };
   /** The number of members. The last of four is a learner. */
   size?: number;
+  /** Changes every member. */
+  change?: (member: MemberObservations) => void;
+  limits?: { needsDownload?: boolean; wasUnlimited?: boolean; isRestricted?: boolean };
 }
 
 /** Checks the upgrade of a cluster that is healthy except for what is given. */
@@ -55,6 +59,7 @@ function check(given: Given) {
   for (const member of seen.members) {
     member.flags = flags;
     member.status &&= { ...member.status, version };
+    given.change?.(member);
   }
   const situation = { ...situationOf(seen), deployment: given.deployment ?? null };
   const path = findPath(situation);
@@ -69,9 +74,11 @@ function check(given: Given) {
     databases: new Map(seen.members.map(({ name }) => [name, database])),
     v2Servers: new Map(given.v2 && [[first.name, given.v2]]),
   });
-  const steps = planUpgrade(situation, { upgrade, judgements, stale: [], needsDownload: false });
+  const limits = { needsDownload: false, ...given.limits };
+  const steps = planUpgrade(situation, { upgrade, judgements, stale: [], ...limits });
   return {
     judgements,
+    lastArgs: steps.at(-1)?.command?.args,
     result: worstOf(Object.values(judgements).flat()),
     ids: steps.map(({ id, isFallback }) => (isFallback ? `${id}?` : id)),
     textOf: (id: string) => steps.find((step) => step.id === id)?.text.text,
@@ -108,6 +115,20 @@ test('names the expired peer certificate that the rules have found', () => {
   expect(details).toContainEqual(expect.stringMatching(/^Certificate has expired\. .*peer/));
 });
 
+test('does not approve a certificate that a member shows only to its peers', () => {
+  const seen = readRecording('sound and idle').observations;
+  const cmdline = [...CONFIGURED.split(' '), '--peer-client-cert-file=client.crt'];
+  const dates = { issuedUnixMs: seen.unixMs, expiresUnixMs: 2 * seen.unixMs };
+  for (const member of seen.members) {
+    member.flags = parseDebugVars(JSON.stringify({ cmdline })).flags;
+    member.peerUrls = [`https://${member.name}:2380`];
+    member.peerCertificate = { role: 'peer', subject: member.name, ...dates };
+  }
+  const checks = diagnose(seen).diagnosis.checks.filter(({ id }) => id === 'certificate-expiry');
+  const { result, ids } = check({ checks });
+  expect([result, ids[0]]).toEqual(['unknown', 'check-hosts']);
+});
+
 test.each([
   [6, 'no'],
   [7, 'yes'],
@@ -123,6 +144,7 @@ test.each([
   ['diverged', 'memberNotHashed', 'learner', 4, 'yes'],
   ['diverged', 'memberNotHashed', 'm1', 4, 'unknown'],
   ['peer-url', 'notInFlags', 'm0', 1, 'yes'],
+  ['certificate-expiry', 'peerAuthority', 'm0', 1, 'yes'],
   ['forced-start', 'notInFlags', 'm0', 1, 'unknown'],
 ] as const)(
   'judges a gap of %s (%s) on %s of %d members as %s',
@@ -134,6 +156,8 @@ test.each([
 
 test.each([
   ['certificate-expiry', diagnosisMessage('gap.peerPort'), {}, 'kubeadm certs renew etcd-peer'],
+  ['certificate-expiry', diagnosisMessage('gap.peerAuthority'), {}, 'peer-trusted-ca-file'],
+  ['certificate-expiry', diagnosisMessage('gap.peerClient'), {}, 'peer-client-cert-file'],
   ['forced-start', diagnosisMessage('gap.commandLine'), {}, 'force-new-cluster'],
   ['peer-url', diagnosisMessage('gap.notInFlags'), {}, 'peer URL'],
   ['crash-loop', diagnosisMessage('gap.metric'), {}, 'repeated starts'],
@@ -185,6 +209,43 @@ test('checks the data folders of every cluster before 3.6', () => {
 test('gives a remedy before it repeats a check that could not read a database', () => {
   const database = upgradeMessage('unreadable', { error: 'permission denied' });
   expect(check({ database }).ids).toEqual(['resolve-unknown', 'check-upgrade']);
+});
+
+test.each([
+  [{ needsDownload: true }, []],
+  [{ needsDownload: true, isRestricted: true }, ['resolve-unknown']],
+  [{ wasUnlimited: true, isRestricted: true }, ['resolve-unknown']],
+])('repeats the check of a large database with --download, given %j', (limits, remedies) => {
+  const { ids, lastArgs } = check({ database: upgradeMessage('notDownloaded'), limits });
+  expect(ids).toEqual([...remedies, 'check-upgrade']);
+  expect(lastArgs).toContain('--download');
+});
+
+test.each([
+  ['https', true],
+  ['http', false],
+])('names the certificates that a variable may add, for peers with %s', (scheme, isNamed) => {
+  const change = (member: MemberObservations) => {
+    member.peerUrls = [`${scheme}://${member.name}:2380`];
+  };
+  expect(check({ change }).textOf('check-variables')?.includes('peer-client-cert')).toBe(isNamed);
+});
+
+test('cancels a downgrade only if no member has begun it', () => {
+  const downgrading = (first: string) => (member: MemberObservations) => {
+    const version = member.name === 'm0' ? first : '3.6.17';
+    member.status &&= { ...member.status, version, downgradeTarget: '3.5.0' };
+  };
+  expect(check({ change: downgrading('3.6.17') }).ids).toContain('cancel-downgrade');
+  const { textOf } = check({ change: downgrading('3.5.37'), deployment: 'kubeadm' });
+  expect(textOf('downgrade')).toMatch(/unknown flag.*change the tag/);
+  expect(textOf('downgrade')).not.toContain('kubeadm upgrade');
+});
+
+test('names the service that a temporary flag needs to be restarted', () => {
+  const { textOf } = check({ version: '3.5.26', deployment: 'rke2' });
+  for (const id of ['snapshot-v2', 'clear-v2'])
+    expect(textOf(id)).toMatch(/config\.yaml\.d.*systemctl restart rke2-server/);
 });
 
 describe.each([

@@ -6,7 +6,7 @@
 const KEYS_BY_CATALOGUE = {
   deployment: `
     etcd.stop systemd.settings kubeadm.settings rancher.oldData rancher.stopOthers rancher.settings bitnami.settings
-    kubeadm.lasting kubeadm.patch kubeadm.temporary kubeadm.version kubeadm.renew rancher.version bitnami.temporary
+    kubeadm.lasting kubeadm.patch kubeadm.temporary kubeadm.version kubeadm.older kubeadm.renew rancher.version bitnami.temporary
     bitnami.version`,
   plan: `
     verify examine-again confirm-working reach-all choose-cluster copy-cluster-writes keep-apart suspect-split
@@ -21,7 +21,7 @@ const KEYS_BY_CATALOGUE = {
     remove-through feature-gates compare-flags check-v2 if-v2 verify-upgrade stop-writer stop-if-growing
     download-too-slow supplying-release read-metrics check-hosts check-forced check-listener check-peer-dates
     check-process check-variables unset-variables snapshot-v2 check-v2-again check-quota needs-disk
-    needs-disk-unknown if-disk-free`,
+    needs-disk-unknown if-disk-free cancel-downgrade`,
   startupStep: `
     onlyFirst onlyEarlier raiseQuota verify findFailure findWait findKill findSignal find.no-leader find.other-log
     find.slow findQuorum findQuorumLocal skipToLastResort skipLastResort repeatRestore confirmSingle findMembers

@@ -38,6 +38,14 @@ export function testIncidents(incidents: Record<string, Incident>): void {
   }
 }
 
+/**
+ * etcd samples its round trips once at its start, which other tests' servers can really delay beyond the limit.
+ * The files that check latency and false alarms run alone, so they accept no such finding.
+ */
+function isFromOtherTests(cause: string): boolean {
+  return Number(process.env.TEST_WORKERS) > 1 && cause.startsWith('slow-peer');
+}
+
 /** Checks the report of a `doctor` that has just been started, and records the incident meanwhile. */
 export async function expectCauses(
   { name, scene, causes: unsorted, check }: StagedIncident,
@@ -47,8 +55,10 @@ export async function expectCauses(
   const [report] = await Promise.all([examination, record(name, scene, causes)]);
   const { findings, skipped, error } = report;
   const details = `${name}: ${JSON.stringify({ findings, skipped, error })}`;
-  expect(causesOf(findings), details).toEqual(causes);
-  expect(report.code, details).toBe(causes.every(isHarmless) ? 0 : 1);
+  const found = causesOf(findings);
+  const staged = found.filter((cause) => causes.includes(cause) || !isFromOtherTests(cause));
+  expect(staged, details).toEqual(causes);
+  expect(report.code, details).toBe(found.every(isHarmless) ? 0 : 1);
   expect(report.health === 'healthy', details).toBe(report.code === 0);
   check?.(report, scene);
 }

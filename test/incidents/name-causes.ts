@@ -1,6 +1,7 @@
 /** Reproduces incidents on real etcd, and checks that `doctor` names exactly their causes. */
 import { expect, test } from 'vitest';
 import { causesOf, isHarmless } from '#services/diagnosis/testing/recordings.ts';
+import { WORKERS } from '../support/full.ts';
 import { record } from './record.ts';
 import { ETCD_3_7, type Report, Scene, type SceneOptions } from './scene.ts';
 
@@ -43,7 +44,7 @@ export function testIncidents(incidents: Record<string, Incident>): void {
  * The files that check latency and false alarms run alone, so they accept no such finding.
  */
 function isFromOtherTests(cause: string): boolean {
-  return Number(process.env.TEST_WORKERS) > 1 && cause.startsWith('slow-peer');
+  return WORKERS > 1 && cause.startsWith('slow-peer');
 }
 
 /** Checks the report of a `doctor` that has just been started, and records the incident meanwhile. */

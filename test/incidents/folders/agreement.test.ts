@@ -4,6 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { idToHex } from '#base/bytes.ts';
 import { seededRandom } from '#base/prng.ts';
@@ -44,7 +45,11 @@ function judgeSurvivor(served: Served | null, sample: Sample, examined: MemberDi
   const names = new Set([...Object.keys(expected), ...Object.keys(served.keys)]);
   const wrong = [...names].filter((name) => expected[name] !== served.keys[name]).length;
   const { safeSurvivor, log, database } = examined;
-  if (safeSurvivor !== 'yes' || log === null) return wrong === 0 ? 'yes' : 'no';
+  // The WAL can overwrite a damaged value, which etcd then still serves as history.
+  const stored = sample.original.history.get(database?.snapshot.revision ?? 0);
+  const isHistoryWrong =
+    stored && served.earlierKeys && !isDeepStrictEqual(served.earlierKeys, stored);
+  if (safeSurvivor !== 'yes' || log === null) return wrong === 0 && !isHistoryWrong ? 'yes' : 'no';
   // A yes also promises that the forced start loses no more than the report announces.
   const discarded = log.lastIndex - log.survivorIndex;
   const promised = Math.max(database?.snapshot.revision ?? 0, sample.revision - discarded);
@@ -59,7 +64,7 @@ async function compare(launcher: Launcher, dir: string, sample: Sample): Promise
   const { canStart, safeSurvivor, problems, log, error } = examined;
   expect(error).toBeNull();
   const normal = await startNormally(launcher, dir, idToHex(sample.original.memberId));
-  const forced = await startForced(launcher, dir);
+  const forced = await startForced(launcher, dir, examined.database?.snapshot.revision ?? 0);
   const facts = [...sample.steps, ...problems.map(({ text }) => text), JSON.stringify(log)];
   const describeRun = (output: string) => [...facts, output.slice(-REPORTED_LOG_CHARS)].join('\n');
   const explain = (question: Comparison['question']) => {

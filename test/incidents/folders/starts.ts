@@ -17,6 +17,8 @@ export interface Served {
   keys: Keys;
   revision: number;
   memberId: bigint;
+  /** The keys at the requested earlier revision; null if that is compacted. */
+  earlierKeys: Keys | null;
 }
 
 /** Copies dial the peer ports of their original cluster, so they keep to three other ports and never meet each other. */
@@ -95,6 +97,7 @@ async function hasReplayed(log: string, metricsUrl: string): Promise<boolean> {
 export function startForced(
   launcher: Launcher,
   dir: string,
+  earlierRevision: number,
 ): Promise<{ result: Served | null; log: string }> {
   return runOnCopy(launcher, dir, true, async ({ server, clientUrl }) => {
     const isReady = () => server.stderr.includes('serving client traffic');
@@ -103,7 +106,8 @@ export function startForced(
     if (server.hasEnded || !isReady()) return null;
     const etcd = new EtcdConnection([clientUrl], { timeoutMs: 20_000 });
     const serve = async () => {
-      const served = await readKeys(etcd);
+      const earlier = await readKeys(etcd, earlierRevision).catch(() => null);
+      const served = { ...(await readKeys(etcd)), earlierKeys: earlier?.keys ?? null };
       await etcd.put(PROBE);
       return (await etcd.range({ key: PROBE.key })).kvs.length === 1 ? served : null;
     };

@@ -9,6 +9,7 @@ import { COMMAND_RUNS, tabulateCommands } from '../remote/commands.ts';
 import { select } from '../remote/selection.ts';
 import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
+import { CONNECTION_ROWS, columnOf, tabulateConnections } from './connections-table.ts';
 import { idleTable, sustainedTable } from './node-tables.ts';
 import { type Cell, isComplete, PAGE, type PageTable } from './publish.ts';
 import { EMPTY_NODE, ETCDCTL, jobMeasurement, remoteTables } from './remote-tables.ts';
@@ -21,6 +22,7 @@ const MEASUREMENTS = [
   ...LARGE_JOBS.flatMap((job) => [job, memoryOf(job)]),
   ...QUESTIONS.flatMap((question) => FIGURE_NAMES.map((figure) => measurementOf(question, figure))),
   ...IDLE_ROWS,
+  ...Object.values(CONNECTION_ROWS),
   ...GROUPS.flatMap(({ workloads }) => workloads),
   ...[RESTART, RESTART_MEMORY].map((row) => ({ ...row, title: `${row.title}, 1,000,000 keys` })),
   BIRTH,
@@ -46,6 +48,7 @@ function tablesOf(rounds: Record<string, number[]>): PageTable[] {
     developmentTable(results),
     sustainedTable(results),
     idleTable(results),
+    tabulateConnections(results),
     tabulateIncident(results),
   ];
 }
@@ -77,6 +80,8 @@ test('the page has the tables, rows, columns and units that the default runs wri
     [ETCDCTL]: [1],
     [EMPTY_NODE]: [1],
     [BASELINE]: [1],
+    [columnOf('raftdeck', 1)]: [1],
+    [columnOf('raftdeck', 25)]: [1],
   });
   expect(published.map(({ name }) => name)).toEqual(completeNames(written));
   expect(formsOf(published)).toEqual(formsOf(written));

@@ -38,6 +38,8 @@ export interface CallOptions {
   requireLeader?: boolean;
   /** Fails without sending the call if the cluster no longer has this ID. */
   clusterId?: bigint;
+  /** The endpoint to try first, unless its last call failed. By default, calls rotate through the endpoints. */
+  preferred?: string | undefined;
 }
 
 /** The maximum number of endpoints that one call tries. */
@@ -222,8 +224,7 @@ export class FailOver implements Disposable {
     return new Deadline(baseMs, () => this.#timeoutFactor, this.clock);
   }
 
-  /** The endpoint `preferred` comes first, unless its last call failed. */
-  protected route(options: CallOptions, preferred?: string): Route {
+  protected route(options: CallOptions, preferred = options.preferred): Route {
     const channels = this.candidates();
     const slot = this.#slots.get(preferred ?? '');
     if (slot?.failedAtMs === null)

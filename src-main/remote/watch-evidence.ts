@@ -24,7 +24,7 @@ const MAX_VALUE_BYTES = 1.5 * 1024 * 1024;
 /** Servers without a Raft log, such as nodes on a database, report a lower term. */
 const FIRST_ELECTED_TERM = 2;
 
-export type Reader = Pick<EtcdConnection, 'range' | 'read' | 'isKine' | 'mayBe'>;
+export type Reader = Pick<EtcdConnection, 'range' | 'read' | 'isKine' | 'mayBe' | 'candidates'>;
 
 export interface KeyRange {
   key: Buffer;
@@ -47,8 +47,10 @@ interface StateQuery extends WitnessQuery {
 export async function readState(
   etcd: Reader,
   { key, rangeEnd }: KeyRange,
-  { revision, witness: named, deletedAt, ...options }: StateQuery,
+  { revision, witness: named, deletedAt, ...limits }: StateQuery,
 ): Promise<{ state: RangeState; header?: ResponseHeader | undefined }> {
+  // A status proves a restore only if it is from the member that has just served the linearizable read.
+  const options = { ...limits, preferred: etcd.candidates()[0]?.endpoint.url };
   const found = named && (await etcd.range({ key: Buffer.from(named), revision }, options));
   const witness = versionOf(found?.kvs[0]);
   // kine cannot sort, and not all of its versions count at an old revision.

@@ -2,8 +2,9 @@ import { expect, it } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';
 import { RangeRequest } from '#proto/etcd/rpc.ts';
 import { RemoteError } from './errors.ts';
-import { MAX_SORTED_KEYS, readState } from './watch-evidence.ts';
-import { compareHistory, witnessOf } from './watch-history.ts';
+import type { CallOptions } from './fail-over.ts';
+import { MAX_SORTED_KEYS, readState, valueHash } from './watch-evidence.ts';
+import { compareHistory, WatchHistory, witnessOf } from './watch-history.ts';
 
 const MIB = 1024 * 1024;
 const KEYS = { key: Buffer.from('a'), rangeEnd: Buffer.from('b') };
@@ -27,12 +28,15 @@ async function read(changes: Server) {
     ...changes,
   };
   let sorted = 'nothing';
-  const range = async (request: Partial<RangeRequest>) => {
+  const preferred = new Set<string | undefined>();
+  const range = async (request: Partial<RangeRequest>, options: CallOptions) => {
+    preferred.add(options.preferred);
     const { sortTarget, keysOnly } = RangeRequest.create(request);
     if (sortTarget) sorted = keysOnly ? 'keys' : 'values';
     return { count, kvs: [ROW], header: { revision, memberId: 1n } };
   };
-  const readStatus = async () => {
+  const readStatus = async (_method: unknown, _request: unknown, options: CallOptions) => {
+    preferred.add(options.preferred);
     if (statusError !== null) {
       const rule = {
         code: statusError,
@@ -46,9 +50,12 @@ async function read(changes: Server) {
     const dbSizeInUse = server.databaseMib * MIB;
     return { header, dbSizeInUse, raftIndex, raftAppliedIndex: raftIndex, raftTerm };
   };
-  const etcd = { range, read: readStatus, mayBe: async () => server.keysOnlyLoadsValues };
+  let turn = 0;
+  const candidates = () => [{ endpoint: { url: `http://m${turn++}` } }];
+  const mayBe = async () => server.keysOnlyLoadsValues;
+  const etcd = { range, read: readStatus, mayBe, candidates };
   const { state } = await readState(etcd as never, KEYS, { revision: 5 });
-  return { state, sorted };
+  return { state, sorted, preferred: [...preferred], etcd };
 }
 
 it.each<[string, string, Server]>([
@@ -65,6 +72,21 @@ it('does not sort very many keys, but still compares the log', async () => {
   expectToCross('watch: too many keys to sort');
   const { state, sorted } = await read({ count: MAX_SORTED_KEYS + 1, keysOnlyLoadsValues: false });
   expect([sorted, compareHistory(witnessOf(state), state)]).toEqual(['nothing', 'same']);
+});
+
+it('reads the keys and the status at the same member', async () => {
+  expect((await read({})).preferred).toEqual(['http://m0']);
+});
+
+it.each<[string, string, Server]>([
+  ['same', 'the status is denied', { statusError: 'PermissionDenied' }],
+  ['unknown', 'another member reports a lower index', { raftIndex: 7, statusMemberId: 2n }],
+])('judges an equal marker as %s if %s', async (wanted, _, later) => {
+  const marker = { key: KEYS.key.toString('base64'), revision: 5, valueHash: valueHash(ROW.value) };
+  const witness = { ...witnessOf((await read({})).state), marker };
+  const { etcd } = await read(later);
+  const history = new WatchHistory(etcd as never, KEYS, { revision: 5, witness });
+  expect((await history.check(5, 100, new AbortController().signal)).history).toBe(wanted);
 });
 
 it('fails instead of accepting weaker evidence during an outage', async () => {

@@ -125,7 +125,12 @@ export class WatchHistory {
       const { state } = await readState(this.#etcd, this.#keys, query);
       const history = compareHistory(witness, state);
       if (history === 'replaced' || last !== null) return history;
-      return (await this.#compareMarker(witness, signal)) ?? history;
+      const marked = await this.#compareMarker(witness, signal);
+      // A heartbeat can repeat the same put at the same revision, so an equal marker does not outweigh a doubtful log.
+      const isLogDoubtful =
+        (state.logLead?.max ?? Number.POSITIVE_INFINITY) <
+        (witness.minLogLead ?? Number.NEGATIVE_INFINITY);
+      return marked === 'same' && isLogDoubtful ? 'unknown' : (marked ?? history);
     } catch (error) {
       if (error instanceof RemoteError && NO_EVIDENCE.includes(error.code)) return 'unknown';
       throw error;

@@ -6,6 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
+import { compareVersions } from '#remote/etcd-facts.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import type { ClusterOptions } from '../support/cluster.ts';
@@ -54,11 +55,18 @@ function expectReason(error: Result['error'], named = ''): void {
   expect(error?.message).toContain(named);
 }
 
+/** Before 3.4.26, etcd itself lists the keys of a lease to any user, and a revocation would delete them. */
+async function showsAllLeasedKeys({ etcd, url }: Store): Promise<boolean> {
+  return compareVersions((await etcd.status(url)).version, '3.4.26') < 0;
+}
+
 async function checkRead({ name, run }: Read, apps: Shared): Promise<Outcome> {
   const root = await apps.root.run(name, run);
   const team = await apps.team.run(name, run);
   if (root.error !== null && team.error?.code === root.error.code) return 'fails for root too';
-  if (team.error === null) expect(team.names).toEqual(root.names.filter(isReadable));
+  const showsAll = name === 'leases.choices' && (await showsAllLeasedKeys(apps.store));
+  if (team.error === null)
+    expect(team.names).toEqual(showsAll ? root.names : root.names.filter(isReadable));
   else expectReason(team.error);
   return team.error === null ? 'limited' : 'refused';
 }

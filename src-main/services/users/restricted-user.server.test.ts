@@ -41,11 +41,19 @@ async function logIn({ url }: Store) {
   return { client, clusterId };
 }
 
+const WITH_PREFIXES = {
+  title: 'with a few prefixes',
+  ranges: ['/app/*', '/scratch/*'],
+  allowed: 0,
+};
+/** A slow response makes the client probe its connection, for which this user has no key. */
+const WITHOUT_KEYS = { title: 'who can read nothing', ranges: [], allowed: 3 };
+
 describe.for([
-  { version: '3.7.4', poll: '"Status"' },
-  // This version reports its status only to root.
-  { version: '3.6.11', poll: '"MemberList"' },
-])('an idle window on etcd $version', inFull, ({ version, poll }) => {
+  { version: '3.7.4', poll: '"Status"', users: [WITH_PREFIXES, WITHOUT_KEYS] },
+  // This version reports its status only to root. It could then be 3.4, on which only a read of a key confirms the quorum.
+  { version: '3.6.11', poll: '"MemberList"', users: [WITH_PREFIXES] },
+])('an idle window on etcd $version', inFull, ({ version, poll, users }) => {
   const command = builtEtcd(version);
 
   describe.skipIf(command === undefined)('with a password', () => {
@@ -59,11 +67,7 @@ describe.for([
         .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
     }
 
-    it.each([
-      ['with a few prefixes', ['/app/*', '/scratch/*'], 0],
-      // A slow response makes the client probe its connection, for which this user has no key.
-      ['who can read nothing', [], 3],
-    ])('repeats no denied poll of a user %s', async (_, ranges, allowed) => {
+    it.each(users)('repeats no denied poll of a user $title', async ({ ranges, allowed }) => {
       await setRanges(shared.store, ...ranges);
       const { client, clusterId } = await logIn(shared.store);
       const overviews = client.open('cluster.overview', { clusterId }).items;

@@ -57,7 +57,7 @@ export async function findPrefixes(
     await searchAll([ANY_STORE]);
   } catch (error) {
     if (!hasCode(error, 'PermissionDenied')) throw error;
-    const { kind, keys } = await access.fresh();
+    const { kind, keys } = await access.read();
     if (kind === 'restricted') await searchAll(within(ANY_STORE, keys.readSpans));
   }
   return search.prefixes.sort();

@@ -5,7 +5,8 @@ import * as spans from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterAccess } from '../users/access.ts';
 
-export type UserAccess = Pick<ClusterAccess, 'fresh'>;
+/** `read` throws if the role cannot be read, so that a failure is not taken for a role without keys. */
+export type UserAccess = Pick<ClusterAccess, 'read'>;
 
 export interface KeyRange {
   key: Buffer;
@@ -54,7 +55,7 @@ export async function readableRanges(
     await etcd.range({ ...probe, serializable: true }, { signal, requireLeader: false });
   } catch (error) {
     if (hasCode(error, 'PermissionDenied')) {
-      const { kind, keys } = await access.fresh();
+      const { kind, keys } = await access.read();
       if (kind === 'unknownName') return { ranges: [], isRestricted: true };
       if (kind === 'restricted')
         return { ranges: within(range, keys.readSpans), isRestricted: true };

@@ -1,8 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
+import { CodedError } from '#base/errors.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { KeyValue } from '#proto/etcd/kv.ts';
 import { type RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { ClusterAccess } from '../users/access.ts';
+import { below, readableRanges } from './readable-ranges.ts';
 import { StoreFinder, type StoreSource } from './store-finder.ts';
 
 it.each([
@@ -66,4 +70,28 @@ it.each([
 
 it('does not pause while a caller waits for the search', async () => {
   expect(await inLargeStore().finder.find()).toBeNull();
+});
+
+it('fails, and searches again without a write, if the role cannot be read after a denial', async () => {
+  const clock = new FakeClock();
+  const observe = vi.fn();
+  const timeout = new CodedError('Unavailable', 'request timed out');
+  const etcd = {
+    range: vi.fn().mockRejectedValue(new CodedError('PermissionDenied', 'permission denied')),
+    read: vi.fn().mockRejectedValue(timeout),
+  } as unknown as EtcdConnection;
+  const access = new ClusterAccess({ etcd, clock, name: () => 'team' });
+  const source = { etcd, access, monitor: { observe } };
+  const finder = new StoreFinder(source as unknown as StoreSource, clock);
+  await expect(finder.find()).rejects.toBe(timeout);
+  const { signal } = new AbortController();
+  await expect(readableRanges(etcd, access, below('/registry/'), signal)).rejects.toBe(timeout);
+
+  const find = vi.spyOn(finder, 'find');
+  for (let poll = 0; poll < 2; poll++) {
+    observe.mock.lastCall?.[0]({ cluster: { upCount: 1 }, revision: 2, nodes: [] });
+    await setImmediate();
+    clock.advance(2_000);
+  }
+  expect(find).toHaveBeenCalledTimes(2);
 });

@@ -48,6 +48,7 @@ export const SERIAL = [
   'test/incidents/latency.test.ts',
   'test/incidents/load.test.ts',
   'test/incidents/plans/latency.test.ts',
+  'test/robustness/interruptions.test.ts',
 ];
 
 /** Returns the test files that may have second-tier tests. */

@@ -18,7 +18,8 @@ test('a denied comparison of all keys offers the readable prefixes, but no range
   fake.answer('users.current', () => ({ name: 'team', isRoot: false, roles: [], permissions }));
   const withAccess: Component = (anchor) => {
     setAccess(() => ({ client, cluster }));
-    return Compare(anchor, { client, cluster, params: { rev: '5', to: cluster.id } });
+    const params = { rev: '5', to: cluster.id };
+    return Compare(anchor, { client, cluster, overview: null, params });
   };
   const navigate = vi.fn();
   const { find } = renderInApp(withAccess, {}, fakeApp({ cluster, navigate }));

@@ -139,7 +139,7 @@ const LAYERS = {
     ['clients/*', 'kubernetes/*', 'watch/*'],
     ['clusters/secrets'],
     ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/(writes/)?*'],
-    ['keys/(history/|live/|search/)?*', 'keys/files', 'logs/*', 'members/*'],
+    ['keys/(revisions/|live/|search/)?*', 'keys/files', 'logs/*', 'members/*'],
     ['users/*', 'values'],
     ['kubernetes-codec'],
     ['overview/*', 'session/*', 'snapshots/*'],

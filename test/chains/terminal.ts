@@ -16,7 +16,7 @@ import { BulkOperations } from '#services/keys/bulk/bulk-operations.ts';
 import { bulkHandlers } from '#services/keys/bulk/handlers.ts';
 import * as reader from '#services/keys/files/file-reader.ts';
 import { readKeyFile } from '#services/keys/files/read-file.ts';
-import type { OpenCopy } from '#services/keys/history/replay-policy.ts';
+import type { OpenCopy } from '#services/keys/revisions/replay-policy.ts';
 import { saveChanges } from '#services/keys/save-changes.ts';
 import type { StreamSink, StreamSource } from '#services/session/stream.ts';
 import { copyAsIfKilled } from '#services/testing/bulk.ts';

@@ -18,7 +18,7 @@ const LONGEST = [
   '/test/app/backup.test.ts',
   '/src-main/services/storage/usage.server.test.ts',
   '/src-main/services/kubernetes/recovery.server.test.ts',
-  '/src-main/services/keys/history/deletion-search.server.test.ts',
+  '/src-main/services/keys/revisions/deletion-search.server.test.ts',
   '/test/claims/claims.test.ts',
   '/test/compat/v2-cluster.test.ts',
   '/test/incidents/plans/settings.test.ts',

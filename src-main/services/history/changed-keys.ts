@@ -1,8 +1,8 @@
 /** Finds the keys that one revision changed. */
 import { compareBytes } from '#base/bytes.ts';
 import type { HistoryFilter, KeyChange } from '#contract/history/history.ts';
-import { estimateReplay, isLongReplay } from '../keys/history/replay-guard.ts';
 import { nameOf } from '../keys/key-lookup.ts';
+import { estimateReplay, isLongReplay } from '../keys/revisions/replay-guard.ts';
 import { isCompacted, previousUnknown } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { type KeyRanges, rangeOfFilter } from './listed-ranges.ts';

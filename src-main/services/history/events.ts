@@ -6,7 +6,7 @@ import type { HistoryFilter, KeyChange, RevisionSpan } from '#contract/history/h
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { type ReplayEnd, type ReplayPlan, replay } from '../keys/history/replay.ts';
+import { type ReplayEnd, type ReplayPlan, replay } from '../keys/revisions/replay.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import type { KeyRange, KeyRanges, RangeSource } from './listed-ranges.ts';
 

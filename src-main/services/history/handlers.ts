@@ -1,6 +1,6 @@
 import type { HistoryPage } from '#contract/history/history.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
-import { replayPolicy } from '../keys/history/replay-policy.ts';
+import { replayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';

@@ -1,15 +1,15 @@
 /** Pages backwards through the history. etcd replays it only forwards, so a page is read in growing windows. */
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage } from '#contract/history/history.ts';
-import { requestBounds } from '../keys/history/history-bounds.ts';
-import { CHEAP_REVISIONS, QUICK_REVISIONS } from '../keys/history/replay-cost.ts';
+import { requestBounds } from '../keys/revisions/history-bounds.ts';
+import { CHEAP_REVISIONS, QUICK_REVISIONS } from '../keys/revisions/replay-cost.ts';
 import {
   estimateReplay,
   isLongReplay,
   refusalOf,
   refusalOfLong,
-} from '../keys/history/replay-guard.ts';
-import type { ReplayPolicy } from '../keys/history/replay-policy.ts';
+} from '../keys/revisions/replay-guard.ts';
+import type { ReplayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { EMPTY_REVISION } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';

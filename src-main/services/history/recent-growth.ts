@@ -6,8 +6,8 @@ import type { NodeView } from '#contract/overview/overview.ts';
 import { MaintenanceService } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { REVISIONS_PER_ROUND } from '#remote/watch-catch-up.ts';
-import { boundCost } from '../keys/history/replay-cost.ts';
-import { StoreGrowth } from '../keys/history/store-growth.ts';
+import { boundCost } from '../keys/revisions/replay-cost.ts';
+import { StoreGrowth } from '../keys/revisions/store-growth.ts';
 
 /** Every search downloads these values again without a prompt, possibly from a member that is already overloaded. */
 const MAX_WRITTEN_BYTES = 48 * 1024 * 1024;

@@ -8,9 +8,9 @@ import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
-import { keyHistory } from './history/key-history.ts';
 import { keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
+import { keyHistory } from './revisions/key-history.ts';
 import { searchKeys } from './search/key-search.ts';
 
 /** Behaves like etcd 3.7, where `keys_only` omits leases unless the keys are sorted by value. */

@@ -14,10 +14,10 @@ import { ClusterAccess } from '../users/access.ts';
 import { setRole } from '../users/role-changes.ts';
 import { addUser } from '../users/user-changes.ts';
 import { BulkOperations } from './bulk/bulk-operations.ts';
-import { replayDeletions } from './history/deletion-search.ts';
-import { historyBounds } from './history/history-bounds.ts';
-import { keyTrash } from './history/key-trash.ts';
 import { listKeys } from './key-list.ts';
+import { replayDeletions } from './revisions/deletion-search.ts';
+import { historyBounds } from './revisions/history-bounds.ts';
+import { keyTrash } from './revisions/key-trash.ts';
 
 let server: TestMember;
 let etcd: EtcdConnection;

@@ -3,7 +3,7 @@ import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import type { ManifestItem } from '#contract/kubernetes/manifests.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import type { StreamParsed } from '#contract/streams.ts';
-import { type OpenCopy, replayPolicy } from '../keys/history/replay-policy.ts';
+import { type OpenCopy, replayPolicy } from '../keys/revisions/replay-policy.ts';
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';

@@ -20,7 +20,7 @@ import {
 } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
-import * as replay from '../keys/history/deletion-search.ts';
+import * as replay from '../keys/revisions/deletion-search.ts';
 import { envelope, field } from '../kubernetes-codec/testing/protobuf.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';

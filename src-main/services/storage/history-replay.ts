@@ -4,7 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { type ReplayPlan, replay } from '../keys/history/replay.ts';
+import { type ReplayPlan, replay } from '../keys/revisions/replay.ts';
 
 const MIN_REVISIONS_PER_WATCH = 4_000;
 const MAX_WATCHES = 16;

@@ -2,7 +2,7 @@
 import type { Clock } from '#base/clock.ts';
 import type { SizeSample } from '#base/snapshot-reports.ts';
 import type { ScanProgress } from '#contract/storage/usage.ts';
-import type { StoreCopy } from '../keys/history/replay-policy.ts';
+import type { StoreCopy } from '../keys/revisions/replay-policy.ts';
 import type { CopyRequest } from './store-copy.ts';
 import { UsageTree } from './usage-tree.ts';
 

@@ -7,7 +7,7 @@ import type { Permission } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { MemberObservations, Scrape } from '../diagnosis/rules/observations.ts';
-import { CompactionProbe } from '../keys/history/compaction-probe.ts';
+import { CompactionProbe } from '../keys/revisions/compaction-probe.ts';
 
 /** It must leave time for a poll within `REPORT_LAG_MS`. */
 const PROBE_EVERY_MS = 10_000;

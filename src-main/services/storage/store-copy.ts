@@ -4,7 +4,7 @@ import { type SizeSample, SNAPSHOT_ENDPOINT } from '#base/snapshot-reports.ts';
 import { untilAborted } from '#base/until-aborted.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
-import type { StoreCopy } from '../keys/history/replay-policy.ts';
+import type { StoreCopy } from '../keys/revisions/replay-policy.ts';
 import { Spool } from '../shared/spool.ts';
 import { nullIfDamaged } from '../snapshots/check.ts';
 import { verifyChecksum } from '../snapshots/checksum.ts';

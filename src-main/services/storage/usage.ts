@@ -17,11 +17,11 @@ import {
 import type { StreamParsed } from '#contract/streams.ts';
 import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { historyBounds } from '../keys/history/history-bounds.ts';
-import { estimateReplay } from '../keys/history/replay-guard.ts';
-import { replayPolicy, type StoreCopy } from '../keys/history/replay-policy.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { PAGE_TIMEOUT_MS } from '../keys/paged-scan.ts';
+import { historyBounds } from '../keys/revisions/history-bounds.ts';
+import { estimateReplay } from '../keys/revisions/replay-guard.ts';
+import { replayPolicy, type StoreCopy } from '../keys/revisions/replay-policy.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { PartialUsage } from './partial-usage.ts';

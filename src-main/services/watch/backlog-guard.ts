@@ -6,15 +6,15 @@ import type { CallOptions } from '#remote/fail-over.ts';
 import { ATTEMPT_TIMEOUT_MS } from '#remote/retry-policy.ts';
 import type { WatchSubscription } from '#remote/watch.ts';
 import type { ResumeGuard, WatchReport } from '#remote/watch-types.ts';
-import { historyBounds } from '../keys/history/history-bounds.ts';
+import { revisionNow } from '../keys/keys.ts';
+import { historyBounds } from '../keys/revisions/history-bounds.ts';
 import {
   boundCost,
   CHEAP_REVISIONS,
   loadsAllHistory,
   readStoreSize,
-} from '../keys/history/replay-cost.ts';
-import { SMALL_DATABASE_BYTES, StoreGrowth } from '../keys/history/store-growth.ts';
-import { revisionNow } from '../keys/keys.ts';
+} from '../keys/revisions/replay-cost.ts';
+import { SMALL_DATABASE_BYTES, StoreGrowth } from '../keys/revisions/store-growth.ts';
 
 export const SAMPLE_INTERVAL_MS = 2_000;
 /** A watch that receives less in one interval is not limited by its link or its reader. */

@@ -4,9 +4,9 @@ import type { StreamParsed } from '#contract/streams.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { Backoff, classifyError, pause } from '#remote/retry-policy.ts';
-import { estimateReplay, refusalOf } from '../keys/history/replay-guard.ts';
-import { replayPolicy } from '../keys/history/replay-policy.ts';
 import { toRange } from '../keys/keys.ts';
+import { estimateReplay, refusalOf } from '../keys/revisions/replay-guard.ts';
+import { replayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { StreamSink } from '../session/stream.ts';
 import type { OpenWatch } from './watch.ts';
 

@@ -12,7 +12,7 @@ import { hasOpenssl, openssl } from '#remote/testing/certificates.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
-import * as replays from '#services/keys/history/replay.ts';
+import * as replays from '#services/keys/revisions/replay.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { suggest } from '../suggested-command.ts';
 import { type CommandResult, runInProcess } from '../testing/in-process.ts';

@@ -6,7 +6,7 @@ import { settlesWithin } from '#base/clock.ts';
 import { ETCD, hasEtcd, hasOldEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { TestFront } from '#remote/testing/front.ts';
-import * as replayGuard from '#services/keys/history/replay-guard.ts';
+import * as replayGuard from '#services/keys/revisions/replay-guard.ts';
 import { Cable } from '#services/testing/cable.ts';
 import { BacklogGuard } from '#services/watch/backlog-guard.ts';
 import { type ClusterOptions, removeDir, TestCluster, tempDir } from '#test/support/cluster.ts';

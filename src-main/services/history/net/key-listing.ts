@@ -2,10 +2,10 @@
 import { crosses } from '#base/threshold.ts';
 import { intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { readStoreSize } from '../../keys/history/replay-cost.ts';
 import { nameOf } from '../../keys/key-lookup.ts';
 import { FIRST_KEY } from '../../keys/keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../../keys/paged-scan.ts';
+import { readStoreSize } from '../../keys/revisions/replay-cost.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
 import type { KeyRange } from '../listed-ranges.ts';
 

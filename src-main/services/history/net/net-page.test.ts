@@ -9,7 +9,7 @@ import { deleteOp, Machine, putOp, txnRequest } from '#node/apply/testing/machin
 import { MemoryStore } from '#node/apply/testing/memory-store.ts';
 import { RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { QUICK_REVISIONS } from '../../keys/history/replay-cost.ts';
+import { QUICK_REVISIONS } from '../../keys/revisions/replay-cost.ts';
 import { remoteError } from '../../testing/remote-error.ts';
 import { findChangedKeys } from '../changed-keys.ts';
 import type { HistorySource } from '../events.ts';

@@ -6,7 +6,7 @@ import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
-import { historyBounds } from '../../keys/history/history-bounds.ts';
+import { historyBounds } from '../../keys/revisions/history-bounds.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { EMPTY_REVISION, isCompacted } from '../entry.ts';
 import type { HistorySource } from '../events.ts';

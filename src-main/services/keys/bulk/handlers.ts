@@ -4,7 +4,7 @@ import type { KEY_OPERATION_CALLS, KEY_OPERATION_STREAMS } from '#contract/keys/
 import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '#contract/keys/transfer.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
-import { type OpenCopy, type ReplayPolicy, replayPolicy } from '../history/replay-policy.ts';
+import { type OpenCopy, type ReplayPolicy, replayPolicy } from '../revisions/replay-policy.ts';
 import type { KeySource } from '../stale-reads.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { openExport, sizeOfExport } from './key-export.ts';

@@ -2,8 +2,8 @@
 import { expect, it, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { RemoteError } from '#remote/errors.ts';
-import { type ReplayPolicy, replayPolicy } from '../history/replay-policy.ts';
 import { nameOf } from '../key-lookup.ts';
+import { type ReplayPolicy, replayPolicy } from '../revisions/replay-policy.ts';
 import { deletedSince } from './deleted-since.ts';
 import { findOutcome, guardedKeyReplay, MAX_REVISIONS_SEARCHED } from './txn-outcome.ts';
 

@@ -8,7 +8,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
 import type { BulkStep } from '../bulk-change.ts';
 import { readInThread } from '../files/file-reader.ts';
-import type { ReplayPolicy } from '../history/replay-policy.ts';
+import type { ReplayPolicy } from '../revisions/replay-policy.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
 import { LaterWrites, undoSteps } from './bulk-undo.ts';
 import { deletedSince } from './deleted-since.ts';

@@ -10,8 +10,8 @@ import { RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { BulkChange, BulkPut } from '../bulk-change.ts';
-import { replay } from '../history/replay.ts';
-import { estimateReplay } from '../history/replay-guard.ts';
+import { replay } from '../revisions/replay.ts';
+import { estimateReplay } from '../revisions/replay-guard.ts';
 import type { PendingAttempt } from './pending-writes.ts';
 
 /** Up to this many revisions are read one by one, which is quicker than a replay and works behind any proxy. */

@@ -3,7 +3,7 @@ import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import type { UndoDownload } from '#contract/keys/bulk.ts';
 import type { StreamSink } from '../../session/stream.ts';
-import type { OpenCopy } from '../history/replay-policy.ts';
+import type { OpenCopy } from '../revisions/replay-policy.ts';
 
 export class UndoDownloads {
   readonly #progress = new Emitter<UndoDownload & { id: string }>();

@@ -21,7 +21,7 @@ import { surveyAddresses } from './survey.ts';
 import { ETCD, hasEtcd } from './testing/etcd.ts';
 import { etcdctl } from './testing/etcdctl.ts';
 import { TestFront } from './testing/front.ts';
-import { WatchSubscription } from './watch.ts';
+import { WatchSubscription } from './watch/watch.ts';
 
 const key = Buffer.from('/k');
 const FOREIGN = /belongs to another cluster/;

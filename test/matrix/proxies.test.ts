@@ -16,8 +16,8 @@ import {
   startHaproxy,
   startNginx,
 } from '#remote/testing/reverse-proxies.ts';
-import { WatchSubscription } from '#remote/watch.ts';
-import type { WatchReport } from '#remote/watch-types.ts';
+import { WatchSubscription } from '#remote/watch/watch.ts';
+import type { WatchReport } from '#remote/watch/watch-types.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import {
   removeDir,

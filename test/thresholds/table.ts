@@ -27,10 +27,10 @@ export const THRESHOLDS: Record<string, string> = {
   'timeouts: distant cluster': 'src-main/remote/round-trip.test.ts',
   'watch: backlog in a large database': 'src-main/services/watch/backlog-guard.server.test.ts',
   'watch: keys in a large database': 'test/robustness/interruptions/ballast.ts',
-  'watch: large response': 'src-main/remote/watch-responses.test.ts',
+  'watch: large response': 'src-main/remote/watch/watch-responses.test.ts',
   'watch: long backlog': 'src-main/services/watch/backlog-guard.server.test.ts',
   'watch: more than a few keys': 'test/robustness/interruptions/ballast.ts',
-  'watch: oversized response': 'src-main/remote/watch.server.test.ts',
+  'watch: oversized response': 'src-main/remote/watch/watch.server.test.ts',
   'watch: suspended process': 'src-main/services/watch/backlog-guard.server.test.ts',
-  'watch: too many keys to sort': 'src-main/remote/watch-history.test.ts',
+  'watch: too many keys to sort': 'src-main/remote/watch/watch-history.test.ts',
 };

@@ -9,7 +9,7 @@ import { Access, type AccessSettings } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 import { hasEtcd } from '../testing/etcd.ts';
 import { type LinkSpeed, SlowLink } from '../testing/slow-link.ts';
-import { WatchSubscription } from '../watch.ts';
+import { WatchSubscription } from '../watch/watch.ts';
 import { INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES } from './receive-window.ts';
 
 const MB = 1_000_000;

@@ -5,7 +5,7 @@
 import type { NodeView } from '#contract/overview/overview.ts';
 import { MaintenanceService } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { REVISIONS_PER_ROUND } from '#remote/watch-catch-up.ts';
+import { REVISIONS_PER_ROUND } from '#remote/watch/watch-catch-up.ts';
 import { boundCost } from '../keys/revisions/replay-cost.ts';
 import { StoreGrowth } from '../keys/revisions/store-growth.ts';
 

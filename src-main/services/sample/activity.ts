@@ -4,7 +4,7 @@ import type { Disposable } from '#base/disposable.ts';
 import type { Random } from '#base/prng.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { LeaseKeeper } from '#remote/lease-keeper.ts';
-import { WatchSubscription } from '#remote/watch.ts';
+import { WatchSubscription } from '#remote/watch/watch.ts';
 import type { Company, CompanyKey } from './company.ts';
 import type { CompanyKeys } from './company-keys.ts';
 import { CompanyLeases, type HeldLease } from './company-leases.ts';

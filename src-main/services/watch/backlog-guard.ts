@@ -4,8 +4,8 @@ import { crosses } from '#base/threshold.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
 import { ATTEMPT_TIMEOUT_MS } from '#remote/retry-policy.ts';
-import type { WatchSubscription } from '#remote/watch.ts';
-import type { ResumeGuard, WatchReport } from '#remote/watch-types.ts';
+import type { WatchSubscription } from '#remote/watch/watch.ts';
+import type { ResumeGuard, WatchReport } from '#remote/watch/watch-types.ts';
 import { revisionNow } from '../keys/keys.ts';
 import { historyBounds } from '../keys/revisions/history-bounds.ts';
 import {

@@ -5,7 +5,7 @@ import type { HistoryEvidence } from '#contract/watch/watch.ts';
 import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
-import { isCompactedAt, readState } from '#remote/watch-evidence.ts';
+import { isCompactedAt, readState } from '#remote/watch/watch-evidence.ts';
 import { toRange } from '../keys/keys.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';

@@ -1,7 +1,7 @@
 /** The evidence of the history that `keys watch --resume` keeps in its position file, between two runs. */
 import { z } from 'zod';
 import { type WatchEventView, type Witness, witnessSchema } from '#contract/watch/watch.ts';
-import { valueHash } from '#remote/watch-evidence.ts';
+import { valueHash } from '#remote/watch/watch-evidence.ts';
 import { originSchema } from '../backups/origins.ts';
 
 /** The form in which a position file stores the witness. */

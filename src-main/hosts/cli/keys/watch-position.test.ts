@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { HistoryEvidence, RangeState, WatchEventView } from '#contract/watch/watch.ts';
-import { valueHash } from '#remote/watch-evidence.ts';
+import { valueHash } from '#remote/watch/watch-evidence.ts';
 import type { Output } from '../output/output.ts';
 import { PositionFile } from './watch-position.ts';
 

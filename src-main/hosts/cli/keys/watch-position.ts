@@ -7,8 +7,13 @@ import { readFile } from 'node:fs/promises';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { HistoryEvidence, WatchEventView, Witness } from '#contract/watch/watch.ts';
-import type { WitnessQuery } from '#remote/watch-evidence.ts';
-import { compareHistory, NO_WITNESS, toWitnessQuery, witnessOf } from '#remote/watch-history.ts';
+import type { WitnessQuery } from '#remote/watch/watch-evidence.ts';
+import {
+  compareHistory,
+  NO_WITNESS,
+  toWitnessQuery,
+  witnessOf,
+} from '#remote/watch/watch-history.ts';
 import { refineLineage } from '#services/backups/origins.ts';
 import { afterEvents, type Evidence, parseEvidence } from '#services/watch/witness.ts';
 import { writeFileAtomic } from '#supervisor/atomic-file.ts';

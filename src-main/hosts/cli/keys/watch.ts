@@ -14,7 +14,7 @@ import type {
 import { CallError } from '#hosts/control/client.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import { Backoff } from '#remote/retry-policy.ts';
-import type { WitnessQuery } from '#remote/watch-evidence.ts';
+import type { WitnessQuery } from '#remote/watch/watch-evidence.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { checkCommand } from '../run/child-command.ts';
 import { Shutdown } from '../shutdown.ts';

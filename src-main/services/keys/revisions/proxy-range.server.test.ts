@@ -5,7 +5,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { TestFront } from '#remote/testing/front.ts';
-import { WatchSubscription } from '#remote/watch.ts';
+import { WatchSubscription } from '#remote/watch/watch.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { mapInParallel } from '../../shared/parallel.ts';

@@ -18,7 +18,7 @@ import { type LockResponse, LockService } from '#proto/etcd/v3lock.ts';
 import type { Method } from '#remote/channel.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { isServiceError, RemoteError, toRemoteError } from '#remote/errors.ts';
-import { WatchSubscription } from '#remote/watch.ts';
+import { WatchSubscription } from '#remote/watch/watch.ts';
 import { failure } from '../../shared/errors.ts';
 
 /** Experiments write only below this prefix. */

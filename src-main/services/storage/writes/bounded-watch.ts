@@ -5,8 +5,8 @@ import { crosses } from '#base/threshold.ts';
 import type { Span } from '#common/users/spans.ts';
 import { storageMessage } from '#messages/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { WatchSubscription } from '#remote/watch.ts';
-import type { WatchReport } from '#remote/watch-types.ts';
+import { WatchSubscription } from '#remote/watch/watch.ts';
+import type { WatchReport } from '#remote/watch/watch-types.ts';
 import { failure } from '../../shared/errors.ts';
 import { WriteTally } from './write-tally.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';
 import { RangeRequest } from '#proto/etcd/rpc.ts';
-import { RemoteError } from './errors.ts';
-import type { CallOptions } from './fail-over.ts';
+import { RemoteError } from '../errors.ts';
+import type { CallOptions } from '../fail-over.ts';
 import { MAX_SORTED_KEYS, readState, valueHash } from './watch-evidence.ts';
 import { compareHistory, WatchHistory, witnessOf } from './watch-history.ts';
 

@@ -24,9 +24,9 @@ import {
   WatchService,
 } from '#proto/etcd/rpc.ts';
 import { addLearner, startMember } from '#test/support/cluster.ts';
-import { Access } from './access.ts';
-import { EtcdConnection } from './connection.ts';
-import { hasEtcd } from './testing/etcd.ts';
+import { Access } from '../access.ts';
+import { EtcdConnection } from '../connection.ts';
+import { hasEtcd } from '../testing/etcd.ts';
 import { WatchSubscription } from './watch.ts';
 import type { WatchReport } from './watch-types.ts';
 

@@ -12,9 +12,9 @@ import { builtEtcd } from '#test/support/etcd-versions.mjs';
 import { inFull } from '#test/support/full.ts';
 import { builtSqliteKine } from '#test/support/kine.mjs';
 import { TestKine } from '#test/support/kine-server.ts';
-import type { EndpointChannel } from './channel.ts';
-import { EtcdConnection } from './connection.ts';
-import { hasEtcd, hasOldEtcd } from './testing/etcd.ts';
+import type { EndpointChannel } from '../channel.ts';
+import { EtcdConnection } from '../connection.ts';
+import { hasEtcd, hasOldEtcd } from '../testing/etcd.ts';
 import { WatchSubscription } from './watch.ts';
 import type { WatchOptions, WatchReport } from './watch-types.ts';
 

@@ -4,9 +4,9 @@
  */
 import type { LogLead, RangeState, WatchCheckpoint, Witness } from '#contract/watch/watch.ts';
 import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
-import { RemoteError } from './errors.ts';
+import { RemoteError } from '../errors.ts';
+import { classifyError } from '../retry-policy.ts';
 import { readNewestPut } from './newest-put.ts';
-import { classifyError } from './retry-policy.ts';
 import {
   type KeyRange,
   type Reader,

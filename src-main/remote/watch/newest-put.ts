@@ -1,6 +1,6 @@
 import type { Event } from '#proto/etcd/kv.ts';
-import type { EndpointChannel } from './channel.ts';
-import { ATTEMPT_TIMEOUT_MS } from './retry-policy.ts';
+import type { EndpointChannel } from '../channel.ts';
+import { ATTEMPT_TIMEOUT_MS } from '../retry-policy.ts';
 import { createRequest, ONLY, WatchStream } from './watch-stream.ts';
 
 /** It differs from the usual range of all keys, because grpc-proxy can skip events when it merges two equal watches. */

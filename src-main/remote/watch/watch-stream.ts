@@ -7,7 +7,7 @@ import {
   type WatchResponse,
   WatchService,
 } from '#proto/etcd/rpc.ts';
-import type { EndpointChannel } from './channel.ts';
+import type { EndpointChannel } from '../channel.ts';
 import { readInFragments } from './watch-responses.ts';
 
 const { NOPUT, NODELETE } = WatchCreateRequest_FilterType;

@@ -15,7 +15,7 @@
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import type { WatchResponse } from '#proto/etcd/rpc.ts';
-import { ATTEMPT_TIMEOUT_MS } from './retry-policy.ts';
+import { ATTEMPT_TIMEOUT_MS } from '../retry-policy.ts';
 import { createRequest, ONLY, PROGRESS, WatchStream } from './watch-stream.ts';
 import type { CatchUpGoal } from './watch-types.ts';
 

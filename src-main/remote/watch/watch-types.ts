@@ -1,6 +1,6 @@
 import type { WatchCheckpoint } from '#contract/watch/watch.ts';
 import type { Event } from '#proto/etcd/kv.ts';
-import type { RemoteError } from './errors.ts';
+import type { RemoteError } from '../errors.ts';
 
 export interface WatchOptions {
   key: Buffer;

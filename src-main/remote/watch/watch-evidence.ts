@@ -10,10 +10,10 @@ import {
   type ResponseHeader,
   type StatusResponse,
 } from '#proto/etcd/rpc.ts';
-import type { EtcdConnection } from './connection.ts';
-import { RemoteError } from './errors.ts';
-import type { CallOptions } from './fail-over.ts';
-import { classifyError } from './retry-policy.ts';
+import type { EtcdConnection } from '../connection.ts';
+import { RemoteError } from '../errors.ts';
+import type { CallOptions } from '../fail-over.ts';
+import { classifyError } from '../retry-policy.ts';
 
 /** To find the newest key, the server sorts the range. Any watch may cause that for this many keys. */
 export const MAX_SORTED_KEYS = 10_000;

@@ -1,3 +1,9 @@
+/** The keys from `key` up to, but excluding, `end`. An end of one zero byte means the end of the key space. */
+export interface KeyRange {
+  key: Buffer;
+  end: Buffer;
+}
+
 /** Byte-wise comparison, as LMDB and etcd order keys: negative, zero or positive. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return Buffer.compare(a, b);

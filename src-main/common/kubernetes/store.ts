@@ -8,15 +8,15 @@ interface MaybeStore {
 }
 
 /** All keys with a prefix, or the keys from `prefix` up to `rangeEnd`. An end of one zero byte means no end. */
-interface KeyRange {
+interface PrefixOrRange {
   prefix: Uint8Array;
   rangeEnd?: Uint8Array | undefined;
 }
 
 /** The keys that a write affects. */
-export interface AffectedKeys extends Partial<KeyRange> {
+export interface AffectedKeys extends Partial<PrefixOrRange> {
   keys?: readonly Uint8Array[] | undefined;
-  ranges?: readonly KeyRange[] | undefined;
+  ranges?: readonly PrefixOrRange[] | undefined;
 }
 
 /** Returns the store prefix that a key is below, or null. If prefixes are nested, the longest one applies. */
@@ -34,7 +34,7 @@ export function touchedPrefix({ kubernetes }: MaybeStore, affected: AffectedKeys
   return kubernetes?.prefixes.find((one) => isTouched(utf8Encode(one))) ?? null;
 }
 
-function overlaps({ prefix, rangeEnd }: KeyRange, store: Uint8Array): boolean {
+function overlaps({ prefix, rangeEnd }: PrefixOrRange, store: Uint8Array): boolean {
   if (startsWith(prefix, store)) return true;
   if (rangeEnd === undefined) return startsWith(store, prefix);
   const hasNoEnd = rangeEnd.length === 1 && rangeEnd[0] === 0;

@@ -4,7 +4,7 @@
  */
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { Compare } from '#proto/etcd/rpc.ts';
-import type { KeyRange } from '../mvcc/types.ts';
+import type { MvccRange } from '../mvcc/types.ts';
 
 /** The first false comparison of a transaction. */
 export interface FalseComparison {
@@ -24,7 +24,7 @@ export const revokedKeys = new WeakMap<object, Buffer[]>();
 /** A write that was applied, although an injected failure reports an error. */
 export interface LostWrite {
   revision: number;
-  changes: { type: 'put' | 'delete'; range: KeyRange }[];
+  changes: { type: 'put' | 'delete'; range: MvccRange }[];
 }
 
 /** By the error that replaces the response. */

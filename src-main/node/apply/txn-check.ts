@@ -1,7 +1,7 @@
 import type { RequestOp, TxnRequest } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
-import type { KeyRange } from '../mvcc/types.ts';
+import type { MvccRange } from '../mvcc/types.ts';
 
 /**
  * Throws NodeError if a transaction writes a key twice. It runs before proposing and again at apply time. The result
@@ -15,7 +15,7 @@ export function checkWrites(request: TxnRequest): void {
 interface Writes {
   /** Keys as latin1. */
   puts: Set<string>;
-  deletes: KeyRange[];
+  deletes: MvccRange[];
 }
 
 /**
@@ -27,7 +27,7 @@ interface Writes {
  * order.
  */
 function collectWrites(ops: readonly RequestOp[]): Writes {
-  const deletes: KeyRange[] = [];
+  const deletes: MvccRange[] = [];
   const puts = new Set<string>();
   for (const { request } of ops) {
     if (request?.$case !== 'requestDeleteRange') continue;
@@ -48,14 +48,14 @@ function collectWrites(ops: readonly RequestOp[]): Writes {
   return { puts, deletes };
 }
 
-function addPut(puts: Set<string>, key: string, deletes: readonly KeyRange[]): void {
+function addPut(puts: Set<string>, key: string, deletes: readonly MvccRange[]): void {
   if (puts.has(key)) throw nodeError('DuplicateKey');
   refuseDeleted(key, deletes);
   puts.add(key);
 }
 
 /** The number of deletes is bounded by the number of operations. */
-function refuseDeleted(key: string, deletes: readonly KeyRange[]): void {
+function refuseDeleted(key: string, deletes: readonly MvccRange[]): void {
   if (deletes.length === 0) return;
   const bytes = Buffer.from(key, 'latin1');
   for (const range of deletes) if (rangeContains(range, bytes)) throw nodeError('DuplicateKey');

@@ -10,7 +10,7 @@ import { nodeError } from '../errors.ts';
 import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
 import { checkReadRevision, rangeKeys } from '../mvcc/range.ts';
-import type { KeyRange } from '../mvcc/types.ts';
+import type { MvccRange } from '../mvcc/types.ts';
 import { counterexample } from './compare.ts';
 import type { ApplyContext } from './context.ts';
 import { applyDeleteRange } from './delete-range.ts';
@@ -50,7 +50,7 @@ export function applyTxn(context: ApplyContext, request: TxnRequest): TxnRespons
  * `checkWrites` misses that case, and etcd members crash on it.
  */
 function checkPlan(context: ApplyContext, plan: Plan): void {
-  const deleted: KeyRange[] = [];
+  const deleted: MvccRange[] = [];
   forEachOp(plan, ({ request }) => {
     if (request?.$case === 'requestRange') checkTxnRead(context.kv, request.value);
     if (request?.$case === 'requestDeleteRange') {

@@ -20,7 +20,7 @@ import { MEMBER } from '../auth/types.ts';
 import { type NodeErrorCode, nodeError } from '../errors.ts';
 import type { OnExpired } from '../lease/types.ts';
 import { isOpenEnd, keyRangeOf } from '../mvcc/key-range.ts';
-import type { KeyRange, Watcher } from '../mvcc/types.ts';
+import type { MvccRange, Watcher } from '../mvcc/types.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
 const LOSS_LEASE_TTL_SECONDS = 3_600;
@@ -111,7 +111,7 @@ export class ClientFailures {
   }
 
   /** Returns true if the write of a key, or the deletion of a range, at `revision` changed a key with the prefix. */
-  #changed({ key, end }: KeyRange, prefix: Buffer, revision: number): boolean {
+  #changed({ key, end }: MvccRange, prefix: Buffer, revision: number): boolean {
     if (end === undefined || prefix.length === 0) return startsWith(key, prefix);
     const { state } = this.#member;
     if (state.compactRevision >= revision) return startsWith(key, prefix);

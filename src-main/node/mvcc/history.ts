@@ -3,7 +3,7 @@ import { isDelete, revisionKey, revisionUserKey, versionOf } from '../storage/sc
 import type { StateStore, StateView } from '../storage/types.ts';
 import { rangeContains } from './key-range.ts';
 import type { Pacer } from './pacer.ts';
-import type { KeyRange } from './types.ts';
+import type { MvccRange } from './types.ts';
 import { searchVersions } from './versions.ts';
 
 /** Reading changes also reads their values. Beyond this size, counting the keys is cheaper. */
@@ -15,7 +15,7 @@ const COUNT_BYTES_LIMIT = 16 * 1024 * 1024;
  */
 export async function countInSlices(
   view: StateView,
-  range: KeyRange,
+  range: MvccRange,
   revision: number,
   pacer: Pacer,
 ): Promise<number> {
@@ -33,7 +33,7 @@ export async function countInSlices(
  */
 export function countChange(
   store: StateStore,
-  range: KeyRange,
+  range: MvccRange,
   revision: number,
   maxRows: number,
 ): number | undefined {

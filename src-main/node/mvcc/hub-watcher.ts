@@ -1,5 +1,5 @@
 import type { WatchedChange } from './events.ts';
-import type { KeyRange, WatchEvent, Watcher, WatchSink, WatchSpec } from './types.ts';
+import type { MvccRange, WatchEvent, Watcher, WatchSink, WatchSpec } from './types.ts';
 
 /**
  * - `synced`: receives changes as they are applied.
@@ -17,7 +17,7 @@ export interface WatcherOwner {
 }
 
 export class HubWatcher implements Watcher {
-  readonly range: KeyRange;
+  readonly range: MvccRange;
   readonly sink: WatchSink;
   state: WatcherState = 'unsynced';
   /**

@@ -2,7 +2,7 @@ import { compareBytes } from '#base/bytes.ts';
 import type { StateStore } from '../storage/types.ts';
 import { isEmptyRange, isOpenEnd, isWholeSpace, userKeyBounds } from './key-range.ts';
 import { isStoreClosed, type Schedule } from './schedule.ts';
-import type { KeyRange } from './types.ts';
+import type { MvccRange } from './types.ts';
 
 /** Keys per block when the index is built, and the size at which a block is split. */
 const BLOCK_KEYS = 256;
@@ -81,7 +81,7 @@ export class KeyCounts {
   }
 
   /** Returns the number of current keys in the range. */
-  count(range: KeyRange): number {
+  count(range: MvccRange): number {
     if (isEmptyRange(range)) return 0;
     if (isWholeSpace(range)) return this.#keyCount;
     const { key, end } = range;
@@ -99,7 +99,7 @@ export class KeyCounts {
     return (this.#blocks[index] as Block).start;
   }
 
-  #walk(range: KeyRange): number {
+  #walk(range: MvccRange): number {
     if (isEmptyRange(range)) return 0;
     let count = 0;
     for (const _ of this.#store.keys('current', userKeyBounds(range))) count++;

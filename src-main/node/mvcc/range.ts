@@ -19,7 +19,7 @@ import { countChange } from './history.ts';
 import { isEmptyRange, isOpenEnd, isSingleKey, keyRangeOf, userKeyBounds } from './key-range.ts';
 import type { KvState } from './kv-state.ts';
 import { NO_END } from './list-cache.ts';
-import type { KeyRange, Listed, PairEncoder, PairSink, Walked } from './types.ts';
+import type { Listed, MvccRange, PairEncoder, PairSink, Walked } from './types.ts';
 import { loadVersion, newestKeyValue, peekNewestEvent, versionAt, versionsAt } from './versions.ts';
 
 /**
@@ -29,7 +29,7 @@ const CHEAP_CHANGES = 1_000;
 
 /** The parameters of a scan. `limit` counts keys that pass the filter, and may be Infinity. */
 interface Scan {
-  range: KeyRange;
+  range: MvccRange;
   limit: number;
   reverse: boolean;
   keysOnly: boolean;
@@ -143,7 +143,7 @@ export function listKeys(
   return { parts, pairs, count, more: count > pairs };
 }
 
-function isWalkable(kv: KvState, request: RangeRequest, range: KeyRange): boolean {
+function isWalkable(kv: KvState, request: RangeRequest, range: MvccRange): boolean {
   const isAtHead = request.revision <= 0 || request.revision === kv.head;
   if (!isAtHead || request.countOnly || request.sortTarget !== Target.KEY) return false;
   return !isSingleKey(range) && !isEmptyRange(range);
@@ -292,7 +292,7 @@ function scanHistory(kv: KvState, revision: number, wanted: Scan): Scanned {
 }
 
 /** Counts the keys in a range at a revision, which must be neither compacted nor in the future. */
-export function countAt(kv: KvState, range: KeyRange, revision: number): number {
+export function countAt(kv: KvState, range: MvccRange, revision: number): number {
   if (isEmptyRange(range)) return 0;
   if (isSingleKey(range)) {
     return getAt(kv, Buffer.from(range.key), revision, true) === undefined ? 0 : 1;
@@ -318,7 +318,7 @@ export function countsFromHistory(kv: KvState, request: RangeRequest): boolean {
 /**
  * Derives a past count from the current one and the changes since. Returns undefined if scanning the keys is cheaper.
  */
-function derivedCount(kv: KvState, range: KeyRange, revision: number): number | undefined {
+function derivedCount(kv: KvState, range: MvccRange, revision: number): number | undefined {
   const atHead = kv.counts.count(range);
   const limit = Math.max(CHEAP_CHANGES, atHead);
   // Each revision has at least one change.

@@ -15,12 +15,12 @@ export interface KvOperations {
  * The range [key, end). As in etcd, an undefined end selects one key, and an end of one zero byte selects all keys from
  * `key` on.
  */
-export interface KeyRange {
+export interface MvccRange {
   key: Uint8Array;
   end: Uint8Array | undefined;
 }
 
-export interface WatchSpec extends KeyRange {
+export interface WatchSpec extends MvccRange {
   /** 0 starts at the next revision. A past revision is replayed from disk, and a future one is awaited. */
   startRevision: number;
   noPut: boolean;

@@ -29,7 +29,7 @@ import {
 } from '../storage/schema/revisions.ts';
 import type { RangeBounds, RevisionReader, StateView } from '../storage/types.ts';
 import { isEmptyRange, isOpenEnd, userKeyBounds } from './key-range.ts';
-import type { KeyRange } from './types.ts';
+import type { MvccRange } from './types.ts';
 
 /*
  * Finds past versions. Each version refers to the one that it replaced, so the version at a revision is found by
@@ -124,7 +124,7 @@ export function loadVersion(store: Reader, { key, main, sub }: VersionPointer): 
 /** Yields the versions of the keys that existed at `revision`, in key order. */
 export function* versionsAt(
   store: Reader,
-  range: KeyRange,
+  range: MvccRange,
   revision: number,
 ): Generator<VersionPointer> {
   for (const found of searchVersions(store, range, revision)) if (found !== undefined) yield found;
@@ -136,7 +136,7 @@ export function* versionsAt(
  */
 export function* searchVersions(
   store: Reader,
-  range: KeyRange,
+  range: MvccRange,
   revision: number,
 ): Generator<VersionPointer | undefined> {
   if (isEmptyRange(range)) return;
@@ -191,7 +191,7 @@ function signpostsAfter(key: Uint8Array, revision: number): RangeBounds {
   };
 }
 
-function historyBounds({ key, end }: KeyRange): RangeBounds {
+function historyBounds({ key, end }: MvccRange): RangeBounds {
   const gte = historyPrefix(key);
   if (end === undefined) return { gte, lte: historyKey(key, Number.MAX_SAFE_INTEGER, MAX_SUB) };
   return isOpenEnd(end) ? { gte } : { gte, lt: historyPrefix(end) };
@@ -203,7 +203,7 @@ function historyBounds({ key, end }: KeyRange): RangeBounds {
  */
 function* firstSignposts(
   store: Reader,
-  range: KeyRange,
+  range: MvccRange,
   revision: number,
 ): Generator<VersionPointer | undefined> {
   const bounds = historyBounds(range);

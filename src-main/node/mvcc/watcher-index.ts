@@ -1,9 +1,9 @@
 import { IntervalTree } from './interval-tree.ts';
 import { isEmptyRange, isOpenEnd } from './key-range.ts';
-import type { KeyRange } from './types.ts';
+import type { MvccRange } from './types.ts';
 
 /** Finds the watchers of a key, using a hash map for single keys and an interval tree for ranges. */
-export class WatcherIndex<T extends { readonly range: KeyRange }> {
+export class WatcherIndex<T extends { readonly range: MvccRange }> {
   /** By the key's bytes as latin1. */
   readonly #keys = new Map<string, Set<T>>();
   readonly #ranges = new IntervalTree<T>();

@@ -5,7 +5,7 @@ import { Compare } from '#proto/etcd/rpc.ts';
 import { type Effect, Notes, type FalseComparison as Recorded } from '#proto/raftdeck/recorder.ts';
 import { type FalseComparison, type LostWrite, lostWrites } from '../apply/findings.ts';
 import { missingPermissionOf } from '../errors.ts';
-import type { KeyRange } from '../mvcc/types.ts';
+import type { MvccRange } from '../mvcc/types.ts';
 import type { RpcError } from '../rpc/status.ts';
 
 const MAX_COMPARISONS = 4;
@@ -26,7 +26,7 @@ export function keptKeys(keys: readonly Uint8Array[]): Buffer[] {
 
 export function effectOf(
   type: 'put' | 'delete' | 'watch' | 'unwatch',
-  { key, end }: KeyRange,
+  { key, end }: MvccRange,
 ): Effect {
   return { type, key: keptKey(key), rangeEnd: end === undefined ? ONE_KEY : keptKey(end) };
 }
@@ -37,7 +37,7 @@ export function revocationNotes(keys: readonly Buffer[]): Notes {
   return Notes.create({ effects, effectCount: keys.length });
 }
 
-export function endedWatchNotes(watches: Iterable<{ readonly spec: KeyRange }>): Notes {
+export function endedWatchNotes(watches: Iterable<{ readonly spec: MvccRange }>): Notes {
   const effects: Effect[] = [];
   let effectCount = 0;
   for (const { spec } of watches) {

@@ -3,7 +3,7 @@ import { nodeError } from '../errors.ts';
 import { countInSlices } from '../mvcc/history.ts';
 import { Pacer } from '../mvcc/pacer.ts';
 import type { Schedule } from '../mvcc/schedule.ts';
-import type { KeyRange } from '../mvcc/types.ts';
+import type { MvccRange } from '../mvcc/types.ts';
 import type { StateStore, StateView } from '../storage/types.ts';
 import { withView } from './with-view.ts';
 
@@ -68,7 +68,7 @@ export class StateHashes {
   }
 
   /** Counts the keys of a range at a revision, which must be neither compacted nor in the future. */
-  count(range: KeyRange, revision: number, signal?: AbortSignal): Promise<number> {
+  count(range: MvccRange, revision: number, signal?: AbortSignal): Promise<number> {
     const pacer = new Pacer(this.#schedule, signal);
     return this.#queue((view) => countInSlices(view, range, revision, pacer), signal);
   }

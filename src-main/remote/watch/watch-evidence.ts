@@ -5,6 +5,7 @@ import type { KeyVersion, LogLead, RangeState } from '#contract/watch/watch.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   MaintenanceService,
+  type RangeRequest,
   RangeRequest_SortOrder,
   RangeRequest_SortTarget,
   type ResponseHeader,
@@ -26,10 +27,7 @@ const FIRST_ELECTED_TERM = 2;
 
 export type Reader = Pick<EtcdConnection, 'range' | 'read' | 'isKine' | 'mayBe' | 'candidates'>;
 
-export interface KeyRange {
-  key: Buffer;
-  rangeEnd: Buffer;
-}
+export type WatchedRange = Pick<RangeRequest, 'key' | 'rangeEnd'>;
 
 export interface WitnessQuery {
   /** A key of the range, whose version is read too. */
@@ -46,7 +44,7 @@ interface StateQuery extends WitnessQuery {
 /** Reads what identifies the history of a range up to a revision. Throws Compacted. */
 export async function readState(
   etcd: Reader,
-  { key, rangeEnd }: KeyRange,
+  { key, rangeEnd }: WatchedRange,
   { revision, witness: named, deletedAt, ...limits }: StateQuery,
 ): Promise<{ state: RangeState; header?: ResponseHeader | undefined }> {
   // A status proves a restore only if it is from the member that has just served the linearizable read.
@@ -72,7 +70,7 @@ export async function readState(
 /** Finds the key that was changed last if that is cheap, and otherwise marks the position of the Raft log. */
 async function readNewest(
   etcd: Reader,
-  range: KeyRange & { revision: number },
+  range: WatchedRange & { revision: number },
   count: number,
   counted: ResponseHeader | undefined,
   options: CallOptions,

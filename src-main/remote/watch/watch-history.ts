@@ -8,10 +8,10 @@ import { RemoteError } from '../errors.ts';
 import { classifyError } from '../retry-policy.ts';
 import { readNewestPut } from './newest-put.ts';
 import {
-  type KeyRange,
   type Reader,
   readState,
   valueHash,
+  type WatchedRange,
   type WitnessQuery,
 } from './watch-evidence.ts';
 import type { WatchStream } from './watch-stream.ts';
@@ -21,7 +21,7 @@ const NO_EVIDENCE = ['Compacted', 'Unsupported', 'InvalidArgument'];
 
 export const NO_WITNESS: Witness = { count: null, last: null };
 
-interface WatchedKeys extends KeyRange {
+interface WatchedKeys extends WatchedRange {
   /** With a filter, the events do not show every change. */
   only?: 'put' | 'delete' | undefined;
 }

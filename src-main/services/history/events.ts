@@ -1,5 +1,5 @@
 /** Reads the changes in a span of revisions, by replaying the server's history to a watch. */
-import { equalBytes, startsWith } from '#base/bytes.ts';
+import { equalBytes, type KeyRange, startsWith } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import type { Decoder } from '#common/values/summary.ts';
 import type { HistoryFilter, KeyChange, RevisionSpan } from '#contract/history/history.ts';
@@ -8,7 +8,7 @@ import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ReplayEnd, type ReplayPlan, replay } from '../keys/revisions/replay.ts';
 import { mapInParallel } from '../shared/parallel.ts';
-import type { KeyRange, KeyRanges, RangeSource } from './listed-ranges.ts';
+import type { KeyRanges, RangeSource } from './listed-ranges.ts';
 
 const REPLAY_TIMEOUT_MS = 30_000;
 /** etcd reads its history once for all watches that are behind, so the ranges are replayed together. */

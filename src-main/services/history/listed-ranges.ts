@@ -1,19 +1,16 @@
 /** Determines the key ranges that a filter covers. */
-import { prefixEnd, successor } from '#base/bytes.ts';
+
+import { type KeyRange, prefixEnd, successor } from '#base/bytes.ts';
 import type { HistoryFilter } from '#contract/history/history.ts';
 import { listedRange } from '../keys/key-list.ts';
 import type { ClusterAccess } from '../users/access.ts';
-
-export interface KeyRange {
-  key: Buffer;
-  end: Buffer;
-}
+import { within } from '../users/permitted-ranges.ts';
 
 /** Sorted and disjoint. */
 export type KeyRanges = readonly [KeyRange, ...KeyRange[]];
 
 export interface RangeSource {
-  access: Pick<ClusterAccess, 'readable'>;
+  access: Pick<ClusterAccess, 'current'>;
 }
 
 export function rangeOfFilter({ prefix, isKey }: HistoryFilter): KeyRange {
@@ -24,7 +21,9 @@ export function rangeOfFilter({ prefix, isKey }: HistoryFilter): KeyRange {
 export async function listedRanges(source: RangeSource, filter: HistoryFilter): Promise<KeyRanges> {
   const whole = rangeOfFilter(filter);
   if (!filter.acceptsReadable) return [whole];
-  const { ranges } = await source.access.readable({ key: whole.key, rangeEnd: whole.end });
-  const [first = whole, ...others] = ranges.map(({ key, rangeEnd }) => ({ key, end: rangeEnd }));
+  const principal = await source.access.current();
+  // Without a known role, etcd either serves the complete range or denies it.
+  if (principal.kind !== 'restricted') return [whole];
+  const [first = whole, ...others] = within(whole, principal.keys.readSpans);
   return [first, ...others];
 }

@@ -2,20 +2,16 @@
  * Finds the prefixes of Kubernetes stores with a bounded number of requests. It samples the first keys of each folder,
  * and reads the value of a key whose name looks like an object's.
  */
-import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+
+import { compareBytes, type KeyRange, prefixEnd, successor } from '#base/bytes.ts';
 import { MANY_KEYS } from '#common/overview/few-keys.ts';
 import type { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
+import { knownOrThrow } from '../users/access.ts';
+import { within } from '../users/permitted-ranges.ts';
 import { BUILT_IN_KINDS, type ObjectPath, possiblePrefixes } from './object-keys.ts';
-import {
-  below,
-  hasCode,
-  intersect,
-  type KeyRange,
-  type UserAccess,
-  within,
-} from './readable-ranges.ts';
+import { below, hasCode, intersect, type UserAccess } from './readable-ranges.ts';
 
 const DEFAULT_STORE = below('/registry/');
 /** Every store has this small folder, so it identifies a large default store without a count of all its keys. */
@@ -57,8 +53,9 @@ export async function findPrefixes(
     await searchAll([ANY_STORE]);
   } catch (error) {
     if (!hasCode(error, 'PermissionDenied')) throw error;
-    const { kind, keys } = await access.read();
-    if (kind === 'restricted') await searchAll(within(ANY_STORE, keys.readSpans));
+    const principal = knownOrThrow(await access.fresh());
+    if (principal?.kind === 'restricted')
+      await searchAll(within(ANY_STORE, principal.keys.readSpans));
   }
   return search.prefixes.sort();
 }

@@ -1,8 +1,8 @@
 /** Finds the objects of a scope that an extension API server keeps in its own key layout, so that an export can name them. */
-import { prefixEnd } from '#base/bytes.ts';
+import { type KeyRange, prefixEnd } from '#base/bytes.ts';
 import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
 import { BUILT_IN_KINDS, possiblePrefixes } from './object-keys.ts';
-import { intersect, type KeyRange } from './readable-ranges.ts';
+import { intersect } from './readable-ranges.ts';
 import type { StoreReader } from './store-reader.ts';
 
 interface Search {

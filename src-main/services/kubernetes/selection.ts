@@ -1,6 +1,7 @@
+import type { KeyRange } from '#base/bytes.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { ManifestNotes } from './manifest-notes.ts';
-import { intersect, type KeyRange, only } from './readable-ranges.ts';
+import { intersect, only } from './readable-ranges.ts';
 
 /** One resource of a store at one revision. */
 export interface Folder {

@@ -1,4 +1,4 @@
-import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import { compareBytes, type KeyRange, prefixEnd, successor } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
@@ -12,7 +12,7 @@ import type { KeyReader } from '../keys/stale-reads.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { pathIn } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
-import { hasCode, type KeyRange, readableRanges, type UserAccess } from './readable-ranges.ts';
+import { hasCode, readableRanges, type UserAccess } from './readable-ranges.ts';
 
 /** etcd counts the rest of the store for every request, so small resources share a request. */
 const RESOURCE_ROWS = 2_000;

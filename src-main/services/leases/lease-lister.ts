@@ -53,9 +53,7 @@ export class LeaseLister {
       const { header, leases } = await this.#etcd.leases(options);
       const ids = leases.map(({ ID }) => ID);
       // Another client can cause a denial at any time, and the leases without keys must not seem to end then.
-      if (this.#access.known.kind !== 'unrestricted' && this.#access.name !== null) {
-        this.#readable.startWith(ids);
-      }
+      if (this.#access.name !== null) this.#readable.startWith(ids);
       return { ids, header };
     } catch (error) {
       if (isDenied(error)) {

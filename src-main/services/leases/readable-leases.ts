@@ -1,4 +1,5 @@
 /** Finds the leases of the keys that a restricted user may read, by listing those keys again and again. */
+import type { KeyRange } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import type { LeaseScope } from '#contract/leases/lease-scope.ts';
 import { ResponseHeader } from '#proto/etcd/rpc.ts';
@@ -10,7 +11,8 @@ import { PAGE_TIMEOUT_MS, scanPages } from '../keys/paged-scan.ts';
 import { readStoreSize } from '../keys/revisions/replay-cost.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
-import type { ClusterAccess, PermittedParts } from '../users/access.ts';
+import type { ClusterAccess } from '../users/access.ts';
+import { within } from '../users/permitted-ranges.ts';
 import type { LeaseObserver } from './lease-observer.ts';
 import { isDenied } from './lease-reader.ts';
 
@@ -27,7 +29,7 @@ const KEYLESS_PAUSE_MS = 30_000;
 const KEYLESS_PER_LIST = 200;
 const CONCURRENT_QUERIES = 32;
 
-type KeyRange = PermittedParts['ranges'][number];
+const ALL_KEYS: KeyRange = { key: FIRST_KEY, end: FIRST_KEY };
 
 interface RangeResult {
   /** The lease of each key that has one. */
@@ -89,7 +91,10 @@ export class ReadableLeases {
   }
 
   async #read(): Promise<ReadableList> {
-    const { ranges } = await this.#access.readable({ key: FIRST_KEY, rangeEnd: FIRST_KEY });
+    const principal = await this.#access.current();
+    // Without a known role, etcd denies the range, and the list is marked as partial.
+    const ranges =
+      principal.kind === 'unknown' ? [ALL_KEYS] : within(ALL_KEYS, principal.keys.readSpans);
     this.#forgetOtherUser();
     const nowMs = this.#clock.nowMs();
     const due = ranges.filter((range) => (this.#ranges.get(idOf(range))?.dueAtMs ?? 0) <= nowMs);
@@ -146,7 +151,7 @@ export class ReadableLeases {
     );
     const scan = {
       prefix: range.key,
-      rangeEnd: range.rangeEnd,
+      rangeEnd: range.end,
       keysOnly: true,
       revision: 0,
       mayMix: true,
@@ -193,6 +198,6 @@ export class ReadableLeases {
   }
 }
 
-function idOf({ key, rangeEnd }: KeyRange): string {
-  return `${key.toString('hex')}-${rangeEnd.toString('hex')}`;
+function idOf({ key, end }: KeyRange): string {
+  return `${key.toString('hex')}-${end.toString('hex')}`;
 }

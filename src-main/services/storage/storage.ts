@@ -22,7 +22,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
-import type { ClusterAccess } from '../users/access.ts';
+import { type ClusterAccess, knownOrThrow } from '../users/access.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { CompactionTime } from './compaction-time.ts';
 import { defragment } from './defragment.ts';
@@ -111,7 +111,7 @@ export class StorageInspector implements Disposable {
       members: () => monitor.observations().members,
       requestedAtMs: () => monitor.requestedAtMs(),
       isCopied: (memberId) => this.work.isRunning('snapshot', memberId),
-      permissions: async () => (await access.current()).user?.permissions ?? [],
+      permissions: async () => knownOrThrow(await access.current())?.user?.permissions ?? [],
     };
     this.samples = new ClusterSamples(new SizeSignals(this.#signalSources));
     this.usage = new UsageInspector({

@@ -4,7 +4,6 @@ import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
-import { contains, intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { CurrentUser } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import {
@@ -24,32 +23,27 @@ export const SETTLED_FOR_MS = 60_000;
  */
 export const DENIED_FOR_MS = 300_000;
 
-export interface Principal {
+export interface KnownPrincipal {
   /**
    * - `unrestricted`: root, or authentication is disabled.
    * - `restricted`: a user without the root role.
    * - `unknownName`: authentication is enabled, and etcd has no user with the name of the certificate or login.
-   * - `unknown`: the connection names no user, or the permissions cannot be read.
    */
-  kind: 'unrestricted' | 'restricted' | 'unknownName' | 'unknown';
+  kind: 'unrestricted' | 'restricted' | 'unknownName';
   /** Set for root and for a restricted user. */
   user: CurrentUser | null;
-  /** Allows everything unless the user is restricted, so that etcd decides. */
+  /** Allows everything unless the user is restricted. etcd itself explains why it rejects an unknown name. */
   keys: KeyAccess;
 }
 
-/** A range in etcd's notation: an empty end means one key, and a zero byte means no end. */
-export interface EtcdRange {
-  key: Uint8Array;
-  rangeEnd: Uint8Array;
+/** Has no permissions to consult, so each caller must decide what is safe without them. */
+interface UnknownPrincipal {
+  kind: 'unknown';
+  /** Why the permissions cannot be read. Absent if the connection names no user. */
+  error?: unknown;
 }
 
-export interface PermittedParts {
-  /** Sorted and disjoint. Empty if nothing is permitted. */
-  ranges: { key: Buffer; rangeEnd: Buffer }[];
-  /** `ranges` holds only the requested range, because all of it is permitted or the permissions are unknown. */
-  isComplete: boolean;
-}
+export type Principal = KnownPrincipal | UnknownPrincipal;
 
 export interface AccessSources {
   etcd: EtcdConnection;
@@ -60,14 +54,13 @@ export interface AccessSources {
   isCertificate?(): boolean;
 }
 
-const UNKNOWN = principal('unknown', null);
-
 /** Has no timer, and sends no request unless a caller needs the result and the connection names a user. */
 export class ClusterAccess implements ProbePermissions {
   readonly #sources: AccessSources;
   readonly #changes = new Emitter<void>();
   #generation = 0;
-  #last: { name: string; principal: Principal; atMs: number; enabledAtMs: number } | null = null;
+  #last: { name: string; principal: KnownPrincipal; atMs: number; enabledAtMs: number } | null =
+    null;
   #pending: Promise<Principal> | null = null;
   #startedAtMs = Number.NEGATIVE_INFINITY;
   /** Numbers the reads, so that a slow one cannot replace a newer result or that of another login. */
@@ -88,11 +81,6 @@ export class ClusterAccess implements ProbePermissions {
     }
   }
 
-  /** The last result, however old. Sends no request. */
-  get known(): Principal {
-    return this.#last?.principal ?? UNKNOWN;
-  }
-
   /** Increases whenever the user or the role may have changed. Only a read of the permissions notices a changed role. */
   get generation(): number {
     return this.#generation;
@@ -100,12 +88,12 @@ export class ClusterAccess implements ProbePermissions {
 
   get probeKey(): Buffer | null {
     if (this.#probeDenial.isActive) return null;
-    const [first] = this.known.keys.readSpans;
+    const [first] = this.#known?.keys.readSpans ?? [];
     return first === undefined ? DEFAULT_PROBE_KEY : Buffer.from(first.start);
   }
 
   get isUnknownName(): boolean {
-    return this.known.kind === 'unknownName';
+    return this.#known?.kind === 'unknownName';
   }
 
   noteProbeDenied(): void {
@@ -120,31 +108,16 @@ export class ClusterAccess implements ProbePermissions {
 
   /** Returns a recent result, and never throws. Use `fresh` before refusing anything. */
   async current(): Promise<Principal> {
-    if (this.#isRecent()) return this.known;
-    const isUnrestricted = this.#last?.name === this.name && this.known.kind === 'unrestricted';
-    const reading = (this.#pending ?? this.#read(false)).catch(() => UNKNOWN);
+    const known = this.#last?.name === this.name ? this.#known : undefined;
+    if (known !== undefined && this.#isRecent()) return known;
+    const reading = this.#pending ?? this.#read(false);
     // etcd still rejects what is no longer allowed, so such a caller need not wait.
-    return isUnrestricted ? this.known : reading;
+    return known?.kind === 'unrestricted' ? known : reading;
   }
 
   /** Reads the permissions now, and never throws. */
   fresh(): Promise<Principal> {
-    return this.read().catch(() => UNKNOWN);
-  }
-
-  /** Like `fresh`, but throws if the permissions cannot be read. A poll repeats no request that was denied. */
-  async read({ isPoll = false } = {}): Promise<Principal> {
-    return isPoll && this.isUnknownName && this.#isRecent() ? this.known : this.#read(!isPoll);
-  }
-
-  /** Returns the parts of a range that the user may read. */
-  async readable(range: EtcdRange): Promise<PermittedParts> {
-    return permittedParts(range, (await this.current()).keys.readSpans);
-  }
-
-  /** Returns the parts of a range that the user may both read and write. */
-  async writable(range: EtcdRange): Promise<PermittedParts> {
-    return permittedParts(range, (await this.current()).keys.writeSpans);
+    return this.#read(true);
   }
 
   /** While a denial is active, checking it keeps the permissions up to date. */
@@ -159,7 +132,7 @@ export class ClusterAccess implements ProbePermissions {
     return {
       note: () => {
         noted = { generation: this.#generation, atMs: clock.nowMs() };
-        if (this.known.kind === 'unrestricted') this.expire();
+        if (this.#known?.kind === 'unrestricted') this.expire();
       },
       get isActive() {
         return isActive();
@@ -182,6 +155,11 @@ export class ClusterAccess implements ProbePermissions {
     this.#noteChange();
   }
 
+  /** The last result, however old. */
+  get #known(): KnownPrincipal | undefined {
+    return this.#last?.principal;
+  }
+
   #isRecent(): boolean {
     const last = this.#last;
     if (last === null || last.name !== this.name) return false;
@@ -191,18 +169,16 @@ export class ClusterAccess implements ProbePermissions {
 
   async #read(isFull: boolean): Promise<Principal> {
     this.#startedAtMs = this.#sources.clock.nowMs();
-    const name = this.#sources.name();
-    if (name === null) return UNKNOWN;
-    const pending = this.#query(name, isFull);
+    const pending = this.#query(isFull).catch((error): Principal => ({ kind: 'unknown', error }));
     this.#pending = pending;
-    try {
-      return await pending;
-    } finally {
-      if (this.#pending === pending) this.#pending = null;
-    }
+    const found = await pending;
+    if (this.#pending === pending) this.#pending = null;
+    return found;
   }
 
-  async #query(name: string, isFull: boolean): Promise<Principal> {
+  async #query(isFull: boolean): Promise<Principal> {
+    const name = this.#sources.name();
+    if (name === null) return { kind: 'unknown' };
     const { etcd, clock } = this.#sources;
     const number = ++this.#newestRead;
     const atMs = clock.nowMs();
@@ -218,7 +194,7 @@ export class ClusterAccess implements ProbePermissions {
       found = principal(!user ? 'unknownName' : user.isRoot ? 'unrestricted' : 'restricted', user);
     }
     const isNew = () =>
-      found.kind !== this.known.kind || !isDeepStrictEqual(found.user, this.known.user);
+      found.kind !== this.#known?.kind || !isDeepStrictEqual(found.user, this.#known?.user);
     // A gRPC proxy replaces the client's certificate with its own, which may be root's.
     const mayBeProxied = found.kind !== 'unrestricted' && this.#sources.isCertificate?.();
     if (mayBeProxied && isNew() && (await isRoot(etcd))) found = principal('unrestricted', null);
@@ -236,19 +212,13 @@ export class ClusterAccess implements ProbePermissions {
   }
 }
 
-function principal(kind: Principal['kind'], user: CurrentUser | null): Principal {
+function principal(kind: KnownPrincipal['kind'], user: CurrentUser | null): KnownPrincipal {
   return { kind, user, keys: new KeyAccess(user) };
 }
 
-function permittedParts({ key, rangeEnd }: EtcdRange, spans: readonly Span[]): PermittedParts {
-  const wanted = toSpan(key, rangeEnd);
-  if (contains(spans, wanted)) {
-    const range = { key: Buffer.from(wanted.start), rangeEnd: Buffer.from(rangeEnd) };
-    return { ranges: [range], isComplete: true };
-  }
-  const ranges = intersect(spans, [wanted]).map(({ start, end }) => ({
-    key: Buffer.from(start),
-    rangeEnd: Buffer.from(end ?? [0]),
-  }));
-  return { ranges, isComplete: false };
+/** Throws if the permissions could not be read. Returns null if the connection names no user. */
+export function knownOrThrow(found: Principal): KnownPrincipal | null {
+  if (found.kind !== 'unknown') return found;
+  if (found.error !== undefined) throw found.error;
+  return null;
 }

@@ -1,6 +1,6 @@
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
-import type { ClusterAccess } from './access.ts';
+import { type ClusterAccess, knownOrThrow } from './access.ts';
 import { removeRole, setRole } from './role-changes.ts';
 import { addUser, removeUser, setRoles } from './user-changes.ts';
 import { userTable } from './users.ts';
@@ -23,7 +23,7 @@ export function userHandlers(
       'users.table': (input) => userTable(etcd(input), cluster(input).access.name),
       'users.current': async (input) => {
         const { access } = cluster(input);
-        return (await access.read({ isPoll: input.isPoll === true })).user;
+        return knownOrThrow(await (input.isPoll ? access.current() : access.fresh()))?.user ?? null;
       },
       'users.add': (input) => edit(input, addUser(etcd(input), input)),
       'users.setRoles': (input) => edit(input, setRoles(etcd(input), input)),

@@ -32,7 +32,8 @@ export class RoleCheck {
   /** Reads the permissions now, because the role may just have changed. If they are unknown, etcd decides. */
   static async begin(access: Pick<ClusterAccess, 'fresh'> | undefined): Promise<RoleCheck> {
     const principal = await access?.fresh();
-    return new RoleCheck(principal?.user?.name, principal?.keys);
+    if (principal === undefined || principal.kind === 'unknown') return new RoleCheck();
+    return new RoleCheck(principal.user?.name, principal.keys);
   }
 
   /** Undefined if no key is forbidden. */

@@ -11,7 +11,7 @@ import type { StreamSink } from '../session/stream.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { openGuarded } from './guarded-watch.ts';
 import { readEvidence } from './history-evidence.ts';
-import { ReadableWatch } from './readable-watch.ts';
+import { ReadableWatch, readableParts } from './readable-watch.ts';
 import { type OpenWatch, openWatch, sizeOfWatchItem } from './watch.ts';
 
 interface WatchedCluster {
@@ -69,7 +69,9 @@ export function watchHandlers(
 
 async function openReadable(cluster: WatchedCluster, input: Input, sink: Sink): Promise<OpenWatch> {
   const { access, times } = cluster;
-  const parts = await access.readable(toRange(input));
+  const principal = await access.current();
+  if (principal.kind === 'unknown') return openRange(cluster, input, sink);
+  const parts = readableParts(principal, input);
   const open = (part: Input, partSink: Sink) => openRange(cluster, part, partSink);
   // If nothing is readable, etcd gives the reason.
   if (parts.isComplete || parts.ranges.length === 0) return open(input, sink);

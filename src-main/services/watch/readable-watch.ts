@@ -1,13 +1,16 @@
 /** Watches the parts of a range that a restricted user may read, and follows changes of the role. */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { contains, toSpan } from '#common/users/spans.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
 import { usersMessage } from '#messages/users.ts';
 import { toRange } from '../keys/keys.ts';
 import type { StreamSink } from '../session/stream.ts';
-import type { ClusterAccess, PermittedParts } from '../users/access.ts';
+import type { ClusterAccess, KnownPrincipal } from '../users/access.ts';
+import { within } from '../users/permitted-ranges.ts';
 import { MergedWatch, type OpenPart } from './merged-watch.ts';
 import type { OpenWatch } from './watch.ts';
 import { WatchBatcher } from './watch-batcher.ts';
@@ -18,9 +21,24 @@ export const MAX_RANGES = 64;
 type Input = StreamParsed<'watch.open'>;
 
 interface Sources {
-  access: Pick<ClusterAccess, 'readable' | 'onChange' | 'known'>;
+  access: Pick<ClusterAccess, 'current' | 'onChange'>;
   clock: Clock;
   open(input: Input, sink: StreamSink<WatchItem>): OpenWatch;
+}
+
+interface PermittedParts {
+  /** Sorted and disjoint. Empty if nothing is permitted. */
+  ranges: { key: Buffer; rangeEnd: Buffer }[];
+  /** `ranges` holds only the requested range, because all of it is permitted. */
+  isComplete: boolean;
+}
+
+export function readableParts({ keys }: KnownPrincipal, input: Input): PermittedParts {
+  const { key, rangeEnd } = toRange(input);
+  if (contains(keys.readSpans, toSpan(key, rangeEnd)))
+    return { ranges: [{ key, rangeEnd }], isComplete: true };
+  const parts = within({ key, end: rangeEnd }, keys.readSpans);
+  return { ranges: parts.map(({ key, end }) => ({ key, rangeEnd: end })), isComplete: false };
 }
 
 export class ReadableWatch implements OpenWatch {
@@ -93,11 +111,11 @@ export class ReadableWatch implements OpenWatch {
   }
 
   async #followRole(): Promise<void> {
-    const parts = await this.#sources.access.readable(toRange(this.#input));
+    const principal = await this.#sources.access.current();
+    if (principal.kind === 'unknown') return;
+    const parts = readableParts(principal, this.#input);
     const isSame = isDeepStrictEqual(parts, this.#parts);
     if (this.#isDisposed || isSame || parts.ranges.length === 0) return;
-    // Unknown permissions look complete too, and must not end a watch that works.
-    if (parts.isComplete && this.#sources.access.known.kind === 'unknown') return;
     this.#parts = parts;
     this.#continueAt(this.#merged?.nextRevision ?? 0);
   }

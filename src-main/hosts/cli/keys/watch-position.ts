@@ -3,9 +3,11 @@
  * then etcd's cluster ID if it is known. The second line is the evidence of the history, as JSON. Files of version 0.4.0
  * and older have only the first line.
  */
+
 import { readFile } from 'node:fs/promises';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
+import type { StreamParsed } from '#contract/streams.ts';
 import type { HistoryEvidence, WatchEventView, Witness } from '#contract/watch/watch.ts';
 import type { WitnessQuery } from '#remote/watch/watch-evidence.ts';
 import {
@@ -23,10 +25,7 @@ import { type Output, UsageError } from '../output/output.ts';
 const OTHER_CLUSTER_HINT =
   'if the cluster was restored or is another one, delete the position file';
 
-export interface KeyRange {
-  key: Uint8Array;
-  rangeEnd?: Uint8Array;
-}
+export type WatchedRange = Pick<StreamParsed<'watch.open'>, 'key' | 'rangeEnd'>;
 
 /** Reads the server's evidence at a revision, including the version of the key `witness`. */
 export type ReadEvidence = (revision: number, witness: WitnessQuery) => Promise<HistoryEvidence>;
@@ -51,7 +50,7 @@ export class PositionFile {
   /** Also includes the events of the revision `next` that were printed. */
   #partial: Witness = NO_WITNESS;
 
-  private constructor(next: number, file: string | undefined, range: KeyRange, output: Output) {
+  private constructor(next: number, file: string | undefined, range: WatchedRange, output: Output) {
     this.next = next;
     this.#file = file;
     this.#range = [range.key, range.rangeEnd ?? []]
@@ -63,7 +62,7 @@ export class PositionFile {
   /** Throws UsageError if the file has any other content, so that it is never overwritten. */
   static async load(
     { resume: file, rev = 0 }: { resume?: string; rev?: number },
-    range: KeyRange,
+    range: WatchedRange,
     output: Output,
   ): Promise<PositionFile> {
     const position = new PositionFile(rev, file, range, output);

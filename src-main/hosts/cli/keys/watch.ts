@@ -24,7 +24,7 @@ import { type ScopeFlags, scopeOf } from './scope.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 import { type EventFlags, eventPrinter } from './watch-events.ts';
 import { WatchLeases } from './watch-leases.ts';
-import { type KeyRange, PositionFile } from './watch-position.ts';
+import { PositionFile, type WatchedRange } from './watch-position.ts';
 import { type Program, runForChange } from './watch-program.ts';
 
 /** After a signal, the watch waits this long for a last progress notification. */
@@ -42,7 +42,7 @@ export interface WatchFlags extends ClusterFlags, ScopeFlags, EventFlags {
 
 interface Watch {
   target: Target;
-  range: KeyRange;
+  range: WatchedRange;
   position: PositionFile;
   flags: WatchFlags;
   output: Output;
@@ -78,7 +78,7 @@ export async function watchKeys(
   return EXIT_OK;
 }
 
-function rangeOf(args: readonly string[], flags: WatchFlags): KeyRange {
+function rangeOf(args: readonly string[], flags: WatchFlags): WatchedRange {
   const scope = scopeOf(args, flags);
   if (scope?.kind === 'prefix') {
     return { key: scope.prefix, rangeEnd: scope.rangeEnd ?? prefixEnd(scope.prefix) };

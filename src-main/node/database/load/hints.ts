@@ -14,7 +14,7 @@ import {
 } from '#proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 import { isEmptyRange, isOpenEnd, isSingleKey, keyRangeOf } from '../../mvcc/key-range.ts';
-import type { KeyRange } from '../../mvcc/types.ts';
+import type { MvccRange } from '../../mvcc/types.ts';
 import type { Counted, RecentCounts } from '../read/recent-counts.ts';
 import type { LoadedRows } from './loaded-rows.ts';
 import type { LoadedState } from './loading.ts';
@@ -76,7 +76,7 @@ export function hintRange(
   });
 }
 
-function hintCount(rows: LoadedRows, range: KeyRange, known: Counted | undefined): void {
+function hintCount(rows: LoadedRows, range: MvccRange, known: Counted | undefined): void {
   // A zero byte as the end of a range would mean "all keys".
   if (known === undefined || isOpenEnd(range.key)) {
     rows.missing.count(range);

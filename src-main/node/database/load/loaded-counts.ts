@@ -1,6 +1,6 @@
 import { rangeContains } from '../../mvcc/key-range.ts';
 import type { Counts } from '../../mvcc/kv-state.ts';
-import type { KeyRange } from '../../mvcc/types.ts';
+import type { MvccRange } from '../../mvcc/types.ts';
 import type { LoadedRows } from './loaded-rows.ts';
 
 /** Key counts from the database, adjusted for the keys that the batch has added and removed. */
@@ -26,7 +26,7 @@ export class LoadedCounts implements Counts {
     this.#changes.push({ key, change: -1 });
   }
 
-  count(range: KeyRange): number {
+  count(range: MvccRange): number {
     let count = this.#rows.countOf(range);
     for (const { key, change } of this.#changes) if (rangeContains(range, key)) count += change;
     return count;

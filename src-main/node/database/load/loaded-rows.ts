@@ -1,7 +1,7 @@
 import { assert } from '#base/assert.ts';
 import { compareBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import type { KeyRange } from '../../mvcc/types.ts';
+import type { MvccRange } from '../../mvcc/types.ts';
 import { Overlay } from '../../storage/overlay.ts';
 import { TOMBSTONE } from '../../storage/row-memory.ts';
 import { CURRENT_BYTES, currentMod, currentSub, numbersOf } from '../../storage/schema/current.ts';
@@ -53,7 +53,7 @@ export class LoadedRows implements StateStore {
   readonly #covered: Span[] = [];
   readonly #asked: MissingRows['keys'][] = [];
   readonly #counts = new Map<string, number>();
-  readonly #ends = new Map<string, { whole: number; before: KeyRange }>();
+  readonly #ends = new Map<string, { whole: number; before: MvccRange }>();
   readonly #leaseKeys = new Set<bigint>();
   #tables = emptyTables();
   /** A copy of the loaded rows, taken before the first write. */
@@ -116,7 +116,7 @@ export class LoadedRows implements StateStore {
     this.#covered.push(span);
   }
 
-  learnCount(range: KeyRange, count: number): void {
+  learnCount(range: MvccRange, count: number): void {
     this.#counts.set(nameOfRange(range), count);
   }
 
@@ -126,12 +126,12 @@ export class LoadedRows implements StateStore {
   }
 
   /** Records that `range` is the tail of a larger range with `whole` keys, whose first part is `before`. */
-  learnEnd(range: KeyRange, whole: number, before: KeyRange): void {
+  learnEnd(range: MvccRange, whole: number, before: MvccRange): void {
     this.#ends.set(nameOfRange(range), { whole, before });
   }
 
   /** Returns the number of keys in the range at load time. */
-  countOf(range: KeyRange): number {
+  countOf(range: MvccRange): number {
     const name = nameOfRange(range);
     const count = this.#counts.get(name);
     if (count !== undefined) return count;

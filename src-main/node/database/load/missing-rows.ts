@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../mvcc/types.ts';
+import type { MvccRange } from '../../mvcc/types.ts';
 import type { LoadedKey } from '../version-rows.ts';
 
 /** The key range [from, to). It has no end if `to` is undefined. */
@@ -29,7 +29,7 @@ export function nameOf(key: Uint8Array): string {
   return bytes.toString('latin1');
 }
 
-export function nameOfRange({ key, end }: KeyRange): string {
+export function nameOfRange({ key, end }: MvccRange): string {
   return `${key.length} ${nameOf(key)} ${nameOf(end ?? new Uint8Array())}`;
 }
 
@@ -38,7 +38,7 @@ export class MissingRows {
   /** Keyed by `nameOf`. `value` is true if the value is needed too. */
   readonly keys = new Map<string, { key: Uint8Array; value: boolean }>();
   readonly spans: WantedSpan[] = [];
-  readonly counts = new Map<string, KeyRange>();
+  readonly counts = new Map<string, MvccRange>();
   readonly leases = new Set<bigint>();
   /** Leases whose attached keys are needed. */
   readonly leaseKeys = new Set<bigint>();
@@ -59,7 +59,7 @@ export class MissingRows {
     this.spans.push(span);
   }
 
-  count(range: KeyRange): void {
+  count(range: MvccRange): void {
     this.counts.set(nameOfRange(range), range);
   }
 }

@@ -1,5 +1,5 @@
 import { compareBytes } from '#base/bytes.ts';
-import type { KeyRange } from '../../mvcc/types.ts';
+import type { MvccRange } from '../../mvcc/types.ts';
 import { nameOf } from '../load/missing-rows.ts';
 
 const MAX_COUNTS = 1_000;
@@ -19,7 +19,7 @@ export class RecentCounts {
   /** Keyed by range end and revision, oldest first. */
   readonly #counts = new Map<string, Counted>();
 
-  note(revision: number, { key, end }: KeyRange, count: number): void {
+  note(revision: number, { key, end }: MvccRange, count: number): void {
     const name = nameOfEnd(revision, end);
     this.#counts.delete(name);
     this.#counts.set(name, { key: Buffer.from(key), count });
@@ -31,7 +31,7 @@ export class RecentCounts {
   }
 
   /** Returns a cached count for the same end and revision that starts at or before this range. */
-  before(revision: number, { key, end }: KeyRange): Counted | undefined {
+  before(revision: number, { key, end }: MvccRange): Counted | undefined {
     const known = this.#counts.get(nameOfEnd(revision, end));
     return known !== undefined && compareBytes(known.key, key) <= 0 ? known : undefined;
   }

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { V2_EXPIRY_METHOD } from '#base/request-record.ts';
 import { Notes } from '#proto/raftdeck/recorder.ts';
 import { lostWrites } from '../../apply/findings.ts';
-import type { KeyRange } from '../../mvcc/types.ts';
+import type { MvccRange } from '../../mvcc/types.ts';
 import { effectOf, keptKey, lossNotes } from '../../requests/notes.ts';
 import { httpCaller, THE_NODE } from '../../requests/recorder.ts';
 import { fileKey, pathOf, ROOT_DIR, rangeUnder } from './layout.ts';
@@ -51,7 +51,7 @@ export function listWait(
 ): void {
   // A client may have left while its request was checked, and the response then never closes again.
   if (requests === undefined || request.socket.destroyed) return;
-  const rangeOf = (name: string): KeyRange =>
+  const rangeOf = (name: string): MvccRange =>
     recursive && readKey(state, fileKey(path)) === undefined ? below(name) : only(name);
   const watches = () => {
     const options = { startRevision: waitIndex, noPut: false, noDelete: false, prevKv: false };
@@ -74,10 +74,10 @@ function changeNotes({ event: { action, node, refresh }, index }: V2Result): Par
   return { effects: [effect], effectCount: 1, revision: index, isRefresh: refresh === true };
 }
 
-function only(name: string): KeyRange {
+function only(name: string): MvccRange {
   return { key: Buffer.from(name), end: undefined };
 }
 
-function below(name: string): KeyRange {
+function below(name: string): MvccRange {
   return rangeUnder(name.endsWith('/') ? name : `${name}/`);
 }

@@ -1,4 +1,5 @@
 /** Lists the keys of a range at one revision without their values, and finds the further keys of an earlier revision. */
+import type { KeyRange } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
 import { intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -7,7 +8,6 @@ import { FIRST_KEY } from '../../keys/keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../../keys/paged-scan.ts';
 import { readStoreSize } from '../../keys/revisions/replay-cost.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
-import type { KeyRange } from '../listed-ranges.ts';
 
 export interface ListingLimits {
   /** etcd delays writes while it counts, so one request covers at most this many known keys. */

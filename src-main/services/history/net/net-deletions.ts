@@ -2,12 +2,11 @@
  * Finds the deletions of a span from the keys that remain after it. A key that was also created in the span is found only
  * if it existed at one of a few sampled revisions.
  */
-import { prefixEnd } from '#base/bytes.ts';
+import { type KeyRange, prefixEnd } from '#base/bytes.ts';
 import { firstIndex } from '#base/first-index.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { nameOf } from '../../keys/key-lookup.ts';
 import { sharedFolder } from '../folder.ts';
-import type { KeyRange } from '../listed-ranges.ts';
 import { type DeletedKey, type Deletion, findDeletions } from './deletion-revisions.ts';
 import { byName, type KeyListing, keyOf, type ListedKey } from './key-listing.ts';
 

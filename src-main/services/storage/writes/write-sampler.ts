@@ -120,7 +120,9 @@ export class WriteSampler {
   }
 
   async #readableSpans(): Promise<Span[]> {
-    const spans = (await this.#sources.access.fresh()).keys.readSpans;
+    const principal = await this.#sources.access.fresh();
+    // Without a known role, etcd either serves all keys or denies the watch.
+    const spans = principal.kind === 'unknown' ? [ALL_KEYS] : principal.keys.readSpans;
     if (spans.length > 0) return spans.slice(0, MAX_WATCHES);
     throw failure(
       'PermissionDenied',

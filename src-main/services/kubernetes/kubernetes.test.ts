@@ -5,13 +5,14 @@ import { CASE_PREFIX, SPAN_CASES } from '#common/users/testing/span-cases.ts';
 import { inFull } from '#test/support/full.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
+import { within } from '../users/permitted-ranges.ts';
 import { cleanObject } from './clean-object.ts';
 import { hasNulls, isTooLargeToApply } from './client-side-apply.ts';
 import { isRecreatedBy } from './generated.ts';
 import { HistoryClock } from './history-clock.ts';
 import { InventoryTally } from './inventory-tally.ts';
 import { BUILT_IN_KINDS, parsePath } from './object-keys.ts';
-import { below, within } from './readable-ranges.ts';
+import { below } from './readable-ranges.ts';
 
 describe('object keys', () => {
   it('give the kind, namespace and name that the API server reports', () => {

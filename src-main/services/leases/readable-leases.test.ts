@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { firstIndex } from '#base/first-index.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
+import { spanOf } from '#common/users/spans.ts';
 import { type RangeRequest, RangeRequest_SortTarget } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { remoteError } from '../testing/remote-error.ts';
@@ -39,11 +40,9 @@ function open(count: number, prefixes = ['/a/']) {
       return { header, kvs, count: all.length, more: kvs.length < all.length };
     },
   } as unknown as EtcdConnection;
-  const ranges = prefixes.map((one) => ({
-    key: Buffer.from(one),
-    rangeEnd: Buffer.from(`${one.slice(0, -1)}0`),
-  }));
-  const access = { name: 'orders', generation: 0, readable: async () => ({ ranges }) };
+  const readSpans = prefixes.map((one) => spanOf({ key: Buffer.from(one), isPrefix: true }));
+  const current = async () => ({ kind: 'restricted', keys: { readSpans } });
+  const access = { name: 'orders', generation: 0, current };
   const clock = new FakeClock();
   const leases = new ReadableLeases(
     etcd,

@@ -3,10 +3,14 @@ import { systemClock } from '#base/clock.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
-import { ClusterAccess, DENIED_FOR_MS, RESTRICTED_FOR_MS, SETTLED_FOR_MS } from './access.ts';
+import {
+  ClusterAccess,
+  DENIED_FOR_MS,
+  knownOrThrow,
+  RESTRICTED_FOR_MS,
+  SETTLED_FOR_MS,
+} from './access.ts';
 import { AuthRig, permission, SERVERS } from './testing/auth-rig.ts';
-
-const ALL = { key: Buffer.alloc(0), rangeEnd: Buffer.from([0]) };
 
 describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
   describe('with a password', options, () => {
@@ -25,22 +29,8 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       const access = new ClusterAccess({ etcd, clock, name: () => name });
       return { access, time, etcd, reads: vi.spyOn(etcd, 'read') };
     }
-    const texts = ({ ranges }: { ranges: { key: Buffer; rangeEnd: Buffer }[] }) =>
-      ranges.map(({ key, rangeEnd }) => `${key} ${rangeEnd}`);
-
-    it('limits a range to the permitted parts', async ({ onTestFinished }) => {
-      const { access } = await logIn(onTestFinished);
-      expect(await access.readable(ALL)).toMatchObject({ isComplete: false });
-      expect(texts(await access.readable(ALL))).toEqual(['/a/ /a0', '/b/ /b0']);
-      expect(texts(await access.writable(ALL))).toEqual(['/b/ /b0']);
-      expect(await access.readable(permission('read', '/a/x*'))).toMatchObject({
-        isComplete: true,
-      });
-      expect(await access.writable(permission('read', '/a/x'))).toEqual({
-        ranges: [],
-        isComplete: false,
-      });
-    });
+    const readable = async (access: ClusterAccess) =>
+      knownOrThrow(await access.current())?.keys.readSpans.map(({ start }) => String(start));
 
     it('caches a role, and ends a denial once the role has changed', async ({ onTestFinished }) => {
       const { access, time, reads } = await logIn(onTestFinished);
@@ -50,13 +40,13 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       await rig.grant('team', permission('read', '/c/*'));
       reads.mockClear();
       time.nowMs = RESTRICTED_FOR_MS - 1;
-      expect(texts(await access.readable(ALL))).toHaveLength(2);
+      expect(await readable(access)).toEqual(['/a/', '/b/']);
       expect(denial.isActive).toBe(true);
       expect(reads).not.toHaveBeenCalled();
 
       time.nowMs = RESTRICTED_FOR_MS;
       await expect.poll(() => denial.isActive).toBe(false);
-      expect(texts(await access.readable(ALL))).toHaveLength(3);
+      expect(await readable(access)).toEqual(['/a/', '/b/', '/c/']);
       expect(reads.mock.calls.map(([method]) => method)).not.toContain(AuthService.authStatus);
       denial.note();
       time.nowMs += DENIED_FOR_MS;
@@ -76,7 +66,7 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       expect(await access.current()).toMatchObject({ kind: 'unrestricted' });
       reads.mockClear();
       time.nowMs = SETTLED_FOR_MS - 1;
-      expect(await access.readable(ALL)).toMatchObject({ isComplete: true });
+      expect(await access.current()).toMatchObject({ kind: 'unrestricted' });
       expect(reads).not.toHaveBeenCalled();
     });
 
@@ -96,13 +86,13 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       expect(reads).not.toHaveBeenCalled();
     });
 
-    it('allows everything if the permissions cannot be read', async ({ onTestFinished }) => {
+    it('returns no permissions if they cannot be read', async ({ onTestFinished }) => {
       const { access, etcd, time } = await logIn(onTestFinished);
       await access.current();
       etcd.dispose();
       time.nowMs = RESTRICTED_FOR_MS;
-      expect(await access.readable(ALL)).toMatchObject({ isComplete: true });
-      await expect(access.read()).rejects.toThrow();
+      expect(await access.current()).toEqual({ kind: 'unknown', error: expect.any(Error) });
+      await expect(access.fresh().then(knownOrThrow)).rejects.toThrow();
     });
   });
 });

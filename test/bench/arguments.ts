@@ -40,7 +40,7 @@ export interface BenchArguments {
 const APP_NODE = 24;
 
 export const HELP = `npm run bench -- [options]
-  --publish         write each completely measured table into docs/benchmarks.md; needs an idle machine,
+  --publish         write each completely measured table into docs/reference/benchmarks.md; needs an idle machine,
                     etcd 3.7, the standard durations and at least three rounds
   --quick           run fewer and shorter rounds
   --only W          run only workloads whose name contains W (repeatable); "go-" selects those that use

@@ -79,7 +79,7 @@ export async function runDevelopment(plan: Plan, client: string): Promise<void> 
   }
 }
 
-/** Returns the table of docs/benchmarks.md: our result and its ratio to etcd's, for one and three nodes side by side. */
+/** Returns the table of docs/reference/benchmarks.md: our result and its ratio to etcd's, for one and three nodes side by side. */
 export function developmentTable(results: Results): PageTable {
   const three = developmentRows(3);
   const rows = developmentRows(1).map((row, i) => [

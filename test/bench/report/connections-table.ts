@@ -1,4 +1,4 @@
-/** The rows and layout of the published table about many saved connections. */
+/** The rows and layout of the printed table about many saved connections. */
 import type { Measurement } from '../workloads.ts';
 import { Cells } from './cells.ts';
 import type { PageTable } from './publish.ts';
@@ -24,5 +24,5 @@ export function tabulateConnections(results: Results, build = 'raftdeck'): PageT
     return [title, cells.median(one), cells.median(many), cells.ratioOfMedians(many, one)];
   });
   const head = ['CPU time of the app', '1 connection', '25 connections', 'ratio'];
-  return { name: 'connections', head, rows };
+  return { head, rows };
 }

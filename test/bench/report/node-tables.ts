@@ -1,4 +1,4 @@
-/** The layouts of the published tables about nodes. */
+/** The layouts of the printed tables about nodes. */
 import { median } from '../measure/statistics.ts';
 import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
@@ -9,7 +9,6 @@ const SUSTAINED = [...GROUPS.flatMap(({ workloads }) => workloads), BIRTH, RESTA
 
 export function sustainedTable(results: Results): PageTable {
   return {
-    name: 'sustained-one',
     head: ['workload', 'Raftdeck', 'ratio to etcd'],
     rows: SUSTAINED.map(({ id }) => new Cells(results, id)).map((row) => [
       row.title,
@@ -27,7 +26,6 @@ export function idleTable(results: Results): PageTable {
     ),
   ];
   return {
-    name: 'idle',
     head: ['three idle nodes', 'Raftdeck', 'etcd'],
     rows: [
       rowOf('share of a core', 'idle-cpu', (share) => `${share.toFixed(share < 1 ? 2 : 1)}%`),

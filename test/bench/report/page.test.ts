@@ -1,4 +1,4 @@
-/** Checks that the tables of docs/benchmarks.md have the form that the program writes. */
+/** Checks that the tables of docs/reference/benchmarks.md have the form that the program writes. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { developmentRows, developmentTable } from '../development.ts';
@@ -11,7 +11,7 @@ import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
 import { CONNECTION_ROWS, columnOf, tabulateConnections } from './connections-table.ts';
 import { idleTable, sustainedTable } from './node-tables.ts';
-import { type Cell, isComplete, PAGE, type PageTable } from './publish.ts';
+import { type Cell, isPublishable, PAGE, type PageTable } from './publish.ts';
 import { EMPTY_NODE, ETCDCTL, jobMeasurement, remoteTables } from './remote-tables.ts';
 import { markdownTable, Results } from './table.ts';
 
@@ -63,7 +63,7 @@ function resultsOf(rounds: Record<string, number[]>): Results {
   return results;
 }
 
-const completeNames = (tables: PageTable[]) => tables.filter(isComplete).map(({ name }) => name);
+const completeNames = (tables: PageTable[]) => tables.filter(isPublishable).map(({ name }) => name);
 
 /** Returns each table's cells, with everything that depends on a number's size replaced. */
 function formsOf(tables: PageTable[]): Record<string, Cell[][]> {
@@ -84,7 +84,7 @@ test('the page has the tables, rows, columns and units that the default runs wri
     [columnOf('raftdeck', 25)]: [1],
   });
   expect(published.map(({ name }) => name)).toEqual(completeNames(written));
-  expect(formsOf(published)).toEqual(formsOf(written));
+  expect(formsOf(published)).toEqual(formsOf(written.filter(isPublishable)));
 });
 
 test('a table is incomplete without the program that it compares with', () => {
@@ -131,18 +131,15 @@ test('the README quotes the published ratios', () => {
     publishedRows(table)
       .find(([first]) => first === title)
       ?.[column]?.split(' ')[0];
-  const quoted = [...readFileSync('README.md', 'utf8').matchAll(/\| ([\d.]+x) \|$/gm)];
-  expect(quoted.map(([, text]) => text)).toEqual([
-    ratio('large', 'scan what fills it', 5),
-    ratio('large', 'scan its snapshot file', 5),
-    ratio('large', 'back it up and verify the file', 5),
-    ratio('large', 'list all leases with their keys', 5),
+  const getSeconds = (column: number) => Number(ratio('commands', 'get one key', column));
+  const [, scanOnDisk] =
+    /disk, the scan .* took ([\d.]+) times/.exec(readFileSync(PAGE, 'utf8')) ?? [];
+  expect(readFileSync('README.md', 'utf8').match(/\b[\d.]+x\b/g)).toEqual([
+    `${scanOnDisk}x`,
     ratio('remote-jobs', 'export 100,000 keys', 3),
     ratio('remote-jobs', 'delete 10,000 keys', 3),
     ratio('commands', 'list 100,000 keys', 5),
-    ratio('commands', 'back them up (about 20 MB)', 5),
-    ratio('commands', 'get one key', 4),
+    `${Math.round(getSeconds(1) / getSeconds(3))}x`,
     ratio('development', 'put, 100 clients on 100 connections', 2),
-    ratio('development', 'put, 1 client, first 5 s', 2),
   ]);
 });

@@ -1,11 +1,11 @@
-/** Writes tables into docs/benchmarks.md, and decides whether a run is fit for that. */
+/** Writes tables into docs/reference/benchmarks.md, and decides whether a run is fit for that. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { BenchArguments } from '../arguments.ts';
 import type { Machine } from './machine.ts';
 import { markdown } from './table.ts';
 
 /** Relative to the project root. */
-export const PAGE = 'docs/benchmarks.md';
+export const PAGE = 'docs/reference/benchmarks.md';
 const END = '<!-- /bench -->';
 const ETCD_SERIES = '3.7';
 const MIN_ROUNDS = 3;
@@ -15,8 +15,8 @@ const MAX_BUSY_CORES = 0.2;
 export type Cell = string | undefined;
 
 export interface PageTable {
-  /** The page has the table after `<!-- bench:NAME -->`. */
-  name: string;
+  /** The page has the table after `<!-- bench:NAME -->`. A table without a name is only printed. */
+  name?: string;
   head: string[];
   rows: Cell[][];
 }
@@ -27,6 +27,8 @@ export function checkOptions(wanted: BenchArguments): void {
     '--quick or --seconds': wanted.hasCustomDuration,
     [`fewer than ${MIN_ROUNDS} rounds`]: wanted.scale.rounds < MIN_ROUNDS,
     '--tls': wanted.tls,
+    '--idle': wanted.idle,
+    '--connections': wanted.connections,
     '--before': wanted.before !== undefined,
     '--large and --keys': wanted.large && wanted.keys !== undefined,
     '--incident and --keys': wanted.incident && wanted.keys !== undefined,
@@ -70,12 +72,16 @@ export function isComplete({ rows }: PageTable): boolean {
   return rows.length > 0 && !rows.flat().includes(undefined);
 }
 
+export function isPublishable(table: PageTable): table is Required<PageTable> {
+  return table.name !== undefined && isComplete(table);
+}
+
 /**
  * Replaces the complete tables in `file`, and returns their names. A partly measured table is skipped, so that none
  * mixes two runs. Throws without writing if no table is complete, or if a table's markers are missing.
  */
 export function publish(file: string, tables: readonly PageTable[], caption: string): string[] {
-  const complete = tables.filter(isComplete);
+  const complete = tables.filter(isPublishable);
   if (complete.length === 0) throw new Error('cannot publish: the run completed no table');
   let page = readFileSync(file, 'utf8');
   for (const { name, head, rows } of complete) {

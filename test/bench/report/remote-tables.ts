@@ -44,7 +44,6 @@ export function remoteTables(results: Results): PageTable[] {
       rows: jobRows,
     },
     {
-      name: 'remote-links',
       head: [
         'link',
         ...comparedJobs.flatMap(({ raftdeck }) => [commandOf(raftdeck), 'etcdctl', 'ratio']),

@@ -5,7 +5,7 @@ updates:
     schedule:
       interval: weekly
     # Electron, Svelte, major versions and the packages whose private API is used each get their own pull request.
-    # "Dependencies" in docs/contributing.md lists what to check for the latter.
+    # "Dependencies" in docs/development/contributing.md lists what to check for the latter.
     groups:
       minor:
         update-types: [minor, patch]

@@ -1,4 +1,4 @@
-/** Tests the features that only the Electron window has (docs/desktop-app.md). */
+/** Tests the features that only the Electron window has. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -7,7 +7,7 @@ const manual = findFiles('docs', '.md');
 const pages = [
   ...readdirSync(ROOT).filter((name) => name.endsWith('.md')),
   ...manual,
-  ...['src-main', 'src-renderer', 'test'].flatMap((folder) => findFiles(folder, 'README.md')),
+  ...['src-main', 'src-renderer', 'test'].flatMap((folder) => findFiles(folder, '.md')),
 ];
 
 function findFiles(folder: string, ending: string): string[] {

@@ -8,7 +8,9 @@ import { parseNodeFlags } from '#node/config.ts';
 const ROOT = resolve(import.meta.dirname, '../..');
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 const page = (name: string) => read(`docs/${name}`);
-const PAGES = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'));
+const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+  (name) => name.endsWith('.md'),
+);
 
 /** Returns the text of all inline code spans. */
 function codeSpans(text: string): string[] {
@@ -52,7 +54,7 @@ test('command-line.md lists exactly the commands that exist', () => {
     .createHelp()
     .visibleCommands(program)
     .map((command) => command.name());
-  const [, section = ''] = page('command-line.md').split('\n## Commands\n');
+  const [, section = ''] = page('reference/command-line.md').split('\n## Commands\n');
   const rows = (section.split('\n## ')[0] ?? '').matchAll(/^\| (.+?) \|/gm);
   const listed = [...rows].flatMap(([, cell = '']) => codeSpans(cell));
   expect([...listed, 'help'].sort()).toEqual(names.sort());
@@ -106,7 +108,7 @@ describe('the names of controls', () => {
 });
 
 describe('troubleshooting.md', () => {
-  const text = page('troubleshooting.md');
+  const text = page('reference/troubleshooting.md');
 
   test('quotes only messages that occur in the source', () => {
     const sources = ['bin', 'src-main', 'src-renderer'].map(allText).join('\n');
@@ -129,7 +131,7 @@ function allText(folder: string): string {
 }
 
 describe('node.md', () => {
-  const [, refused = ''] = page('node.md').split('These flags of etcd are rejected');
+  const [, refused = ''] = page('reference/node.md').split('These flags of etcd are rejected');
   const flagsIn = (text: string) =>
     codeSpans(text).flatMap((span) => /^--([a-z0-9-]+)(?: |$)/.exec(span)?.[1] ?? []);
 

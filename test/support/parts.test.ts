@@ -42,7 +42,7 @@ describe('the parts of test:all', () => {
     expect(nightly.strategy.matrix.include.map(({ part }: { part: string }) => part)).toEqual(
       NAMES,
     );
-    const manual = read('docs/testing.md');
+    const manual = read('docs/development/testing.md');
     expect(NAMES.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
   });
 

@@ -35,7 +35,7 @@ export async function prepare(names, options) {
     .map((name) => describeMissing(name, isStrict));
   if (missing.length > 0 && isStrict) {
     throw new Error(
-      `Required programs are missing: ${missing.join(', ')}. See "External programs" in docs/testing.md.`,
+      `Required programs are missing: ${missing.join(', ')}. See "External programs" in docs/development/testing.md.`,
     );
   }
   for (const program of missing) console.log(`Not found, so its tests are skipped: ${program}`);

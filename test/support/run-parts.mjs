@@ -14,7 +14,7 @@ import { surroundings } from './surroundings.mjs';
 const EXIT_USAGE = 2;
 const USAGE = `Usage: npm run test:all -- [PART[:FILE]…] [--no-download] [--require-programs]
 Parts: ${Object.keys(PARTS).join(', ')}
-Without a part, all of them run. docs/testing.md describes them.`;
+Without a part, all of them run. docs/development/testing.md describes them.`;
 
 function readArguments() {
   try {

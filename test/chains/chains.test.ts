@@ -1,3 +1,8 @@
+/**
+ * Runs random sequences of operations and faults, and compares the keys, counts, exit code and labels with a model after
+ * each step. The commands and services are real, and the cluster is a node's state machine in memory. There is one process
+ * and no proxy. A chain ends early if a compaction hides the outcome of a lost write and the app reports that.
+ */
 import { expect, it } from 'vitest';
 import { errorMessage } from '#base/errors.ts';
 import { expectToCross } from '#base/testing/thresholds.ts';

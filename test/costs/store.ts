@@ -23,6 +23,7 @@ export const APP_LEASE = 0x694d0000000000a0n;
 export interface Spent {
   requests: number;
   receivedBytes: number;
+  /** Stands in for etcd's work. It misses work that allocates nothing, such as counting keys. */
   allocatedBytes: number;
 }
 

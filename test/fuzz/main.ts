@@ -1,3 +1,7 @@
+/**
+ * Runs the fuzzer, and saves its shrunk findings. It does not cover LMDB pages, key and history rows, Electron's IPC,
+ * WebSocket frames, responses of remote clusters, or concurrent connections.
+ */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArguments } from './arguments.ts';

@@ -1,3 +1,7 @@
+/**
+ * Runs the simulator, and shrinks a failing seed. It does not cover LMDB, HTTP/2, sockets, threads, kernel scheduling,
+ * limits that a small cluster never reaches, or disk faults on a majority of members.
+ */
 import { errorMessage } from '#base/errors.ts';
 import { parseArguments, USAGE } from './arguments.ts';
 import { add, describeCoverage, emptyCoverage } from './coverage.ts';

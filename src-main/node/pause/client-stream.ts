@@ -8,6 +8,9 @@ const SILENT_MS = 500;
 /**
  * These libraries read responses independently of their requests, ignore unknown leases, and derive their deadline and
  * their next renewal from the latest TTL. Others may pair each request with one response, and so get no extra ones.
+ *
+ * The long TTL lets them survive a stop of up to 16 hours. They may still give up if they were stopped before the pause
+ * or before their first renewal, or if they run while all nodes are down for longer than the real TTL.
  */
 const FOLLOWS_TTL = /\bgrpc-(go|java)\b/;
 /** The npm package etcd3 keeps its own interval, but gives up if no response is waiting when it continues. */

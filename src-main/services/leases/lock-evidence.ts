@@ -8,6 +8,9 @@
  * | the election of the Node.js client, below `election/` | decimal | the candidate's proposal |
  * | Vitess, below `locks/` | decimal | a JSON document about the holder |
  * | a registry | either | where to reach the instance: an address, a URL or a document |
+ *
+ * If the name is neutral, an election between addresses is missed, and a registry with hex IDs and plain names as its
+ * values counts as an election.
  */
 import { utf8Decode } from '#common/escapes.ts';
 import { lockNameOf } from '#common/leases/lock-keys.ts';

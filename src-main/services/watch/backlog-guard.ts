@@ -33,6 +33,9 @@ interface Options {
  * Skips the revisions that a watch has yet to receive if they are expensive, because etcd loads all of them into memory
  * (replay-cost.ts). A backlog builds up during an outage, and on an open stream whose reader or link is slower than the
  * writers. A watch of an idle cluster takes only one sample.
+ *
+ * Until the watch skips, etcd can need 600 MiB for it, and more if clients write tens of megabytes per second. After a
+ * compaction, or if only root may read the size, a watch can skip as soon as it has missed CHEAP_REVISIONS.
  */
 export class BacklogGuard implements ResumeGuard, Disposable {
   readonly checksFirstStream: boolean;

@@ -42,12 +42,17 @@ describe('publishing', () => {
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 
-  test.each(['--quick', '--seconds=1', '--rounds=2', '--tls', '--before=old'])(
-    'declines a run with %s',
-    (option) => {
-      expect(() => checkOptions(parseArguments([option]))).toThrow('cannot publish');
-    },
-  );
+  test.each([
+    '--quick',
+    '--seconds=1',
+    '--rounds=2',
+    '--tls',
+    '--before=old',
+    '--idle',
+    '--connections',
+  ])('declines a run with %s', (option) => {
+    expect(() => checkOptions(parseArguments([option]))).toThrow('cannot publish');
+  });
 
   test.each(['3.4.23', '3.70.0', undefined])('declines etcd version %s', (version) => {
     expect(() => checkEtcd(version)).toThrow('cannot publish');

@@ -2,11 +2,11 @@
 import { compareBytes } from '#base/bytes.ts';
 import type { HistoryFilter, KeyChange } from '#contract/history/history.ts';
 import { nameOf } from '../keys/key-lookup.ts';
+import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
 import { estimateReplay, isLongReplay } from '../keys/revisions/replay-guard.ts';
 import { isCompacted, previousUnknown } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { type KeyRanges, rangeOfFilter } from './listed-ranges.ts';
-import { KeyListing, keyOf } from './net/key-listing.ts';
 import type { ChangedKey } from './previewed-keys.ts';
 
 interface ChangeQuery {

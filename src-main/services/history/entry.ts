@@ -1,6 +1,7 @@
 /** Builds one entry of the history, and reads the values of its changes. */
 
 import { CodedError } from '#base/errors.ts';
+import { sharedFolder } from '#common/keys/folders.ts';
 import {
   type ChangedValues,
   type HistoryEntry,
@@ -11,7 +12,6 @@ import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
-import { sharedFolder } from './folder.ts';
 
 /** The revision of an empty store, which has no event. */
 export const EMPTY_REVISION = 1;

@@ -7,12 +7,18 @@ import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
 import { historyBounds } from '../../keys/revisions/history-bounds.ts';
+import {
+  byName,
+  KeyListing,
+  keyOf,
+  type ListedKey,
+  type ListingLimits,
+} from '../../keys/revisions/key-listing.ts';
+import { findNetDeletions } from '../../keys/revisions/net-deletions.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { EMPTY_REVISION, isCompacted } from '../entry.ts';
 import type { HistorySource } from '../events.ts';
 import { listedRanges, rangeOfFilter } from '../listed-ranges.ts';
-import { byName, KeyListing, keyOf, type ListedKey, type ListingLimits } from './key-listing.ts';
-import { findNetDeletions } from './net-deletions.ts';
 import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-search.ts';
 
 /** Each page lists all keys again, so it has more entries than a replayed one. */

@@ -2,9 +2,9 @@
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import type { HistoryEntry, KeyChange } from '#contract/history/history.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { keyOf, type ListedKey } from '../../keys/revisions/key-listing.ts';
 import { inParallel } from '../../shared/parallel.ts';
 import { addChange, emptyEntry, markMatch, readValues } from '../entry.ts';
-import { keyOf, type ListedKey } from './key-listing.ts';
 
 /** Reading every value would download the database, so a page searches only this many changes, or bytes. */
 export const MAX_SEARCHED_CHANGES = 400;

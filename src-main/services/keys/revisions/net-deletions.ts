@@ -4,9 +4,9 @@
  */
 import { type KeyRange, prefixEnd } from '#base/bytes.ts';
 import { firstIndex } from '#base/first-index.ts';
+import { sharedFolder } from '#common/keys/folders.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
-import { nameOf } from '../../keys/key-lookup.ts';
-import { sharedFolder } from '../folder.ts';
+import { nameOf } from '../key-lookup.ts';
 import { type DeletedKey, type Deletion, findDeletions } from './deletion-revisions.ts';
 import { byName, type KeyListing, keyOf, type ListedKey } from './key-listing.ts';
 

@@ -3,11 +3,11 @@ import type { KeyRange } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
 import { intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { nameOf } from '../../keys/key-lookup.ts';
-import { FIRST_KEY } from '../../keys/keys.ts';
-import { PAGE_TIMEOUT_MS, scanPages } from '../../keys/paged-scan.ts';
-import { readStoreSize } from '../../keys/revisions/replay-cost.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
+import { nameOf } from '../key-lookup.ts';
+import { FIRST_KEY } from '../keys.ts';
+import { PAGE_TIMEOUT_MS, scanPages } from '../paged-scan.ts';
+import { readStoreSize } from './replay-cost.ts';
 
 export interface ListingLimits {
   /** etcd delays writes while it counts, so one request covers at most this many known keys. */

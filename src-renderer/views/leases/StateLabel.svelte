@@ -22,16 +22,21 @@ const GLYPHS: Partial<Record<ShownState, IconName>> = {
   halted: 'pause',
   gone: 'close',
 };
+/** The states that follow from the time left, and whose tooltip says how. */
+const INFERRED = ['renewing', 'stopped', 'late', 'neverRenewed', 'overdue', 'unobserved'] as const;
 
 const tone = $derived(toneOf(state));
 const glyph = $derived(GLYPHS[state]);
 const text = $derived(w(`state_${state}`));
+const inferred = $derived(INFERRED.find((one) => one === state));
+const why = $derived(inferred && w(`stateWhy_${inferred}`));
+const title = $derived(why === undefined ? text : `${text}\n${why}`);
 </script>
 
 <span
   role="gridcell"
   class={['state', tone === 'plain' ? 'faint' : `t-${tone}`]}
-  title={text}
+  {title}
   data-testid="lease-state"
 >
   {#if isShort && glyph !== undefined}<Icon name={glyph} size={12} />{/if}

@@ -54,6 +54,12 @@ test('shows an overdue lease with its keys', async () => {
   expect(await textOf('leases-say')).toBe('1 lease holds 1 key. 1 is overdue.');
 });
 
+test('explains the state of a lease in its tooltip', async () => {
+  const { page } = open({}, { ...ROW, ttl: 7, state: 'stopped' });
+  const { title } = await page.find('lease-state');
+  expect(title).toBe('Stopped renewing\nThe next renewal is clearly late.');
+});
+
 test('keeps the element of a row when a lease is added above it', async () => {
   const { fake, page } = open({});
   const element = await page.find('lease-row');

@@ -113,7 +113,11 @@ function onkey(event: KeyboardEvent): void {
                 <KeyValue {previews} {shown} revision={first.revision} />
               {/if}
             </span>
-            <span role="gridcell" class={['ell', lease.cause === 'expired' ? 't-warn' : 'faint']}>{w(`cause_${lease.cause}`)}</span>
+            <span
+              role="gridcell"
+              class={['ell', lease.cause === 'expired' ? 't-warn' : 'faint']}
+              title={w(`causeWhy_${lease.cause}`)}
+            >{w(`cause_${lease.cause}`)}</span>
             <span role="gridcell" class="num faint">{formatWhen(lease.lastSeenAtMs ?? lease.goneAtMs, app.nowMs)}</span>
           </div>
         {/if}

@@ -6,6 +6,10 @@ export const clustersMessage = defineMessages('clusters', {
   noCluster: { en: 'there is no cluster {id}', zh: '集群 {id} 不存在' },
   noRemoteCluster: { en: 'there is no remote cluster {id}', zh: '远程集群 {id} 不存在' },
   nameTaken: { en: 'there is already a cluster {name}', zh: '集群 {name} 已存在' },
+  nameOfConnection: {
+    en: '{name} already selects a saved connection, so a local cluster cannot have that name',
+    zh: '{name} 已指向一个已保存的连接，本地集群不能使用该名称',
+  },
   nameTakenHint: { en: 'Choose another name.', zh: '请使用其他名称。' },
   tooManyRemotes: {
     en: 'cannot add more than {max} remote clusters',

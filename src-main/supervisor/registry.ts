@@ -46,6 +46,8 @@ export interface ClusterList {
 export type CreateCluster = Omit<NewCluster, 'id' | 'basePort'> & {
   /** The default is the first free block of ports. Given ports must be free. */
   basePort?: number;
+  /** Values that already select other clusters. */
+  reservedIds?: readonly string[];
 };
 
 /** Manages the local clusters of one data folder, which it locks for this process. */
@@ -118,7 +120,7 @@ export class ClusterRegistry {
     const taken = new Set(
       clusters.flatMap((c) => c.nodes.flatMap((n) => [n.clientPort, n.peerPort])),
     );
-    const id = freeId(options.name, new Set(folders));
+    const id = freeId(options.name, new Set([...folders, ...(options.reservedIds ?? [])]));
     // Validate the other settings before probing any port.
     composeDefinition({ ...options, id, basePort: APP_BASE_PORT });
     const basePort = options.basePort ?? (await findFreeBlock(options.nodes, APP_BASE_PORT, taken));

@@ -26,6 +26,7 @@ import {
 } from './cluster-context.ts';
 import { ClusterSecurity } from './cluster-security.ts';
 import { changeDatabase, untilOnDatabase } from './database-cluster.ts';
+import { checkLocalRename, newLocalName } from './local-names.ts';
 import { type NewClusterSettings, newCluster } from './new-cluster.ts';
 import type { RunState } from './run-state.ts';
 import { prepareRestore, untilRestored } from './snapshot-file.ts';
@@ -112,6 +113,8 @@ export class LocalClusters {
     extra: ExtraSettings = {},
   ): Promise<ClusterSummary> {
     return this.runTask(async () => {
+      // Rejects a taken name before a large file is read.
+      newLocalName(this.#context.clusters.connections(), input.name);
       const settings = await newCluster(input, this.#context.engine);
       const { restoreFrom: path, restoreEntry: entry, checkedOnly = false } = input;
       if (path !== undefined) {
@@ -183,11 +186,15 @@ export class LocalClusters {
     return this.#reconfigure(id, () => this.#security.set(id, isSecure));
   }
 
-  async rename(cluster: Cluster, name: string): Promise<ClusterSummary> {
-    const definition = await this.#context.registry.rename(cluster.id, name);
-    cluster.requireSupervisor().setName(definition.name);
-    this.#context.clusters.notify();
-    return cluster.monitor.summary();
+  rename(cluster: Cluster, name: string): Promise<ClusterSummary> {
+    const { clusters, registry, idLock } = this.#context;
+    return idLock.take(async () => {
+      checkLocalRename(clusters.connections(), cluster, name);
+      const definition = await registry.rename(cluster.id, name);
+      cluster.requireSupervisor().setName(definition.name);
+      clusters.notify();
+      return cluster.monitor.summary();
+    });
   }
 
   async remove(cluster: Cluster, deleteData: boolean): Promise<Removal> {
@@ -241,8 +248,10 @@ export class LocalClusters {
 
   /** If the app crashes partway, its next start completes the creation from the saved definition. */
   async #create(settings: NewClusterSettings, shouldStart: boolean): Promise<ClusterSummary> {
-    const { registry, profiles, idLock } = this.#context;
-    const definition = await idLock.take(() => registry.create(settings));
+    const { clusters, registry, profiles, idLock } = this.#context;
+    const definition = await idLock.take(() =>
+      registry.create({ ...settings, ...newLocalName(clusters.connections(), settings.name) }),
+    );
     const { id } = definition;
     await claimId(this.#context, id);
     if (shouldStart) await this.#runState.set(id, true);

@@ -140,7 +140,7 @@ export class RemoteClusters {
   async #import(text: string, skipSaved: boolean): Promise<ImportedProfiles> {
     const { clusters, preferences, profiles: saved } = this.#context;
     const existing = clusters.connections();
-    const taken = new Set(existing.map(({ name }) => name));
+    const taken = new Set(existing.flatMap(({ id, name }) => [id, name]));
     const parsed = profilesFromFile(text, taken, skipSaved ? saved.list() : []);
     const { profiles, incomplete, namesInFile, skipped } = parsed;
     saved.requireCapacity(profiles.length);

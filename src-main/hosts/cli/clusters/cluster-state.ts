@@ -1,6 +1,7 @@
 /** Finds clusters and formats their state as tables and as JSON. */
 
 import { CodedError } from '#base/errors.ts';
+import { selectedBy } from '#common/clusters/names.ts';
 import { shownName } from '#common/escapes.ts';
 import { isServed } from '#common/overview/served.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -38,6 +39,8 @@ export function requireLocal(found: ClusterSummary, client: ContractClient): Clu
 
 /** Finds a cluster by its id or its name. Throws NotFound, or InvalidArgument if that is ambiguous. */
 export function findCluster(clusters: readonly ClusterSummary[], wanted: string): ClusterSummary {
+  const selected = selectedBy(clusters, wanted);
+  if (selected !== undefined) return selected;
   const named = clusters.filter((cluster) => cluster.name === wanted);
   const found = clusters.find((cluster) => cluster.id === wanted) ?? named[0];
   if (found === undefined) {
@@ -46,20 +49,38 @@ export function findCluster(clusters: readonly ClusterSummary[], wanted: string)
     const hint = `raftdeck clusters lists the local clusters${others}`;
     throw new CodedError<ContractErrorCode>('NotFound', `there is no cluster ${wanted}`, { hint });
   }
-  if (found.name !== wanted && named.length > 0) {
+  if (found.name !== wanted) {
     const message = `${wanted} is the id of ${found.name} and the name of another cluster`;
     const ids = named.map((cluster) => cluster.id).join(' or ');
     const hint = `use ${shellQuote(found.name)} for the first, or ${ids} for the other`;
     throw new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
   }
-  if (found.id !== wanted && named.length > 1) {
-    const ids = named.map((cluster) => cluster.id).join(', ');
-    const message = `${named.length} clusters are called ${wanted}`;
-    throw new CodedError<ContractErrorCode>('InvalidArgument', message, {
-      hint: `select one by its id: ${ids}`,
-    });
-  }
-  return found;
+  const ids = named.map((cluster) => cluster.id).join(', ');
+  const message = `${named.length} clusters are called ${wanted}`;
+  throw new CodedError<ContractErrorCode>('InvalidArgument', message, {
+    hint: `select one by its id: ${ids}`,
+  });
+}
+
+/** Returns a warning if other clusters have the name that selected `found`, or an empty string. */
+export function sharedNameWarning(
+  clusters: readonly ClusterSummary[],
+  wanted: string,
+  client: ContractClient,
+): string {
+  const found = findCluster(clusters, wanted);
+  const others = clusters.filter((one) => one !== found && one.name === wanted);
+  if (others.length === 0) return '';
+  const ids = others.map(({ id }) => id).join(', ');
+  const fact = `Using the cluster with the id ${found.id}. The same name is also used by ${ids}.\n`;
+  const remote = others.find(({ kind }) => kind === 'remote');
+  if (remote === undefined) return `${fact}hint: select those by id, or rename them in the app\n`;
+  const rename = suggest(
+    ['connections', 'edit', remote.id, '--name', `${wanted}-remote`],
+    dataDirFlag(client),
+  );
+  const warning = `Warning: ${wanted} selects the local cluster, not the saved connection.\n`;
+  return `${fact}${warning}hint: remove the local cluster, or rename the connection: ${rename}\n`;
 }
 
 /** Returns the overview once every running node has responded, or after a few seconds. */

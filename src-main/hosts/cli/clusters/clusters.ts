@@ -22,6 +22,7 @@ import {
   listJson,
   listTable,
   overviewOf,
+  sharedNameWarning,
   statusJson,
   statusTable,
   waitForStart,
@@ -93,8 +94,12 @@ export async function showStatus(
     const hint = 'for example: raftdeck clusters status dev';
     throw new UsageError('give either the name of a cluster or --endpoints', hint);
   }
-  const statusOf = async (client: ContractClient, wanted: string) =>
-    examined(client, findCluster(await client.call('clusters.list', {}), wanted));
+  const statusOf = async (client: ContractClient, wanted: string) => {
+    const clusters = await client.call('clusters.list', {});
+    const warning = sharedNameWarning(clusters, wanted, client);
+    if (warning !== '') output.err(warning);
+    return examined(client, findCluster(clusters, wanted));
+  };
   const hasOwnAccess = [
     options.user,
     options.cert,

@@ -13,6 +13,7 @@ import {
   findCluster,
   requireLocal,
   runningEndpoints,
+  sharedNameWarning,
 } from '../../clusters/cluster-state.ts';
 import { withDataFolder } from '../../data-folder.ts';
 import { Deadline } from '../../deadline.ts';
@@ -160,13 +161,8 @@ async function named<T>(client: ContractClient, { flags, output }: Command<T>) {
   if (flags.cluster === undefined) return onlyCluster(clusters, process.env, flags.dataDir);
   const found = findCluster(clusters, flags.cluster);
   if (flags.isLocalOnly === true) requireLocal(found, client);
-  const others = clusters.filter((one) => one !== found && one.name === flags.cluster);
-  if (others.length > 0) {
-    const ids = others.map(({ id }) => id).join(', ');
-    output.err(
-      `Using the cluster with the id ${found.id}. The same name is also used by ${ids}.\n`,
-    );
-  }
+  const warning = sharedNameWarning(clusters, flags.cluster, client);
+  if (warning !== '') output.err(warning);
   return found;
 }
 

@@ -1,4 +1,5 @@
 /** Tests the timeouts of a busy connection. The server is scripted, and the clock is fake. */
+
 import { once } from 'node:events';
 import {
   connect as connectHttp2,
@@ -15,6 +16,7 @@ import { Access } from '../access.ts';
 import { Redialer } from '../connect/redialer.ts';
 import { parseEndpoint } from '../endpoint.ts';
 import { sendUnary } from '../unary-call.ts';
+import { MAX_WINDOW_BYTES } from './receive-window.ts';
 import { controlSession } from './session-flow.ts';
 
 const TIMEOUT_MS = 1_000;
@@ -98,6 +100,18 @@ it('closes no stream from inside a listener, where nghttp2 would corrupt its mem
   expect(stream.closed).toBe(false);
   await nextTick();
   expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL);
+});
+
+it('enlarges the window of its streams only after the first settings were acknowledged', async () => {
+  const { server, access } = await start();
+  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  await once(socket, 'connect');
+  const session = connectHttp2('http://127.0.0.1', { createConnection: () => socket });
+  onTestFinished(() => session.destroy());
+  const settings = vi.spyOn(session, 'settings');
+  controlSession(socket, access.traffic);
+  expect(settings).not.toHaveBeenCalled();
+  await expect.poll(() => session.localSettings.initialWindowSize).toBe(MAX_WINDOW_BYTES);
 });
 
 it('lets a deadline expire beside a busy stream on a connection that the server is draining', async () => {

@@ -88,8 +88,6 @@ class SessionFlow implements Flow {
   readonly #uploads = new Map<CallProgress, number>();
   #connectionWindowBytes = INITIAL_WINDOW_BYTES;
   #streamWindowBytes = INITIAL_WINDOW_BYTES;
-  /** Node destroys a session that has too many unacknowledged settings, so only one is sent at a time. */
-  #isSendingSettings = false;
   #watches = 0;
   #unaryCalls = 0;
   #clearedAtMs = NEVER;
@@ -118,6 +116,7 @@ class SessionFlow implements Flow {
       },
       ping: (callback: PingCallback) => this.#keepAlive(callback),
     });
+    session.on('localSettings', () => this.#resizeStreams());
     this.#resizeStreams();
   }
 
@@ -247,16 +246,17 @@ class SessionFlow implements Flow {
     this.#session.setLocalWindowSize(sizeBytes);
   }
 
+  /**
+   * Sends one SETTINGS frame at a time, counting the session's first. etcd's TLS listener acknowledges two frames only
+   * once, after which Node would enforce an older window than the server uses.
+   */
   #resizeStreams(): void {
     const initialWindowSize = streamWindowBytes(this.#watches);
-    const isBusy = this.#isSendingSettings || this.#session.closed || this.#session.destroyed;
+    const { connecting, pendingSettingsAck, closed, destroyed } = this.#session;
+    const isBusy = connecting || pendingSettingsAck || closed || destroyed;
     if (isBusy || initialWindowSize === this.#streamWindowBytes) return;
-    this.#isSendingSettings = true;
     this.#streamWindowBytes = initialWindowSize;
-    this.#session.settings({ initialWindowSize }, () => {
-      this.#isSendingSettings = false;
-      this.#resizeStreams();
-    });
+    this.#session.settings({ initialWindowSize });
   }
 
   #nowMs(): number {

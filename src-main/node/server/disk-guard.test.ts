@@ -20,6 +20,11 @@ function setup(disk: DiskSpace) {
   return { room, logged, admits };
 }
 
+it('admits writes on a file system that reports no size', () => {
+  const { logged, admits } = setup({ freeBytes: 0, totalBytes: 0 });
+  expect([admits(MIB), logged]).toEqual([true, []]);
+});
+
 it('rejects writes before the disk is full, logs once, and recovers when space is freed', () => {
   const disk = { freeBytes: 10_000 * MIB, totalBytes: 100_000 * MIB };
   const { logged, admits } = setup(disk);

@@ -40,7 +40,8 @@ export class DiskGuard {
   }
 
   #has({ bytes, share }: { bytes: number; share: number }): boolean {
-    if (this.#space === undefined) return true;
+    // Some file systems, such as ramfs, report no size.
+    if (this.#space === undefined || this.#space.totalBytes === 0) return true;
     const { freeBytes, totalBytes } = this.#space;
     return freeBytes - this.#takenBytes > Math.min(bytes, totalBytes * share);
   }

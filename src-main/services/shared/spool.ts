@@ -25,9 +25,10 @@ export class Spool {
 
   /** Throws FailedPrecondition if the disk does not have this much free space. */
   async expect(bytes: number): Promise<void> {
-    const { bavail, bsize } = await statfs(this.#folder);
+    const { bavail, blocks, bsize } = await statfs(this.#folder);
     const freeBytes = bavail * bsize;
-    if (freeBytes < bytes) throw this.#diskFull(bytes, freeBytes);
+    // Some file systems, such as ramfs, report no size.
+    if (blocks > 0 && freeBytes < bytes) throw this.#diskFull(bytes, freeBytes);
   }
 
   async write(...parts: Uint8Array[]): Promise<void> {

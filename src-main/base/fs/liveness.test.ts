@@ -74,3 +74,20 @@ describe.runIf(process.platform === 'linux')('a guard', () => {
     expect(results).toEqual(['exited', 'unknown', 'unknown', 'exited']);
   });
 });
+
+it('recognizes its lasting scope on macOS after the network has changed the host name', async () => {
+  let name = 'office';
+  vi.resetModules();
+  vi.doMock('node:os', () => ({ hostname: () => name }));
+  vi.doMock('node:child_process', () => ({ execFileSync: () => 'laptop\n' }));
+  const { isForeign, lastingPidScope, pidScope } = await import('./liveness.ts');
+  vi.doUnmock('node:os');
+  vi.doUnmock('node:child_process');
+  vi.resetModules();
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+  onTestFinished(() => platform.mockRestore());
+  const scopes = [lastingPidScope(), pidScope()];
+  expect(scopes.map((scope) => isForeign({ scope }))).toEqual([false, false]);
+  name = 'home';
+  expect(scopes.map((scope) => isForeign({ scope }))).toEqual([false, true]);
+});

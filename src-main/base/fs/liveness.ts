@@ -18,7 +18,7 @@ export interface PidOrigin {
   /** Identifies a Linux system and a pid namespace, whatever the host name. */
   machine?: string | undefined;
   pidNamespace?: string | undefined;
-  /** The result of `pidScope`, for an owner that is recorded in a file name. */
+  /** The result of `pidScope` or `lastingPidScope`, for an owner that is recorded in a file name. */
   scope?: string | undefined;
 }
 
@@ -34,13 +34,23 @@ export function ownOrigin(): PidOrigin {
 
 /** Returns a short name for this host and pid namespace. Released versions compare it, so it must not change. */
 export function pidScope(): string {
-  const origin = `${hostname()} ${pidNamespace() ?? ''}`;
+  return scopeOf(hostname());
+}
+
+/** Like `pidScope`, but the same on every network. Use it for data that must be deleted after a crash. */
+export function lastingPidScope(): string {
+  return scopeOf(hostName());
+}
+
+function scopeOf(host: string): string {
+  const origin = `${host} ${pidNamespace() ?? ''}`;
   return createHash('sha256').update(origin).digest('hex').slice(0, 8);
 }
 
 /** Returns whether a pid belongs to another host or container, so that it means nothing here. */
 export function isForeign(origin: PidOrigin): boolean {
-  if (origin.scope !== undefined) return origin.scope !== pidScope();
+  if (origin.scope !== undefined)
+    return origin.scope !== pidScope() && origin.scope !== lastingPidScope();
   if (origin.pidNamespace !== undefined && origin.pidNamespace !== pidNamespace()) return true;
   if (origin.machine !== undefined) return origin.machine !== machineId();
   return origin.host !== undefined && origin.host !== hostName();

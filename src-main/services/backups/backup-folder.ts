@@ -10,7 +10,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdir, readdir, rename, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { cleanUp } from '#base/fs/clean-up.ts';
-import { checkPid, pidScope } from '#base/fs/liveness.ts';
+import { checkPid, lastingPidScope } from '#base/fs/liveness.ts';
 import { syncFolder } from '#base/fs/sync-folder.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 
@@ -60,7 +60,7 @@ export class BackupFolder {
       const isDead = checkPid({ pid: Number(pid), scope }) === 'exited';
       if (isDead || nowMs - writtenMs > ABANDONED_MS) await cleanUp(path);
     }
-    const unique = `${pidScope()}.${process.pid}.${randomBytes(4).toString('hex')}`;
+    const unique = `${lastingPidScope()}.${process.pid}.${randomBytes(4).toString('hex')}`;
     return join(this.#dir, `${prefix}${unique}.partial`);
   }
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
 import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
-import { checkOwner, pidScope } from '#base/fs/liveness.ts';
+import { checkOwner, lastingPidScope } from '#base/fs/liveness.ts';
 import { holdGuard } from '#base/fs/process-guard.ts';
 import { temporaryFolder } from '#base/fs/temporary-file.ts';
 
@@ -19,7 +19,7 @@ export class ScratchFolder implements Disposable {
   #guard: Disposable | undefined;
 
   constructor(parent: string = temporaryFolder()) {
-    this.path = join(parent, `${PREFIX}${process.pid}-${randomUUID()}.${pidScope()}`);
+    this.path = join(parent, `${PREFIX}${process.pid}-${randomUUID()}.${lastingPidScope()}`);
   }
 
   /** The parent must exist. */

@@ -108,8 +108,8 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: 'kubeadm 不会降低 etcd 的版本，因此请修改 /etc/kubernetes/manifests/etcd.yaml 中镜像的标签。',
   },
   'kubeadm.renew': {
-    en: 'To renew them, run kubeadm certs renew etcd-server and kubeadm certs renew etcd-peer on each host.',
-    zh: '如需续期，请在每台主机上运行 kubeadm certs renew etcd-server 和 kubeadm certs renew etcd-peer。',
+    en: "kubeadm's other certificates, including the API server's apiserver-etcd-client, usually expire on the same day, which kubeadm certs check-expiration shows. To renew them, run kubeadm certs renew all on one host at a time, and restart its kube-apiserver, kube-controller-manager and kube-scheduler pods by moving their manifests out of /etc/kubernetes/manifests for 20 seconds.",
+    zh: 'kubeadm 的其他证书（包括 API 服务器的 apiserver-etcd-client）通常在同一天到期，可用 kubeadm certs check-expiration 查看。如需续期，请逐台主机运行 kubeadm certs renew all，然后将 kube-apiserver、kube-controller-manager 和 kube-scheduler 的清单移出 /etc/kubernetes/manifests 20 秒，以重启这些 Pod。',
   },
 
   // k3s and RKE2.
@@ -219,7 +219,7 @@ export const deploymentMessage = defineMessages('deployment', {
     zh: '请勿将此临时设置写入 Chart 的 values：用 kubectl set env 在 StatefulSet 上设置对应的 ETCD_ 环境变量（Pod 会随之重启），之后以同样的方式撤销。',
   },
   'bitnami.version': {
-    en: "Set image.tag in the chart's values, and run helm upgrade, which restarts the pods. Bitnami no longer publishes free images with a version, as {url} explains, so you may also need another image.repository.",
-    zh: '请在 Chart 的 values 中设置 image.tag 并运行 helm upgrade，Pod 会随之重启。如 {url} 所述，Bitnami 不再免费发布带版本号的镜像，因此可能还需要更换 image.repository。',
+    en: "Set image.tag in the chart's values, and run helm upgrade, which restarts the pods. Bitnami no longer publishes free images with a version, as {url} explains, so you may also need another image.repository. The chart needs an image with Bitnami's scripts, which etcd's own image lacks.",
+    zh: '请在 Chart 的 values 中设置 image.tag 并运行 helm upgrade，Pod 会随之重启。如 {url} 所述，Bitnami 不再免费发布带版本号的镜像，因此可能还需要更换 image.repository。该 Chart 需要带有 Bitnami 脚本的镜像，而 etcd 官方镜像没有这些脚本。',
   },
 });

@@ -366,6 +366,10 @@ export const CONDITION_MESSAGES = {
     en: 'The member shows the certificate of --peer-client-cert-file only to its peers.',
     zh: '该成员只向其他成员出示 --peer-client-cert-file 指定的证书。',
   },
+  'gap.peerLoopback': {
+    en: "The peer port was not tried, because its address is valid only on the member's own host.",
+    zh: '未尝试连接对等端口，因为其地址仅在该成员所在的主机上有效。',
+  },
   'gap.peerPort': {
     en: 'The peer port cannot be reached from here, or shows no certificate.',
     zh: '从本机无法连接对等端口，或该端口未出示证书。',

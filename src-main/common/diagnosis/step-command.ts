@@ -14,13 +14,22 @@ export interface Invocation {
 }
 
 /** Returns the complete command, which `commandFor` renders for a shell. */
-export function commandWords({ args, access }: StepCommand, invocation: Invocation): string[] {
+export function commandWords(
+  { args, access, user }: StepCommand,
+  invocation: Invocation,
+): string[] {
   const { program, selection, credentials, confirm } = invocation;
   return [
     ...program,
     ...args,
     ...selection,
-    ...(access === 'process' ? [] : credentials),
+    ...(access === 'process' ? [] : withUser(credentials, user)),
     ...(access === 'read' || confirm === null ? [] : ['--confirm', confirm]),
   ];
+}
+
+function withUser(credentials: readonly string[], user: string | undefined): readonly string[] {
+  if (user === undefined) return credentials;
+  const at = credentials.indexOf('--user');
+  return at < 0 ? ['--user', user, ...credentials] : credentials.with(at + 1, user);
 }

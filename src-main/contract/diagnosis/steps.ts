@@ -34,4 +34,6 @@ export interface StepCommand {
    * - process: it controls local nodes, and takes no credentials.
    */
   access: 'read' | 'write' | 'process';
+  /** The command logs in as this user instead of the connection's. */
+  user?: string;
 }

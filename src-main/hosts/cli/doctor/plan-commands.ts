@@ -37,7 +37,8 @@ export function connectionNotes(overview: ClusterOverview, route: Route): string
     return commandFor(userShell(), { words }) ?? 'edit the connection';
   };
   const notes: string[] = [];
-  if (promptsFor !== undefined && has('read', 'write')) {
+  const prompts = promptsFor !== undefined || commands.some(({ user }) => user !== undefined);
+  if (prompts && has('read', 'write')) {
     notes.push('The commands prompt for the password. Without a terminal, set ETCDCTL_PASSWORD.');
   }
   if (protectedAs?.readOnly && has('write', 'process')) {

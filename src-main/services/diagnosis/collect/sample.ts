@@ -3,12 +3,11 @@ import { idToHex } from '#base/bytes.ts';
 import { type Clock, settlesWithin } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { systemErrorCode } from '#base/errors.ts';
-import { readAddress } from '#contract/clusters/address.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import type { Access } from '#remote/access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { hostAndPort, isLoopback, parseEndpoint } from '#remote/endpoint.ts';
+import { parseEndpoint } from '#remote/endpoint.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { Denial } from '#remote/probe-permissions.ts';
 import type { KeyCounter } from '../../shared/key-counter.ts';
@@ -30,6 +29,7 @@ import type {
 import { type Handshake, readCertificates, readPeerCertificate } from './certificates.ts';
 import { parseDebugVars } from './debug-vars.ts';
 import { countLeases } from './lease-count.ts';
+import { peerTlsUrlOf } from './peer-url.ts';
 import { ProbeHistory } from './probe-history.ts';
 import { ScrapeHistory } from './scrape-history.ts';
 import { VisitHistory } from './visit-history.ts';
@@ -123,7 +123,7 @@ export class Sample implements Disposable {
       (url) => this.#certificates.get(url)?.certificates ?? [],
     );
     const peerUrl = peerTlsUrlOf(member);
-    const ofPeers = peerUrl === undefined ? null : this.#peerCertificates.get(peerUrl);
+    const ofPeers = peerUrl === undefined ? 'notRoutable' : this.#peerCertificates.get(peerUrl);
     const ofFlags = this.#flags.get(member.name);
     return {
       ...member,
@@ -363,16 +363,4 @@ export class Sample implements Disposable {
 /** A member whose certificate has expired has never responded, so it has only the addresses that it advertises. */
 function tlsUrlsOf({ url, advertisedUrls }: MemberSnapshot): string[] {
   return (url === '' ? advertisedUrls : [url]).filter((one) => parseEndpoint(one).secure);
-}
-
-/** Returns a member's peer URL if it uses TLS, and if this machine is in the network for which it is meant. */
-function peerTlsUrlOf({ url, advertisedUrls, peerUrls }: MemberSnapshot): string | undefined {
-  if (url === '') return undefined;
-  const hostOf = (address: string) => hostAndPort(address).host;
-  return peerUrls.find((peerUrl) => {
-    if (readAddress(peerUrl)?.scheme !== 'https') return false;
-    const [peer, client] = [parseEndpoint(peerUrl), parseEndpoint(url)];
-    if (hostOf(peer.address) === hostOf(client.address)) return true;
-    return advertisedUrls.includes(url) && isLoopback(peer) === isLoopback(client);
-  });
 }

@@ -11,7 +11,8 @@ export function restoreAccess(draft: Draft): void {
   const ofClient = expiring.filter((one) => factsOf(one, 'certificate')?.role === 'client');
   const renewal = planMessage('renew-certificate', { names: list(membersOf(ofMembers)) });
   draft.add(ofMembers, 'renew-certificate', joinMessages(renewal, ...draft.renewal));
-  draft.add(ofClient, 'renew-client', planMessage('renew-client'));
+  const commands = ofMembers.length === 0 ? draft.renewal : [];
+  draft.add(ofClient, 'renew-client', joinMessages(planMessage('renew-client'), ...commands));
   for (const finding of draft.find('wrong-certificate')) {
     const url = factsOf(finding, 'certificate')?.url ?? '';
     const text = planMessage('replace-certificate', { name: finding.member ?? url, url });

@@ -1,4 +1,5 @@
 /** Derives the steps of the upgrade check: the cures, and then the upgrade itself or another check. */
+
 import type { Message } from '#base/message.ts';
 import { howToApply, whereToSet } from '#common/diagnosis/deployments.ts';
 import { joinMessages, step } from '#common/diagnosis/step.ts';
@@ -7,6 +8,7 @@ import { hasTlsScheme } from '#contract/clusters/address.ts';
 import type { CheckId } from '#contract/diagnosis/findings.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import type { UpgradeResult } from '#contract/diagnosis/upgrade.ts';
+import { ROOT } from '#contract/users/rights.ts';
 import { planMessage } from '#messages/plan.ts';
 import { fatalVariables, guideOf, type Upgrade } from '#remote/etcd-facts.ts';
 import { MIN_CERTIFICATE_DAYS } from '../rules/restart-safety.ts';
@@ -42,14 +44,14 @@ export function planUpgrade(situation: Situation, checked: Checked): Step[] {
   if (worstOf(health) === 'no') return [examine(draft, 'repair-first'), again];
   // Every cure restarts members too, so none is prescribed while a connection could still show that to be unsafe.
   if (health.some(({ result, gap }) => result === 'unknown' && !gap?.isHidden))
-    return [...resolveUnknown(draft, checked), again];
+    return resolveUnknown(draft, checked, again);
   const prepare = [...checkHosts(draft, health), saveBackup()];
   if (draft.path.downgrade) return [...prepare, ...endDowngrade(draft), again];
   if (worstOf(Object.values(judgements).flat()) === 'no')
     return [...prepare, ...cureRows(draft, checked), ...cureSettings(draft, checked), again];
   // The user can check the flags and the v2 data on the hosts, but not these.
   if (worstOf([...members, ...learners]) === 'unknown')
-    return [...resolveUnknown(draft, checked), again];
+    return resolveUnknown(draft, checked, again);
   return [
     ...prepare,
     ...checkSettings(draft, checked),
@@ -59,12 +61,20 @@ export function planUpgrade(situation: Situation, checked: Checked): Step[] {
   ];
 }
 
-function resolveUnknown(draft: Draft, { needsDownload, isRestricted }: Checked): Step[] {
+function resolveUnknown(
+  draft: Draft,
+  { needsDownload, isRestricted }: Checked,
+  again: Step,
+): Step[] {
   const members = namesOf(draft.members.filter(({ reach }) => reach === 'unseen'));
   if (members.length > 0)
-    return [step('reach-all', planMessage('reach-all', { names: list(members) }), { members })];
-  if (needsDownload && !isRestricted) return [];
-  return [step('resolve-unknown', planMessage('resolve-unknown'))];
+    return [
+      step('reach-all', planMessage('reach-all', { names: list(members) }), { members }),
+      again,
+    ];
+  const resolve = step('resolve-unknown', planMessage('resolve-unknown'));
+  if (!isRestricted) return needsDownload ? [again] : [resolve, again];
+  return [resolve, { ...again, command: again.command && { ...again.command, user: ROOT } }];
 }
 
 /** Lets the user run the checks that this connection cannot. */

@@ -64,8 +64,13 @@ function peerVerdicts(seen: Observations, member: Member): Verdict[] {
   const { name, peerUrls, peerCertificate, certificates, flags } = member;
   const url = peerUrls.find(hasTlsScheme);
   if (url === undefined) return [];
+  // The verdict on its server certificate already reports a member that has no address.
+  if (peerCertificate === 'unread' && member.url === '')
+    return usesTls(member) ? [] : [notExamined(member)];
   if (peerCertificate === 'unread')
     return [skipped(name, diagnosisMessage('gap.peerCertificates'))];
+  if (peerCertificate === 'notRoutable')
+    return [skipped(name, diagnosisMessage('gap.peerLoopback'))];
   if (peerCertificate === null) return [skipped(name, diagnosisMessage('gap.peerPort'))];
   const { authorities = [], lacksRoot } = peerCertificate;
   const own = authorities.filter((one) => !certificates?.some((it) => isDeepStrictEqual(it, one)));

@@ -138,8 +138,8 @@ export interface MemberObservations extends MemberSnapshot {
   certificates: Certificate[] | null;
   /** Set if a new connection meets a certificate that it does not accept, for a reason other than its dates. */
   rejectedCertificate: RejectedCertificate | null;
-  /** null if the peer port showed none. */
-  peerCertificate: PeerChain | 'unread' | null;
+  /** null if the peer port showed none. `notRoutable`: it has no TLS address that could be tried from here. */
+  peerCertificate: PeerChain | 'unread' | 'notRoutable' | null;
   /** From the last command line that it reported; null if it reports none. */
   flags: MemberFlags | 'unread' | null;
 }

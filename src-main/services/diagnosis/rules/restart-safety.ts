@@ -52,7 +52,7 @@ const UNSAFE_FROM: Readonly<Record<CheckId, 'warning' | 'critical' | null>> = {
   'version-skew': null,
 };
 
-const OF_PEER_TLS = (['peerPort', 'peerAuthority', 'peerClient'] as const).map(
+const OF_PEER_TLS = (['peerPort', 'peerLoopback', 'peerAuthority', 'peerClient'] as const).map(
   (reason) => diagnosisMessage(`gap.${reason}`).text,
 );
 /** The operator can close these gaps on the member's host, as well as those that lack the metrics. */

@@ -155,7 +155,8 @@ test.each([
 );
 
 test.each([
-  ['certificate-expiry', diagnosisMessage('gap.peerPort'), {}, 'kubeadm certs renew etcd-peer'],
+  ['certificate-expiry', diagnosisMessage('gap.peerPort'), {}, 'kubeadm certs renew all'],
+  ['certificate-expiry', diagnosisMessage('gap.peerLoopback'), {}, 'apiserver-etcd-client'],
   ['certificate-expiry', diagnosisMessage('gap.peerAuthority'), {}, 'peer-trusted-ca-file'],
   ['certificate-expiry', diagnosisMessage('gap.peerClient'), {}, 'peer-client-cert-file'],
   ['forced-start', diagnosisMessage('gap.commandLine'), {}, 'force-new-cluster'],

@@ -13,6 +13,8 @@ export interface ProbePermissions {
   /** etcd has no user with the connection's name. */
   readonly isUnknownName: boolean;
   noteProbeDenied(): void;
+  /** Takes the revision of a member's users and roles, as its metrics report it. */
+  noteAuthRevision(memberId: string, revision: number): void;
   denial(): Denial;
 }
 
@@ -23,5 +25,6 @@ export const UNTRACKED: ProbePermissions = {
   probeKey: DEFAULT_PROBE_KEY,
   isUnknownName: false,
   noteProbeDenied: () => {},
+  noteAuthRevision: () => {},
   denial: () => ({ note: () => {}, isActive: false }),
 };

@@ -1,11 +1,11 @@
-import { getContext, setContext } from 'svelte';
+import { getContext, setContext, untrack } from 'svelte';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { CurrentUser } from '#contract/users/users.ts';
 import type { ViewProps } from './view.ts';
 
-/** An administrator can change a role at any time, and etcd has no way to watch that. */
-const REFRESH_MS = 15_000;
+/** An administrator can change a role at any time. The main process responds to these polls from its cache. */
+const REFRESH_MS = 5_000;
 
 /**
  * What the current user may do, so that the UI does not offer what must fail. Everything is allowed while the
@@ -46,7 +46,7 @@ export class UserAccess {
 type Source = () => {
   client: ViewProps['client'];
   cluster: ClusterSummary | null;
-  /** The permissions are read again whenever this changes. */
+  /** The permissions are checked again whenever this changes. */
   view?: string | null;
 };
 
@@ -74,7 +74,7 @@ export function followAccess(source: Source): UserAccess {
     // Retries as soon as an unreachable cluster is back.
     void [health, view];
     const abort = new AbortController();
-    const load = async (options: { isPoll?: true } = {}) => {
+    const load = async (options: { isPoll?: true; maxAgeMs?: number }) => {
       // After a failure the last known permissions stay, and calls report their own errors.
       const user = await client
         .call('users.current', { clusterId, ...options }, { signal: abort.signal })
@@ -84,7 +84,8 @@ export function followAccess(source: Source): UserAccess {
       if (isNew) access.user = user;
       access.isLoaded = true;
     };
-    void load();
+    // Each read of a role adds Raft entries, so only the first one for a login bypasses the cache.
+    void load(untrack(() => access.isLoaded) ? { isPoll: true, maxAgeMs: 0 } : {});
     const timer = setInterval(() => document.hidden || void load({ isPoll: true }), REFRESH_MS);
     return () => {
       abort.abort();

@@ -33,8 +33,12 @@ export const USER_CALLS = {
   },
   /** Returns null if authentication is disabled or the connection has no user. */
   'users.current': {
-    /** With `isPoll`, it may take minutes to notice that authentication was disabled, which saves a denied request. */
-    input: inCluster({ isPoll: z.boolean().optional() }),
+    input: inCluster({
+      /** Accepts the last result, which saves Raft entries. Without the cluster's metrics, it can be ten minutes old. */
+      isPoll: z.boolean().optional(),
+      /** Lowers that limit for a restricted user. */
+      maxAgeMs: z.number().min(0).optional(),
+    }),
     output: gives<CurrentUser | null>(),
     effect: 'read',
     cost: 'constant',

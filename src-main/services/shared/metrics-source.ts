@@ -45,7 +45,10 @@ export class MetricsSource {
   ): Promise<Scraped> {
     const metrics = new Metrics(await readText(url, '/metrics', this.#access, signal));
     const [memberId = null] = metrics.by('etcd_server_id', 'server_id').keys();
-    if (memberId !== null) this.#lastUrls.set(memberId, url);
+    if (memberId === null) return { memberId, metrics };
+    this.#lastUrls.set(memberId, url);
+    const authRevision = metrics.value('etcd_debugging_auth_revision');
+    if (authRevision) this.#access.permissions.noteAuthRevision(memberId, authRevision);
     return { memberId, metrics };
   }
 

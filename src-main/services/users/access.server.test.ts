@@ -3,13 +3,8 @@ import { systemClock } from '#base/clock.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
-import {
-  ClusterAccess,
-  DENIED_FOR_MS,
-  knownOrThrow,
-  RESTRICTED_FOR_MS,
-  SETTLED_FOR_MS,
-} from './access.ts';
+import { MetricsSource } from '../shared/metrics-source.ts';
+import { ClusterAccess, DENIED_FOR_MS, knownOrThrow, ROLE_MAX_AGE_MS } from './access.ts';
 import { AuthRig, permission, SERVERS } from './testing/auth-rig.ts';
 
 describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
@@ -27,27 +22,55 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       const time = { nowMs: 0 };
       const clock = { ...systemClock, nowMs: () => time.nowMs };
       const access = new ClusterAccess({ etcd, clock, name: () => name });
-      return { access, time, etcd, reads: vi.spyOn(etcd, 'read') };
+      login.permissions = access;
+      const scrape = () =>
+        new MetricsSource(login).scrape(rig.direct.endpoints[0] ?? '', AbortSignal.timeout(60_000));
+      return { access, time, etcd, scrape, reads: vi.spyOn(etcd, 'read') };
     }
     const readable = async (access: ClusterAccess) =>
       knownOrThrow(await access.current())?.keys.readSpans.map(({ start }) => String(start));
 
-    it('caches a role, and ends a denial once the role has changed', async ({ onTestFinished }) => {
-      const { access, time, reads } = await logIn(onTestFinished);
+    it('reads a role again after its maximum age if there are no metrics', async ({
+      onTestFinished,
+    }) => {
+      const { access, time } = await logIn(onTestFinished);
       await access.current();
+      await rig.grant('team', permission('read', '/c/*'));
+      time.nowMs = ROLE_MAX_AGE_MS - 1;
+      expect(await readable(access)).toEqual(['/a/', '/b/']);
+      time.nowMs = ROLE_MAX_AGE_MS;
+      expect(await readable(access)).toEqual(['/a/', '/b/', '/c/']);
+    });
+
+    it('does not keep the result of a read that a new login has overtaken', async ({
+      onTestFinished,
+    }) => {
+      const { access, reads } = await logIn(onTestFinished);
+      const overtaken = access.fresh();
+      access.reset();
+      await overtaken;
+      reads.mockClear();
+      await access.current();
+      expect(reads).toHaveBeenCalled();
+    });
+
+    it('keeps a role and a denial until the metrics show a change', async ({ onTestFinished }) => {
+      const { access, time, reads, scrape } = await logIn(onTestFinished);
+      await scrape();
+      await access.current();
+      reads.mockClear();
+      time.nowMs = 10 * ROLE_MAX_AGE_MS;
+      await scrape();
       const denial = access.denial();
       denial.note();
-      await rig.grant('team', permission('read', '/c/*'));
-      reads.mockClear();
-      time.nowMs = RESTRICTED_FOR_MS - 1;
       expect(await readable(access)).toEqual(['/a/', '/b/']);
       expect(denial.isActive).toBe(true);
       expect(reads).not.toHaveBeenCalled();
 
-      time.nowMs = RESTRICTED_FOR_MS;
+      await rig.grant('team', permission('read', '/c/*'));
+      await scrape();
       await expect.poll(() => denial.isActive).toBe(false);
       expect(await readable(access)).toEqual(['/a/', '/b/', '/c/']);
-      expect(reads.mock.calls.map(([method]) => method)).not.toContain(AuthService.authStatus);
       denial.note();
       time.nowMs += DENIED_FOR_MS;
       expect(denial.isActive).toBe(false);
@@ -57,15 +80,15 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       const { access, time } = await logIn(onTestFinished);
       await access.current();
       await rig.direct.write(AuthService.authDisable, {});
-      time.nowMs = DENIED_FOR_MS;
+      time.nowMs = ROLE_MAX_AGE_MS;
       expect(await access.current()).toMatchObject({ kind: 'unrestricted', user: null });
     });
 
-    it('reads the permissions of root at most once a minute', async ({ onTestFinished }) => {
+    it('does not poll the permissions of root', async ({ onTestFinished }) => {
       const { access, time, reads } = await logIn(onTestFinished, 'operator');
       expect(await access.current()).toMatchObject({ kind: 'unrestricted' });
       reads.mockClear();
-      time.nowMs = SETTLED_FOR_MS - 1;
+      time.nowMs = 10 * ROLE_MAX_AGE_MS;
       expect(await access.current()).toMatchObject({ kind: 'unrestricted' });
       expect(reads).not.toHaveBeenCalled();
     });
@@ -90,7 +113,7 @@ describe.each(SERVERS)('the access of a user to %s', (_, options, command) => {
       const { access, etcd, time } = await logIn(onTestFinished);
       await access.current();
       etcd.dispose();
-      time.nowMs = RESTRICTED_FOR_MS;
+      time.nowMs = ROLE_MAX_AGE_MS;
       expect(await access.current()).toEqual({ kind: 'unknown', error: expect.any(Error) });
       await expect(access.fresh().then(knownOrThrow)).rejects.toThrow();
     });

@@ -11,16 +11,18 @@ import {
   type Denial,
   type ProbePermissions,
 } from '#remote/probe-permissions.ts';
-import { isEnabled, isRoot, readPermissions } from './users.ts';
+import { isCode, isEnabled, isRoot, readPermissions } from './users.ts';
 
-/** An administrator can change a role at any time, and etcd has no way to watch that. */
-export const RESTRICTED_FOR_MS = 10_000;
-/** The other results rarely change, and etcd logs every request for a name that it does not know. */
-export const SETTLED_FOR_MS = 60_000;
 /**
- * A denied request is repeated after this time even if the role is unchanged, because some denials depend on other
- * clients' keys. Before etcd 3.7, this includes the check that authentication is still enabled.
+ * etcd cannot watch a role, and commits a Raft entry for every read of one. A role is therefore read again when the
+ * metrics show a new auth revision and, on a cluster without metrics, after this time.
  */
+export const ROLE_MAX_AGE_MS = 600_000;
+/** The metrics count as available for this long after they have shown the auth revision. */
+const REVISION_MAX_AGE_MS = 60_000;
+/** An active denial repeats a failed read of the role at this interval. */
+const RETRY_MS = 10_000;
+/** A denied request is repeated after this time even if the role is unchanged, because some denials depend on other clients' keys. */
 export const DENIED_FOR_MS = 300_000;
 
 export interface KnownPrincipal {
@@ -59,13 +61,15 @@ export class ClusterAccess implements ProbePermissions {
   readonly #sources: AccessSources;
   readonly #changes = new Emitter<void>();
   #generation = 0;
-  #last: { name: string; principal: KnownPrincipal; atMs: number; enabledAtMs: number } | null =
-    null;
+  #last: { name: string; principal: KnownPrincipal; atMs: number } | null = null;
   #pending: Promise<Principal> | null = null;
   #startedAtMs = Number.NEGATIVE_INFINITY;
   /** Numbers the reads, so that a slow one cannot replace a newer result or that of another login. */
   #newestRead = 0;
   readonly #probeDenial: Denial;
+  /** The last auth revision of each member, by its ID. */
+  readonly #revisions = new Map<string, number>();
+  #revisionAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(sources: AccessSources) {
     this.#sources = sources;
@@ -97,7 +101,24 @@ export class ClusterAccess implements ProbePermissions {
   }
 
   noteProbeDenied(): void {
+    const { probeKey } = this;
+    const known = this.#known;
+    // The denial of a key that the role covers shows that the role has changed.
+    if (probeKey !== null && known?.kind === 'restricted' && known.keys.canRead(probeKey))
+      this.expire();
     this.#probeDenial.note();
+    void this.current();
+  }
+
+  noteAuthRevision(memberId: string, revision: number): void {
+    const seen = [...this.#revisions.values()];
+    this.#revisions.set(memberId, revision);
+    this.#revisionAtMs = this.#sources.clock.nowMs();
+    const isUnread = this.#last === null && this.#pending === null;
+    if (isUnread || seen.includes(revision)) return;
+    // The first revision may be newer than the role, which matters only if that role forbids anything.
+    if (seen.length === 0 && this.#known?.kind === 'unrestricted') return;
+    this.expire();
     void this.current();
   }
 
@@ -106,18 +127,24 @@ export class ClusterAccess implements ProbePermissions {
     return this.#changes.on(listener);
   }
 
-  /** Returns a recent result, and never throws. Use `fresh` before refusing anything. */
-  async current(): Promise<Principal> {
-    const known = this.#last?.name === this.name ? this.#known : undefined;
-    if (known !== undefined && this.#isRecent()) return known;
-    const reading = this.#pending ?? this.#read(false);
-    // etcd still rejects what is no longer allowed, so such a caller need not wait.
-    return known?.kind === 'unrestricted' ? known : reading;
+  /**
+   * Returns the last result unless it may be outdated, and never throws. `maxAgeMs` applies to a role whose changes the
+   * metrics do not show. Use `fresh` before refusing anything.
+   */
+  async current(maxAgeMs: number = ROLE_MAX_AGE_MS): Promise<Principal> {
+    return this.#cached(maxAgeMs) ?? this.#pending ?? this.fresh();
   }
 
   /** Reads the permissions now, and never throws. */
-  fresh(): Promise<Principal> {
-    return this.#read(true);
+  async fresh(): Promise<Principal> {
+    this.#startedAtMs = this.#sources.clock.nowMs();
+    const pending = this.#query().catch((error): Principal => ({ kind: 'unknown', error }));
+    this.#pending = pending;
+    const found = await pending;
+    // A server without the Auth service would reject every poll, so that result stays.
+    const isFinal = found.kind === 'unknown' && isCode(found.error, 'Unsupported');
+    if (this.#pending === pending && !isFinal) this.#pending = null;
+    return found;
   }
 
   /** While a denial is active, checking it keeps the permissions up to date. */
@@ -126,7 +153,7 @@ export class ClusterAccess implements ProbePermissions {
     let noted: { generation: number; atMs: number } | null = null;
     const isActive = (): boolean => {
       if (noted?.generation !== this.#generation) return false;
-      if (clock.nowMs() - this.#startedAtMs >= RESTRICTED_FOR_MS) void this.current();
+      if (clock.nowMs() - this.#startedAtMs >= RETRY_MS) void this.current();
       return clock.nowMs() - noted.atMs < DENIED_FOR_MS;
     };
     return {
@@ -152,6 +179,7 @@ export class ClusterAccess implements ProbePermissions {
   reset(): void {
     this.expire();
     this.#last = null;
+    this.#revisions.clear();
     this.#noteChange();
   }
 
@@ -160,36 +188,24 @@ export class ClusterAccess implements ProbePermissions {
     return this.#last?.principal;
   }
 
-  #isRecent(): boolean {
-    const last = this.#last;
-    if (last === null || last.name !== this.name) return false;
-    const maxAgeMs = last.principal.kind === 'restricted' ? RESTRICTED_FOR_MS : SETTLED_FOR_MS;
-    return this.#sources.clock.nowMs() - last.atMs < maxAgeMs;
+  #cached(maxAgeMs: number): KnownPrincipal | null {
+    if (this.#last === null || this.#last.name !== this.name) return null;
+    const { principal: found, atMs } = this.#last;
+    // etcd still rejects what is no longer allowed, and that denial expires this result.
+    if (found.kind === 'unrestricted') return found;
+    const nowMs = this.#sources.clock.nowMs();
+    const showsChanges = nowMs - this.#revisionAtMs < REVISION_MAX_AGE_MS;
+    return showsChanges || nowMs - atMs < maxAgeMs ? found : null;
   }
 
-  async #read(isFull: boolean): Promise<Principal> {
-    this.#startedAtMs = this.#sources.clock.nowMs();
-    const pending = this.#query(isFull).catch((error): Principal => ({ kind: 'unknown', error }));
-    this.#pending = pending;
-    const found = await pending;
-    if (this.#pending === pending) this.#pending = null;
-    return found;
-  }
-
-  async #query(isFull: boolean): Promise<Principal> {
+  async #query(): Promise<Principal> {
     const name = this.#sources.name();
     if (name === null) return { kind: 'unknown' };
     const { etcd, clock } = this.#sources;
     const number = ++this.#newestRead;
     const atMs = clock.nowMs();
-    const last = this.#last;
-    const isStillEnabled =
-      !isFull &&
-      last?.name === name &&
-      last.principal.kind !== 'unrestricted' &&
-      atMs - last.enabledAtMs < DENIED_FOR_MS;
     let found = principal('unrestricted', null);
-    if (isStillEnabled || (await isEnabled(etcd))) {
+    if (await isEnabled(etcd)) {
       const user = await readPermissions(etcd, name);
       found = principal(!user ? 'unknownName' : user.isRoot ? 'unrestricted' : 'restricted', user);
     }
@@ -200,8 +216,7 @@ export class ClusterAccess implements ProbePermissions {
     if (mayBeProxied && isNew() && (await isRoot(etcd))) found = principal('unrestricted', null);
     if (number !== this.#newestRead) return found;
     const hasChanged = isNew();
-    const enabledAtMs = isStillEnabled ? last.enabledAtMs : atMs;
-    this.#last = { name, principal: found, atMs, enabledAtMs };
+    this.#last = { name, principal: found, atMs };
     if (hasChanged) this.#noteChange();
     return found;
   }

@@ -23,7 +23,8 @@ export function userHandlers(
       'users.table': (input) => userTable(etcd(input), cluster(input).access.name),
       'users.current': async (input) => {
         const { access } = cluster(input);
-        return knownOrThrow(await (input.isPoll ? access.current() : access.fresh()))?.user ?? null;
+        const reading = input.isPoll ? access.current(input.maxAgeMs) : access.fresh();
+        return knownOrThrow(await reading)?.user ?? null;
       },
       'users.add': (input) => edit(input, addUser(etcd(input), input)),
       'users.setRoles': (input) => edit(input, setRoles(etcd(input), input)),

@@ -79,7 +79,7 @@ export async function readPermissions(
   return { ...user, isRoot, permissions: roles.flatMap((role) => role.permissions) };
 }
 
-/** Returns whether authentication is enabled. etcd 3.4 has no AuthStatus, but its login error reveals the state. */
+/** Returns whether authentication is enabled. */
 export async function isEnabled(etcd: EtcdConnection): Promise<boolean> {
   try {
     return (await etcd.read(AuthService.authStatus, AuthStatusRequest.create())).enabled;
@@ -88,16 +88,24 @@ export async function isEnabled(etcd: EtcdConnection): Promise<boolean> {
     if (isRefusal(error)) return true;
     if (!isCode(error, 'Unsupported')) throw error;
   }
+  // etcd 3.4 has no AuthStatus. A failed login reveals the state, but comes last because etcd's alert rules count it.
+  const names = await userNames(etcd);
+  if (names === null) return true;
+  if (!names.includes(ROOT)) return false;
   return (await tryLogin(etcd, { name: '', password: '' })) !== 'off';
 }
 
 /** Returns whether the connection has root permissions, which every client has while authentication is disabled. */
 export async function isRoot(etcd: EtcdConnection): Promise<boolean> {
+  return (await userNames(etcd)) !== null;
+}
+
+/** Returns null if the connection lacks root permissions. */
+async function userNames(etcd: EtcdConnection): Promise<string[] | null> {
   try {
-    await etcd.read(AuthService.userList, AuthUserListRequest.create());
-    return true;
+    return (await etcd.read(AuthService.userList, AuthUserListRequest.create())).users;
   } catch (error) {
-    if (isRefusal(error)) return false;
+    if (isRefusal(error)) return null;
     throw error;
   }
 }

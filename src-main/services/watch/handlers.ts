@@ -11,7 +11,7 @@ import type { StreamSink } from '../session/stream.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { openGuarded } from './guarded-watch.ts';
 import { readEvidence } from './history-evidence.ts';
-import { ReadableWatch, readableParts } from './readable-watch.ts';
+import { PermittedWatch } from './permitted-watch.ts';
 import { type OpenWatch, openWatch, sizeOfWatchItem } from './watch.ts';
 
 interface WatchedCluster {
@@ -59,23 +59,14 @@ export function watchHandlers(
               },
             };
           };
-          if (input.acceptsReadable) return openReadable(cluster, input, sink).then(register);
-          return register(openRange(cluster, input, sink));
+          const open = (part: Input, partSink: Sink) => openRange(cluster, part, partSink);
+          if (!input.acceptsReadable) return register(open(input, sink));
+          const sources = { access: cluster.access, clock: cluster.times.clock, open };
+          return PermittedWatch.open(sources, input, sink).then(register);
         },
       },
     },
   };
-}
-
-async function openReadable(cluster: WatchedCluster, input: Input, sink: Sink): Promise<OpenWatch> {
-  const { access, times } = cluster;
-  const principal = await access.current();
-  if (principal.kind === 'unknown') return openRange(cluster, input, sink);
-  const parts = readableParts(principal, input);
-  const open = (part: Input, partSink: Sink) => openRange(cluster, part, partSink);
-  // If nothing is readable, etcd gives the reason.
-  if (parts.isComplete || parts.ranges.length === 0) return open(input, sink);
-  return new ReadableWatch({ access, clock: times.clock, open }, input, parts, sink);
 }
 
 function openRange(cluster: WatchedCluster, input: Input, sink: Sink): OpenWatch {

@@ -20,8 +20,8 @@ export const MAX_RANGES = 64;
 
 type Input = StreamParsed<'watch.open'>;
 
-interface Sources {
-  access: Pick<ClusterAccess, 'current' | 'onChange'>;
+export interface Sources {
+  access: Pick<ClusterAccess, 'current' | 'fresh' | 'onChange'>;
   clock: Clock;
   open(input: Input, sink: StreamSink<WatchItem>): OpenWatch;
 }

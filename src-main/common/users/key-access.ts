@@ -26,10 +26,13 @@ export class KeyAccess {
   readonly readSpans: readonly Span[];
   /** Sorted and disjoint. Every write of the app compares the key first, which needs read permission too. */
   readonly writeSpans: readonly Span[];
+  /** The role grants no write permission at all. */
+  readonly isReadOnly: boolean;
 
   constructor(user: CurrentUser | null) {
     const permissions = user === null || user.isRoot ? null : user.permissions;
     this.isRestricted = permissions !== null;
+    this.isReadOnly = permissions !== null && spansWith(permissions, 'write').length === 0;
     this.readable = readableRanges(permissions ?? []);
     this.readSpans = permissions ? spansWith(permissions, 'read') : [ALL_KEYS];
     this.writeSpans = permissions

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { ifExpensive } from '../history/replay.ts';
+import type { RoleVerdict } from '../users/users.ts';
 import { MAX_BULK_KEYS, MAX_BULK_RANGES } from './bulk-limits.ts';
 
 export { MAX_BULK_SAMPLE } from './bulk-limits.ts';
@@ -126,7 +127,7 @@ export interface BulkSample {
   exists: boolean;
 }
 
-export interface BulkCheck {
+export interface BulkCheck extends RoleVerdict {
   /** The number of keys checked so far, out of `total`. */
   looked: number;
   total: number;
@@ -155,7 +156,7 @@ export interface BulkCheck {
 }
 
 /** A moved key counts once. */
-export interface UndoCheck {
+export interface UndoCheck extends RoleVerdict {
   restores: number;
   deletes: number;
   /** Keys that would be skipped, because they have changed since or their lease has expired. */

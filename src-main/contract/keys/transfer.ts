@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
-import type { ForbiddenKeys } from '../users/users.ts';
+import type { RoleVerdict } from '../users/users.ts';
 import { type BulkProgress, bulkScope, keepsLeases, stays } from './bulk.ts';
 import {
   EXPORT_FORMATS,
@@ -78,7 +78,7 @@ export const KEY_TRANSFER_STREAMS = {
       skipLeased: z.boolean().optional(),
       /** As for the run. It affects only the check against the user's role, and no count. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
-      /** Lists the keys that the user may not change in `forbidden`, instead of failing. */
+      /** Ignored: every preview lists the forbidden keys. One that the user may not read counts as new. */
       listsForbidden: z.boolean().optional(),
     }),
     output: gives<ImportCheck>(),
@@ -176,7 +176,7 @@ export interface ImportedFile {
   isCreateOnly?: boolean;
 }
 
-export interface ImportCheck {
+export interface ImportCheck extends RoleVerdict {
   /** null while the file is still being read. */
   file: ImportedFile | null;
   /** The fraction of the file that has been read, from 0 to 1. */
@@ -192,6 +192,8 @@ export interface ImportCheck {
    * Importing them would overwrite a newer change.
    */
   conflicts: number;
+  /** The conflicts whose entries have no revision, so that nothing is known about a later change. */
+  withoutRevision?: number;
   same: number;
   /** Existing keys that are skipped. */
   kept: number;
@@ -199,8 +201,6 @@ export interface ImportCheck {
   detached?: number;
   /** Keys that have a lease in the file, and that keep their lease in the cluster. */
   stillLeased?: number;
-  /** Only in the last item, see `listsForbidden`. A key that the user may not read counts as new. */
-  forbidden?: ForbiddenKeys | undefined;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
   faults: ImportError[];

@@ -1,5 +1,7 @@
 /** The plan and the progress of a reclaim, which compacts, defragments and disarms. */
+
 import type { ContractError } from '../errors.ts';
+import type { PlanDenial } from '../users/users.ts';
 import type { StorageMember, StorageView } from './view.ts';
 
 export interface ReclaimPlan extends Pick<StorageView, 'revision' | 'compactRevision'> {
@@ -17,6 +19,8 @@ export interface ReclaimPlan extends Pick<StorageView, 'revision' | 'compactRevi
   outage: { name: string; failing: string[] } | null;
   /** Why the NOSPACE alarm would stay active, even if the defragmentation frees enough space. */
   obstacle: ContractError | null;
+  /** See `acceptsDenial`. */
+  denial?: PlanDenial;
 }
 
 export interface ResizedMember {

@@ -102,7 +102,11 @@ export const STORAGE_CALLS = {
   },
   /** Probes every member, and returns what `storage.reclaim` would do. `requiresAll` is as in `storage.disarm`. */
   'storage.reclaimPlan': {
-    input: inCluster({ requiresAll: z.boolean().default(true) }),
+    input: inCluster({
+      requiresAll: z.boolean().default(true),
+      /** Gives a user without the root role the plan and its `denial`, instead of an error. */
+      acceptsDenial: z.boolean().optional(),
+    }),
     output: gives<ReclaimPlan>(),
     effect: 'read',
     cost: 'constant',

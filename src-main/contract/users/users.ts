@@ -1,6 +1,8 @@
 /** Calls on etcd's users, roles and permissions. */
+
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
+import type { ContractError } from '../errors.ts';
 import { bytes, inCluster, MAX_KEY_BYTES } from '../fields.ts';
 import { RIGHTS } from './rights.ts';
 
@@ -154,6 +156,20 @@ export interface ForbiddenKeys {
   count: number;
   /** The first of them. */
   keys: Uint8Array[];
+}
+
+/** A preview needs only read permission, so it reports that the run would be denied. */
+export interface PlanDenial {
+  /** The error of the run. */
+  error: ContractError;
+  /** The user has read the complete plan, but can write no key at all, and so cannot have meant to run it. */
+  isReviewer: boolean;
+}
+
+/** Set in the final result of a preview if the user may not change some of its keys. */
+export interface RoleVerdict {
+  forbidden?: ForbiddenKeys | undefined;
+  denial?: PlanDenial | undefined;
 }
 
 export interface UserTable {

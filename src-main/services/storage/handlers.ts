@@ -23,7 +23,8 @@ export function storageHandlers(
       'storage.setAutoCompaction': (input) => done(cluster(input).storage.setAutoCompaction(input)),
       'storage.raiseQuota': (input) => done(cluster(input).storage.raiseQuota(input.quotaBytes)),
       'storage.disarm': (input, { signal }) => cluster(input).storage.disarm(input, signal),
-      'storage.reclaimPlan': (input) => planReclaim(cluster(input).storage, input.requiresAll),
+      'storage.reclaimPlan': (input) =>
+        planReclaim(cluster(input).storage, input.requiresAll, input.acceptsDenial),
       'storage.compactionEffect': (input, context) =>
         compactionEffect(cluster(input).etcd, cluster(input).storage, input, context),
       'storage.timeline': (input) => cluster(input).storage.timeline(),

@@ -40,6 +40,7 @@ function fullCluster(
     access: {
       fresh: async () => ({ kind: 'unrestricted', user: null, keys: new KeyAccess(null) }),
     },
+    isRoot: async () => true,
     viewWhere: async () => view,
     requireAddressable: async () => {},
     compact: async ({ revision }) => {
@@ -66,6 +67,22 @@ function fullCluster(
   };
   return { storage, writes, run };
 }
+
+it.each([
+  ['denies it', async () => false, 'only root'],
+  ['does not respond', () => Promise.reject(failure('Timeout', 'no response')), 'no response'],
+])('does not compact if etcd, asked for root permission, %s', async (_, isRoot, reason) => {
+  const { storage, writes, run } = fullCluster();
+  storage.isRoot = isRoot;
+  await expect(run()).rejects.toThrow(reason);
+  expect(writes).toEqual([]);
+});
+
+it('reclaims on a server without the Auth service', async () => {
+  const { storage, run } = fullCluster();
+  storage.isRoot = () => Promise.reject(failure('Unsupported', 'unknown service'));
+  expect((await run()).at(-1)).toEqual({ kind: 'done' });
+});
 
 it('compacts to the confirmed revision, defragments the leader last, and disarms', async () => {
   const { writes, run } = fullCluster();

@@ -1,4 +1,5 @@
 /** Compacts the history, defragments each member and disarms the NOSPACE alarm, for the UI and the command line. */
+
 import { CodedError } from '#base/errors.ts';
 import { defragOrder } from '#common/storage/defrag-order.ts';
 import { needsConsent } from '#common/storage/reclaim.ts';
@@ -10,6 +11,7 @@ import { usersMessage } from '#messages/users.ts';
 import { maintenanceEffect } from '../members/quorum-guard.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import type { ClusterAccess } from '../users/access.ts';
+import { isCode } from '../users/users.ts';
 import { checkEqualData } from './equal-data.ts';
 import { disarmRefusal, fullMember } from './free-space.ts';
 import type { Examined, StorageInspector } from './storage.ts';
@@ -21,7 +23,7 @@ const UNEVEN_FACTOR = 1.5;
 
 export type ReclaimedStorage = Pick<
   StorageInspector,
-  'examine' | 'viewWhere' | 'requireAddressable' | 'compact' | 'defragment' | 'disarm'
+  'examine' | 'viewWhere' | 'requireAddressable' | 'compact' | 'defragment' | 'disarm' | 'isRoot'
 > & { access: Pick<ClusterAccess, 'fresh'> };
 type Request = StreamParsed<'storage.reclaim'>;
 type Events<Result = void> = AsyncGenerator<ReclaimEvent, Result>;
@@ -33,10 +35,19 @@ interface Resized extends StorageMember {
 export async function planReclaim(
   storage: ReclaimedStorage,
   requiresAll: boolean,
+  acceptsDenial = false,
 ): Promise<ReclaimPlan> {
   const examined = await storage.examine();
-  await requireRoot(storage, examined);
-  return planOf(examined, requiresAll);
+  const plan = planOf(examined, requiresAll);
+  if (examined.view.store === 'database') return plan;
+  // A plan changes nothing, so an unknown role is left to the run.
+  const principal = await storage.access.fresh();
+  if (principal.kind === 'unknown' || principal.kind === 'unrestricted') return plan;
+  if (!acceptsDenial) throw needsRoot();
+  return {
+    ...plan,
+    denial: { error: toContractError(needsRoot()), isReviewer: principal.keys.isReadOnly },
+  };
 }
 
 /** Stops at the first failure, so that at most one member is unavailable. A consumer that leaves stops it between steps. */
@@ -44,7 +55,7 @@ export async function* reclaim(storage: ReclaimedStorage, request: Request): Eve
   const examined = await storage.examine();
   const plan = planOf(examined, request.requiresAll);
   const isOnlyCompaction = request.nodes.length === 0 && plan.members.length > 0;
-  if (!isOnlyCompaction) await requireRoot(storage, examined);
+  if (request.compactTo !== null && !isOnlyCompaction) await confirmRoot(storage, examined);
   const members = requireSafe(plan, request);
   // A proxy that balances each request passes the compaction, which cannot be undone, but no defragmentation.
   for (const node of examined.nodes) {
@@ -68,12 +79,22 @@ export async function* reclaim(storage: ReclaimedStorage, request: Request): Eve
   yield { kind: 'done' };
 }
 
-/** Only root may defragment, but older versions of etcd let any user compact. Nodes on a SQL database have no files. */
-async function requireRoot({ access }: ReclaimedStorage, { view }: Examined): Promise<void> {
+/**
+ * Only root may defragment, but older versions of etcd let any user compact, which cannot be undone. Throws unless etcd
+ * confirms the permission. Nodes on a SQL database have no files.
+ */
+async function confirmRoot(storage: ReclaimedStorage, { view }: Examined): Promise<void> {
   if (view.store === 'database') return;
-  const { kind } = await access.fresh();
-  if (kind !== 'restricted' && kind !== 'unknownName') return;
-  throw failure('PermissionDenied', usersMessage('reclaimNeedsRoot'), usersMessage('useRoot'));
+  const isRoot = await storage.isRoot().catch((error: unknown) => {
+    // A server without the Auth service has no users.
+    if (isCode(error, 'Unsupported')) return true;
+    throw error;
+  });
+  if (!isRoot) throw needsRoot();
+}
+
+function needsRoot(): Error {
+  return failure('PermissionDenied', usersMessage('reclaimNeedsRoot'), usersMessage('useRoot'));
 }
 
 function planOf({ view, nodes, diverged }: Examined, requiresAll: boolean): ReclaimPlan {

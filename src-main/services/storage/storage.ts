@@ -23,6 +23,7 @@ import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
 import { type ClusterAccess, knownOrThrow } from '../users/access.ts';
+import { isRoot } from '../users/users.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { CompactionTime } from './compaction-time.ts';
 import { defragment } from './defragment.ts';
@@ -228,6 +229,11 @@ export class StorageInspector implements Disposable {
 
   defragment(input: CallParsed<'storage.defragment'>): Promise<CallOutput<'storage.defragment'>> {
     return this.#sequencer.take(() => this.#defragment(input));
+  }
+
+  /** Asks etcd, so it also works for a connection that names no user. */
+  isRoot(): Promise<boolean> {
+    return isRoot(this.#etcd);
   }
 
   /** Throws unless a defragmentation can be sent to this particular member. */

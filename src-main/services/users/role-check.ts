@@ -1,8 +1,8 @@
 import { displayBytes, displayText } from '#common/escapes.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
-import type { ForbiddenKeys } from '#contract/users/users.ts';
+import type { ForbiddenKeys, RoleVerdict } from '#contract/users/users.ts';
 import { usersMessage } from '#messages/users.ts';
-import { failure } from '../shared/errors.ts';
+import { failure, toContractError } from '../shared/errors.ts';
 import type { ClusterAccess } from './access.ts';
 
 /** The error names this many keys, each with at most this many characters. */
@@ -17,11 +17,14 @@ interface Change {
   put: unknown;
 }
 
+type Steps = () => AsyncIterable<{ changes: readonly Change[] }>;
+
 /** Collects the keys of one plan that the user may not change, so that the plan is refused before its first write. */
 export class RoleCheck {
   readonly keys: KeyAccess;
   readonly #user: string;
   readonly #forbidden: ForbiddenKeys = { count: 0, keys: [] };
+  #hasUnreadable = false;
 
   /** Without arguments, everything is allowed. */
   constructor(user = '', keys = new KeyAccess(null)) {
@@ -36,36 +39,55 @@ export class RoleCheck {
     return new RoleCheck(principal.user?.name, principal.keys);
   }
 
-  /** Undefined if no key is forbidden. */
-  get forbidden(): ForbiddenKeys | undefined {
-    return this.#forbidden.count === 0 ? undefined : this.#forbidden;
+  /** For the final result of a preview. Empty if no key is forbidden. */
+  get verdict(): RoleVerdict {
+    if (this.#forbidden.count === 0) return {};
+    const isReviewer = this.keys.isReadOnly && !this.#hasUnreadable;
+    return {
+      forbidden: this.#forbidden,
+      denial: { error: toContractError(this.#error()), isReviewer },
+    };
   }
 
   noteWrite(key: Uint8Array): void {
     if (this.keys.canWrite(key)) return;
     const forbidden = this.#forbidden;
     forbidden.count += 1;
+    this.#hasUnreadable ||= !this.keys.canRead(key);
     // The key is copied, because it may be a view into an entire response.
     if (forbidden.keys.length < MAX_KEPT_KEYS) forbidden.keys.push(Uint8Array.from(key));
   }
 
   /** Throws PermissionDenied if a forbidden key was noted. */
   finish(): void {
+    if (this.#forbidden.count > 0) throw this.#error();
+  }
+
+  /** Like `finish`, but only if a forbidden key cannot be read either. */
+  requireReadable(): void {
+    if (this.#hasUnreadable) throw this.#error();
+  }
+
+  #error(): Error {
     const { count, keys } = this.#forbidden;
-    if (count === 0) return;
     const names = keys.slice(0, MAX_NAMED_KEYS).map((key) => shorten(displayBytes(key)));
     if (count > names.length) names.push('…');
     const params = { user: displayText(this.#user), n: count, keys: names.join(', ') };
     const hint = usersMessage('forbiddenKeysHint');
-    throw failure('PermissionDenied', usersMessage('forbiddenKeys', params), hint);
+    return failure('PermissionDenied', usersMessage('forbiddenKeys', params), hint);
   }
 
-  /** Checks all steps of a plan, which are read only if the user is restricted. Throws like `finish`. */
-  async checkSteps(steps: () => AsyncIterable<{ changes: readonly Change[] }>): Promise<void> {
+  /** Notes the writes of a plan's steps, which are read only if the user is restricted. */
+  async noteSteps(steps: Steps): Promise<void> {
     if (!this.keys.isRestricted) return;
     for await (const { changes } of steps()) {
       for (const { key, put } of changes) if (put !== 'stays') this.noteWrite(key);
     }
+  }
+
+  /** Like `noteSteps`, followed by `finish`. */
+  async checkSteps(steps: Steps): Promise<void> {
+    await this.noteSteps(steps);
     this.finish();
   }
 

@@ -90,6 +90,8 @@ function submit(event: SubmitEvent): void {
         client={run.client}
         clusterId={run.clusterId}
       />
+    {:else if run.denial !== null}
+      <Notice tone="danger" testid="{name}-error">{errorText(run.denial)}</Notice>
     {:else if run.canRun && run.check?.mayRestoreDeleted}
       <Notice tone="warn" testid="{name}-unchecked">{w('mayRestoreDeleted')}</Notice>
     {/if}

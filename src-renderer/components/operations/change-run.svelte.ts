@@ -1,7 +1,9 @@
 import { Call, type Write } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { ContractCallError } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { RoleVerdict } from '#contract/users/users.ts';
 
 /**
  * `form` waits for input, and `checked` shows the preview. `ended` and `undone` mean that the change or its undo has
@@ -19,7 +21,7 @@ export type ChangePhase =
   | 'undone';
 
 /** The fields common to all previews. */
-export interface ChangeCheck {
+export interface ChangeCheck extends RoleVerdict {
   looked: number;
   total: number;
   revision: number;
@@ -99,8 +101,14 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     return this.task.errorText;
   }
 
+  /** Why the user's role does not permit the previewed change. */
+  get denial(): ContractCallError | null {
+    const error = this.check?.denial?.error;
+    return error === undefined ? null : ContractCallError.from(error);
+  }
+
   get canRun(): boolean {
-    return this.phase === 'checked' && this.writes > 0;
+    return this.phase === 'checked' && this.writes > 0 && this.denial === null;
   }
 
   /** The undo action on offer: undo the change, or resume an incomplete undo. */

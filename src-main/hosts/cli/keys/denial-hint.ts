@@ -3,7 +3,8 @@ import { equalBytes, prefixEnd, successor } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { Message } from '#base/message.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
-import type { Span } from '#common/users/spans.ts';
+import { contains, type Span, spansWith } from '#common/users/spans.ts';
+import type { CurrentUser } from '#contract/users/users.ts';
 import { CallError, type ContractClient } from '../../control/client.ts';
 import { formatBytes } from './escaping.ts';
 
@@ -37,11 +38,24 @@ export async function explainDenial(
     return new CodedError(error.code, error.message, { cause: error, hint });
   }
   const name = formatBytes(Buffer.from(user.name), {});
-  const { readSpans, writeSpans } = new KeyAccess(user);
+  const { readSpans } = new KeyAccess(user);
   let hint = describeRole(name, 'read', readSpans, isScan || RANGED.test(request));
   if (FOR_ROOT.test(request)) hint = `this needs the root role, which ${name} does not have`;
-  else if (call?.outcome !== undefined) hint = describeRole(name, 'write', writeSpans, false);
+  else if (call?.outcome !== undefined) hint = describeWrites(name, user);
   return new ExplainedDenial(error.code, error.message, { cause: error, hint });
+}
+
+function describeWrites(name: string, user: CurrentUser): string {
+  const { readSpans, writeSpans } = new KeyAccess(user);
+  const unreadable = spansWith(user.permissions, 'write').filter(
+    (span) => !contains(readSpans, span),
+  );
+  const writable = describeRole(name, 'write', writeSpans, false);
+  if (unreadable.length === 0) return writable;
+  const missing = `ask an administrator for read permission on ${listSpans(unreadable)}, because Raftdeck compares a key before it writes`;
+  return writeSpans.length === 0
+    ? `${name} lacks read permission; ${missing}`
+    : `${writable}, or ${missing}`;
 }
 
 function describeRole(
@@ -53,11 +67,16 @@ function describeRole(
   if (spans.length === 0) {
     return `${name} cannot ${right} any keys; ask an administrator for a role with ${right} permission`;
   }
-  const more = spans.length > MAX_LISTED ? [`${spans.length - MAX_LISTED} more`] : [];
-  const listed = [...spans.slice(0, MAX_LISTED).map(describe), ...more];
-  const places = new Intl.ListFormat('en-GB').format(listed);
   const how = takesPrefix ? ' with --prefix' : '';
-  return `${name} can ${right} only ${places}; limit the command to these keys${how}`;
+  return `${name} can ${right} only ${listSpans(spans)}; limit the command to these keys${how}`;
+}
+
+function listSpans(spans: readonly Span[]): string {
+  const more = spans.length > MAX_LISTED ? [`${spans.length - MAX_LISTED} more`] : [];
+  return new Intl.ListFormat('en-GB').format([
+    ...spans.slice(0, MAX_LISTED).map(describe),
+    ...more,
+  ]);
 }
 
 function describe({ start, end }: Span): string {

@@ -14,6 +14,7 @@ import { importsMessage } from '#messages/imports.ts';
 import { FORMAT_NAMES, questionText } from '#services/keys/files/detect/question-text.ts';
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from './bulk/operation.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
@@ -116,8 +117,10 @@ async function importStaged(
       throw new CodedError('InvalidArgument', importsMessage('createOnly'), { hint });
     }
     output.out(flags.json === true ? jsonLine(planJson(check)) : planText(check, flags));
+    reportDenial(check, flags, output);
     return EXIT_OK;
   }
+  requirePermitted(check);
   const { revision, adds, changes } = check;
   const input = { clusterId: target.clusterId, id, overwrite, except, revision, skipFaults };
   // Without --overwrite, the keys in `except` are the ones that are overwritten.
@@ -226,12 +229,15 @@ function errorsOf({ faults, faultCount }: ImportCheck): string {
 const MAX_SHOWN = 20;
 
 function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): string {
-  const { adds, changes, conflicts, same, kept, revision } = check;
+  const { adds, changes, conflicts, withoutRevision = 0, same, kept, revision } = check;
   const rows: [number, string][] = [
     [adds, 'new'],
     [changes, 'with a different value, to be overwritten'],
     [kept, 'with a different value, skipped without --overwrite'],
-    [overwrite === true ? conflicts : 0, 'of these modified after the file was exported'],
+    [
+      overwrite === true ? conflicts - withoutRevision : 0,
+      'of these modified after the file was exported',
+    ],
     [same, 'unchanged'],
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
@@ -248,5 +254,5 @@ function planJson(check: ImportCheck) {
   const { file, adds, changes, conflicts, same, kept, revision, faultCount } = check;
   const figures = { adds, changes, conflicts, same, kept, revision, faults: faultCount };
   const { format, omitted, warnings, leased } = file ?? {};
-  return { dryRun: true, format, ...figures, omitted, warnings, leased };
+  return { dryRun: true, format, ...figures, omitted, warnings, leased, ...forbiddenJson(check) };
 }

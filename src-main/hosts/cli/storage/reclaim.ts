@@ -8,6 +8,7 @@ import type { ReclaimEvent, ReclaimPlan, ResizedMember } from '#contract/storage
 import type { StorageMember } from '#contract/storage/view.ts';
 import { storageMessage } from '#messages/storage.ts';
 import { checkEqualData } from '#services/storage/equal-data.ts';
+import { reportDenial } from '../keys/bulk/denied-plan.ts';
 import { jsonLine } from '../keys/read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
@@ -40,6 +41,7 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
       const disarms = plan.isFull && plan.obstacle === null;
       const result = { dryRun: true, compactTo, members, skipped, disarms };
       output.out(flags.json ? jsonLine(result) : planText(plan));
+      reportDenial(plan, {}, output);
       return code;
     }
     await requireConsent(planText(plan), flags, output);
@@ -68,10 +70,14 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
 /** Warns of the skipped members, and throws if the app would refuse the plan. */
 async function readPlan(
   { client, clusterId, again }: Target,
-  { keepRevisions, force }: ReclaimFlags,
+  { keepRevisions, force, dryRun }: ReclaimFlags,
   output: Output,
 ): Promise<Plan> {
-  const plan = await client.call('storage.reclaimPlan', { clusterId, requiresAll: !force });
+  const plan = await client.call('storage.reclaimPlan', {
+    clusterId,
+    requiresAll: !force,
+    acceptsDenial: dryRun,
+  });
   requireEqualData(plan, again, force);
   for (const { name, reason } of plan.skipped) output.err(`Warning: skipping ${name}: ${reason}\n`);
   if (plan.outage !== null && needsConsent(plan) && !force) {

@@ -106,7 +106,6 @@ export class BulkOperations implements Disposable {
       keepsLeases,
       isOwnPast,
       except,
-      listsForbidden,
       ...choice
     }: { id: string } & CheckedRules & ReadingChoice,
     sink: StreamSink<ImportCheck>,
@@ -116,7 +115,7 @@ export class BulkOperations implements Disposable {
       readAndCheck(
         this.#etcd,
         read,
-        { overwrite, keepsLeases, isOwnPast, except, listsForbidden },
+        { overwrite, keepsLeases, isOwnPast, except },
         signal,
         this.#retry.clock,
         RoleCheck.begin(this.#access),
@@ -193,7 +192,7 @@ export class BulkOperations implements Disposable {
     });
   }
 
-  /** Previews an undo, and throws what starting it would throw. */
+  /** Previews an undo, and throws what starting it would throw, except for a missing write permission. */
   async checkUndo(id: string, signal: AbortSignal, policy: ReplayPolicy = {}): Promise<UndoCheck> {
     this.#requireIdle();
     await this.#folder.requireUnclaimed();
@@ -207,14 +206,19 @@ export class BulkOperations implements Disposable {
     const earlierUndos = before?.earlierUndos ?? undone.undos;
     const planned = { target: undone, earlierUndos, journal: resumed };
     const role = await RoleCheck.begin(this.#access);
-    await role.checkSteps(() => undoStepsToCheck(folder, planned));
+    await role.noteSteps(() => undoStepsToCheck(folder, planned));
+    role.requireReadable();
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
     const undo = unsentUndo(source, { ...planned, edit });
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
     const uncertain = undone.progress.uncertain + undone.undoneUncertain;
     const check = await checkUndo(etcd, undo.steps, uncertain, { signal, rejectsConflicts });
-    return undo.mayRestoreDeleted() ? { ...check, mayRestoreDeleted: true } : check;
+    return {
+      ...check,
+      ...(undo.mayRestoreDeleted() && { mayRestoreDeleted: true }),
+      ...role.verdict,
+    };
   }
 
   /** Records the edits of one save, even while an operation is running, and returns the id that undoes it. */

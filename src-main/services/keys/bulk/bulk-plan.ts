@@ -116,7 +116,7 @@ export async function* planKeys(
   yield* overlapReads(etcd, scopeRows(etcd, rest, options, signal), plan, rowsOf);
 }
 
-/** Previews an operation, yielding the running totals after each page. Throws PermissionDenied before the last ones. */
+/** Previews an operation, yielding the running totals after each page. */
 export async function* checkBulk(
   etcd: PlanEtcd,
   scope: BulkScope,
@@ -158,14 +158,13 @@ export async function* checkBulk(
       }
     }
     const { isLast } = page;
-    if (isLast) role.finish();
     const revision = Math.min(page.revision, matchedAt);
     const totals: BulkCheck = { ...check, total, revision, sample: [...sample], isDone: isLast };
     if (permanent > 0) totals.permanent = permanent;
     if (detached > 0) totals.detached = detached;
     if (outdated > 0) totals.outdated = outdated;
     if (isLast && unseen.size > 0) totals.missing = unseen.size;
-    yield totals;
+    yield isLast ? { ...totals, ...role.verdict } : totals;
   }
 }
 

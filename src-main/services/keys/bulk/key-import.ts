@@ -44,7 +44,6 @@ export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOw
 /** See `keys.importCheck`. */
 export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
-  listsForbidden?: boolean | undefined;
 }
 
 interface ImportWork extends ImportChoice {
@@ -76,6 +75,7 @@ export async function* checkImport(
     adds: 0,
     changes: 0,
     conflicts: 0,
+    withoutRevision: 0,
     same: 0,
     kept: 0,
     detached: 0,
@@ -114,6 +114,7 @@ export async function* checkImport(
       if (what === 'add') setBit(isNew, at + i);
       const isConflict = (what === 'change' || what === 'occupied') && isUnknown(found);
       if (isConflict) counts.conflicts += 1;
+      if (isConflict && found.entry.modRevision === 0) counts.withoutRevision += 1;
       if (what === 'same') continue;
       const { key } = found.entry;
       const isInverted = excepted.size > 0 && excepted.has(nameOf(key));
@@ -123,9 +124,7 @@ export async function* checkImport(
     yield report(false);
   }
   file.isNew = isNew;
-  if (!choice.listsForbidden) role.finish();
-  const { forbidden } = role;
-  yield { ...report(true), ...(forbidden && { forbidden }) };
+  yield { ...report(true), ...role.verdict };
 }
 
 function rulesFor(

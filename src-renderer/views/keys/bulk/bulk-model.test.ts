@@ -120,6 +120,19 @@ describe('a bulk operation', () => {
     ]);
   });
 
+  it('shows the preview of a forbidden change, but does not run it', () => {
+    const { fake, model } = setup('delete');
+    model.startCheck();
+    const error = { code: 'PermissionDenied', message: 'may not change /a' } as const;
+    fake.lastStream('keys.bulkCheck').push({ ...CHECK, denial: { error, isReviewer: false } });
+    fake.lastStream('keys.bulkCheck').end(null);
+    expect([model.phase, model.canRun, model.denial?.message]).toEqual([
+      'checked',
+      false,
+      error.message,
+    ]);
+  });
+
   it('reports a failure, and can be retried if it was rejected before it started', () => {
     const { fake, model } = setup('delete');
     model.startCheck();

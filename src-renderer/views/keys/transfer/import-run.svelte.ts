@@ -47,6 +47,11 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     return { count: count - (all.length - keys.length), keys };
   });
 
+  /** `forbidden` takes its place, because the user can leave keys out without a new preview. */
+  override get denial(): null {
+    return null;
+  }
+
   protected get writes(): number {
     const { check, skipFaults } = this;
     if (check === null || (check.faultCount > 0 && !skipFaults)) return 0;
@@ -143,7 +148,6 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       prefix,
       encoding,
       skipLeased,
-      listsForbidden: true,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,

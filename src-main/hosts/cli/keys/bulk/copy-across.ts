@@ -236,6 +236,8 @@ function asBulkCheck(
     detached: check.detached || undefined,
     missing: missing || undefined,
     sample,
+    forbidden: check.forbidden,
+    denial: check.denial,
     isDone: true,
   };
 }

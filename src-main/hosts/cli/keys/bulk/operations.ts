@@ -2,6 +2,7 @@
 
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
+import type { UndoCheck } from '#contract/keys/bulk.ts';
 import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
@@ -10,6 +11,7 @@ import { suggest } from '../../suggested-command.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { forbiddenJson, reportDenial } from './denied-plan.ts';
 import {
   countKeys,
   nextSteps,
@@ -153,19 +155,23 @@ async function previewUndo(
   output: Output,
 ): Promise<number> {
   const { client, clusterId } = target;
-  const { sample, ...counts } = await withUndoHistory(
-    target,
-    { ...flags, id },
-    output,
-    (ifExpensive) => client.call('keys.undoCheck', { clusterId, id, ifExpensive }),
+  const check = await withUndoHistory(target, { ...flags, id }, output, (ifExpensive) =>
+    client.call('keys.undoCheck', { clusterId, id, ifExpensive }),
   );
-  const { restores, deletes, skipped, uncertain } = counts;
-  if (counts.mayRestoreDeleted) output.err(UNCHECKED_DELETIONS);
-  if (flags.json === true) {
-    const keys = sample.map(({ key, isDeleted }) => ({ ...asText('key', key), isDeleted }));
-    output.out(jsonLine({ dryRun: true, ...counts, sample: keys }));
-    return EXIT_OK;
-  }
+  if (check.mayRestoreDeleted) output.err(UNCHECKED_DELETIONS);
+  output.out(flags.json === true ? undoJson(check) : undoText(check, flags));
+  reportDenial(check, flags, output);
+  return EXIT_OK;
+}
+
+function undoJson(check: UndoCheck): string {
+  const { sample, forbidden, denial, ...counts } = check;
+  const keys = sample.map(({ key, isDeleted }) => ({ ...asText('key', key), isDeleted }));
+  return jsonLine({ dryRun: true, ...counts, sample: keys, ...forbiddenJson(check) });
+}
+
+function undoText(check: UndoCheck, flags: OperationFlags): string {
+  const { sample, restores, deletes, skipped, uncertain } = check;
   const lines = [outcomeText(restores + deletes, 'restored', deletes, 'would be ')];
   for (const { key, isDeleted } of sample)
     lines.push(`  ${isDeleted ? 'delete ' : 'restore'} ${formatBytes(key, flags)}`);
@@ -176,8 +182,7 @@ async function previewUndo(
     );
   if (uncertain > 0)
     lines.push(`A response was lost, so up to ${countKeys(uncertain)} more may change.`);
-  output.out(`${lines.join('\n')}\n`);
-  return EXIT_OK;
+  return `${lines.join('\n')}\n`;
 }
 
 export function resumeOperation(

@@ -7,6 +7,7 @@ import { type Output, UsageError } from '../../output/output.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { warnOfJoin } from '../join-warning.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
+import { forbiddenJson, reportDenial, requirePermitted } from './denied-plan.ts';
 import { countKeys, type OperationPlan } from './operation.ts';
 
 const DONE: Readonly<Record<BulkAction['kind'], string>> = {
@@ -50,8 +51,10 @@ export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): Operat
   if (plan.join) warnOfJoin(plan.join, targets, flags, output);
   if (flags.dryRun === true) {
     output.out(flags.json === true ? planJson(plan) : planText(plan, flags));
+    reportDenial(check, flags, output);
     return null;
   }
+  requirePermitted(check);
   const places = kind === 'move' ? 2 : 1;
   // Scripts delete a folder together with its optional parent key, as in `/app --prefix /app/`.
   const mayBeMissing = kind === 'delete' && scope.kind === 'several';
@@ -70,12 +73,13 @@ export function planText(plan: Plan, escaping: EscapeOptions): string {
   return `${countKeys(changes)} would be ${DONE[plan.kind]}${when}\n${lines.join('')}${more}${notesOf(plan)}`;
 }
 
-function planJson({ check: { sample, isDone, ...counts }, details }: Plan): string {
+function planJson({ check, details }: Plan): string {
+  const { sample, isDone, forbidden, denial, ...counts } = check;
   const keys = sample.map(({ key, target, exists }) => {
     const source = asText('key', key);
     return target === null ? source : { ...source, target: asText('key', target), exists };
   });
-  return jsonLine({ dryRun: true, ...counts, sample: keys, ...details });
+  return jsonLine({ dryRun: true, ...counts, sample: keys, ...forbiddenJson(check), ...details });
 }
 
 /** Describes the keys that the operation overwrites or skips. */

@@ -56,6 +56,8 @@ export const WATCH_CALLS = {
 } as const satisfies Calls;
 
 export const WATCH_STREAMS = {
+  /** Keeps a cluster in use while saved watches wait for it, so that it is tried often. It sends no items. */
+  'watch.wait': { input: inCluster({}), output: gives<Record<string, never>>(), effect: 'app' },
   'watch.open': {
     input: inCluster({
       key: keyBytes,

@@ -60,6 +60,12 @@ it('dials an unreachable cluster that nothing uses ever more rarely, down to eve
   expect(dials).toBeLessThanOrEqual(4);
 });
 
+it('dials it at least once a minute while a saved watch waits for it', async () => {
+  const { cluster, countDials } = await listUnreachable();
+  cluster.monitor.use();
+  for (let minute = 0; minute < 6; minute++) expect(await countDials(60_000)).toBeGreaterThan(0);
+});
+
 it.each([
   ['it is selected', (cluster: Cluster) => cluster.follow(() => {})],
   ['a call uses it', (cluster: Cluster) => cluster.monitor.use()],

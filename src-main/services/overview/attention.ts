@@ -32,9 +32,14 @@ export class Attention {
     this.#clock = clock;
   }
 
+  /** Whether a call or stream is using the cluster right now. */
+  get hasUsers(): boolean {
+    return this.#users > 0;
+  }
+
   /** Whether a call or stream is using the cluster, or has done so recently. */
   get isUsed(): boolean {
-    return this.#users > 0 || this.#clock.nowMs() < this.#usedUntilMs;
+    return this.hasUsers || this.#clock.nowMs() < this.#usedUntilMs;
   }
 
   get isNeeded(): boolean {

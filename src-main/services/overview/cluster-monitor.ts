@@ -117,7 +117,16 @@ export class ClusterMonitor implements Disposable {
     this.#sampler = sampler;
     this.#state = state;
     const onPoll = (hasChanged: boolean): void => (hasChanged ? onChange() : this.#recordSoon());
-    this.#schedule = new PollSchedule({ sampler, state, clock, wallClockMs, interest, onPoll });
+    const hasUsers = () => this.#attention.hasUsers;
+    this.#schedule = new PollSchedule({
+      sampler,
+      state,
+      clock,
+      wallClockMs,
+      interest,
+      hasUsers,
+      onPoll,
+    });
     // Another connection, such as that of a watch, may notice first that an address is back.
     this.#recoveries = options.access.dials.recoveries.on(() => this.#schedule.pollNow());
     this.#sources = { ...options, sampler, state, quotaWarning: null };

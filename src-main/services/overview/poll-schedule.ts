@@ -23,6 +23,8 @@ export const LISTED_POLL_MS = 30_000;
  */
 const FULL_POLL_EVERY = 3;
 const LEADER_LATE_MS = 100;
+/** The longest pause for an unreachable cluster that a call or stream is waiting for. */
+const AWAITED_POLL_MS = 20_000;
 /** A tick that is this late shows that the computer has slept. Only the desktop app is notified of that. */
 const ASLEEP_MS = 10_000;
 const MEMBER_LIST_MS: Record<Interest, number> = {
@@ -38,6 +40,8 @@ export interface ScheduleOptions {
   wallClockMs: () => number;
   /** Returns null if there are no followers, which stops the polling. */
   interest: () => Interest | null;
+  /** Returns whether a call or stream, such as a saved watch, needs the cluster. */
+  hasUsers: () => boolean;
   /** Called for each response and each poll, because the passing of time alone can change the overview. */
   onPoll: (hasChanged: boolean) => void;
 }
@@ -110,6 +114,7 @@ export class PollSchedule {
   }
 
   #isDue(): boolean {
+    if (this.#options.hasUsers() && this.#sincePollMs() >= AWAITED_POLL_MS) return true;
     if (this.#unused.failures > 0) return this.#unused.leftMs === 0;
     if (this.#options.interest() !== 'listed') return true;
     // The tick that is nearest to the interval polls.

@@ -43,6 +43,7 @@ export function watchHandlers(
       },
     },
     streams: {
+      'watch.wait': { mode: 'latest', open: (input) => clusterOf(input).monitor.use() },
       'watch.open': {
         mode: 'queue',
         sizeOf: sizeOfWatchItem,

@@ -1,10 +1,12 @@
 /** The window with several clusters, most of which are not open. */
+
 import { flushSync } from 'svelte';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { render } from '#testing/render.ts';
+import { gapOf } from '#views/watch/events/gap.ts';
 import { batch, event, opened, target, utf8 } from '#views/watch/testing/bench.ts';
 import { keepWatchHost } from '#views/watch/watch-host.svelte.ts';
 import App from '../App.svelte';
@@ -81,14 +83,37 @@ test('a cluster with a saved watch is contacted once ahead of the others, and it
   const starting = { health: 'starting' } as const;
   const other = remote('other', starting);
   const saved = await saveWatchWithRule();
-  const { app, fake, list, inputsOf } = await openWindow([other, remote('prod', starting)], saved);
+  const { app, fake, list } = await openWindow([other, remote('prod', starting)], saved);
   await list(other, remote('prod', { ...starting, upCount: 1 }));
-  expect(inputsOf('clusters.retry')).toEqual([{ clusterId: 'prod' }]);
+  const waits = fake.streams.filter(({ name }) => name === 'watch.wait');
+  expect(waits.map(({ input }) => input)).toEqual([{ clusterId: 'prod' }]);
 
   await list(other, remote('prod'));
   await list(other, remote('prod', { name: 'renamed' }));
   fake.lastStream('watch.open').push(opened, batch(event(11, { name: 'a/1' })));
   expect((await until(() => app.toasts.current)).text).toMatch(/^renamed · /);
+});
+
+test('a saved watch keeps its unreachable cluster in use, and lists the time that it waited', async () => {
+  const saved = await saveWatchWithRule();
+  const { app, fake, list } = await openWindow(
+    [remote('other'), remote('prod', { health: 'unreachable' })],
+    saved,
+  );
+  const wait = fake.lastStream('watch.wait');
+  const toMs = Date.now() + 270_000;
+  const now = vi.spyOn(Date, 'now').mockReturnValue(toMs);
+  onTestFinished(() => now.mockRestore());
+  await list(remote('other'), remote('prod'));
+  fake.lastStream('watch.open').push(opened);
+  expect(wait.closed).toBe(true);
+  const { active } = keepWatchHost(app, fake.client, remote('prod')).board;
+  active?.pause();
+  const row = active?.events.at(0);
+  expect(row && gapOf(row)?.idle).toEqual({
+    fromMs: expect.toSatisfy((ms) => ms <= toMs - 270_000),
+    toMs,
+  });
 });
 
 test('Connect becomes the primary button once there is an address', async () => {

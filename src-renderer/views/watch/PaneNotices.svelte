@@ -53,11 +53,9 @@ const outage = useOutage();
   <Notice tone="warn" testid="watch-lost">{w('lost')}</Notice>
 {:else if session.refusal !== null && session.status === 'failed'}
   <ReplayPrompt error={session.refusal} note={w('startLater')} onconfirm={() => session.replayAnyway()} />
-{:else if session.isDenied}
-  <Notice tone="danger" testid="watch-failed">{w('denied')}</Notice>
 {:else if session.status === 'failed'}
   <Notice tone="danger" testid="watch-failed">
-    {w('failed', { error: localize(session.error) })}
+    {session.isDenied ? w('denied') : w('failed', { error: localize(session.error) })}
     {#snippet action()}
       <Button size="sm" onclick={() => session.restart()}>{w('restart')}</Button>
     {/snippet}

@@ -61,6 +61,7 @@ const en = {
   startLater: 'To avoid this, start a new watch from a later revision.',
   gapSkipped:
     'Revisions {from} to {to} were skipped to protect etcd’s memory. To replay them, watch from {from}.',
+  gapIdle: 'The watch did not run from {from} to {to}. History may have the changes of that time.',
   gapReplaced: 'The store’s history was replaced here. Events continue after revision {revision}.',
   showHeld: { one: 'Show 1 new event', other: 'Show {n} new events' },
   reconnecting: 'The stream was interrupted: {error}. Trying to resume from revision {revision}.',
@@ -256,6 +257,7 @@ const zh: Translation<typeof en> = {
   gap: '遗漏事件：{n} 个修订版本在收到之前已被压缩。',
   startLater: '如需避免，请从较新的修订版本开始新的监听。',
   gapSkipped: '为保护 etcd 的内存，已跳过修订版本 {from} 至 {to}。如需回放，请从 {from} 开始监听。',
+  gapIdle: '监听在 {from} 至 {to} 期间未运行。这段时间的变更可在“历史”中查找。',
   gapReplaced: '存储的历史在此处被替换。事件从修订版本 {revision} 之后继续。',
   showHeld: '显示 {n} 个新事件',
   reconnecting: '事件流中断：{error}。正在尝试从修订版本 {revision} 继续。',

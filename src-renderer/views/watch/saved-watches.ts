@@ -47,6 +47,7 @@ export function takeWatches(
 }
 
 const listSlot = (clusterId: string) => `raftdeck.watch-list.${clusterId}`;
+const rulesSlot = (clusterId: string) => `raftdeck.watch-rules.${clusterId}`;
 const watchesSlot = (clusterId: string) => `raftdeck.watches.${clusterId}`;
 
 /** The watches that survive a restart, in the workspace. The list has no positions, so they start at the current revision. */
@@ -92,12 +93,17 @@ function readWatches(store: TextStorage, slot: string, max: number): SavedWatche
 }
 
 export function savedRules(workspace: TextStorage, clusterId: string): SavedRules {
-  const entry = new SavedEntry(workspace, `raftdeck.watch-rules.${clusterId}`);
+  const entry = new SavedEntry(workspace, rulesSlot(clusterId));
   return {
     read: () => entry.items.flatMap(toRule),
     write: (rules) =>
       entry.setItems(rules.map((rule) => ({ ...rule, prefix: toHex(rule.prefix) }))),
   };
+}
+
+export function hasActiveRule(workspace: TextStorage, clusterId: string): boolean {
+  const raw = parseEntry(workspace.getItem(rulesSlot(clusterId)));
+  return Array.isArray(raw) && raw.flatMap(toRule).some(({ isOff }) => !isOff);
 }
 
 function write(store: TextStorage, slot: string, value: unknown): void {

@@ -9,11 +9,13 @@ import type { AppContext, RetainedState } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
+import { AwaitedClusters } from './awaited-clusters.ts';
 import { frameSchedule } from './frame-schedule.ts';
 import { watchMessages } from './messages.ts';
 import { DesktopNotifier, type NoticePresenter } from './notifications/desktop-notifier.ts';
 import type { Notice } from './notifications/notice-rules.svelte.ts';
 import {
+  hasActiveRule,
   loadWatchList,
   NO_WATCHES,
   savedRules,
@@ -43,25 +45,25 @@ export function keepWatchHost(
 
 /**
  * Returns a function that starts the saved watches and their rules of each cluster that serves, unless they have been
- * started. It reads the saved lists reactively.
+ * started, and waits for the other clusters. It reads the saved lists reactively.
  */
 export function createWatchResumer(
   app: AppContext,
   client: ContractClient,
 ): (clusters: readonly ClusterSummary[]) => void {
-  const woken = new Set<string>();
   return (clusters) => {
+    const awaited: string[] = [];
     for (const cluster of clusters.filter((one) => can(one, 'watch'))) {
-      const { id: clusterId, kind, health } = cluster;
-      if (loadWatchList(app.workspace.of(cluster), clusterId).length === 0) continue;
+      const { id, kind, health } = cluster;
+      const workspace = app.workspace.of(cluster);
+      const hasWatches = loadWatchList(workspace, id).length > 0;
       if (health === 'healthy' || health === 'degraded') {
-        untrack(() => keepWatchHost(app, client, cluster).onServing());
-      } else if (kind === 'remote' && health === 'starting' && !woken.has(clusterId)) {
-        // Connections are checked one after another, and a rule would miss the events until this one's turn.
-        woken.add(clusterId);
-        void client.call('clusters.retry', { clusterId }).catch(() => {});
+        if (hasWatches) untrack(() => keepWatchHost(app, client, cluster).onServing());
+      } else if (kind === 'remote' && (hasWatches || hasActiveRule(workspace, id))) {
+        awaited.push(id);
       }
     }
+    untrack(() => AwaitedClusters.of(app).set(client, awaited));
   };
 }
 
@@ -109,6 +111,8 @@ function createWatchHost(
   const sync = new WatchListSync(board, workspace, clusterId);
   sync.run();
   let restored = board.sessions;
+  const awaitedSinceMs = AwaitedClusters.of(app).sinceMs(clusterId);
+  for (const session of restored) session.wantedSinceMs = awaitedSinceMs ?? session.wantedSinceMs;
   $effect(() => {
     sync.read();
     unowned(() => sync.run());

@@ -18,6 +18,9 @@ import { targetEnd, type WatchTarget } from './watch-target.ts';
 /** Flushes without waiting for a frame at this many events, because a background tab gets no frames. */
 export const MAX_WAITING_EVENTS = 5_000;
 
+/** A watch that takes this long to start lists that time as a gap. */
+const LATE_START_MS = 5_000;
+
 /** Receives every event on arrival, even while the list is frozen. */
 export type Observe = (session: WatchSession, arrival: Arrival) => void;
 
@@ -58,6 +61,8 @@ export class WatchSession {
   readonly rate: RateHistory;
   readonly lag: Lag;
   readonly scroll = { topPx: 0 };
+  /** When the watch should have started. For a saved watch, that can be long before its cluster serves. */
+  wantedSinceMs: number;
 
   status = $state<WatchStatus>('opening');
   /** The member that serves the watch, once it is open. */
@@ -95,6 +100,7 @@ export class WatchSession {
     this.id = options.id;
     this.target = options.target;
     this.#options = options;
+    this.wantedSinceMs = options.nowMs();
     const decoder = decoderOf(options.client, options.clusterId);
     this.events = new EventList(options.schedule, options.log, options.dropped, decoder);
     this.lag = new Lag(options.seen ?? new ObservedRevisions());
@@ -295,7 +301,7 @@ export class WatchSession {
         if (item.isUnchecked) this.isUnchecked = true;
         this.error = '';
         this.#openedRevision ||= item.revision;
-        if (this.#cursor.nextRevision === 0) this.#cursor.advance(item.revision + 1);
+        if (this.#cursor.nextRevision === 0) this.#startedAt(item.revision);
         this.lag.opened(item.revision);
         this.#pastTo = item.revision;
         return;
@@ -335,6 +341,13 @@ export class WatchSession {
         // This view requests packed events.
         return;
     }
+  }
+
+  /** Starts a watch that has no position, and therefore cannot replay what happened while it waited. */
+  #startedAt(revision: number): void {
+    this.#cursor.advance(revision + 1);
+    const idle = { fromMs: this.wantedSinceMs, toMs: this.#options.nowMs() };
+    if (idle.toMs - idle.fromMs >= LATE_START_MS) this.#leaveGap({ from: 0, to: revision, idle });
   }
 
   /** Records the gap before the revision at which the stream continues. */

@@ -157,7 +157,7 @@ test('a watch of all keys names the ranges that a restricted user gets', () => {
   expect(textOf(renderInApp(PaneNotices, { session }).view)).toContain('can read: /a/*, /b');
 });
 
-test('only the notice shows the failure of the active watch, and a denied one offers no resume', () => {
+test('only the notice shows the failure of the active watch, and a denied one can be resumed', () => {
   const bench = new Bench();
   const board = bench.board();
   const session = board.start(target('/a/'));
@@ -172,7 +172,7 @@ test('only the notice shows the failure of the active watch, and a denied one of
   expect(textOf(notices)).toBe('The watch failed: reset Resume the stream');
   session.restart();
   bench.send({ kind: 'failed', error: 'permission denied' });
-  expect(textOf(notices)).toBe(watchMessages.en.denied);
+  expect(textOf(notices)).toBe(`${watchMessages.en.denied} ${watchMessages.en.restart}`);
   flushSync(() => board.start(target('/b/')));
   expect(spokenInTab()).toBeUndefined();
   expect(textOf(tabs)).toContain('Failed');

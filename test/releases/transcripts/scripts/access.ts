@@ -117,6 +117,17 @@ export const ACCESS: Record<string, Script> = {
       raftdeck members add --peer-urls $URL6 --name two --deployment kubeadm ${LOGIN} --json
       raftdeck members update $URL6 --peer-urls $URL7 --force ${LOGIN} --confirm any --json --data-dir .other ${LIMITS} ${DISTINCT}`,
   },
+  'access-8': {
+    since: 8,
+    steps: `${SECURED_NODE}
+      raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
+      raftdeck storage growth ${LOGIN} --confirm any --json --data-dir .other ${LIMITS} ${DISTINCT}
+      raftdeck storage growth --cluster missing
+      raftdeck keys put /a 1 ${LOGIN} ${COMMON}
+      raftdeck keys delete --prefix /a --yes ${LOGIN} ${COMMON}
+      let ID 0.id
+      ${each(['undo', 'resume', 'go-on'], (command) => `raftdeck keys ${command} $ID --no-download ${LOGIN} ${COMMON}`)}`,
+  },
   variables: {
     since: 2,
     isInGate: true,

@@ -140,9 +140,9 @@ export const UPKEEP_STEPS = {
     en: 'Stop or throttle the client that writes {writtenKeys}, which received the most bytes in a recent sample: {rate} per second.',
     zh: '请停止写入 {writtenKeys} 的客户端或对其限流。在最近的采样中，该处的写入量最大：每秒 {rate}。',
   },
-  'stop-if-growing': {
-    en: 'If the database then grows quickly again, find the keys that receive the bytes with raftdeck storage growth, and stop the client that writes them.',
-    zh: '如果之后数据库再次快速增长，请用 raftdeck storage growth 找出写入量最大的键，并停止写入它们的客户端。',
+  'find-last-writer': {
+    en: 'Find the keys that received the last writes before the alarm, and stop the client that wrote them. Otherwise it fills the database again.',
+    zh: '请找出告警前最后写入的键，并停止写入它们的客户端，否则它会再次写满数据库。',
   },
   'download-too-slow': {
     en: 'Do not start it while the growth continues: the space lasts about {minutes} min, so its {size} would have to download faster than {rate} per second.',

@@ -179,6 +179,8 @@ export const READS: Read[] = [
   stream('diff.rows', (scene) => ({ scope, ...newest(scene) })),
   call('history.page', { filter, ifExpensive: 'refuse' }),
   call('history.netPage', (scene) => ({ filter, upTo: newest(scene).revision })),
+  call('history.entry', (scene) => ({ filter, ...newest(scene) })),
+  call('history.otherKeys', (scene) => ({ filter, ...newest(scene) })),
   call('history.summaries', (scene) => ({ changes: [edit(scene)] })),
   call('history.operation', async (scene) => ({ filter, ...(await operation(scene)) })),
   call('history.values', edit),

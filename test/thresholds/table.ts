@@ -8,6 +8,7 @@ export const THRESHOLDS: Record<string, string> = {
   'diff: large values': 'src-main/services/diff/diff.server.test.ts',
   'diff: many differences': 'src-main/services/diff/differences.test.ts',
   'history: few deleted among many keys': 'src-main/services/history/net/net-page.test.ts',
+  'history: long list of keys': 'src-main/services/history/net/net-page.test.ts',
   'history: many deleted keys': 'src-main/services/history/net/net-page.test.ts',
   'leases: burst of queries': 'src-main/services/leases/lease-list.server.test.ts',
   'leases: many followed leases': 'src-main/services/leases/many-leases.test.ts',
@@ -19,8 +20,9 @@ export const THRESHOLDS: Record<string, string> = {
   'reads: large previews': 'src-main/services/keys/key-previews.test.ts',
   'reads: many single keys': 'src-main/remote/read-txn.server.test.ts',
   'reads: scattered keys': 'src-main/services/keys/key-lookup.server.test.ts',
+  'replay: busy range': 'src-main/services/history/long-history.server.test.ts',
   'replay: expensive history': 'src-main/services/watch/backlog-guard.server.test.ts',
-  'replay: long history': 'src-main/services/history/net/net-page.test.ts',
+  'replay: long history': 'src-main/services/history/long-history.server.test.ts',
   'storage: sample of writes at its limit':
     'src-main/services/storage/writes/write-sampler.server.test.ts',
   'storage: usage tree over its budget': 'src-main/services/storage/usage.test.ts',

@@ -8,6 +8,7 @@ import type { HistoryBounds } from '../keys/past.ts';
 import { ifExpensive } from './replay.ts';
 
 const MAX_TIMES = 1_000;
+const MAX_PAGE_ENTRIES = 1_000;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
 
@@ -35,7 +36,7 @@ const reverted = {
   filter,
   revision: changeRevision,
   includesLeased: z.boolean(),
-  /** The keys that pass the filter, if all are known. They save a replay, or a list of the filter's range. */
+  /** The keys that pass the filter, if an exact entry names them all. They save a replay, or a list of the filter's range. */
   keys: z.array(nonEmptyKey).min(1).max(MAX_CHANGES_NAMED).optional(),
   /** Has no effect, because an old revision is read from two lists of keys. */
   ifExpensive,
@@ -52,13 +53,15 @@ export const HISTORY_CALLS = {
       upTo: revision.optional(),
       /** The compact revision of an earlier page, which saves the search for it. */
       compactedAt: revision.default(0),
+      /** The page is full with this many entries. */
+      limit: z.number().int().min(1).max(MAX_PAGE_ENTRIES).optional(),
       /** Leaves every `summary` null, which saves two reads per entry. Use `history.summaries` for them. */
       omitsSummaries: z.boolean().optional(),
       /** Lets a slow page end with its first entries, before it is full. */
       mayEndEarly: z.boolean().optional(),
       /** The page ends before the revisions that are expensive to read, and fails only if it starts with them. */
       ifExpensive,
-      /** With `ifExpensive`, also counts a replay as expensive if it is merely long. `history.netPage` is quicker then. */
+      /** With `ifExpensive`, also counts a replay as expensive if its range proves busy. `history.netPage` is quicker then. */
       refusesLong: z.boolean().optional(),
     }),
     output: gives<HistoryPage>(),
@@ -79,9 +82,36 @@ export const HISTORY_CALLS = {
       upTo: revision,
       /** The `upTo` of the first page. Keys that were written again by then are not listed again. */
       listedAt: revision.optional(),
+      /** Also lists the earlier versions of rarely written keys. */
+      listsEarlier: z.boolean().optional(),
       compactedAt: revision.default(0),
     }),
     output: gives<HistoryPage>(),
+    effect: 'read',
+    cost: 'store',
+    needs: 'history',
+  },
+  /** Returns the exact entry of a revision, without a summary or a time. Throws Compacted. */
+  'history.entry': {
+    input: inCluster({
+      filter,
+      revision: changeRevision,
+      /** Returns the combined effect of all revisions after this one instead. */
+      after: revision.refine((r) => r > 0, 'expected a revision above 0').optional(),
+    }),
+    output: gives<HistoryEntry>(),
+    effect: 'read',
+    cost: 'result',
+    needs: 'history',
+  },
+  /** Counts the keys that a revision changed outside the filter. Throws Compacted. */
+  'history.otherKeys': {
+    input: inCluster({ filter, revision: changeRevision }),
+    output: gives<{
+      count: number;
+      /** False if there may be more, because the user cannot read all keys or there are too many to list. */
+      isComplete: boolean;
+    }>(),
     effect: 'read',
     cost: 'store',
     needs: 'history',
@@ -186,7 +216,9 @@ export interface HistoryEntry {
   changes: KeyChange[];
   /** The deepest folder that contains all keys, which may be empty. It is absent for a single change. */
   folder?: Uint8Array;
-  /** The entry is from `history.netPage`, so it lacks the keys that were written again later. */
+  /** The bytes that all keys start with. It is absent for a single change. */
+  prefix?: Uint8Array;
+  /** The entry is from `history.netPage`, so it may lack keys. `history.entry` has all of them. */
   isNet?: true;
   /** Describes the first change. Null if its values are unknown. */
   summary: ValueSummary | null;
@@ -218,7 +250,7 @@ export interface HistoryPage extends RevisionSpan, HistoryBounds {
   isConfirmed: boolean;
   /** The number of unlisted revisions with a value that `search` could not read. It is absent if there are none. */
   unsearched?: number;
-  /** The page is not full, but the revisions before it are expensive to replay. */
+  /** The page is not full, but the revisions before it may be expensive to replay. */
   isBeforeExpensive?: true | undefined;
   /** When the page's oldest revision was first seen, if that is known. */
   reachesMs?: number | undefined;

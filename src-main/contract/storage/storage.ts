@@ -37,7 +37,10 @@ export const STORAGE_CALLS = {
   },
   /** Returns the observed revisions with their times. They are recorded only while the cluster is monitored. */
   'storage.timeline': {
-    input: inCluster({}),
+    input: inCluster({
+      /** Omits the observations of the app's earlier runs. */
+      sinceStart: z.boolean().optional(),
+    }),
     output: gives<RevisionAt[]>(),
     effect: 'read',
     cost: 'constant',

@@ -24,6 +24,12 @@ export interface WriteTarget extends WriteRate {
   createdShare: number;
 }
 
+/** etcd records no times, so past writes have a share instead of a rate. */
+export interface PastTarget extends Omit<WriteTarget, keyof WriteRate> {
+  /** Its share of the bytes, from 0 to 1. */
+  share: number;
+}
+
 /**
  * Why a sample lacks writes.
  * - 'estimated': there were more than it could receive, so the rates are extrapolated from a part.
@@ -43,6 +49,8 @@ export interface WriteSample extends WriteRate {
   targets: WriteTarget[];
   /** The top target of a recent sample, if it wrote more than all of this one. It may write in bursts, or have stopped. */
   earlier: (WriteTarget & { atMs: number }) | null;
+  /** Set during a NOSPACE alarm, which rejects all puts: the targets of the last writes, or null if they are unknown. */
+  beforeAlarm?: PastTarget[] | null;
   /** Empty if the sample has every write of its period. */
   gaps: SampleGap[];
   isDone: boolean;

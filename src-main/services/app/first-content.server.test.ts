@@ -6,7 +6,9 @@ import { AuthService } from '#proto/etcd/auth.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { PAGE_ENTRIES, type PageSource, readPage } from '../history/page.ts';
+import { ListCache } from '../history/net/list-cache.ts';
+import { type PageSource, readPage } from '../history/page.ts';
+import { PAGE_ENTRIES } from '../history/page-windows.ts';
 import { RecentGrowth } from '../history/recent-growth.ts';
 import { readSummaries } from '../history/summaries.ts';
 import { keyLevel } from '../keys/key-level.ts';
@@ -123,6 +125,7 @@ describe('History', () => {
     etcd: connection,
     access: new ClusterAccess({ etcd: connection, clock: systemClock, name: () => null }),
     values: new ValueDecoder(null),
+    lists: new ListCache(),
     growth: new RecentGrowth(Date.now),
     times: { clock: systemClock },
   });

@@ -21,6 +21,7 @@ import type { ArtifactRecording } from '../clients/artifact-recording.ts';
 import { ClientInspector } from '../clients/inspector.ts';
 import { OwnNodes } from '../clients/own-nodes.ts';
 import { DatabaseInspector } from '../database/database.ts';
+import { ListCache } from '../history/net/list-cache.ts';
 import { RecentGrowth } from '../history/recent-growth.ts';
 import { RevisionTimes } from '../history/revision-times.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
@@ -90,6 +91,7 @@ export class Cluster implements Disposable {
   readonly bulk: BulkOperations;
   readonly revisionTimes: RevisionTimes;
   readonly growth: RecentGrowth;
+  readonly lists: ListCache;
   readonly values: ValueDecoder;
   readonly pageEnds = new PageEnds();
   readonly kubernetes: StoreFinder;
@@ -185,6 +187,7 @@ export class Cluster implements Disposable {
     );
     this.storage = this.#disposables.add(
       new StorageInspector({
+        timeline: () => this.revisionTimes.timeline(true),
         etcd: this.etcd,
         monitor: this.monitor,
         clock: times.clock,
@@ -200,6 +203,7 @@ export class Cluster implements Disposable {
     this.#disposables.add(
       monitor.observeRevisions((overview) => this.revisionTimes.observe(overview)),
     );
+    this.lists = this.#disposables.add(new ListCache());
     this.growth = new RecentGrowth(times.wallClockMs);
     this.#disposables.add(monitor.observeRevisions((overview) => this.growth.observe(overview)));
     this.raft = this.#disposables.add(
@@ -279,6 +283,7 @@ export class Cluster implements Disposable {
   ): void {
     if (clusterId !== this.#identity.clusterId) {
       this.storage.forgetHistory();
+      this.revisionTimes.expire();
       this.leases.forgetObservations();
     }
     this.#identity.reset(clusterId);
@@ -365,6 +370,26 @@ export class Cluster implements Disposable {
     this.#reconnect();
   }
 
+  /** Runs `work` with another login than the app's, if one is given. Throws Unsupported then, unless the cluster is local. */
+  async withRaftAs<T>(
+    user: AccessSettings['user'],
+    work: (raft: RaftInspector) => Promise<T>,
+  ): Promise<T> {
+    if (user === undefined) return work(this.raft);
+    const { monitor, times } = this;
+    const supervisor = this.requireSupervisor();
+    const access = new Access({ ...localAccess(supervisor), user }, times.clock);
+    const endpoints = supervisor.definition.nodes.map(clientUrl);
+    const raft = new RaftInspector({ endpoints, access, monitor, supervisor, ...times });
+    access.identity = this.#identity;
+    try {
+      return await work(raft);
+    } finally {
+      raft.dispose();
+      access.dispose();
+    }
+  }
+
   /** Reconnects after the nodes of a local cluster have moved to other ports. */
   followNodes(): void {
     this.etcd.setEndpoints(this.supervisor?.definition.nodes.map(clientUrl) ?? []);
@@ -394,6 +419,7 @@ export class Cluster implements Disposable {
     this.access.reset();
     this.kubernetes.expire();
     this.storage.forgetHistory();
+    this.revisionTimes.expire();
     this.clients.log.authors.clear();
     this.leases.forgetObservations();
     this.monitor.reconnect();

@@ -1,7 +1,8 @@
 /** Builds one entry of the history, and reads the values of its changes. */
 
+import { startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import { sharedFolder } from '#common/keys/folders.ts';
+import { sharedFolder, sharedPrefix } from '#common/keys/folders.ts';
 import {
   type ChangedValues,
   type HistoryEntry,
@@ -24,8 +25,11 @@ export function emptyEntry(): HistoryEntry {
 export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChange): void {
   entry.revision = revision;
   entry.counts[kind] += 1;
-  const others = entry.folder ?? entry.changes[0]?.key;
-  if (others !== undefined) entry.folder = sharedFolder(others, key);
+  const others = entry.prefix ?? entry.changes[0]?.key;
+  if (others !== undefined && !(entry.prefix && startsWith(key, others))) {
+    entry.prefix = sharedPrefix(others, key);
+    entry.folder = sharedFolder(others, key);
+  }
   if (entry.changes.length < MAX_CHANGES_NAMED) {
     entry.changes.push({ key: new Uint8Array(key), kind, revision });
   }

@@ -9,6 +9,8 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { type ReplayEnd, type ReplayPlan, replay } from '../keys/revisions/replay.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import type { KeyRanges, RangeSource } from './listed-ranges.ts';
+import type { ListCache } from './net/list-cache.ts';
+import type { RecentGrowth } from './recent-growth.ts';
 
 const REPLAY_TIMEOUT_MS = 30_000;
 /** etcd reads its history once for all watches that are behind, so the ranges are replayed together. */
@@ -18,9 +20,11 @@ export interface HistorySource extends RangeSource {
   etcd: EtcdConnection;
   values: Decoder;
   times: { clock: Clock };
+  growth: RecentGrowth;
+  lists: ListCache;
 }
 
-interface ChangeQuery extends RevisionSpan, Pick<ReplayPlan, 'policy' | 'accepts'> {
+interface ChangeQuery extends RevisionSpan, Pick<ReplayPlan, 'policy' | 'accepts' | 'meter'> {
   filter: HistoryFilter;
   ranges: KeyRanges;
 }
@@ -44,8 +48,8 @@ export async function replayChanges(
   const ends = await mapInParallel(ranges, CONCURRENT_RANGES, (range) =>
     replayRange(source, range, query, collector, shared),
   ).finally(() => failed.abort());
-  const compacted = ends.find(({ kind }) => kind === 'compacted');
-  return compacted ?? ends.find(({ kind }) => kind !== 'done') ?? { kind: 'done' };
+  const endOf = (wanted: ReplayEnd['kind']) => ends.find(({ kind }) => kind === wanted);
+  return endOf('compacted') ?? endOf('late') ?? endOf('quiet') ?? { kind: 'done' };
 }
 
 function replayRange(

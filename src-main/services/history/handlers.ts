@@ -5,6 +5,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
 import type { ClusterAccess } from '../users/access.ts';
+import { countOtherKeys, readEntry } from './changed-keys.ts';
 import { readValues } from './entry.ts';
 import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
@@ -34,6 +35,8 @@ export function historyHandlers(
         withTimes(readPage(cluster(input), input, signal, replayPolicy(input)), knownTimes(input)),
       'history.netPage': (input, { signal }) =>
         withTimes(readNetPage(cluster(input), input, signal), knownTimes(input)),
+      'history.entry': (input, { signal }) => readEntry(cluster(input), input, signal),
+      'history.otherKeys': (input, { signal }) => countOtherKeys(cluster(input), input, signal),
       'history.summaries': (input, { signal }) =>
         readSummaries(cluster(input), input.changes, input.changes.length, signal),
       'history.operation': (input, { signal }) =>

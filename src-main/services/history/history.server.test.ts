@@ -9,7 +9,7 @@ import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { below, finalItem } from '../testing/history-scene.ts';
 import * as events from './events.ts';
-import { PAGE_ENTRIES } from './page.ts';
+import { PAGE_ENTRIES } from './page-windows.ts';
 
 function describeEntry({ changes, summary }: HistoryEntry): string {
   const keys = changes.map(({ kind, key }) => `${kind} ${text(key)}`);

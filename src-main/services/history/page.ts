@@ -1,26 +1,15 @@
-/** Pages backwards through the history. etcd replays it only forwards, so a page is read in growing windows. */
+/** Pages backwards through the history. */
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage } from '#contract/history/history.ts';
 import { requestBounds } from '../keys/revisions/history-bounds.ts';
-import { CHEAP_REVISIONS, QUICK_REVISIONS } from '../keys/revisions/replay-cost.ts';
-import {
-  estimateReplay,
-  isLongReplay,
-  refusalOf,
-  refusalOfLong,
-} from '../keys/revisions/replay-guard.ts';
 import type { ReplayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
-import { EMPTY_REVISION } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
-import { type KeyRanges, listedRanges } from './listed-ranges.ts';
-import type { RecentGrowth } from './recent-growth.ts';
+import { listedRanges } from './listed-ranges.ts';
+import { nextWindow, type PageQuery, refusePage } from './page-windows.ts';
 import { readSummaries } from './summaries.ts';
 import { WindowSearch } from './window-search.ts';
 
-export const PAGE_ENTRIES = 100;
-/** The number of revisions in each window. A page ends after the last window, even if it is not full. */
-const WINDOWS = [PAGE_ENTRIES, 2_000, 10_000, 40_000];
 /** With `mayEndEarly`, a page that has entries reads no further window after this time. */
 const EARLY_END_MS = 500;
 /** A page's values are not limited in size, so only a few are read at a time. */
@@ -28,7 +17,6 @@ const CONCURRENT_SUMMARIES = 8;
 
 export interface PageSource extends HistorySource {
   values: ValueDecoder;
-  growth: RecentGrowth;
 }
 
 export async function readPage(
@@ -42,7 +30,7 @@ export async function readPage(
   // A replay reports a compaction itself, so it does not wait for the compact revision.
   const [read, compactedAt] = await Promise.all([
     bounds.newest.then((newest) =>
-      readWindows(source, { ...input, ranges }, newest, signal, policy),
+      readWindows(source, { ...input, ranges, policy }, newest, signal),
     ),
     bounds.compactedAt,
   ]);
@@ -67,63 +55,36 @@ function withoutCompacted(page: HistoryPage, compactedAt: number): HistoryPage {
 
 async function readWindows(
   source: PageSource,
-  {
-    filter,
-    ranges,
-    search = { words: [] },
-    compactedAt,
-    mayEndEarly,
-    refusesLong,
-    ...wanted
-  }: CallParsed<'history.page'> & { ranges: KeyRanges },
+  query: PageQuery,
   newest: number,
   signal: AbortSignal,
-  policy: ReplayPolicy,
 ): Promise<HistoryPage> {
+  const { filter, ranges, policy, search = { words: [] }, compactedAt, mayEndEarly } = query;
   const { clock } = source.times;
   const endsAtMs = mayEndEarly ? clock.nowMs() + EARLY_END_MS : Number.POSITIVE_INFINITY;
-  const upTo = Math.min(wanted.upTo ?? newest, newest);
-  const span = { after: upTo, upTo };
-  const page: HistoryPage = { compactedAt, newest, ...span, entries: [], isConfirmed: true };
-  const [{ key }] = ranges;
-  const estimate = (after: number) =>
-    estimateReplay(source.etcd, { key, from: after + 1, newest }, { signal });
+  const upTo = Math.min(query.upTo ?? newest, newest);
+  const page: HistoryPage = {
+    compactedAt,
+    newest,
+    after: upTo,
+    upTo,
+    entries: [],
+    isConfirmed: true,
+  };
   const changeFilter = await source.values.createFilter(search);
-  let cheapStart: number | undefined;
-  const sizes = [...WINDOWS];
-  for (let size = sizes[0]; size !== undefined; size = sizes[0]) {
-    // The events of the compact revision are left out: their previous values are gone, and so may be its deletions.
-    let after = Math.max(page.after - size, wanted.after, page.compactedAt, EMPTY_REVISION);
-    if (after >= page.after || page.entries.length === PAGE_ENTRIES) break;
-    if (page.entries.length > 0 && clock.nowMs() > endsAtMs) break;
-    const wantedAfter = after;
-    if (policy.refuses && newest - after > CHEAP_REVISIONS) {
-      cheapStart ??= await source.growth.findCheapStart(source.etcd, signal);
-      const cost = after < cheapStart ? await estimate(after) : null;
-      const isLong = refusesLong && (await isLongReplay(source.etcd, { from: after + 1, newest }));
-      const start = Math.max(cost ? cheapStart : after, isLong ? newest - QUICK_REVISIONS : after);
-      if (start < page.after) after = start;
-      else if (page.after < upTo) return { ...page, isBeforeExpensive: true };
-      else {
-        // A user who agrees may then read any older page, so the estimate covers all of them.
-        const total = (await estimate(wanted.after)) ?? cost;
-        throw total === null
-          ? refusalOfLong(newest - Math.max(wanted.after, page.compactedAt))
-          : refusalOf(total);
-      }
-    }
-    const found = new WindowSearch(changeFilter, PAGE_ENTRIES - page.entries.length);
-    const query = {
-      filter,
-      ranges,
-      after,
-      upTo: page.after,
-      policy,
-      accepts: ['quiet', 'compacted'] as const,
-    };
-    const end = await replayChanges(source, query, found, signal);
+  for (let index = 0; ; ) {
+    if (page.entries.length > 0 && clock.nowMs() > endsAtMs) return page;
+    const window = await nextWindow(source, query, page, index, signal);
+    if (window === null) return page;
+    const { after, meter, limit, isCut } = window;
+    if (after === page.after) break;
+    const found = new WindowSearch(changeFilter, limit - page.entries.length);
+    const accepts = ['quiet', 'compacted', ...(meter ? (['late'] as const) : [])] as const;
+    const replayed = { filter, ranges, after, upTo: page.after, policy, meter, accepts };
+    const end = await replayChanges(source, replayed, found, signal);
+    if (end.kind === 'late') break;
     // A window that a compaction has shortened is read again.
-    if (end.kind !== 'compacted' || end.revision <= page.compactedAt) sizes.shift();
+    if (end.kind !== 'compacted' || end.revision <= page.compactedAt) index += 1;
     if (end.kind === 'compacted') {
       page.compactedAt = end.revision;
       continue;
@@ -133,8 +94,9 @@ async function readWindows(
     page.after = lastDropped ?? after;
     if (unsearched > 0) page.unsearched = (page.unsearched ?? 0) + unsearched;
     page.isConfirmed &&= end.kind === 'done';
-    if (lastDropped !== undefined) break;
-    if (after > wantedAfter) return { ...page, isBeforeExpensive: true };
+    if (lastDropped !== undefined) return page;
+    if (isCut) break;
   }
-  return page;
+  if (page.after === upTo) throw await refusePage(source, query, page, signal);
+  return { ...page, isBeforeExpensive: true };
 }

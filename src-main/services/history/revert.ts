@@ -164,13 +164,10 @@ async function* readVersions(
 
 async function changedKeys(
   source: HistorySource,
-  { filter, revision, checkedAt, keys: known }: Revert,
+  { filter, revision, keys: known }: Revert,
   signal = new AbortController().signal,
 ): Promise<ChangedKey[]> {
-  if (known === undefined) {
-    const ranges = await listedRanges(source, filter);
-    return findChangedKeys(source, { filter, ranges, revision, newest: checkedAt }, signal);
-  }
+  if (known === undefined) return findChangedKeys(source, filter, revision, signal);
   // A nested transaction can change a key twice.
   return [...new Map(known.map((key) => [nameOf(key), { key }])).values()];
 }

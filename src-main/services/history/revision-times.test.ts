@@ -73,3 +73,11 @@ it('keeps a period without writes across a restart', () => {
 it('knows every earlier revision of a cluster that was first seen empty', () => {
   expect(restarted({ ...at(HOUR_MS, 1), clusterId: 'new' }).revisionsAt([0])).toEqual([1]);
 });
+
+it('has the saved samples in its timeline, unless only those since the start are wanted', () => {
+  const times = restarted(at(60_000, 20));
+  expect(times.timeline().map(({ revision }) => revision)).toEqual([10, 11, 12, 20]);
+  expect(times.timeline(true)).toEqual([{ atMs: 60_000, revision: 20 }]);
+  times.expire();
+  expect(times.timeline()).toEqual([]);
+});

@@ -9,7 +9,7 @@ import type { TimeRange } from '#contract/history/history.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
-import { RevisionTimeline } from '../storage/revision-timeline.ts';
+import { RevisionTimeline } from './revision-timeline.ts';
 
 /** A change between two samples that are further apart than this has no known time. */
 const MAX_GAP_MS = 90_000;
@@ -89,6 +89,17 @@ export class RevisionTimes implements Disposable {
       index: now.index ?? last?.index ?? null,
     };
     if (now.atMs - this.#savedAtMs >= SAVE_INTERVAL_MS) this.#save();
+  }
+
+  /** Returns the samples, oldest first. With `sinceStart`, it omits those that an earlier run of the app has saved. */
+  timeline(sinceStart = false): RevisionAt[] {
+    if (this.#firstAtMs === Number.POSITIVE_INFINITY) return [];
+    return this.#timeline.entries().filter(({ atMs }) => !sinceStart || atMs >= this.#firstAtMs);
+  }
+
+  /** Withholds the timeline until the next observation shows whether it belongs to another cluster. */
+  expire(): void {
+    this.#firstAtMs = Number.POSITIVE_INFINITY;
   }
 
   timesOf(revisions: readonly number[], acceptsLater = false): (number | null)[] {

@@ -1,3 +1,4 @@
+import type { RevisionAt } from '#contract/storage/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
@@ -14,6 +15,7 @@ export function storageHandlers(
     etcd: EtcdConnection;
     monitor: ClusterMonitor;
     storage: StorageInspector;
+    revisionTimes: { timeline(sinceStart?: boolean): RevisionAt[] };
   }>,
 ): FeatureHandlers<`storage.${string}`> {
   return {
@@ -27,7 +29,7 @@ export function storageHandlers(
         planReclaim(cluster(input).storage, input.requiresAll, input.acceptsDenial),
       'storage.compactionEffect': (input, context) =>
         compactionEffect(cluster(input).etcd, cluster(input).storage, input, context),
-      'storage.timeline': (input) => cluster(input).storage.timeline(),
+      'storage.timeline': (input) => cluster(input).revisionTimes.timeline(input.sinceStart),
       'storage.samples': (input) => cluster(input).storage.samples.after(input.afterMs),
       'storage.keyCount': (input) => cluster(input).monitor.keys.read(),
       'storage.usagePlan': (input, { signal }) =>

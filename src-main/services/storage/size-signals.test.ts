@@ -2,17 +2,11 @@ import { setImmediate as settle } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
-import type { Permission } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { Scrape } from '../diagnosis/rules/observations.ts';
+import { CompactionProbe } from '../keys/revisions/compaction-probe.ts';
 import { type SignalSources, SizeSignals } from './size-signals.ts';
-
-const APP: Permission = {
-  right: 'read',
-  key: Buffer.from('/app/'),
-  rangeEnd: Buffer.from('/app0'),
-};
 
 function rejection(code: 'Compacted' | 'PermissionDenied' | 'Timeout'): RemoteError {
   return new RemoteError({ code, outcome: 'unsent', elsewhere: false, endpoint: '' }, code);
@@ -29,13 +23,18 @@ function cluster(scrapes?: Partial<Scrape>[], user: string | null = null) {
   };
   const clock = new FakeClock();
   const member = { status: {}, scrapes: scrapes ?? [], metricsError: scrapes ? null : 'HTTP 404' };
+  const etcd = { range, probeKey: Buffer.of(0) };
+  const probe = new CompactionProbe(etcd as unknown as EtcdConnection);
   const signals = new SizeSignals({
-    etcd: { range } as unknown as EtcdConnection,
+    probe: () => probe,
     clock,
     members: () => [member] as ReturnType<SignalSources['members']>,
     requestedAtMs: () => 0,
     isCopied: () => store.isCopied,
-    permissions: async () => (user === 'app' ? [APP] : []),
+    hasReadableKey: async () => {
+      if (user === 'app') etcd.probeKey = Buffer.from('/app/');
+      return user === 'app';
+    },
   });
   /** Returns the signals once the probe that is due has finished. */
   const read = async (afterMs: number, revision: number, quotaBytes: number | null = 100) => {

@@ -1,13 +1,10 @@
 import type { Clock } from '#base/clock.ts';
 import { forecastLimitBytes } from '#common/storage/forecast.ts';
 import { PUT_RATE_MS, type SizeReading } from '#common/storage/size-history.ts';
-import { spansWith } from '#common/users/spans.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
-import type { Permission } from '#contract/users/users.ts';
-import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { MemberObservations, Scrape } from '../diagnosis/rules/observations.ts';
-import { CompactionProbe } from '../keys/revisions/compaction-probe.ts';
+import type { CompactionProbe } from '../keys/revisions/compaction-probe.ts';
 
 /** It must leave time for a poll within `REPORT_LAG_MS`. */
 const PROBE_EVERY_MS = 10_000;
@@ -17,15 +14,15 @@ const DENIED_RETRY_MS = 300_000;
 export type Signals = Omit<SizeReading, 'atMs' | 'dbSizeBytes' | 'inUseBytes'>;
 
 export interface SignalSources {
-  etcd: EtcdConnection;
+  probe(): CompactionProbe;
   clock: Clock;
   members(): Pick<MemberObservations, 'status' | 'scrapes' | 'metricsError'>[];
   /** See ClusterMonitor.requestedAtMs. */
   requestedAtMs(): number;
   /** Returns whether this app is downloading a snapshot of that member. */
   isCopied(memberId: string | null): boolean;
-  /** Returns the permissions of a restricted user. */
-  permissions(): Promise<Permission[]>;
+  /** Reads the role of a user who was denied. If it permits a key, the probe uses that key from then on. */
+  hasReadableKey(): Promise<boolean>;
 }
 
 /**
@@ -34,14 +31,12 @@ export interface SignalSources {
  */
 export class SizeSignals {
   readonly #sources: SignalSources;
-  #probe: CompactionProbe;
   /** Null unless the last probe succeeded. */
   #probed: { revision: number; compactRevision: number | null } | null = null;
   #nextProbeAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(sources: SignalSources) {
     this.#sources = sources;
-    this.#probe = new CompactionProbe(sources.etcd);
   }
 
   /** Returns what is known now. A probe that this starts shows in a later result. */
@@ -80,23 +75,17 @@ export class SizeSignals {
     this.#nextProbeAtMs = Number.POSITIVE_INFINITY;
     let pauseMs = PROBE_EVERY_MS;
     try {
-      await this.#probe
-        .refresh(revision)
-        .catch((error) => this.#retryWithReadableKey(error, revision));
-      this.#probed = { revision, compactRevision: this.#probe.compactRevision };
+      const probe = this.#sources.probe();
+      await probe.refresh(revision).catch(async (error: unknown) => {
+        if (!isDenied(error) || !(await this.#sources.hasReadableKey())) throw error;
+        await probe.refresh(revision);
+      });
+      this.#probed = { revision, compactRevision: probe.compactRevision };
     } catch (error) {
       this.#probed = null;
       if (isDenied(error)) pauseMs = DENIED_RETRY_MS;
     }
     this.#nextProbeAtMs = startedAtMs + pauseMs;
-  }
-
-  async #retryWithReadableKey(error: unknown, revision: number): Promise<void> {
-    if (!isDenied(error)) throw error;
-    const [span] = spansWith(await this.#sources.permissions(), 'read');
-    if (span === undefined) throw error;
-    this.#probe = new CompactionProbe(this.#sources.etcd, Buffer.from(span.start));
-    await this.#probe.refresh(revision);
   }
 }
 

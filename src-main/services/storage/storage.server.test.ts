@@ -63,6 +63,7 @@ describe.skipIf(!hasEtcd)('storage inspection of a real etcd', () => {
       }),
     });
     storage = new StorageInspector({
+      timeline: () => [],
       etcd,
       monitor,
       clock,

@@ -31,7 +31,6 @@ import { disarm } from './disarm.ts';
 import { checkEqualData } from './equal-data.ts';
 import { InUseLag } from './in-use-lag.ts';
 import type { ScanBounds } from './retained-version.ts';
-import { RevisionTimeline } from './revision-timeline.ts';
 import { RollingRestart } from './rolling-restart.ts';
 import { findSafeRevision } from './safe-compaction.ts';
 import { type SignalSources, SizeSignals } from './size-signals.ts';
@@ -70,14 +69,12 @@ export class StorageInspector implements Disposable {
   /** Recorded while any view monitors the cluster. */
   samples: ClusterSamples;
   readonly #signalSources: SignalSources;
-  #timeline = new RevisionTimeline();
   #inUseLag = new InUseLag();
   #compactionTime = new CompactionTime();
   readonly access: ClusterAccess;
   readonly usage: UsageInspector;
   readonly writes: WriteSampler;
   readonly #observing: Disposable;
-  readonly #observingRevisions: Disposable;
   #keyCount: number | null = null;
   #largestBytes = 0;
   #defragNeedsRoom = false;
@@ -94,6 +91,8 @@ export class StorageInspector implements Disposable {
     wallClockMs: () => number;
     access: ClusterAccess;
     supervisor: ClusterSupervisor | null;
+    /** Returns the revisions that were observed since the app started. */
+    timeline: () => RevisionAt[];
   }) {
     this.#etcd = options.etcd;
     const { access } = options;
@@ -107,12 +106,15 @@ export class StorageInspector implements Disposable {
     const { clock } = options;
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
     this.#signalSources = {
-      etcd: options.etcd,
+      probe: () => this.#probe,
       clock,
       members: () => monitor.observations().members,
       requestedAtMs: () => monitor.requestedAtMs(),
       isCopied: (memberId) => this.work.isRunning('snapshot', memberId),
-      permissions: async () => knownOrThrow(await access.current())?.user?.permissions ?? [],
+      hasReadableKey: async () => {
+        const principal = knownOrThrow(await access.current());
+        return principal?.kind === 'restricted' && principal.keys.readSpans.length > 0;
+      },
     };
     this.samples = new ClusterSamples(new SizeSignals(this.#signalSources));
     this.usage = new UsageInspector({
@@ -120,7 +122,7 @@ export class StorageInspector implements Disposable {
       monitor,
       clock,
       openCopy: (...request) => this.openCopy(...request),
-      timeline: () => this.timeline(),
+      timeline: options.timeline,
       user: () => access.name,
       isInUseStale: (bounds) => this.#isInUseStale(bounds),
     });
@@ -128,11 +130,9 @@ export class StorageInspector implements Disposable {
       etcd: options.etcd,
       clock,
       wallClockMs: options.wallClockMs,
+      isFull: () => monitor.observations().alarms.some(({ type }) => type === 'NOSPACE'),
       points: () => this.samples.after(0),
       access,
-    });
-    this.#observingRevisions = monitor.observeRevisions(({ atMs, revision }) => {
-      if (revision !== null) this.#timeline.record(atMs, revision);
     });
     this.#observing = monitor.observe((overview) => {
       this.samples.record(overview);
@@ -152,15 +152,9 @@ export class StorageInspector implements Disposable {
     return openStoreCopy(source, ...request);
   }
 
-  /** Returns the revisions recorded while any view monitored the cluster, oldest first. */
-  timeline(): RevisionAt[] {
-    return this.#timeline.entries();
-  }
-
   /** Discards the sizes and revisions recorded so far, because they belong to another cluster. */
   forgetHistory(): void {
     this.samples = new ClusterSamples(new SizeSignals(this.#signalSources));
-    this.#timeline = new RevisionTimeline();
     this.#probe = new CompactionProbe(this.#etcd);
     this.#inUseLag = new InUseLag();
     this.#compactionTime = new CompactionTime();
@@ -271,7 +265,6 @@ export class StorageInspector implements Disposable {
 
   dispose(): void {
     this.#observing.dispose();
-    this.#observingRevisions.dispose();
     this.#rolling?.dispose();
     this.#poller.dispose();
     this.#monitorInterest?.dispose();

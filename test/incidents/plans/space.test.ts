@@ -71,7 +71,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
       const saving = `connections add 'far away' ${route} --require-confirmation --no-test`;
       await shell.succeed(shell.line(`${saving} ${folder}`));
       expect(await operator.follow({ flags: `--cluster 'far away' ${folder}` })).toEqual([
-        ...['start-member', 'save-history', 'confirm-working', 'reclaim'],
+        ...['start-member', 'find-growth', 'save-history', 'confirm-working', 'reclaim'],
       ]);
     },
   );
@@ -130,6 +130,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
   test.runIf(ETCDUTL)('NOSPACE on a single voter with a full learner', async () => {
     const { follow } = await overflowWithLearner();
     expect(await follow()).toEqual([
+      'find-growth',
       'save-history',
       'compact',
       'defragment-learner',

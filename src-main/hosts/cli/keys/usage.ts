@@ -82,7 +82,7 @@ async function observeWrites({ client, clusterId }: Target, output: Output): Pro
   if (!can(cluster, 'live')) {
     throw new UsageError('a snapshot has no times, so it has no write rate', 'use --sort writes');
   }
-  const [first] = await client.call('storage.timeline', { clusterId });
+  const [first] = await client.call('storage.timeline', { clusterId, sinceStart: true });
   const untilMs = (first?.atMs ?? atMs) + OBSERVE_MS;
   if (untilMs <= atMs) return;
   output.err(`Observing writes for ${OBSERVE_MS / 1_000} seconds.\n`);

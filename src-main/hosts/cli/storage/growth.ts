@@ -3,6 +3,7 @@ import { formatSize } from '#common/sizes.ts';
 import { downloadRisk } from '#common/snapshots/download-risk.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import {
+  type PastTarget,
   SAMPLE_MS,
   type SampleGap,
   type WriteSample,
@@ -37,6 +38,8 @@ export function showGrowth(flags: GrowthFlags, output: Output): Promise<number> 
     const sample = samples.at(-1);
     if (!sample?.isDone) return EXIT_FAILURE;
     for (const gap of sample.gaps) output.err(`Warning: ${GAPS[gap]}\n`);
+    if (sample.beforeAlarm === null)
+      output.err('Warning: The last writes before the NOSPACE alarm could not be read.\n');
     output.out(flags.json ? sampleJson(sample) : sampleText(sample));
     const { cluster, nodes: members } = await currentOverview(client, clusterId);
     const evidence = { members, sample, nowMs: sample.atMs, isLocal: can(cluster, 'processes') };
@@ -51,23 +54,39 @@ export function showGrowth(flags: GrowthFlags, output: Output): Promise<number> 
   });
 }
 
-function sampleJson({ periodMs, bytesPerSecond, writesPerSecond, targets, gaps }: WriteSample) {
-  const rows = targets.map(({ key, topKey, ...rest }) => ({
+function sampleJson(sample: WriteSample): string {
+  const { periodMs, bytesPerSecond, writesPerSecond, gaps } = sample;
+  const row = ({ key, topKey, ...rest }: WriteTarget | PastTarget) => ({
     ...asText('key', key),
     ...asText('topKey', topKey),
     ...rest,
-  }));
-  return jsonLine({ periodMs, bytesPerSecond, writesPerSecond, targets: rows, gaps });
+  });
+  const targets = sample.targets.map(row);
+  const beforeAlarm = sample.beforeAlarm === null ? null : sample.beforeAlarm?.map(row);
+  return jsonLine({ periodMs, bytesPerSecond, writesPerSecond, targets, gaps, beforeAlarm });
 }
 
-function sampleText({ targets, periodMs }: WriteSample): string {
+function nameOf({ key, kind }: Pick<WriteTarget, 'key' | 'kind'>): string {
+  return formatBytes(key, {}) + { key: '', prefix: '*', rest: '* (others)' }[kind];
+}
+
+function sampleText({ targets, periodMs, beforeAlarm }: WriteSample): string {
+  if (beforeAlarm?.length) {
+    const rows = beforeAlarm.map((one) => [
+      `${Math.round(100 * one.share)}%`,
+      String(one.keys),
+      nameOf(one),
+    ]);
+    const heading = 'The NOSPACE alarm rejects all puts. These keys received the last writes:\n';
+    return heading + table([['SHARE', 'KEYS', 'KEY OR PREFIX'], ...rows]);
+  }
   if (targets.length === 0)
     return `No writes arrived in ${Math.round(periodMs / 1_000)} seconds.\n`;
   const row = ({ key, kind, bytesPerSecond, writesPerSecond, keys }: WriteTarget) => [
     formatSize(bytesPerSecond),
     writesPerSecond.toFixed(1),
     String(keys),
-    formatBytes(key, {}) + { key: '', prefix: '*', rest: '* (others)' }[kind],
+    nameOf({ key, kind }),
   ];
   return table([['PER SECOND', 'WRITES/S', 'KEYS', 'KEY OR PREFIX'], ...targets.map(row)]);
 }

@@ -41,14 +41,13 @@ test('starts by finding an unknown writer, without a scan', () => {
 
 test('still names the writer during the alarm, when a snapshot can do no harm', () => {
   const [stop, save] = stepsFor(GROWTH, true);
-  expect([stop?.text.text.includes('/app/uploads/*'), stop?.command]).toEqual([true, null]);
+  expect(stop?.text.text).toContain('/app/uploads/*');
   expect(save?.text.text).not.toContain('Do not');
 });
 
-test('looks for an unknown writer only after the alarm, which rejects its writes', () => {
-  const [save, reclaim] = stepsFor(undefined, true);
-  expect(save?.id).toBe('save-history');
-  expect(reclaim?.text.text).toContain('raftdeck storage growth');
+test('looks for the last writer during the alarm, before any download', () => {
+  const [find, save] = stepsFor(undefined, true);
+  expect([find?.command?.args, save?.id]).toEqual([['storage', 'growth'], 'save-history']);
 });
 
 function stepsForFull(inUseMib: number, hasFailed: boolean, other: Partial<Situation> = {}) {

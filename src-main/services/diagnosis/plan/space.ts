@@ -32,13 +32,14 @@ type Findings = readonly Detection[];
 export function stopWriter(draft: Draft): void {
   const { growth, hasNoSpaceAlarm } = draft.situation;
   const writer = growth?.writer;
-  // The alarm rejects all puts, so only an earlier sample can show the writer.
-  if (hasNoSpaceAlarm && !writer) return;
-  const text = writer ? planMessage('stop-writer', writer) : planMessage('find-growth');
+  // An alarm that comes from free pages or a small quota ends without a download, and has no writer to blame.
+  if (hasNoSpaceAlarm && !writer && remedyOf(draft) !== 'compact') return;
+  const find = planMessage(hasNoSpaceAlarm ? 'find-last-writer' : 'find-growth');
+  const text = writer ? planMessage('stop-writer', writer) : find;
   draft.add(draft.find('quota'), 'find-growth', text, {
     members: [],
     action: 'openStorage',
-    command: hasNoSpaceAlarm ? null : read('storage', 'growth'),
+    command: read('storage', 'growth'),
   });
 }
 
@@ -129,10 +130,8 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
     keptRevisions === 0
       ? planMessage(draft.situation.hasNoSpaceAlarm ? 'reclaim-full' : 'reclaim')
       : planMessage('reclaim-old', { n: formatCount(keptRevisions) });
-  const hidesWriter = draft.situation.hasNoSpaceAlarm && !draft.has('find-growth');
-  const text = hidesWriter ? joinMessages(reclaim, planMessage('stop-if-growing')) : reclaim;
   const kept = keptRevisions === 0 ? [] : ['--keep-revisions', String(keptRevisions)];
-  addDefragmenting(draft, serves, 'reclaim', text, {
+  addDefragmenting(draft, serves, 'reclaim', reclaim, {
     members: namesOf(draft.voters),
     interrupts: isOnDatabase ? null : draft.outageOf(),
     loses: 'history',

@@ -9,11 +9,10 @@ import { deleteOp, Machine, putOp, txnRequest } from '#node/apply/testing/machin
 import { MemoryStore } from '#node/apply/testing/memory-store.ts';
 import { RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { QUICK_REVISIONS } from '../../keys/revisions/replay-cost.ts';
 import { remoteError } from '../../testing/remote-error.ts';
-import { findChangedKeys } from '../changed-keys.ts';
-import type { HistorySource } from '../events.ts';
-import { rangeOfFilter } from '../listed-ranges.ts';
+import { countOtherKeys, findChangedKeys } from '../changed-keys.ts';
+import { MAX_RARE_WRITES } from './earlier-versions.ts';
+import { ListCache, MIN_KEPT_KEYS } from './list-cache.ts';
 import { NET_PAGE_DELETIONS, NET_PAGE_WRITES, readNetPage } from './net-page.ts';
 import { MAX_SEARCHED_CHANGES } from './net-search.ts';
 
@@ -36,8 +35,10 @@ class Store {
   machine = new Machine(new MemoryStore());
   deleted: Deleted[] = [];
   requests: Partial<RangeRequest>[] = [];
+  listedRows = 0;
   onRequest = () => {};
-  dbSize = 1_000_000;
+  /** It is too large for a replay. */
+  dbSize = 200 * 1024 ** 2;
 
   etcd = {
     range: async (request: Partial<RangeRequest>) => {
@@ -45,6 +46,7 @@ class Store {
       this.onRequest();
       try {
         const response = this.machine.state.range({ ...RangeRequest.create(), ...request });
+        this.listedRows += response.kvs.length;
         return { ...response, header: { clusterId: 1n, revision: this.revision } };
       } catch (error) {
         throw (error as { code?: string }).code === 'Compacted' ? remoteError('Compacted') : error;
@@ -84,14 +86,21 @@ class Store {
     return revision;
   }
 
+  source = {
+    etcd: this.etcd,
+    access: { current: async () => ({ kind: 'open' }) },
+    values: { createFilter: async (search: ChangeSearch) => new ChangeFilter(search) },
+    times: { clock: new FakeClock() },
+    growth: { findCheapStart: async () => Number.POSITIVE_INFINITY },
+    lists: new ListCache(),
+  } as never;
+
+  async changedKeys(revision: number, filter: HistoryFilter = filterOf()) {
+    const keys = await findChangedKeys(this.source, filter, revision, signal);
+    return keys.map(({ key, kind }) => `${kind} ${text(key)}`);
+  }
+
   page(more = {}) {
-    const values = { createFilter: async (search: ChangeSearch) => new ChangeFilter(search) };
-    const source = {
-      etcd: this.etcd,
-      access: {} as never,
-      values,
-      times: { clock: new FakeClock() },
-    };
     const input = {
       clusterId: '',
       filter: filterOf(),
@@ -100,14 +109,14 @@ class Store {
       upTo: this.revision,
       ...more,
     };
-    return readNetPage(source, input, signal, { countedKeys: 100, listedKeys: 8 });
+    return readNetPage(this.source, input, signal, { countedKeys: 100, listedKeys: 8 });
   }
 
-  async allPages() {
-    let last = await this.page();
+  async allPages(more = {}) {
+    let last = await this.page(more);
     const pages = [last];
     while (last.after > Math.max(1, last.compactedAt)) {
-      last = await this.page({ upTo: last.after, listedAt: this.revision });
+      last = await this.page({ ...more, upTo: last.after, listedAt: this.revision });
       pages.push(last);
     }
     return pages;
@@ -139,7 +148,7 @@ describe('net changes', () => {
     expectToCross('history: many deleted keys', 'history: few deleted among many keys');
     const store = new Store();
     store.fill('/a/', 300);
-    store.fill('/b/', 200);
+    store.fill('/b/', 600);
     store.beat(7);
     store.compact();
     const changedAt = store.put('/a/00007', 'new');
@@ -152,7 +161,7 @@ describe('net changes', () => {
     );
     expect(found.slice(7)).toEqual([
       [singleAt, 'deleted', '/a/00100', 1],
-      [deletedAt, 'deleted', '/b/', 200],
+      [deletedAt, 'deleted', '/b/', 600],
       [changedAt, 'changed', '/a/00007', 1],
     ]);
     expect(store.requests.length).toBeLessThan(200);
@@ -201,7 +210,8 @@ describe('net changes', () => {
       reads.map(({ key }) => text(key)).filter((key) => key.startsWith('/sessions/')),
     );
     expect(searched.size + (page.unsearched ?? 0)).toBe(others);
-    expect(store.requests.map(({ key }) => text(key))).not.toContain(`/sessions/00${others - 2}`);
+    const located = new Set(store.requests.map(({ key }) => text(key)));
+    expect(located.size).toBeLessThan(MAX_SEARCHED_CHANGES + 20);
   });
 
   it('continue from a compaction that happens meanwhile', async () => {
@@ -246,6 +256,7 @@ describe('net changes', () => {
       else if (kind < 99) store.delete(name(at));
       else store.delete(name(at), name(at + below(20)));
     }
+    store.beat(200);
     const pages = await store.allPages();
     const entries = pages.flatMap((page) => page.entries);
     const listed = (wanted: (kind: string) => boolean) =>
@@ -267,13 +278,57 @@ describe('net changes', () => {
     const revisions = entries.map(({ revision }) => revision);
     expect(revisions).toEqual([...new Set(revisions)].sort((a, b) => b - a));
     expect(written.length).toBeGreaterThan(NET_PAGE_WRITES);
-    expect(required.length).toBeGreaterThan(NET_PAGE_DELETIONS);
+    for (const revision of new Set(store.deleted.slice(-60).map((one) => one.revision))) {
+      const keys = store.deleted.filter((one) => one.revision === revision);
+      expect(await store.changedKeys(revision)).toEqual(keys.map(({ key }) => `deleted ${key}`));
+    }
+  });
+
+  it('list every version of a rarely written key once, and only the last of a busy one', async () => {
+    const store = new Store();
+    for (let i = 0; i < 100; i++) store.put('/config/timeout');
+    store.compact();
+    const versions = [store.put('/config/timeout', 'bad')];
+    store.fill('/load/', NET_PAGE_WRITES + 50);
+    for (let i = 1; i < MAX_RARE_WRITES; i++) versions.unshift(store.put('/config/timeout', 'bad'));
+    store.beat(7 * (MAX_RARE_WRITES + 1));
+    const found = (await store.allPages({ listsEarlier: true })).flatMap(rows);
+    const revisionsOf = (name: string) =>
+      found.filter(([, , key]) => key === name).map(([revision]) => revision);
+    expect(revisionsOf('/config/timeout')).toEqual(versions);
+    expect(revisionsOf('/beat/0')).toHaveLength(1);
+  });
+
+  it('list all keys only once for all pages and the selected revision', async () => {
+    expectToCross('history: long list of keys');
+    const store = new Store();
+    const [count, deleted] = [5 * MIN_KEPT_KEYS, NET_PAGE_DELETIONS + 10];
+    store.fill('/a/', count);
+    store.fill('/b/', deleted);
+    store.compact();
+    const changedAt = store.put('/a/00007');
+    store.put('/a/00007');
+    for (let i = 0; i < deleted; i++) store.delete(`/b/${String(i).padStart(5, '0')}`);
+    const first = await store.page();
+    store.listedRows = 0;
+    const second = await store.page({ upTo: first.after, listedAt: store.revision });
+    expect([first.entries.length, second.entries.length]).toEqual([NET_PAGE_DELETIONS, 11]);
+    expect(await store.changedKeys(changedAt)).toEqual(['changed /a/00007']);
+    expect(store.listedRows).toBeLessThan(count / 4);
+  });
+
+  it('do not use the list of a cluster that has been replaced', async () => {
+    const store = new Store();
+    store.fill('/a/', MIN_KEPT_KEYS);
+    await store.page();
+    store.machine = new Machine(new MemoryStore());
+    store.fill('/b/', MIN_KEPT_KEYS);
+    expect(await store.changedKeys(2)).toEqual(['created /b/00000']);
   });
 });
 
 describe('the keys of an old revision', () => {
   it('are found without a replay, and only for the filter', async () => {
-    expectToCross('replay: long history');
     const store = new Store();
     store.fill('/a/', 3);
     store.fill('/b/', 3);
@@ -283,16 +338,13 @@ describe('the keys of an old revision', () => {
       txnRequest({ success: [...puts, deleteOp({ key: '/a/00002', rangeEnd: '/c' })] }),
     );
     const { revision } = store;
-    const find = async (filter: HistoryFilter) => {
-      const query = {
-        filter,
-        ranges: [rangeOfFilter(filter)] as const,
-        revision,
-        newest: revision + QUICK_REVISIONS,
-      };
-      const keys = await findChangedKeys({ etcd: store.etcd } as HistorySource, query, signal);
-      return keys.map(({ key, kind }) => `${kind} ${text(key)}`);
-    };
+    store.beat(200);
+    const find = (filter: HistoryFilter) => store.changedKeys(revision, filter);
+    const input = { clusterId: '', filter: filterOf('/a/', { onlyDeletions: true }), revision };
+    expect(await countOtherKeys(store.source, input, signal)).toEqual({
+      count: 5,
+      isComplete: true,
+    });
     expect(await find(filterOf('/a/'))).toEqual([
       'created /a/0000',
       'changed /a/00001',
@@ -300,7 +352,7 @@ describe('the keys of an old revision', () => {
     ]);
     expect(await find(filterOf('', { onlyDeletions: true }))).toHaveLength(4);
     expect(await find(filterOf('/b/00001', { isKey: true }))).toEqual(['deleted /b/00001']);
-    store.compact();
+    store.compact(revision);
     await expect(find(filterOf())).rejects.toMatchObject({ code: 'Compacted' });
   });
 });

@@ -19,17 +19,18 @@ import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { EMPTY_REVISION, isCompacted } from '../entry.ts';
 import type { HistorySource } from '../events.ts';
 import { listedRanges, rangeOfFilter } from '../listed-ranges.ts';
+import { chooseRareKeys, readEarlierVersions } from './earlier-versions.ts';
 import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-search.ts';
 
-/** Each page lists all keys again, so it has more entries than a replayed one. */
+/** A page takes many round trips, so it has more entries than a replayed one. */
 export const NET_PAGE_WRITES = 400;
-export const NET_PAGE_DELETIONS = 100;
-/** After this time, a page ends at its next deletion. */
-const DELETIONS_TIMEOUT_MS = 20_000;
+export const NET_PAGE_DELETIONS = 550;
+/** After this time, a page ends with its next batch of deletions. */
+const DELETIONS_TIMEOUT_MS = 15_000;
 /** A page starts again this often if a compaction removes the revisions that it reads. */
 const MAX_RESTARTS = 2;
 
-export interface NetSource extends Omit<HistorySource, 'values'> {
+export interface NetSource extends Omit<HistorySource, 'values' | 'growth'> {
   values: Pick<ValueDecoder, 'createFilter'>;
 }
 
@@ -57,7 +58,7 @@ export async function readNetPage(
 async function readPage(
   source: NetSource,
   listing: KeyListing,
-  { filter, search = { words: [] }, ...wanted }: NetInput,
+  { filter, search = { words: [] }, listsEarlier, ...wanted }: NetInput,
   bounds: HistoryBounds,
   signal: AbortSignal,
 ): Promise<HistoryPage> {
@@ -69,9 +70,15 @@ async function readPage(
   const changeFilter = await source.values.createFilter(search);
   const range = rangeOfFilter(filter);
   const listedAt = Math.min(Math.max(wanted.listedAt ?? upTo, upTo), bounds.newest);
-  const listed = await listing.list(range, listedAt);
-  const revisions = groupWrites(filter.onlyDeletions ? [] : listed, page);
+  const listed = await source.lists.list(listing, range, listedAt);
+  let revisions = groupWrites(filter.onlyDeletions ? [] : listed, page);
   let after = findPageStart(revisions, changeFilter) ?? oldest;
+  if (listsEarlier && !filter.onlyDeletions) {
+    const rare = await chooseRareKeys(listing, listed, oldest, changeFilter);
+    const earlier = await readEarlierVersions(listing, rare, { after, upTo });
+    revisions = groupWrites([...listed, ...earlier], { after, upTo });
+    after = findPageStart(revisions, changeFilter) ?? after;
+  }
 
   const kept = listed.filter(({ createRevision }) => createRevision <= upTo);
   const deletedSince = listedAt === upTo ? [] : await listing.findOthers(range, upTo, kept);
@@ -92,12 +99,17 @@ async function readPage(
   });
   const deadlineMs = clock.nowMs() + DELETIONS_TIMEOUT_MS;
   let matches = 0;
-  for await (const { revision, keys, count } of deletions) {
-    const written = revisions.get(revision)?.written ?? [];
-    revisions.set(revision, { revision, written, deleted: keys, deletedCount: count });
-    if (hasMatchingKey(keys, changeFilter)) matches += 1;
+  for await (const batch of deletions) {
+    let reached = upTo;
+    for (const { revision, keys, count } of batch) {
+      const written = revisions.get(revision)?.written ?? [];
+      revisions.set(revision, { revision, written, deleted: keys, deletedCount: count });
+      reached = revision - 1;
+      if (hasMatchingKey(keys, changeFilter)) matches += 1;
+      if (matches === NET_PAGE_DELETIONS) break;
+    }
     if (matches < NET_PAGE_DELETIONS && clock.nowMs() < deadlineMs) continue;
-    after = revision - 1;
+    after = reached;
     break;
   }
   const covered = newestFirst(revisions).filter(({ revision }) => revision > after);
@@ -106,7 +118,7 @@ async function readPage(
   return { ...page, after, entries: found.entries, ...(unsearched > 0 && { unsearched }) };
 }
 
-/** Groups the keys that were last written in a span by their revision. */
+/** Groups the versions that were written in a span by their revision. */
 function groupWrites(keys: readonly ListedKey[], span: RevisionSpan): Map<number, NetRevision> {
   const revisions = new Map<number, NetRevision & { written: ListedKey[] }>();
   for (const key of keys) {

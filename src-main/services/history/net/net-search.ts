@@ -13,7 +13,7 @@ const CONCURRENT_READS = 32;
 /** The size of a value is unknown until it has been read. This estimate makes the UI read summaries in small batches. */
 const ASSUMED_VALUE_BYTES = 64 * 1024;
 
-/** The keys that one revision wrote and that still have that version, and the keys that it is known to have deleted. */
+/** The keys that one revision is known to have written and deleted. */
 export interface NetRevision {
   revision: number;
   written: readonly ListedKey[];

@@ -1,35 +1,25 @@
 /** Finds the revisions at which keys were deleted, by bisection. Keys that were deleted together share every read. */
-import { successor } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
-import { mapInParallel } from '../../shared/parallel.ts';
-import { type KeyListing, keyOf, type ListedKey } from './key-listing.ts';
+import type { KeyListing, PlacedKey } from './key-listing.ts';
 
 /** This many keys are bisected together. That takes one round of concurrent reads for each halving of the span. */
-const FEW_KEYS = 128;
-/** Keys that are at most this many positions apart are read as one range. */
-const MAX_GAP = 16;
-const CONCURRENT_READS = 64;
-
-export interface DeletedKey extends ListedKey {
-  /** The key's index among all keys of the range at the start of the span. */
-  position: number;
-}
+const FEW_KEYS = 512;
 
 export interface Deletion {
   revision: number;
   /** In order. */
-  keys: DeletedKey[];
+  keys: PlacedKey[];
 }
 
-/** Yields the deletions newest first. The keys are sorted, exist at `span.after`, and are gone at `span.upTo`. */
+/** Yields the deletions in batches, newest first. The keys are sorted, exist at `span.after`, and are gone at `span.upTo`. */
 export async function* findDeletions(
   listing: KeyListing,
-  keys: DeletedKey[],
+  keys: PlacedKey[],
   span: RevisionSpan,
-): AsyncGenerator<Deletion, undefined> {
+): AsyncGenerator<Deletion[], undefined> {
   if (!crosses('history: many deleted keys', keys.length > FEW_KEYS)) {
-    yield* await bisect(listing, keys, span);
+    if (keys.length > 0) yield await bisect(listing, keys, span);
     return;
   }
   // Many keys are usually one deletion, so they are read only around the revision of one of them.
@@ -38,13 +28,13 @@ export async function* findDeletions(
   const [newer, rest] = await partition(listing, keys, revision);
   yield* findDeletions(listing, newer, { after: revision, upTo: span.upTo });
   const [same, older] = await partition(listing, rest, revision - 1);
-  yield { revision, keys: same };
+  yield [{ revision, keys: same }];
   yield* findDeletions(listing, older, { after: span.after, upTo: revision - 1 });
 }
 
 async function bisect(
   listing: KeyListing,
-  keys: DeletedKey[],
+  keys: PlacedKey[],
   { after, upTo }: RevisionSpan,
 ): Promise<Deletion[]> {
   if (keys.length === 0) return [];
@@ -61,29 +51,9 @@ async function bisect(
 /** Returns the keys that still exist at a revision, and the others. */
 async function partition(
   listing: KeyListing,
-  keys: readonly DeletedKey[],
+  keys: readonly PlacedKey[],
   revision: number,
-): Promise<[DeletedKey[], DeletedKey[]]> {
-  const found = await mapInParallel(toRuns(keys), CONCURRENT_READS, async (run) => {
-    const [first, last] = [run[0], run.at(-1)] as [DeletedKey, DeletedKey];
-    if (run.length === 1) return (await listing.has(first, revision)) ? run : [];
-    const range = { key: keyOf(first.name), end: successor(keyOf(last.name)) };
-    const listed = await listing.list(range, revision);
-    const created = new Map(listed.map(({ name, createRevision }) => [name, createRevision]));
-    return run.filter(({ name, createRevision }) => created.get(name) === createRevision);
-  });
-  const existing = new Set(found.flat());
-  return [[...existing], keys.filter((key) => !existing.has(key))];
-}
-
-/** Groups neighbouring keys. */
-function toRuns(keys: readonly DeletedKey[]): DeletedKey[][] {
-  const runs: DeletedKey[][] = [];
-  let previous = Number.NEGATIVE_INFINITY;
-  for (const key of keys) {
-    if (key.position - previous > MAX_GAP) runs.push([]);
-    runs.at(-1)?.push(key);
-    previous = key.position;
-  }
-  return runs;
+): Promise<[PlacedKey[], PlacedKey[]]> {
+  const versions = await listing.reread(keys, revision);
+  return [keys.filter((_, i) => versions[i]), keys.filter((_, i) => !versions[i])];
 }

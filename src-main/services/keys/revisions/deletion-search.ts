@@ -1,19 +1,26 @@
+import { successor } from '#base/bytes.ts';
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { revisionNow } from '../keys.ts';
 import { type ReplayPlan, replay } from './replay.ts';
 import { CHEAP_REVISIONS } from './replay-cost.ts';
-import { estimateReplay, guardReplay, type ReplayOptions } from './replay-guard.ts';
+import {
+  type CheapReplay,
+  estimateReplay,
+  guardReplay,
+  planCheapReplay,
+  type ReplayOptions,
+} from './replay-guard.ts';
+import { ANY_RANGE_REVISIONS } from './replay-meter.ts';
 
-/** A search for deletions stops after this time and is reported as incomplete. */
-const SEARCH_TIMEOUT_MS = 15_000;
+/** A search has this much time for each revision, within these bounds. */
+const TIMEOUT = { perRevisionMs: 0.3, minMs: 15_000, maxMs: 60_000 };
 /**
- * How many of the newest revisions are searched. etcd sends a watch 1,000 revisions at a time, so more would take too
- * long. History is replayed oldest first, so a search that times out lacks the newest deletions, and a shorter one
- * follows.
+ * History is replayed oldest first, so a search that ends early lacks the newest deletions, and a shorter one follows.
+ * The last attempt covers this many revisions.
  */
-const SEARCHED_REVISIONS = [50_000, 2_000];
+const LAST_ATTEMPT_REVISIONS = 2_000;
 
 export interface Replayed {
   /** The history before this revision is lost; 0 if nothing was compacted. */
@@ -30,8 +37,8 @@ export interface SearchOptions extends ReplayOptions {
 }
 
 /**
- * Reports the newest deletions in a range, oldest first, back to the compact revision. It replays the history to a
- * watch that filters out puts. The server has to read the whole history, so this runs only at the user's request.
+ * Reports the newest deletions in a range, oldest first, as far back as a replay of that range is cheap.
+ * The server has to read the whole history, so this runs only at the user's request.
  * Throws Expensive.
  */
 export async function replayDeletions(
@@ -42,8 +49,11 @@ export async function replayDeletions(
   clock: Clock = systemClock,
 ): Promise<Replayed> {
   const newest = await revisionNow(etcd, range.key, options);
-  const firsts = SEARCHED_REVISIONS.map((n) => Math.max(1, newest - n));
-  const span = { key: range.key, from: Math.min(...firsts), newest };
+  const newestOnly = (n: number): CheapReplay => ({ after: Math.max(0, newest - n) });
+  const anyRange = newestOnly(ANY_RANGE_REVISIONS);
+  const attempts =
+    newest > LAST_ATTEMPT_REVISIONS ? [anyRange, newestOnly(LAST_ATTEMPT_REVISIONS)] : [anyRange];
+  const span = { key: range.key, from: anyRange.after + 1, newest };
   const plan: Omit<ReplayPlan, 'from'> = {
     range,
     last: newest,
@@ -54,25 +64,32 @@ export async function replayDeletions(
     signal: options.signal,
     policy: options.policy,
   };
-  if (!options.mayShorten) {
-    return guardReplay(etcd, span, options, (source) => search(source, plan, firsts));
+  if (options.mayShorten) {
+    const isCheap = (await estimateReplay(etcd, span, options)) === null;
+    return search(etcd, plan, isCheap ? attempts : [newestOnly(CHEAP_REVISIONS)]);
   }
-  const isCheap = (await estimateReplay(etcd, span, options)) === null;
-  return search(etcd, plan, isCheap ? firsts : [newest - CHEAP_REVISIONS + 1]);
+  return guardReplay(etcd, span, options, async (source) => {
+    const ranges = [{ key: range.key, end: range.rangeEnd ?? successor(range.key) }] as const;
+    const wanted = { ranges, after: 0, upTo: newest, newest, onlyDeletions: true };
+    const longest = anyRange.after > 0 ? await planCheapReplay(source, wanted, options) : anyRange;
+    return search(source, plan, longest.after < anyRange.after ? [longest, ...attempts] : attempts);
+  });
 }
 
-/** Searches from each of these revisions in turn, until a search ends in time. */
+/** Makes each attempt in turn, until one reaches the newest revision. */
 async function search(
   etcd: EtcdConnection,
   plan: Omit<ReplayPlan, 'from'>,
-  firsts: readonly number[],
+  attempts: readonly CheapReplay[],
 ): Promise<Replayed> {
   let compactedAt = 0;
-  for (const first of new Set(firsts)) {
-    const deadline = plan.clock.nowMs() + SEARCH_TIMEOUT_MS;
+  for (const { after, meter } of attempts) {
+    const first = after + 1;
+    const neededMs = Math.max(TIMEOUT.minMs, (plan.last - after) * TIMEOUT.perRevisionMs);
+    const deadline = plan.clock.nowMs() + Math.min(TIMEOUT.maxMs, neededMs);
     const run = () => {
       const timeoutMs = deadline - plan.clock.nowMs();
-      return replay(etcd, { ...plan, timeoutMs, from: Math.max(first, compactedAt) });
+      return replay(etcd, { ...plan, meter, timeoutMs, from: Math.max(first, compactedAt) });
     };
     let end = await run();
     for (; end.kind === 'compacted'; end = await run()) compactedAt = end.revision;

@@ -1,5 +1,5 @@
 /** Lists the keys of a range at one revision without their values, and finds the further keys of an earlier revision. */
-import type { KeyRange } from '#base/bytes.ts';
+import { type KeyRange, successor } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
 import { intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -19,6 +19,9 @@ export interface ListingLimits {
 const LIMITS: ListingLimits = { countedKeys: 25_000, listedKeys: 400 };
 const PARTS_PER_SPLIT = 8;
 const CONCURRENT_READS = 8;
+const CONCURRENT_SMALL_READS = 64;
+/** Keys that are at most this many positions apart are read as one range. */
+const MAX_GAP = 16;
 /** etcd's default quota, for a server that does not report its size. */
 const ASSUMED_STORE_BYTES = 2 * 1024 ** 3;
 
@@ -29,6 +32,11 @@ export interface ListedKey {
   createRevision: number;
   modRevision: number;
   version: number;
+}
+
+export interface PlacedKey extends ListedKey {
+  /** The key's index in a list of its range, which shows whether two keys are neighbours. */
+  position: number;
 }
 
 /** A range with the keys that it is known to have, which are those from index `first` up to, but without, `last`. */
@@ -48,7 +56,7 @@ export function byName(a: ListedKey, b: ListedKey): number {
 /** Reads past revisions of one cluster, as if it had only the keys of some ranges. Every method throws Compacted if the revision is gone. */
 export class KeyListing {
   readonly #etcd: EtcdConnection;
-  readonly #spans: readonly Span[];
+  readonly spans: readonly Span[];
   readonly #signal: AbortSignal;
   readonly #limits: ListingLimits;
   #loadedBytes: Promise<number | undefined> | undefined;
@@ -60,7 +68,7 @@ export class KeyListing {
     limits: ListingLimits = LIMITS,
   ) {
     this.#etcd = etcd;
-    this.#spans = ranges.map(({ key, end }) => toSpan(key, end));
+    this.spans = ranges.map(({ key, end }) => toSpan(key, end));
     this.#signal = signal;
     this.#limits = limits;
   }
@@ -73,11 +81,34 @@ export class KeyListing {
     return lists.flat();
   }
 
-  /** Returns whether this life of a key includes a revision. */
-  async has({ name, createRevision }: ListedKey, revision: number): Promise<boolean> {
+  /** Returns the version that this life of a key had at a revision, if the life includes it. */
+  async versionAt(
+    { name, createRevision }: ListedKey,
+    revision: number,
+  ): Promise<ListedKey | undefined> {
     const request = { key: keyOf(name), revision, keysOnly: true, serializable: true };
-    const { kvs } = await this.#etcd.range(request, this.#callOptions);
-    return kvs[0]?.createRevision === createRevision;
+    const [kv] = (await this.#etcd.range(request, this.#callOptions)).kvs;
+    if (kv?.createRevision !== createRevision) return undefined;
+    return { name, createRevision, modRevision: kv.modRevision, version: kv.version };
+  }
+
+  /** Like `versionAt`, for many keys in order. Neighbours share a request. */
+  async reread(keys: readonly PlacedKey[], revision: number): Promise<(ListedKey | undefined)[]> {
+    const found = await mapInParallel(
+      groupNeighbours(keys),
+      CONCURRENT_SMALL_READS,
+      async (group) => {
+        const [first, last] = [group[0], group.at(-1)] as [PlacedKey, PlacedKey];
+        if (group.length === 1) return [await this.versionAt(first, revision)];
+        const range = { key: keyOf(first.name), end: successor(keyOf(last.name)) };
+        const listed = new Map((await this.list(range, revision)).map((key) => [key.name, key]));
+        return group.map(({ name, createRevision }) => {
+          const key = listed.get(name);
+          return key?.createRevision === createRevision ? key : undefined;
+        });
+      },
+    );
+    return found.flat();
   }
 
   async count(range: KeyRange, revision: number): Promise<number> {
@@ -124,7 +155,7 @@ export class KeyListing {
   }
 
   #clip({ key, end }: KeyRange): KeyRange[] {
-    return intersect(this.#spans, [toSpan(key, end)]).map((span) => ({
+    return intersect(this.spans, [toSpan(key, end)]).map((span) => ({
       key: Buffer.from(span.start),
       end: Buffer.from(span.end ?? FIRST_KEY),
     }));
@@ -156,6 +187,27 @@ export class KeyListing {
     ]);
     return loadsValues ? (databaseBytes ?? ASSUMED_STORE_BYTES) : undefined;
   }
+}
+
+export function groupNeighbours(keys: readonly PlacedKey[]): PlacedKey[][] {
+  const groups: PlacedKey[][] = [];
+  let previous = Number.NEGATIVE_INFINITY;
+  for (const key of keys) {
+    if (key.position - previous > MAX_GAP) groups.push([]);
+    groups.at(-1)?.push(key);
+    previous = key.position;
+  }
+  return groups;
+}
+
+/** Returns the keys of a list that pass a test, with their positions. */
+export function placeKeys(
+  keys: readonly ListedKey[],
+  passes: (key: ListedKey) => boolean,
+): PlacedKey[] {
+  const placed: PlacedKey[] = [];
+  for (const [position, key] of keys.entries()) if (passes(key)) placed.push({ ...key, position });
+  return placed;
 }
 
 /** Divides a part at its known keys into at most this many parts, which cover it completely. */

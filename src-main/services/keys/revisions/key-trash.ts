@@ -1,19 +1,25 @@
-import { prefixEnd } from '#base/bytes.ts';
-import type { Clock } from '#base/clock.ts';
+import { type KeyRange, prefixEnd } from '#base/bytes.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { type DeletedKey, type KeyTrash, MAX_TRASH } from '#contract/keys/trash.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { KeyLookup } from '../key-lookup.ts';
-import { FIRST_KEY } from '../keys.ts';
+import { KeyLookup, nameOf } from '../key-lookup.ts';
+import { FIRST_KEY, revisionNow } from '../keys.ts';
 import { replayDeletions } from './deletion-search.ts';
+import { historyBounds } from './history-bounds.ts';
+import { KeyListing, keyOf } from './key-listing.ts';
+import { findNetDeletions } from './net-deletions.ts';
 import type { ReplayOptions } from './replay-guard.ts';
+import { ANY_RANGE_REVISIONS } from './replay-meter.ts';
 
 /** Deleted keys held in memory during the replay. The oldest deletions are dropped first. */
 const MAX_REMEMBERED = 20_000;
 /** Keys per lookup. */
 const LOOK_UPS = 128;
+/** After this time, the search by lists ends with its next result. */
+const LISTS_TIMEOUT_MS = 15_000;
 
 /** Returns the deleted keys below a prefix, newest deletion first. Keys that exist again are omitted. */
 export async function keyTrash(
@@ -50,6 +56,17 @@ export async function keyTrash(
     return replayDeletions(etcd, { key }, remember, { ...options, policy: withoutCopy }, clock);
   });
   const newest = [...deleted.values()].filter((one) => one.deletedRevision >= since).reverse();
+  // A server that was too slow for the usual span is spared the lists.
+  const isCut =
+    since > Math.max(1, compactedAt) &&
+    (await revisionNow(etcd, key, options)) - since + 1 >= ANY_RANGE_REVISIONS;
+  if (isCut && newest.length <= MAX_TRASH) {
+    const range = { key, end: below.rangeEnd };
+    const known = new Set(newest.map((one) => nameOf(one.key)));
+    // The result is marked as incomplete in any case, so a failure must not hide the replayed deletions.
+    const older = await findOlder(etcd, range, since - 1, options, clock).catch(() => []);
+    for (const one of older) if (!known.has(nameOf(one.key))) newest.push(one);
+  }
   const lookup = new KeyLookup(etcd, { keysOnly: true });
   const keys: DeletedKey[] = [];
   let at = 0;
@@ -68,4 +85,29 @@ export async function keyTrash(
     compactedAt,
     isComplete: isComplete && isWhole && isAll,
   };
+}
+
+/** Finds deletions up to a revision from lists of keys, newest first. It can miss a key that lived only briefly. */
+async function findOlder(
+  etcd: EtcdConnection,
+  range: KeyRange,
+  upTo: number,
+  { signal = new AbortController().signal }: ReplayOptions,
+  clock: Clock = systemClock,
+): Promise<DeletedKey[]> {
+  const listing = new KeyListing(etcd, [range], signal);
+  const { compactedAt } = await historyBounds(etcd, null, { signal }, range.key);
+  const remaining = await listing.list(range, upTo);
+  const query = { range, remaining, after: Math.max(1, compactedAt), upTo };
+  const deadlineMs = clock.nowMs() + LISTS_TIMEOUT_MS;
+  const found = new Map<string, DeletedKey>();
+  for await (const batch of findNetDeletions(listing, { ...query, select: (keys) => keys })) {
+    for (const { revision, keys } of batch) {
+      for (const { name } of keys) {
+        if (!found.has(name)) found.set(name, { key: keyOf(name), deletedRevision: revision });
+      }
+    }
+    if (found.size > MAX_TRASH || clock.nowMs() > deadlineMs) break;
+  }
+  return [...found.values()];
 }

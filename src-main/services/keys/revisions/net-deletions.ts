@@ -6,9 +6,17 @@ import { type KeyRange, prefixEnd } from '#base/bytes.ts';
 import { firstIndex } from '#base/first-index.ts';
 import { sharedFolder } from '#common/keys/folders.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
+import { mapInParallel } from '../../shared/parallel.ts';
 import { nameOf } from '../key-lookup.ts';
-import { type DeletedKey, type Deletion, findDeletions } from './deletion-revisions.ts';
-import { byName, type KeyListing, keyOf, type ListedKey } from './key-listing.ts';
+import { type Deletion, findDeletions } from './deletion-revisions.ts';
+import {
+  byName,
+  type KeyListing,
+  keyOf,
+  type ListedKey,
+  type PlacedKey,
+  placeKeys,
+} from './key-listing.ts';
 
 /** The distance between the two newest samples, in revisions. It doubles from there. */
 const FIRST_STEP = 4_000;
@@ -16,9 +24,10 @@ const FIRST_STEP = 4_000;
 const LAST_STEP = 64;
 /** Keys are often created together, so one sample is the revision by which this share of the remaining keys existed. */
 const CREATED_SHARE = 0.99;
+const CONCURRENT_COUNTS = 16;
 
 export interface NetDeletion extends Deletion {
-  /** The number of keys that the revision deleted. It exceeds `keys` if their folder gained keys after the sample. */
+  /** The revision deleted at least this many keys. It exceeds `keys` if their folder gained keys after the sample. */
   count: number;
 }
 
@@ -27,26 +36,26 @@ interface DeletionQuery extends RevisionSpan {
   /** The keys of the range at `upTo`. */
   remaining: readonly ListedKey[];
   /** Returns those of a sample's deleted keys whose revisions are wanted. */
-  select(keys: DeletedKey[]): DeletedKey[];
+  select(keys: PlacedKey[]): PlacedKey[];
 }
 
-/** Yields the deletions newest first. */
+/** Yields the deletions in batches, newest first. */
 export async function* findNetDeletions(
   listing: KeyListing,
   { range, remaining, select, ...span }: DeletionQuery,
-): AsyncGenerator<NetDeletion, undefined> {
+): AsyncGenerator<NetDeletion[], undefined> {
   let known = remaining;
   let { upTo } = span;
   for (const after of sampleRevisions(span, remaining)) {
     const kept = known.filter(({ createRevision }) => createRevision <= after);
     const deleted = new Set(await listing.findOthers(range, after, kept));
     known = deleted.size === 0 ? kept : [...kept, ...deleted].sort(byName);
-    const placed: DeletedKey[] = [];
-    for (const [position, key] of deleted.size === 0 ? [] : known.entries()) {
-      if (deleted.has(key)) placed.push({ ...key, position });
-    }
-    for await (const deletion of findDeletions(listing, select(placed), { after, upTo })) {
-      yield { ...deletion, count: await countDeleted(listing, deletion, known, range) };
+    const placed = deleted.size === 0 ? [] : placeKeys(known, (key) => deleted.has(key));
+    for await (const batch of findDeletions(listing, select(placed), { after, upTo })) {
+      yield await mapInParallel(batch, CONCURRENT_COUNTS, async (deletion) => ({
+        ...deletion,
+        count: await countDeleted(listing, deletion, known, range),
+      }));
     }
     upTo = after;
   }
@@ -59,6 +68,10 @@ export function sampleRevisions(
 ): number[] {
   const created = Float64Array.from(keys, ({ createRevision }) => createRevision).sort();
   const samples = [after, created[Math.floor(CREATED_SHARE * created.length)] ?? after];
+  // A short span is read to find the start of a run of deletions, whose keys may have been created just before.
+  if (upTo - after <= FIRST_STEP) {
+    for (let step = 1; step < upTo - after; step *= 4) samples.push(upTo - step);
+  }
   for (let at = upTo, step = FIRST_STEP; at - after > LAST_STEP; step *= 2) {
     at = Math.max(at - step, Math.ceil((after + at) / 2));
     samples.push(at);
@@ -73,7 +86,7 @@ async function countDeleted(
   known: readonly ListedKey[],
   range: KeyRange,
 ): Promise<number> {
-  const [first, last] = [keys[0], keys.at(-1)] as [DeletedKey, DeletedKey];
+  const [first, last] = [keys[0], keys.at(-1)] as [PlacedKey, PlacedKey];
   const folder = Buffer.from(sharedFolder(keyOf(first.name), keyOf(last.name)));
   const name = nameOf(folder);
   const start = firstIndex(0, known.length, (i) => (known[i] as ListedKey).name >= name);

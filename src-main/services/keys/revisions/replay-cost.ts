@@ -1,9 +1,10 @@
 /**
  * Bounds what a replay of the history costs the server.
  *
- * etcd serves a watch from an old revision in rounds of 1,000 revisions. Each round decodes every version from the
- * watch's position to the current revision, and blocks writes meanwhile. It keeps the versions of the watched keys in
- * memory, even if a filter then drops them, and etcd 3.6 keeps those of all keys. Closing the watch early saves nothing.
+ * etcd serves a watch from an old revision in rounds, one for every 1,000 revisions that changed a watched key. Each
+ * round decodes every version from the watch's position to the current revision, and blocks writes meanwhile. It keeps
+ * the versions of the watched keys in memory, even if a filter then drops them, and etcd 3.6 keeps those of all keys.
+ * Closing the watch early saves only the later rounds.
  */
 import { crosses } from '#base/threshold.ts';
 import { MaintenanceService } from '#proto/etcd/rpc.ts';
@@ -16,10 +17,8 @@ export const MAX_REVISION_BYTES = 1.5 * MIB;
 /** This many of the newest revisions may always be replayed. It must exceed History's first window. */
 export const CHEAP_REVISIONS = 128;
 const CHEAP_BYTES = CHEAP_REVISIONS * MAX_REVISION_BYTES;
-/** The CPU time of a replay grows with the square of its revisions, so a longer one is expensive at any size. */
-const MAX_REVISIONS = 200_000;
-/** The rounds of a replay of this many revisions take etcd under a second, and delay a write by tens of milliseconds. */
-export const QUICK_REVISIONS = 12_500;
+/** A single round over more revisions blocks writes for about half a second, so it is expensive for any range. */
+export const MAX_REVISIONS = 200_000;
 /** etcd's peak memory for each byte that it replays. 1 GB of large values has needed 2.2 GiB, and the rest is a margin. */
 const MEMORY_PER_BYTE = 3;
 

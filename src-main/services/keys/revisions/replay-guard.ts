@@ -1,4 +1,5 @@
 /** Decides whether a replay of the history is safe for the server, and what happens if it is not. */
+import type { KeyRange } from '#base/bytes.ts';
 import { systemClock } from '#base/clock.ts';
 import { CodedError, errorText } from '#base/errors.ts';
 import { crosses } from '#base/threshold.ts';
@@ -7,18 +8,25 @@ import { historyMessage } from '#messages/history.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
 import { Backoff, classifyError, pause } from '#remote/retry-policy.ts';
+import { REVISIONS_PER_ROUND } from '#remote/watch/watch-catch-up.ts';
 import { failure } from '../../shared/errors.ts';
-import { revisionNow } from '../keys.ts';
+import { FIRST_KEY, revisionNow } from '../keys.ts';
 import { historyBounds } from './history-bounds.ts';
+import { KeyListing } from './key-listing.ts';
 import {
   boundCost,
   CHEAP_REVISIONS,
   loadsAllHistory,
-  QUICK_REVISIONS,
+  MAX_REVISIONS,
   type ReplayCost,
   readStoreSize,
 } from './replay-cost.ts';
+import { ANY_RANGE_REVISIONS, ReplayMeter } from './replay-meter.ts';
 import type { ReplayPolicy, StoreCopy } from './replay-policy.ts';
+import { SMALL_DATABASE_BYTES } from './store-growth.ts';
+
+/** A range with more keys may have been loaded in large transactions, which a replay would receive in one response. */
+const MAX_METERED_KEYS = 10_000;
 
 /** The revisions from `from` to the current one, which a replay loads however early it stops. */
 export interface ReplaySpan {
@@ -100,12 +108,73 @@ export async function estimateReplay(
   return boundCost(newest - Math.max(from, compactedAt) + 1, databaseBytes);
 }
 
-/** Returns whether a replay is slow even if its values are small. It matters to a job that has a quicker method. */
-export async function isLongReplay(
+export interface WantedReplay {
+  ranges: readonly [KeyRange, ...KeyRange[]];
+  /** The replay would cover the revisions above `after`, up to and including `upTo`. */
+  after: number;
+  upTo: number;
+  newest: number;
+  onlyDeletions: boolean;
+  /** Returns a revision after which few bytes are known to have been written, or infinity. */
+  findCheapStart?: () => Promise<number>;
+}
+
+export interface CheapReplay {
+  /** The replay may start after this revision. It is `upTo` if no part of the span is cheap. */
+  after: number;
+  /** If set, the replay is cheap only while this meter stays within its limit. */
+  meter?: ReplayMeter | undefined;
+}
+
+/**
+ * Decides how much of a span can be replayed without asking the user, for a job that has another method for the rest.
+ * The memory bound limits the start, and the meter limits the rounds, which depend on how busy the ranges were.
+ */
+export async function planCheapReplay(
   etcd: EtcdConnection,
-  { from, newest }: Pick<Required<ReplaySpan>, 'from' | 'newest'>,
+  wanted: WantedReplay,
+  options: CallOptions,
+): Promise<CheapReplay> {
+  const { ranges, upTo, newest, onlyDeletions } = wanted;
+  const isRecent = newest - wanted.after <= CHEAP_REVISIONS;
+  if (isRecent || !(await loadsAllHistory(etcd))) return { after: wanted.after };
+  const after = Math.min(upTo, await findSafeStart(etcd, wanted, options));
+  if (upTo - after <= REVISIONS_PER_ROUND) return { after };
+  const anyRangeAfter = newest - ANY_RANGE_REVISIONS;
+  const isLong =
+    crosses('replay: long history', after < anyRangeAfter) &&
+    (await historyBounds(etcd, null, options, ranges[0].key)).compactedAt < anyRangeAfter;
+  if (onlyDeletions && !isLong) return { after };
+  if (await isTooLargeToMeter(etcd, wanted, options)) return { after: upTo };
+  // Every revision changes some key, so no meter is needed to see that all keys are busy.
+  const isAllKeys = ranges[0].key.equals(FIRST_KEY) && ranges[0].end.equals(FIRST_KEY);
+  return isAllKeys && isLong ? { after: upTo } : { after, meter: new ReplayMeter(newest) };
+}
+
+/** Returns the oldest wanted revision after which a replay stays within the memory bound, or infinity. */
+export async function findSafeStart(
+  etcd: EtcdConnection,
+  { ranges: [{ key }], after: wanted, newest, findCheapStart }: WantedReplay,
+  options: CallOptions,
+): Promise<number> {
+  const isSafe = async (after: number): Promise<boolean> =>
+    (await estimateReplay(etcd, { key, from: after + 1, newest }, options)) === null;
+  if (newest - wanted <= CHEAP_REVISIONS) return wanted;
+  const observed = (await findCheapStart?.()) ?? Number.POSITIVE_INFINITY;
+  if (observed <= wanted || (await isSafe(wanted))) return wanted;
+  const latest = newest - MAX_REVISIONS;
+  return latest > wanted && (await isSafe(latest)) ? latest : observed;
+}
+
+async function isTooLargeToMeter(
+  etcd: EtcdConnection,
+  { ranges, newest }: WantedReplay,
+  { signal = new AbortController().signal }: CallOptions,
 ): Promise<boolean> {
-  return crosses('replay: long history', newest - from >= QUICK_REVISIONS) && loadsAllHistory(etcd);
+  const { databaseBytes } = await readStoreSize(etcd, { signal });
+  if (databaseBytes !== null && databaseBytes <= SMALL_DATABASE_BYTES) return false;
+  const all = { key: FIRST_KEY, end: FIRST_KEY };
+  return (await new KeyListing(etcd, ranges, signal).count(all, newest)) > MAX_METERED_KEYS;
 }
 
 export function refusalOfLong(revisions: number): Error {

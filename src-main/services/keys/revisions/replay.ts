@@ -17,6 +17,7 @@ import { failure } from '../../shared/errors.ts';
 import { FIRST_KEY } from '../keys.ts';
 import { isGrpcProxy, unsharedRange, type WatchedRange } from './proxy-range.ts';
 import { boundCost, loadsAllHistory, readStoreSize } from './replay-cost.ts';
+import type { ReplayMeter } from './replay-meter.ts';
 import type { ReplayPolicy } from './replay-policy.ts';
 
 /** By default a replay has this much time, and more for each revision. */
@@ -26,7 +27,10 @@ const TICK_MS = 50;
 /** A replay resumes this many times for each member without receiving an event. */
 const MAX_CUTS = 6;
 
-/** `quiet`: a proxy stopped sending. `late`: the time is up. `compacted`: the history before `revision` is lost. */
+/**
+ * `quiet`: a proxy stopped sending. `late`: the time is up, or the meter has reached its limit. `compacted`: the history
+ * before `revision` is lost.
+ */
 export type ReplayEnd =
   { kind: 'done' | 'quiet' | 'late' } | { kind: 'compacted'; revision: number };
 
@@ -35,6 +39,8 @@ export interface ReplayPlan {
   from: number;
   last: number;
   only?: 'delete' | undefined;
+  /** Ends the replay of a range that proves busy. It must see the puts too, so the server does not apply `only`. */
+  meter?: ReplayMeter | undefined;
   /** The incomplete ends that are returned instead of thrown. */
   accepts?: readonly Exclude<ReplayEnd['kind'], 'done'>[];
   policy: ReplayPolicy | undefined;
@@ -151,7 +157,8 @@ class Replay {
   }
 
   #watchOptions(): WatchOptions {
-    const { range, from: startRevision, last, only, policy, pace } = this.#plan;
+    const { range, from: startRevision, last, meter, policy, pace } = this.#plan;
+    const only = meter ? undefined : this.#plan.only;
     const { key, rangeEnd = Buffer.alloc(0) } = range;
     const check = async (from: number, reported: number): Promise<number> => {
       await this.#failIfExpensive(from, reported);
@@ -175,11 +182,14 @@ class Replay {
   }
 
   #onEvents(events: readonly Event[]): void {
-    const { last, onEvent, pace, clock } = this.#plan;
+    const { last, only, meter, onEvent, pace, clock } = this.#plan;
     this.#failures = { cut: 0, unserved: 0 };
     if (pace) this.#elapsedMs = 0;
     for (const { kv, type } of events) {
-      if (kv !== undefined && kv.modRevision <= last) onEvent(kv, type === Event_EventType.DELETE);
+      if (kv === undefined || kv.modRevision > last) continue;
+      const isDeletion = type === Event_EventType.DELETE;
+      meter?.add(kv);
+      if (isDeletion || !(meter && only)) onEvent(kv, isDeletion);
     }
     const pauseMs = pace?.(this.position) ?? 0;
     if (pauseMs > 0) {
@@ -191,6 +201,7 @@ class Replay {
       });
     }
     this.#endIfComplete();
+    if (meter?.isBusy) this.#end({ kind: 'late' });
   }
 
   /** The watch itself would reconnect forever. */

@@ -29,8 +29,9 @@ export function growthEvidence(
   };
 }
 
-function writerOf({ earlier, targets, gaps }: WriteSample): GrowthEvidence['writer'] {
-  const top = earlier ?? targets[0];
+function writerOf({ earlier, targets, gaps, beforeAlarm }: WriteSample): GrowthEvidence['writer'] {
+  // During the alarm, a watch sees only deletions.
+  const top = earlier ?? (beforeAlarm === undefined ? targets[0] : undefined);
   // The keys that a restricted user cannot see may receive more.
   if (top === undefined || top.kind === 'rest' || gaps.includes('restricted')) return null;
   if (top.bytesPerSecond < MIN_BYTES_PER_SECOND) return null;

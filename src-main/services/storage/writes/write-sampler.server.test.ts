@@ -16,8 +16,8 @@ import { MAX_SAMPLED_BYTES } from './bounded-watch.ts';
 
 const KIB = 1024;
 
-async function start() {
-  const member = await startMember(ANY_ENGINE);
+async function start(flags: string[] = []) {
+  const member = await startMember(ANY_ENGINE, flags);
   const etcd = new EtcdConnection([member.clientUrl]);
   const dir = tempDir();
   const app = await openApp(dir);
@@ -150,3 +150,22 @@ describe('a sample', inFull, () => {
     },
   );
 });
+
+it.each([0, 200])(
+  'names the last writer of a full database, %i deletions after the alarm',
+  async (deletions) => {
+    const { etcd, client, put, connect } = await start([`--quota-backend-bytes=${4 * KIB * KIB}`]);
+    const sessions = Array.from({ length: deletions }, (_, i) => `/sessions/${i}`);
+    await Promise.all(sessions.map((key) => put(key, 10)));
+    const fill = async () => {
+      for (;;) await Promise.all([put('/app/heartbeat', 10), put(upload(), 48 * KIB)]);
+    };
+    await expect(fill()).rejects.toMatchObject({ code: 'NoSpace' });
+    await Promise.all(sessions.map((key) => etcd.deleteRange({ key: Buffer.from(key) })));
+    const { clusterId, sample } = await connect();
+    const { items } = client.open('storage.follow', { clusterId });
+    await until('the alarm', () => items.some(({ alarms }) => alarms.length > 0));
+    const [top] = (await sample()).beforeAlarm ?? [];
+    expect([text(top?.key), top?.share]).toEqual(['/app/uploads/', expect.closeTo(1, 1)]);
+  },
+);

@@ -2,7 +2,7 @@
 import { type Clock, sleep } from '#base/clock.ts';
 import { untilAborted } from '#base/until-aborted.ts';
 import { contains, type Span } from '#common/users/spans.ts';
-import type { SampleGap, WriteSample } from '#contract/storage/writes.ts';
+import type { PastTarget, SampleGap, WriteSample } from '#contract/storage/writes.ts';
 import { storageMessage } from '#messages/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { FIRST_KEY, revisionNow } from '../../keys/keys.ts';
@@ -10,6 +10,7 @@ import { readStoreSize } from '../../keys/revisions/replay-cost.ts';
 import { failure } from '../../shared/errors.ts';
 import type { ClusterAccess } from '../../users/access.ts';
 import { BoundedWatch } from './bounded-watch.ts';
+import { rankLastWrites } from './last-writes.ts';
 import { findRecentBurst, type StorePoint } from './recent-burst.ts';
 import { covers } from './write-tally.ts';
 
@@ -21,12 +22,16 @@ const OVERDUE_MS = 10_000;
 const MAX_WATCHES = 32;
 /** A sample names its targets in later ones and in the plan for this long. */
 const REMEMBERED_MS = 300_000;
+/** Deletions still take a little space during a NOSPACE alarm. */
+const MAX_ALARM_GROWTH_BYTES = 256 * 1024;
 const ALL_KEYS: Span = { start: FIRST_KEY, end: null };
 
 export interface SamplerSources {
   etcd: EtcdConnection;
   clock: Clock;
   wallClockMs(): number;
+  /** Returns whether the cluster has a NOSPACE alarm. */
+  isFull(): boolean;
   /** Returns the recent sizes, oldest first. */
   points(): StorePoint[];
   access: ClusterAccess;
@@ -87,7 +92,14 @@ export class WriteSampler {
       const start = burst?.before ?? { ...end, revision, atMs: openedAtMs };
       const fromRevision = burst?.fromRevision ?? revision + 1;
       let sample: WriteSample | undefined;
+      let lastWrites: Promise<void> | undefined;
+      const past: Pick<WriteSample, 'beforeAlarm'> = {};
       while (!sample?.isDone) {
+        if (this.#sources.isFull()) {
+          lastWrites ??= this.#rankLastWrites(previous, spans, signal).then((targets) => {
+            past.beforeAlarm = targets;
+          });
+        }
         const leftMs = openedAtMs + durationMs - wallClockMs();
         await untilAborted(sleep(Math.min(STEP_MS, leftMs), clock), signal);
         const earlier = end;
@@ -108,7 +120,8 @@ export class WriteSampler {
         } else {
           const measured = measure(watch, { start, end, fromRevision, isBehind, isRestricted });
           const isDone = leftMs <= STEP_MS;
-          sample = { ...measured, earlier: findEarlier(previous, measured), isDone };
+          if (isDone) await lastWrites;
+          sample = { ...measured, ...past, earlier: findEarlier(previous, measured), isDone };
           this.#last = { sample, user };
         }
         yield sample;
@@ -117,6 +130,21 @@ export class WriteSampler {
       cancelTimer();
       watch.dispose();
     }
+  }
+
+  /** No put is accepted during the alarm, so the previous result holds unless the database has grown since. */
+  async #rankLastWrites(
+    previous: WriteSample | null,
+    spans: readonly Span[],
+    signal: AbortSignal,
+  ): Promise<PastTarget[] | null> {
+    const { etcd, clock, points } = this.#sources;
+    const sizes = points()
+      .filter(({ atMs }) => atMs >= (previous?.atMs ?? 0))
+      .map(({ inUseBytes }) => inUseBytes ?? 0);
+    const hasGrown = (sizes.at(-1) ?? 0) - Math.min(...sizes) > MAX_ALARM_GROWTH_BYTES;
+    if (previous?.beforeAlarm && !hasGrown) return previous.beforeAlarm;
+    return rankLastWrites(etcd, spans, clock, signal).catch(() => null);
   }
 
   async #readableSpans(): Promise<Span[]> {

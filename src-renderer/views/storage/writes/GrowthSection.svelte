@@ -5,7 +5,7 @@ import KeyName from '#components/KeyName.svelte';
 import { formatRate } from '#components/plots/samples.ts';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
-import { isStale, type WriteTarget } from '#contract/storage/writes.ts';
+import { isStale, type PastTarget, type WriteTarget } from '#contract/storage/writes.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration, joinSentences } from '#lib/format.ts';
@@ -20,13 +20,15 @@ const w = useMessages(writeMessages);
 const AGE_STEP_MS = 10_000;
 
 /** Only a row from an earlier sample has a time. */
-type Row = WriteTarget & { atMs?: number };
+type Named = Omit<PastTarget, 'share'> & { atMs?: number };
+type Row = WriteTarget & Named;
 
 const { sample } = $derived(model);
 const rows = $derived<Row[]>([
   ...(sample?.earlier ? [sample.earlier] : []),
   ...(sample?.targets ?? []),
 ]);
+const past = $derived(sample?.beforeAlarm ?? []);
 const isOutdated = $derived(sample !== null && isStale(sample, app.nowMs));
 const note = $derived.by(() => {
   if (sample === null) return model.isRunning ? w('watching') : '';
@@ -40,7 +42,7 @@ const note = $derived.by(() => {
 });
 const gaps = $derived(joinSentences(...(sample?.gaps ?? []).map((gap) => w(gap))));
 
-const columns = $derived<Columns<Row>>([
+const nameColumns = $derived<Columns<Named>>([
   { label: w('target'), kind: 'inline', width: grow(0), cell: targetCell },
   {
     label: w('pattern'),
@@ -49,6 +51,16 @@ const columns = $derived<Columns<Row>>([
     hideBelow: 560,
     value: ({ keys, createdShare }) => w(createdShare > 0.5 ? 'created' : 'rewritten', { n: keys }),
   },
+]);
+const pastColumns = $derived<Columns<PastTarget>>([
+  ...nameColumns,
+  numeric(w('share'), ({ share }) => `${Math.round(100 * share)}%`, {
+    class: 'med',
+    sorted: 'descending',
+  }),
+]);
+const columns = $derived<Columns<Row>>([
+  ...nameColumns,
   numeric(w('writeRate'), (row) => formatRate(row.writesPerSecond), { class: 'dim' }),
   numeric(w('byteRate'), (row) => formatBytes(row.bytesPerSecond), {
     hint: w('byteRateHint'),
@@ -62,18 +74,18 @@ function ageOf(atMs: number): string {
   return formatDuration(steps * AGE_STEP_MS, app.i18n.language);
 }
 
-function open({ key, kind, topKey }: Row): void {
+function open({ key, kind, topKey }: Named): void {
   if (kind === 'prefix') app.navigate('keys', { prefix: displayBytes(key) });
   else app.navigate('keys', { key: displayBytes(topKey) });
 }
 
-const rowAttributes = ({ key }: Row) => ({
+const rowAttributes = ({ key }: Named) => ({
   'data-testid': 'growth-row',
   'data-key': displayBytes(key),
 });
 </script>
 
-{#snippet targetCell(row: Row)}
+{#snippet targetCell(row: Named)}
   {@const name = displayBytes(row.key)}
   {#if row.kind === 'rest' && name !== ''}<span class="dim nowrap">{w('restIn')}</span>{/if}
   <button type="button" class="link" title={row.kind === 'rest' ? w('restTitle', { key: displayBytes(row.topKey) }) : name} onclick={() => open(row)}>
@@ -82,7 +94,7 @@ const rowAttributes = ({ key }: Row) => ({
   {#if row.atMs !== undefined}<span class="t-warn nowrap" title={w('earlierTitle')}>{w('earlier', { age: ageOf(row.atMs) })}</span>{/if}
 {/snippet}
 
-<section class:empty={rows.length === 0} aria-labelledby="storage-growth-title" data-testid="storage-writes">
+<section class:empty={rows.length + past.length === 0} aria-labelledby="storage-growth-title" data-testid="storage-writes">
   <div class="section-head">
     <h2 id="storage-growth-title">{w('title')}</h2>
     <span class="note ell" data-testid="growth-note"><span class:t-warn={isOutdated}>{note}</span></span>
@@ -99,8 +111,14 @@ const rowAttributes = ({ key }: Row) => ({
   </div>
   {#if model.errorText !== ''}<p class="sm t-danger" data-testid="growth-error">{w('failed', { error: model.errorText })}</p>{/if}
   {#if gaps !== ''}<p class="sm t-warn" data-testid="growth-gaps">{gaps}</p>{/if}
-  {#if sample?.writes === 0 && !sample.gaps.includes('estimated')}<p class="sm dim">{w('none')}</p>{/if}
-  {#if rows.length > 0}<Table label={w('title')} {columns} {rows} {rowAttributes} />{/if}
+  {#if past.length > 0}
+    <p class="sm dim">{w('beforeAlarm')}</p>
+    <Table label={w('title')} columns={pastColumns} rows={past} {rowAttributes} />
+  {:else}
+    {#if sample?.beforeAlarm === null}<p class="sm t-warn">{w('beforeAlarmUnknown')}</p>{/if}
+    {#if sample?.writes === 0 && !sample.gaps.includes('estimated')}<p class="sm dim">{w('none')}</p>{/if}
+    {#if rows.length > 0}<Table label={w('title')} {columns} {rows} {rowAttributes} />{/if}
+  {/if}
 </section>
 
 <style>

@@ -33,6 +33,7 @@ export class WriteModel {
     this.#view = view;
     const isBlind = this.errorText !== '' || (this.sample?.gaps.length ?? 0) > 0;
     if (isBlind && view.revision > this.#first.revision) this.isRelevant = true;
+    if (view.alarms.some(({ type }) => type === 'NOSPACE')) this.isRelevant = true;
     if (isSampleDue(view, this.#last)) this.start();
   }
 

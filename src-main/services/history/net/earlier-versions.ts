@@ -1,0 +1,88 @@
+/** Finds the earlier versions of rarely written keys, because the last write of a key may only repeat a harmful one. */
+import type { ChangeFilter } from '#common/changes/change-filter.ts';
+import { foldersOfName } from '#common/keys/folders.ts';
+import type { RevisionSpan } from '#contract/history/history.ts';
+import {
+  byName,
+  type KeyListing,
+  keyOf,
+  type ListedKey,
+  type PlacedKey,
+  placeKeys,
+} from '../../keys/revisions/key-listing.ts';
+import { mapInParallel } from '../../shared/parallel.ts';
+
+/** A key that was written more often in the listed history is listed only once. */
+export const MAX_RARE_WRITES = 32;
+/** Each version costs a request, so all pages together have at most this many. */
+const MAX_VERSIONS = 2_000;
+const CONCURRENT_READS = 64;
+
+/** Returns the listed keys whose versions after revision `oldest` are worth reading. Every page chooses the same ones. */
+export async function chooseRareKeys(
+  listing: KeyListing,
+  listed: readonly ListedKey[],
+  oldest: number,
+  filter: ChangeFilter,
+): Promise<ListedKey[]> {
+  const rewritten = placeKeys(
+    listed,
+    ({ version, modRevision }) => version > 1 && modRevision > oldest,
+  );
+  const candidates = sortByInterest(rewritten, filter).slice(0, MAX_VERSIONS);
+  // A key's version also counts the writes before the listed history.
+  const older = candidates.filter(({ createRevision }) => createRevision <= oldest).sort(byName);
+  const firstVersions = await listing.reread(older, oldest);
+  const uncounted = new Map(firstVersions.map((key) => [key?.name, key?.version]));
+  let versions = 0;
+  return candidates.filter(({ name, version }) => {
+    const writes = version - (uncounted.get(name) ?? 0);
+    if (writes < 2 || writes > MAX_RARE_WRITES) return false;
+    versions += writes - 1;
+    return versions <= MAX_VERSIONS;
+  });
+}
+
+/** Returns the versions of the keys that were written in a span, except for the given ones. */
+export async function readEarlierVersions(
+  listing: KeyListing,
+  keys: readonly ListedKey[],
+  { after, upTo }: RevisionSpan,
+): Promise<ListedKey[]> {
+  const lists = await mapInParallel(keys, CONCURRENT_READS, async (key) => {
+    const versions: ListedKey[] = [];
+    let revision = Math.min(key.modRevision - 1, upTo);
+    while (revision > after && revision >= key.createRevision) {
+      const version = await listing.versionAt(key, revision);
+      if (version === undefined || version.modRevision <= after) break;
+      versions.push(version);
+      revision = version.modRevision - 1;
+    }
+    return versions;
+  });
+  return lists.flat();
+}
+
+/** Drops the hidden keys. Keys that match the search come first, and then those of quiet folders, so that a fleet of heartbeats is last. */
+function sortByInterest(keys: readonly PlacedKey[], filter: ChangeFilter): PlacedKey[] {
+  const sizes = new Map<string, number>();
+  const shown = keys.flatMap((key) => {
+    const passes = filter.testKey(keyOf(key.name));
+    if (passes === false) return [];
+    const folders = foldersOfName(key.name);
+    for (const folder of folders) sizes.set(folder, (sizes.get(folder) ?? 0) + 1);
+    return { key, folders, isMatch: passes === true };
+  });
+  return shown
+    .map(({ folders, ...one }) => ({
+      ...one,
+      neighbours: folders.reduce((sum, folder) => sum + (sizes.get(folder) ?? 0), 0),
+    }))
+    .sort(
+      (a, b) =>
+        Number(b.isMatch) - Number(a.isMatch) ||
+        a.neighbours - b.neighbours ||
+        a.key.version - b.key.version,
+    )
+    .map(({ key }) => key);
+}

@@ -132,6 +132,7 @@ function close(): void {
         </ul>
       </div>
     {/if}
+    {#if verb === 'revert' && run.phase === 'ended' && run.omitted > 0}<p data-testid="apply-omitted">{w('omitted', { n: run.omitted })}</p>{/if}
     {#if leaseEnded > 0}<p>{w('leaseEnded', { n: leaseEnded })}</p>{/if}
     {#if uncertain > 0}
       <p class="t-warn">{bulkText(run.phase === 'undone' ? 'uncertainBack' : 'uncertain', { n: uncertain })}</p>

@@ -53,6 +53,11 @@ export class ApplyRun extends CallCheckedRun<DiffPreview> {
     return this.includesLeased ? keys : keys - this.leased;
   }
 
+  /** The number of previewed differences that the user's choices leave out. */
+  get omitted(): number {
+    return DIFF_KINDS.reduce((sum, kind) => sum + (this.check?.[kind].keys ?? 0), 0) - this.writes;
+  }
+
   protected readPreview(signal: AbortSignal): Promise<DiffPreview> {
     const { id, selection, to } = this.#target;
     return this.client.call('diff.preview', { id, selection, to, limit: SAMPLE_KEYS }, { signal });

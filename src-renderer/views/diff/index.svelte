@@ -65,7 +65,8 @@ const request = $derived.by(() => {
   return untrack(() => requestOf(withReadablePrefix(params), cluster, clusters ?? []));
 });
 const requestText = $derived(isLoaded ? JSON.stringify(request) : '');
-$effect(() => {
+// The kept result of another request is replaced before it can be rendered.
+$effect.pre(() => {
   if (requestText === '') return;
   const shown = model;
   untrack(() => {

@@ -149,6 +149,10 @@ const en = {
   writing: 'Writing…',
   stop: 'Stop',
   undo: 'Undo',
+  omitted: {
+    one: '{n} key was not included, and still differs.',
+    other: '{n} keys were not included, and still differ.',
+  },
   conflicts: {
     one: 'Skipped {n} key that another client has changed:',
     other: 'Skipped {n} keys that other clients have changed:',
@@ -283,6 +287,7 @@ export const diffMessages: Messages<typeof en> = {
     writing: '正在写入…',
     stop: '停止',
     undo: '撤销',
+    omitted: '{n} 个键未被包括，仍有差异。',
     conflicts: '已跳过被其他客户端更改的 {n} 个键：',
     leaseEnded: '已跳过租约已过期的 {n} 个键。',
     unfinished: '操作未完成。请在 {name} 的“历史”中查看、继续或撤销。',

@@ -11,10 +11,18 @@ import type {
 } from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import { toHiddenKeys } from '#lib/hidden.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
 import { EventLog, type NetPart, type PageReader } from './list/event-log.svelte.ts';
-import { type HistoryRow, keyCount, mergeRows, operationRow, revisionOf } from './list/rows.ts';
+import {
+  type HistoryRow,
+  keyCount,
+  mergeRows,
+  operationRow,
+  revisionOf,
+  serverEntries,
+} from './list/rows.ts';
 import { Summaries } from './list/summaries.svelte.ts';
 import { AGES_MS, filterOf, type HistoryQuery } from './query.ts';
 
@@ -58,7 +66,11 @@ export class HistoryModel {
   isStarting = $state(true);
   /** The list started before the newest revision. */
   isPast = $state(false);
+  /** The user is being asked whether to replace the net changes with a replay. */
+  isAskingToReplay = $state(false);
   readonly summaries: Summaries;
+  /** The exact entries that replace net changes, by revision. */
+  readonly #exact = new SvelteMap<number, HistoryEntry>();
   /** The rows of the previous visit, which are shown until the model has started. */
   #earlierRows = $state.raw<HistoryRow[] | null>(null);
   #error = $state.raw<unknown>(null);
@@ -123,12 +135,22 @@ export class HistoryModel {
     const after = log.end === 'unread' ? log.shown.after : since.revision;
     const entries = log.shown.entries
       .filter(({ revision }) => revision > since.revision)
-      .map((entry) => this.summaries.addTo(entry));
+      .map((entry) => this.summaries.addTo(this.#exact.get(entry.revision) ?? entry));
     return mergeRows(entries, this.#matchingOwn, { after, upTo: log.shown.upTo });
   });
 
   get showsEarlierRows(): boolean {
     return this.#earlierRows !== null;
+  }
+
+  /** Whether words or hidden keys leave out changes that pass the filter. */
+  get isSearch(): boolean {
+    return this.words.length > 0 || this.query.hidden.length > 0;
+  }
+
+  /** The last known compact revision. */
+  get compactedAt(): number {
+    return Math.max(this.log?.shown?.compactedAt ?? 0, this.log?.held?.compactedAt ?? 0);
   }
 
   /** There are no rows to show yet. */
@@ -181,6 +203,23 @@ export class HistoryModel {
     void this.summaries.load(serverEntries(rows));
   }
 
+  /** Replaces a net change with all keys that its revision changed. */
+  async makeExact({ isNet, ...listed }: HistoryEntry, signal: AbortSignal): Promise<void> {
+    const [named] = listed.changes;
+    if (!isNet || named === undefined) return;
+    const { clusterId, filter } = this;
+    const { revision, atMs } = listed;
+    const exact = await this.client.call(
+      'history.entry',
+      { clusterId, filter, revision },
+      { signal },
+    );
+    // The first change names the row, and is the one that a search has found.
+    const others = exact.changes.filter(({ key }) => !equalBytes(key, named.key));
+    const changes = [named, ...others].slice(0, exact.changes.length);
+    this.#exact.set(revision, { ...listed, ...exact, changes, atMs });
+  }
+
   /** Reads the journals of new operations. A running one is read again only when it stops, because that is slow. */
   describe(operations: readonly KeyOperation[]): void {
     const { clusterId, filter } = this;
@@ -230,6 +269,7 @@ export class HistoryModel {
   }
 
   async replayAll(): Promise<void> {
+    this.isAskingToReplay = false;
     await this.log?.replayAll(this.#longOwnSpans);
   }
 
@@ -271,7 +311,8 @@ export class HistoryModel {
           { signal: stop === undefined ? signal : AbortSignal.any([signal, stop]) },
         );
       },
-      net: (span) => client.call('history.netPage', { ...input, ...span }, { signal }),
+      net: (span) =>
+        client.call('history.netPage', { ...input, ...span, listsEarlier: true }, { signal }),
     };
   }
 
@@ -312,11 +353,6 @@ export class HistoryModel {
     });
     return atMs === null ? 'unknown' : { revision, atMs, isPartial: true };
   }
-}
-
-/** An operation has its summary from its journal. */
-function serverEntries(rows: readonly HistoryRow[]): HistoryEntry[] {
-  return rows.flatMap(({ entry, operation }) => (operation === null && entry) || []);
 }
 
 function isLong({ after, upTo }: RevisionSpan): boolean {

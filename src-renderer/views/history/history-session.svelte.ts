@@ -113,7 +113,7 @@ export class HistorySession {
     this.model?.dispose();
     this.model = new HistoryModel(operations, query, earlier);
     const nowMs = this.#inputs.nowMs();
-    const selected = Number(selectedId()) || 0;
+    const selected = Number.parseInt(selectedId(), 10) || 0;
     void this.model.start({ nowMs, visit: visits.previous(nowMs), span, selected, net });
   }
 

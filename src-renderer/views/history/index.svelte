@@ -27,6 +27,8 @@ import { historyMessages } from './messages.ts';
 import { compareParams, type HistoryQuery, prefixParams, queryOf } from './query.ts';
 import RevertDialog from './revert/RevertDialog.svelte';
 import type { RevertTarget } from './revert/revert-run.svelte.ts';
+import { FoldedRows } from './runs/folded-rows.svelte.ts';
+import RunDetail from './runs/RunDetail.svelte';
 import { wordsOf } from './search.ts';
 import { Visits } from './visits.ts';
 
@@ -89,7 +91,8 @@ const session = new HistorySession({
 });
 const { model } = $derived(session);
 const words = $derived(typedWords(query.words.toLowerCase()));
-const selected = $derived(model?.rows.find(({ id }) => id === selectedId));
+const folded = $derived(model && new FoldedRows(model, access, () => selectedId));
+const selected = $derived(folded?.rows.find(({ id }) => id === selectedId));
 const headline = $derived.by(() => {
   const since = model?.since ?? null;
   if (since === null || since === 'unknown') return '';
@@ -192,16 +195,20 @@ function closeRevert(operationId: string | null): void {
   {#if query.only !== 'own'}<HiddenBar hidden={hidden.all} testid="history-hidden" onshow={show} />{/if}
   {#if wordsOf(text, wanted) !== query.words}
     <Skeleton label={w('reading')} />
-  {:else if model !== null}
+  {:else if model !== null && folded !== null}
     {#key model}
       <ListState {model} {cluster} onchoose={choose} onretry={() => session.retry()} />
       {#if !model.isLoading}
         <ListWithDetail isOpen={selected !== undefined} listShare={0.5} onshrunk={() => list?.revealSelected()}>
-          <EntryList bind:this={list} {model} {words} scroll={session.scroll} bind:selectedId onhold={(span) => session.hold(span)} onhide={(one) => hide([one])} />
+          <EntryList bind:this={list} {folded} {words} scroll={session.scroll} bind:selectedId onhold={(span) => session.hold(span)} onhide={(one) => hide([one])} />
           {#snippet detail()}
             {#if model !== null && selected !== undefined}
               {#key selected.id}
-                <EntryDetail {model} {cluster} row={selected} {words} onrevert={(target) => (reverted = target)} onclose={() => (selectedId = '')} />
+                {#if selected.run}
+                  <RunDetail {folded} {cluster} row={selected} run={selected.run} onclose={() => (selectedId = '')} />
+                {:else}
+                  <EntryDetail {model} {cluster} row={selected} {words} onrevert={(target) => (reverted = target)} onclose={() => (selectedId = '')} />
+                {/if}
               {/key}
             {/if}
           {/snippet}

@@ -1,4 +1,6 @@
 <script lang="ts">
+import { getAbortSignal, untrack } from 'svelte';
+import { asCallError, errorText } from '#api/client.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ChangeAuthor from '#components/clients/ChangeAuthor.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -8,6 +10,7 @@ import DeletedLease from '#components/leases/DeletedLease.svelte';
 import DetailTitle from '#components/lists/DetailTitle.svelte';
 import FolderRow from '#components/lists/FolderRow.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
+import Notice from '#components/Notice.svelte';
 import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle, outcomeVerb } from '#components/operations/operation-title.ts';
 import Drawer from '#components/overlays/Drawer.svelte';
@@ -24,12 +27,13 @@ import { formatDateTime } from '#lib/format.ts';
 import { groupAt, groupByFolder } from '#lib/text/key-folders.ts';
 import { describeRange } from '#lib/time-range.ts';
 import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import { bytesOf, foldersOfEntry } from '../folders.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
 import ChangeCounts from '../list/ChangeCounts.svelte';
 import { labelOf, TITLE_CHARS } from '../list/row-label.ts';
 import { type HistoryRow, keyCount, revisionOf, timeRangeOf } from '../list/rows.ts';
 import { historyMessages } from '../messages.ts';
-import { compareParams, prefixParams } from '../query.ts';
+import { compareParams, prefixParams, queryOf } from '../query.ts';
 import type { RevertTarget } from '../revert/revert-run.svelte.ts';
 import ChangeActions from './ChangeActions.svelte';
 import ChangeValues from './ChangeValues.svelte';
@@ -71,8 +75,6 @@ const index = $derived(
 const change = $derived(changes[index]);
 const revision = $derived(revisionOf(row));
 const before = $derived(row.spans[0]?.after ?? 0);
-const oldest = $derived(Math.max(1, model.log?.shown?.compactedAt ?? 0));
-const isInHistory = $derived(before >= oldest);
 const title = $derived(
   operation === null
     ? w('atRevision', { revision })
@@ -95,6 +97,23 @@ const values = new Latest(async () => {
   return client.call('history.values', input);
 });
 
+const isNet = $derived(entry?.isNet);
+const exact = new Latest(async () => {
+  const signal = getAbortSignal();
+  if (isNet) await untrack(() => entry && model.makeExact(entry, signal));
+});
+/** The oldest readable revision. A compaction that the list does not know yet shows when the values are read. */
+const oldest = $derived.by(() => {
+  const isCompacted = values.error !== undefined && asCallError(values.error).code === 'Compacted';
+  return Math.max(1, model.compactedAt, isCompacted ? revision + 1 : 0);
+});
+const isInHistory = $derived(before >= oldest);
+const isDeletion = $derived(count > 0 && entry?.counts.deleted === count);
+const folder = $derived.by(() => {
+  const name = entry && foldersOfEntry(entry, { filter: model.filter, access }).at(-1);
+  return name ? displayBytes(bytesOf(name)) : null;
+});
+
 function refusalFor(written: readonly KeyChange[]): string | null {
   if (cluster.readOnly) return t('cluster.readOnlyWhy');
   if (written.every(({ key }) => access.canWrite(key))) return null;
@@ -107,39 +126,51 @@ function pick(at: number): void {
 }
 
 function revert(): void {
-  const keys = count > changes.length ? undefined : changes.map(({ key }) => new Uint8Array(key));
-  const { filter } = model;
-  // The folder has all keys of the entry, and is much quicker to list than all keys of the filter.
-  const folder = keys === undefined && !filter.isKey ? entry?.folder : undefined;
-  const prefix =
-    folder && folder.length > filter.prefix.length ? new Uint8Array(folder) : filter.prefix;
-  const isAllKeys = filter.prefix.length === 0 && access.canReadPrefix(filter.prefix);
-  const isPart = entry?.isNet === true || filter.onlyDeletions || !isAllKeys;
-  onrevert({ revision, filter: { ...filter, prefix }, keys, isPart });
+  // The service has read an exact entry from its revision. Any other entry says nothing about the keys to revert.
+  const hasAllKeys = !isNet && model.log?.shown?.isConfirmed && count === changes.length;
+  const keys = hasAllKeys ? changes.map(({ key }) => new Uint8Array(key)) : undefined;
+  onrevert({ revision, filter: model.filter, keys });
 }
 
 function revertKey({ key, revision }: KeyChange): void {
   const filter = { prefix: new Uint8Array(key), isKey: true, onlyDeletions: false };
-  onrevert({ revision, filter, keys: [filter.prefix], isPart: true });
+  onrevert({ revision, filter, keys: [filter.prefix] });
 }
 
 function browse(): void {
   const key = change && change.kind !== 'deleted' ? { key: displayBytes(change.key) } : {};
-  app.navigate('keys', { ...prefixParams(model.query), ...key, rev: String(revision) });
+  app.navigate('keys', {
+    ...prefixParams(model.query),
+    ...key,
+    rev: String(isDeletion && isInHistory ? before : revision),
+  });
 }
 
-function compare(to?: number): void {
-  app.navigate('diff', compareParams(model.query, cluster.id, before, to));
+function showAllKeys(): void {
+  app.navigate('diff', compareParams(model.query, cluster.id, before, revision));
+}
+
+function compareWithNow(prefix: string | null): void {
+  const query = queryOf(prefix === null ? prefixParams(model.query) : { prefix });
+  app.navigate('diff', compareParams(query, cluster.id, before));
 }
 
 function menuItems(): MenuItem[] {
+  const { prefix, only } = model.query;
+  // Compare knows neither the search nor the kind of change, and would list every key that was written since.
+  const isNarrowed = prefix === '' && (model.isSearch || only === 'deletions');
   const compareItem: MenuItem = {
     id: 'compare-since',
     label: w('compareSince'),
     icon: 'diff',
-    run: () => compare(),
+    run: () => compareWithNow(isNarrowed ? folder : null),
   };
-  const browseItem: MenuItem = { id: 'browse', label: w('browse'), icon: 'history', run: browse };
+  const browseItem: MenuItem = {
+    id: 'browse',
+    label: w(isDeletion && isInHistory ? 'browseBefore' : 'browse'),
+    icon: 'history',
+    run: browse,
+  };
   return isInHistory ? [compareItem, browseItem] : [browseItem];
 }
 </script>
@@ -163,12 +194,12 @@ function menuItems(): MenuItem[] {
           <ChangeKind kind={change.kind} /> · {(operation === null ? [time, title] : [label.title]).filter(Boolean).join(' · ')}
         {/snippet}
       </DetailTitle>
-      <ChangeActions {client} {cluster} {change} before={values.value?.before} {isInHistory} />
+      <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} />
     {:else}
       <DetailTitle>
         <span class="strong">{title}</span>
         {#snippet meta()}
-          {#if entry !== null && hasKeyList}<ChangeCounts {entry} {operation} />{operation === null && time ? ` · ${time}` : ''}{/if}
+          {#if entry !== null && hasKeyList}<ChangeCounts {row} />{operation === null && time ? ` · ${time}` : ''}{/if}
         {/snippet}
       </DetailTitle>
     {/if}
@@ -177,58 +208,78 @@ function menuItems(): MenuItem[] {
         {w(outcomeVerb(operation) === 'undo' ? 'redo' : 'undo')}
       </Button>
     {:else if operation === null && can(cluster, 'write')}
-      <Button disabled={refusal !== null} title={refusal ?? undefined} testid="history-revert" onclick={revert}>
-        {w(entry?.counts.deleted === count ? 'restore' : 'revert')}
+      <Button disabled={refusal !== null || !isInHistory} title={isInHistory ? (refusal ?? undefined) : w('compacted')} testid="history-revert" onclick={revert}>
+        {w(isDeletion ? 'restore' : 'revert')}
       </Button>
     {/if}
     {#if revision >= oldest}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
   {/snippet}
-  <div class="parts">
-    {#if operation !== null || hasKeyList}
-      <div class="part" class:listing={hasKeyList}>
-        {#if operation !== null}<OperationStatus model={model.operations} {operation} {refusal} />{/if}
-        {#if hasKeyList}
-          <div class="keys">
-            <VirtualList count={changes.length} label={w('keys')} kind="listbox" lined={false} active={index} selected={index} onactive={pick} testid="history-keys" row={keyRow} {groups}>
-              {#snippet heading({ folder })}<FolderRow {folder} />{/snippet}
-            </VirtualList>
-          </div>
-          {#if count > changes.length}
-            <div class="line sm dim">
-              {w('firstKeys', { n: changes.length })}
-              {#if isInHistory}<Button size="sm" variant="quiet" onclick={() => compare(revision)}>{w('allKeys')}</Button>{/if}
+  <div class="entry">
+    {#if operation === null && isInHistory && folder !== null && can(cluster, 'write')}
+      <div class="line folder">
+        <span class="dim sm">{w('folder')}</span>
+        <span class="grow"><KeyName shown={folder} /></span>
+        <Button size="sm" disabled={isNet && exact.error === undefined} testid="history-restore-folder" onclick={() => compareWithNow(folder)}>{w('restoreFolder')}</Button>
+      </div>
+    {/if}
+    {#if exact.error !== undefined && isInHistory}<Notice tone="warn">{w('inexact', { error: errorText(exact.error) })}</Notice>{/if}
+    <div class="parts">
+      {#if operation !== null || hasKeyList}
+        <div class="part" class:listing={hasKeyList}>
+          {#if operation !== null}<OperationStatus model={model.operations} {operation} {refusal} />{/if}
+          {#if hasKeyList}
+            <div class="keys">
+              <VirtualList count={changes.length} label={w('keys')} kind="listbox" lined={false} active={index} selected={index} onactive={pick} testid="history-keys" row={keyRow} {groups}>
+                {#snippet heading({ folder })}<FolderRow {folder} />{/snippet}
+              </VirtualList>
+            </div>
+            {#if count > changes.length}
+              <div class="line sm dim">
+                {w('firstKeys', { n: changes.length })}
+                {#if isInHistory}<Button size="sm" variant="quiet" onclick={showAllKeys}>{w('allKeys')}</Button>{/if}
+              </div>
+            {/if}
+          {/if}
+        </div>
+      {/if}
+      {#if change !== undefined}
+        <div class="part">
+          {#if hasKeyList}
+            <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
+            <div class="line">
+              <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} size="sm" />
+              {#if isInHistory && can(cluster, 'write') && refusalFor([change]) === null}
+                <Button size="sm" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
+              {/if}
             </div>
           {/if}
-        {/if}
-      </div>
-    {/if}
-    {#if change !== undefined}
-      <div class="part">
-        {#if hasKeyList}
-          <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
-          <div class="line">
-            <ChangeActions {client} {cluster} {change} before={values.value?.before} {isInHistory} size="sm" />
-            {#if isInHistory && can(cluster, 'write') && refusalFor([change]) === null}
-              <Button size="sm" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
-            {/if}
-          </div>
-        {/if}
-        {#if operation === null && can(cluster, 'clients')}
-          <div class="author"><ChangeAuthor {client} {clusterId} change={changedAt} isDeletion={change.kind === 'deleted'} /></div>
-        {/if}
-        {#if change.kind === 'deleted' && row.spans.length > 0}
-          <div class="author"><DeletedLease {client} {clusterId} deletion={{ key: change.key, revision: change.revision }} /></div>
-        {/if}
-        <ChangeValues {client} {clusterId} key={change.key} values={values.value} error={values.error} />
-      </div>
-    {/if}
+          {#if operation === null && can(cluster, 'clients')}
+            <div class="author"><ChangeAuthor {client} {clusterId} change={changedAt} isDeletion={change.kind === 'deleted'} /></div>
+          {/if}
+          {#if change.kind === 'deleted' && row.spans.length > 0}
+            <div class="author"><DeletedLease {client} {clusterId} deletion={{ key: change.key, revision: change.revision }} /></div>
+          {/if}
+          <ChangeValues {client} {clusterId} key={change.key} values={values.value} error={values.error} />
+        </div>
+      {/if}
+    </div>
   </div>
 </Drawer>
 
 <style>
+  .entry {
+    display: flex;
+    flex-direction: column;
+    height: 100%;
+  }
+  .line.folder {
+    flex-wrap: nowrap;
+    border-top: 1px solid var(--line-1);
+  }
   .parts {
     display: flex;
-    height: 100%;
+    flex: 1;
+    min-height: 0;
     border-top: 1px solid var(--line-1);
   }
   .part {
@@ -268,6 +319,7 @@ function menuItems(): MenuItem[] {
     padding: var(--s-1) var(--gutter);
   }
   @container pane (max-width: 760px) {
+    .entry,
     .parts {
       display: block;
       height: auto;

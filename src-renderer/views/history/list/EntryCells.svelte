@@ -13,28 +13,24 @@ import { formatInteger, formatWhen } from '#lib/format.ts';
 import { wordSpans } from '#lib/text/search-words.ts';
 import { describeRange, formatLatest } from '#lib/time-range.ts';
 import { historyMessages } from '../messages.ts';
+import type { FoldedRow } from '../runs/folded-rows.svelte.ts';
 import ChangeCounts from './ChangeCounts.svelte';
 import type { RowLabel } from './row-label.ts';
-import {
-  type HistoryRow,
-  hasUncertainKeys,
-  keyCount,
-  kindOf,
-  revisionOf,
-  timeRangeOf,
-} from './rows.ts';
+import { hasUncertainKeys, keyCount, kindOf, revisionOf, timeRangeOf } from './rows.ts';
 
 interface Props {
-  row: HistoryRow;
+  row: FoldedRow;
   label: RowLabel;
   /** The words of the search. */
   words: readonly string[];
   operations: OperationsModel;
   client: ContractClient;
   clusterId: string;
+  /** Expands or collapses a run. */
+  ontoggle?: () => void;
 }
 
-const { row, label, words, operations, client, clusterId }: Props = $props();
+const { row, label, words, operations, client, clusterId, ontoggle }: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
 const operationText = useMessages(keysOperationsMessages);
@@ -57,7 +53,12 @@ const deletion = $derived.by(() => {
   {time === null ? '–' : formatLatest(app.i18n, time, when)}
 </span>
 <span role="gridcell" class="kind">{#if kind !== null}<ChangeKind {kind} />{/if}</span>
-<span role="gridcell" title="{label.title} {label.key}">
+<span role="gridcell" title="{label.title} {label.key}" class:nested={row.isNested}>
+  {#if row.run}
+    <button type="button" class="toggle dim" tabindex="-1" aria-label={w(row.isExpanded ? 'collapse' : 'expand')} aria-expanded={row.isExpanded} data-testid="history-run" onclick={ontoggle}>
+      <Icon name={row.isExpanded ? 'down' : 'right'} size={12} />
+    </button>
+  {/if}
   {#if operation !== null}
     <Icon name="user" size={12} />
     <span class="ell" class:verb={label.key !== ''}>{label.title}</span>
@@ -71,10 +72,11 @@ const deletion = $derived.by(() => {
   {#if operation?.isRunning}
     <span class="faint ell">{operationText('looked', operations.progressOf(operation))}</span>
   {:else if count > 1 || hasUncertainKeys(operation)}
-    <span class="faint ell"><ChangeCounts {entry} {operation} /></span>
+    <span class="faint ell"><ChangeCounts {row} /></span>
   {:else if entry?.summary}
     <ChangeSummary summary={entry.summary} isChanged={kind === 'changed'} />
   {/if}
+  {#if row.isMinimum && count === 1}<span class="faint nowrap minimum" title={w('atLeastWhy')}>{w('atLeastOne')}</span>{/if}
   {#if deletion !== undefined}<DeletedLease {client} {clusterId} {deletion} isShort />{/if}
 </span>
 <span role="gridcell" class="num faint revision">{revisionOf(row) === 0 ? '' : formatInteger(revisionOf(row))}</span>
@@ -88,6 +90,21 @@ const deletion = $derived.by(() => {
   }
   .revision {
     justify-content: flex-end;
+  }
+  .toggle {
+    display: grid;
+    flex: none;
+    place-items: center;
+    width: 24px;
+    height: 24px;
+    margin-inline: -6px;
+  }
+  .nested {
+    padding-left: 20px;
+  }
+  .minimum {
+    flex: none;
+    margin-left: auto;
   }
   .verb {
     flex: none;

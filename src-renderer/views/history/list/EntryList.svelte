@@ -13,14 +13,14 @@ import { type Hidden, offerToHide } from '#lib/hidden.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
 import { cellsOf, fitMost, namePx } from '#lib/text/key-width.ts';
 import { isUpperBound } from '#lib/time-range.ts';
-import type { HistoryModel } from '../history-model.svelte.ts';
 import { historyMessages } from '../messages.ts';
+import type { FoldedRows } from '../runs/folded-rows.svelte.ts';
 import EntryCells from './EntryCells.svelte';
 import { labelOf, type RowLabel } from './row-label.ts';
 import { kindOf, timeRangeOf } from './rows.ts';
 
 interface Props {
-  model: HistoryModel;
+  folded: FoldedRows;
   words: readonly string[];
   scroll: { topPx: number };
   selectedId: string;
@@ -29,7 +29,7 @@ interface Props {
   onhide: (one: Hidden) => void;
 }
 
-let { model, words, scroll, selectedId = $bindable(), onhold, onhide }: Props = $props();
+let { folded, words, scroll, selectedId = $bindable(), onhold, onhide }: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
 const operationText = useMessages(keysOperationsMessages);
@@ -39,12 +39,15 @@ const POINTER_HOLD_MS = 2_000;
 const READ_AHEAD_ROWS = 20;
 /** A list with few rows reads further pages only until it covers this many revisions, because older ones cost more. */
 const AUTOMATIC_REVISIONS = 50_000;
+/** It also stops at this many writes, even if they are folded into one row, because a page downloads their values. */
+const AUTOMATIC_WRITES = 100;
 /** The least widths of the columns that follow their content, and the width of an operation's icon, in characters. */
 const MIN_KEY_CELLS = 48;
 const MIN_REVISION_CELLS = 7;
 const ICON_CELLS = 4;
 
-const { log, rows } = $derived(model);
+const { model, rows } = $derived(folded);
+const { log } = $derived(model);
 const labels = $derived(
   rows.map((row) => labelOf(operationText, row, model.operations.all ?? [], words)),
 );
@@ -83,15 +86,16 @@ $effect(() => {
 });
 $effect(() => {
   if (model.isStarting) return;
-  const wanted = rows.slice(range.from, range.to);
+  const wanted = rows.slice(range.from, range.to).filter(({ run }) => run === undefined);
   untrack(() => model.summarise(wanted));
 });
 $effect(() => {
   if (model.isStarting || log === null || log.error !== null) return;
-  if (!isNearEnd || log.isReadingOlder || rows.length === readAtRows) return;
+  if (!isNearEnd || log.isReadingOlder || model.rows.length === readAtRows) return;
   const isFarBack = log.shown !== null && log.shown.upTo - log.shown.after > AUTOMATIC_REVISIONS;
-  if (!isScrolled && (isFarBack || log.net !== null)) return;
-  readAtRows = rows.length;
+  const writes = model.rows.filter((row) => kindOf(row) !== 'deleted').length;
+  if (!isScrolled && (isFarBack || log.net !== null || writes >= AUTOMATIC_WRITES)) return;
+  readAtRows = model.rows.length;
   untrack(() => void model.readOlder());
 });
 // The focused button may have been removed with the detail pane.
@@ -117,7 +121,23 @@ function labelCells({ title, key }: RowLabel): number {
 }
 
 function select(index: number): void {
+  // A run that is open only for the sake of the selection must not collapse under the cursor.
+  if (rows[selected]?.isNested && !rows[index]?.run)
+    expand(
+      rows.findLastIndex(({ run }, i) => run && i < selected),
+      true,
+    );
   selectedId = rows[index]?.id ?? '';
+}
+
+function onkey({ key }: KeyboardEvent, index: number): void {
+  if (key === 'Escape') select(-1);
+  else if (key === 'ArrowRight' || key === 'ArrowLeft') expand(index, key === 'ArrowRight');
+}
+
+function expand(index: number, isExpanded: boolean): void {
+  const row = rows[index];
+  if (row?.run) folded.setExpanded(row.id, isExpanded);
 }
 
 function onmenu(index: number, at: DOMRect): void {
@@ -154,7 +174,7 @@ function onrange(from: number, to: number): void {
       keyOf={(index) => rows[index]?.id ?? index}
       onopen={select}
       onactive={(index) => selected >= 0 && select(index)}
-      onkey={(event) => event.key === 'Escape' && select(-1)}
+      {onkey}
       {onrange}
       {onmenu}
       testid="history-entries"
@@ -173,7 +193,7 @@ function onrange(from: number, to: number): void {
         {@const label = labels[index]}
         {#if shown !== undefined && label !== undefined}
           <div class="cells" data-testid="history-entry" data-state={shown.operation?.state}>
-            <EntryCells row={shown} {label} {words} operations={model.operations} client={model.client} clusterId={model.clusterId} />
+            <EntryCells row={shown} {label} {words} operations={model.operations} client={model.client} clusterId={model.clusterId} ontoggle={() => expand(index, !shown.isExpanded)} />
           </div>
         {/if}
       {/snippet}

@@ -18,8 +18,6 @@ const { model, onolder }: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
 
-let isAsking = $state(false);
-
 const { log } = $derived(model);
 const since = $derived(model.since === 'unknown' ? null : model.since);
 const hasPeriod = $derived((since?.revision ?? 0) > 0);
@@ -30,22 +28,17 @@ const text = $derived.by(() => {
   if (log.end !== 'unread' || reachesMs === undefined) return w(`end_${log.end}`, { revision });
   return w('end_unreadAt', { revision, time: formatWhen(reachesMs, app.nowMs) });
 });
-
-function replayAll(): void {
-  isAsking = false;
-  void model.replayAll();
-}
 </script>
 
 {#if log?.shown && !model.isStarting}
   {@const { after, unsearched } = log.shown}
   {#if log.net !== null}
     {@const netText = w('net', { revision: log.net.upTo })}
-    {#if isAsking && !log.isReadingOlder}<ReplayPrompt error={log.net.refusal} onconfirm={replayAll} />{/if}
+    {#if model.isAskingToReplay && !log.isReadingOlder}<ReplayPrompt error={log.net.refusal} onconfirm={() => model.replayAll()} />{/if}
     <div class="foot-bar">
       <span class="grow dim ell" title={netText} data-testid="history-net">{netText}</span>
-      <Button size="sm" variant="quiet" disabled={log.isReadingOlder} testid="history-replay" onclick={() => (isAsking = !isAsking)}>
-        {w(isAsking ? 'keepNet' : 'replayAll')}
+      <Button size="sm" variant="quiet" disabled={log.isReadingOlder} testid="history-replay" onclick={() => (model.isAskingToReplay = !model.isAskingToReplay)}>
+        {w(model.isAskingToReplay ? 'keepNet' : 'replayAll')}
       </Button>
     </div>
   {/if}

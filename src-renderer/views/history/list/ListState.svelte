@@ -39,6 +39,7 @@ const emptyTitle = $derived.by(() => {
 const emptyText = $derived.by(() => {
   const { prefix, isKey, hidden } = model.query;
   if (log !== null && hidden.length > 0) return w('noneHidden');
+  if (log?.net) return w('noneNet');
   if (model.words.length > 0) return w('searchHelp');
   if (prefix !== '' && !isKey) return w('nonePrefix', { prefix });
   return log === null ? w('noneOwnText') : undefined;
@@ -67,5 +68,7 @@ const emptyText = $derived.by(() => {
     <Button onclick={() => onchoose({ since: '' })}>{w('showAll')}</Button>
   </EmptyState>
 {:else if model.rows.length === 0}
-  <EmptyState title={emptyTitle} text={emptyText} testid="history-none" />
+  <EmptyState title={emptyTitle} text={emptyText} testid="history-none">
+    {#if log?.net}<Button testid="history-none-replay" onclick={() => (model.isAskingToReplay = true)}>{w('replayAll')}</Button>{/if}
+  </EmptyState>
 {/if}

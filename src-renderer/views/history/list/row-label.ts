@@ -4,7 +4,8 @@ import { operationTitle } from '#components/operations/operation-title.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
-import { type HistoryRow, keyCount, kindOf } from './rows.ts';
+import type { FoldedRow } from '../runs/folded-rows.svelte.ts';
+import { keyCount, kindOf } from './rows.ts';
 
 /** The length of each prefix in the title of a bulk operation. */
 export const TITLE_CHARS = 60;
@@ -16,14 +17,15 @@ export interface RowLabel {
   key: string;
 }
 
-/** Of several keys, the label has the first that contains most of the lower-case `words`. A deletion names its folder. */
+/** Of several keys, the label has the first that contains most of the lower-case `words`. A deletion or a run names its folder. */
 export function labelOf(
   w: MessageLookup<typeof keysOperationsMessages.en>,
-  row: HistoryRow,
+  row: FoldedRow,
   all: readonly KeyOperation[],
   words: readonly string[] = [],
 ): RowLabel {
   const { entry, operation } = row;
+  if (row.run && entry?.folder) return { title: '', key: displayBytes(entry.folder) };
   const keys = entry?.changes.map(({ key }) => key) ?? [];
   const matchCount = (key: Uint8Array) =>
     words.filter((word) => displayBytes(key).toLowerCase().includes(word)).length;

@@ -16,6 +16,8 @@ export interface HistoryRow {
   operation: KeyOperation | null;
   /** The revisions that it wrote, oldest first. Empty if it has none in the cluster's present history. */
   spans: readonly RevisionSpan[];
+  /** More keys may have changed than the entry counts. */
+  isMinimum?: boolean | undefined;
 }
 
 export function eventRow(entry: HistoryEntry): HistoryRow {
@@ -25,6 +27,7 @@ export function eventRow(entry: HistoryEntry): HistoryRow {
     entry,
     operation: null,
     spans: [{ after: revision - 1, upTo: revision }],
+    isMinimum: entry.isNet,
   };
 }
 
@@ -38,6 +41,11 @@ export function operationRow(
     operation,
     spans: history?.spans ?? [],
   };
+}
+
+/** Returns the entries of other clients. */
+export function serverEntries(rows: readonly HistoryRow[]): HistoryEntry[] {
+  return rows.flatMap(({ entry, operation }) => (operation === null && entry) || []);
 }
 
 export function revisionOf({ spans }: HistoryRow): number {
@@ -57,7 +65,7 @@ export function timeRangeOf({
 }
 
 /** Returns what happened to all keys of a row, which is "changed" if they differ. Null if it has no known keys. */
-export function kindOf({ entry }: HistoryRow): ChangeKind | null {
+export function kindOf({ entry }: Pick<HistoryRow, 'entry'>): ChangeKind | null {
   if (entry === null || keyCount(entry) === 0) return null;
   if (entry.counts.created === keyCount(entry)) return 'created';
   return entry.counts.deleted === keyCount(entry) ? 'deleted' : 'changed';

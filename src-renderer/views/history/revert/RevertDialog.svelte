@@ -6,10 +6,12 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { outcomeVerb } from '#components/operations/operation-title.ts';
+import RevertEditButton from '#components/operations/RevertEditButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { historyMessages } from '../messages.ts';
+import OtherKeys from './OtherKeys.svelte';
 import { RevertRun, type RevertTarget, UndoRun } from './revert-run.svelte.ts';
 
 interface Props {
@@ -30,6 +32,7 @@ const run = untrack(() =>
     ? new UndoRun(client, cluster.id, target.operation)
     : new RevertRun(client, cluster.id, target),
 );
+const { clusterId } = run;
 const revert = run instanceof RevertRun ? run : null;
 run.startCheck();
 
@@ -62,7 +65,7 @@ const progressText = $derived.by(() => {
   {run}
   name="revert"
   title={'operation' in target ? w(`${undoVerb}Title`) : w('revertTitle', { revision: target.revision })}
-  intro={'operation' in target ? target.title : w(target.isPart ? 'revertFiltered' : 'revertIntro')}
+  intro={'operation' in target ? target.title : w('revertIntro')}
   {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
   commandTarget={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}
@@ -70,6 +73,7 @@ const progressText = $derived.by(() => {
   verb={'operation' in target ? undoVerb : 'change'}
   onclose={() => onclose(run.progress?.id ?? null)}
 >
+  {#if 'filter' in target && run.phase !== 'undone'}<OtherKeys {client} {clusterId} revision={target.revision} filter={target.filter} />{/if}
   {#if run.phase === 'checked' && check !== null}
     {#if count > 0}
       <ul class="sample sm" data-testid="revert-sample">
@@ -92,8 +96,13 @@ const progressText = $derived.by(() => {
       <p class="sm faint">{w('leaseHint')}</p>
     {/if}
     {#if run.canRun}<p class="sm dim">{w('safety')}</p>{/if}
+  {:else if run.phase === 'ended' && revert?.check}
+    {@const { skipped, leased } = revert.check}
+    {#if skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('skipped', { n: skipped })}</p>{/if}
+    {#if leased > 0 && !revert.includesLeased}<p class="t-warn" data-testid="revert-left-leased">{w('leftLeased', { n: leased })}</p>{/if}
   {/if}
   {#snippet actions()}
+    {#if 'operation' in target && run.error !== null}<RevertEditButton operation={target.operation} />{/if}
     <Button variant={check?.deletes ? 'dangerFill' : 'primary'} disabled={!run.canRun} testid="revert-run" onclick={() => run.run()}>{runLabel}</Button>
   {/snippet}
 </ChangeDialog>

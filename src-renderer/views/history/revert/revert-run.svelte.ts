@@ -12,10 +12,8 @@ import type { KeyOperation } from '#contract/keys/operations.ts';
 interface RevisionTarget {
   revision: number;
   filter: HistoryFilter;
-  /** Set if the entry names all its keys. */
+  /** Set if an exact entry names all its keys. */
   keys?: HistoryFilter['prefix'][] | undefined;
-  /** The revision may have changed other keys too. */
-  isPart?: boolean;
 }
 
 export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: string };

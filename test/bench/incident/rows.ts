@@ -5,13 +5,15 @@ import { type Results, withUnit } from '../report/table.ts';
 import type { Measurement } from '../workloads.ts';
 
 export interface Question {
-  id: 'setting' | 'restore' | 'writer' | 'time-left';
+  id: 'setting' | 'restore' | 'script' | 'twice' | 'writer' | 'time-left';
   title: string;
 }
 
 export const QUESTIONS: readonly Question[] = [
   { id: 'setting', title: 'Which setting changed?' },
   { id: 'restore', title: 'Bring back a deleted folder' },
+  { id: 'script', title: 'Bring back 500 keys that were deleted one by one' },
+  { id: 'twice', title: 'Take back a setting that was written twice' },
   { id: 'writer', title: 'Who is filling the database?' },
   { id: 'time-left', title: 'How long is left?' },
 ];

@@ -18,6 +18,8 @@ import {
   deletedFolder,
   FILLED_FOLDER,
   FOLDER_KEYS,
+  retriedSetting,
+  SCRIPTED_FOLDER,
   SETTING,
   stageIncidents,
   startWriters,
@@ -79,6 +81,40 @@ const JOBS: Record<Question['id'], Job> = {
       await page.getByTestId('bulk-outcome').waitFor();
       const { count } = await etcd.range({ ...rangeOf(folder), countOnly: true });
       if (count !== FOLDER_KEYS) throw new Error(`${count} keys were restored`);
+    },
+  },
+  script: {
+    view: 'history',
+    fills: false,
+    async answer({ page, etcd, click }) {
+      await click(page.getByTestId('history-only').getByRole('radio', { name: 'Deletions' }));
+      await click(
+        page.getByTestId('history-entry').filter({ has: page.getByTestId('history-run') }),
+      );
+      await click(page.getByTestId('history-restore-folder'));
+      await click(page.getByTestId('diff-apply-right'));
+      await click(page.getByTestId('apply-run'));
+      await page.getByTestId('apply-outcome').waitFor();
+      // The next round restores the same keys.
+      const { deleted } = await etcd.deleteRange(rangeOf(SCRIPTED_FOLDER));
+      if (deleted !== SCRIPTED_FOLDER.count) throw new Error(`${deleted} keys were restored`);
+    },
+  },
+  twice: {
+    view: 'history',
+    fills: false,
+    async answer({ page, etcd, round, click }) {
+      const { key, from, to } = retriedSetting(round);
+      const entries = page.getByTestId('history-entry');
+      await entries.first().waitFor();
+      await click(page.getByTestId('history-hide-busiest'));
+      await click(page.getByRole('menuitem').first());
+      await click(entries.filter({ hasText: new RegExp(`${key}.*${from}\\D+${to}`, 's') }));
+      await click(page.getByTestId('history-revert'));
+      await click(page.getByTestId('revert-run'));
+      await page.getByTestId('bulk-outcome').waitFor();
+      const value = String((await etcd.range({ key: Buffer.from(key) })).kvs[0]?.value);
+      if (value !== from) throw new Error(`the setting is ${value}`);
     },
   },
   writer: {

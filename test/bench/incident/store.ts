@@ -23,7 +23,15 @@ export function deletedFolder(round: number): KeySet {
   return { prefix: `/tenants/shop-${round}/`, count: FOLDER_KEYS, valueBytes: 170 };
 }
 
-/** Fills the store, changes the setting, deletes the folders, and then adds the heartbeats. Nothing is compacted. */
+/** A script deletes these keys one by one. */
+export const SCRIPTED_FOLDER: KeySet = { prefix: '/dns/records/', count: 500, valueBytes: 170 };
+
+/** A retried deploy writes the wrong value twice. */
+export function retriedSetting(round: number): typeof SETTING {
+  return { key: `/platform/config/timeout-${round}`, from: '2500', to: '25' };
+}
+
+/** Fills the store, changes the settings, deletes the folders, and then adds the heartbeats. Nothing is compacted. */
 export async function stageIncidents(
   etcd: EtcdConnection,
   keys: number,
@@ -32,12 +40,20 @@ export async function stageIncidents(
   const put = (key: string, value: string) =>
     etcd.put({ key: Buffer.from(key), value: Buffer.from(value) });
   const deleted = Array.from({ length: folders }, (_, round) => deletedFolder(round));
+  const retried = deleted.map((_, round) => retriedSetting(round));
   const leases = Math.ceil(keys / KEYS_PER_LEASE);
   await put(SETTING.key, SETTING.from);
-  await putKeys(etcd, ...deleted);
+  for (const { key, from } of retried) await put(key, from);
+  await putKeys(etcd, ...deleted, SCRIPTED_FOLDER);
   await putPairs(etcd, HEARTBEAT_KEYS, (i) => [heartbeatKey(i), '0']);
   await putKeys(etcd, { prefix: '/objects/', count: keys - leases, valueBytes: VALUE_BYTES });
   await putLeasedKeys(etcd, { prefix: '/sessions/', count: leases, valueBytes: 20 });
+  const { kvs } = await etcd.range({ ...rangeOf(SCRIPTED_FOLDER), keysOnly: true });
+  for (const [i, { key }] of kvs.entries()) {
+    await etcd.deleteRange({ key });
+    await put(heartbeatKey(i), String(Date.now()));
+  }
+  for (const { key, to } of [...retried, ...retried]) await put(key, to);
   await put(SETTING.key, SETTING.to);
   for (const folder of deleted) await etcd.deleteRange(rangeOf(folder));
   const beats = Array.from({ length: PAST_HEARTBEATS }, (_, i) => i);

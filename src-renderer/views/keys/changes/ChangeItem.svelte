@@ -66,7 +66,6 @@ const MAX_INLINE_ROWS = 16;
 const TONES = { edit: 'plain', create: 'ok', delete: 'danger' } as const;
 
 const { save, bytes, latest } = $derived(draft);
-// Only booleans depend on the merge, so that another client's writes do not change what is shown.
 const mergesCleanly = $derived(draft.merged !== null);
 const hasEdit = $derived(draft.merged?.isChanged === false && save.kind !== 'saving');
 const conflict = $derived(mergesCleanly ? null : draft.conflict);
@@ -89,9 +88,14 @@ const removed = $derived.by(() => {
 });
 const rows = $derived.by(() => {
   if (kind === 'delete') return [];
-  const text = replaced && draft.shownAs(replaced);
+  // The lines around an edit show which item it changes, so they come from the version that will be written.
+  const merged = draft.merged?.isChanged ? draft.merged : null;
+  const before = merged?.baseValue ?? replaced;
+  const text = before && draft.shownAs(before);
   const from = text === null ? [] : splitLines(text);
-  const to = splitLines(draft.text);
+  const to = splitLines(
+    (merged?.bytes.ok ? draft.shownAs(merged.bytes.bytes) : null) ?? draft.text,
+  );
   const hunks = diffLines(from, to);
   return hunks.length === 0 ? [] : diffRows(from, to, hunks);
 });

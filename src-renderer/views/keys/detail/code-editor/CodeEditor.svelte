@@ -32,11 +32,13 @@ interface Props {
   baseline?: string | null;
   issue?: Issue | null;
   marks?: readonly Mark[];
+  /** The offset that is scrolled into view when the editor opens. */
+  startAt?: number | undefined;
   /** Makes Tab move the focus instead of indenting, for an editor in the middle of a tab sequence. */
   tabLeaves?: boolean;
   /** Keeps the undo history, selection and scroll position for the next editor of this value. */
   memory?: EditorMemory | undefined;
-  /** The memory of the viewer that this editor replaces. It applies if the editor has none of its own. */
+  /** The memory of the viewer that this editor replaces. Each of the two continues at the other's position. */
   viewerMemory?: EditorMemory | undefined;
   /** A search's match, which is selected once. */
   match?: TextMatch | null | undefined;
@@ -59,6 +61,7 @@ const {
   baseline = null,
   issue = null,
   marks = [],
+  startAt,
   tabLeaves = false,
   memory,
   viewerMemory,
@@ -102,6 +105,7 @@ const settings: EditorSettings = $derived({
 
 onMount(() => {
   let isGone = false;
+  const replaced = viewerMemory;
   void import('./code-editor.ts')
     .then(({ CodeEditorView: View, continueFrom }) => {
       if (isGone || host === undefined) return;
@@ -110,8 +114,10 @@ onMount(() => {
         onedit: (next, edits) => onedit?.(next, edits),
         onescape: () => onescape?.(),
       };
-      const start = memory?.left || !viewerMemory ? memory : continueFrom(viewerMemory, text);
+      const isOwn = memory?.left !== undefined && !memory.left.isFromEditor;
+      const start = isOwn ? memory : continueFrom(replaced ?? memory ?? {}, text, language);
       view = new View(root, text, settings, events, start);
+      if (startAt !== undefined) view.reveal(startAt);
       if (memory) memory.left = undefined;
     })
     .catch(() => {
@@ -120,7 +126,9 @@ onMount(() => {
     });
   return () => {
     isGone = true;
-    if (view !== null && lastMemory) lastMemory.left = view.captureState();
+    const left = view?.captureState();
+    if (left && lastMemory) lastMemory.left = left;
+    if (left && replaced) replaced.left = { ...left, undo: null, isFromEditor: true };
     view?.dispose();
   };
 });

@@ -53,10 +53,12 @@ import type { Issue } from '../issue.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import { colouredYaml } from './code-yaml.ts';
+import { findStatus } from './find-status.ts';
 import type { Language } from './languages.ts';
 import { locateMatch } from './locate-match.ts';
 import { replaceText } from './replace-text.ts';
 import type { Edit } from './text-edits.ts';
+import { offsetOf, placeOf, type TextPlace } from './text-place.ts';
 
 export type { Edit };
 
@@ -80,6 +82,14 @@ export interface EditorSettings {
   tabLeaves: boolean;
 }
 
+/** The text that the user is looking at: the caret if it is in sight, and otherwise the top line. */
+interface Reading {
+  language: Language;
+  place: TextPlace;
+  /** The distance from the top of the editor. */
+  topPx: number;
+}
+
 /** What an editor leaves for the next editor of the same value. Only the editor reads its content. */
 export interface EditorMemory {
   /** The search match that has been shown, so that a return to the value keeps the user's position. */
@@ -90,6 +100,9 @@ export interface EditorMemory {
         textHash: number;
         selection: EditorSelection;
         scroll: StateEffect<unknown> | undefined;
+        reading: Reading;
+        /** Set in a viewer's memory by the editor that had replaced it. */
+        isFromEditor?: true;
         /** The serialised text and undo history. A viewer leaves none, so that it retains no value. */
         undo: { notation: EditorSettings['notation']; state: unknown } | null;
       }
@@ -122,6 +135,7 @@ export class CodeEditorView {
   #current: EditorSettings;
   /** Recorded while scrolling, because the position is lost once the editor has left the document. */
   #scroll: StateEffect<unknown> | undefined;
+  #sight = { topPx: 0, heightPx: Number.POSITIVE_INFINITY };
 
   constructor(
     parent: ShadowRoot,
@@ -135,6 +149,7 @@ export class CodeEditorView {
     const scrolling = EditorView.domEventObservers({
       scroll: (_, view) => {
         this.#scroll = view.scrollSnapshot();
+        this.#sight = { topPx: view.scrollDOM.scrollTop, heightPx: view.scrollDOM.clientHeight };
       },
     });
     const listener = EditorView.updateListener.of((update) => {
@@ -171,6 +186,7 @@ export class CodeEditorView {
       bracketMatching(),
       highlightSelectionMatches({ minSelectionLength: 2 }),
       search({ top: true }),
+      findStatus,
       linter(null),
       codeTheme,
       invisibleCharacters,
@@ -288,8 +304,27 @@ export class CodeEditorView {
     const { state } = this.#view;
     const { readOnly, notation } = this.#current;
     const undo = readOnly ? null : { notation, state: state.toJSON(KEPT_FIELDS) };
-    const textHash = hashOf(state.doc.toString());
-    return { textHash, selection: state.selection, scroll: this.#scroll, undo };
+    const text = state.doc.toString();
+    const reading = this.#findReading(text);
+    return {
+      textHash: hashOf(text),
+      selection: state.selection,
+      scroll: this.#scroll,
+      reading,
+      undo,
+    };
+  }
+
+  #findReading(text: string): Reading {
+    const view = this.#view;
+    const { language } = this.#current;
+    const topPx = this.#sight.topPx - view.documentPadding.top;
+    const { head } = view.state.selection.main;
+    const caret = view.lineBlockAt(head);
+    const isInSight = caret.bottom > topPx && caret.top < topPx + this.#sight.heightPx;
+    const line = isInSight ? caret : view.lineBlockAtHeight(topPx + view.defaultLineHeight);
+    const place = placeOf(text, language, isInSight ? head : line.from);
+    return { language, place, topPx: Math.max(0, line.top - topPx) };
   }
 
   focus(): void {
@@ -301,10 +336,21 @@ export class CodeEditorView {
   }
 }
 
-/** Returns where an editor starts that replaces a viewer: at its position and caret, if the text is the same. */
-export function continueFrom({ left }: EditorMemory, text: string): EditorMemory {
-  if (left === undefined || left.textHash !== hashOf(text.replaceAll('\r\n', '\n'))) return {};
-  return { left: { ...left, selection: EditorSelection.single(left.selection.main.head) } };
+/** Returns where an editor starts that replaces a viewer, or the reverse: at the text that was being read. */
+export function continueFrom(
+  { left }: EditorMemory,
+  shown: string,
+  language: Language,
+): EditorMemory {
+  const text = shown.replaceAll('\r\n', '\n');
+  if (left?.reading.language !== language) return {};
+  const { place, topPx } = left.reading;
+  const at = offsetOf(text, language, place);
+  const isSameText = left.textHash === hashOf(text);
+  const scroll = isSameText
+    ? left.scroll
+    : EditorView.scrollIntoView(at, { y: 'start', yMargin: topPx });
+  return { left: { ...left, selection: EditorSelection.single(at), scroll } };
 }
 
 /** Returns the previous selection. If the text has changed, that would select other characters, so only a caret remains. */

@@ -94,6 +94,7 @@ const theme = EditorView.theme({
     fontFamily: 'var(--font-ui)',
     fontSize: 'var(--text-sm)',
   },
+  '.cm-search output': { whiteSpace: 'nowrap', color: 'var(--warn)' },
   '.cm-panel.cm-search label': { fontSize: 'var(--text-sm)', color: 'var(--fg-2)' },
   '.cm-textfield': {
     height: '24px',

@@ -7,6 +7,8 @@ export function editorPhrases(
 ): Readonly<Record<string, string>> {
   return {
     Find: w('find'),
+    'No matches': w('findNone'),
+    'Find as $': w('findEscaped'),
     next: w('findNext'),
     previous: w('findPrevious'),
     all: w('findAll'),

@@ -26,9 +26,15 @@ export async function check(language: Language, text: string): Promise<Issue | n
 async function checkJsonText(text: string): Promise<Issue | null> {
   const result = checkJson(text);
   if (result.ok) return null;
-  const message = result.message
-    .replace(/, (\.\.\.)?".*"(\.\.\.)? is not valid JSON$/s, '')
-    .replace(/ in JSON at position .*$/s, '');
+  // A full-width comma looks like the one that the parser expects.
+  const found = text[Number(/ at position (\d+)/.exec(result.message)?.[1])] ?? '';
+  const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+  const message =
+    found > '~'
+      ? `Unexpected character ${found} (U+${code})`
+      : result.message
+          .replace(/, (\.\.\.)?".*"(\.\.\.)? is not valid JSON$/s, '')
+          .replace(/ in JSON at position .*$/s, '');
   if (result.line !== null) {
     return { message, line: result.line, at: offsetOfLine(text, result.line) };
   }

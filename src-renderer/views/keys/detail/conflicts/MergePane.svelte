@@ -1,5 +1,5 @@
 <script lang="ts">
-import { onMount } from 'svelte';
+import { onMount, untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import type { KeyDetail } from '#contract/keys/rows.ts';
@@ -57,8 +57,11 @@ const marks = $derived(
     tone: decision.choice === null ? ('conflict' as const) : ('mine' as const),
   })),
 );
+const isDoubtful = $derived(model.conflicts === 0 && !model.isProven);
+/** The result opens at the user's first change. */
+const startAt = untrack(() => model.decisions.find(({ chunk }) => chunk.kind !== 'theirs')?.from);
 const verdict = $derived.by(() => {
-  if (model.conflicts === 0) return w('mergeNone');
+  if (model.conflicts === 0) return w(model.isProven ? 'mergeNone' : 'mergeUnproven');
   return model.open > 0 ? w('mergeOpen', { n: model.open }) : w('mergeDecided');
 });
 
@@ -116,7 +119,7 @@ function choose(index: number, choice: Choice): void {
   </ConflictHead>
   <div class="section">
     <h4>{w('mergeChunks')}</h4>
-    <span class={model.open > 0 ? 't-warn med' : 'dim'} role="status" data-testid="merge-verdict">
+    <span class={model.open > 0 || isDoubtful ? 't-warn med' : 'dim'} role="status" data-testid="merge-verdict">
       {verdict}
     </span>
     <span class="grow"></span>
@@ -188,6 +191,7 @@ function choose(index: number, choice: Choice): void {
       label={w('mergeResult')}
       testid="merge-result"
       {marks}
+      {startAt}
       issue={checked.found}
       tabLeaves
       onedit={(text, edits) => model.edit(text, edits)}

@@ -11,6 +11,7 @@ it.each([
   ['an insertion after a changed line', 'aBcd', 'abxcd', 'aBxcd'],
   ['a deletion before a changed line', 'abCd', 'acd', 'aCd'],
   ['a change that one side has in addition', 'aBCd', 'abCd', 'aBCd'],
+  ['their insertion before a changed line', 'axbcd', 'aBcd', null],
   ['different changes of one line', 'aBCd', 'abXd', null],
   ['a change of a deleted line', 'aBcd', 'acd', null],
   ['insertions at one position', 'abxcd', 'abycd', null],

@@ -20,7 +20,7 @@ interface Region {
 }
 
 /**
- * Splits a conflict in which no line was edited in two ways. Edits may touch only if one of them changes its lines in
+ * Splits a conflict in which no line was edited in two ways. Edits may touch only if the other client's lines stay in
  * place, because otherwise their order, or the block that an inserted line belongs to, would be a guess.
  */
 export function splitAdjacentEdits(chunk: Chunk): Chunk[] {
@@ -59,7 +59,8 @@ function regionsOf(chunk: Chunk): Region[] | null {
       Object.assign(last, region);
       continue;
     }
-    const isTouching = last?.to === region.from && !last.isInPlace && !region.isInPlace;
+    const isTouching =
+      last?.to === region.from && [last, region].some((one) => one.theirs && !one.isInPlace);
     if (isTouching || region.from < (last?.to ?? 0)) return null;
     regions.push(region);
   }

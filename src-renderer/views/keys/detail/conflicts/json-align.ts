@@ -1,6 +1,8 @@
 /** Finds the members of three versions of a JSON object or array that correspond to each other. */
+import { matchItems } from './item-identity.ts';
 import type { JsonMember, JsonNode } from './json-tree.ts';
 import { merge3 } from './merge3.ts';
+import { outlineJson } from './outline.ts';
 
 export interface Sides<T> {
   base: T;
@@ -70,15 +72,25 @@ function weave(order: readonly string[], other: readonly string[]): string[] {
   return [...order.flatMap((id) => [...(before.get(id) ?? []), id]), ...pending];
 }
 
+/** An element that all versions have in the same place gets its own slot. Any other run is merged as a unit. */
 function alignArrays(elements: Sides<readonly JsonMember[]>): Slot[] {
+  const outlines = mapSides(elements, (side) => side.map(({ value }) => outlineJson(value)));
   const texts = mapSides(elements, (side) => side.map(({ value }) => value.tokens));
+  // An edited element is aligned under the text of its original.
+  for (const side of ['theirs', 'mine'] as const) {
+    for (const [i, match] of matchItems(outlines.base, outlines[side]).entries()) {
+      if (match !== undefined) texts[side][match.at] = texts.base[i] ?? '';
+    }
+  }
   const ends = { base: 0, theirs: 0, mine: 0 };
   const runs = merge3(texts.base, texts.theirs, texts.mine).flatMap((chunk) => {
     const take = (side: keyof typeof ends) => {
       ends[side] += chunk[side].length;
       return elements[side].slice(ends[side] - chunk[side].length, ends[side]);
     };
-    return splitRun({ base: take('base'), theirs: take('theirs'), mine: take('mine') });
+    const run = { base: take('base'), theirs: take('theirs'), mine: take('mine') };
+    if (chunk.kind !== 'equal') return [run];
+    return run.base.map((_, i) => mapSides(run, (side) => side.slice(i, i + 1)));
   });
   let index = 0;
   return runs.map((run) => {
@@ -86,46 +98,4 @@ function alignArrays(elements: Sides<readonly JsonMember[]>): Slot[] {
     index += run.mine.length;
     return { ...run, step };
   });
-}
-
-type Run = Sides<readonly JsonMember[]>;
-
-/** Splits a run into single elements where they were evidently edited in place. Any other run is merged as a unit. */
-function splitRun(run: Run): Run[] {
-  const { base, theirs, mine } = run;
-  if (base.length === 0) return [run];
-  if (isEditedInPlace(base, theirs) && isEditedInPlace(base, mine))
-    return base.map((_, i) => mapSides(run, (side) => side.slice(i, i + 1)));
-  // One side may have inserted elements beside those that the other has edited.
-  const [longer, other] = theirs.length > mine.length ? [theirs, mine] : [mine, theirs];
-  const added = longer.length - base.length;
-  if (added <= 0 || !isEditedInPlace(base, other)) return [run];
-  const from = [0, added].find((at) =>
-    base.every(({ value }, i) => value.tokens === longer[at + i]?.value.tokens),
-  );
-  if (from === undefined) return [run];
-  const end = from + base.length;
-  const inserted = (start: number, to?: number) =>
-    mapSides(run, (side) => (side === longer ? side.slice(start, to) : []));
-  const edited = splitRun(
-    mapSides(run, (side) => (side === longer ? side.slice(from, end) : side)),
-  );
-  return from === 0 ? [...edited, inserted(end)] : [inserted(0, from), ...edited];
-}
-
-/** Returns false if an element is more like the neighbour of its original, because the elements may have shifted. */
-function isEditedInPlace(base: readonly JsonMember[], side: readonly JsonMember[]): boolean {
-  if (base.length !== side.length) return false;
-  return side.every(({ value }, i) => {
-    const own = measureLikeness(value, base[i]?.value);
-    return [i - 1, i + 1].every((at) => measureLikeness(value, base[at]?.value) <= own);
-  });
-}
-
-/** Returns the number of members that two values share, or infinity if they are equal. */
-function measureLikeness(a: JsonNode, b: JsonNode | undefined): number {
-  if (b === undefined) return 0;
-  if (a.tokens === b.tokens) return Number.POSITIVE_INFINITY;
-  const known = new Set(b.members.map(({ name, value }) => name + value.tokens));
-  return a.members.filter(({ name, value }) => known.has(name + value.tokens)).length;
 }

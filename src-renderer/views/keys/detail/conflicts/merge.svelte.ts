@@ -2,6 +2,7 @@ import { splitLines } from '#lib/text/line-diff.ts';
 import type { Edit } from '../code-editor/code-editor.ts';
 import { splitAdjacentEdits } from './adjacent-edits.ts';
 import { type JsonDifference, type JsonPiece, mergeJson } from './json-merge.ts';
+import { keepsEditsInTheirItems } from './merge-proof.ts';
 import { type Chunk, type ChunkKind, merge3 } from './merge3.ts';
 
 export type Choice = 'theirs' | 'mine' | 'both' | 'base';
@@ -28,6 +29,8 @@ export class MergeModel {
   decisions = $state.raw<readonly Decision[]>([]);
   /** Whether the user has chosen a side or edited the result. */
   hasWork = false;
+  /** Whether the first result may be saved unseen: it has no conflict, and every change provably stays in its item. */
+  readonly isProven: boolean;
   /** Whether the result has zero lines. As a string, that is indistinguishable from one empty line. */
   #isEmpty = false;
 
@@ -35,6 +38,8 @@ export class MergeModel {
     const pieces = mergeJson({ base, theirs, mine });
     if (pieces !== null) this.#startWithJson(pieces);
     else this.#startWithLines(merge3(splitLines(base), splitLines(theirs), splitLines(mine)));
+    this.isProven =
+      this.conflicts === 0 && keepsEditsInTheirItems({ base, theirs, mine }, this.text);
   }
 
   #startWithJson(pieces: readonly JsonPiece[]): void {

@@ -77,16 +77,6 @@ function editAsText(ending: DraftLineEnding): void {
 }
 </script>
 
-{#if conflict !== null}
-  <Notice tone="warn" testid="draft-newer">
-    {conflict.theirs === null ? w('conflictGone') : w('conflictChanged', { revision: conflict.theirs.modRevision })}
-    {#snippet action()}
-      <Button size="sm" testid="draft-merge" onclick={() => draft.startMerge()}>
-        {w(conflict?.theirs === null ? 'resolve' : 'merge')}
-      </Button>
-    {/snippet}
-  </Notice>
-{/if}
 <p class="sr-only" data-testid="draft-keys">{w('editorKeys', { keys: app.shortcuts.display('shift+alt+m') })}</p>
 <CodeEditor
   bind:this={editor}
@@ -135,6 +125,17 @@ function editAsText(ending: DraftLineEnding): void {
     {draft.message === null
       ? w('issueLine', { language, line: issue.line, message: issue.message })
       : w('messageIssue', { line: issue.line, message: issue.message })}
+  </Notice>
+{/if}
+<!-- Below the editor, it appears without moving the text. -->
+{#if conflict !== null}
+  <Notice tone="warn" testid="draft-newer">
+    {conflict.theirs === null ? w('conflictGone') : w('conflictChanged', { revision: conflict.theirs.modRevision })}
+    {#snippet action()}
+      <Button size="sm" testid="draft-merge" onclick={() => draft.startMerge()}>
+        {w(conflict?.theirs === null ? 'resolve' : 'merge')}
+      </Button>
+    {/snippet}
   </Notice>
 {/if}
 <KubernetesWriteWarning places={[{ key: draft.key, isPrefix: false }]} />

@@ -3,11 +3,12 @@ import type { KeyDetail } from '#contract/keys/rows.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { equalBytes, fromBase64, toBase64, utf8Encode } from '#lib/bytes.ts';
 import { parseHexText, toHexText } from '#lib/text/hex.ts';
-import { checkJson, formatJson, minifyJson } from '#lib/text/json-text.ts';
+import { checkJson, formatJson } from '#lib/text/json-text.ts';
 import type { EditorMemory } from '../code-editor/code-editor.ts';
 import { formatJsonDraft, type Language } from '../code-editor/languages.ts';
 import { MergeModel } from '../conflicts/merge.svelte.ts';
 import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
+import { COMPACT, detectLineLayout, joinJson, type LineLayout } from './one-line.ts';
 
 /** The notations in which a value can be edited. */
 export type DraftMode = Language | 'hex' | 'base64';
@@ -69,11 +70,6 @@ export interface DraftRecord {
   merging?: { merge: Merge; latest: Version | null };
 }
 
-/** Shorter single-line JSON is edited without indenting it. */
-const MIN_ONE_LINE_CHARS = 60;
-/** Longer JSON is too slow to minify on every keystroke. */
-const MAX_ONE_LINE_CHARS = 256 * 1024;
-
 const LF = 0x0a;
 const CR = 0x0d;
 
@@ -85,6 +81,7 @@ export class Draft {
   /** The undo history, selection and scroll position, while no editor shows the draft. */
   readonly editorMemory: EditorMemory = {};
   readonly #wasJson: boolean;
+  readonly #lineLayout: LineLayout;
   /** The value that the draft is based on. */
   baseValue = $state.raw<Uint8Array>(new Uint8Array());
   /** The mod revision that a save expects. 0 means that the key does not exist and the save creates it. */
@@ -126,7 +123,9 @@ export class Draft {
     this.#wasJson = content.best === 'json';
     this.mode = editMode(content.text, content.lineEnding, view ?? content.best, content.best);
     const stored = decode(detail.value, this.mode, false) ?? '';
-    this.oneLine = this.mode === 'json' && isOneLine(stored);
+    const layout = this.mode === 'json' ? detectLineLayout(stored) : null;
+    this.#lineLayout = layout ?? COMPACT;
+    this.oneLine = layout !== null;
     this.canBeOneLine = this.oneLine;
     this.text = this.oneLine ? formatJson(stored) : stored;
   }
@@ -141,9 +140,27 @@ export class Draft {
     return draft;
   }
 
+  /** Returns a draft that changes `baseValue` into exactly `value`. */
+  static ofChange(
+    key: Uint8Array,
+    baseValue: Uint8Array,
+    value: Uint8Array,
+    modRevision: number,
+  ): Draft {
+    const target = new Draft({ key, value, modRevision });
+    const draft = Draft.restore({ ...target.record(), baseValue });
+    draft.lineEnding = target.lineEnding;
+    const stored = decode(value, draft.mode, false) ?? '';
+    // A stored draft takes its layout from its base.
+    if (draft.oneLine && joinJson(stored, draft.#lineLayout) !== stored) {
+      draft.oneLine = false;
+      draft.text = stored;
+    }
+    return draft;
+  }
+
   static ofNewKey(key: Uint8Array, value: Uint8Array, lease: string | undefined): Draft {
-    const draft = new Draft({ key, value, modRevision: 0 });
-    draft.baseValue = new Uint8Array();
+    const draft = Draft.ofChange(key, new Uint8Array(), value, 0);
     draft.lease = lease;
     return draft;
   }
@@ -169,7 +186,7 @@ export class Draft {
   }
 
   readonly bytes: DraftBytes = $derived.by(() =>
-    encode(this.text, this.mode, this.lineEnding, this.oneLine),
+    encode(this.text, this.mode, this.lineEnding, this.oneLine ? this.#lineLayout : null),
   );
   /** What a save does to the key, or null if there is nothing to save. */
   readonly change: ChangeKind | null = $derived.by(() => {
@@ -212,7 +229,7 @@ export class Draft {
     else {
       // Rows of bytes are not independent, as lines and fields are.
       const merge = isLanguage(this.mode) ? this.#mergeOf(latest) : null;
-      if (merge?.model?.conflicts !== 0) return null;
+      if (!merge?.model?.isProven) return null;
       copy.merge = merge;
       copy.finishMerge();
     }
@@ -279,7 +296,7 @@ export class Draft {
   #mergeOf(version: Version): Merge {
     const theirs = version.theirs?.value;
     const stored = (theirs && this.oneLine && decode(theirs, this.mode, false)) || '';
-    const hasTheirLayout = minifyJson(stored) !== stored && checkJson(this.text).ok;
+    const hasTheirLayout = joinJson(stored, this.#lineLayout) !== stored && checkJson(this.text).ok;
     const model = theirs ? this.#mergeWith(theirs, hasTheirLayout) : null;
     return { version, model, hasTheirLayout };
   }
@@ -292,7 +309,11 @@ export class Draft {
     // A merged text has one line ending, so it would change lines that neither side has edited.
     const isMixed = inspectContent(theirs).lineEnding === 'mixed';
     if (isMixed && isLanguage(this.mode) && !this.changesLineEndings) return null;
-    return new MergeModel(baseText, theirText, hasTheirLayout ? minifyJson(this.text) : this.text);
+    return new MergeModel(
+      baseText,
+      theirText,
+      hasTheirLayout ? joinJson(this.text, this.#lineLayout) : this.text,
+    );
   }
 
   /** Takes the result of the open merge. If the key has changed again meanwhile, that is the next conflict. */
@@ -398,7 +419,7 @@ export class Draft {
     const text = decode(current.bytes, mode, false);
     if (text === null) return false;
     const { lineEnding } = inspectContent(current.bytes);
-    const back = encode(text, mode, lineEnding, false);
+    const back = encode(text, mode, lineEnding, null);
     if (!back.ok || !equalBytes(back.bytes, current.bytes)) return false;
     this.lineEnding = lineEnding;
     this.text = text;
@@ -426,12 +447,6 @@ function editMode(
   return wanted === 'json' || wanted === 'yaml' || wanted === 'xml' ? wanted : 'text';
 }
 
-function isOneLine(text: string): boolean {
-  const { length } = text;
-  if (length < MIN_ONE_LINE_CHARS || length > MAX_ONE_LINE_CHARS) return false;
-  return minifyJson(text) === text && checkJson(text).ok;
-}
-
 /** Converts bytes to editor text with LF line endings, or returns null if a text mode gets binary data. */
 function decode(bytes: Uint8Array, mode: DraftMode, oneLine: boolean): string | null {
   if (mode === 'hex') return toHexText(bytes);
@@ -446,7 +461,7 @@ function encode(
   text: string,
   mode: DraftMode,
   lineEnding: LineEnding,
-  oneLine: boolean,
+  layout: LineLayout | null,
 ): DraftBytes {
   let bytes: Uint8Array;
   if (mode === 'hex') {
@@ -462,7 +477,7 @@ function encode(
     if (parsed === null) return { ok: false, problem: { kind: 'base64' } };
     bytes = parsed;
   } else {
-    const lines = oneLine && checkJson(text).ok ? minifyJson(text) : text;
+    const lines = layout === null ? text : joinJson(text, layout);
     bytes = utf8Encode(lineEnding === 'crlf' ? lines.replaceAll('\n', '\r\n') : lines);
   }
   if (bytes.length <= MAX_PUT_BYTES) return { ok: true, bytes };

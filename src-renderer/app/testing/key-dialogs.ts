@@ -87,7 +87,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     report: 'Deleting the key (/a) in dev',
     submit(fake) {
       const plan = new DeletePlan(fake.client, clusterId, DETAIL);
-      const props = { ...common, plan, onreload: ignore, onlater: ignore };
+      const props = { ...common, plan, onlater: ignore };
       return submitted(renderInApp(DeleteDialog, props), 'delete-submit');
     },
   },

@@ -18,7 +18,11 @@ import { formatTtl } from '#lib/format.ts';
 import { exactParts } from '#lib/text/exact-parts.ts';
 import type { CreateForm } from './create-form.svelte.ts';
 import { commandChoice } from './detail/command-choice.ts';
+import { guessLanguage } from './detail/content.ts';
 import { type Editor, MAX_DRAFTS } from './detail/drafts/editor.svelte.ts';
+import { kindLabel } from './detail/kind-label.ts';
+import { keyDetailMessages } from './detail/messages.ts';
+import { TextIssue } from './detail/text-issue.svelte.ts';
 import LeaseField from './LeaseField.svelte';
 import { keysMessages } from './messages.ts';
 import ValueInput from './ValueInput.svelte';
@@ -48,11 +52,14 @@ const {
 const app = useApp();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
+const detailText = useMessages(keyDetailMessages);
 const access = useAccess();
 
 let laterError = $state<string | null>(null);
 let element: HTMLFormElement | undefined = $state();
 
+const language = $derived(guessLanguage(form.key, form.value));
+const checked = new TextIssue(() => ({ language, text: form.value }));
 const isDenied = $derived(form.key !== '' && !access.canWrite(form.keyBytes));
 const keyError = $derived.by(() => {
   // The key is not called forbidden while the user may still be typing a permitted prefix.
@@ -110,6 +117,11 @@ async function submit(event: SubmitEvent): Promise<void> {
     form.tried = true;
     return;
   }
+  // A value that is submitted before its warning has appeared must be submitted again.
+  if (language !== 'text' && checked.found === null) {
+    await checked.checkNow();
+    if (checked.found !== null) return;
+  }
   if ((await form.submit()) === 'created') oncreated(key);
 }
 
@@ -158,6 +170,11 @@ function onkeydown(event: KeyboardEvent): void {
       />
       {#if valueError !== null}
         <p class="xs t-danger" role="alert" data-testid="create-value-error">{valueError}</p>
+      {:else if checked.found !== null}
+        {@const { line, message } = checked.found}
+        <p class="xs t-warn" role="status" data-testid="create-issue">
+          {detailText('issueLine', { language: kindLabel(detailText, language), line, message })}
+        </p>
       {/if}
     </div>
     <div class="expiry">

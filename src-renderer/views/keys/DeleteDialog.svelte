@@ -15,14 +15,13 @@ import { toTypeScript } from '#lib/code/typescript.ts';
 import { useMessages } from '#lib/context.ts';
 import type { DeletePlan } from './delete-plan.svelte.ts';
 import { keysMessages } from './messages.ts';
+import NewerVersion from './NewerVersion.svelte';
 
 interface Props {
   plan: DeletePlan;
   clientSettings: ClientSettings;
   /** Receives the revision of the deletion. */
   ondone: (revision: number) => void;
-  /** Reloads the key after a conflict. */
-  onreload: () => void;
   /** Collects the deletion instead. */
   onlater: () => void;
   onclose: () => void;
@@ -30,15 +29,16 @@ interface Props {
   children?: Snippet;
 }
 
-const { plan, clientSettings, ondone, onreload, onlater, onclose, children }: Props = $props();
+const { plan, clientSettings, ondone, onlater, onclose, children }: Props = $props();
 const w = useMessages(keysMessages);
 
-const row = $derived(plan.row);
+const { version } = $derived(plan);
+const row = $derived(version.newest ?? plan.row);
 const action = $derived(deleteIf(row.key, row.modRevision));
 const isConflict = $derived(plan.call.error?.code === 'Conflict');
 
-async function run(): Promise<void> {
-  const revision = await plan.run();
+async function run(which: 'first' | 'newest'): Promise<void> {
+  const revision = await plan.run(which);
   if (revision !== null) ondone(revision);
 }
 </script>
@@ -47,7 +47,7 @@ async function run(): Promise<void> {
   places={[{ key: row.key, isPrefix: false }]}
   open
   title={w('deleteTitle')}
-  intro={w('deleteGuard', { revision: row.modRevision })}
+  intro={w('deleteGuard', { revision: plan.row.modRevision })}
   locked={plan.call.isRunning}
   testid="delete-dialog"
   {onclose}
@@ -67,24 +67,21 @@ async function run(): Promise<void> {
     call={plan.call}
     testid="delete-error"
     text={(error) => (isConflict ? w('deleteConflict') : w('deleteFailed', { error }))}
-  >
-    {#snippet action()}
-      {#if isConflict}<Button size="sm" onclick={onreload}>{w('reload')}</Button>{/if}
-    {/snippet}
-  </CallError>
+  />
+  <NewerVersion {version} call={plan.call} label={version.newest ? w('deleteNewest') : null} onreplace={() => void run('newest')} />
   {#snippet footer()}
     <div class="grow"><CommandButton command={toEtcdctl(action, clientSettings)} typescript={toTypeScript(action, clientSettings)} /></div>
     <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
-    <Button disabled={isConflict || plan.call.isRunning} title={w('laterHint')} testid="delete-later" onclick={onlater}>
+    <Button disabled={version.hasChanged || plan.call.isRunning} title={w('laterHint')} testid="delete-later" onclick={onlater}>
       {w('deleteLater')}
     </Button>
     <Button
       variant="dangerFill"
-      disabled={isConflict}
+      disabled={version.hasChanged}
       busy={plan.call.isRunning}
       busyLabel={w('deleting')}
       testid="delete-submit"
-      onclick={() => void run()}
+      onclick={() => void run('first')}
     >{w('deleteButton')}</Button>
   {/snippet}
 </WriteDialog>

@@ -1,8 +1,10 @@
 <script lang="ts">
 import { tick, untrack } from 'svelte';
+import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayShort, equalBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { undoAction } from '#lib/undo-edit.ts';
+import { undoMessages } from '#lib/undo-messages.ts';
 import type { ViewProps } from '#lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
 import CreateDialog from './CreateDialog.svelte';
@@ -40,6 +42,7 @@ const { browser } = model;
 const app = useApp();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
+const undoText = useMessages(undoMessages);
 const named = (key: Uint8Array) => ({ key: displayShort(key, 80), cluster: ownCluster.name });
 const commandTarget = $derived({
   cluster,
@@ -68,9 +71,24 @@ async function open(key: Uint8Array): Promise<void> {
   browser.openKey(key);
 }
 
-function undoOf(key: Uint8Array, undoId: string | undefined): ReturnType<typeof undoAction> {
+/** If another client writes the key before the undo, the `replaced` version can still be restored. */
+function undoOf(
+  key: Uint8Array,
+  undoId: string | undefined,
+  replaced: KeyDetail | null = null,
+): ReturnType<typeof undoAction> {
   const { client } = model.operations;
-  return undoAction(app, client, ownCluster, { key, undoId }, () => void model.reload());
+  const ifChanged =
+    replaced === null
+      ? undefined
+      : {
+          label: undoText('restoreReplaced'),
+          run: () => {
+            app.goTo(ownCluster.id, 'keys');
+            model.restore(replaced, replaced.modRevision);
+          },
+        };
+  return undoAction(app, client, ownCluster, { key, undoId, ifChanged }, () => void model.reload());
 }
 
 async function created({ written }: CreateForm, key: Uint8Array): Promise<void> {
@@ -79,10 +97,10 @@ async function created({ written }: CreateForm, key: Uint8Array): Promise<void> 
   app.toasts.done(w('created', { ...named(key), revision: written?.revision ?? 0 }), undo);
 }
 
-async function deleted({ row, undoId }: DeletePlan, revision: number): Promise<void> {
+async function deleted({ row, undoId, replaced }: DeletePlan, revision: number): Promise<void> {
   onclose();
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
-  app.toasts.done(w('deleted', { ...named(row.key), revision }), undoOf(row.key, undoId));
+  app.toasts.done(w('deleted', { ...named(row.key), revision }), undoOf(row.key, undoId, replaced));
   await browser.deleted(isIt);
 }
 
@@ -97,17 +115,13 @@ function deleteLater({ row }: DeletePlan): void {
   onclose();
 }
 
-function restored({ old, revision, undoId }: RestorePlan): void {
+function restored({ old, revision, undoId, replaced }: RestorePlan): void {
   onclose();
   app.toasts.done(
     pastMessages('restored', { key: displayShort(old.key, 40), revision }),
-    undoOf(old.key, undoId),
+    undoOf(old.key, undoId, replaced),
   );
-}
-
-function refresh(): void {
-  onclose();
-  void browser.refresh();
+  if (browser.past === null) void browser.refresh();
 }
 
 async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null): Promise<void> {
@@ -138,7 +152,6 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     clientSettings={cluster}
     ondone={(revision) => void deleted(dialog.plan, revision)}
     onlater={() => deleteLater(dialog.plan)}
-    onreload={refresh}
     {onclose}
   >
     <UnsavedWarning {model} scope={{ kind: 'keys', keys: [dialog.plan.row.key] }} kind="delete" />

@@ -13,6 +13,7 @@ import { isFocusLost } from '#lib/lost-focus.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { cacheKeys } from './cached-keys.svelte.ts';
 import ChangesBar from './changes/ChangesBar.svelte';
+import { revertLinkedEdit } from './changes/revert-edit.ts';
 import KeyPane from './detail/KeyPane.svelte';
 import { Preferences } from './detail/preferences.svelte.ts';
 import KeysDialogs from './KeysDialogs.svelte';
@@ -73,6 +74,7 @@ function textOf(why: Refusal | null): string | null {
 // Request the keys now, so that the cluster works while the view is being mounted.
 let shown = untrack(() => params);
 void untrack(() => model.activateView(shown));
+void untrack(() => revertLinkedEdit(app, model, shown));
 // The route can change while the view is mounted.
 $effect(() => {
   if (params !== shown) untrack(() => void model.applyParams(params));

@@ -400,8 +400,8 @@ export class KeysModel {
   }
 
   /** Opens the dialog that restores a past value. */
-  restore(detail: KeyDetail): void {
-    const plan = new RestorePlan(...this.#source, detail, this.browser.past ?? 0);
+  restore(detail: KeyDetail, revision = this.browser.past ?? detail.modRevision): void {
+    const plan = new RestorePlan(...this.#source, detail, revision);
     this.dialog = { kind: 'restore', plan };
   }
 

@@ -293,15 +293,19 @@ test('the viewer cannot undo a live update', async () => {
 /** Starts to restore a version of a Kubernetes key, and opens another key before the response. */
 async function restoringInBackground() {
   const kubernetes = { prefixes: ['/registry/'] } as ClusterSummary['kubernetes'];
-  const { fake, app, model, find, click, press } = await opened('/registry/a', { kubernetes });
+  const { fake, app, model, stored, find, click, press } = await opened('/registry/a', {
+    kubernetes,
+  });
   press('h');
   const list = await find('[data-testid=history-list]');
   await find('[data-testid=history-restore]');
   list.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowDown', bubbles: true }));
   await click('history-restore');
-  await click('restore-confirm');
+  Object.assign(stored, { value: 'newer' });
+  await click('past-restore-do');
   const put = await until(() => fake.calls.find(({ name }) => name === 'keys.put'));
   expect(displayBytes((put.input as { key: Uint8Array }).key)).toBe('/registry/a');
+  model.dialog = null;
   flushSync(() => model.tabs.keep(utf8Encode('/port')));
   return { put, toast: () => until(() => app.toasts.current) };
 }
@@ -432,4 +436,20 @@ test('New key marks a trailing space in the key', async () => {
     flushSync(() => model.dialog?.kind === 'create' && Object.assign(model.dialog.form, { key }));
     expect(dialog.textContent.includes('easy to miss: /a b·')).toBe(key.endsWith(' '));
   }
+});
+
+test.each([
+  ['/b', '{"host":"a"，"ttl":60}', 'Unexpected character ， (U+FF0C)'],
+  ['/app.yaml', 'a: b: c', 'Invalid YAML'],
+])('New key warns about the syntax of %s before it writes', async (key, value, warning) => {
+  const { fake, model, find, click } = await opened('/a');
+  model.create();
+  if (model.dialog?.kind === 'create') Object.assign(model.dialog.form, { key, value });
+  const hasPut = () => fake.calls.some(({ name }) => name === 'keys.put');
+  flushSync();
+  document.querySelector<HTMLElement>('[data-testid=create-submit]')?.click();
+  expect((await find('[data-testid=create-issue]')).textContent).toContain(warning);
+  expect(hasPut()).toBe(false);
+  await click('create-submit');
+  await until(hasPut);
 });

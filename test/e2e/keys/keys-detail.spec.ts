@@ -341,12 +341,11 @@ test.describe('the key detail pane', () => {
       await page.keyboard.press('End');
       await page.getByTestId('history-restore').click();
       await screenshots(page, 'detail-restore');
-      // The confirmation has the focus, and Esc cancels it.
-      await expect(page.getByTestId('restore-confirm')).toBeFocused();
+      await expect(page.getByTestId('past-diff')).toBeVisible();
       await page.keyboard.press('Escape');
       await page.getByTestId('history-restore').press('Enter');
-      await expect(page.getByTestId('restore-confirm')).toBeEnabled();
-      await page.getByTestId('restore-confirm').press('Enter');
+      await expect(page.getByTestId('past-restore-do')).toBeEnabled();
+      await page.getByTestId('past-restore-do').press('Enter');
       await expect(page.getByTestId('key-version')).toContainText('Version 40,');
       expect(await client.get(key)).toBe(value(1));
       // A deleted key has a history, too.
@@ -356,7 +355,7 @@ test.describe('the key detail pane', () => {
       await expect(rows.first()).toHaveAttribute('data-kind', 'delete');
       await rows.nth(1).click();
       await page.getByTestId('history-restore').click();
-      await page.getByTestId('restore-confirm').click();
+      await page.getByTestId('past-restore-do').click();
       await expect(page.getByTestId('key-version')).toContainText('Version 1,');
       expect(await client.get(key)).toBe(value(1));
       // The history reloads when the user returns to the window, and must not take the focus from another field.

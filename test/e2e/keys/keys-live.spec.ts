@@ -151,7 +151,7 @@ test(
 );
 
 test(
-  'the History tab of a key reports a change, and restores nothing over it',
+  'the History tab of a key reports a change, and restores over it only on request',
   inFull,
   async ({ page, target: { client } }) => {
     for (const value of ['first', 'second']) await client.put('/a', value);
@@ -162,14 +162,16 @@ test(
     const outdated = page.getByTestId('history-outdated');
     await versions.nth(1).click();
     await page.getByTestId('history-restore').click();
+    await expect(page.getByTestId('past-diff')).toBeVisible();
     await client.put('/a', 'third');
     await expect(outdated).toBeVisible();
     await expect(page.getByTestId('key-version')).toContainText('Version 3,');
     await expect(versions).toHaveText([/first\s*→\s*second(?!.*current)/s, /created/]);
     await screenshots(page, 'live-history');
-    await page.getByTestId('restore-confirm').click();
-    await expect(page.getByTestId('toast')).toContainText('nothing was written');
-    await expect(versions).toHaveText([/current/, /first\s*→\s*second/, /created/]);
+    await expect(page.getByTestId('newer-diff')).toContainText('third');
+    await expect(page.getByTestId('past-restore-do')).toBeDisabled();
+    await page.getByTestId('replace-newest').click();
+    await expect(versions.first()).toHaveText(/third\s*→\s*first.*current/s);
 
     await client.delete('/a');
     await expect(page.getByTestId('key-tab')).toContainText('deleted');

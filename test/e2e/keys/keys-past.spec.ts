@@ -59,12 +59,10 @@ test.describe('browsing a past revision', () => {
       await expect(page.getByTestId('past-diff')).toContainText('second a');
       await screenshots(page, 'past-restore');
       await client.put('/past/a', 'third a');
+      await expect(page.getByTestId('newer-diff')).toContainText('third a');
+      await expect(page.getByTestId('past-restore-do')).toBeDisabled();
       await expectAccessible(page, 'past-restore-dialog');
-      await page.getByTestId('past-restore-do').click();
-      await expect(page.getByTestId('past-conflict')).toBeVisible();
-      expect(lastOf('/past/a')).toBe('third a');
-      await expect(page.getByTestId('past-diff')).toContainText('third a');
-      await page.getByTestId('past-restore-do').click();
+      await page.getByTestId('replace-newest').click();
       await expect(page.getByTestId('past-restore-dialog')).toHaveCount(0);
       expect(lastOf('/past/a')).toBe('first a');
       await rows.filter({ hasText: '/past/b' }).click();

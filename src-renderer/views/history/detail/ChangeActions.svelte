@@ -5,9 +5,11 @@ import { isSensitive } from '#common/values/sensitive.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
+import RevertEditButton from '#components/operations/RevertEditButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyChange } from '#contract/history/history.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
@@ -19,6 +21,8 @@ interface Props {
   client: ContractClient;
   cluster: ClusterSummary;
   change: KeyChange;
+  /** The user's own operation that made the change, if any. */
+  operation?: KeyOperation | null;
   /** The previous value, once it has been read. */
   before: Uint8Array | null | undefined;
   /** The server still has the previous value. */
@@ -26,7 +30,15 @@ interface Props {
   size?: 'md' | 'sm';
 }
 
-const { client, cluster, change, before, isInHistory, size = 'md' }: Props = $props();
+const {
+  client,
+  cluster,
+  change,
+  operation = null,
+  before,
+  isInHistory,
+  size = 'md',
+}: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
 
@@ -40,5 +52,8 @@ const { key, kind, revision } = $derived(change);
 {#if kind === 'deleted' && before && can(cluster, 'write') && !isSensitive(key, before)}
   {@const restore = putIf(key, before, 0)}
   <CommandButton command={toEtcdctl(restore, cluster)} typescript={toTypeScript(restore, cluster)} label={w('restoreCommand')} {size} testid="history-restore-code" />
+{/if}
+{#if kind === 'changed' && operation !== null && !cluster.readOnly}
+  <RevertEditButton {operation} {change} {size} />
 {/if}
 <Button {size} onclick={() => app.navigate('keys', { key: displayBytes(key) })}>{w('openKey')}</Button>

@@ -18,6 +18,7 @@ type Value = (tick: number, limit: number) => string;
 const json: Value = (tick, limit) =>
   `{"id":18446744073709551615,"ratio":1.50,"name":"caf\\u00e9","seen":"t${tick}","limit":${limit}}`;
 const yaml: Value = (tick, limit) => `# state\nseen: t${tick}\nlimit: ${limit}\nname: a\n`;
+const list: Value = (tick, limit) => `- host: a\n  seen: t${tick}\n  limit: ${limit}\n`;
 const FORMATS: Record<string, Value> = {
   'minified JSON': json,
   'JSON with spaces on one line': (tick, limit) => json(tick, limit).replace(/":/g, '": '),
@@ -87,6 +88,7 @@ describe('a save that merges', () => {
   test.each([
     ['changes the edited field', json, [json(2, 150)]],
     ['changes the edited line', yaml, [yaml(2, 150)]],
+    ['replaces the edited item', list, [list(2, 100).replace('host: a', 'host: b')]],
     ['deletes the key', json, [null]],
     ['deletes the key and creates it again', json, [null, json(2, 100)]],
   ])('stops when the other client %s, and keeps the draft', async (_, value, writes) => {
@@ -146,7 +148,7 @@ describe('a save that merges', () => {
   test('does not write YAML that the merge has made invalid', async () => {
     const { served, review, drafts, draft, saves } = await setup(yaml);
     draft.type(`${draft.text}port: 1\n`);
-    served.put('/a', `port: 2\n${yaml(2, 100)}`);
+    served.put('/a', `? port\n${yaml(2, 100)}`);
     await review.check();
     await review.save(drafts, MERGES);
     expect([review.stop?.kind, saves()]).toEqual(['brokenMerge', 0]);
@@ -224,6 +226,7 @@ describe('a save that merges', () => {
 describe('the review of a busy key', () => {
   async function reviewed() {
     const served = new MemoryCluster();
+    served.answer('values.settings', () => ({ assignments: [], decryptionKeys: [] }));
     const app = fakeApp();
     const kept = vi.spyOn(app, 'keep');
     const props = { cluster: summary(), overview: null, client: served.client, params: {} };
@@ -246,19 +249,18 @@ describe('the review of a busy key', () => {
       await until(() => app.toasts.current?.action?.label === label, label);
       app.toasts.current?.action?.run();
     };
-    return { ...rendered, served, rewrite, changedLines, act };
+    return { ...rendered, model, served, rewrite, changedLines, act };
   }
 
-  test('shows only the edit, and does not change with further writes', async () => {
+  test('shows only the edit, among the lines of the newest version', async () => {
     const { find, rewrite, changedLines } = await reviewed();
     const diff = await find('change-diff');
     await rewrite(json(1, 100));
     expect(changedLines()).toEqual(['"limit": 100', '"limit": 200']);
     expect((await find('changes-save')).textContent).toContain('Merge and save');
-    const dialog = await find('changes-dialog');
-    const before = dialog.innerHTML;
     await rewrite(json(2, 100));
-    expect([dialog.innerHTML, diff.isConnected]).toEqual([before, true]);
+    expect(changedLines()).toEqual(['"limit": 100', '"limit": 200']);
+    expect([diff.textContent.includes('"t2"'), diff.isConnected]).toEqual([true, true]);
     await rewrite(json(3, 150));
     expect((await find('change-item')).dataset.state).toBe('conflict');
     expect((await find('changes-save')).matches('[disabled], [aria-disabled=true]')).toBe(true);
@@ -270,6 +272,23 @@ describe('the review of a busy key', () => {
     expect((await find('changes-bar')).textContent).not.toContain('conflict');
     await rewrite(json(2, 150));
     expect((await find('changes-bar')).textContent).toContain('1 conflict');
+  });
+
+  test('a deletion shows what was written, deletes the newest version on request, and can be undone', async () => {
+    const { model, served, click, find, act } = await reviewed();
+    const shown = await served.client.call('keys.get', { clusterId: 'c1', key: bytes('/a') });
+    served.put('/a', json(1, 100));
+    if (shown !== null) model.delete(shown);
+    await find('newer-diff');
+    served.put('/a', json(2, 100));
+    await click('replace-newest');
+    await expect.poll(() => served.stored('/a')).toBeNull();
+    served.put('/a', 'created again');
+    await act('Undo');
+    await act('Restore the previous value…');
+    await find('past-diff');
+    await click('past-restore-do');
+    await expect.poll(() => served.stored('/a')?.value).toBe(json(2, 100));
   });
 
   test('Undo restores the version that the merge replaced', async () => {

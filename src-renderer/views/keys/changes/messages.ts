@@ -33,7 +33,8 @@ const en = {
     'Nothing was written, because another client changed {keys} during each of {attempts} attempts. Try again, or pause that client.',
   brokenMerge:
     'Nothing was written, because the merged value of {keys} has a syntax error. Choose Merge… to correct it.',
-  revertMine: 'Revert my edit…',
+  revertGone: 'The values of that edit are no longer available. Edit the key instead.',
+  revertFailed: 'Cannot read the edit: {error}',
   revertBlocked: '{key} has an unsaved change. Save or discard it first.',
   saveOnly: 'Save only this',
   deleteOnly: 'Delete only this',
@@ -113,7 +114,8 @@ const zh: Translation<typeof en> = {
   outpaced:
     '未写入任何内容，因为 {attempts} 次尝试期间其他客户端每次都修改了 {keys}。请重试，或暂停该客户端。',
   brokenMerge: '未写入任何内容，因为 {keys} 合并后的值有语法错误。请选择“合并…”进行更正。',
-  revertMine: '还原我的编辑…',
+  revertGone: '该编辑的值已不可用。请直接编辑该键。',
+  revertFailed: '无法读取该编辑：{error}',
   revertBlocked: '{key} 有未保存的更改。请先保存或放弃该更改。',
   saveOnly: '仅保存此项',
   deleteOnly: '仅删除此项',

@@ -56,12 +56,8 @@ export async function isBrokenByMerge({ draft, source }: Prepared): Promise<bool
 export function reverseOf({ source, encoded }: Prepared, revision: number): DraftRecord | null {
   const { key, baseValue, message, change } = source;
   if (encoded === null || change !== 'edit') return null;
-  const replaced = new Draft({ key, value: baseValue, modRevision: revision });
-  const { lineEnding } = replaced;
   return {
-    ...replaced.record(),
-    baseValue: encoded.typed,
-    ...(lineEnding !== 'mixed' && { lineEnding }),
+    ...Draft.ofChange(key, encoded.typed, baseValue, revision).record(),
     ...(message !== null && { message: { ...message, stored: encoded.value } }),
   };
 }

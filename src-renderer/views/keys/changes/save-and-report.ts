@@ -4,12 +4,12 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayShort } from '#lib/bytes.ts';
 import type { AppContext } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
-import type { Toast } from '#lib/toasts.svelte.ts';
 import { undoAction } from '#lib/undo-edit.ts';
-import type { Draft, DraftRecord } from '../detail/drafts/draft.svelte.ts';
+import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import type { ChangeReview, SaveOptions } from './change-review.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
+import { revertAction } from './revert-edit.ts';
 
 interface SaveContext {
   app: AppContext;
@@ -36,7 +36,7 @@ export async function saveAndReport(
   // Undo shows a warning if any key belongs to Kubernetes.
   const inStore = drafts.find(({ key }) => storePrefixOf(cluster, key) !== null);
   // A key that needed a merge is probably written again before the user can undo the save.
-  const ifChanged = isMerged && reverse !== null ? revertAction(context, reverse) : undefined;
+  const ifChanged = isMerged && reverse !== null ? revertAction(app, model, reverse) : undefined;
   const edit = { key: inStore?.key ?? new Uint8Array(), undoId, ifChanged };
   const undo = undoAction(app, model.operations.client, cluster, edit, () => void model.reload());
   const facts = { cluster: cluster.name, n: revisions.length, revision: Math.max(...revisions) };
@@ -54,23 +54,4 @@ export async function saveAndReport(
   // A search of a large cluster is too slow to repeat for one key.
   void (drafts.length === 1 ? model.browser.refresh() : model.reload());
   return stop === null;
-}
-
-/** Returns the action that opens the review of drafts which revert a save. They are merged like any other edit. */
-function revertAction(context: SaveContext, reverse: DraftRecord[]): Toast['action'] {
-  const { app, model, cluster } = context;
-  const { editor } = model.browser;
-  const w = app.i18n.messages(keyChangesMessages);
-  const run = (): void => {
-    const edited = reverse.find(({ key }) => editor.changeOf(key) !== null);
-    if (edited !== undefined) {
-      const text = w('revertBlocked', { key: displayShort(edited.key, 80) });
-      app.toasts.failed(text, revertAction(context, reverse));
-      return;
-    }
-    editor.restore(reverse);
-    app.goTo(cluster.id, 'keys');
-    model.reviewChanges();
-  };
-  return { label: w('revertMine'), run };
 }

@@ -1,12 +1,11 @@
 <script lang="ts">
-import { onMount, tick, untrack } from 'svelte';
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { onMount, untrack } from 'svelte';
+import type { ContractClient } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import SearchField from '#components/controls/SearchField.svelte';
-import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import DeletedLease from '#components/leases/DeletedLease.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
@@ -14,6 +13,7 @@ import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -21,7 +21,6 @@ import { formatDateTime, formatInteger, formatVersion, formatWhen } from '#lib/f
 import { isTextField } from '#lib/keyboard.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
 import { describeRange, formatLatest } from '#lib/time-range.ts';
-import { undoAction } from '#lib/undo-edit.ts';
 import { keysMessages } from '../messages.ts';
 import { commandChoice } from './command-choice.ts';
 import type { ViewKind } from './content.ts';
@@ -53,6 +52,7 @@ interface Props {
   refusal: string | null;
   /** Reads the key again. */
   onrefresh: () => void;
+  onrestore: (version: KeyDetail) => void;
   onback: () => void;
 }
 
@@ -68,6 +68,7 @@ const {
   isWritable,
   refusal,
   onrefresh,
+  onrestore,
   onback,
 }: Props = $props();
 const app = useApp();
@@ -87,7 +88,6 @@ const values = new VersionValues(
   history.key,
 );
 let list: VirtualList | undefined = $state();
-let confirmButton: HTMLButtonElement | undefined = $state();
 let listPx = $state(0);
 let filterText = $state('');
 
@@ -106,9 +106,8 @@ const isNarrow = $derived(listPx > 0 && listPx < NARROW_PX);
 const revisionCells = $derived(formatInteger(entries[0]?.revision ?? 0).length);
 const restoreRefusal = $derived.by(() => {
   if (refusal !== null) return refusal;
-  if (isOutdated) return w('restoreOutdated');
   if (entry === null || entry.kind === 'delete') return w('restoreDeletion');
-  return entry.revision === modRevision ? w('restoreCurrent') : null;
+  return entry.revision === modRevision && !isOutdated ? w('restoreCurrent') : null;
 });
 
 onMount(() => {
@@ -141,39 +140,9 @@ function choose(index: number): void {
   if (chosen !== undefined) history.select(entries.indexOf(chosen));
 }
 
-function askRestore(): void {
-  history.restoring.reset();
-  history.askRestore(modRevision);
-  void tick().then(() => confirmButton?.focus());
-}
-
-function cancelRestore(): void {
-  history.cancelRestore();
-  list?.focus();
-}
-
-async function restore(): Promise<void> {
-  if (entry === null) return;
-  const { revision } = entry;
-  // The props change if the user opens another tab or cluster before the response.
-  const ownHistory = history;
-  const { key } = ownHistory;
-  const [ownCluster, refresh, expected] = [cluster, onrefresh, modRevision];
-  const names = { key: displayShort(key, 80), cluster: ownCluster.name };
-  const write = { action: 'keys.restore', clusterId: ownCluster.id, subject: key } as const;
-  await ownHistory.restoring.write(write, async () => {
-    try {
-      await ownHistory.restore(revision, expected);
-      const undo = undoAction(app, client, ownCluster, { key, undoId: ownHistory.undoId }, refresh);
-      app.toasts.done(w('restored', { ...names, revision }), undo);
-    } catch (error) {
-      if (asCallError(error).code !== 'Conflict') throw error;
-      // A toast outlasts this pane, which the refresh replaces.
-      app.toasts.failed(w('restoreConflict', names));
-    }
-    refresh();
-  });
-  ownHistory.cancelRestore();
+async function restore(revision: number): Promise<void> {
+  const version = await history.readVersion(revision);
+  if (version !== null) onrestore(version);
 }
 
 /** Focuses the list first, because the button disappears when the search starts. */
@@ -192,8 +161,7 @@ function onFilterKey(event: KeyboardEvent): void {
 function onkey(event: KeyboardEvent): void {
   if (event.key !== 'Escape') return;
   event.preventDefault();
-  if (history.isConfirmingRestore) cancelRestore();
-  else onback();
+  onback();
 }
 </script>
 
@@ -296,46 +264,24 @@ function onkey(event: KeyboardEvent): void {
   text={(error) => w('restoreFailed', { key: displayShort(history.key, 80), cluster: cluster.name, error })}
 />
 {#if entry !== null}
-  {#if history.isConfirmingRestore}<KubernetesWriteWarning places={[{ key, isPrefix: false }]} />{/if}
-  <div class="foot-bar" role="presentation" onkeydown={history.isConfirmingRestore ? onkey : undefined}>
-    {#if history.isConfirmingRestore}
-      <span class="grow wrap" role="status">
-        {modRevision === 0
-          ? w('restoreGoneText', { revision: entry.revision })
-          : w('restoreText', { revision: entry.revision, expected: modRevision })}
-        {#if entry.kind === 'put' && entry.version.lease !== null}
-          <span class="t-warn">{w(modRevision === 0 ? 'restorePermanent' : 'restoreKeepsLease')}</span>
-        {/if}
-      </span>
-      <Button testid="restore-cancel" onclick={cancelRestore}>{w('cancel')}</Button>
-      <Button
-        bind:element={confirmButton}
-        variant="primary"
-        disabled={refusal !== null}
-        busy={history.restoring.isRunning}
-        busyLabel={w('restoring')}
-        testid="restore-confirm"
-        onclick={() => void restore()}
-      >{w('restoreDo', { revision: entry.revision })}</Button>
-    {:else}
-      <span class="grow faint ell">{restoreRefusal ?? ''}</span>
-      {#if cluster.snapshot === undefined}
-        {@const revision = entry.revision - (entry.kind === 'delete' ? 1 : 0)}
-        <CommandButton
-          choices={[commandChoice(w('commandRead'), { kind: 'get', key, revision }, cluster)]}
-          testid="history-code"
-        />
-      {/if}
-      {#if isWritable}
-        <Button
-          disabled={restoreRefusal !== null}
-          title={restoreRefusal ?? ''}
-          testid="history-restore"
-          onclick={askRestore}
-        >{w('restore')}</Button>
-      {/if}
-      <ManifestsButton {client} target={{ key, isPrefix: false }} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
+  <div class="foot-bar">
+    <span class="grow faint ell">{restoreRefusal ?? ''}</span>
+    {#if cluster.snapshot === undefined}
+      {@const revision = entry.revision - (entry.kind === 'delete' ? 1 : 0)}
+      <CommandButton
+        choices={[commandChoice(w('commandRead'), { kind: 'get', key, revision }, cluster)]}
+        testid="history-code"
+      />
     {/if}
+    {#if isWritable}
+      <Button
+        disabled={restoreRefusal !== null}
+        title={restoreRefusal ?? ''}
+        testid="history-restore"
+        onclick={() => void restore(entry.revision)}
+      >{w('restore')}</Button>
+    {/if}
+    <ManifestsButton {client} target={{ key, isPrefix: false }} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
   </div>
 {/if}
 
@@ -435,9 +381,5 @@ function onkey(event: KeyboardEvent): void {
     padding: var(--s-1) var(--gutter);
     border-bottom: 1px solid var(--line-1);
     font-size: var(--text-sm);
-  }
-  .wrap {
-    white-space: normal;
-    line-height: 16px;
   }
 </style>

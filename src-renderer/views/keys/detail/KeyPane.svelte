@@ -388,6 +388,7 @@ function choose(next: ViewKind | 'auto'): void {
             {isWritable}
             {refusal}
             onrefresh={refresh}
+            {onrestore}
             {onback}
           />
         {/key}

@@ -131,3 +131,13 @@ export function looksLikeYaml(text: string): boolean {
   }
   return names >= 2 || (names === 1 && (hasMarker || /:[^\S\n]*\n\s+\S/.test(text)));
 }
+
+/** Returns the language in which a typed value is validated: that of its key's extension, or else of its content. */
+export function guessLanguage(key: string, text: string): 'json' | 'yaml' | 'xml' | 'text' {
+  if (text === '') return 'text';
+  const extension = /\.(json|ya?ml|xml)$/.exec(key.toLowerCase())?.[1]?.replace('yml', 'yaml');
+  const kind =
+    extension ??
+    (/^\s*(?:\[\s*)?\{\s*["'“]/.test(text) && !/\}\n\{/.test(text) ? 'json' : textKinds(text)[0]);
+  return kind === 'json' || kind === 'yaml' || kind === 'xml' ? kind : 'text';
+}

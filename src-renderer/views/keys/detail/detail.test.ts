@@ -236,7 +236,6 @@ describe('the history of a key', () => {
   /** The key exists at revisions 2-4, is deleted at 5, and exists again at 8-9. */
   class Store {
     calls: (number | undefined)[] = [];
-    puts: [string, number][] = [];
     compactedAt = 0;
     pages = new Map<number | undefined, KeyHistoryPage>([
       [undefined, { versions: [at(9, 2), at(8, 1)], end: 'created', next: null }],
@@ -258,11 +257,6 @@ describe('the history of a key', () => {
       leaseTtl: null,
       revision,
     });
-    put = async ({ value: content, expectModRevision: expected = 0 }: CallInput<'keys.put'>) => {
-      this.puts.push([new TextDecoder().decode(content), expected]);
-      if (expected !== 9) throw new ContractCallError('Conflict', 'moved');
-      return { revision: 10 };
-    };
   }
   function historyOf(store: Store): KeyHistory {
     const fake = new FakeClient();
@@ -270,7 +264,6 @@ describe('the history of a key', () => {
     fake.answer('keys.history', store.history);
     fake.answer('keys.deletions', store.deletions);
     fake.answer('keys.get', store.get);
-    fake.answer('keys.put', store.put);
     return new KeyHistory(fake.client, 'c1', bytes('k'));
   }
   const revisions = (history: KeyHistory) => history.entries.map((entry) => entry.revision);
@@ -346,32 +339,6 @@ describe('the history of a key', () => {
     await history.loadMore();
     expect(history.error).toBeNull();
     expect(revisions(history)).toEqual([9, 8]);
-  });
-
-  it('previews a restore as a diff from the current value', async () => {
-    const history = historyOf(new Store());
-    await history.start('text');
-    history.select(1);
-    history.askRestore(9);
-    await until(
-      'the model settles',
-      () => history.comparison.kind === 'ready' && history.comparison.from === 9,
-    );
-    expect(history.comparison).toMatchObject({ from: 9, to: 8 });
-    history.cancelRestore();
-    await until(
-      'the model settles',
-      () => history.comparison.kind === 'ready' && history.comparison.from === 8,
-    );
-  });
-
-  it('restores with a compare-and-swap on the displayed revision', async () => {
-    const store = new Store();
-    const history = historyOf(store);
-    await history.start('text');
-    expect(await history.restore(8, 9)).toBe(10);
-    expect(store.puts).toEqual([[value(8), 9]]);
-    await expect(history.restore(8, 4)).rejects.toMatchObject({ code: 'Conflict' });
   });
 });
 

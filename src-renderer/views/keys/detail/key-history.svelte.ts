@@ -3,7 +3,7 @@ import type { ContractClient } from '#api/client.ts';
 import { clientError } from '#api/errors.ts';
 import { type DecodedDiff, type DiffSide, decodedDiff } from '#components/values/decoded-text.ts';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
-import type { KeyVersion } from '#contract/keys/rows.ts';
+import type { KeyDetail, KeyVersion } from '#contract/keys/rows.ts';
 import { rendererMessage } from '#messages/renderer.ts';
 import type { ViewKind } from './content.ts';
 import { linesOf } from './render.ts';
@@ -53,10 +53,8 @@ export class KeyHistory {
   /** The revision to compare against, or null for the previous version. */
   pinned = $state<number | null>(null);
   comparison = $state.raw<Comparison>({ kind: 'none' });
-  /** Runs `restore`. */
+  /** Reads the version to restore. */
   readonly restoring = new Call();
-  /** Whether restoring the selected version is waiting for confirmation. */
-  isConfirmingRestore = $state(false);
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -74,8 +72,6 @@ export class KeyHistory {
   #view: ViewKind = 'text';
   /** Whether the user chose a viewer for the stored bytes instead of the decoded value. */
   #isRaw = false;
-  /** The operation that undoes the last restore, if it was recorded. */
-  undoId: string | undefined;
 
   constructor(client: ContractClient, clusterId: string, key: Uint8Array) {
     this.#client = client;
@@ -83,7 +79,6 @@ export class KeyHistory {
     this.key = key;
   }
 
-  /** Not derived, because a restore can still read it after the pane that created this model has closed. */
   get entry(): HistoryEntry | null {
     return this.entries[this.selected] ?? null;
   }
@@ -190,19 +185,6 @@ export class KeyHistory {
   select(index: number): void {
     if (index < 0 || index >= this.entries.length) return;
     this.selected = index;
-    this.isConfirmingRestore = false;
-    void this.#compare();
-  }
-
-  /** Asks for confirmation and diffs against the current value. `modRevision` is 0 if the key does not exist. */
-  askRestore(modRevision: number): void {
-    this.isConfirmingRestore = true;
-    if (modRevision > 0) this.pinned = modRevision;
-    void this.#compare();
-  }
-
-  cancelRestore(): void {
-    this.isConfirmingRestore = false;
     void this.#compare();
   }
 
@@ -223,30 +205,20 @@ export class KeyHistory {
     void this.#compare(isRevealed);
   }
 
-  /**
-   * Writes the value at `revision` again if the key is still at `expectModRevision`, and returns the new revision.
-   * Throws the error of the put, including Conflict.
-   */
-  async restore(revision: number, expectModRevision: number): Promise<number> {
-    // The reads are part of the write, so leaving the key does not abort them.
-    const value = await this.#valueAt(revision);
-    if (value === null) throw clientError('NotFound', rendererMessage('versionGone'), 'notApplied');
-    // Compare the value too, because a restored cluster can reuse a revision number for a different value.
-    const now =
-      expectModRevision === 0 ? null : await this.#valueAt(expectModRevision).catch(() => null);
-    const put = await this.#client.call('keys.put', {
-      clusterId: this.#clusterId,
-      key: this.key,
-      value,
-      expectModRevision,
-      expectValue: now ?? undefined,
-      undoable: true,
+  /** Returns the version to restore, or null if `restoring` has an error. */
+  async readVersion(revision: number): Promise<KeyDetail | null> {
+    const input = { clusterId: this.#clusterId, key: this.key, revision, mayBeCompacted: true };
+    const result = await this.restoring.read(async (signal) => {
+      const detail = await this.#client.call('keys.get', input, { signal });
+      if (detail === null)
+        throw clientError('NotFound', rendererMessage('versionGone'), 'notApplied');
+      return detail;
     });
-    this.undoId = put.undoId;
-    return put.revision;
+    return result.ok ? result.value : null;
   }
 
   dispose(): void {
+    this.restoring.reset();
     this.#abort.abort();
     this.#comparing?.abort();
   }
@@ -269,11 +241,10 @@ export class KeyHistory {
     if (entry === null) return;
     if (this.#other() === undefined && this.end === 'more') await this.loadMore();
     if (abort.signal.aborted) return;
-    // Diff from older to newer regardless of selection order. A restore diffs from current to restored.
+    // Diff from older to newer regardless of selection order.
     const chosen = this.#other() ?? null;
     const isNewer = chosen !== null && chosen.revision > entry.revision;
-    const isBackwards = isNewer && !this.isConfirmingRestore;
-    const [other, newer] = isBackwards ? [entry, chosen] : [chosen, entry];
+    const [other, newer] = isNewer ? [entry, chosen] : [chosen, entry];
     if (this.comparison.kind !== 'ready') this.comparison = { kind: 'loading' };
     try {
       const [from, to] = await Promise.all([
@@ -300,11 +271,11 @@ export class KeyHistory {
     return value && { key: this.key, value, decoder: decoderOf(this.#client, this.#clusterId) };
   }
 
-  async #valueAt(revision: number, signal?: AbortSignal): Promise<Uint8Array | null> {
+  async #valueAt(revision: number, signal: AbortSignal): Promise<Uint8Array | null> {
     const known = this.#values.get(revision);
     if (known !== undefined) return known;
     const input = { clusterId: this.#clusterId, key: this.key, revision, mayBeCompacted: true };
-    const detail = await this.#client.call('keys.get', input, signal && { signal });
+    const detail = await this.#client.call('keys.get', input, { signal });
     if (detail === null) return null;
     this.#values.set(revision, detail.value);
     if (this.#values.size > MAX_VALUES) {

@@ -9,23 +9,30 @@ const CHECK_DELAY_MS = 200;
 /** The first syntax error in a text. Validation is slow, so it waits for a pause in typing. */
 export class TextIssue {
   found = $state.raw<Issue | null>(null);
+  readonly #read: () => { language: Language; text: string };
+  readonly #i18n = useApp().i18n;
+  /** Counts the texts, so that a slow check cannot report on an earlier one. */
+  #generation = 0;
 
   /** Must be called during component initialisation. */
   constructor(read: () => { language: Language; text: string }) {
-    const { i18n } = useApp();
-    const localize = (message: string) =>
-      i18n.language === 'zh' ? parserErrorInChinese(message) : message;
+    this.#read = read;
     $effect(() => {
-      const { language, text } = read();
-      let isStale = false;
-      const timer = setTimeout(async () => {
-        const found = await check(language, text);
-        if (!isStale) this.found = found && { ...found, message: localize(found.message) };
-      }, CHECK_DELAY_MS);
+      const input = read();
+      const timer = setTimeout(() => void this.checkNow(input), CHECK_DELAY_MS);
       return () => {
-        isStale = true;
+        this.#generation++;
         clearTimeout(timer);
       };
     });
+  }
+
+  async checkNow({ language, text } = this.#read()): Promise<void> {
+    const generation = this.#generation;
+    const found = await check(language, text);
+    if (generation !== this.#generation) return;
+    const isChinese = this.#i18n.language === 'zh';
+    this.found =
+      found && isChinese ? { ...found, message: parserErrorInChinese(found.message) } : found;
   }
 }

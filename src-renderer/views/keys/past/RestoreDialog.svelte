@@ -1,6 +1,4 @@
 <script lang="ts">
-import { onMount } from 'svelte';
-import { errorText } from '#api/client.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
@@ -18,6 +16,7 @@ import { putIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
 import { useMessages } from '#lib/context.ts';
+import NewerVersion from '../NewerVersion.svelte';
 import { keysPastMessages } from './messages.ts';
 import type { RestorePlan } from './restore-plan.svelte.ts';
 
@@ -31,21 +30,19 @@ interface Props {
 const { plan, clientSettings, ondone, onclose }: Props = $props();
 const w = useMessages(keysPastMessages);
 
-const { present } = $derived(plan);
-const action = $derived.by(() => {
-  const detail = present.kind === 'ready' ? present.detail : null;
-  const keep = detail === null ? {} : { ignoreLease: true };
-  return putIf(plan.old.key, plan.old.value, detail?.modRevision ?? 0, keep);
-});
+const { version, old } = $derived(plan);
+const { client, clusterId, first, newest } = $derived(version);
+const action = $derived(
+  putIf(old.key, old.value, newest?.modRevision ?? 0, newest ? { ignoreLease: true } : {}),
+);
 
-const side = ({ key, value }: KeyDetail) => ({ clusterId: plan.clusterId, key, value });
-const before = $derived(present.kind === 'ready' && present.detail ? side(present.detail) : null);
-const after = $derived(side(plan.old));
+const side = ({ key, value }: KeyDetail) => ({ clusterId, key, value });
+// Later writes have their own diff, so this one stays still while it is being read.
+const before = $derived(first ? side(first) : null);
+const after = $derived(side(old));
 
-onMount(() => void plan.read());
-
-async function run(): Promise<void> {
-  if (await plan.run()) ondone();
+async function run(over: 'first' | 'newest'): Promise<void> {
+  if (await plan.run(over)) ondone();
 }
 </script>
 
@@ -60,29 +57,28 @@ async function run(): Promise<void> {
   {onclose}
 >
   <KeyName shown={displayBytes(plan.old.key)} wrap />
-  {#if plan.hasConflict}
+  {#if plan.call.error?.code === 'Conflict'}
     <CallError call={plan.call} tone="warn" testid="past-conflict" text={() => w('conflict')} />
   {:else}
     <CallError call={plan.call} testid="past-restore-error" text={(error) => w('failed', { error })} />
   {/if}
-  {#if present.kind === 'failed'}
-    <Notice tone="danger">{w('unread', { error: errorText(present.error) })}</Notice>
-  {:else if present.kind === 'reading'}
-    <Skeleton rows={4} columns={['70%']} />
+  {#if newest === undefined}
+    {#if version.error === null}<Skeleton rows={4} columns={['70%']} />{/if}
   {:else if plan.isSame}
     <p data-testid="past-same">{w('restoreSame')}</p>
   {:else}
-    {#if present.detail === null}<p>{w('restoreNew')}</p>{/if}
-    {#if plan.old.lease !== null && (present.detail?.lease ?? null) === null}
+    {#if newest === null}<p>{w('restoreNew')}</p>{/if}
+    {#if plan.old.lease !== null && (newest?.lease ?? null) === null}
       <Notice tone="warn" testid="past-lease-dropped">{w('leaseDropped')}</Notice>
     {/if}
-    <div class="diff">
-      <ValueDiff client={plan.client} {before} {after} label={w('restoreDiff')} isInline testid="past-diff" />
+    <div class="diff" class:short={version.hasChanged}>
+      <ValueDiff {client} {before} {after} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>
   {/if}
+  <NewerVersion {version} call={plan.call} label={plan.canRun ? w('restoreNewest') : null} onreplace={() => void run('newest')} />
   {#snippet footer()}
     <!-- The command contains the stored bytes. -->
-    {#if present.kind !== 'failed' && present.kind !== 'reading' && !plan.isSame && !isSensitive(plan.old.key, plan.old.value)}
+    {#if plan.canRun && !isSensitive(plan.old.key, plan.old.value)}
       <div class="grow">
         <CommandButton command={toEtcdctl(action, clientSettings)} typescript={toTypeScript(action, clientSettings)} testid="past-code" />
       </div>
@@ -90,11 +86,11 @@ async function run(): Promise<void> {
     <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
     <Button
       variant="primary"
-      disabled={!plan.canRun}
+      disabled={!plan.canRun || version.hasChanged}
       busy={plan.call.isRunning}
       busyLabel={w('restoring')}
       testid="past-restore-do"
-      onclick={() => void run()}
+      onclick={() => void run('first')}
     >{w('restoreDo')}</Button>
   {/snippet}
 </WriteDialog>
@@ -105,5 +101,8 @@ async function run(): Promise<void> {
     overflow: auto;
     border: 1px solid var(--line-1);
     border-radius: var(--r-1);
+  }
+  .short {
+    max-height: 24vh;
   }
 </style>

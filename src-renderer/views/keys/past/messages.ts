@@ -15,8 +15,9 @@ const en = {
   earliest: 'Go to revision {oldest}',
   restore: 'Restore…',
   restoreTitle: 'Restore this key',
-  restoreIntro:
-    'Restores the value from revision {revision}, only if the key has not changed since this preview.',
+  restoreIntro: 'Writes the value from revision {revision} as a new version. You can undo that.',
+  restoreNewest: 'Restore over the newest version',
+  conflict: 'The key has changed, so nothing was written.',
   restoreNew: 'The key no longer exists. It will be recreated without a lease.',
   leaseDropped: 'The key had a lease at that revision. The restored key will not expire.',
   restoreSame: 'The key already has this value, so there is nothing to restore.',
@@ -24,9 +25,7 @@ const en = {
   restoreDo: 'Restore',
   restoring: 'Restoring',
   restored: 'Restored {key} to revision {revision}',
-  conflict: 'The key has changed, so nothing was written. The preview now shows its new value.',
   failed: 'Cannot restore: {error}',
-  unread: 'Cannot read the current value: {error}',
   gone: 'This key did not exist at revision {revision}.',
 };
 
@@ -44,7 +43,9 @@ const zh: Translation<typeof en> = {
   earliest: '前往修订版本 {oldest}',
   restore: '恢复…',
   restoreTitle: '恢复此键',
-  restoreIntro: '恢复到修订版本 {revision}。仅当此键仍如此处所示时才写入。',
+  restoreIntro: '将修订版本 {revision} 的值写为新版本。此操作可以撤销。',
+  restoreNewest: '覆盖最新版本并恢复',
+  conflict: '该键已发生变化，因此未写入任何内容。',
   restoreNew: '此键现在不存在，将重新创建，不绑定租约。',
   leaseDropped: '此键在该修订版本绑定了租约，恢复后将不会过期。',
   restoreSame: '此键现在就是这个值，无需恢复。',
@@ -52,9 +53,7 @@ const zh: Translation<typeof en> = {
   restoreDo: '恢复',
   restoring: '正在恢复',
   restored: '{key} 已恢复到修订版本 {revision}',
-  conflict: '此键在显示之后已被修改。没有写入任何内容；现在的值如下。',
   failed: '恢复失败：{error}',
-  unread: '无法读取当前值：{error}',
   gone: '修订版本 {revision} 时没有此键。',
 };
 

@@ -72,23 +72,23 @@ describe('restoring a past value', () => {
     });
     const plan = new RestorePlan(fake.client, 'c1', detail('old\n', 4), 5);
     expect(await plan.run()).toBe(false);
-    await plan.read();
-    expect(plan.present).toMatchObject({ kind: 'ready', detail: now });
+    await plan.version.read();
     now = detail('newer\n', 11);
     expect(await plan.run()).toBe(false);
-    expect(plan.hasConflict).toBe(true);
-    expect(plan.present).toMatchObject({ detail: { modRevision: 11 } });
-    expect(await plan.run()).toBe(true);
+    await expect.poll(() => plan.version.hasChanged).toBe(true);
+    now = detail('newest\n', 12);
+    expect(await plan.run('newest')).toBe(true);
     expect(puts).toEqual([
       ['old\n', 9],
       ['old\n', 11],
+      ['old\n', 12],
     ]);
     now = null;
-    await plan.read();
-    await plan.run();
+    await plan.version.read();
+    await plan.run('newest');
     expect(puts.at(-1)).toEqual(['old\n', 0]);
     now = detail('old\n', 13);
-    await plan.read();
+    await plan.version.read();
     expect([plan.isSame, plan.canRun]).toEqual([true, false]);
   });
 });

@@ -2,73 +2,52 @@ import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { equalBytes } from '#lib/bytes.ts';
-
-export type Present =
-  | { kind: 'reading' }
-  | { kind: 'ready'; detail: KeyDetail | null }
-  | { kind: 'failed'; error: unknown };
+import { ReplacedVersion } from '../replaced-version.svelte.ts';
 
 /** Restores the past value of one key, with a diff against its current value. */
 export class RestorePlan {
   readonly old: KeyDetail;
   readonly revision: number;
-  present = $state.raw<Present>({ kind: 'reading' });
+  readonly version: ReplacedVersion;
   readonly call = new Call();
   /** The operation that undoes the restore. */
   undoId: string | undefined;
-  readonly client: ContractClient;
-  readonly clusterId: string;
+  /** The version that the restore has replaced. */
+  replaced: KeyDetail | null = null;
 
   constructor(client: ContractClient, clusterId: string, old: KeyDetail, revision: number) {
-    this.client = client;
-    this.clusterId = clusterId;
+    this.version = new ReplacedVersion(client, clusterId, old.key);
     this.old = old;
     this.revision = revision;
   }
 
-  readonly isSame: boolean = $derived.by(() => {
-    const { present } = this;
-    const detail = present.kind === 'ready' ? present.detail : null;
-    return detail !== null && equalBytes(detail.value, this.old.value);
-  });
-
-  readonly canRun: boolean = $derived(this.present.kind === 'ready' && !this.isSame);
-
-  /** Whether the key changed between the preview and the write. */
-  get hasConflict(): boolean {
-    return this.call.error?.code === 'Conflict';
+  get isSame(): boolean {
+    const { newest } = this.version;
+    return newest != null && equalBytes(newest.value, this.old.value);
   }
 
-  /** Reads the current value. */
-  async read(): Promise<void> {
-    this.present = { kind: 'reading' };
-    try {
-      const input = { clusterId: this.clusterId, key: this.old.key };
-      const detail = await this.client.call('keys.get', input);
-      this.present = { kind: 'ready', detail };
-    } catch (error) {
-      this.present = { kind: 'failed', error };
-    }
+  get canRun(): boolean {
+    return this.version.newest !== undefined && !this.isSame;
   }
 
-  /** Writes the past value and returns whether that succeeded. */
-  async run(): Promise<boolean> {
-    const { present } = this;
-    if (present.kind !== 'ready' || !this.canRun) return false;
-    const { clusterId } = this;
-    const { key, value } = this.old;
+  /** Writes the past value over the version that was shown first or over the newest, and returns whether it did. */
+  async run(over: 'first' | 'newest' = 'first'): Promise<boolean> {
+    if (!this.canRun) return false;
+    const { version } = this;
+    const { client, clusterId, key } = version;
+    const put = async (current: KeyDetail | null) => {
+      const expected = {
+        expectModRevision: current?.modRevision ?? 0,
+        expectValue: current?.value,
+      };
+      const input = { clusterId, key, value: this.old.value, ...expected, undoable: true };
+      this.undoId = (await client.call('keys.put', input)).undoId;
+      this.replaced = current;
+    };
     const result = await this.call.write({ action: 'keys.restore', clusterId, subject: key }, () =>
-      this.client.call('keys.put', {
-        clusterId,
-        key,
-        value,
-        expectModRevision: present.detail?.modRevision ?? 0,
-        expectValue: present.detail?.value,
-        undoable: true,
-      }),
+      over === 'newest' ? version.replaceNewest(put) : put(version.first ?? null),
     );
-    if (result.ok) this.undoId = result.value.undoId;
-    else if (this.hasConflict) await this.read();
+    if (!result.ok) void version.read();
     return result.ok;
   }
 }

@@ -2,6 +2,7 @@
 import { ContractCallError, type StreamHandlers } from '#api/client.ts';
 import { STREAMS, type StreamName } from '#contract/streams.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { editKey, removeKeys } from '#services/keys/key-edit.ts';
 import { getKey } from '#services/keys/keys.ts';
 import { saveChanges } from '#services/keys/save-changes.ts';
 import { openSearch } from '#services/keys/search/key-search.ts';
@@ -24,6 +25,10 @@ export class MemoryCluster extends FakeClient {
     const bulk = newBulk(etcd);
     this.#etcd = etcd;
     this.answer('keys.get', (input) => getKey(etcd, input as never, {}));
+    this.answer('keys.put', (input) => editKey({ etcd, bulk }, input as never).catch(rethrow));
+    this.answer('keys.delete', (input) =>
+      removeKeys({ etcd, bulk }, input as never).catch(rethrow),
+    );
     this.answer('keys.putAll', (input) => saveChanges({ etcd, bulk }, input as never));
     this.answer('keys.changeAll', (input) => saveChanges({ etcd, bulk }, input as never));
     this.#services = {
@@ -64,6 +69,10 @@ export class MemoryCluster extends FakeClient {
     if (name in this.#services) Promise.resolve().then(serve).catch(refuse);
     return handle;
   }
+}
+
+function rethrow(error: unknown): never {
+  throw ContractCallError.from(toContractError(error));
 }
 
 function delayed(etcd: EtcdConnection, roundTripMs: number): EtcdConnection {

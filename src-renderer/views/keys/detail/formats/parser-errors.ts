@@ -11,6 +11,7 @@ export const PARSER_ERRORS = {
 const CHINESE: Readonly<Record<string, string>> = {
   'Unexpected end of JSON input': '内容不完整',
   "Unexpected token '{found}'": '此处不应有 {found}',
+  'Unexpected character {found}': '此处不应有字符 {found}',
   'Unexpected string': '此处不应有字符串',
   'Unexpected number': '此处不应有数字',
   'Unexpected non-whitespace character after JSON at position {n}': 'JSON 结束之后还有内容',

@@ -21,8 +21,9 @@ const ETCD_SCHEME =
 export function splitAddresses(text: string): string[] {
   if (productOf(text) !== undefined) return [text.trim()];
   return text
+    .replaceAll('：', ':')
     .replace(ETCD_SCHEME, '$1')
-    .split(/[\n,;，、]/u)
+    .split(/[\n,;，；、]/u)
     .flatMap((part) => part.trim().split(NEXT_ADDRESS))
     .flatMap((part) => (readSocket(part) === null ? part.split(/\s+/) : part))
     .filter((part) => part !== '');

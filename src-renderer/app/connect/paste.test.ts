@@ -28,9 +28,31 @@ describe('readPasted', () => {
       '{"members":[{"ID":1,"name":"m0","peerURLs":["http://a:2380"],"clientURLs":["http://a:2379","http://b:2379"]}]}',
       ['http://a:2379', 'http://b:2379'],
     ],
+    ['10.0.0.1：2379；10.0.0.2：2379', ['10.0.0.1:2379', '10.0.0.2:2379']],
+    ['Etcd:\n  Hosts:\n  - a:2379\n  Key: user.rpc', ['a:2379']],
+    [
+      'Name: api\nHost: 0.0.0.0\nPort: 8888\nUserRpc:\n  Etcd:\n    Hosts:\n    - a:2379\n    Key: user.rpc',
+      ['a:2379'],
+    ],
+    ['Name: api\nHost: 0.0.0.0\nPort: 8888\nRedis:\n  Host: r:6379', []],
+    ['registry {\n nacos {\n  serverAddr = "n:8848"\n }\n eureka { url = "http://e:8761" }\n}', []],
+    ['[redis]\naddr = "r:6379"', []],
     ['', []],
   ])('parses %j into the addresses %j', (text, addresses) => {
     expect(readPasted(text)).toEqual({ addresses });
+  });
+
+  it('reads the login and the certificate of go-zero', () => {
+    const section =
+      'Hosts: [a:1], User: u, Pass: p, CertFile: c, CertKeyFile: k, CACertFile: ca, Key: user.rpc';
+    expect(readPasted(`Etcd: {${section}}`)).toEqual({
+      addresses: ['a:1'],
+      user: 'u',
+      password: 'p',
+      cert: 'c',
+      key: 'k',
+      ca: 'ca',
+    });
   });
 
   it('splits PEM blocks into CA, client certificate and key', () => {

@@ -36,6 +36,10 @@ const BROKEN_LIST = /(?<=:\d{1,5}\/?,)[\s\\]+(?=(?:https?:\/\/)?[\w.:[\]-]+:\d)/
 /** A here-document that etcdctl reads is a value, even if it resembles settings. */
 const INPUT = /(\betcdctl .*?)<<-? ?['"]?(\w+)['"]?.*\n[\s\S]*?^\t*\2$/gm;
 
+/** A line of a format that is not parsed, such as TOML, HOCON or properties: a section, a block or an assignment. */
+const OTHER_FORMAT =
+  /^[ \t]*(?:\[+[a-z][\w.-]*\]+[ \t]*$|[\w.-]+(?: [\w."-]+)? ?\{|[\w.-]+[ \t]+=|[\w-]+\.[\w.-]+=)/im;
+
 interface Reading {
   sources: Source[];
   /** Addresses that no setting names. */
@@ -79,7 +83,8 @@ function readText(text: string): Reading {
   const code = text.replace(/^[ \t]*#.*|[ \t]+#.*/gm, '');
   const items = code.replace(BLOCK, '').replace(/^[ \t]*- |^\s*\[(?=\s*")|(?<="\s*)\]\s*$|"/gm, '');
   const list = items
-    .split(/[,;，、\n]/u)
+    .replaceAll('：', ':')
+    .split(/[,;，；、\n]/u)
     .map((item) => item.trim())
     .filter((item) => item !== '');
   if (list.every((item) => isEndpoint(item) && !/\s/.test(item)))
@@ -111,9 +116,12 @@ function readScript(text: string): Reading {
   const words = reader.prose.flatMap((word) =>
     /^https?:\/\/\S*@/i.test(word) ? word : splitAddresses(word),
   );
+  const loose = words.map((word) => word.replace(/\.$/, '')).filter(isSurelyAddress);
+  // Such a file names other services too, so only etcd's own port identifies an address.
+  const isOtherFormat = OTHER_FORMAT.test(text) && text.trim().includes('\n');
   return {
     sources: reader.sources,
-    loose: words.map((word) => word.replace(/\.$/, '')).filter(isSurelyAddress),
+    loose: loose.filter((word) => !isOtherFormat || /:2379\b/.test(word)),
   };
 }
 

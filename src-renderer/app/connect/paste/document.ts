@@ -56,7 +56,9 @@ function mappingSource(mapping: Mapping, key: string): Source {
   const entries = [mapping, ...nested.filter(isMapping)]
     .flatMap((part) => Object.entries(part))
     .map(([name, value]) => [name, isReference(text(value)) ? UNKNOWN : text(value)] as const);
-  if (SECTION.test(key) || key === '') {
+  // The top of an application's file has the address on which the application itself listens.
+  const isListener = entries.some(([name, value]) => /^host$/i.test(name) && value === '0.0.0.0');
+  if (SECTION.test(key) || (key === '' && !isListener)) {
     const settings = sectionSettings(entries);
     const login = key === '' ? undefined : settings.password;
     if (settings.addresses ?? settings.domain ?? login) return { kind: 'client', settings };

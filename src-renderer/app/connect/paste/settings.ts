@@ -34,10 +34,10 @@ const CLIENT: Names = [
   ['domain', /^(?:discovery)?srv$/],
   ['domainName', /^discoverysrvname$/],
   ['user', /^user(?:name)?$/],
-  ['password', /^password$/],
+  ['password', /^pass(?:word)?$/],
   ['ca', /^ca(?:cert)?(?:file)?$/],
   ['cert', /^cert(?:file)?$/],
-  ['key', /^key(?:file)?$/],
+  ['key', /^(?:key|(?:cert)?keyfile)$/],
   ['skipVerify', /^insecureskip(?:tls)?verify$/],
   ['timeout', /^commandtimeout$/],
 ];
@@ -80,6 +80,9 @@ export function clientSettings(entries: Entries): Settings {
 /** Reads a client's configuration section, in which Patroni and APISIX list `hosts` instead of endpoints. */
 export function sectionSettings(entries: Entries): Settings {
   const values = new Map([...entries].map(([name, value]) => [name.toLowerCase(), value]));
+  // go-zero's `Key` names a service. A bare `key` is a private key only beside a certificate that has no other.
+  const others = clientSettings([...values].filter(([name]) => name !== 'key'));
+  if (others.cert === undefined || others.key !== undefined) values.delete('key');
   const hosts = [...values].find(([name]) => /^(?:hosts?|url|address)$/.test(name))?.[1];
   const [protocol, port] = [values.get('protocol'), values.get('port')];
   const addresses = hosts?.replace(/[^\s,'"]+/g, (host) => {

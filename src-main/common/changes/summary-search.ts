@@ -19,8 +19,10 @@ export class SummarySearch extends ByteSearch {
     return this.#parts.every((part) => part.isIn(before) || part.isIn(after));
   }
 
-  isInSummary({ left, right }: DiffSummary): boolean {
-    const text = [left, right].filter((side) => side !== null).join(' → ');
+  isInSummary(summary: DiffSummary): boolean {
+    const text = [summary, ...(summary.others ?? [])]
+      .map(({ left, right }) => [left, right].filter((side) => side !== null).join(' → '))
+      .join('\n');
     return text.toLowerCase().includes(this.text.toLowerCase());
   }
 }

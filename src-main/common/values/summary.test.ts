@@ -106,6 +106,15 @@ it.each([
   });
 });
 
+it('describes further changes, with timestamps last and without credentials', async () => {
+  const text = (n: number) => `ts: 179852129${n}\na: ${n}\ntoken: t${n}\nb: ${n}`;
+  expect(await summaryOf('/app', text(1), text(2))).toMatchObject({
+    left: 'a: 1',
+    lines: 4,
+    others: [{ left: 'b: 1', right: '2' }, { left: 'ts: 1798521291' }],
+  });
+});
+
 it('masks a changed credential in a Kubernetes object, but not its other fields', async () => {
   const version = (data: object) => {
     const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'db' }, data };

@@ -20,6 +20,8 @@ import { unpackIfPossible } from './unpack.ts';
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
 const MAX_CHARS = 120;
+/** The widest row has no space for more changes after its first. */
+const MAX_OTHERS = 3;
 /** A longer path is cut in the middle, so that the value stays in the summary. */
 const MAX_PATH_CHARS = 64;
 /** The longest run of added or removed lines that is recognised as such. It limits the cost of a summary. */
@@ -182,15 +184,33 @@ function summarizeObjects(before: Line[], after: Line[], sides: Sides): DiffSumm
 
 /**
  * Describes the first field whose value has changed, or else the first differing line. Only the left names the field.
- * A timestamp is described only if nothing else has changed, because many programs update one with every write.
+ * A few other changes follow. Timestamps come last, because many programs update one with every write.
  */
 function summarizeLines(before: Line[], after: Line[], sides: Sides): DiffSummary {
   const changes = withoutHeadings(changedLines(before, after));
   const others = changes.filter((change) => !isTimestamp(change));
   const notable = others.length > 0 ? others : changes;
   const change = notable.find((one) => findSharedField(one) !== null) ?? notable[0];
-  const line = change?.from ?? change?.to;
-  if (change === undefined || line === undefined) return NO_SUMMARY;
+  if (change === undefined) return NO_SUMMARY;
+  const first = describeChange(change, sides);
+  if (first.isMasked) return first;
+  const next = [...new Set([change, ...notable, ...changes])].slice(1, 1 + MAX_OTHERS);
+  return withOthers(
+    { ...first, lines: changes.length },
+    next.map((one) => describeChange(one, sides)),
+  );
+}
+
+/** A masked change is only counted. */
+function withOthers(first: DiffSummary, next: NonNullable<DiffSummary['others']>): DiffSummary {
+  const shown = next.filter(({ left, right }) => left !== null || right !== null);
+  const others = shown.slice(0, MAX_OTHERS).map(({ left, right }) => ({ left, right }));
+  return others.length === 0 ? first : { ...first, others };
+}
+
+function describeChange(change: LineChange, sides: Sides): DiffSummary {
+  const line = change.from ?? change.to;
+  if (line === undefined) return NO_SUMMARY;
   const [from, to] = [change.from?.text ?? '', change.to?.text ?? ''];
   const field = findSharedField(change);
   const unique = findUniquePath(line, sides.lines);
@@ -201,7 +221,7 @@ function summarizeLines(before: Line[], after: Line[], sides: Sides): DiffSummar
   // The names below a field such as `tokens` may be secrets themselves.
   const names = parents.length === 0 ? [] : line.path.map((name) => `${name.split('[')[0]}:`);
   if ([...context, ...names].some(sides.isSecret)) return MASKED;
-  const lines = changes.length;
+  const lines = 1;
   if (field !== null) {
     const [left, right] = withoutCommonStart(from.slice(field.length), to.slice(field.length));
     return {

@@ -169,6 +169,8 @@ export interface DiffSummary {
   right: string | null;
   /** The number of differing lines; 0 if it is unknown. */
   lines: number;
+  /** The next few differing lines, for a row that has space for them. `lines` includes them. */
+  others?: Pick<DiffSummary, 'left' | 'right'>[];
   /** The text is left out, because it looks like a credential. */
   isMasked?: true;
   /** A value is encrypted, and was not decrypted. */

@@ -5,6 +5,7 @@ import type { ValueSummary } from '#contract/history/history.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
+import { cellsOf, namePx } from '#lib/text/key-width.ts';
 import ExactText from '../ExactText.svelte';
 import { valueMessages } from '../values/messages.ts';
 
@@ -27,8 +28,27 @@ const FIELD = /^(\S+:) (.+)$/s;
 const TAIL_CHARS = 5;
 /** Rewriting a value of this size fills the database, so its size is shown even if nothing has changed. */
 const LARGE_BYTES = 16 * 1024;
+/** The width of an arrow and a separator with their gaps, and that of "and 2 more". */
+const JOINERS_PX = 34;
+const MORE_PX = 76;
+
+let widthPx = $state(0);
 
 const { left, right, lines } = $derived(summary);
+/** The further changes that fit without cutting any text. */
+const others = $derived.by(() => {
+  if (sides !== undefined || summary.others === undefined) return [];
+  const measure = (one: Pick<DiffSummary, 'left' | 'right'>) =>
+    namePx(cellsOf(displayText((one.left ?? '') + (one.right ?? '')))) + JOINERS_PX;
+  let usedPx = measure(summary);
+  let count = 0;
+  for (const [i, other] of summary.others.entries()) {
+    usedPx += measure(other);
+    if (usedPx + (i + 2 < lines ? MORE_PX : 0) <= widthPx) count = i + 1;
+  }
+  return summary.others.slice(0, count);
+});
+const hidden = $derived(lines - 1 - others.length);
 const differsAtEnd = $derived.by(() => {
   const start = right?.slice(0, -TAIL_CHARS) ?? '';
   return start !== '' && left !== null && (FIELD.exec(left)?.[2] ?? left).startsWith(start);
@@ -43,6 +63,15 @@ const withoutText = $derived.by(() => {
   if (!('isSame' in summary)) return fallback;
   return summary.sizesBytes.map((size) => formatBytes(size)).join(' → ');
 });
+
+/** Unlike a binding of the width, this forces no layout for each row of a fast list. */
+function observeWidth(element: HTMLElement): () => void {
+  const observer = new ResizeObserver(([entry]) => {
+    widthPx = entry?.contentRect.width ?? 0;
+  });
+  observer.observe(element);
+  return () => observer.disconnect();
+}
 </script>
 
 {#snippet text(value: string, tone: string, side?: string)}
@@ -54,25 +83,34 @@ const withoutText = $derived.by(() => {
   <span class="mono ell {tone}" class:tail={differsAtEnd}><bdi dir="ltr"><ExactText shown={displayText(rest)} /></bdi></span>
 {/snippet}
 
-<span class="summary">
+{#snippet change(from: string | null, to: string | null)}
+  {#if from !== null && to !== null}
+    {@render text(from, 'faint')}
+    <span class="faint">→</span>
+    {@render text(to, '')}
+  {:else}
+    {#if isChanged}<span class="faint">{from === null ? '+' : '−'}</span>{/if}
+    {@render text(from ?? to ?? '', isChanged && from === null ? '' : 'faint')}
+  {/if}
+{/snippet}
+
+<span class="summary" class:fills={summary.others} {@attach summary.others && observeWidth}>
   {#if left === null && right === null}
     <span class="faint ell">{withoutText}</span>
   {:else if sides !== undefined && isChanged}
     {#if left !== null}{@render text(left, '', sides.left)}{/if}
     {#if left !== null && right !== null}<span class="faint">·</span>{/if}
     {#if right !== null}{@render text(right, '', sides.right)}{/if}
-  {:else if left !== null && right !== null}
-    {@render text(left, 'faint')}
-    <span class="faint">→</span>
-    {@render text(right, '')}
   {:else}
     {#if summary.isEncrypted}<span class="faint">{w('encryptedPreview')}</span>{/if}
-    {#if isChanged}<span class="faint">{left === null ? '+' : '−'}</span>{/if}
-    {@render text(left ?? right ?? '', isChanged && left === null ? '' : 'faint')}
-  {/if}
-  {#if lines > 1}
-    {@const more = w('moreDifferences', { n: lines - 1 })}
-    <span class="faint more" data-short="+{lines - 1}" title={more}>{more}</span>
+    {@render change(left, right)}
+  {/if}{#each others as other, i (i)}
+    <span class="faint">·</span>
+    {@render change(other.left, other.right)}
+  {/each}
+  {#if hidden > 0}
+    {@const more = w('moreDifferences', { n: hidden })}
+    <span class="faint more" data-short="+{hidden}" title={more}>{more}</span>
   {/if}
 </span>
 
@@ -84,6 +122,9 @@ const withoutText = $derived.by(() => {
     min-width: 0;
     overflow: hidden;
     white-space: nowrap;
+  }
+  .fills {
+    flex: 1 1 0;
   }
   /* The texts grow together, so a short one is never cut for the sake of a long one. The old value grows the least. */
   .mono,

@@ -19,8 +19,8 @@ export class EntryWriter {
   readonly faults: ImportError[] = [];
   readonly #file: number;
   readonly #prefix: Buffer;
-  /** 64-bit hashes of the keys seen so far. A million take about 60 MB, regardless of key length. */
-  readonly #seen = new Set<string>();
+  /** 64-bit hashes of the keys seen so far, with a checksum of each value. Their size is independent of the lengths. */
+  readonly #seen = new Map<string, number>();
   #run: { name: string; line: string }[] = [];
   #chars = 0;
 
@@ -36,13 +36,18 @@ export class EntryWriter {
     }
     const key = this.#prefix.length === 0 ? one.key : Buffer.concat([this.#prefix, one.key]);
     const name = key.toString('latin1');
-    if (this.#isKnown(key)) {
+    const id = hash('sha1', key, 'binary').slice(0, 8);
+    const checksum = hash('sha1', one.value, 'buffer').readInt32BE() ^ Number(one.isLeased);
+    // A repeated line is no error unless it contradicts the first.
+    if (this.#seen.get(id) === checksum) return;
+    if (this.#seen.has(id)) {
       this.#addError({
         line: one.line,
         message: keysMessage('duplicateKey', { key: key.toString() }).text,
       });
       return;
     }
+    this.#seen.set(id, checksum);
     const { modRevision } = one;
     const entry = { ...asText('key', key), ...asText('value', one.value), lease: one.isLeased };
     const line = JSON.stringify(modRevision === 0 ? entry : { ...entry, modRevision });
@@ -60,12 +65,6 @@ export class EntryWriter {
   #addError(parseError: ImportError): void {
     this.faultCount++;
     if (this.faults.length < MAX_IMPORT_SAMPLE) this.faults.push(parseError);
-  }
-
-  /** Returns whether the key was seen before, and records it. */
-  #isKnown(key: Buffer): boolean {
-    const { size } = this.#seen;
-    return this.#seen.add(hash('sha1', key, 'binary').slice(0, 8)).size === size;
   }
 
   #write(): void {

@@ -291,3 +291,8 @@ it('.env files are read as a shell reads them', () => {
     process.platform === 'win32' ? '1|x "y" $z|it # is|two\nlines||' : run.stdout,
   );
 });
+
+it('accepts a repeated line, unless it has another value', () => {
+  expect(read('A=1\nB=1\nA=1\n')).toMatchObject({ count: 2, faultCount: 0 });
+  expect(read('A=1\nB=1\nA=2\n')).toMatchObject({ count: 2, faultCount: 1 });
+});

@@ -25,6 +25,9 @@ import {
 import { heldLayout, type Layout, NO_ROWS, sortedLayout } from './lease-layout.ts';
 
 /** With `ended`, the view shows another list instead of this table. */
+/** The filter finds this many of the values that rows have shown. Reading all values would load the cluster. */
+const MAX_SHOWN_VALUES = 5_000;
+
 export type Filter = 'all' | 'expiring' | 'noKeys' | 'ended';
 
 /** How long an expired lease stays in the list, faded, so that the user can see which one it was. */
@@ -60,6 +63,8 @@ export class LeaseTable {
   /** The leases that the search of all keys has found, each with its matching key or ''. */
   found = $state.raw<ReadonlyMap<string, string>>(new Map());
   filter = $state<Filter>('all');
+  /** The previews by key, oldest first. */
+  readonly #shownValues = new Map<string, string>();
   /** The default is the key, or the ID if sorting by key would require reading thousands of leases. */
   readonly sort = $derived.by(() => this.chosenSort ?? (this.areMany ? 'id' : 'key'));
   chosenSort = $state<SortColumn | null>(null);
@@ -374,6 +379,11 @@ export class LeaseTable {
     return layout;
   }
 
+  rememberValue(key: Uint8Array, text: string): void {
+    const [oldest = ''] = this.#shownValues.set(displayBytes(key), text).keys();
+    if (this.#shownValues.size > MAX_SHOWN_VALUES) this.#shownValues.delete(oldest);
+  }
+
   /** Returns a function that labels a lease with the key that matches the search, or returns null if it does not match. */
   #namer(): (item: LeaseItem) => LeaseItem | null {
     if (this.words.length === 0) return (item) => item;
@@ -384,7 +394,7 @@ export class LeaseTable {
     }));
     return (item) => {
       const { id } = item.row;
-      const name = item.name.toLowerCase();
+      const name = `${item.name}\n${this.#shownValues.get(item.name) ?? ''}`.toLowerCase();
       if (terms.every(({ text, matchesId }) => name.includes(text) || matchesId(id))) return item;
       const key = found.get(id);
       return key === undefined ? null : { ...item, name: key || item.name };

@@ -19,6 +19,14 @@ function table(rows: LeaseRow[], nowMs = 0): LeaseTable {
 const shown = (of: LeaseTable) => of.visible.map((item) => item.row.id);
 
 describe('LeaseTable', () => {
+  test('finds a lease by the value that its row has shown', () => {
+    const firstKey = Buffer.from('user.rpc/1');
+    const leases = table([{ ...row('1', 60), keyCount: 1, firstKey }, row('2', 60)]);
+    leases.rememberValue(firstKey, '10.0.0.2:8080');
+    leases.query = '0.2:8080';
+    expect(shown(leases)).toEqual(['1']);
+  });
+
   test('reads only the visible leases of a large list, unless the sort or filter needs all', () => {
     const many = Array.from({ length: MANY_LEASES + 1 }, (_, i) => (i + 1).toString(16));
     const leases = new LeaseTable();

@@ -48,7 +48,9 @@ export class LeasesModel {
     this.clusterId = clusterId;
     this.#nowMs = nowMs;
     this.check = new OrphanSearch(client, clusterId, nowMs);
-    this.previews = createPreviewRequests(client, clusterId);
+    this.previews = createPreviewRequests(client, clusterId, (key, text) =>
+      this.table.rememberValue(key, text),
+    );
     this.ended = new EndedModel(client, clusterId);
   }
 

@@ -184,7 +184,8 @@ const en = {
   emptyText: 'A lease deletes its keys when it expires, unless a client keeps it alive.',
   noMatchTitle: 'No matching leases',
   noMatchYet: 'None found so far',
-  noMatchText: 'No lease has all of these words in its keys or its ID.',
+  noMatchText:
+    'No lease has all of these words in its keys or its ID. Values count only once a row has shown them; Keys can search all values.',
   clearSearch: 'Show all leases',
   failedTitle: 'Cannot read the leases.',
   staleNotice: 'Cannot update the leases: {error}',
@@ -387,7 +388,8 @@ const zh: Translation<typeof en> = {
   emptyText: '租约到期时会删除绑定的键，除非有客户端为它续约。',
   noMatchTitle: '没有匹配的租约',
   noMatchYet: '暂未发现',
-  noMatchText: '没有租约的键或 ID 包含所有这些词。',
+  noMatchText:
+    '没有租约的键或 ID 包含所有这些词。值只有在列表中显示过才参与匹配；可在“键”中搜索所有值。',
   clearSearch: '显示全部租约',
   failedTitle: '无法读取租约。',
   staleNotice: '无法更新租约：{error}',

@@ -14,7 +14,11 @@ interface KeyAt {
 export type PreviewRequests = RowRequests<KeyAt, KeyPreview | null>;
 
 /** Returns the queue that combines the requests for the values of visible keys. An unreadable value gives null. */
-export function createPreviewRequests(client: ContractClient, clusterId: string): PreviewRequests {
+export function createPreviewRequests(
+  client: ContractClient,
+  clusterId: string,
+  onread: (key: Uint8Array, text: string) => void,
+): PreviewRequests {
   const send = async (items: KeyAt[]): Promise<(KeyPreview | null)[]> => {
     const found = new Map<KeyAt, KeyPreview | null>();
     const reads = [...new Set(items.map(({ revision }) => revision))].map(async (revision) => {
@@ -25,6 +29,8 @@ export function createPreviewRequests(client: ContractClient, clusterId: string)
     });
     // One revision may have been compacted, while the others can be read.
     await Promise.allSettled(reads);
+    for (const [{ key, revision }, one] of found)
+      if (revision === 0) onread(key, one?.preview.text ?? '');
     return items.map((item) => found.get(item) ?? null);
   };
   return new RowRequests(send, () => null, KEYS_PER_CALL);

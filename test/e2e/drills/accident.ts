@@ -37,6 +37,8 @@ export interface Drill {
   search: { prefix: string; words: string; onlyDeletions: boolean; hidden: string[] };
   /** The operator restores the folder even if one row has the complete accident. */
   prefersFolder: boolean;
+  /** The operator first looks at **Compare with now**, and returns. */
+  comparesFirst: boolean;
 }
 
 export const HEARTBEATS = '/beats/';
@@ -98,5 +100,6 @@ export function generateDrill(seed: number): Drill {
     afterwards: [...again, [{ key: bystander, value: 'USD' }]],
     search: { prefix, onlyDeletions, hidden, words: pick(isQuiet ? '' : team, `${team} eu-zone`) },
     prefersFolder: pick(true, false, false),
+    comparesFirst: pick(true, false, false, false),
   };
 }

@@ -35,6 +35,12 @@ export async function recover(
   await expect(page.locator('[aria-current] > [data-testid=history-entry]')).not.toContainText(
     'at least',
   );
+  if (drill.comparesFirst && (await id('history-more').isVisible())) {
+    await id('history-more').click();
+    await id('menu-compare-since').click();
+    await expect(id('diff-row').first(), 'Compare lists the accident').toBeVisible();
+    return recover(page, clusterId, { ...drill, comparesFirst: false }, span);
+  }
   const hasRevert = await id('history-revert').isVisible();
   const hasFolder = await id('history-restore-folder').isVisible();
   const isScript = drill.kind.endsWith('script');
@@ -87,6 +93,7 @@ async function findAccident(
   let hadNetChanges = false;
   for (let step = 0; step < MAX_STEPS; step++) {
     await id('history-reach').waitFor();
+    await id('view-updating').waitFor({ state: 'detached' });
     await expect(
       page.locator('[data-testid=history-older][aria-busy=true], [data-testid=history-stop]'),
     ).toHaveCount(0, { timeout: 120_000 });

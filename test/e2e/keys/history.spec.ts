@@ -51,6 +51,35 @@ test('History follows changes with their previous values, and reverts an edit', 
   await expect(id('value-pane')).toContainText('typo');
 });
 
+test('History folds a script into one row, and restores its folder after another comparison', async ({
+  page,
+  target: { client },
+}) => {
+  const id = (name: string) => page.getByTestId(name);
+  const rows = id('history-entry');
+  await putMany(client, 120, (i) => [`${DEPLOYMENTS}${i}`, 'replicas: 2']);
+  const stored = await client.local(DEPLOYMENTS);
+  await Promise.all([...stored.keys()].map((key) => client.put(key, 'replicas: 0')));
+  await client.put('/shops/settings/currency', 'EUR');
+  await goTo(page, 'history');
+  await expect(rows).toHaveText([/currency/, /eu-west\/.*at least 99 keys changed/s]);
+  await rows.first().click();
+  await id('history-restore-folder').click();
+  await expect(id('diff-row')).toHaveText([/currency/]);
+
+  await goTo(page, 'history');
+  await rows.nth(1).click();
+  await expect(rows.nth(1)).toContainText(/(?<!least )120 keys changed/);
+  await page.keyboard.press('ArrowRight');
+  await expect(rows.nth(2)).toContainText('canary');
+  await screenshots(page, 'history-run');
+  await id('history-restore-folder').click();
+  await id('diff-apply-right').click();
+  await id('apply-run').click();
+  await expect(id('apply-outcome')).toContainText('120 keys');
+  expect(await client.local('/shops/')).toEqual(stored.set('/shops/settings/currency', 'EUR'));
+});
+
 test('History restores deleted keys, and states a compaction and an unknown period', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page, target: { client } }) => {
@@ -90,8 +119,8 @@ test('History restores deleted keys, and states a compaction and an unknown peri
   await page.keyboard.press('Escape');
 
   await client.compact(header?.revision ?? 0);
-  await id('history-revert').click();
-  await expect(id('revert-error')).toContainText('no longer in the history');
+  await rows.last().click();
+  await expect(id('history-revert')).toBeDisabled();
   await page.reload();
   await expect(id('history-none')).toContainText('after revision');
   await expect(id('history-reach')).toContainText('have been compacted');

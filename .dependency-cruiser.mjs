@@ -133,7 +133,7 @@ const LAYERS = {
     ['app/*'],
     ['notes/*', 'sample/*'],
     ['notes/experiments', 'raft/scenarios'],
-    ['clusters/(connections/)?*'],
+    ['clusters/(connections/|setup/)?*'],
     ['history/(net/)?*'],
     ['diagnosis/*', 'diff/*'],
     ['clients/*', 'kubernetes/*', 'watch/*'],

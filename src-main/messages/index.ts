@@ -21,6 +21,7 @@ import { planMessage } from './plan.ts';
 import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
 import { sampleMessage } from './sample.ts';
+import { setupMessage } from './setup.ts';
 import { shardingMessage } from './sharding.ts';
 import { snapshotsMessage } from './snapshots.ts';
 import { startupMessage } from './startup.ts';
@@ -60,6 +61,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...kubernetesMessage.templates,
   ...rendererMessage.templates,
   ...sampleMessage.templates,
+  ...setupMessage.templates,
   ...startupMessage.templates,
   ...startupReason.templates,
   ...startupStep.templates,

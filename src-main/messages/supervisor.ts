@@ -177,10 +177,6 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: 'Stop that process, or start the cluster on other ports.',
     zh: '请停止该进程，或使用其他端口启动集群。',
   },
-  portOfOtherCluster: {
-    en: 'port {port} belongs to another cluster of this data folder',
-    zh: '端口 {port} 属于此数据目录中的另一个集群',
-  },
   noFreePorts: {
     en: 'cannot find {count} consecutive free ports starting at {from}',
     zh: '从 {from} 起找不到 {count} 个连续的空闲端口',

@@ -24,7 +24,7 @@ import { BUNDLED_NODE_ENTRY, ChildProcessLauncher, type Launcher } from './launc
 import { nodePaths } from './layout.ts';
 import { LogTail } from './logs/log-tail.ts';
 import { networkFolder } from './network-folder.ts';
-import { discardNode } from './node-data.ts';
+import { deleteReplacedData, discardNode, discardPartialRestore } from './node-data.ts';
 import type { NodeSnapshot } from './node-state.ts';
 import { DEFAULT_STOP_DEADLINE_MS, NodeSupervisor, type OrphanPolicy } from './node-supervisor.ts';
 import { checkPorts } from './ports/ports.ts';
@@ -108,6 +108,7 @@ export class ClusterSupervisor {
     const policy = options.orphans ?? 'adopt';
     try {
       await supervisor.#each((node) => node.recover(policy));
+      if (policy !== 'observe') await deleteReplacedData(options.clusterDir, options.definition);
     } catch (error) {
       supervisor.dispose();
       throw error;
@@ -122,6 +123,11 @@ export class ClusterSupervisor {
   /** Whether the nodes and the definition belong to another process. */
   get isObserver(): boolean {
     return this.#options.orphans === 'observe';
+  }
+
+  /** Whether any node has a process. */
+  get isRunning(): boolean {
+    return this.snapshot().nodes.some(({ pid }) => pid !== null);
   }
 
   snapshot(): ClusterProcesses {
@@ -188,11 +194,7 @@ export class ClusterSupervisor {
 
   /** Sets which connections use TLS. All nodes must be stopped. */
   async setSecure(who: 'all' | 'clients' | 'nobody'): Promise<void> {
-    const running = this.snapshot().nodes.find(({ pid }) => pid !== null);
-    if (running !== undefined) {
-      const message = supervisorMessage('restartedMeanwhile', { node: running.name });
-      throw new CodedError<SupervisorErrorCode>('ClusterRunning', message);
-    }
+    this.#requireStopped();
     const tls = {
       all: { secure: true },
       clients: { secure: true, plainPeers: true },
@@ -205,6 +207,19 @@ export class ClusterSupervisor {
     await this.setNodes(nodes);
     await prepareCertificates(this.#definition, this.clusterDir);
     this.#renewLater();
+  }
+
+  /** Replaces the definition. All nodes must be stopped. */
+  async redefine(definition: ClusterDefinition): Promise<void> {
+    this.#requireStopped();
+    await this.#writeWithNodes(definition);
+  }
+
+  #requireStopped(): void {
+    const running = this.snapshot().nodes.find(({ pid }) => pid !== null);
+    if (running === undefined) return;
+    const message = supervisorMessage('restartedMeanwhile', { node: running.name });
+    throw new CodedError<SupervisorErrorCode>('ClusterRunning', message);
   }
 
   async #write(changed: ClusterDefinition): Promise<void> {
@@ -233,7 +248,12 @@ export class ClusterSupervisor {
       const message = supervisorMessage('changeDuringShutdown');
       throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
     }
-    const definition = checkDefinition({ ...this.#definition, nodes });
+    await this.#writeWithNodes({ ...this.#definition, nodes });
+  }
+
+  async #writeWithNodes(changed: ClusterDefinition): Promise<void> {
+    const definition = checkDefinition(changed);
+    const { nodes } = definition;
     await writeDefinition(this.clusterDir, definition);
     const before = new Map(this.#definition.nodes.map((node) => [node.name, JSON.stringify(node)]));
     this.#definition = definition;
@@ -404,6 +424,7 @@ export class ClusterSupervisor {
       prepare: async () => {
         await prepareCertificates(this.#definition, this.clusterDir);
         // Resumes a restore that a crash interrupted.
+        await discardPartialRestore(this.clusterDir, this.#definition, node);
         await restoreWithEtcd(this.#definition, this.clusterDir, end);
       },
       withPortLock: (action) => this.#portLock.take(action),

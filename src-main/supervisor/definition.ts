@@ -11,6 +11,7 @@
  *
  * The field `clientHost` is stored in client-host.json instead, as { "name": "host.docker.internal", "address":
  * "172.17.0.1" }. Earlier releases reject a definition with an unknown field; this way they run the cluster on 127.0.0.1.
+ * For the same reason, `flags` and `seed` are stored in setup.json.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -27,19 +28,19 @@ import {
 } from '#common/clusters/database-url.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
 import type { TimingPreset } from '#contract/clusters/local.ts';
+import { type SeedFile, seedFile } from '#contract/clusters/setup.ts';
 import { clientHostMessage } from '#messages/client-host.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { DEFINITION_FILE } from './file-names.ts';
-import { MAX_NODES } from './limits.ts';
+import { DEFAULT_QUOTA_BYTES, MAX_NODES } from './limits.ts';
 
 export { DEFINITION_FILE };
 
 const CLIENT_HOST_FILE = 'client-host.json';
+const SETUP_FILE = 'setup.json';
 export const SCHEMA_VERSION = 1;
-/** etcd's default backend quota. */
-export const DEFAULT_QUOTA_BYTES = 2 * 1024 * 1024 * 1024;
 /** etcd's default since 3.6: applied entries between two snapshots. */
 export const DEFAULT_SNAPSHOT_COUNT = 10_000;
 /** etcd's defaults, for links with real latency. */
@@ -106,6 +107,13 @@ const clientHostSchema = z.strictObject({
   address: z.string().refine((text) => ipAddressOf(text) === text, 'must be an IP address'),
 });
 
+const setupSchema = z.object({
+  /** The user's flags for every node, each as `--name` or `--name=value`. */
+  flags: z.array(z.string()).optional(),
+  /** The file that the cluster was created or restored from. */
+  seed: seedFile.optional(),
+});
+
 /** The settings that each engine does not support, with the reason. */
 const UNSUPPORTED: Readonly<Record<z.infer<typeof engineSchema>['kind'], Record<string, string>>> =
   {
@@ -152,6 +160,7 @@ export const clusterDefinitionSchema = z
     securing: z.enum(['on', 'off']).optional(),
     /** The snapshot that the nodes import on their first start. */
     restoreFrom: z.string().refine(isAbsolute, 'must be absolute').optional(),
+    ...setupSchema.shape,
     createdAt: z.iso.datetime(),
   })
   .superRefine((definition, context) => {
@@ -207,6 +216,10 @@ export interface NewCluster {
   nodes: number;
   /** Node i gets client port basePort + 2i and peer port basePort + 2i + 1. */
   basePort: number;
+  /** Replaces `basePort` for the client ports. */
+  port?: number | undefined;
+  flags?: string[] | undefined;
+  seed?: SeedFile | undefined;
   engine?: Engine;
   timing?: Timing;
   quotaBytes?: number;
@@ -232,7 +245,7 @@ export function composeDefinition(options: NewCluster): ClusterDefinition {
   }
   const nodes = Array.from({ length: options.nodes }, (_, i) => ({
     name: `n${i + 1}`,
-    clientPort: options.basePort + 2 * i,
+    clientPort: (options.port ?? options.basePort) + 2 * i,
     peerPort: options.basePort + 2 * i + 1,
     dataDir: `nodes/n${i + 1}/data`,
     ...(options.secure === true ? { secure: true } : {}),
@@ -241,7 +254,7 @@ export function composeDefinition(options: NewCluster): ClusterDefinition {
     schemaVersion: SCHEMA_VERSION,
     id: options.id,
     name: options.name,
-    token: `${options.id}-${randomBytes(8).toString('hex')}`,
+    token: newToken(options.id),
     engine: options.engine ?? { kind: 'bundled' },
     nodes,
     timing: options.timing ?? LOCAL_TIMING,
@@ -254,8 +267,19 @@ export function composeDefinition(options: NewCluster): ClusterDefinition {
     ...(options.clientHost === undefined ? {} : { clientHost: options.clientHost }),
     ...(options.throwAway === true ? { throwAway: true } : {}),
     ...(options.restoreFrom === undefined ? {} : { restoreFrom: options.restoreFrom }),
+    ...(options.flags?.length ? { flags: options.flags } : {}),
+    ...(options.seed === undefined ? {} : { seed: options.seed }),
     createdAt: new Date().toISOString(),
   });
+}
+
+/** A new token gives the cluster and its members new IDs. */
+export function newToken(id: string): string {
+  return `${id}-${randomBytes(8).toString('hex')}`;
+}
+
+export function portsOf({ nodes }: Pick<ClusterDefinition, 'nodes'>): number[] {
+  return nodes.flatMap(({ clientPort, peerPort }) => [clientPort, peerPort]);
 }
 
 /** Throws DefinitionInvalid with the first validation error. */
@@ -284,7 +308,11 @@ export async function readDefinition(clusterDir: string): Promise<ClusterDefinit
       { hint: supervisorMessage('upgradeHint') },
     );
   }
-  const definition = parseStored(file, clusterDefinitionSchema, value);
+  const setupFile = join(clusterDir, SETUP_FILE);
+  const definition = {
+    ...parseStored(file, clusterDefinitionSchema, value),
+    ...parseStored(setupFile, setupSchema, (await readJson(setupFile)) ?? {}),
+  };
   const hostFile = join(clusterDir, CLIENT_HOST_FILE);
   const host = await readJson(hostFile);
   if (host === undefined) return definition;
@@ -315,12 +343,15 @@ function parseStored<T>(file: string, schema: z.ZodType<T>, value: unknown): T {
 
 /** Writes <clusterDir>/cluster.json atomically. The folder must exist. */
 export async function writeDefinition(clusterDir: string, value: ClusterDefinition): Promise<void> {
-  const { clientHost, ...definition } = checkDefinition(value);
+  const { clientHost, flags, seed, ...definition } = checkDefinition(value);
   const hostFile = join(clusterDir, CLIENT_HOST_FILE);
   // In this order, an interrupted write never leaves a cluster open that should not be.
   if (clientHost === undefined) await rm(hostFile, { force: true });
   await writeFileAtomic(join(clusterDir, DEFINITION_FILE), jsonText(definition));
   if (clientHost !== undefined) await writeFileAtomic(hostFile, jsonText(clientHost));
+  const setupFile = join(clusterDir, SETUP_FILE);
+  if ((flags ?? seed) === undefined) await rm(setupFile, { force: true });
+  else await writeFileAtomic(setupFile, jsonText({ flags, seed }));
 }
 
 function jsonText(value: object): string {

@@ -2,7 +2,7 @@ import { leasePauseFile } from '#base/lease-pause.ts';
 import { CONTROL_FLAG } from '#base/node-control.ts';
 import { advertisedUrl } from '#common/clusters/client-host.ts';
 import { certificateFiles } from './certificates.ts';
-import { listenUrls, protectionFlags } from './client-host.ts';
+import { listenUrls, protectionFlags, serverNames, WHITELIST_FLAG } from './client-host.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';
 
@@ -37,7 +37,14 @@ export function nodeArgs(
     args.push(...tlsArgs(paths, hasPeers ? ['', 'peer-'] : ['']));
   }
   args.push(['--log-outputs', logsToStderr(cluster, paths) ? 'stderr' : paths.logFile]);
-  return args.flat();
+  return [...args.flat(), ...userArgs(cluster)];
+}
+
+/** These come last, so that they override the defaults. The app and containers stay on a user's whitelist. */
+function userArgs({ flags = [], clientHost }: ClusterDefinition): string[] {
+  return flags.map((flag) =>
+    flag.startsWith(`${WHITELIST_FLAG}=`) ? [flag, ...serverNames(clientHost)].join() : flag,
+  );
 }
 
 /** Returns the flags of a node that stores its own keys. */

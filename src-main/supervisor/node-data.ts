@@ -1,13 +1,25 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { access, readdir, rename } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
-import { discard } from '#base/fs/clean-up.ts';
+import { cleanUp, discard } from '#base/fs/clean-up.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 import { isSecure } from './certificates.ts';
-import { type ClusterDefinition, type NodeDefinition, readDefinition } from './definition.ts';
+import {
+  type ClusterDefinition,
+  type NodeDefinition,
+  newToken,
+  readDefinition,
+} from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { APP_BASE_PORT, findFreeBlock } from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
+
+/** A node's first data folder, or one that a reset has given it. */
+const DATA_FOLDER = /^data(-[0-9a-f]{8})?$/;
+/** Our node writes this file at the end of its first start. */
+const NODE_MARKER = 'raftdeck-node.json';
 
 /**
  * Deletes the folder of a removed node, or renames it so that no later node reuses it. It is safe to repeat after a
@@ -31,6 +43,51 @@ export async function discardNode(
   } catch (error) {
     if (systemErrorCode(error) !== 'ENOENT') throw error;
   }
+}
+
+/**
+ * Defines the same nodes as the founders of a new cluster, in new data folders. Writing this definition switches all
+ * nodes from the old data to the new data in one step.
+ */
+export function withNewData(
+  definition: ClusterDefinition,
+  restoreFrom: string | undefined,
+): ClusterDefinition {
+  const folder = `data-${randomBytes(4).toString('hex')}`;
+  const nodes = definition.nodes.map(({ joins: _, change: __, ...node }) => ({
+    ...node,
+    dataDir: `nodes/${node.name}/${folder}`,
+  }));
+  return { ...definition, token: newToken(definition.id), nodes, restoreFrom };
+}
+
+/** Deletes the data folders that a reset has replaced, or that a failed reset has left. */
+export async function deleteReplacedData(
+  clusterDir: string,
+  { nodes }: ClusterDefinition,
+): Promise<void> {
+  for (const node of nodes) {
+    const { nodeDir, dataDir } = nodePaths(clusterDir, node);
+    const current = basename(dataDir);
+    if (dirname(dataDir) !== nodeDir || !DATA_FOLDER.test(current)) continue;
+    for (const name of await readdir(nodeDir).catch(() => [])) {
+      if (name !== current && DATA_FOLDER.test(name)) await cleanUp(join(nodeDir, name));
+    }
+  }
+}
+
+/** Lets a stopped node begin its restore again, if it was killed before it had completed its first start. */
+export async function discardPartialRestore(
+  clusterDir: string,
+  { engine, restoreFrom }: ClusterDefinition,
+  node: NodeDefinition,
+): Promise<void> {
+  if (engine.kind !== 'bundled' || restoreFrom === undefined || !existsSync(restoreFrom)) return;
+  const paths = nodePaths(clusterDir, node);
+  const names = await readdir(paths.dataDir).catch(() => null);
+  if (names === null || names.includes(NODE_MARKER)) return;
+  await requireStopped(node.name, paths);
+  await discard(paths.dataDir);
 }
 
 /** Defines an additional node with an unused name, ports and folder. */

@@ -13,6 +13,7 @@ import {
   composeDefinition,
   DEFINITION_FILE,
   type NewCluster,
+  portsOf,
   readDefinition,
   writeDefinition,
 } from './definition.ts';
@@ -21,7 +22,7 @@ import { CLUSTERS_FOLDER } from './file-names.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { nodePaths } from './layout.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { APP_BASE_PORT, checkPorts, findFreeBlock } from './ports/ports.ts';
+import { APP_BASE_PORT, checkPorts, clientPortsFrom, findFreeBlock } from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
 
 /** The definition's name after a cluster was removed without its data. */
@@ -44,7 +45,7 @@ export interface ClusterList {
 
 /** The settings of a new cluster. The ID and any missing settings are chosen automatically. */
 export type CreateCluster = Omit<NewCluster, 'id' | 'basePort'> & {
-  /** The default is the first free block of ports. Given ports must be free. */
+  /** The default is the first free block of ports. Given ports must be free, or belong to another saved cluster. */
   basePort?: number;
   /** Values that already select other clusters. */
   reservedIds?: readonly string[];
@@ -117,22 +118,15 @@ export class ClusterRegistry {
       throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message);
     }
     const { clusters } = await this.list();
-    const taken = new Set(
-      clusters.flatMap((c) => c.nodes.flatMap((n) => [n.clientPort, n.peerPort])),
-    );
+    const saved = clusters.flatMap(portsOf);
+    const taken = new Set([...saved, ...clientPortsFrom(options.port, options.nodes)]);
     const id = freeId(options.name, new Set([...folders, ...(options.reservedIds ?? [])]));
     // Validate the other settings before probing any port.
-    composeDefinition({ ...options, id, basePort: APP_BASE_PORT });
+    composeDefinition({ ...options, id, basePort: APP_BASE_PORT, port: undefined });
     const basePort = options.basePort ?? (await findFreeBlock(options.nodes, APP_BASE_PORT, taken));
     const definition = composeDefinition({ ...options, id, basePort });
-    const clash = definition.nodes
-      .flatMap((n) => [n.clientPort, n.peerPort])
-      .find((p) => taken.has(p));
-    if (clash !== undefined) {
-      const message = supervisorMessage('portOfOtherCluster', { port: clash });
-      throw new CodedError<SupervisorErrorCode>('PortInUse', message);
-    }
-    await checkPorts(definition);
+    // Saved clusters may take turns on a port, so only a start checks those.
+    await checkPorts(definition, definition.nodes, saved);
     await mkdir(join(this.dataDir, CLUSTERS_FOLDER), { recursive: true, mode: 0o700 });
     await this.#makeFolder(id);
     await writeDefinition(this.clusterDir(id), definition);

@@ -12,7 +12,7 @@ import {
 import type { SupervisorErrorCode } from './errors.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { checkPorts, findFreeBlock, UP_BASE_PORT } from './ports/ports.ts';
+import { checkPorts, clientPortsFrom, findFreeBlock, UP_BASE_PORT } from './ports/ports.ts';
 
 /**
  * The timing that earlier releases stored for `--timing local`. The same command must still restart
@@ -27,6 +27,10 @@ export interface StandaloneOptions {
   nodes?: number;
   /** The default is the stored value, or the first free block for a new cluster. */
   basePort?: number;
+  /** The first client port of a new cluster, if it differs from the base port. */
+  port?: number | undefined;
+  /** Completes the definition of a new cluster before it is stored. */
+  prepare?: (definition: ClusterDefinition) => Promise<ClusterDefinition>;
   /** Applies to a new cluster. `ClusterSupervisor.setClientHost` changes that of a stored one. */
   clientHost?: ClientHost | undefined;
   /** Missing settings take the stored values, or the defaults for a new cluster. */
@@ -34,10 +38,7 @@ export interface StandaloneOptions {
 }
 
 export type StandaloneSettings = Partial<
-  Pick<
-    ClusterDefinition,
-    'engine' | 'timing' | 'quotaBytes' | 'autoCompaction' | 'strictCapability' | 'v2Api'
-  > & { secure: boolean }
+  Pick<ClusterDefinition, 'engine' | 'timing' | 'strictCapability' | 'v2Api'> & { secure: boolean }
 >;
 
 export interface Standalone {
@@ -89,11 +90,14 @@ async function create(options: StandaloneOptions): Promise<ClusterDefinition> {
       name: 'up',
       nodes,
       basePort,
+      port: options.port,
       clientHost: options.clientHost,
       ...options.settings,
     });
-  const definition = compose(options.basePort ?? (await findFreeBlock(nodes, UP_BASE_PORT)));
-  await checkPorts(definition);
+  const avoid = new Set(clientPortsFrom(options.port, nodes));
+  const composed = compose(options.basePort ?? (await findFreeBlock(nodes, UP_BASE_PORT, avoid)));
+  await checkPorts(composed);
+  const definition = (await options.prepare?.(composed)) ?? composed;
   await writeDefinition(options.dataDir, definition);
   return definition;
 }

@@ -26,12 +26,14 @@ import ClientHostDialog from './clusters/ClientHostDialog.svelte';
 import CloneClusterDialog from './clusters/CloneClusterDialog.svelte';
 import ClusterAppearanceDialog from './clusters/ClusterAppearanceDialog.svelte';
 import ClusterGone from './clusters/ClusterGone.svelte';
+import ClusterSettingsDialog from './clusters/ClusterSettingsDialog.svelte';
 import ConnectionDialog from './clusters/ConnectionDialog.svelte';
 import DatabaseDialog from './clusters/DatabaseDialog.svelte';
 import GuardDialog from './clusters/GuardDialog.svelte';
 import IdentityNotice from './clusters/IdentityNotice.svelte';
 import LeftoverNotice from './clusters/LeftoverNotice.svelte';
 import RemoveClusterDialog from './clusters/RemoveClusterDialog.svelte';
+import ResetClusterDialog from './clusters/ResetClusterDialog.svelte';
 import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
 import StopClusterDialog from './clusters/StopClusterDialog.svelte';
 import PluginOutputDialog from './connect/PluginOutputDialog.svelte';
@@ -330,6 +332,8 @@ onMount(() => {
     <StopClusterDialog {app} cluster={about} />
     <CloneClusterDialog {app} cluster={about} />
     <ClientHostDialog {app} cluster={about} />
+    <ClusterSettingsDialog {app} cluster={about} />
+    <ResetClusterDialog {app} cluster={about} />
     <DatabaseDialog {app} cluster={about} />
     <SecureClusterDialog {app} cluster={about} />
   {/if}

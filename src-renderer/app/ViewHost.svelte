@@ -1,6 +1,7 @@
 <script lang="ts">
 import { type Component, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
+import { storeIdOf } from '#common/clusters/store-id.ts';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
@@ -67,7 +68,7 @@ type ViewComponent = Component<Omit<ViewProps, 'cluster'> & { cluster: ClusterSu
 let switches = $state(0);
 let shownClusterId: string | undefined;
 $effect(() => {
-  const id = cluster?.etcdClusterId ?? shownClusterId;
+  const id = storeIdOf(cluster) ?? shownClusterId;
   if (shownClusterId !== undefined && id !== shownClusterId) switches += 1;
   shownClusterId = id;
 });

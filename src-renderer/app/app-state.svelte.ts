@@ -63,6 +63,8 @@ export type OpenDialog =
   | 'clone'
   | 'database'
   | 'clientHost'
+  | 'clusterSettings'
+  | 'reset'
   | 'connect'
   | 'secure'
   | 'stop'

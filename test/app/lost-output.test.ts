@@ -91,6 +91,8 @@ const ON_CLUSTERS: Row[] = [
   ['clusters snapshot', 'one DIR/one.db', CHANGED],
   ['clusters secure', 'one --yes', CHANGED],
   ['clusters unsecure', 'one --yes', CHANGED],
+  ['clusters set', 'one --quota-backend-bytes 100000000', CHANGED],
+  ['clusters reset', 'one --yes', CHANGED],
   ['clusters stop', 'one', CHANGED],
   ['clusters start', 'one', CHANGED],
   ['clusters remove', 'one --yes', CHANGED],

@@ -10,7 +10,7 @@ const DECLARED: Calls = { ...CALLS, ...STREAMS };
 
 /** A word in the name of a field that holds a place outside the app, such as `peerUrls` or `basePort`. */
 const PLACE =
-  /(?:^|_)(?:path|folder|dir|url|endpoint|address|host|port|domain|via|kubeconfig|restore_from)(?:e?s)?(?:_|$)/;
+  /(?:^|_)(?:path|folder|dir|url|endpoint|address|host|port|domain|via|kubeconfig|flag|restore_from)(?:e?s)?(?:_|$)/;
 
 /**
  * The requests with the effect `app` that stay inside the data folder. All others are refused, including new ones,

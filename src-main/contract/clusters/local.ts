@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
 import { autoCompaction } from '../storage/auto-compaction.ts';
+import { seedFile } from './setup.ts';
 import type { ClusterSummary } from './summary.ts';
 
 /** Calls that create and configure local clusters. */
@@ -28,6 +29,20 @@ const engine = z.discriminatedUnion('kind', [
 export const TIMING_PRESETS = ['local', 'etcd', 'paper'] as const;
 export type TimingPreset = (typeof TIMING_PRESETS)[number];
 
+/** The settings that can change after the creation. */
+const changeable = {
+  /** The client port of the first node. Each further node adds 2, and peer ports are not affected. */
+  port: z.number().int().min(1).max(65_535).optional(),
+  quotaBytes: z.number().int().positive().optional(),
+  /** etcd's flags for every node, each as NAME or NAME=VALUE. */
+  flags: z.array(z.string().min(1).max(4_096)).max(128).optional(),
+};
+
+export interface ConfiguredCluster extends ClusterSummary {
+  /** The given flags that have no effect on the nodes, each with the reason. */
+  ignoredFlags?: Record<string, string> | undefined;
+}
+
 export const localClusterInput = z
   .object({
     name: clusterName,
@@ -37,7 +52,9 @@ export const localClusterInput = z
     engine: engine.optional(),
     /** Defaults to local. */
     timing: z.enum(TIMING_PRESETS).optional(),
-    quotaBytes: z.number().int().positive().optional(),
+    ...changeable,
+    /** The initial data. Its path is saved, so that a reset can read it again. */
+    seed: seedFile.optional(),
     autoCompaction: autoCompaction.optional(),
     /** Bundled nodes only: serve no clients until all initial members have joined. */
     strictCapability: z.boolean().optional(),
@@ -62,7 +79,7 @@ export const localClusterInput = z
 export const LOCAL_CLUSTER_CALLS = {
   'clusters.createLocal': {
     input: localClusterInput,
-    output: gives<ClusterSummary>(),
+    output: gives<ConfiguredCluster>(),
     effect: 'app',
   },
   /** Creates a cluster with the same settings on other ports. `withData` also copies the current data. */
@@ -100,6 +117,20 @@ export const LOCAL_CLUSTER_CALLS = {
   /** Changes where containers reach the nodes. Running nodes restart together. */
   'clusters.setClientHost': {
     input: inCluster({ host: clientHost }),
+    output: gives<ClusterSummary>(),
+    effect: 'destroy',
+    needs: 'processes',
+  },
+  /** Changes the given settings and keeps the data. `flags` replaces all flags. Running nodes restart together. */
+  'clusters.configure': {
+    input: inCluster(changeable),
+    output: gives<ConfiguredCluster>(),
+    effect: 'destroy',
+    needs: 'processes',
+  },
+  /** Replaces all data with that of a file, or with none. The name, the addresses and the certificates stay. */
+  'clusters.reset': {
+    input: inCluster({ from: seedFile.nullable() }),
     output: gives<ClusterSummary>(),
     effect: 'destroy',
     needs: 'processes',

@@ -5,6 +5,7 @@ import type { SnapshotInfo } from '../snapshots/info.ts';
 import type { ClientHost } from './client-host.ts';
 import type { ClusterColor } from './colors.ts';
 import type { SecretFile } from './secret-file.ts';
+import type { LocalSetup } from './setup.ts';
 import type { StoreProduct } from './store-address.ts';
 
 /** A `test` cluster runs on this machine, but belongs to `raftdeck run` or `raftdeck/testing`. */
@@ -73,6 +74,10 @@ export interface ClusterTraits extends Omit<ClientSettings, 'endpoints'> {
   certificates?: ClientCertificates | undefined;
   /** Set if the members advertise another host than that of `endpoints`; local and test clusters only. */
   clientHost?: ClientHost | undefined;
+  /** Changes when the data is reset, and is known before any node responds; local clusters only. */
+  dataId?: string | undefined;
+  /** Local clusters only. */
+  setup?: LocalSetup | undefined;
   /** Set while TLS and authentication are being enabled or disabled; local clusters only. */
   securing?: 'on' | 'off' | undefined;
   /** Why the cluster failed to start with the app. Cleared by the next start or stop. For a snapshot, why its server exited. */

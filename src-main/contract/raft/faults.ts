@@ -5,6 +5,11 @@ import { type Calls, gives } from '../define.ts';
 import { inCluster, MAX_KEY_BYTES, nodeName } from '../fields.ts';
 import { FAILURES, type FailureResult } from './failures.ts';
 
+/** Replaces the app's login for this call. Local clusters only. */
+const user = z
+  .strictObject({ name: z.string().min(1).max(1_024), password: z.string().max(1_024) })
+  .optional();
+
 const linkFault = z
   .object({
     peer: nodeName,
@@ -46,6 +51,7 @@ export const FAULT_CALLS = {
       prefix: z.string().max(MAX_KEY_BYTES).optional(),
       /** Limits `lease-expires` to one lease, in any spelling that etcdctl prints. */
       lease: z.string().max(64).optional(),
+      user,
     }),
     output: gives<FailureResult>(),
     effect: 'destroy',
@@ -55,6 +61,7 @@ export const FAULT_CALLS = {
     input: inCluster({
       /** Also starts the nodes that are not running. */
       startNodes: z.boolean().default(true),
+      user,
     }),
     output: gives<Record<string, never>>(),
     // Healing must also work on a read-only or guarded cluster.

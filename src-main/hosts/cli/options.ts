@@ -106,5 +106,3 @@ export function clientHostOption(): Option {
     'also serve containers at this address, name or NAME=ADDRESS, and advertise it (default: 127.0.0.1)';
   return new Option('--client-host <host>', help).argParser(nonEmpty);
 }
-
-export const TLS_HELP = 'enable TLS for clients and peers, with generated certificates';

@@ -1,9 +1,11 @@
 import type { Command } from 'commander';
+import { Option } from 'commander';
 import { DEFAULT_NODES, MAX_NODES } from '#supervisor/limits.ts';
 import type { AppOptions } from './app.ts';
 import { addBackup } from './backup/program.ts';
+import { addClusterOptions } from './clusters/cluster-options.ts';
 import { addClusters, addNodes } from './clusters/program.ts';
-import { addClusterOptions, type ClusterFlags, clusterSettings } from './clusters/up-options.ts';
+import type { UpOptions } from './clusters/up.ts';
 import { addConnections } from './connections/program.ts';
 import { applyConventions } from './conventions.ts';
 import { addDoctor } from './doctor/program.ts';
@@ -162,14 +164,6 @@ function addServe(program: Command, output: Output, report: (exitCode: number) =
     });
 }
 
-interface UpFlags extends ClusterFlags {
-  nodes?: number;
-  dataDir?: string;
-  basePort?: number;
-  json?: true;
-  throwAway?: true;
-}
-
 function addUp(program: Command, output: Output, report: (exitCode: number) => void): void {
   const upDataDir = 'data folder (default: "up" inside the data folder of the app)';
   const command = program
@@ -181,20 +175,20 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
       integer(1, MAX_NODES),
     )
     .option('--data-dir <dir>', upDataDir, folder)
-    .option(
-      '--base-port <port>',
-      'first port of a new cluster (default: the first free range)',
-      integer(1, 65_535),
+    .addOption(
+      new Option('--throw-away', 'delete the data when the cluster stops').conflicts([
+        'dataDir',
+        'databaseUrl',
+      ]),
     )
     .option('--pause-lease-expiry', 'let programs keep their leases at breakpoints')
     .option('--json', 'print one line of JSON instead of a table')
     .allowExcessArguments(false)
     .addHelpText('after', UP_EXAMPLES);
   addClusterOptions(command);
-  command.action(async (options: UpFlags) => {
-    const settings = await clusterSettings(options);
+  command.action(async (options: UpOptions) => {
     const { runUp } = await import('./clusters/up.ts');
-    report(await runUp({ ...options, settings, json: options.json === true }, output));
+    report(await runUp(options, output));
   });
 }
 

@@ -16,9 +16,11 @@ import { untoldWarning } from '#common/clusters/untold-warning.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import type { TimedInjection } from '#services/clients/injections.ts';
+import type { Seed } from '#services/clusters/setup/seed.ts';
 import type { FailureTarget } from '#services/raft/failures.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
+import { fittingQuota } from '#supervisor/limits.ts';
 import { announce } from './announce.ts';
 import type * as Api from './api.d.ts';
 import { ownerClock } from './deadline.ts';
@@ -28,7 +30,6 @@ import { holdNodePorts, type NodeOwner, TemporaryNode } from './node.ts';
 import { NodeProcess } from './node-process.ts';
 import { checkFailureOptions, checkOptions, clientPorts, type Warn } from './options.ts';
 import { Recovery } from './recovery.ts';
-import type { Seed } from './seed.ts';
 import { sweepAbandoned } from './sweep.ts';
 import { variablesOf } from './variables.ts';
 
@@ -133,7 +134,11 @@ export class TemporaryCluster implements Api.Cluster {
     const seed: Seed =
       options.seed === undefined
         ? {}
-        : await (await import('./seed.ts')).prepareSeed(options.seed, options, folder);
+        : await (await import('#services/clusters/setup/seed.ts')).prepareSeed(
+            options.seed,
+            options,
+            folder,
+          );
     this.#seedSnapshot = seed.snapshot;
     const [ignored = {}] = await Promise.all(this.#nodes.map((node) => node.start()));
     for (const [flag, reason] of Object.entries(ignored)) {
@@ -261,6 +266,9 @@ export class TemporaryCluster implements Api.Cluster {
     const level = this.#options.record ? 'info' : 'error';
     const defaults = ['--initial-cluster', members.join(), '--log-level', level, ...this.#tlsFlags];
     const snapshot = this.#recovery.restoreFrom ?? this.#seedSnapshot;
+    if (snapshot !== undefined) {
+      defaults.push('--quota-backend-bytes', String(fittingQuota(fileBytes(snapshot))));
+    }
     const final = snapshot === undefined ? [] : ['--experimental-restore-from', snapshot];
     return this.#userFlags.of(node, this.#owner.folder, defaults, final);
   }

@@ -24,7 +24,10 @@ export function refusalOf(request: IncomingMessage, access: WebAccess): Refusal 
   const name = nameOf(host);
   const isNamed = access.hosts.has(name);
   if (!isSecure && !isNamed && !access.hosts.has(ANY))
-    return refuseHost(name, 'Add it to --host-whitelist');
+    return refuseHost(
+      name,
+      'Add it to --host-whitelist, which a local cluster takes as --node-flag host-whitelist=NAME',
+    );
   if (allowedOrigin(origin, access) !== undefined) return undefined;
   const isTrusted = isSecure || isNamed || name === 'localhost' || isIP(name) !== 0;
   // A page's GET to its own origin has no Origin header.

@@ -16,7 +16,7 @@ const COPY = /^clone-[0-9a-f]{12}\.snapshot$/;
 /** Returns the same settings under another name, without the ports. Throws Unsupported for a cluster on a database. */
 export function cloneOf(source: ClusterDefinition, name: string): CreateCluster {
   const { engine, timing, quotaBytes, autoCompaction, snapshotCount } = source;
-  const { strictCapability, v2Api, clientHost, throwAway = false } = source;
+  const { strictCapability, v2Api, clientHost, flags, seed, throwAway = false } = source;
   if (engine.kind === 'database') {
     throw failure(
       'Unsupported',
@@ -35,6 +35,8 @@ export function cloneOf(source: ClusterDefinition, name: string): CreateCluster 
     strictCapability,
     v2Api,
     clientHost,
+    flags,
+    seed,
     throwAway,
     secure: isSecure(source),
   };

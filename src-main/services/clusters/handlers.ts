@@ -37,6 +37,8 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'clusters.unsecure': ({ clusterId }) => local.setSecure(clusterId, false),
       'clusters.setDatabase': ({ clusterId, url }) => local.setDatabase(clusterId, url),
       'clusters.setClientHost': ({ clusterId, host }) => local.setClientHost(clusterId, host),
+      'clusters.configure': (input) => local.configure(input),
+      'clusters.reset': (input) => local.reset(input),
       'clusters.programs': (input) => connectedClients(nodes(input)),
       'clusters.rename': (input) =>
         clusters.rename(input.clusterId, input.name, input.requiresFreeName),

@@ -5,13 +5,15 @@ import type { CallParsed } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { Removal } from '#contract/clusters/clusters.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
+import type { ConfiguredCluster } from '#contract/clusters/local.ts';
 import type { ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
-import type { ClusterDefinition } from '#supervisor/definition.ts';
+import { type ClusterDefinition, portsOf } from '#supervisor/definition.ts';
 import { restoreWithEtcd } from '#supervisor/etcd-restore.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
 import type { OrphanPolicy } from '#supervisor/node-supervisor.ts';
+import { clientPortsFrom } from '#supervisor/ports/ports.ts';
 import type { CreateCluster } from '#supervisor/registry.ts';
 import { localCertificates } from '../shared/local-access.ts';
 import { Cluster } from './cluster.ts';
@@ -27,10 +29,12 @@ import {
 import { ClusterSecurity } from './cluster-security.ts';
 import { changeDatabase, untilOnDatabase } from './database-cluster.ts';
 import { checkLocalRename, newLocalName } from './local-names.ts';
-import { type NewClusterSettings, newCluster } from './new-cluster.ts';
+import { initialData, type NewClusterSettings, newCluster } from './new-cluster.ts';
 import type { RunState } from './run-state.ts';
-import { prepareRestore, untilRestored } from './snapshot-file.ts';
-import { dropOldPorts, moveOffTakenPorts } from './taken-ports.ts';
+import { ClusterSetup } from './setup/cluster-setup.ts';
+import { deleteTrials, type TrialSite, tryFlags } from './setup/trial-node.ts';
+import { untilRestored } from './snapshot-file.ts';
+import { dropOldPorts, moveOffTakenPorts, requirePortsNotShared } from './taken-ports.ts';
 
 /** Settings of a cluster definition that the contract does not offer. */
 export type ExtraSettings = Pick<CreateCluster, 'jsonGateway' | 'snapshotCount' | 'v2Api'>;
@@ -40,6 +44,8 @@ export class LocalClusters {
   readonly #context: ClusterContext;
   readonly #runState: RunState;
   readonly #security: ClusterSecurity;
+  readonly #trials: TrialSite;
+  readonly #setup: ClusterSetup;
   /** Aborted at shutdown. No task starts afterwards. */
   readonly #closing = new AbortController();
   /** Creations, starts and reconfigurations in progress. Shutdown waits for them. */
@@ -48,6 +54,9 @@ export class LocalClusters {
   constructor(context: ClusterContext, runState: RunState) {
     this.#context = context;
     this.#runState = runState;
+    const { registry, launcher } = context;
+    this.#trials = { dataDir: registry.dataDir, launcher, signal: this.#closing.signal };
+    this.#setup = new ClusterSetup(context, this.#trials);
     this.#security = new ClusterSecurity({
       logins: context.logins,
       get: (id) => context.clusters.get(id),
@@ -77,6 +86,10 @@ export class LocalClusters {
         logger.error('cannot open a local cluster', { id, error: errorMessage(error) });
       }
     }
+    if (registry.isShared) return;
+    await deleteTrials(registry.dataDir).catch((error: unknown) => {
+      logger.warn('cannot delete a trial node', { error: errorMessage(error) });
+    });
     await this.#clearCopies();
   }
 
@@ -86,6 +99,7 @@ export class LocalClusters {
     const supervisor = await this.#supervise(definition, registry.isShared ? 'observe' : 'adopt');
     const traits = (): ClusterTraits => {
       const { name, engine, throwAway = false, securing, clientHost } = supervisor.definition;
+      const { nodes, quotaBytes, flags = [], seed, token } = supervisor.definition;
       const certificates = localCertificates(supervisor);
       const databaseUrl = engine.kind === 'database' ? engine.url : undefined;
       return {
@@ -96,6 +110,8 @@ export class LocalClusters {
         certificates,
         securing,
         clientHost,
+        dataId: token,
+        setup: { port: nodes[0]?.clientPort ?? 0, quotaBytes, flags, seed },
         ...clientSettingsFor(certificates, profiles.localSettings(id).user?.name),
         ...preferences.of(id),
         storageId: this.#context.storageIds.of(id),
@@ -111,18 +127,21 @@ export class LocalClusters {
   create(
     input: CallParsed<'clusters.createLocal'>,
     extra: ExtraSettings = {},
-  ): Promise<ClusterSummary> {
+  ): Promise<ConfiguredCluster> {
     return this.runTask(async () => {
       // Rejects a taken name before a large file is read.
       newLocalName(this.#context.clusters.connections(), input.name);
       const settings = await newCluster(input, this.#context.engine);
-      const { restoreFrom: path, restoreEntry: entry, checkedOnly = false } = input;
-      if (path !== undefined) {
-        const { dataDir } = this.#context.registry;
-        const { signal } = this.#closing;
-        settings.restoreFrom = await prepareRestore({ path, entry, checkedOnly, dataDir, signal });
-      }
-      return this.#create({ ...settings, ...extra }, input.start);
+      const { port, basePort, nodes, start } = input;
+      const ports = [
+        ...clientPortsFrom(port ?? basePort, nodes),
+        ...clientPortsFrom(basePort && basePort + 1, nodes),
+      ];
+      if (start) requirePortsNotShared(this.#context.clusters.all(), ports);
+      const ignoredFlags = input.flags && (await tryFlags(this.#trials, settings));
+      const data = await initialData(this.#trials, input, settings);
+      const created = await this.#create({ ...settings, ...data, ...extra }, start);
+      return { ...created, ...(ignoredFlags && { ignoredFlags }) };
     });
   }
 
@@ -175,9 +194,27 @@ export class LocalClusters {
   setClientHost(id: string, text: string): Promise<ClusterSummary> {
     return this.#reconfigure(id, async () => {
       const supervisor = this.#supervisor(id);
-      const isRunning = supervisor.snapshot().nodes.some(({ pid }) => pid !== null);
+      const { isRunning } = supervisor;
       await supervisor.setClientHost(await resolveClientHost(text));
       if (isRunning || this.#runState.shouldRun(id)) await this.start(id);
+    });
+  }
+
+  async configure({
+    clusterId: id,
+    ...change
+  }: CallParsed<'clusters.configure'>): Promise<ConfiguredCluster> {
+    const { clusters } = this.#context;
+    const cluster = clusters.get(id);
+    const ignoredFlags = await this.runTask(() => this.#setup.configure(cluster, change));
+    return { ...clusters.changed(cluster), ignoredFlags };
+  }
+
+  reset({ clusterId: id, from }: CallParsed<'clusters.reset'>): Promise<ClusterSummary> {
+    return this.#reconfigure(id, async () => {
+      await this.#setup.reset(this.#context.clusters.get(id), from);
+      const { isRunning, definition } = this.#supervisor(id);
+      if (isRunning && definition.securing === 'on') await this.#security.set(id, true);
     });
   }
 
@@ -304,6 +341,8 @@ export class LocalClusters {
 
   async #startNodes(id: string): Promise<void> {
     const supervisor = this.#supervisor(id);
+    const { clusters } = this.#context;
+    requirePortsNotShared(clusters.all(), portsOf(supervisor.definition), clusters.get(id));
     await this.#runState.set(id, true);
     await supervisor.start();
     if (supervisor.definition.restoreFrom === undefined) return;

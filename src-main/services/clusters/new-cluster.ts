@@ -1,9 +1,17 @@
+import { sizeOf } from '#base/fs/log-rotation.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { EtcdBinary } from '#contract/clusters/local.ts';
+import { setupMessage } from '#messages/setup.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { databaseOf, type Engine, TIMINGS } from '#supervisor/definition.ts';
 import { findEtcd, inspectEtcd } from '#supervisor/etcd-binary.ts';
+import { fittingQuota } from '#supervisor/limits.ts';
 import type { CreateCluster } from '#supervisor/registry.ts';
+import { settingsOfFlags } from '#supervisor/setup.ts';
+import { failure } from '../shared/errors.ts';
+import { snapshotOfSeed } from './setup/seed-snapshot.ts';
+import type { TrialSite } from './setup/trial-node.ts';
+import { prepareRestore } from './snapshot-file.ts';
 
 export interface NewClusterSettings extends CreateCluster {
   /** Stored with the secrets, not in the cluster definition. */
@@ -40,7 +48,31 @@ export async function newCluster(
     ...(input.basePort === undefined ? {} : { basePort: input.basePort }),
     ...(input.quotaBytes === undefined ? {} : { quotaBytes: input.quotaBytes }),
     ...(input.autoCompaction === undefined ? {} : { autoCompaction: input.autoCompaction }),
+    ...(input.port === undefined ? {} : { port: input.port }),
+    ...settingsOfFlags(input.flags),
   };
+}
+
+type DataSource = Pick<
+  CallParsed<'clusters.createLocal'>,
+  'seed' | 'restoreFrom' | 'restoreEntry' | 'checkedOnly'
+>;
+
+/** Prepares the snapshot that a new cluster starts from. Unless the user has chosen a quota, it gets one that fits. */
+export async function initialData(
+  site: TrialSite,
+  { restoreFrom: path, restoreEntry: entry, checkedOnly = false, seed: given }: DataSource,
+  { engine = { kind: 'bundled' }, quotaBytes }: Pick<CreateCluster, 'engine' | 'quotaBytes'>,
+): Promise<Pick<CreateCluster, 'seed' | 'restoreFrom' | 'quotaBytes'>> {
+  if (given !== undefined && path !== undefined)
+    throw failure('InvalidArgument', setupMessage('seedAndSnapshot'));
+  const seed = path === undefined ? given : { path, entry };
+  if (seed === undefined) return {};
+  const restoreFrom = await (path === undefined
+    ? snapshotOfSeed(site, engine, seed)
+    : prepareRestore({ ...site, path, entry, checkedOnly }));
+  if (engine.kind === 'database') return { restoreFrom };
+  return { seed, restoreFrom, quotaBytes: quotaBytes ?? fittingQuota(await sizeOf(restoreFrom)) };
 }
 
 function splitPassword(engine: Engine): { engine: Engine; databasePassword?: string | undefined } {

@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import { isServed } from '#common/overview/served.ts';
 import { clustersMessage } from '#messages/clusters.ts';
+import { setupMessage } from '#messages/setup.ts';
 import { requireAddress } from '#supervisor/client-host.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
-import type { NodeDefinition } from '#supervisor/definition.ts';
-import { peerUrl } from '#supervisor/layout.ts';
+import { type NodeDefinition, portsOf } from '#supervisor/definition.ts';
+import { nodePaths, peerUrl } from '#supervisor/layout.ts';
 import { portsOfSiblings } from '#supervisor/node-data.ts';
 import {
   APP_BASE_PORT,
@@ -15,6 +17,26 @@ import { failure } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';
 
 const SERVES_WITHIN_MS = 30_000;
+
+/** Saved clusters may take turns on a port. Throws PortInUse if a running node of a cluster other than `own` has one of these. */
+export function requirePortsNotShared(
+  clusters: readonly Cluster[],
+  ports: readonly number[],
+  own?: Cluster,
+): void {
+  for (const { id, supervisor } of clusters) {
+    if (supervisor === null || id === own?.id) continue;
+    const running = runningNames(supervisor);
+    const nodes = supervisor.definition.nodes.filter(({ name }) => running.has(name));
+    const port = portsOf({ nodes }).find((one) => ports.includes(one));
+    if (port === undefined) continue;
+    throw failure(
+      'PortInUse',
+      setupMessage('portRunning', { port, id }),
+      setupMessage('portRunningHint', { id }),
+    );
+  }
+}
 
 /**
  * Moves stopped nodes whose ports another process uses to free ports, and updates their peer URLs through the remaining
@@ -30,7 +52,14 @@ export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {
   const taken = await withTakenPorts(supervisor);
   if (taken.length === 0) return false;
   const others = nodes.filter((node) => !taken.includes(node));
-  if (others.length > 0 && others.length <= nodes.length / 2) {
+  // Members that know each other cannot all change their peer ports, because none could tell the others.
+  const hasData = (node: NodeDefinition) =>
+    existsSync(nodePaths(supervisor.clusterDir, node).dataDir);
+  const keepsPeers = others.length === 0 && nodes.length > 1 && nodes.some(hasData);
+  const peerErrors = keepsPeers
+    ? await Promise.all(nodes.map(({ peerPort }) => probePort(peerPort)))
+    : [];
+  if (peerErrors.some(Boolean) || (others.length > 0 && others.length <= nodes.length / 2)) {
     const names = taken.map(({ name }) => name).join(', ');
     const message = clustersMessage('portsTaken', { names });
     throw failure('PortInUse', message, clustersMessage('portsTakenHint'));
@@ -40,7 +69,10 @@ export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {
   const moved = new Map(
     taken.map((node, i) => {
       const clientPort = base + 2 * i;
-      return [node.name, { ...node, clientPort, peerPort: clientPort + 1 }];
+      return [
+        node.name,
+        { ...node, clientPort, peerPort: keepsPeers ? node.peerPort : clientPort + 1 },
+      ];
     }),
   );
   if (others.length > 0) {
@@ -77,9 +109,7 @@ async function untilServing({ monitor }: Cluster, nodes: readonly NodeDefinition
 async function withTakenPorts(supervisor: ClusterSupervisor): Promise<NodeDefinition[]> {
   const { definition } = supervisor;
   const { nodes } = definition;
-  const running = new Set(
-    supervisor.snapshot().nodes.flatMap(({ name, pid }) => (pid === null ? [] : [name])),
-  );
+  const running = runningNames(supervisor);
   const isTaken = async ({ name, clientPort, peerPort }: NodeDefinition) => {
     if (running.has(name)) return false;
     const problems = await Promise.all([
@@ -90,4 +120,10 @@ async function withTakenPorts(supervisor: ClusterSupervisor): Promise<NodeDefini
   };
   const found = await Promise.all(nodes.map(isTaken));
   return nodes.filter((_, i) => found[i]);
+}
+
+function runningNames(supervisor: ClusterSupervisor): Set<string> {
+  return new Set(
+    supervisor.snapshot().nodes.flatMap(({ name, pid }) => (pid === null ? [] : [name])),
+  );
 }

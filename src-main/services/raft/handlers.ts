@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import type { Login } from '../users/users.ts';
 import { followReads } from './consistency.ts';
 import type { RaftInspector } from './raft.ts';
 
@@ -9,6 +10,7 @@ interface RaftCluster {
   etcd: EtcdConnection;
   monitor: ClusterMonitor;
   raft: RaftInspector;
+  withRaftAs<T>(user: Login | undefined, work: (raft: RaftInspector) => Promise<T>): Promise<T>;
   times: { clock: Clock; wallClockMs: () => number };
 }
 
@@ -18,11 +20,12 @@ export function raftHandlers(
   return {
     calls: {
       'faults.set': (input) => done(cluster(input).raft.setFaults(input)),
-      'faults.trigger': (input) => cluster(input).raft.trigger(input),
-      'faults.heal': (input) => {
-        const { raft } = cluster(input);
-        return done(input.startNodes ? raft.healAll() : raft.heal());
-      },
+      'faults.trigger': (input) =>
+        cluster(input).withRaftAs(input.user, (raft) => raft.trigger(input)),
+      'faults.heal': (input) =>
+        cluster(input).withRaftAs(input.user, (raft) =>
+          done(input.startNodes ? raft.healAll() : raft.heal()),
+        ),
     },
     streams: {
       'raft.follow': {

@@ -137,7 +137,7 @@ describe('capabilities', () => {
       });
     }
     expect(rejected.sort().join(' ')).toBe(
-      'clusters.clone clusters.pauseLeaseExpiry clusters.pausedHolders clusters.programs clusters.secure clusters.setClientHost clusters.setDatabase clusters.start clusters.stop ' +
+      'clusters.clone clusters.configure clusters.pauseLeaseExpiry clusters.pausedHolders clusters.programs clusters.reset clusters.secure clusters.setClientHost clusters.setDatabase clusters.start clusters.stop ' +
         'clusters.unsecure faults.follow logs.follow logs.older members.forceNewCluster nodes.kill nodes.pause ' +
         'nodes.restart nodes.resume nodes.start nodes.stop sample.start sample.stop storage.raiseQuota storage.setAutoCompaction',
     );

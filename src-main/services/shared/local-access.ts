@@ -1,4 +1,4 @@
-import type { ClientCertificates } from '#contract/clusters/summary.ts';
+import type { ClientCertificates, ClusterTraits } from '#contract/clusters/summary.ts';
 import type { AccessSettings } from '#remote/access.ts';
 import { certificateFiles, isSecure } from '#supervisor/certificates.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
@@ -27,4 +27,17 @@ export function localAccess(cluster: ClusterSupervisor): AccessSettings {
   const own = { kind: 'file', path: files.client } as const;
   const ca = { kind: 'file', path: files.ca } as const;
   return { isStarting, tls: { ca, cert: own, key: own, skipVerify: false } };
+}
+
+/** Describes local nodes that are not in the app's list, such as those of `raftdeck up`. */
+export function unlistedTraits(name: string): ClusterTraits {
+  return {
+    name,
+    engine: 'bundled',
+    throwAway: false,
+    readOnly: false,
+    guarded: false,
+    color: null,
+    group: null,
+  };
 }

@@ -76,6 +76,11 @@ export async function findFreeBlock(
   );
 }
 
+/** Returns the client ports of a cluster whose first one was chosen, so that its peer ports can avoid them. */
+export function clientPortsFrom(port: number | undefined, nodes: number): number[] {
+  return port === undefined ? [] : Array.from({ length: nodes }, (_, i) => port + 2 * i);
+}
+
 /** Retries once, because another Raftdeck process may briefly have bound the port to probe it. */
 async function probeTwice(probe: () => Promise<string | null>): Promise<string | null> {
   if ((await probe()) === null) return null;
@@ -87,13 +92,16 @@ async function probeTwice(probe: () => Promise<string | null>): Promise<string |
 export async function checkPorts(
   definition: ClusterDefinition,
   nodes: NodeDefinition[] = definition.nodes,
+  skipped: readonly number[] = [],
 ): Promise<void> {
   if (nodes.length > 0) await requireAddress(definition.clientHost);
   const hasPeers = definition.engine.kind !== 'database';
-  const wanted = nodes.flatMap((node) => [
-    { node, kind: 'clientPort' as const, port: node.clientPort },
-    ...(hasPeers ? [{ node, kind: 'peerPort' as const, port: node.peerPort }] : []),
-  ]);
+  const wanted = nodes
+    .flatMap((node) => [
+      { node, kind: 'clientPort' as const, port: node.clientPort },
+      ...(hasPeers ? [{ node, kind: 'peerPort' as const, port: node.peerPort }] : []),
+    ])
+    .filter(({ port }) => !skipped.includes(port));
   const problems = await Promise.all(
     wanted.map(({ kind, port }) =>
       probeTwice(() =>

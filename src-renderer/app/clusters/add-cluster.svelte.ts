@@ -12,12 +12,14 @@ export function nameProblem(name: string, others: readonly ClusterSummary[]): Na
   const trimmed = name.trim();
   if (trimmed === '') return 'errName';
   if (trimmed.length > MAX_CLUSTER_NAME_CHARS) return 'errNameLong';
-  return others.some((other) => other.name === trimmed) ? 'errNameTaken' : null;
+  return others.some((other) => other.name === trimmed || other.id === trimmed)
+    ? 'errNameTaken'
+    : null;
 }
 
 /** Returns an unused name: "dev", "dev-2", and so on. */
 export function freeName(base: string, others: readonly ClusterSummary[]): string {
-  const taken = new Set(others.map((other) => other.name));
+  const taken = new Set(others.flatMap(({ id, name }) => [id, name]));
   let name = base;
   for (let i = 2; taken.has(name); i++) name = `${base}-${i}`;
   return name;

@@ -15,6 +15,7 @@ import { clientHostMessages } from './client-host-messages.ts';
 import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
 import { securityMessages } from './security-messages.ts';
+import { setupMessages } from './setup-messages.ts';
 
 /** Returns the title bar's menu: the cluster's actions, after an item that lists the other clusters in the palette. */
 export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
@@ -82,6 +83,12 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
             icon: 'edit' as const,
             run: dialog('clientHost'),
           },
+          {
+            id: 'cluster-settings',
+            label: i18n.messages(setupMessages)('settings'),
+            icon: 'edit' as const,
+            run: dialog('clusterSettings'),
+          },
         ]
       : []),
     ...(cluster.kind === 'remote'
@@ -107,6 +114,16 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       : []),
     ...(hasProcesses && can(cluster, 'raft')
       ? [{ id: 'clone', label: w('clone'), icon: 'plus' as const, run: dialog('clone') }]
+      : []),
+    ...(hasProcesses && can(cluster, 'raft') && !cluster.readOnly
+      ? [
+          {
+            id: 'reset',
+            label: i18n.messages(setupMessages)('reset'),
+            icon: 'undo' as const,
+            run: dialog('reset'),
+          },
+        ]
       : []),
     ...(cluster.kind === 'test' ? [] : [remove]),
   ];

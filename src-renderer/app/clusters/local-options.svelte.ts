@@ -15,6 +15,18 @@ const GIB = 1024 ** 3;
 const MAX_QUOTA_GIB = 1024;
 const MIN_QUOTA_GIB = 0.01;
 
+/** Returns the bytes for a number of GiB, or null if it is not a valid quota. */
+export function parseQuota(text: string): number | null {
+  const gib = Number(text.trim());
+  const isNumber = /^\d+([.]\d+)?$/.test(text.trim());
+  if (!isNumber || gib < MIN_QUOTA_GIB || gib > MAX_QUOTA_GIB) return null;
+  return Math.round(gib * GIB);
+}
+
+export function quotaText(bytes: number): string {
+  return String(Number((bytes / GIB).toPrecision(4)));
+}
+
 /** The less used options of a new local cluster. */
 export class LocalOptions {
   isOpen = $state(false);
@@ -43,12 +55,7 @@ export class LocalOptions {
   lifetime = $state<'persistent' | 'temporary'>('persistent');
   readonly #client: Pick<ContractClient, 'call'>;
 
-  readonly quotaBytes = $derived.by((): number | null => {
-    const gib = Number(this.quota.trim());
-    const isRight = /^\d+([.]\d+)?$/.test(this.quota.trim());
-    if (!isRight || gib < MIN_QUOTA_GIB || gib > MAX_QUOTA_GIB) return null;
-    return Math.round(gib * GIB);
-  });
+  readonly quotaBytes = $derived(parseQuota(this.quota));
   readonly enginePath = $derived.by((): string | null => {
     if (this.engine === 'found') return this.found?.path ?? null;
     return this.engine === 'path' ? this.path.trim() : null;

@@ -1,4 +1,5 @@
 /** The shell's dialogs that write. */
+
 import type { Component } from 'svelte';
 import { type Rendered, renderInApp, until } from '#testing/app.ts';
 import type { FakeClient } from '#testing/fake-client.ts';
@@ -7,8 +8,10 @@ import AllowWritingDialog from '../clusters/AllowWritingDialog.svelte';
 import ClientHostDialog from '../clusters/ClientHostDialog.svelte';
 import CloneClusterDialog from '../clusters/CloneClusterDialog.svelte';
 import ClusterAppearanceDialog from '../clusters/ClusterAppearanceDialog.svelte';
+import ClusterSettingsDialog from '../clusters/ClusterSettingsDialog.svelte';
 import DatabaseDialog from '../clusters/DatabaseDialog.svelte';
 import RemoveClusterDialog from '../clusters/RemoveClusterDialog.svelte';
+import ResetClusterDialog from '../clusters/ResetClusterDialog.svelte';
 import SecureClusterDialog from '../clusters/SecureClusterDialog.svelte';
 import LoginDialog from '../secrets/LoginDialog.svelte';
 import { cluster, clusterId, submitted, type WriteDialogCase } from './dialog-case.ts';
@@ -71,6 +74,21 @@ export const SHELL_DIALOGS: readonly WriteDialogCase[] = [
       submitted(inShell(fake, ClientHostDialog, 'clientHost'), 'client-host-do', {
         'client-host-text': '172.17.0.1',
       }),
+  },
+  {
+    file: 'app/clusters/ClusterSettingsDialog.svelte',
+    request: 'clusters.configure',
+    report: 'Changing the settings in dev',
+    submit: (fake) =>
+      submitted(inShell(fake, ClusterSettingsDialog, 'clusterSettings'), 'cluster-settings-do', {
+        'cluster-settings-port': '2379',
+      }),
+  },
+  {
+    file: 'app/clusters/ResetClusterDialog.svelte',
+    request: 'clusters.reset',
+    report: 'Resetting the data in dev',
+    submit: (fake) => submitted(inShell(fake, ResetClusterDialog, 'reset'), 'reset-do'),
   },
   {
     file: 'app/clusters/DatabaseDialog.svelte',

@@ -1,5 +1,7 @@
 // Keeps what a view showed last, so that it has content on the next visit before a distant cluster has responded.
+
 import { untrack } from 'svelte';
+import { storeIdOf } from '#common/clusters/store-id.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useKept } from './view-state.svelte.ts';
 
@@ -11,8 +13,8 @@ export interface LastContent<T> {
 
 /** Identifies a store and the user who reads it. Content must not be shown under another identity than its own. */
 export function identityOf(cluster: ClusterSummary): string {
-  const { etcdClusterId, databaseUrl, user, tls, needsLogin } = cluster;
-  return JSON.stringify([etcdClusterId, databaseUrl, user, tls?.cert, needsLogin]);
+  const { databaseUrl, user, tls, needsLogin } = cluster;
+  return JSON.stringify([storeIdOf(cluster), databaseUrl, user, tls?.cert, needsLogin]);
 }
 
 /**

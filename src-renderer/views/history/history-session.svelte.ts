@@ -1,4 +1,5 @@
 import { untrack } from 'svelte';
+import { storeIdOf } from '#common/clusters/store-id.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
@@ -34,7 +35,7 @@ export class HistorySession {
   /** Identifies the rows: another source needs another model. */
   readonly #source: string = $derived.by(() => {
     const { query, cluster, user } = this.#inputs;
-    return JSON.stringify([query(), cluster().etcdClusterId, user()]);
+    return JSON.stringify([query(), storeIdOf(cluster()), user()]);
   });
   readonly #health: ClusterSummary['health'] = $derived.by(() => this.#inputs.cluster().health);
 

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { storeIdOf } from '#common/clusters/store-id.ts';
 import HideBusiestButton from '#components/changes/HideBusiestButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import HiddenBar from '#components/lists/HiddenBar.svelte';
@@ -44,7 +45,7 @@ const operations = untrack(
   () => new OperationsModel(client, cluster.id, () => {}, can(cluster, 'write')),
 );
 $effect(() => () => operations.dispose());
-const store = untrack(() => `${cluster.id}.${cluster.etcdClusterId ?? ''}`);
+const store = untrack(() => `${cluster.id}.${storeIdOf(cluster) ?? ''}`);
 const visits = useKept(`visits ${store}`, () => new Visits(app.workspace.of(cluster), store));
 const hidden = untrack(() => new SavedHidden(app.workspace.of(cluster), cluster.id));
 

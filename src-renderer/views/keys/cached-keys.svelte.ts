@@ -1,5 +1,6 @@
 import { on } from 'svelte/events';
 import type { ContractClient } from '#api/client.ts';
+import { storeIdOf } from '#common/clusters/store-id.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import { toHex } from '#lib/bytes.ts';
@@ -43,8 +44,8 @@ export function cacheKeys(
   cluster: ClusterSummary,
 ): CachedKeys {
   // A connection that switches to another store or user must not show the keys of the previous one.
-  const { etcdClusterId, databaseUrl, user, tls } = cluster;
-  const name = `keys of ${JSON.stringify([etcdClusterId, databaseUrl, user, tls?.cert])}`;
+  const { databaseUrl, user, tls } = cluster;
+  const name = `keys of ${JSON.stringify([storeIdOf(cluster), databaseUrl, user, tls?.cert])}`;
   const cached = app.keep(cluster.id, name, () => new CachedKeys(client, cluster, app.workspace));
   const drafts = app.keep(cluster.id, 'drafts', () => storeDrafts(storageIdOf(cluster)));
   void drafts.attach(cached.model.browser.editor).then((n) => {

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
+import { selectedBy } from '#common/clusters/names.ts';
 import type { CallInput } from '#contract/calls.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -15,6 +16,14 @@ import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output
 import { removedData } from '../removed-data.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { warnIfExposed } from './client-host.ts';
+import {
+  type ClusterFlags,
+  engineOf,
+  nodeFlagsOf,
+  noteIgnoredVariables,
+  seedOf,
+  warnOfIgnoredFlags,
+} from './cluster-options.ts';
 import {
   examined,
   findCluster,
@@ -161,12 +170,9 @@ export function stopCluster(
   });
 }
 
-export interface CreateOptions extends CommonOptions {
+export interface CreateOptions extends CommonOptions, ClusterFlags {
   nodes: number;
-  basePort?: number;
   start: boolean;
-  tls?: true;
-  clientHost?: string;
   /** The absolute path of a snapshot to restore. */
   restoreFrom?: string;
   entry?: string;
@@ -177,18 +183,12 @@ export async function createCluster(
   options: CreateOptions,
   output: Output,
 ): Promise<number> {
-  const { nodes, basePort, start, restoreFrom, entry, tls, clientHost } = options;
+  const { start, restoreFrom } = options;
+  const input = await creationInput(name, options);
+  noteIgnoredVariables(input.flags ?? [], output);
   const overview = await withDataFolder(options, async (client) => {
-    const input = {
-      name,
-      nodes: nodes as CallInput<'clusters.createLocal'>['nodes'],
-      start,
-      ...(basePort === undefined ? {} : { basePort }),
-      ...(restoreFrom === undefined ? {} : { restoreFrom, ...(entry && { restoreEntry: entry }) }),
-      ...(clientHost === undefined ? {} : { clientHost }),
-      ...(tls === true ? { secure: true } : {}),
-    };
-    const { id } = await client
+    const existing = selectedBy(await client.call('clusters.list', {}), name.trim());
+    const { id, ignoredFlags } = await client
       .call(
         'clusters.createLocal',
         restoreFrom === undefined ? input : { ...input, checkedOnly: true },
@@ -199,8 +199,11 @@ export async function createCluster(
         output.err(`Warning: ${error.message}.\n`);
         return client.call('clusters.createLocal', input);
       });
+    warnOfIgnoredFlags(ignoredFlags, output);
+    if (existing !== undefined) output.err(secondClusterNote(name, id, options));
     const made = await (start ? waitForStart(client, id, id) : overviewOf(client, id));
-    if (start && restoreFrom !== undefined) await warnAboutLogin(client, id, output);
+    if (start && (restoreFrom ?? input.seed) !== undefined)
+      await warnAboutLogin(client, id, output);
     warnIfExposed(made.cluster, output);
     return made;
   });
@@ -208,8 +211,53 @@ export async function createCluster(
   return EXIT_OK;
 }
 
+async function creationInput(
+  name: string,
+  options: CreateOptions,
+): Promise<CallInput<'clusters.createLocal'>> {
+  const { nodes, start, basePort, port, timing, clientHost, restoreFrom, entry } = options;
+  if (basePort !== undefined && (basePort < 1_024 || basePort > 65_000)) {
+    throw new UsageError(
+      '--base-port must be an integer from 1024 to 65000',
+      'use --port for another client port',
+    );
+  }
+  const [flags, seed, engine] = [nodeFlagsOf(options), seedOf(options), await engineOf(options)];
+  return {
+    name,
+    nodes: nodes as CallInput<'clusters.createLocal'>['nodes'],
+    start,
+    ...(basePort ? { basePort } : {}),
+    ...(port ? { port } : {}),
+    ...(flags.length > 0 && { flags }),
+    ...(seed && { seed }),
+    ...(engine && { engine }),
+    ...(timing && { timing }),
+    ...(clientHost && { clientHost }),
+    ...(restoreFrom && { restoreFrom, ...(entry && { restoreEntry: entry }) }),
+    ...(options.tls && { secure: true }),
+    ...(options.strictCapability && { strictCapability: true }),
+    ...(options.enableV2 && { v2Api: true }),
+  };
+}
+
+function secondClusterNote(name: string, id: string, options: CreateOptions): string {
+  const command = (...args: string[]) => suggest(['clusters', ...args], dataDirFlag(options));
+  const file = options.restoreFrom ?? options.seed;
+  return [
+    `Note: this is a new cluster, with the id ${id}. ${name} still selects the earlier one.`,
+    `hint: to start that one, run: ${command('start', name)}`,
+    `hint: to replace its data, run: ${command('reset', name, ...(file ? ['--seed', file] : []))}`,
+    '',
+  ].join('\n');
+}
+
 /** Warns that the restored cluster requires a login. A snapshot includes users, whose passwords may be forgotten. */
-async function warnAboutLogin(client: ContractClient, id: string, output: Output): Promise<void> {
+export async function warnAboutLogin(
+  client: ContractClient,
+  id: string,
+  output: Output,
+): Promise<void> {
   try {
     await client.call('users.table', { clusterId: id });
   } catch (error) {

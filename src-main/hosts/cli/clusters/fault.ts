@@ -1,4 +1,5 @@
 /** Implements `raftdeck fault`, for a saved local cluster, that of `raftdeck up`, or that of the enclosing `raftdeck run`. */
+
 import { CodedError } from '#base/errors.ts';
 import {
   type Failure,
@@ -6,6 +7,12 @@ import {
   NODE_ACTIONS,
   takesPrefix,
 } from '#contract/raft/failures.ts';
+import {
+  type CredentialFlags,
+  type Credentials,
+  credentialsOf,
+  promptedPassword,
+} from '../keys/target/credentials.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { CONTROL_VARIABLE, callControl } from '../run/run-control.ts';
 import type { CommonOptions } from './clusters.ts';
@@ -14,7 +21,7 @@ type NodeAction = (typeof NODE_ACTIONS)[number];
 export type FaultName = Failure | NodeAction | 'happened' | 'heal';
 type Result = Partial<FailureResult> & { node?: string };
 
-export interface FaultOptions extends CommonOptions {
+export interface FaultOptions extends CommonOptions, Pick<CredentialFlags, 'user' | 'password'> {
   prefix?: string;
   lease?: string;
   node?: string;
@@ -56,9 +63,31 @@ export async function runFault(
   }
   const result = await (cluster === undefined
     ? inRun(name, selection)
-    : inNamed(name as Failure | 'heal', cluster, selection, options));
+    : withLogin(options, output, (user) =>
+        inNamed(name as Failure | 'heal', cluster, selection, options, user),
+      ));
   output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result)}\n`);
   return EXIT_OK;
+}
+
+/**
+ * ETCDCTL_USER often names the user of the application under test, so it applies only if the cluster rejects
+ * Raftdeck's own access.
+ */
+async function withLogin(
+  options: FaultOptions,
+  output: Output,
+  work: (user: Credentials['user']) => Promise<Result>,
+): Promise<Result> {
+  const flags = { ...options, ...(await promptedPassword(options, process.env, output)) };
+  const asUser = () => work(credentialsOf(flags, process.env).user);
+  if (flags.user !== undefined) return asUser();
+  return work(undefined).catch((error: unknown) => {
+    const isDenied =
+      error instanceof CodedError && ['Unauthenticated', 'PermissionDenied'].includes(error.code);
+    if (isDenied && process.env.ETCDCTL_USER) return asUser();
+    throw error;
+  });
 }
 
 /** The folder of `raftdeck up` has only one cluster, so it needs no name. */
@@ -77,11 +106,13 @@ async function inNamed(
   cluster: string,
   selection: Record<string, string>,
   options: FaultOptions,
+  user: Credentials['user'],
 ): Promise<Result> {
   const { callUp, findUp } = await import('./up-control.ts');
   const folder = await findUp(cluster, options);
-  if (folder === undefined) return inSaved(failure, cluster, selection, options);
-  const result = await callUp<Result>(folder, failure, selection);
+  if (folder === undefined) return inSaved(failure, cluster, selection, options, user);
+  const login = user && { user: user.name, password: user.password };
+  const result = await callUp<Result>(folder, failure, { ...selection, ...login });
   if (result !== undefined) return result;
   const hint = 'start it, or restart it if an earlier Raftdeck version started it';
   throw new CodedError('Unavailable', `raftdeck up is not running in ${folder}`, { hint });
@@ -92,14 +123,16 @@ async function inSaved(
   cluster: string,
   selection: Record<string, string>,
   options: FaultOptions,
+  user: Credentials['user'],
 ): Promise<Partial<FailureResult>> {
   const { withDataFolder } = await import('../data-folder.ts');
   const { findLocal } = await import('./cluster-state.ts');
   return withDataFolder(options, async (client) => {
     const { id: clusterId } = await findLocal(client, cluster);
+    const input = { clusterId, ...(user && { user }) };
     return failure === 'heal'
-      ? client.call('faults.heal', { clusterId })
-      : client.call('faults.trigger', { clusterId, failure, ...selection });
+      ? client.call('faults.heal', input)
+      : client.call('faults.trigger', { ...input, failure, ...selection });
   });
 }
 

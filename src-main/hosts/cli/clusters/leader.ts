@@ -1,27 +1,14 @@
 /** Finds the leader of a `raftdeck up` cluster with the same monitor that the app uses. */
 import { systemClock } from '#base/clock.ts';
-import type { ClusterTraits } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ClusterMonitor } from '#services/overview/cluster-monitor.ts';
 import { LocalMembers } from '#services/overview/member-list.ts';
-import { localAccess } from '#services/shared/local-access.ts';
+import { localAccess, unlistedTraits } from '#services/shared/local-access.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { clientUrl } from '#supervisor/layout.ts';
 import { leaderBy } from './cluster-state.ts';
-
-export function traitsOfUp(name: string): ClusterTraits {
-  return {
-    name,
-    engine: 'bundled',
-    throwAway: false,
-    readOnly: false,
-    guarded: false,
-    color: null,
-    group: null,
-  };
-}
 
 /** Throws NoLeader, also if `signal` aborts the wait. */
 export async function waitForLeader(
@@ -32,7 +19,7 @@ export async function waitForLeader(
   const endpoints = nodes.map(clientUrl);
   const access = new Access(localAccess(supervisor));
   const etcd = new EtcdConnection(endpoints, { access });
-  const traits = traitsOfUp(id);
+  const traits = unlistedTraits(id);
   const monitor = new ClusterMonitor({
     id,
     access,

@@ -1,7 +1,7 @@
 /** Defines the subcommands and flags of `raftdeck clusters` and `raftdeck nodes`. */
 
 import { resolve } from 'node:path';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { expandHome } from '#base/fs/home.ts';
 import { DEFAULT_NODES } from '#supervisor/limits.ts';
 import type { RecoverOptions } from '../backup/recover.ts';
@@ -12,12 +12,12 @@ import {
   clientHostOption,
   DATA_DIR_HELP,
   folder,
-  integer,
   nonEmpty,
-  TLS_HELP,
+  severalNonEmpty,
 } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import { entryOption } from '../program-open.ts';
+import { addClusterOptions, changeableOptions, seedOptions } from './cluster-options.ts';
 import type {
   CommonOptions,
   CreateOptions,
@@ -29,6 +29,7 @@ import type {
   StatusOptions,
 } from './clusters.ts';
 import type { SecureOptions } from './security.ts';
+import type { ResetOptions, SetOptions } from './setup.ts';
 
 const CLUSTERS_HELP = `
 These commands manage the same clusters as the app. If the app is open, it runs the command and
@@ -38,6 +39,9 @@ and a crashed node is not restarted until then.
 Examples:
   raftdeck clusters                              list the clusters
   raftdeck clusters create dev --nodes 3         create and start a cluster
+  raftdeck clusters create shop --port 2379 --node-flag max-txn-ops=1000 --seed keys.yaml
+  raftdeck clusters set shop --port 12379        change a setting and keep the data
+  raftdeck clusters reset shop                   return to the seed
   raftdeck clusters stop dev
   raftdeck clusters start dev --client-host host.docker.internal
   raftdeck clusters snapshot dev dev.db          save a snapshot that etcdutl can also read
@@ -119,8 +123,32 @@ export function addClusters(
       report(await (await import('../backup/recover.ts')).recoverCluster(cluster, options, output));
     });
   addMakers(clusters, output, report);
+  addSetup(clusters, output, report);
   addSecurity(clusters, output, report);
   addLeasePause(clusters, output, report);
+}
+
+/** Adds the commands that change the settings and replace the data of an existing cluster. */
+function addSetup(clusters: Command, output: Output, report: Report): void {
+  const set = common(clusters.command('set'))
+    .description('show or change the port, quota and flags; the nodes restart and keep their data')
+    .argument('<cluster>', CLUSTER_HELP);
+  for (const option of changeableOptions()) set.addOption(option);
+  set
+    .option('--remove-flag <name>', 'stop passing this flag; repeatable', severalNonEmpty)
+    .action(async (cluster: string, options: SetOptions) => {
+      report(await (await import('./setup.ts')).setCluster(cluster, options, output));
+    });
+  const reset = common(clusters.command('reset'))
+    .description("replace all data with the cluster's seed, another file or nothing")
+    .argument('<cluster>', CLUSTER_HELP);
+  for (const option of [...seedOptions(), entryOption()]) reset.addOption(option);
+  reset
+    .addOption(new Option('--empty', "do not load the cluster's seed").conflicts('seed'))
+    .option('--yes', 'confirm without a prompt')
+    .action(async (cluster: string, options: ResetOptions) => {
+      report(await (await import('./setup.ts')).resetCluster(cluster, options, output));
+    });
 }
 
 function addLeasePause(clusters: Command, output: Output, report: Report): void {
@@ -160,13 +188,16 @@ function addSecurity(clusters: Command, output: Output, report: Report): void {
 /** Adds the commands that create a cluster and save a snapshot. */
 function addMakers(clusters: Command, output: Output, report: Report): void {
   const load = () => import('./clusters.ts');
-  maker(clusters.command('create'))
+  addClusterOptions(maker(clusters.command('create')))
     .description('create a cluster and start it')
     .argument('<name>', 'name of the cluster')
     .action(async (name: string, options: CreateOptions) => {
       report(await (await load()).createCluster(name, options, output));
     });
-  maker(clusters.command('restore'))
+  const seed = 'the snapshot is the seed of the new cluster; add other keys with "keys import"';
+  const databaseUrl = 'a snapshot cannot be restored into a database; use "keys copy"';
+  const rejected = { seed, seedFormat: seed, seedEncoding: seed, databaseUrl };
+  addClusterOptions(maker(clusters.command('restore')), rejected)
     .description('create a cluster from a snapshot and start it')
     .argument('<file>', 'a snapshot from etcd or Raftdeck, also in a .gz, .zip or .tar.gz file')
     .argument('<name>', 'name of the new cluster')
@@ -213,13 +244,8 @@ function common(command: Command): Command {
 function maker(command: Command): Command {
   return common(command)
     .option('--nodes <n>', 'number of nodes: 1, 3, 5 or 7', nodeCount, DEFAULT_NODES)
-    .option('--base-port <port>', 'first port (default: the first free range)', basePort)
-    .option('--tls', TLS_HELP)
-    .addOption(clientHostOption())
     .option('--no-start', 'create the cluster without starting it');
 }
-
-const basePort = integer(1_024, 65_000);
 
 function nodeCount(value: string): number {
   const count = Number(value);

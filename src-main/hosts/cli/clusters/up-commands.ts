@@ -1,26 +1,22 @@
 /** Performs the commands that `raftdeck up` receives, with the services that the app uses for a saved cluster. */
-import { join } from 'node:path';
-import { systemClock } from '#base/clock.ts';
 import { type Capability, can } from '#contract/clusters/capabilities.ts';
-import type { ClusterTraits } from '#contract/clusters/summary.ts';
 import type { Failure } from '#contract/raft/failures.ts';
-import { Cluster } from '#services/clusters/cluster.ts';
 import { pauseLeaseExpiry } from '#services/clusters/lease-expiry.ts';
+import { unlistedCluster } from '#services/clusters/unlisted-cluster.ts';
 import { unsupported } from '#services/session/protection.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { Query } from '../run/run-control.ts';
-import { traitsOfUp } from './leader.ts';
 
 export async function performOnUp(
   supervisor: ClusterSupervisor,
   name: string,
-  { prefix, lease }: Query,
+  { prefix, lease, user, password = '' }: Query,
 ): Promise<unknown> {
-  const { id, engine } = supervisor.definition;
-  const traits: ClusterTraits = { ...traitsOfUp(id), engine: engine.kind };
-  const operationsDir = join(supervisor.clusterDir, 'operations', id);
-  const times = { clock: systemClock, wallClockMs: Date.now, isOnDemand: true, access: {} };
-  const cluster = Cluster.local(supervisor, () => traits, operationsDir, times);
+  const { id } = supervisor.definition;
+  const cluster = unlistedCluster(
+    supervisor,
+    user === undefined ? {} : { user: { name: user, password } },
+  );
   const assertCan = (capability: Capability): void => {
     if (!can(cluster.description, capability)) throw unsupported(id, capability);
   };

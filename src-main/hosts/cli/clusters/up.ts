@@ -6,32 +6,29 @@ import { cleanUp } from '#base/fs/clean-up.ts';
 import { isLeaseExpiryPaused, leasePauseFile } from '#base/lease-pause.ts';
 import { parseDatabaseUrl } from '#common/clusters/database-url.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { deleteTrials } from '#services/clusters/setup/trial-node.ts';
 import { localCertificates } from '#services/shared/local-access.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { type ClusterProcesses, ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { defaultDataDir, prepareDataDir, UP_FOLDER } from '#supervisor/data-dir.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
 import { describeExit, type NodeSnapshot } from '#supervisor/node-state.ts';
-import { openStandalone, type StandaloneSettings } from '#supervisor/standalone.ts';
+import { openStandalone } from '#supervisor/standalone.ts';
 import { environmentLines } from '../environment.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, printError } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { Shutdown } from '../shutdown.ts';
 import { clientHostJson, clientHostLines, warnIfExposed } from './client-host.ts';
+import { type ClusterFlags, nodeFlagsOf, noteIgnoredVariables } from './cluster-options.ts';
 import { serveUp, UP_CLUSTER } from './up-control.ts';
 import { pauseLeaseExpiryIn, pauseNotice, warnOfUntold } from './up-pause.ts';
+import { deleteLoadedSeed, fixedSettings, prepareNew, updateStored } from './up-setup.ts';
 
-export interface UpOptions {
+export interface UpOptions extends ClusterFlags {
   /** An absolute path. */
   dataDir?: string;
   nodes?: number;
-  basePort?: number;
-  json: boolean;
-  settings?: StandaloneSettings;
-  /** As typed. It replaces the client host of a stored cluster. */
-  clientHost?: string;
-  /** The URL with its password, which `settings` omits. */
-  databaseUrl?: string;
+  json?: true;
   pauseLeaseExpiry?: boolean;
   /** Use a temporary folder, and delete it on exit. */
   throwAway?: boolean;
@@ -39,6 +36,8 @@ export interface UpOptions {
 
 /** Runs `raftdeck up`, a cluster in the foreground, until a signal stops it. Resolves with the exit code. */
 export async function runUp(options: UpOptions, output: Output): Promise<number> {
+  const settings = await fixedSettings(options);
+  noteIgnoredVariables(nodeFlagsOf(options), output);
   const { clientHost: typed } = options;
   const clientHost = typed === undefined ? undefined : await resolveClientHost(typed);
   const shutdown = new Shutdown();
@@ -46,8 +45,19 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
     options.throwAway === true ? await mkdtemp(join(tmpdir(), 'raftdeck-up-')) : null;
   try {
     const dataDir = temporary ?? options.dataDir ?? (await defaultUpDir());
-    const { definition, lock } = await openStandalone({ ...options, dataDir, clientHost });
+    const stopping = new AbortController();
+    void shutdown.requested.then(() => stopping.abort());
+    const site = { dataDir, signal: stopping.signal };
+    const { definition, lock, isNew } = await openStandalone({
+      ...options,
+      dataDir,
+      clientHost,
+      settings,
+      port: options.port || undefined,
+      prepare: (composed) => prepareNew(site, composed, options, output),
+    });
     try {
+      await deleteTrials(dataDir);
       if (options.pauseLeaseExpiry) pauseLeaseExpiryIn(dataDir, definition);
       const supervisor = await ClusterSupervisor.open({
         definition,
@@ -55,6 +65,7 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
         followLogs: false,
         databasePassword: () => parseDatabaseUrl(options.databaseUrl ?? '')?.password,
       });
+      if (!isNew) await updateStored(site, supervisor, options, output);
       if (typed !== undefined) await supervisor.setClientHost(clientHost);
       const stopServing = await serveUp(supervisor);
       return await superviseUntilStopped(supervisor, options, output, shutdown).finally(
@@ -94,6 +105,7 @@ async function superviseUntilStopped(
     });
     const overview = await Promise.race([isRequested, waitForLeader(supervisor, stopping.signal)]);
     if (overview !== null) {
+      await deleteLoadedSeed(supervisor);
       const tookMs = performance.now() - startedAtMs;
       const certificates = localCertificates(supervisor);
       const started = summary(supervisor.snapshot().nodes);

@@ -1,17 +1,10 @@
 /** Defines the flags of `raftdeck run` and `raftdeck fault`. */
-import { Argument, type Command, Option } from 'commander';
-import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import { Argument, type Command } from 'commander';
 import { FAILURES, NODE_ACTIONS } from '#contract/raft/failures.ts';
 import { MAX_NODES } from '#supervisor/limits.ts';
+import { addClusterOptions } from '../clusters/cluster-options.ts';
 import type { FaultName, FaultOptions } from '../clusters/fault.ts';
-import {
-  CONFIRM_HELP,
-  clientHostOption,
-  DATA_DIR_HELP,
-  folder,
-  integer,
-  nonEmpty,
-} from '../options.ts';
+import { CONFIRM_HELP, DATA_DIR_HELP, folder, integer, nonEmpty } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import type { RunOptions } from './run.ts';
 
@@ -54,11 +47,8 @@ Examples:
   raftdeck fault connections-cut up
   raftdeck run -- sh -c 'raftdeck fault lost-response && ./deploy.sh'`;
 
-/** The dashes are optional, and a space may replace the equals sign. */
-function nodeFlags(flag: string, before: string[] = []): string[] {
-  const bare = nonEmpty(flag).replace(/^-+/, '');
-  return [...before, `--${bare.replace(/^([\w.-]+)\s+/, '$1=')}`];
-}
+const ONLY_BUNDLED =
+  'its faults and resets need the bundled node; use "raftdeck up" or "raftdeck clusters create" for another engine';
 
 /** Names may be separated by commas. A template may contain them. */
 function variables(entry: string, before: string[] = []): string[] {
@@ -66,22 +56,15 @@ function variables(entry: string, before: string[] = []): string[] {
 }
 
 export function addRun(program: Command, output: Output, report: (exitCode: number) => void): void {
-  const format = new Option('--seed-format <name>', 'format of the seed (default: detected)');
-  const encoding = new Option('--seed-encoding <name>', 'its text encoding (default: detected)');
-  program
+  const run = program
     .command('run')
     .description('run a command with a fresh temporary cluster')
     .usage('[options] -- <command> [arguments...]')
     .argument('<command>', 'the program to run', nonEmpty)
     .argument('[arguments...]', 'its arguments')
-    .option('--nodes <n>', 'number of nodes (default: 1)', integer(1, MAX_NODES))
-    .option('--seed <file>', 'a snapshot, or any file that "keys import" reads', nonEmpty)
-    .addOption(format.choices(IMPORT_FORMATS))
-    .addOption(encoding.choices(IMPORT_ENCODINGS))
-    .option('--port <port>', 'client port of n1; each further node adds 2', integer(0, 65_535))
-    .addOption(clientHostOption())
-    .option('--tls', 'serve clients over TLS, with generated certificates')
-    .option('--node-flag <name[=value]>', 'pass a flag to every node; repeatable', nodeFlags)
+    .option('--nodes <n>', 'number of nodes (default: 1)', integer(1, MAX_NODES));
+  const basePort = 'a test cluster chooses its own peer ports; use --port';
+  addClusterOptions(run, { engine: ONLY_BUNDLED, databaseUrl: ONLY_BUNDLED, basePort })
     .option('--env <name[=template]>', 'pass the cluster in this variable; repeatable', variables)
     .option('--pause-lease-expiry', 'let programs keep their leases at breakpoints')
     .option('--keep-on-failure', 'keep the snapshot, logs and requests if the command fails')
@@ -101,6 +84,8 @@ export function addRun(program: Command, output: Output, report: (exitCode: numb
     .option('--prefix <prefix>', 'affect only the writes or leases of these keys', nonEmpty)
     .option('--lease <id>', 'expire only this lease (hexadecimal)', nonEmpty)
     .option('--node <name>', 'the node to act on: n1, n2 and so on, or leader', nonEmpty)
+    .option('--user <name[:password]>', 'log in as this user, who needs the root role', nonEmpty)
+    .option('--password <password>', 'visible in process lists, unlike ETCDCTL_PASSWORD', nonEmpty)
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .option('--confirm <name>', CONFIRM_HELP)
     .option('--json', 'print one line of JSON')

@@ -31,8 +31,13 @@ export async function callControl<Result>(
   const call = request(`${url}/${name}?${new URLSearchParams(query)}`, { method: 'POST' });
   const [response] = (await once(call.end(), 'response').catch(() => [])) as IncomingMessage[];
   if (response === undefined) return undefined;
-  const body = (await json(response)) as Result & { error?: string; hint?: string };
-  if (body.error !== undefined) throw new CodedError('Failed', body.error, { hint: body.hint });
+  const body = (await json(response)) as Result & {
+    error?: string;
+    hint?: string;
+    needsLogin?: true;
+  };
+  const code = body.needsLogin ? 'Unauthenticated' : 'Failed';
+  if (body.error !== undefined) throw new CodedError(code, body.error, { hint: body.hint });
   return body;
 }
 
@@ -54,7 +59,9 @@ export async function serveCommands(
       send(200, await handle(name, Object.fromEntries(searchParams)));
     } catch (error) {
       const hint = error instanceof CodedError ? error.hint : undefined;
-      send(400, { error: errorMessage(error), hint });
+      const needsLogin =
+        (error instanceof CodedError && error.code === 'Unauthenticated') || undefined;
+      send(400, { error: errorMessage(error), hint, needsLogin });
     }
   });
   server.on('connection', (socket) => socket.unref());

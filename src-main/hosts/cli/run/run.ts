@@ -4,14 +4,20 @@ import { errorMessage } from '#base/errors.ts';
 import type { ClusterOptions, Kept } from '../../testing/api.d.ts';
 import { TemporaryCluster } from '../../testing/cluster.ts';
 import { DEFAULT_VARIABLES } from '../../testing/variables.ts';
+import {
+  type ClusterFlags,
+  nodeFlagsOf,
+  noteIgnoredVariables,
+} from '../clusters/cluster-options.ts';
 import { shellQuote } from '../environment.ts';
 import type { Output } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
 import { withChildCommand } from './child-command.ts';
 import { CONTROL_VARIABLE, serveControl } from './run-control.ts';
 
-export interface RunOptions extends Omit<ClusterOptions, 'flags' | 'variables' | 'record'> {
-  nodeFlag?: string[];
+export interface RunOptions
+  extends ClusterFlags,
+    Pick<ClusterOptions, 'nodes' | 'pauseLeaseExpiry' | 'dataDir'> {
   env?: string[];
   keepOnFailure?: true;
 }
@@ -19,12 +25,13 @@ export interface RunOptions extends Omit<ClusterOptions, 'flags' | 'variables' |
 export function runCommand(
   command: string,
   args: string[],
-  { nodeFlag: flags, env: variables, keepOnFailure: record, ...rest }: RunOptions,
+  { env: variables, keepOnFailure: record, ...rest }: RunOptions,
   output: Output,
 ): Promise<number> {
   const warn = (message: string) => output.err(`Warning: ${message}\n`);
   return withChildCommand([command, ...args], output, async (child) => {
-    const options = { ...rest, flags, strictFlags: true, variables, record };
+    const options = { ...(await clusterOptionsOf(rest)), variables, record };
+    noteIgnoredVariables(options.flags ?? [], output);
     const cluster = await TemporaryCluster.start(options, child.starting, warn);
     try {
       const control = await serveControl(cluster);
@@ -54,6 +61,42 @@ export function runCommand(
       await cluster.stop();
     }
   });
+}
+
+async function clusterOptionsOf(options: RunOptions): Promise<ClusterOptions> {
+  const flags: string[] = [];
+  if (options.timing !== undefined) {
+    const { TIMINGS } = await import('#supervisor/definition.ts');
+    const { heartbeatMs, electionMs } = TIMINGS[options.timing];
+    flags.push(`--heartbeat-interval=${heartbeatMs}`, `--election-timeout=${electionMs}`);
+  }
+  if (options.strictCapability) flags.push('--strict-capability');
+  if (options.enableV2) flags.push('--enable-v2');
+  flags.push(...nodeFlagsOf(options));
+  const {
+    nodes,
+    port,
+    clientHost,
+    tls,
+    seed,
+    seedFormat,
+    seedEncoding,
+    pauseLeaseExpiry,
+    dataDir,
+  } = options;
+  return {
+    nodes,
+    port,
+    clientHost,
+    tls,
+    seed,
+    seedFormat,
+    seedEncoding,
+    pauseLeaseExpiry,
+    dataDir,
+    flags,
+    strictFlags: true,
+  };
 }
 
 function describeArtifacts({ folder, snapshot, requests, logs, errors }: Kept): string {

@@ -1,23 +1,29 @@
-/** Reads the seed of a temporary cluster with the app's importer, or recognises it as a snapshot. */
+/** Reads the seed of a cluster with the app's importer, or recognises it as a snapshot. */
 import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import { formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import { failuresMessage } from '#messages/failures.ts';
-import { questionText } from '#services/keys/files/detect/question-text.ts';
-import { readKeyFile } from '#services/keys/files/read-file.ts';
-import { readStaged } from '#services/keys/files/staged-entries.ts';
-import { verifyChecksum } from '#services/snapshots/checksum.ts';
-import { openFile, readAt, unusable } from '#services/snapshots/files.ts';
-import { isArchive, unpack } from '#services/snapshots/unpack.ts';
-import type { ClusterOptions } from './api.d.ts';
+import { questionText } from '../../keys/files/detect/question-text.ts';
+import { readKeyFile } from '../../keys/files/read-file.ts';
+import { readStaged } from '../../keys/files/staged-entries.ts';
+import { verifyChecksum } from '../../snapshots/checksum.ts';
+import { openFile, readAt, unusable } from '../../snapshots/files.ts';
+import { isArchive, unpack } from '../../snapshots/unpack.ts';
 
 export interface Seed {
   /** The path of a snapshot for the nodes to restore. */
   snapshot?: string;
   /** The keys to write once the nodes serve. */
   pages?: AsyncIterable<Pair[]> | Iterable<Pair[]>;
+}
+
+interface SeedOptions {
+  seedFormat?: string | undefined;
+  seedEncoding?: string | undefined;
+  /** The database to use, if the file is an archive with several. */
+  entry?: string | undefined;
 }
 
 interface Pair {
@@ -27,8 +33,8 @@ interface Pair {
 
 /** Validates the complete file, and writes intermediate files to `folder`. Throws NotFound, InvalidArgument. */
 export async function prepareSeed(
-  seed: NonNullable<ClusterOptions['seed']>,
-  { seedFormat: formatName, seedEncoding }: ClusterOptions,
+  seed: string | Readonly<Record<string, string | Uint8Array>>,
+  { seedFormat: formatName, seedEncoding, entry }: SeedOptions,
   folder: string,
 ): Promise<Seed> {
   if (typeof seed !== 'string') {
@@ -53,7 +59,7 @@ export async function prepareSeed(
     throw new CodedError('InvalidArgument', failuresMessage('seedEncodingUnknown', names));
   }
   const given = await openFile(path);
-  const snapshot = await snapshotIn(given, path, folder).finally(() => given.close());
+  const snapshot = await snapshotIn(given, { path, entry }, folder).finally(() => given.close());
   if (snapshot !== undefined) return { snapshot };
 
   const staged = join(folder, 'seed.jsonl');
@@ -77,17 +83,18 @@ export async function prepareSeed(
 /** Returns the path of the snapshot that the file is or contains, or undefined for a file of keys. */
 async function snapshotIn(
   file: FileHandle,
-  path: string,
+  { path, entry }: { path: string; entry: string | undefined },
   folder: string,
 ): Promise<string | undefined> {
   const format = formatOf(await readAt(file, 0, HEAD_BYTES));
   if (format === 'bolt') return path;
-  if (!(await isArchive(file, { path }))) return undefined;
+  if (!(await isArchive(file, { path, entry }))) return undefined;
   const unpacked = join(folder, 'seed.db');
   const target = await open(unpacked, 'wx+');
   try {
     const { isDamaged } = await unpack(file, target, {
       path,
+      entry,
       signal: new AbortController().signal,
     });
     if (isDamaged && !(await verifyChecksum(target, path))) throw unusable('damaged', path);

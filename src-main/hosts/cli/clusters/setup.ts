@@ -1,0 +1,112 @@
+/** Implements `raftdeck clusters set` and `reset`. */
+import { flagName } from '#common/clusters/node-flags.ts';
+import type { SeedFile } from '#contract/clusters/setup.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { withDataFolder, withSharedFolder } from '../data-folder.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { isOnTerminal, requireConsent } from '../prompt.ts';
+import {
+  type ChangeableFlags,
+  nodeFlagsOf,
+  type SeedFlags,
+  seedOf,
+  warnOfIgnoredFlags,
+} from './cluster-options.ts';
+import { findLocal, overviewOf, runningEndpoints, waitForStart } from './cluster-state.ts';
+import { type CommonOptions, printStatus, warnAboutLogin } from './clusters.ts';
+
+export interface SetOptions extends CommonOptions, ChangeableFlags {
+  removeFlag?: string[];
+}
+
+/** Without an option, only prints the settings. */
+export async function setCluster(
+  wanted: string,
+  options: SetOptions,
+  output: Output,
+): Promise<number> {
+  const { port, removeFlag = [] } = options;
+  if (port === 0)
+    throw new UsageError('--port cannot be 0', 'give the port that clients should use');
+  const added = nodeFlagsOf(options);
+  const changesFlags = added.length + removeFlag.length > 0;
+  const { id, endpoints, setup } = await withDataFolder(options, async (client) => {
+    const cluster = await findLocal(client, wanted);
+    if (port === undefined && !changesFlags) return cluster;
+    const flags = changesFlags ? [...keptFlags(cluster, removeFlag), ...added] : undefined;
+    const changed = await client.call('clusters.configure', { clusterId: cluster.id, port, flags });
+    warnOfIgnoredFlags(changed.ignoredFlags, output);
+    await afterRestart(client, cluster.id, wanted);
+    return changed;
+  });
+  const lines = [
+    `Endpoints: ${endpoints.join()}`,
+    `Quota:     ${setup?.quotaBytes} bytes`,
+    `Flags:     ${setup?.flags.join(' ') || 'none'}`,
+    `Seed:      ${setup?.seed?.path ?? 'none'}`,
+  ];
+  output.out(`${options.json ? JSON.stringify({ id, endpoints, ...setup }) : lines.join('\n')}\n`);
+  return EXIT_OK;
+}
+
+function keptFlags({ id, setup }: ClusterSummary, removed: readonly string[]): string[] {
+  const flags = setup?.flags ?? [];
+  const names = removed.map(flagName);
+  const missing = names.find((name) => !flags.map(flagName).includes(name));
+  if (missing === undefined) return flags.filter((flag) => !names.includes(flagName(flag)));
+  const hint = /^(auto-compaction|quota)-/.test(missing)
+    ? 'for the default, use --auto-compaction-retention 0 or --node-flag quota-backend-bytes=0'
+    : `its flags are: ${flags.join(' ') || 'none'}`;
+  throw new UsageError(`${id} has no flag --${missing} to remove`, hint);
+}
+
+export interface ResetOptions extends CommonOptions, SeedFlags {
+  empty?: true;
+  entry?: string;
+  yes?: true;
+}
+
+export async function resetCluster(
+  wanted: string,
+  options: ResetOptions,
+  output: Output,
+): Promise<number> {
+  // The folder is not locked while the prompt waits.
+  const cluster = await withSharedFolder(options, (client) => findLocal(client, wanted));
+  const { id } = cluster;
+  const from = sourceOf(cluster, options);
+  const result = from === null ? 'leaves it empty' : `loads ${from.path}`;
+  const effect = `${id} deletes its keys, history, leases and users, and ${result}`;
+  if (!options.yes && !isOnTerminal())
+    throw new UsageError(`resetting ${effect}`, 'add --yes to confirm');
+  await requireConsent(`Resetting ${effect}.\n`, options, output);
+  const overview = await withDataFolder(options, async (client) => {
+    await client.call('clusters.reset', { clusterId: id, from });
+    const after = await afterRestart(client, id, wanted);
+    if (from !== null && runningEndpoints(after).length > 0)
+      await warnAboutLogin(client, id, output);
+    return after;
+  });
+  printStatus(overview, options, output);
+  return EXIT_OK;
+}
+
+function sourceOf({ setup }: ClusterSummary, options: ResetOptions): SeedFile | null {
+  const { empty, entry } = options;
+  const file = seedOf(options) ?? (empty ? undefined : setup?.seed);
+  if (file !== undefined) return { ...file, ...(entry && { entry }) };
+  if (entry === undefined) return null;
+  throw new UsageError('--entry selects a database in an archive', 'add --seed FILE');
+}
+
+/** A stopped cluster stays stopped. */
+async function afterRestart(
+  client: ContractClient,
+  id: string,
+  name: string,
+): Promise<ClusterOverview> {
+  const overview = await overviewOf(client, id);
+  return runningEndpoints(overview).length === 0 ? overview : waitForStart(client, id, name);
+}

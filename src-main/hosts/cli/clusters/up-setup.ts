@@ -1,0 +1,91 @@
+/** Applies the options of `raftdeck up` to the cluster in its folder. */
+import { CodedError } from '#base/errors.ts';
+import type { TrialSite } from '#services/clusters/setup/trial-node.ts';
+import { tryFlags } from '#services/clusters/setup/trial-node.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { type ClusterDefinition, databaseOf, portsOf, TIMINGS } from '#supervisor/definition.ts';
+import type { SupervisorErrorCode } from '#supervisor/errors.ts';
+import { checkPorts } from '#supervisor/ports/ports.ts';
+import { hasSameSetup, settingsOfFlags, withSetup } from '#supervisor/setup.ts';
+import type { StandaloneSettings } from '#supervisor/standalone.ts';
+import type { Output } from '../output/output.ts';
+import {
+  type ClusterFlags,
+  engineOf,
+  nodeFlagsOf,
+  seedOf,
+  warnOfIgnoredFlags,
+} from './cluster-options.ts';
+
+/** Checks the options, and returns the settings that cannot change later. Throws EngineUnusable, DefinitionInvalid. */
+export async function fixedSettings(options: ClusterFlags): Promise<StandaloneSettings> {
+  settingsOfFlags(nodeFlagsOf(options));
+  const settings: StandaloneSettings = {};
+  const engine = await engineOf(options);
+  if (engine?.kind === 'database') settings.engine = { ...engine, url: databaseOf(engine.url).url };
+  else if (engine !== undefined) settings.engine = engine;
+  if (options.timing !== undefined) settings.timing = TIMINGS[options.timing];
+  if (options.strictCapability === true) settings.strictCapability = true;
+  if (options.enableV2 === true) settings.v2Api = true;
+  if (options.tls === true) settings.secure = true;
+  return settings;
+}
+
+/** Adds the flags and the seed to the definition of a new cluster. */
+export async function prepareNew(
+  site: TrialSite,
+  composed: ClusterDefinition,
+  options: ClusterFlags,
+  output: Output,
+): Promise<ClusterDefinition> {
+  const definition = await withOptions(site, composed, options, output);
+  const seed = seedOf(options);
+  if (seed === undefined) return definition;
+  const { initialData } = await import('#services/clusters/new-cluster.ts');
+  const chosen = { ...settingsOfFlags(nodeFlagsOf(options)), engine: definition.engine };
+  return { ...definition, ...(await initialData(site, { seed }, chosen)) };
+}
+
+/** Changes the port, the quota and the flags of a stored cluster. Its data stays, so its seed is not loaded again. */
+export async function updateStored(
+  site: TrialSite,
+  supervisor: ClusterSupervisor,
+  options: ClusterFlags,
+  output: Output,
+): Promise<void> {
+  const stored = supervisor.definition;
+  const seed = seedOf(options);
+  if (seed !== undefined && seed.path !== stored.seed?.path) {
+    const message = `${site.dataDir} already holds a cluster, which was not created from ${seed.path}`;
+    const hint = 'Omit --seed to restart that cluster, or use --throw-away or another --data-dir.';
+    throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message, { hint });
+  }
+  const changed = await withOptions(site, stored, options, output);
+  if (changed === stored) return;
+  await checkPorts(changed, changed.nodes, portsOf(stored));
+  await supervisor.stop();
+  await supervisor.redefine(changed);
+}
+
+/** Deletes the snapshot of the seed once every node has loaded it. */
+export async function deleteLoadedSeed(supervisor: ClusterSupervisor): Promise<void> {
+  const { restoreFrom } = supervisor.definition;
+  const isLoaded = supervisor.snapshot().nodes.every(({ state }) => state === 'running');
+  if (restoreFrom === undefined || !isLoaded) return;
+  await supervisor.forgetSnapshot();
+  const { deleteUnusedSnapshots } = await import('#services/clusters/cluster-clone.ts');
+  await deleteUnusedSnapshots(supervisor.clusterDir, []);
+}
+
+async function withOptions(
+  site: TrialSite,
+  definition: ClusterDefinition,
+  options: ClusterFlags,
+  output: Output,
+): Promise<ClusterDefinition> {
+  const flags = nodeFlagsOf({ nodeFlag: definition.flags ?? [], ...options });
+  const changed = withSetup(definition, { port: options.port || undefined, flags });
+  if (hasSameSetup(definition, changed)) return definition;
+  warnOfIgnoredFlags(await tryFlags(site, changed), output);
+  return changed;
+}

@@ -1,0 +1,73 @@
+/** Messages about the flags, the port, the seed and the reset of a local cluster. */
+import { defineMessages } from '#base/message.ts';
+
+export const setupMessage = defineMessages('setup', {
+  notAFlag: {
+    en: '"{flag}" is not a flag; write NAME or NAME=VALUE',
+    zh: '“{flag}”不是参数；请写成 NAME 或 NAME=VALUE',
+  },
+  flagAddress: {
+    en: 'a local cluster sets {flag} itself; choose its addresses with --port and --client-host',
+    zh: '本地集群会自行设置 {flag}；请用 --port 和 --client-host 指定地址',
+  },
+  flagTls: {
+    en: '{flag} cannot be used, because a local cluster generates its own certificates; enable them with --tls or "clusters secure"',
+    zh: '不能使用 {flag}，因为本地集群自行生成证书；请用 --tls 或“clusters secure”启用',
+  },
+  flagManaged: {
+    en: '{flag} cannot be used, because a local cluster manages its members, data and logs itself; remove it',
+    zh: '不能使用 {flag}，因为本地集群自行管理成员、数据和日志；请移除它',
+  },
+  badQuota: {
+    en: '--quota-backend-bytes must be a number of bytes, not "{value}"',
+    zh: '--quota-backend-bytes 必须是字节数，而不是“{value}”',
+  },
+  badMode: {
+    en: '--auto-compaction-mode must be periodic or revision, not "{value}"',
+    zh: '--auto-compaction-mode 必须是 periodic 或 revision，而不是“{value}”',
+  },
+  modeAlone: {
+    en: '--auto-compaction-mode and --auto-compaction-retention must be given together',
+    zh: '--auto-compaction-mode 和 --auto-compaction-retention 必须同时指定',
+  },
+  flagsRejected: {
+    en: 'a node cannot start with these flags: {cause}',
+    zh: '节点无法使用这些参数启动：{cause}',
+  },
+  seedRejected: {
+    en: 'cannot load {path}: {cause}',
+    zh: '无法加载 {path}：{cause}',
+  },
+  seedAndSnapshot: {
+    en: 'a restore takes its data from the snapshot, so it cannot also have a seed',
+    zh: '恢复的数据来自快照，因此不能再指定初始数据',
+  },
+  seedOnDatabase: {
+    en: 'a cluster on a database cannot be seeded or reset, because other nodes may share its keys; use "keys import" and "keys delete"',
+    zh: '数据库上的集群不能加载初始数据或重置，因为其他节点可能共用这些键；请使用“keys import”和“keys delete”',
+  },
+  noLeader: {
+    en: 'the node did not elect itself in time',
+    zh: '节点未能及时选举自己为领导者',
+  },
+  portRunning: {
+    en: 'port {port} is in use by the cluster {id}',
+    zh: '端口 {port} 正被集群 {id} 使用',
+  },
+  portRunningHint: {
+    en: 'Stop {id} first, or choose another port.',
+    zh: '请先停止 {id}，或选择其他端口。',
+  },
+  ownPeerPort: {
+    en: 'the nodes of this cluster use port {port} for each other; choose another port',
+    zh: '此集群的节点之间使用端口 {port} 通信；请选择其他端口',
+  },
+  busy: {
+    en: 'another change of this cluster is not complete; start the cluster if it is stopped, and try again shortly',
+    zh: '此集群的另一项更改尚未完成；如果集群已停止请先启动，稍后重试',
+  },
+  rolledBack: {
+    en: 'the change was undone, because a node did not start: {cause}',
+    zh: '有节点未能启动，更改已撤销：{cause}',
+  },
+});

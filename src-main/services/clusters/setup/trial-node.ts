@@ -1,0 +1,154 @@
+/**
+ * Tries flags and data on a single temporary node, while the cluster that they are meant for keeps running. Only the
+ * engine itself knows what it accepts.
+ */
+
+import { once } from 'node:events';
+import { mkdtemp, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { errorMessage } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { setupMessage } from '#messages/setup.ts';
+import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import {
+  composeDefinition,
+  type NewCluster,
+  readDefinition,
+  writeDefinition,
+} from '#supervisor/definition.ts';
+import type { Launcher } from '#supervisor/launcher.ts';
+import { describeExit } from '#supervisor/node-state.ts';
+import { APP_BASE_PORT, findFreeBlock } from '#supervisor/ports/ports.ts';
+import { failure } from '../../shared/errors.ts';
+
+const FOLDER_PREFIX = '.trial-node-';
+/** Beyond the ports that saved clusters get by default, because an application may be waiting for one of those. */
+const FIRST_PORT = APP_BASE_PORT + 2_000;
+/** The ports of this process's trials, which may not be bound yet. */
+const chosenPorts = new Set<number>();
+const portLock = new Sequencer();
+
+export interface TrialSite {
+  /** A data folder whose lock the caller holds. */
+  dataDir: string;
+  launcher?: Launcher | undefined;
+  signal: AbortSignal;
+}
+
+type TrialSettings = Pick<
+  NewCluster,
+  'engine' | 'timing' | 'flags' | 'autoCompaction' | 'restoreFrom'
+>;
+
+/** Runs `work` with an empty folder, which `deleteTrials` finds after a crash. */
+export async function withTrialFolder<T>(
+  { dataDir }: TrialSite,
+  work: (folder: string) => Promise<T>,
+): Promise<T> {
+  const folder = await mkdtemp(join(dataDir, FOLDER_PREFIX));
+  return work(folder).finally(() => cleanUp(folder));
+}
+
+/** Runs `work` once the node listens. Throws the reason if the node exits instead. */
+export function withTrialNode<T>(
+  site: TrialSite,
+  settings: TrialSettings,
+  work: (supervisor: ClusterSupervisor) => Promise<T>,
+): Promise<T> {
+  const { launcher, signal } = site;
+  return withTrialFolder(site, async (clusterDir) => {
+    const basePort = await choosePort();
+    const definition = composeDefinition({
+      ...settings,
+      id: 'trial',
+      name: 'trial',
+      nodes: 1,
+      basePort,
+    });
+    await writeDefinition(clusterDir, definition);
+    const options = { definition, clusterDir, end: signal, followLogs: false };
+    const supervisor = await ClusterSupervisor.open({ ...options, ...(launcher && { launcher }) });
+    try {
+      await supervisor.start();
+      await untilListening(supervisor, signal);
+      return await work(supervisor);
+    } finally {
+      await supervisor.kill();
+      supervisor.dispose();
+      chosenPorts.delete(basePort);
+    }
+  });
+}
+
+function choosePort(): Promise<number> {
+  return portLock.take(async () => {
+    const port = await findFreeBlock(1, FIRST_PORT, chosenPorts);
+    chosenPorts.add(port);
+    return port;
+  });
+}
+
+/** Returns the flags that the node ignores, each with the reason. Throws InvalidArgument if it cannot start. */
+export async function tryFlags(
+  site: TrialSite,
+  { engine, timing, flags, autoCompaction }: Omit<TrialSettings, 'restoreFrom'>,
+): Promise<Record<string, string> | undefined> {
+  if (flags === undefined && !autoCompaction) return undefined;
+  // A trial must not join the database, so a bundled node checks the flags of that engine.
+  const settings = {
+    flags,
+    autoCompaction: autoCompaction ?? null,
+    ...(timing && { timing }),
+    ...(engine?.kind === 'binary' && { engine }),
+  };
+  try {
+    return await withTrialNode(site, settings, ignoredFlags);
+  } catch (error) {
+    site.signal.throwIfAborted();
+    throw failure('InvalidArgument', setupMessage('flagsRejected', { cause: errorMessage(error) }));
+  }
+}
+
+async function ignoredFlags(
+  supervisor: ClusterSupervisor,
+): Promise<Record<string, string> | undefined> {
+  const log = supervisor.logs('n1');
+  await log.poll();
+  const warnings = log.query().filter(({ message }) => message === 'this flag has no effect');
+  if (warnings.length === 0) return undefined;
+  return Object.fromEntries(warnings.map(({ fields }) => [fields.flag, String(fields.reason)]));
+}
+
+/** Waits for nodes that have just been started. Throws FailedPrecondition with the reason if one of them exits. */
+export async function untilListening(
+  supervisor: ClusterSupervisor,
+  signal: AbortSignal,
+): Promise<void> {
+  signal.throwIfAborted();
+  const listening = supervisor.waitFor(({ nodes }) => {
+    const exit = nodes.find(({ state }) => state === 'crashed' || state === 'backoff')?.lastExit;
+    if (!exit) return nodes.every(({ state }) => state !== 'starting');
+    throw failure(
+      'FailedPrecondition',
+      exit.reason.replace(/^raftdeck node: /, '') || describeExit(exit),
+    );
+  });
+  const waiting = new AbortController();
+  const aborted = once(signal, 'abort', { signal: waiting.signal });
+  await Promise.race([listening, aborted]).finally(() => waiting.abort());
+  signal.throwIfAborted();
+}
+
+/** Stops and deletes the trials of a process that was killed. Call it after taking the folder's lock. */
+export async function deleteTrials(dataDir: string): Promise<void> {
+  for (const name of await readdir(dataDir)) {
+    if (!name.startsWith(FOLDER_PREFIX)) continue;
+    const clusterDir = join(dataDir, name);
+    const definition = await readDefinition(clusterDir);
+    if (definition !== null) {
+      (await ClusterSupervisor.open({ definition, clusterDir, orphans: 'stop' })).dispose();
+    }
+    await cleanUp(clusterDir);
+  }
+}

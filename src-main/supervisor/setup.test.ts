@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { composeDefinition } from './definition.ts';
+import { fittingQuota } from './limits.ts';
+import { settingsOfFlags, withSetup } from './setup.ts';
+
+const GIB = 1024 ** 3;
+const dev = composeDefinition({ id: 'dev', name: 'dev', nodes: 3, basePort: 24_790 });
+
+it('moves the quota and auto-compaction into their fields, and keeps the last of each other flag', () => {
+  const typed = [
+    'max-txn-ops 5',
+    '--max-txn-ops=9',
+    'quota-backend-bytes=7',
+    'auto-compaction-retention=2',
+  ];
+  expect(settingsOfFlags(typed)).toEqual({
+    flags: ['--max-txn-ops=9'],
+    quotaBytes: 7,
+    autoCompaction: { mode: 'periodic', retention: '2h' },
+  });
+});
+
+it.each([
+  ['listen-client-urls=x', '--port'],
+  ['peer-cert-file=a', '--tls'],
+  ['data-dir=a', 'manages'],
+  ['quota-backend-bytes=8G', 'number of bytes'],
+  ['=1', 'not a flag'],
+])('rejects %s with the reason', (flag, reason) => {
+  expect(() => settingsOfFlags([flag])).toThrow(reason);
+});
+
+it('changes only the client ports', () => {
+  const { nodes } = withSetup(dev, { port: 2379 });
+  expect(nodes.map(({ clientPort }) => clientPort)).toEqual([2379, 2381, 2383]);
+  expect(nodes.map(({ peerPort }) => peerPort)).toEqual([24_791, 24_793, 24_795]);
+  expect(() => withSetup(dev, { port: 24_789 })).toThrow('24791');
+});
+
+it('raises the quota only for a snapshot that needs it', () => {
+  expect([fittingQuota(1e6, 16e6), fittingQuota(4e8), fittingQuota(2.4e9)]).toEqual([
+    16e6,
+    2 * GIB,
+    9 * GIB,
+  ]);
+});

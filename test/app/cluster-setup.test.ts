@@ -1,0 +1,189 @@
+/** The options that the commands share, and the settings and the reset of a saved cluster. */
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { until } from '#base/testing/wait.ts';
+import { inFull } from '../support/full.ts';
+import { has, programPath } from '../support/programs/find.mjs';
+import { etcdctl, freeBasePort, url } from '../support/tools.ts';
+import { nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+
+beforeAll(requireBuild);
+
+/** Returns a folder with the seed keys.json, and functions that run commands there. */
+async function workspace() {
+  const dir = await tempDir();
+  await writeFile(join(dir, 'keys.json'), '{"/mode": "seeded"}');
+  const start = (line: string, env = {}) =>
+    raftdeck(line.split(' '), { RAFTDECK_DATA_DIR: join(dir, 'data'), ...env }, '', dir);
+  const ok = async (line: string, env = {}) => {
+    const exit = await start(line, env).exit;
+    expect(exit.code, `${line}: ${exit.stderr}`).toBe(0);
+    return exit;
+  };
+  const fails = async (line: string, message: string) => {
+    const { code, stderr } = await start(line).exit;
+    expect(stderr).toContain(message);
+    expect(code).not.toBe(0);
+  };
+  const mode = async (target = '--cluster shop') =>
+    (await start(`keys get /mode ${target}`).exit).stdout.trim();
+  const folder = join(dir, 'data', 'clusters', 'shop');
+  return { dir, folder, port: await freeBasePort(12), start, ok, fails, mode };
+}
+
+it('keeps the meaning of a name', inFull, async () => {
+  const { dir, port, ok, fails, mode } = await workspace();
+  await ok(`clusters create shop --nodes 1 --port ${port} --seed keys.json`);
+  await ok(`connections add prod --endpoints ${url(port)}`);
+  await fails('clusters create prod', 'already selects a saved connection');
+  await ok('clusters create Prod --no-start');
+  expect(await mode('--cluster prod')).toBe('seeded');
+
+  const second = await ok('clusters create shop --no-start');
+  expect(second.stderr).toContain('a new cluster, with the id shop-2');
+  const [start, reset] = [...second.stderr.matchAll(/run: .*raftdeck (.*)/g)].map(
+    (match) => match[1],
+  );
+  await ok(`${start}`);
+  await ok(`${reset} --yes`);
+
+  // Earlier releases saved such clashes.
+  for (const name of (await readdir(join(dir, 'data'))).filter((one) => one.startsWith('remote'))) {
+    const file = join(dir, 'data', name);
+    await writeFile(file, (await readFile(file, 'utf8')).replace('"prod"', '"shop"'));
+  }
+  const clash = await ok('keys get /mode --cluster shop');
+  await ok(`${/rename the connection: .*raftdeck (.*)/.exec(clash.stderr)?.[1]}`);
+  expect((await ok('keys get /mode --cluster shop')).stderr).not.toContain('Warning');
+});
+
+for (const engine of ['bundled', 'etcd']) {
+  describe.skipIf(engine === 'etcd' && !has('etcd'))(`a saved cluster of ${engine} nodes`, () => {
+    it(
+      'changes its settings and resets its data, and keeps running on bad input',
+      inFull,
+      async () => {
+        const { dir, folder, port, ok, fails, mode } = await workspace();
+        const program = engine === 'etcd' ? programPath('etcd') : engine;
+        await ok(`clusters create shop --engine ${program} --port ${port} --seed keys.json`);
+        await ok('keys put /mode spoiled');
+        await ok('clusters snapshot shop spoiled.db');
+        const pids = await nodePids(dir);
+        await writeFile(
+          join(dir, 'cut.db'),
+          (await readFile(join(dir, 'spoiled.db'))).subarray(0, 9_000),
+        );
+        await fails('clusters set shop --node-flag max-txn-ops=many', 'max-txn-ops');
+        await fails('clusters reset shop --seed cut.db --yes', 'cut.db');
+        await fails('clusters reset shop', '--yes');
+        expect(await nodePids(dir)).toEqual(pids);
+
+        await ok(`clusters set shop --port ${port + 6} --node-flag max-request-bytes=2000`);
+        expect(await mode(`--endpoints ${url(port + 6)}`)).toBe('spoiled');
+        await fails(`keys put /large ${'x'.repeat(3_000)}`, 'large');
+        await ok('clusters reset shop --yes');
+        expect(await mode()).toBe('seeded');
+        await ok('clusters reset shop --empty --yes');
+        expect((await ok('keys list')).stdout).not.toContain('/mode');
+        await ok('clusters stop shop');
+        await ok('clusters reset shop --seed spoiled.db --yes');
+        await ok('clusters set shop --remove-flag max-request-bytes');
+        await ok('clusters start shop');
+        expect(await mode()).toBe('spoiled');
+        await ok(`keys put /large ${'x'.repeat(3_000)}`);
+        expect(
+          (await readdir(join(folder, 'nodes', 'n1'))).filter((name) => name.startsWith('data')),
+        ).toHaveLength(1);
+      },
+    );
+  });
+}
+
+it('lets two clusters take turns on a port', inFull, async () => {
+  const { port, ok, fails, mode } = await workspace();
+  await ok(`clusters create shop --port ${port} --seed keys.json`);
+  await fails(`clusters create blog --port ${port}`, 'in use by the cluster shop');
+  await ok('clusters stop shop');
+  await ok(`clusters create blog --port ${port}`);
+  await fails('clusters start shop', 'in use by the cluster blog');
+  await ok('clusters start shop --other-ports');
+  expect([await mode(), await mode('--cluster blog')]).toEqual(['seeded', '']);
+});
+
+it(
+  'keeps the certificates and authentication of a secured cluster in a reset',
+  inFull,
+  async () => {
+    const { folder, ok, fails } = await workspace();
+    await ok('clusters create shop --nodes 1');
+    await ok('clusters secure shop --yes');
+    const ca = await readFile(join(folder, 'tls', 'ca.pem'));
+    const password = (await readFile(join(folder, 'tls', 'root-password'), 'utf8')).trim();
+    await ok('clusters reset shop --seed keys.json --yes');
+    expect(await readFile(join(folder, 'tls', 'ca.pem'))).toEqual(ca);
+    await ok(`keys get /mode --user root --password=${password}`);
+    await fails('keys get /mode --user root:wrong', 'password');
+  },
+);
+
+it.each(['trial', 'switch'])(
+  'has complete data after a kill at the %s of a reset',
+  inFull,
+  async (step) => {
+    const { dir, folder, start, ok, mode } = await workspace();
+    await ok('clusters create shop --seed keys.json');
+    await ok('keys put /mode spoiled');
+    const hasSwitched = async () =>
+      (await readFile(join(folder, 'cluster.json'), 'utf8')).includes('/data-');
+    const reset = start('clusters reset shop --yes');
+    await until(
+      'the step',
+      async () => (await hasSwitched()) || (step === 'trial' && (await nodePids(dir)).length > 3),
+    );
+    reset.process.kill('SIGKILL');
+    await reset.exit;
+    await ok('clusters start shop');
+    expect(await mode()).toBe((await hasSwitched()) ? 'seeded' : 'spoiled');
+    expect(await nodePids(dir)).toHaveLength(3);
+  },
+);
+
+it('seeds the cluster of up only once, and changes its settings later', inFull, async () => {
+  const { port, start, ok, mode } = await workspace();
+  for (const [i, value] of ['seeded', 'changed'].entries()) {
+    const up = start(
+      `up --nodes 1 --seed keys.json --port ${port + i} --node-flag max-txn-ops=20${i}`,
+    );
+    await up.firstLine();
+    expect(await mode(`--endpoints ${url(port + i)}`)).toBe(value);
+    await ok(`keys put /mode changed --endpoints ${url(port + i)}`);
+    up.process.kill('SIGTERM');
+    expect((await up.exit).code).toBe(0);
+  }
+});
+
+it('reports the options, flags and variables that cannot apply', async () => {
+  const { ok, fails } = await workspace();
+  await fails('run --engine etcd -- true', 'need the bundled node');
+  await fails('clusters restore a.db shop --seed keys.json', 'the snapshot is the seed');
+  const { stderr } = await ok('clusters create shop --no-start --node-flag enable-pprof', {
+    ETCD_MAX_TXN_OPS: '9',
+  });
+  expect(stderr).toContain('ignore ETCD_MAX_TXN_OPS');
+  expect(stderr).toContain('--enable-pprof has no effect');
+});
+
+describe.skipIf(!has('etcdctl'))('a fault after etcdctl has enabled authentication', () => {
+  it.each(['shop', 'up'])('logs in to %s with --user or ETCDCTL_USER', inFull, async (name) => {
+    const { port, start, ok, fails } = await workspace();
+    if (name === 'up') await start(`up --nodes 1 --port ${port}`).firstLine();
+    else await ok(`clusters create shop --nodes 1 --port ${port}`);
+    const ctl = (line: string) => etcdctl([url(port)], ...line.split(' '));
+    for (const line of ['lease grant 600', 'user add root:pw', 'auth enable']) ctl(line);
+    await fails(`fault lease-expires ${name} --user root:wrong`, 'password');
+    expect((await ok(`fault lease-expires ${name} --user root:pw`)).stdout).toContain('expired: 1');
+    ctl('lease grant 600 --user root:pw');
+    await ok(`fault lease-expires ${name}`, { ETCDCTL_USER: 'root:pw' });
+  });
+});

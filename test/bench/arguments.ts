@@ -16,6 +16,7 @@ export interface BenchArguments {
   commands: boolean;
   large: boolean;
   incident: boolean;
+  production: boolean;
   idle: boolean;
   connections: boolean;
   scale: Scale;
@@ -55,6 +56,8 @@ export const HELP = `npm run bench -- [options]
                     --only takes scan-live, scan-file, backup, leases-all or leases-prefix
   --incident        answer an operator's questions in the UI, on an etcd of 1 GB behind a slow link, beside writers.
                     --only takes setting, restore, writer or time-left
+  --production      time a restore, a list, a compaction and other large jobs on three nodes, beside a client
+                    that renews leases. --only takes 50mb or 500mb
   --remote          time commands against etcdctl behind a slow link.
                     --only takes a job, or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
                     --quick runs the small jobs once at 100 ms
@@ -107,6 +110,7 @@ export function parseArguments(args: string[]): BenchArguments {
       commands: { type: 'boolean', default: false },
       large: { type: 'boolean', default: false },
       incident: { type: 'boolean', default: false },
+      production: { type: 'boolean', default: false },
       remote: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
       connections: { type: 'boolean', default: false },
@@ -123,7 +127,9 @@ export function parseArguments(args: string[]): BenchArguments {
     },
   });
   const [full, quick] =
-    values.remote || values.large || values.incident ? [REMOTE, QUICK_REMOTE] : [FULL, QUICK];
+    values.remote || values.large || values.incident || values.production
+      ? [REMOTE, QUICK_REMOTE]
+      : [FULL, QUICK];
   const base = values.quick ? quick : full;
   const [fullIdle, quickIdle] = values.connections
     ? [CONNECTIONS, QUICK_CONNECTIONS]
@@ -143,6 +149,7 @@ export function parseArguments(args: string[]): BenchArguments {
     commands: values.commands,
     large: values.large,
     incident: values.incident,
+    production: values.production,
     idle: values.idle,
     connections: values.connections,
     scale: {

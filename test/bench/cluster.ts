@@ -1,8 +1,10 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { StatusRequest, StatusResponse } from '#proto/etcd/rpc.ts';
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
@@ -66,6 +68,9 @@ export class Cluster {
   /** The port of the relay that a member advertises instead of one of its own ports. */
   readonly #relayPorts = new Map<number, number>();
 
+  /** The flags that only this member has, by its number. */
+  readonly #ownFlags = new Map<number, string[]>();
+
   private constructor(engine: Engine, nodes: number, basePort: number) {
     this.engine = engine;
     this.#basePort = basePort;
@@ -84,13 +89,15 @@ export class Cluster {
   static async start(
     engine: Engine,
     nodes: number,
-    { clients }: { clients?: Relays } = {},
+    { clients, snapshot }: { clients?: Relays; snapshot?: string } = {},
   ): Promise<Cluster> {
-    const cluster = new Cluster(engine, nodes, await freeBasePort(2 * nodes));
+    // Two more ports are for `addMember`.
+    const cluster = new Cluster(engine, nodes, await freeBasePort(2 * nodes + 2));
     try {
       for (const { port } of cluster.addresses) {
         if (clients !== undefined) cluster.#relayPorts.set(port, await clients.open(port));
       }
+      if (snapshot !== undefined) await cluster.#restore(snapshot);
       cluster.launch();
       await cluster.leader();
       return cluster;
@@ -109,18 +116,16 @@ export class Cluster {
   launch(): void {
     const { secure = false } = this.engine;
     const urlOf = (i: number) => this.#url(this.#basePort + i);
-    const peerUrlOf = (i: number) => urlOf(2 * i + 1);
-    const members = this.addresses.map((_, i) => `n${i}=${peerUrlOf(i)}`).join();
     for (const [i, running] of this.#processes.entries()) {
       if (running !== undefined) continue;
       const { command, args, env = process.env, quotaBytes = QUOTA_BYTES } = this.engine;
       const flags = this.engine.flags?.(`${HOST}:${this.#basePort + 2 * i}`) ?? [
-        ...['--name', `n${i}`, '--data-dir', join(this.#dir, `n${i}`)],
-        ...['--initial-cluster', members, '--quota-backend-bytes', String(quotaBytes)],
+        ...this.#memberFlags(i),
+        ...(this.#ownFlags.get(i) ?? []),
+        ...['--quota-backend-bytes', String(quotaBytes)],
         ...['--listen-client-urls', urlOf(2 * i)],
         ...['--advertise-client-urls', this.#advertisedUrl(this.#basePort + 2 * i)],
         ...['--listen-peer-urls', urlOf(2 * i + 1)],
-        ...['--initial-advertise-peer-urls', peerUrlOf(i)],
         ...(secure ? ['--auto-tls', '--peer-auto-tls'] : []),
       ];
       this.#processes[i] = spawn(command, [...args, ...flags], {
@@ -128,6 +133,51 @@ export class Cluster {
         stdio: process.env.BENCH_SERVER_OUTPUT ? 'inherit' : 'ignore',
       });
     }
+  }
+
+  /** Starts one more member, after `register` has added its peer URL to the cluster. */
+  async addMember(register: (peerUrl: string) => Promise<unknown>): Promise<Address> {
+    const i = this.addresses.length;
+    const address = { host: HOST, port: this.#basePort + 2 * i };
+    await register(this.#url(address.port + 1));
+    this.addresses.push(address);
+    this.#processes.push(undefined);
+    this.#ownFlags.set(i, ['--initial-cluster-state', 'existing']);
+    this.launch();
+    return address;
+  }
+
+  /** Kills and forgets the member that `addMember` has started. */
+  async killLast(): Promise<void> {
+    this.addresses.pop();
+    const child = this.#processes.pop();
+    if (child?.kill('SIGKILL')) await once(child, 'exit');
+  }
+
+  #memberFlags(i: number): string[] {
+    const peerUrlOf = (member: number) => this.#url(this.#basePort + 2 * member + 1);
+    const members = this.addresses.map((_, member) => `n${member}=${peerUrlOf(member)}`);
+    return [
+      ...['--name', `n${i}`, '--data-dir', join(this.#dir, `n${i}`)],
+      ...['--initial-cluster', members.join(), '--initial-advertise-peer-urls', peerUrlOf(i)],
+    ];
+  }
+
+  /** Our node reads the snapshot when it starts, whereas etcd needs etcdutl first. */
+  async #restore(snapshot: string): Promise<void> {
+    const etcdutl = join(dirname(this.engine.command), 'etcdutl');
+    const restores = this.addresses.map(async (_, i) => {
+      if (this.engine.name !== 'etcd')
+        this.#ownFlags.set(i, ['--experimental-restore-from', snapshot]);
+      else
+        await promisify(execFile)(etcdutl, [
+          'snapshot',
+          'restore',
+          snapshot,
+          ...this.#memberFlags(i),
+        ]);
+    });
+    await Promise.all(restores);
   }
 
   /** Waits until a member reports that it is the leader, and returns its address. */

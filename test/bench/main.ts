@@ -42,7 +42,11 @@ async function main(args: string[]): Promise<void> {
     console.warn(`Node ${wanted.node} cannot be installed: using ${process.version}`);
   }
   const go = await goPrograms(
-    !wanted.commands && !wanted.remote && !wanted.incident && !wanted.connections,
+    !wanted.commands &&
+      !wanted.remote &&
+      !wanted.incident &&
+      !wanted.connections &&
+      !wanted.production,
   );
   const etcd = noEtcd ? undefined : etcdEngine(wanted.etcd ?? go?.etcd);
   if (etcd === undefined && !noEtcd) console.warn('etcd is not on PATH: figures without a ratio');

@@ -1,4 +1,5 @@
 /** Runs the benchmark that the options select, and prints its detailed results. */
+
 import { join } from 'node:path';
 import type { BenchArguments } from './arguments.ts';
 import { measureCeilings } from './ceiling.ts';
@@ -8,6 +9,7 @@ import { runIdle } from './idle.ts';
 import { QUESTIONS, tabulateIncident } from './incident/rows.ts';
 import { BASELINE, tabulateLarge } from './large/jobs.ts';
 import { LoadGenerator } from './load-generator.ts';
+import { tabulateProduction } from './production/rows.ts';
 import { tabulateConnections } from './report/connections-table.ts';
 import { idleTable, sustainedTable } from './report/node-tables.ts';
 import type { PageTable } from './report/publish.ts';
@@ -66,6 +68,12 @@ export async function runMode(
       plan.say(`\nBefore:\n\n${markdown(head, rows)}`);
     }
     return { tables: [tabulateConnections(plan.results)] };
+  }
+  if (wanted.production) {
+    if (wanted.tls) throw new Error('--production cannot be combined with --tls');
+    await (await import('./production/run.ts')).runProduction({ ...plan, fail });
+    printResults(plan);
+    return { tables: [tabulateProduction(plan.results)] };
   }
   if (wanted.idle) {
     await runIdle({ ...plan, scale: wanted.idleScale });

@@ -11,6 +11,11 @@ export function cpuSeconds(pid: number): number {
   return secondsOf(pid, [USER_TICKS, SYSTEM_TICKS]);
 }
 
+/** Returns the CPU seconds used by this process's children that have exited. */
+export function exitedChildrenCpuSeconds(): number {
+  return secondsOf(process.pid, [USER_TICKS + 2, SYSTEM_TICKS + 2]);
+}
+
 /** Returns the CPU seconds used by the living threads of a process. Unlike `cpuSeconds`, it is not rounded to ticks. */
 export function threadCpuSeconds(pid: number): number {
   const nanoseconds = threadsOf(pid).map((thread) =>

@@ -3,6 +3,7 @@ import type { RangeResponse } from '#proto/etcd/rpc.ts';
 import { RangeRequest } from '#proto/etcd/rpc.ts';
 import { type Administrator, UNSURE_MS } from './administrator.ts';
 import { checkAgedLease } from './aged-lease.ts';
+import { checkBusyCluster } from './busy-cluster.ts';
 import { Chance } from './chance.ts';
 import type { SimCluster } from './cluster.ts';
 import type { Nemesis } from './faults/nemesis.ts';
@@ -49,6 +50,7 @@ export async function checkLiveness(parts: Parts): Promise<void> {
   const isIdle = await comesTrue(cluster, RESPONSE_MS, () => workload.isIdle);
   if (!isIdle) recorder.violation('liveness', 'clients', 'a call does not return');
   await checkAgedLease(cluster, operations);
+  await checkBusyCluster(cluster, operations);
   await leasesEnd(cluster);
   if (!(await comesTrue(cluster, CONVERGE_MS, () => isConverged(cluster)))) {
     recorder.violation('liveness', 'members', `not converged: ${describe(cluster)}`);

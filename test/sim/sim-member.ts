@@ -14,6 +14,7 @@ import { SimDisk } from './io/sim-disk.ts';
 import { SimEndpoint } from './io/sim-endpoint.ts';
 import type { SimNetwork } from './io/sim-network.ts';
 import { DurableState, SimStore } from './io/sim-store.ts';
+import { delaySends, stallApplies } from './long-apply.ts';
 import type { Recorder } from './recorder.ts';
 import { SimProcess } from './sim-process.ts';
 import type { World } from './world.ts';
@@ -177,6 +178,7 @@ export class SimMember {
     const opened = await openNode(this.config, io, logger);
     this.memberId = opened.identity.memberId;
     recorder.opened(this, opened);
+    stallApplies(opened.state, process);
     const node = new NodeServer({
       ...io,
       config: this.config,
@@ -211,7 +213,8 @@ export class SimMember {
       startMs: UNIX_EPOCH_MS + Math.floor(world.nowMs),
       unixMs: () => UNIX_EPOCH_MS + Math.floor(world.nowMs),
       schedule: (task) => {
-        if (process.alive) world.after(chance.between(0.005, 0.05), task, process);
+        if (process.alive)
+          world.after(process.aheadMs + chance.between(0.005, 0.05), task, process);
       },
       disk: {
         files: disk.filesFor(process),
@@ -229,6 +232,7 @@ export class SimMember {
           const endpoint = new SimEndpoint(network, this.name, process, options, handler);
           this.#endpoint = endpoint;
           endpoint.onSend = (messages) => this.#seams.recorder.sent(this, messages);
+          delaySends(endpoint, world);
           return endpoint;
         },
         askMembers: async ({ host, port }) => {

@@ -6,7 +6,11 @@ export type CrashStep = 'write' | 'sync' | 'synced' | 'send' | 'apply' | 'flush'
 /** One process of a member. Its pending work dies with it. */
 export class SimProcess implements Owner {
   alive = true;
-  paused = false;
+  /** How long the next entry holds the thread. */
+  nextApplyMs = 0;
+  #isFrozen = false;
+  /** Set while work holds the thread. The process's own time is then ahead of the world's. */
+  #busyUntilMs: number | undefined;
   readonly #world: World;
   readonly #onCrash: (power: boolean) => void;
   /** The extra delay for one connection's frames after a pause, because sockets are read in any order. */
@@ -19,16 +23,38 @@ export class SimProcess implements Owner {
     this.#onCrash = onCrash;
   }
 
+  get paused(): boolean {
+    return this.#isFrozen || this.#busyUntilMs !== undefined;
+  }
+
+  /** The time that has passed inside the current event. */
+  get aheadMs(): number {
+    return Math.max(0, (this.#busyUntilMs ?? 0) - this.#world.nowMs);
+  }
+
+  /** Lets time pass inside the current event. The process gets no other event until the world has caught up. */
+  work(durationMs: number): void {
+    const untilMs = this.#world.nowMs + this.aheadMs + durationMs;
+    this.#busyUntilMs = untilMs;
+    this.#world.after(this.aheadMs, () => {
+      if (this.#busyUntilMs !== untilMs) return;
+      this.#busyUntilMs = undefined;
+      // As in Node, the sockets are read before a task that a timer schedules.
+      for (const event of this.#deferred.splice(0)) this.#world.again(event, 0);
+    });
+  }
+
   defer(event: SimEvent): void {
     this.#deferred.push(event);
   }
 
   pause(): void {
-    this.paused = true;
+    this.#isFrozen = true;
   }
 
   resume(): void {
-    this.paused = false;
+    this.#isFrozen = false;
+    if (this.paused) return;
     const delays = new Map<object, number>();
     for (const event of this.#deferred.splice(0)) {
       const { lane } = event;

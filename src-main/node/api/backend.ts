@@ -20,6 +20,7 @@ import type { ClientFailures } from '../faults/client-failures.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { MemberEvents } from '../metrics/member-events.ts';
+import type { Pacer } from '../mvcc/pacer.ts';
 import type { RaftStatus } from '../raft/types.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';
 import type { CallContext } from '../rpc/service.ts';
@@ -138,6 +139,8 @@ export interface Backend {
   /** Undefined for a node that reads the current state before it listens for clients. */
   readonly catchUp?: CatchUpState;
   readonly reads: StateReads;
+  /** Defined for a node that must keep sending heartbeats while it encodes a large response. */
+  pacer?(signal?: AbortSignal): Pacer;
   readonly limits: NodeLimits;
   /** Undefined for a server that records no requests. */
   readonly requests?: RequestRecorder;

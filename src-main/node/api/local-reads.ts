@@ -7,33 +7,59 @@ import type {
   TxnResponse,
 } from '#proto/etcd/rpc.ts';
 import { passFindings } from '../apply/findings.ts';
+import { rangesIn, readTxnSteps } from '../apply/txn.ts';
 import type { StateMachine } from '../apply/types.ts';
+import { leaseKeySteps } from '../lease/lease-table.ts';
 import type { LeaseView } from '../lease/types.ts';
+import type { KeySource } from '../mvcc/key-source.ts';
+import type { Pacer, Steps } from '../mvcc/pacer.ts';
+import { rangeSteps } from '../mvcc/range.ts';
 import type { CallContext } from '../rpc/service.ts';
+import type { StateView } from '../storage/types.ts';
 import type { Backend, CurrentPrincipal, FoundKeys, StateReads } from './backend.ts';
 import { HeaderWriter } from './header-writer.ts';
+import { rangeParts } from './kv/large-responses.ts';
 import { EncodedRange, RangeWriter } from './kv/range-writer.ts';
 import { withOpHeaders } from './kv/txn-headers.ts';
-import { costOf, costOfBytes, ReadScheduler } from './read-scheduler.ts';
+import { type LongReader, LongReads } from './long-reads.ts';
+import { costOf, costOfBytes, costOfTxn, ReadScheduler } from './read-scheduler.ts';
 
 /** The parts of a node that LocalReads needs. */
 export interface LocalNode extends Pick<Backend, 'linearizableRead'> {
   readonly state: StateMachine;
   header(revision?: number): ResponseHeader;
-  /** Counts the keys of a range at a past revision, without blocking other requests. */
-  countPast(request: RangeRequest, signal?: AbortSignal): Promise<number>;
+  pacer(signal?: AbortSignal): Pacer;
+  /** Runs `work` on a view of the state as of this call. */
+  withView<T>(work: (view: StateView) => Promise<T>): Promise<T>;
 }
 
-/** Reads from this member's own state, after a read barrier unless the request is serializable. */
+/** A read that was too long for one event-loop tick. */
+interface LongRead<T> {
+  /** The ranges whose counts it may need. */
+  ranges: readonly RangeRequest[];
+  /** Checks the permissions again, which may have changed while the read waited. */
+  check(): void;
+  steps(keys: KeySource): Steps<T>;
+}
+
+/** An abandoned attempt has used up the tick. */
+const ABANDONED_COST = Number.POSITIVE_INFINITY;
+
+/**
+ * Reads from this member's own state, after a read barrier unless the request is serializable. A read that proves too
+ * long for one event-loop tick starts again on a view, in slices.
+ */
 export class LocalReads implements StateReads {
   readonly #node: LocalNode;
   readonly #scheduler: ReadScheduler;
+  readonly #longReads: LongReads;
   readonly #writer = new RangeWriter(new HeaderWriter());
   readonly #pairs = new RangeWriter(new HeaderWriter());
 
   constructor(node: LocalNode, clock: Clock) {
     this.#node = node;
     this.#scheduler = new ReadScheduler(clock);
+    this.#longReads = new LongReads(clock);
   }
 
   async range(
@@ -44,14 +70,24 @@ export class LocalReads implements StateReads {
     const node = this.#node;
     if (!request.serializable) await node.linearizableRead();
     else if (request.revision > node.state.revision) await this.#catchUp();
-    if (node.state.countsFromHistory(request)) {
-      this.#checkRange(request, principal);
-      const count = await node.countPast(request, caller.signal);
-      // Permissions may have changed during the count.
-      this.#checkRange(request, principal);
-      return { header: node.header(), kvs: [], more: false, count };
-    }
-    return this.#scheduler.take(caller, () => this.#read(request, principal), costOfRange);
+    const read = () => node.state.meter.ifShort(() => this.#read(request, principal));
+    const taken = this.#scheduler.take(caller, read, costOfRange);
+    // This is the hottest method, and each await has a cost.
+    const short = taken instanceof Promise ? await taken : taken;
+    return (
+      short ??
+      this.#inSlices(caller, {
+        ranges: [request],
+        check: () => this.#checkRange(request, principal),
+        *steps(keys) {
+          const response = {
+            ...(yield* rangeSteps(keys, request)),
+            header: node.header(keys.head),
+          };
+          return new EncodedRange(yield* rangeParts(response), response.kvs.length);
+        },
+      })
+    );
   }
 
   async txn(
@@ -62,15 +98,29 @@ export class LocalReads implements StateReads {
     const node = this.#node;
     if (!isSerializable(request)) await node.linearizableRead();
     else if (readsAfter(request, node.state.revision)) await this.#catchUp();
-    const read = () => {
-      const { state } = node;
-      state.checkPermissions(principal(), { $case: 'txn', value: request });
-      const response = state.readOnlyTxn(request);
+    const { state } = node;
+    const check = () => state.checkPermissions(principal(), { $case: 'txn', value: request });
+    const withHeaders = (response: TxnResponse, header: ResponseHeader): TxnResponse => {
       passFindings(response, caller);
-      const header = node.header();
       return { ...withOpHeaders(response, header.revision), header };
     };
-    return this.#scheduler.take(caller, read, costOfTxn);
+    const read = () => {
+      check();
+      return state.meter.ifShort(() => withHeaders(state.readOnlyTxn(request), node.header()));
+    };
+    const short = await this.#scheduler.take(caller, read, (response) =>
+      response === undefined ? ABANDONED_COST : costOfTxn(response),
+    );
+    return (
+      short ??
+      this.#inSlices(caller, {
+        ranges: rangesIn([...request.success, ...request.failure]),
+        check,
+        *steps(keys) {
+          return withHeaders(yield* readTxnSteps(keys, request), node.header(keys.head));
+        },
+      })
+    );
   }
 
   async keys(
@@ -81,7 +131,18 @@ export class LocalReads implements StateReads {
     if (!request.serializable) await this.#node.linearizableRead(signal);
     this.#checkRange(request, principal);
     const { state } = this.#node;
-    return { kvs: state.range(request).kvs, revision: state.revision };
+    const short = state.meter.ifShort(() => state.range(request));
+    if (short !== undefined) return { kvs: short.kvs, revision: state.revision };
+    return this.#inSlices(
+      { signal },
+      {
+        ranges: [request],
+        check: () => this.#checkRange(request, principal),
+        *steps(keys) {
+          return { kvs: (yield* rangeSteps(keys, request)).kvs, revision: keys.head };
+        },
+      },
+    );
   }
 
   async leases(): Promise<LeaseView[]> {
@@ -89,7 +150,12 @@ export class LocalReads implements StateReads {
   }
 
   async leaseKeys(id: bigint): Promise<Buffer[]> {
-    return this.#node.state.leaseKeys(id);
+    const { state } = this.#node;
+    const steps = ({ store }: KeySource) => leaseKeySteps(store, id);
+    return (
+      state.meter.ifShort(() => state.leaseKeys(id)) ??
+      this.#inSlices({}, { ranges: [], check() {}, steps })
+    );
   }
 
   compacted(revision: number): Promise<void> {
@@ -102,6 +168,20 @@ export class LocalReads implements StateReads {
    */
   #catchUp(): Promise<void> {
     return this.#node.linearizableRead().catch(() => {});
+  }
+
+  #inSlices<T>(
+    reader: LongReader & { signal?: AbortSignal | undefined },
+    read: LongRead<T>,
+  ): Promise<T> {
+    const node = this.#node;
+    const { signal } = reader;
+    return this.#longReads.take(reader, () => {
+      signal?.throwIfAborted();
+      read.check();
+      const frozen = node.state.freeze(read.ranges);
+      return node.withView((store) => node.pacer(signal).run(read.steps({ ...frozen, store })));
+    });
   }
 
   #checkRange({ key, rangeEnd }: RangeRequest, principal: CurrentPrincipal): void {
@@ -131,16 +211,9 @@ function readsAfter({ success, failure }: TxnRequest, revision: number): boolean
   );
 }
 
-function costOfRange(response: RangeResponse | EncodedRange): number {
+function costOfRange(response: RangeResponse | EncodedRange | undefined): number {
+  if (response === undefined) return ABANDONED_COST;
   return response instanceof EncodedRange ? costOfBytes(response) : costOf(response.kvs);
-}
-
-function costOfTxn({ responses }: TxnResponse): number {
-  return responses.reduce(
-    (sum, { response }) =>
-      response?.$case === 'responseRange' ? sum + costOf(response.value.kvs) : sum,
-    0,
-  );
 }
 
 /**

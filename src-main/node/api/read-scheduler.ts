@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { TxnResponse } from '#proto/etcd/rpc.ts';
 import { lengthOf, type ResponseBytes } from '../rpc/response-bytes.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
@@ -106,6 +107,16 @@ export class ReadScheduler {
 export function costOf(kvs: readonly KeyValue[]): number {
   let bytes = kvs.length * ENTRY_BYTES;
   for (const { value } of kvs) bytes += value.length;
+  return bytes;
+}
+
+export function costOfTxn({ responses }: TxnResponse): number {
+  let bytes = 0;
+  for (const { response } of responses) {
+    if (response?.$case === 'responseRange') bytes += costOf(response.value.kvs);
+    else if (response?.$case === 'responseDeleteRange') bytes += costOf(response.value.prevKvs);
+    else if (response?.$case === 'responseTxn') bytes += costOfTxn(response.value);
+  }
   return bytes;
 }
 

@@ -5,8 +5,11 @@ import {
   Compare_CompareResult as Result,
   Compare_CompareTarget as Target,
 } from '#proto/etcd/rpc.ts';
-import { isEmptyRange, isSingleKey, keyRangeOf, userKeyBounds } from '../mvcc/key-range.ts';
+import { isEmptyRange, keyRangeOf, userKeyBounds } from '../mvcc/key-range.ts';
+import type { KeySource } from '../mvcc/key-source.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
+import type { Steps } from '../mvcc/pacer.ts';
+import { newestVersion } from '../mvcc/versions.ts';
 import {
   currentCreate,
   currentLease,
@@ -16,24 +19,30 @@ import {
   versionValue,
 } from '../storage/schema/current.ts';
 
+type Counterexample = { found: KeyValue | undefined } | undefined;
+
 /**
  * Evaluates a comparison as etcd does (server/etcdserver/apply.go). A range matches if every key in it does. For a
  * missing key, numbers compare as zero and a value comparison always fails. Returns undefined if the comparison
  * holds, and otherwise the key that failed it.
  */
-export function counterexample(
-  kv: KvState,
-  compare: Compare,
-): { found: KeyValue | undefined } | undefined {
-  const range = keyRangeOf(compare.key, compare.rangeEnd);
+export function counterexample(kv: KvState, compare: Compare): Counterexample {
   // Most comparisons name one key, and a lookup is cheaper than a scan.
-  if (isSingleKey(range)) return checkRow(kv, compare, compare.key, kv.currentRow(compare.key));
+  if (compare.rangeEnd.length > 0) return kv.meter.run(compareSteps(kv, compare));
+  return checkRow(kv, compare, compare.key, kv.currentRow(compare.key));
+}
+
+/** Like `counterexample`, in steps. */
+export function* compareSteps(kv: KeySource, compare: Compare): Steps<Counterexample> {
+  const range = keyRangeOf(compare.key, compare.rangeEnd);
+  const { targetUnion: wanted } = compare;
   let found = false;
   if (!isEmptyRange(range)) {
     for (const { key, value } of kv.store.range('current', userKeyBounds(range))) {
       found = true;
       const failure = checkRow(kv, compare, key, value);
       if (failure !== undefined) return failure;
+      yield wanted?.$case === 'value' ? wanted.value.length : 0;
     }
   }
   return found ? undefined : checkRow(kv, compare, compare.key, undefined);
@@ -41,16 +50,16 @@ export function counterexample(
 
 /** `row` is the key's row in `current`, if the key exists. The result holds copies, because the store reuses its buffers. */
 function checkRow(
-  kv: KvState,
+  kv: KeySource,
   compare: Compare,
   key: Buffer,
   row: Buffer | undefined,
-): ReturnType<typeof counterexample> {
+): Counterexample {
   const isValue = compare.target === Target.VALUE;
   if (row === undefined) {
     return !isValue && holds(compare, orderOf(compare, row)) ? undefined : { found: undefined };
   }
-  const compared = isValue ? kv.versionOf(row) : row;
+  const compared = isValue ? newestVersion(kv.store, row) : row;
   if (holds(compare, orderOf(compare, compared))) return undefined;
   const found = keyNumbersOf(Buffer.from(key), compared);
   if (isValue) found.value = Buffer.from(versionValue(compared));

@@ -20,11 +20,13 @@ import type { LeaseEvents, LeaseView } from '../lease/types.ts';
 import { changeRefusal } from '../membership/change-check.ts';
 import { MemberTable } from '../membership/member-table.ts';
 import { Compactor } from '../mvcc/compaction.ts';
+import { type FrozenKeys, freezeKeys } from '../mvcc/key-source.ts';
 import { KvState } from '../mvcc/kv-state.ts';
-import { countsFromHistory, listKeys, rangeKeys, walkKeys } from '../mvcc/range.ts';
+import { listKeys, rangeKeys, walkKeys } from '../mvcc/range.ts';
 import type { Schedule } from '../mvcc/schedule.ts';
 import type { KvOperations, Listed, PairEncoder, PairSink, Walked } from '../mvcc/types.ts';
 import { ReplayingWatchHub } from '../mvcc/watch-hub.ts';
+import type { WorkMeter } from '../mvcc/work-meter.ts';
 import {
   type AppliedMeta,
   appliedSchemaVersion,
@@ -94,7 +96,7 @@ class StoredStateMachine implements BatchingStateMachine {
   constructor(store: StateStore, { schedule, later }: StateMachineExtras) {
     this.#store = store;
     this.#kv = new KvState(store, schedule, later);
-    this.#leases = new LeaseTable(store);
+    this.#leases = new LeaseTable(store, this.#kv.meter);
     this.#alarms = new AlarmTable(store);
     this.#members = new MemberTable(store);
     this.#compactor = new Compactor(store, this.#kv);
@@ -112,7 +114,7 @@ class StoredStateMachine implements BatchingStateMachine {
       onCommit: (notify) => this.#notices.push(notify),
     };
     this.#load();
-    this.hub = new ReplayingWatchHub(this.#kv, schedule);
+    this.hub = new ReplayingWatchHub(this.#kv, schedule, { splitsRevisions: true });
   }
 
   get appliedIndex(): number {
@@ -214,8 +216,12 @@ class StoredStateMachine implements BatchingStateMachine {
     this.#save();
   }
 
-  countsFromHistory(request: RangeRequest): boolean {
-    return countsFromHistory(this.#kv, request);
+  get meter(): WorkMeter {
+    return this.#kv.meter;
+  }
+
+  freeze(reads: readonly RangeRequest[]): FrozenKeys {
+    return freezeKeys(this.#kv, reads);
   }
 
   range(request: RangeRequest): RangeResponse {

@@ -8,10 +8,12 @@ import type {
 } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
+import type { KeySource } from '../mvcc/key-source.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
-import { checkReadRevision, rangeKeys } from '../mvcc/range.ts';
+import type { Steps } from '../mvcc/pacer.ts';
+import { checkReadRevision, rangeKeys, rangeSteps } from '../mvcc/range.ts';
 import type { MvccRange } from '../mvcc/types.ts';
-import { counterexample } from './compare.ts';
+import { compareSteps, counterexample } from './compare.ts';
 import type { ApplyContext } from './context.ts';
 import { applyDeleteRange } from './delete-range.ts';
 import { type FalseComparison, falseComparisons } from './findings.ts';
@@ -72,6 +74,31 @@ export function readTxn(kv: KvState, request: TxnRequest): TxnResponse {
   return withFindings(plan, execute(plan, kv, undefined));
 }
 
+/** Like `readTxn`, in steps, for a transaction whose operations are all ranges. */
+export function* readTxnSteps(kv: KeySource, request: TxnRequest): Steps<TxnResponse> {
+  let failed: FalseComparison | undefined;
+  for (const [index, compare] of request.compare.entries()) {
+    const failure = yield* compareSteps(kv, compare);
+    if (failure === undefined) continue;
+    failed = { path: [index], compare, found: failure.found };
+    break;
+  }
+  const reads = rangesIn(failed === undefined ? request.success : request.failure);
+  for (const read of reads) checkTxnRead(kv, read);
+  const responses: ResponseOp[] = [];
+  for (const read of reads) {
+    responses.push({ response: { $case: 'responseRange', value: yield* rangeSteps(kv, read) } });
+  }
+  return withFindings(
+    { failed, ops: [] },
+    { header: undefined, succeeded: failed === undefined, responses },
+  );
+}
+
+export function rangesIn(ops: readonly RequestOp[]): RangeRequest[] {
+  return ops.flatMap(({ request }) => (request?.$case === 'requestRange' ? request.value : []));
+}
+
 /** Returns true if any branch contains a put, which the NOSPACE alarm blocks. */
 export function hasPut({ success, failure }: TxnRequest): boolean {
   const puts = ({ request }: RequestOp): boolean =>
@@ -128,7 +155,7 @@ function checkReads(kv: KvState, plan: Plan): void {
  * Inside a transaction, etcd rejects a negative revision as compacted if it is below the compact revision (initially
  * -1). A standalone range treats it as the current revision.
  */
-function checkTxnRead(kv: KvState, { revision }: RangeRequest): void {
+function checkTxnRead(kv: KeySource, { revision }: RangeRequest): void {
   if (revision < 0 && revision < kv.compactRevision) throw nodeError('Compacted');
   checkReadRevision(kv, revision);
 }

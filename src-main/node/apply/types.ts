@@ -19,6 +19,7 @@ import type { Access } from '../auth/access.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { MissingPermission, NodeErrorCode } from '../errors.ts';
 import type { LeaseEvents, LeaseView } from '../lease/types.ts';
+import type { FrozenKeys } from '../mvcc/key-source.ts';
 import type {
   KvOperations,
   Listed,
@@ -27,6 +28,7 @@ import type {
   Walked,
   WatchHub,
 } from '../mvcc/types.ts';
+import type { WorkMeter } from '../mvcc/work-meter.ts';
 
 /** The response of each request kind, by its oneof case. The API fills in the header. */
 export interface ApplyResponses {
@@ -107,8 +109,10 @@ export interface StateMachine {
    */
   bootstrap(confState: ConfState, members: Member[], index: number, term: number): void;
 
-  /** Returns true for a count that would block the event loop, and so must be computed from the history in slices. */
-  countsFromHistory(request: RangeRequest): boolean;
+  /** Counts the work of reads and of `apply`. */
+  readonly meter: WorkMeter;
+  /** Captures what these reads need besides a view of the store, to run over several event-loop ticks. */
+  freeze(reads: readonly RangeRequest[]): FrozenKeys;
   range(request: RangeRequest): RangeResponse;
   /**
    * Like `range`, but streams the keys to `sink`. Returns undefined without reading unless the request lists current

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.ts';
 import { type LastPausedMs, NEVER_PAUSED } from '#base/lease-pause.ts';
 import type { LeaseCheckpoint } from '#proto/etcd/rpc.ts';
 import { DueHeap, type HeapItem } from './heap.ts';
+import { StallGrace } from './stall-grace.ts';
 import type { ExpiredLease, LeaseEvents, LeaseView } from './types.ts';
 
 /**
@@ -62,6 +63,7 @@ export class LeaseClock implements LeaseEvents {
   readonly #minimumTtl: number;
   readonly #lastPausedMs: LastPausedMs;
   readonly #leases = new Map<bigint, Lease>();
+  readonly #grace = new StallGrace();
   #expiries = new DueHeap<Due>();
   #checkpoints = new DueHeap<Due>();
   #leading = false;
@@ -99,6 +101,12 @@ export class LeaseClock implements LeaseEvents {
     this.#expiries = new DueHeap();
     this.#checkpoints = new DueHeap();
     for (const id of [...this.#waiting.keys()]) this.#settle(id);
+  }
+
+  /** Call this while a member is too busy to handle renewals. */
+  stalled(stalledMs: number): void {
+    this.#grace.note(this.#clock.nowMs(), stalledMs);
+    for (const id of [...this.#waiting.keys()]) if (!this.isExpired(id)) this.#settle(id);
   }
 
   granted(view: LeaseView): void {
@@ -179,7 +187,8 @@ export class LeaseClock implements LeaseEvents {
     if (lease === undefined) return undefined;
     this.#extendForPause(lease);
     const leftMs = lease.expiresMs - this.#clock.nowMs();
-    if (!this.#isOver(lease)) return { ttl: Math.floor(leftMs / 1_000), grantedTtl: lease.ttl };
+    if (!this.#isOver(lease))
+      return { ttl: Math.max(0, Math.floor(leftMs / 1_000)), grantedTtl: lease.ttl };
     return { ttl: leftMs <= -1_000 ? Math.ceil(leftMs / 1_000) : 0, grantedTtl: lease.ttl };
   }
 
@@ -190,6 +199,11 @@ export class LeaseClock implements LeaseEvents {
     for (let due = this.#expiries.peek(); ids.length < limit; due = this.#expiries.peek()) {
       if (due === undefined || due.dueMs > now) break;
       if (this.#extendForPause(due.lease)) continue;
+      const endMs = this.#grace.endOf(due.lease.expiresMs);
+      if (endMs > now && !due.lease.isEnding) {
+        this.#schedule(this.#expiries, due, endMs);
+        continue;
+      }
       ids.push(due.lease.id);
       due.lease.isEnding = true;
       this.#schedule(this.#expiries, due, now + EXPIRED_RETRY_MS);
@@ -229,7 +243,7 @@ export class LeaseClock implements LeaseEvents {
   #isOver(lease: Lease): boolean {
     const now = this.#clock.nowMs();
     if (lease.expiresMs <= now) this.#extendForPause(lease);
-    return lease.isEnding || lease.expiresMs <= now;
+    return lease.isEnding || this.#grace.endOf(lease.expiresMs) <= now;
   }
 
   /**

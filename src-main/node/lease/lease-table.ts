@@ -5,18 +5,25 @@ import {
   leaseKeyBounds,
   leaseKeyUserKey,
 } from '../storage/schema/small-tables.ts';
-import type { StateStore } from '../storage/types.ts';
+import type { StateStore, StateView } from '../storage/types.ts';
 import type { LeaseView } from './types.ts';
 
 /** Largest TTL in seconds that can be granted (etcd's MaxLeaseTTL). */
 export const MAX_LEASE_TTL_SECONDS = 9_000_000_000;
 
+/** See WorkMeter. */
+interface Meter {
+  spend(bytes: number): void;
+}
+
 /** The replicated leases and their TTLs. Expiry is tracked by LeaseClock. */
 export class LeaseTable {
   readonly #store: StateStore;
+  readonly #meter: Meter | undefined;
   readonly #leases = new Map<bigint, LeaseView>();
 
-  constructor(store: StateStore) {
+  constructor(store: StateStore, meter?: Meter) {
+    this.#meter = meter;
     this.#store = store;
   }
 
@@ -56,6 +63,22 @@ export class LeaseTable {
 
   /** Returns the attached keys in key order. */
   keys(id: bigint): Buffer[] {
-    return Array.from(this.#store.keys('leaseKeys', leaseKeyBounds(id)), leaseKeyUserKey);
+    return Array.from(this.#store.keys('leaseKeys', leaseKeyBounds(id)), (row) => {
+      this.#meter?.spend(row.length);
+      return leaseKeyUserKey(row);
+    });
   }
+}
+
+/** Like `LeaseTable.keys`, in steps for a Pacer. */
+export function* leaseKeySteps(
+  view: Pick<StateView, 'range'>,
+  id: bigint,
+): Generator<number, Buffer[], undefined> {
+  const keys: Buffer[] = [];
+  for (const { key } of view.range('leaseKeys', leaseKeyBounds(id))) {
+    keys.push(leaseKeyUserKey(key));
+    yield key.length;
+  }
+  return keys;
 }

@@ -16,7 +16,6 @@ import type { WatchBatch, WatchEvent } from './types.ts';
 export interface WatchedChange {
   readonly key: Buffer;
   readonly isDelete: boolean;
-  event(prevKv: boolean): WatchEvent;
   /** Returns a batch with only this event. That is the usual case, and lets watchers share the batch too. */
   batch(prevKv: boolean): WatchBatch;
 }
@@ -48,10 +47,6 @@ abstract class LazyChange implements WatchedChange {
 
   constructor(revision: number) {
     this.revision = revision;
-  }
-
-  event(prevKv: boolean): WatchEvent {
-    return this.batch(prevKv).events[0];
   }
 
   batch(prevKv: boolean): LoneEvent {

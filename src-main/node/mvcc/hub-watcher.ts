@@ -33,7 +33,8 @@ export class HubWatcher implements Watcher {
   readonly prevKv: boolean;
   readonly #noPut: boolean;
   readonly #noDelete: boolean;
-  #pending: WatchedChange[] = [];
+  /** Each list has one event, and is shared with other watchers. */
+  #pending: (readonly WatchEvent[])[] = [];
 
   constructor(owner: WatcherOwner, spec: WatchSpec, sink: WatchSink, nextRevision: number) {
     this.#owner = owner;
@@ -64,15 +65,15 @@ export class HubWatcher implements Watcher {
 
   /** Queues a change that passes the filters. Returns the queue length, or 0 if the change was filtered out. */
   offer(change: WatchedChange): number {
-    return this.wants(change) ? this.#pending.push(change) : 0;
+    return this.wants(change) ? this.#pending.push(change.batch(this.prevKv).events) : 0;
   }
 
   /** Removes and returns the queued events, in order. */
   take(): readonly WatchEvent[] {
     const changes = this.#pending;
     if (changes.length === 0) return [];
-    if (changes.length === 1) return (changes.pop() as WatchedChange).batch(this.prevKv).events;
+    if (changes.length === 1) return changes.pop() as readonly WatchEvent[];
     this.#pending = [];
-    return changes.map((change) => change.event(this.prevKv));
+    return changes.map((events) => events[0] as WatchEvent);
   }
 }

@@ -3,6 +3,7 @@ import type { StateStore } from '../storage/types.ts';
 import { isEmptyRange, isOpenEnd, isWholeSpace, userKeyBounds } from './key-range.ts';
 import { isStoreClosed, type Schedule } from './schedule.ts';
 import type { MvccRange } from './types.ts';
+import type { WorkMeter } from './work-meter.ts';
 
 /** Keys per block when the index is built, and the size at which a block is split. */
 const BLOCK_KEYS = 256;
@@ -28,6 +29,7 @@ interface Block {
  */
 export class KeyCounts {
   readonly #store: StateStore;
+  readonly #meter: WorkMeter;
   readonly #schedule: Schedule;
   readonly #later: Schedule;
   #blocks: Block[] = [];
@@ -39,8 +41,9 @@ export class KeyCounts {
   #generation = 0;
 
   /** After a `reset`, the build is scheduled through `later`, so that it does not slow down startup. */
-  constructor(store: StateStore, schedule: Schedule, later = schedule) {
+  constructor(store: StateStore, meter: WorkMeter, schedule: Schedule, later = schedule) {
     this.#store = store;
+    this.#meter = meter;
     this.#schedule = schedule;
     this.#later = later;
   }
@@ -102,7 +105,10 @@ export class KeyCounts {
   #walk(range: MvccRange): number {
     if (isEmptyRange(range)) return 0;
     let count = 0;
-    for (const _ of this.#store.keys('current', userKeyBounds(range))) count++;
+    for (const _ of this.#store.keys('current', userKeyBounds(range))) {
+      this.#meter.spend(0);
+      count++;
+    }
     return count;
   }
 

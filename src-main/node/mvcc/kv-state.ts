@@ -16,6 +16,7 @@ import { ListCache } from './list-cache.ts';
 import type { Schedule } from './schedule.ts';
 import type { KvOperations } from './types.ts';
 import { newestVersion } from './versions.ts';
+import { WorkMeter } from './work-meter.ts';
 
 /** One key change in the open transaction, for the watch hub. */
 export interface Change {
@@ -53,6 +54,7 @@ export class KvState {
   recordChanges = false;
   readonly operations: KvOperations;
   readonly lists: ListCache = new ListCache();
+  readonly meter: WorkMeter = new WorkMeter();
   readonly #heads = new KeyHeads();
   #changes: Change[] = [];
   /** The number of changes in the open transaction, which is also the next sub-revision. */
@@ -60,7 +62,7 @@ export class KvState {
 
   constructor(store: StateStore, schedule: Schedule, later = schedule, external?: ExternalKeys) {
     this.store = store;
-    this.counts = external?.counts ?? new KeyCounts(store, schedule, later);
+    this.counts = external?.counts ?? new KeyCounts(store, this.meter, schedule, later);
     this.past = external?.past;
     this.operations = external?.operations ?? { put: 0, delete: 0, range: 0, txn: 0 };
   }
@@ -99,6 +101,7 @@ export class KvState {
       head = previous === undefined ? undefined : numbersOf(previous);
     }
     this.operations.put++;
+    this.meter.spend(value.length);
     const main = this.revision + 1;
     const sub = this.#sub++;
     const isNew = head === undefined;
@@ -136,6 +139,7 @@ export class KvState {
     this.lists.changed(key);
     store.put('history', historyKey(key, main, sub), PRESENT);
     this.counts.removed(key);
+    this.meter.spend(0);
     this.#moveLease(key, currentLease(previous), 0n);
     if (this.recordChanges) this.#changes.push({ key, version: undefined, previous });
   }

@@ -7,6 +7,9 @@ import type { Schedule } from './schedule.ts';
 const SLICE_ROWS = 100;
 const SLICE_BYTES = 256 * 1024;
 
+/** Work that can be interrupted. It yields the size in bytes of each row that it has handled. */
+export type Steps<T> = Generator<number, T, undefined>;
+
 /** Splits a long read into slices, so that requests are served in between. */
 export class Pacer {
   readonly #schedule: Schedule;
@@ -24,6 +27,19 @@ export class Pacer {
     this.#rows++;
     this.#bytes += bytes;
     return this.#rows >= SLICE_ROWS || this.#bytes >= SLICE_BYTES;
+  }
+
+  /** Runs the steps in slices. */
+  async run<T>(steps: Steps<T>): Promise<T> {
+    try {
+      for (;;) {
+        const step = steps.next();
+        if (step.done) return step.value;
+        if (this.spend(step.value)) await this.nextSlice();
+      }
+    } finally {
+      steps.return(undefined as T);
+    }
   }
 
   /** Yields to the event loop. Throws the signal's reason if the read was aborted. */

@@ -6,8 +6,8 @@ import {
 import { bytes, Machine, rangeRequest, text } from '../apply/testing/machine.ts';
 import { MemoryStore } from '../apply/testing/memory-store.ts';
 import { STORE_KINDS, type StoreHome } from '../apply/testing/stores.ts';
-import { countInSlices } from './history.ts';
 import { Pacer } from './pacer.ts';
+import { rangeSteps } from './range.ts';
 
 let home: StoreHome | undefined;
 afterEach(async () => {
@@ -200,30 +200,19 @@ describe('key counts', () => {
       if (i % 5 === 0) machine.delete(name(i % 300));
       if (i % 100 === 0) old.push([machine.state.revision, machine.range('k', 'l').count]);
     }
-    const range = { key: bytes('k'), end: bytes('l') };
     const view = await machine.store.openView();
     let turns = 0;
     const pacer = new Pacer((task) => {
       turns++;
       setImmediate(task);
     });
+    const keys = { ...machine.state.freeze([]), store: view };
     for (const [revision, count] of old) {
-      expect(await countInSlices(view, range, revision, pacer)).toBe(count);
+      const request = rangeRequest({ key: 'k', rangeEnd: 'l', revision, countOnly: true });
+      expect((await pacer.run(rangeSteps(keys, request))).count).toBe(count);
     }
-    expect(await countInSlices(view, { key: bytes('k'), end: bytes('a') }, 5, pacer)).toBe(0);
     expect(turns).toBeGreaterThan(100);
     view.end();
-    const asks = (revision: number, more: object = { countOnly: true }) =>
-      machine.state.countsFromHistory(rangeRequest({ key: 'k', rangeEnd: 'l', revision, ...more }));
-    const head = machine.state.revision;
-    expect([asks(5), asks(head - 10), asks(0), asks(5, { limit: 1 })]).toEqual([
-      true,
-      false,
-      false,
-      false,
-    ]);
-    machine.compact(9);
-    expect(() => asks(8)).toThrow(expect.objectContaining({ code: 'Compacted' }));
   });
 
   it('at an old revision equal the counts taken at that revision', () => {

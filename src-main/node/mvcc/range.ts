@@ -14,13 +14,23 @@ import {
   keyNumbersOf,
 } from '../storage/schema/current.ts';
 import { putValueAt } from '../storage/schema/revisions.ts';
-import type { RevisionReader, Row } from '../storage/types.ts';
+import type { RevisionReader } from '../storage/types.ts';
 import { countChange } from './history.ts';
 import { isEmptyRange, isOpenEnd, isSingleKey, keyRangeOf, userKeyBounds } from './key-range.ts';
+import type { KeySource } from './key-source.ts';
 import type { KvState } from './kv-state.ts';
 import { NO_END } from './list-cache.ts';
+import type { Steps } from './pacer.ts';
+import { sortSteps } from './sort-steps.ts';
 import type { Listed, MvccRange, PairEncoder, PairSink, Walked } from './types.ts';
-import { loadVersion, newestKeyValue, peekNewestEvent, versionAt, versionsAt } from './versions.ts';
+import {
+  loadVersion,
+  newestKeyValue,
+  peekNewestEvent,
+  searchVersions,
+  type VersionPointer,
+  versionAt,
+} from './versions.ts';
 
 /**
  * The count at a past revision is always derived from the current count if at most this many changes lie in between.
@@ -43,31 +53,46 @@ interface Scanned {
 }
 
 /** Throws FutureRev or Compacted, in etcd's order, unless the revision can be read. */
-export function checkReadRevision(kv: KvState, revision: number): void {
+export function checkReadRevision(kv: KeySource, revision: number): void {
   if (revision > kv.head) throw nodeError('FutureRev');
   if (revision > 0 && revision < kv.compactRevision) throw nodeError('Compacted');
 }
 
-/**
- * Implements etcd's Range, including its quirks (server/etcdserver/apply.go). The count ignores limit and filters. A
- * sort by anything but the key, without a sort order, sorts only the first `limit` keys, ascending.
- */
+/** Reads a range within this event-loop tick. */
 export function rangeKeys(kv: KvState, request: RangeRequest): RangeResponse {
   checkReadRevision(kv, request.revision);
   if (kv.past !== undefined && request.revision > 0 && request.revision <= kv.revision) {
     return rangeKeys(kv.past(request.revision), { ...request, revision: 0 });
   }
   kv.operations.range++;
+  if (request.rangeEnd.length > 0) return kv.meter.run(rangeSteps(kv, request));
+  const response = readOne(kv, request);
+  kv.meter.spend(response.kvs[0]?.value.length ?? 0);
+  return response;
+}
+
+/**
+ * Implements etcd's Range, including its quirks (server/etcdserver/apply.go). The count ignores limit and filters. A
+ * sort by anything but the key, without a sort order, sorts only the first `limit` keys, ascending.
+ */
+export function* rangeSteps(kv: KeySource, request: RangeRequest): Steps<RangeResponse> {
+  checkReadRevision(kv, request.revision);
   const revision = request.revision > 0 ? request.revision : kv.head;
   const range = keyRangeOf(request.key, request.rangeEnd);
+  if (isSingleKey(range)) {
+    const response = readOne(kv, request);
+    yield response.kvs[0]?.value.length ?? 0;
+    return response;
+  }
+  if (isEmptyRange(range)) return { header: undefined, kvs: [], more: false, count: 0 };
   if (request.countOnly) {
-    return { header: undefined, kvs: [], more: false, count: countAt(kv, range, revision) };
+    return { header: undefined, kvs: [], more: false, count: yield* countAt(kv, range, revision) };
   }
   const byKey = request.sortTarget === Target.KEY;
   const accepts = filterOf(request);
   const sortsAll = !byKey && (request.sortOrder !== Order.NONE || accepts !== undefined);
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-  const { kvs, count } = scan(kv, revision, {
+  const wanted: Scan = {
     range,
     // One extra key shows whether there are more.
     limit: sortsAll ? Number.POSITIVE_INFINITY : limit + 1,
@@ -75,8 +100,11 @@ export function rangeKeys(kv: KvState, request: RangeRequest): RangeResponse {
     // A sort by value needs the values.
     keysOnly: request.keysOnly && request.sortTarget !== Target.VALUE,
     accepts,
-  });
-  if (!byKey) sortBy(kvs, request);
+  };
+  const { kvs, count } = yield* revision === kv.head
+    ? scanHead(kv, wanted)
+    : scanHistory(kv, revision, wanted);
+  if (!byKey) yield* sortBy(kvs, request);
   const more = kvs.length > limit;
   if (more) kvs.length = limit;
   if (request.keysOnly) for (const found of kvs) found.value = NO_VALUE;
@@ -94,22 +122,21 @@ export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Wa
   if (!isWalkable(kv, request, range)) return undefined;
   kv.operations.range++;
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-  const wanted = {
-    range,
-    limit: limit + 1,
-    reverse: request.sortOrder === Order.DESCEND,
-    accepts: filterOf(request),
-  };
-  let found = 0;
-  const rows = kv.store.lend('current', { ...userKeyBounds(range), reverse: wanted.reverse });
-  const count = withRevisions(kv, (revisions) =>
-    walkHead(kv, rows, wanted, (key, row) => {
-      if (++found > limit) return;
+  const accepts = filterOf(request);
+  const bounds = { ...userKeyBounds(range), reverse: request.sortOrder === Order.DESCEND };
+  return withRevisions(kv, (revisions) => {
+    let found = 0;
+    let count = 0;
+    for (const { key, value: row } of kv.store.lend('current', bounds)) {
+      count++;
+      kv.meter.spend(key.length);
+      if (!passes(row, accepts)) continue;
+      if (++found > limit) return { more: true, count: kv.counts.count(range) };
       if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
-      else addPair(revisions, sink, key, row);
-    }),
-  );
-  return { more: found > limit, count };
+      else kv.meter.spend(addPair(revisions, sink, key, row), 0);
+    }
+    return { more: false, count };
+  });
 }
 
 /** Like `walkKeys`, through the list cache. It serves only unfiltered lists of values in ascending order. */
@@ -134,12 +161,12 @@ export function listKeys(
       withRevisions(kv, (revisions) => {
         for (const { key, value } of kv.store.lend('current', bounds)) {
           if (!next(key)) break;
-          addPair(revisions, encoder, key, value);
+          kv.meter.spend(addPair(revisions, encoder, key, value));
         }
       });
     },
   );
-  const count = isComplete ? pairs : countAt(kv, range, kv.head);
+  const count = isComplete ? pairs : kv.counts.count(range);
   return { parts, pairs, count, more: count > pairs };
 }
 
@@ -161,14 +188,16 @@ function withRevisions<T>({ store }: KvState, read: (revisions: RevisionReader) 
   }
 }
 
-function addPair(revisions: RevisionReader, sink: PairSink, key: Buffer, row: Buffer): void {
+/** Returns the bytes that it has read. */
+function addPair(revisions: RevisionReader, sink: PairSink, key: Buffer, row: Buffer): number {
   // Format 1 also stored the value in this row.
   if (row.length > CURRENT_BYTES) {
     sink.add(key, row, row, CURRENT_BYTES);
-    return;
+    return row.length;
   }
   const event = peekNewestEvent(revisions, row);
   sink.add(key, row, event, putValueAt(event));
+  return event.length;
 }
 
 export function filterOf(request: RangeRequest): Scan['accepts'] {
@@ -184,10 +213,10 @@ export function filterOf(request: RangeRequest): Scan['accepts'] {
 }
 
 /** Ties stay in key order. etcd leaves their order unspecified. */
-function sortBy(kvs: KeyValue[], { sortTarget, sortOrder }: RangeRequest): void {
+function* sortBy(kvs: KeyValue[], { sortTarget, sortOrder }: RangeRequest): Steps<void> {
   const sign = sortOrder === Order.DESCEND ? -1 : 1;
   const compare = comparison(sortTarget);
-  if (compare !== undefined) kvs.sort((a, b) => sign * compare(a, b));
+  if (compare !== undefined) yield* sortSteps(kvs, (a, b) => sign * compare(a, b));
 }
 
 function comparison(target: number): ((a: KeyValue, b: KeyValue) => number) | undefined {
@@ -205,124 +234,120 @@ function comparison(target: number): ((a: KeyValue, b: KeyValue) => number) | un
   }
 }
 
-function scan(kv: KvState, revision: number, wanted: Scan): Scanned {
-  if (isEmptyRange(wanted.range)) return { kvs: [], count: 0 };
-  if (isSingleKey(wanted.range)) return scanOne(kv, revision, wanted);
-  return revision === kv.head ? scanHead(kv, wanted) : scanHistory(kv, revision, wanted);
-}
-
-function scanOne(kv: KvState, revision: number, { range, keysOnly, accepts }: Scan): Scanned {
-  const found = getAt(kv, Buffer.from(range.key), revision, keysOnly);
-  if (found === undefined) return { kvs: [], count: 0 };
-  return { kvs: accepts === undefined || accepts(found) ? [found] : [], count: 1 };
+/** The most frequent read, which needs no steps. */
+function readOne(kv: KeySource, request: RangeRequest): RangeResponse {
+  const { key, revision, keysOnly, countOnly } = request;
+  const found = getAt(
+    kv,
+    Buffer.from(key),
+    revision > 0 ? revision : kv.head,
+    keysOnly || countOnly,
+  );
+  if (found === undefined) return { header: undefined, kvs: [], more: false, count: 0 };
+  if (keysOnly) found.value = NO_VALUE;
+  const isListed = !countOnly && filterOf(request)?.(found) !== false;
+  return { header: undefined, kvs: isListed ? [found] : [], more: false, count: 1 };
 }
 
 /** Returns a key at a revision, which must be neither compacted nor in the future. */
 export function getAt(
-  kv: KvState,
+  kv: KeySource,
   key: Buffer,
   revision: number,
   keysOnly = false,
 ): KeyValue | undefined {
   if (revision === kv.head) {
-    const row = kv.currentRow(key);
+    const row = kv.store.get('current', key);
     return row && currentKeyValue(kv, key, row, keysOnly);
   }
   const version = versionAt(kv.store, key, revision);
   return version && loadVersion(kv.store, version);
 }
 
-function currentKeyValue(kv: KvState, key: Buffer, row: Buffer, keysOnly: boolean): KeyValue {
+function currentKeyValue(kv: KeySource, key: Buffer, row: Buffer, keysOnly: boolean): KeyValue {
   return keysOnly ? keyNumbersOf(key, row) : newestKeyValue(kv.store, key, row);
 }
 
-function scanHead(kv: KvState, wanted: Scan): Scanned {
+/** Applies a filter to a row of `current`. */
+function passes(row: Buffer, accepts: Scan['accepts']): boolean {
+  return accepts?.({ createRevision: currentCreate(row), modRevision: currentMod(row) }) ?? true;
+}
+
+function* scanHead(
+  kv: KeySource,
+  { range, limit, reverse, keysOnly, accepts }: Scan,
+): Steps<Scanned> {
   const kvs: KeyValue[] = [];
-  const { range, reverse } = wanted;
-  const rows = kv.store.range('current', { ...userKeyBounds(range), reverse });
-  const count = walkHead(kv, rows, wanted, (key, row) => {
-    kvs.push(currentKeyValue(kv, key, row, wanted.keysOnly));
-  });
+  let count = 0;
+  for (const { key, value: row } of kv.store.range('current', {
+    ...userKeyBounds(range),
+    reverse,
+  })) {
+    if (kvs.length >= limit) return { kvs, count: yield* countAt(kv, range, kv.head) };
+    count++;
+    const found = passes(row, accepts) ? currentKeyValue(kv, key, row, keysOnly) : undefined;
+    if (found !== undefined) kvs.push(found);
+    yield key.length + (found?.value.length ?? 0);
+  }
   return { kvs, count };
 }
 
-/** Passes the keys that match the filter to `take`. Returns the number of keys in the range. */
-function walkHead(
-  kv: KvState,
-  rows: Iterable<Row>,
-  { range, limit, accepts }: Pick<Scan, 'range' | 'limit' | 'accepts'>,
-  take: (key: Buffer, row: Buffer) => void,
-): number {
-  let taken = 0;
-  let seen = 0;
-  for (const { key, value } of rows) {
-    if (taken >= limit) return countAt(kv, range, kv.head);
-    seen++;
-    if (accepts !== undefined) {
-      const numbers = { createRevision: currentCreate(value), modRevision: currentMod(value) };
-      if (!accepts(numbers)) continue;
-    }
-    taken++;
-    take(key, value);
-  }
-  return seen;
-}
-
-function scanHistory(kv: KvState, revision: number, wanted: Scan): Scanned {
-  const { range, limit, accepts } = wanted;
-  let count =
-    wanted.reverse || limit === Number.POSITIVE_INFINITY
-      ? undefined
-      : derivedCount(kv, range, revision);
-  const stopEarly = count !== undefined;
-  const versions = versionsAt(kv.store, range, revision);
+function* scanHistory(kv: KeySource, revision: number, wanted: Scan): Steps<Scanned> {
+  const { range, limit, reverse, keysOnly, accepts } = wanted;
+  const readsAll = reverse || limit === Number.POSITIVE_INFINITY;
+  const count = readsAll ? undefined : yield* derivedCount(kv, range, revision);
   // The generator holds a cursor on the store. Reads are allowed meanwhile, but writes are not.
+  const versions = searchVersions(kv.store, range, revision);
   const kvs: KeyValue[] = [];
   let seen = 0;
-  const ordered = wanted.reverse ? [...versions].reverse() : versions;
-  for (const version of ordered) {
-    if (stopEarly && kvs.length >= limit) break;
-    seen++;
-    if (kvs.length >= limit) continue;
-    const found = loadVersion(kv.store, version);
-    if (accepts === undefined || accepts(found)) kvs.push(found);
+  for (const version of reverse ? yield* reversed(versions) : versions) {
+    const isFull = kvs.length >= limit;
+    if (isFull && count !== undefined) break;
+    if (version !== undefined) seen++;
+    const found = version === undefined || isFull ? undefined : loadVersion(kv.store, version);
+    yield found?.value.length ?? 0;
+    if (found === undefined || accepts?.(found) === false) continue;
+    if (keysOnly) found.value = NO_VALUE;
+    kvs.push(found);
   }
-  count ??= seen;
-  return { kvs, count };
+  return { kvs, count: count ?? seen };
+}
+
+function* reversed(versions: Iterable<VersionPointer | undefined>): Steps<VersionPointer[]> {
+  const all: VersionPointer[] = [];
+  for (const version of versions) {
+    if (version !== undefined) all.push(version);
+    yield 0;
+  }
+  return all.reverse();
 }
 
 /** Counts the keys in a range at a revision, which must be neither compacted nor in the future. */
-export function countAt(kv: KvState, range: MvccRange, revision: number): number {
-  if (isEmptyRange(range)) return 0;
-  if (isSingleKey(range)) {
-    return getAt(kv, Buffer.from(range.key), revision, true) === undefined ? 0 : 1;
-  }
-  if (revision === kv.head) return kv.counts.count(range);
-  const derived = derivedCount(kv, range, revision);
-  if (derived !== undefined) return derived;
+function* countAt(kv: KeySource, range: MvccRange, revision: number): Steps<number> {
+  const known =
+    revision === kv.head ? kv.counts.count(range) : yield* derivedCount(kv, range, revision);
+  if (known !== undefined) return known;
   let count = 0;
-  for (const _ of versionsAt(kv.store, range, revision)) count++;
+  for (const version of searchVersions(kv.store, range, revision)) {
+    if (version !== undefined) count++;
+    yield 0;
+  }
   return count;
-}
-
-/** Returns true for a count at a past revision with too many later changes to derive it. Throws Compacted. */
-export function countsFromHistory(kv: KvState, request: RangeRequest): boolean {
-  const { revision, countOnly } = request;
-  if (!countOnly || revision <= 0 || revision >= kv.head) return false;
-  checkReadRevision(kv, revision);
-  const range = keyRangeOf(request.key, request.rangeEnd);
-  if (isEmptyRange(range) || isSingleKey(range)) return false;
-  return countChange(kv.store, range, revision, CHEAP_CHANGES) === undefined;
 }
 
 /**
  * Derives a past count from the current one and the changes since. Returns undefined if scanning the keys is cheaper.
  */
-function derivedCount(kv: KvState, range: MvccRange, revision: number): number | undefined {
+function* derivedCount(
+  kv: KeySource,
+  range: MvccRange,
+  revision: number,
+): Steps<number | undefined> {
   const atHead = kv.counts.count(range);
+  if (atHead === undefined) return undefined;
   const limit = Math.max(CHEAP_CHANGES, atHead);
   // Each revision has at least one change.
   if (kv.head - revision > limit) return undefined;
-  const change = countChange(kv.store, range, revision, limit);
+  const change = yield* countChange(kv.store, range, revision, limit);
   return change === undefined ? undefined : atHead - change;
 }

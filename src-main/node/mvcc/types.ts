@@ -29,10 +29,7 @@ export interface WatchSpec extends MvccRange {
 }
 
 /** One event, shared by all watchers of its key. */
-export interface WatchEvent extends Event {
-  /** The cached encoding. The event must not change once this is set. */
-  encoded?: Buffer;
-}
+export type WatchEvent = Readonly<Event>;
 
 /** All events of one or more complete revisions, in order. `revision` is that of the last event. */
 export interface WatchBatch {

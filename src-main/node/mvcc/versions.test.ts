@@ -10,9 +10,7 @@ import {
   revisionUserKey,
   versionOf,
 } from '../storage/schema/revisions.ts';
-import { countInSlices } from './history.ts';
-import { Pacer } from './pacer.ts';
-import { versionAt, versionsAt } from './versions.ts';
+import { searchVersions, versionAt } from './versions.ts';
 
 const KEYS = ['a', 'a\0', 'b', 'c', 'd'];
 const EVERYTHING = { key: Buffer.alloc(0), end: Buffer.of(0) };
@@ -60,7 +58,9 @@ async function checkPast(machine: Machine, past: Past, from: number, step = 7): 
   for (let revision = from; revision < past.length; revision += step) {
     const wanted = past[revision] as Map<string, string>;
     const names = [...wanted.keys()].sort();
-    const found = [...versionsAt(store, EVERYTHING, revision)];
+    const found = [...searchVersions(store, EVERYTHING, revision)].filter(
+      (one) => one !== undefined,
+    );
     expect(found.map(({ key }) => text(key))).toEqual(names);
     for (const key of KEYS) {
       const one = versionAt(store, bytes(key), revision);
@@ -68,9 +68,7 @@ async function checkPast(machine: Machine, past: Past, from: number, step = 7): 
       const read = machine.read(key, '', { revision });
       expect(read).toEqual(wanted.has(key) ? [`${key}=${wanted.get(key)}`] : []);
     }
-    const pacer = new Pacer((task) => task());
-    const view = Object.assign(store, { end() {} });
-    expect(await countInSlices(view, EVERYTHING, revision, pacer)).toBe(names.length);
+    expect(machine.range('\0', '\0', { revision, countOnly: true }).count).toBe(names.length);
   }
 }
 

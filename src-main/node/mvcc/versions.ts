@@ -121,18 +121,9 @@ export function loadVersion(store: Reader, { key, main, sub }: VersionPointer): 
   return keyValueOf(key, versionOf(event));
 }
 
-/** Yields the versions of the keys that existed at `revision`, in key order. */
-export function* versionsAt(
-  store: Reader,
-  range: MvccRange,
-  revision: number,
-): Generator<VersionPointer> {
-  for (const found of searchVersions(store, range, revision)) if (found !== undefined) yield found;
-}
-
 /**
- * Like `versionsAt`, but also yields undefined for each row without a match, so that a sliced caller can count that
- * work.
+ * Yields the versions of the keys that existed at `revision`, in key order. It also yields undefined for each row
+ * without a match, so that a sliced caller can count that work.
  */
 export function* searchVersions(
   store: Reader,

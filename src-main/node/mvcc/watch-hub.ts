@@ -13,6 +13,19 @@ const REPLAY_BYTES_PER_SLICE = 1024 * 1024;
 /** The maximum number of watchers that share a slice, as in etcd. */
 const REPLAY_WATCHERS_PER_SLICE = 512;
 
+/** A slice that is inside a large revision continues in the next event-loop tick after this many rows. */
+const REPLAY_ROWS_PER_TICK = 2 * REPLAY_ROWS_PER_SLICE;
+
+interface ReplaySlice {
+  from: number;
+  sharing: HubWatcher[];
+  /** The revision of each watcher's last event. */
+  lastEvents: Map<HubWatcher, number>;
+  /** The next row to read, if the slice has stopped inside a revision. */
+  resumeKey?: Buffer;
+  compactRevision: number;
+}
+
 /**
  * Delivers changes to watchers. Synced watchers receive them as they are applied. Watchers that start in the past, or
  * whose sink was full, replay them from disk in bounded slices between requests. A slice starts at the revision of the
@@ -30,10 +43,14 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
   readonly #unsyncedIndex = new WatcherIndex<HubWatcher>();
   #delivered: number;
   #slice = 0;
+  readonly #splitsRevisions: boolean;
+  #unfinished: ReplaySlice | undefined;
   #scheduled = false;
   #stepping = false;
 
-  constructor(kv: KvState, schedule: Schedule) {
+  /** `splitsRevisions` needs a store that keeps its rows from one event-loop tick to the next. */
+  constructor(kv: KvState, schedule: Schedule, { splitsRevisions = false } = {}) {
+    this.#splitsRevisions = splitsRevisions;
     this.#kv = kv;
     this.#schedule = schedule;
     this.#delivered = kv.revision;
@@ -91,6 +108,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
   #publishAll(revision: number, changes: readonly Change[]): void {
     const touched: HubWatcher[] = [];
     for (const change of changes) {
+      this.#kv.meter.spend(0);
       const live = new LiveChange(this.#kv, change, revision);
       this.#syncedIndex.at(change.key, (watcher) => {
         if (watcher.nextRevision > revision) return;
@@ -102,6 +120,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
       if (watcher.state !== 'synced') continue;
       watcher.nextRevision = revision + 1;
       this.#deliver(watcher, { revision, events });
+      this.#kv.meter.spend(0, events.length);
     }
   }
 
@@ -109,6 +128,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
    * Handles the revision jump of an imported snapshot. Watchers replay what they missed, or are cancelled as compacted.
    */
   reload(): void {
+    this.#abandonSlice();
     for (const watcher of [...this.#synced]) {
       watcher.nextRevision = Math.max(watcher.nextRevision, this.#delivered + 1);
       this.#move(watcher, 'unsynced');
@@ -138,12 +158,29 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     assert(!this.#stepping, 'a sink must not step the hub');
     this.#stepping = true;
     try {
-      const first = this.#nextToReplay();
-      if (first !== undefined) this.#replay(first.nextRevision);
+      const slice = this.#nextSlice();
+      if (slice !== undefined) this.#replay(slice);
     } finally {
       this.#stepping = false;
     }
-    return this.#unsynced.size > 0;
+    return this.#unsynced.size > 0 || this.#unfinished !== undefined;
+  }
+
+  /** An unfinished slice starts again if a compaction may have removed some of its rows. */
+  #nextSlice(): ReplaySlice | undefined {
+    const { compactRevision } = this.#kv;
+    const open = this.#unfinished;
+    if (open && (compactRevision === open.compactRevision || compactRevision < open.from))
+      return open;
+    this.#abandonSlice();
+    const from = this.#nextToReplay()?.nextRevision;
+    if (from === undefined) return undefined;
+    return { from, sharing: this.#startSlice(from), lastEvents: new Map(), compactRevision };
+  }
+
+  #abandonSlice(): void {
+    for (const watcher of this.#unfinished?.sharing ?? []) watcher.take();
+    this.#unfinished = undefined;
   }
 
   /** Returns the first watcher that needs replay, after removing those that are caught up or compacted. */
@@ -159,9 +196,11 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     return undefined;
   }
 
-  #replay(from: number): void {
-    const sharing = this.#startSlice(from);
-    const { upTo, lastEvents } = this.#read(from);
+  #replay(slice: ReplaySlice): void {
+    const { sharing, lastEvents } = slice;
+    const upTo = this.#read(slice);
+    this.#unfinished = upTo === undefined ? slice : undefined;
+    if (upTo === undefined) return;
     for (const watcher of sharing) {
       const events = watcher.take();
       // A sink may have cancelled another watcher. A watcher that starts after this slice keeps its place in the queue.
@@ -188,17 +227,23 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     return sharing;
   }
 
-  /** Offers complete revisions to the watchers of the slice, and records the revision of each watcher's last event. */
-  #read(from: number): { upTo: number; lastEvents: Map<HubWatcher, number> } {
+  /** Offers changes to the watchers of the slice. Returns its last revision, or undefined if that is not complete yet. */
+  #read(slice: ReplaySlice): number | undefined {
     const { store, replayableTo } = this.#kv;
-    const lastEvents = new Map<HubWatcher, number>();
+    const { from, lastEvents, resumeKey } = slice;
+    const gte = resumeKey ?? revisionKey(from, 0);
     let rows = 0;
     let bytes = 0;
-    let last = from;
-    for (const { key, value } of store.range('revisions', { gte: revisionKey(from, 0) })) {
+    let last = revisionMain(gte);
+    for (const { key, value } of store.range('revisions', { gte })) {
       const main = revisionMain(key);
-      const full = rows >= REPLAY_ROWS_PER_SLICE || bytes >= REPLAY_BYTES_PER_SLICE;
-      if (full && main !== last) return { upTo: last, lastEvents };
+      const full =
+        resumeKey !== undefined || rows >= REPLAY_ROWS_PER_SLICE || bytes >= REPLAY_BYTES_PER_SLICE;
+      if (full && main !== last) return last;
+      if (rows >= REPLAY_ROWS_PER_TICK && this.#splitsRevisions) {
+        slice.resumeKey = key;
+        return undefined;
+      }
       rows++;
       bytes += value.length;
       last = main;
@@ -208,7 +253,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
         if (watcher.offer(change) > 0) lastEvents.set(watcher, main);
       });
     }
-    return { upTo: replayableTo, lastEvents };
+    return replayableTo;
   }
 
   #deliver(watcher: HubWatcher, batch: WatchBatch): void {

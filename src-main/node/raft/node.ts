@@ -146,6 +146,31 @@ export class RaftNode {
     suspendIdle(this.#core);
   }
 
+  /**
+   * Returns messages that show that this member is alive, although it has read none for `stalledMs`. Send them
+   * immediately. They confirm no read and promise no entry, so they only postpone an election.
+   */
+  busyMessages(stalledMs: number): Message[] {
+    const core = this.#core;
+    const queued = core.messages.length;
+    if (core.role === 'leader') {
+      for (const to of core.progress.keys()) {
+        if (to !== core.id) core.send({ type: MessageType.HEARTBEAT, to, silent: true });
+      }
+    } else if (this.leader !== NONE) {
+      const index = Math.ceil(stalledMs);
+      core.send({ type: MessageType.HEARTBEAT_RESPONSE, to: this.leader, index, calm: true });
+    }
+    return core.messages.splice(queued);
+  }
+
+  /** Like `tick`, while the other members are presumably too busy to send: their silence has no effect. */
+  tickLeniently(count: number): void {
+    const core = this.#core;
+    if (core.role === 'leader') for (const one of core.progress.values()) one.recentActive = true;
+    if (core.role === 'leader' || this.leader === NONE) this.tick(count);
+  }
+
   /** Reports that a member's process has exited. */
   processEnded(id: RaftId): void {
     processEnded(this.#core, id);

@@ -48,6 +48,7 @@ export function createParts(deps: MemberDeps, onLeadership: OnLeadership): Membe
   const core = createCore(deps, onLeadership, (call) => dispatchPeerCall(duties, call));
   const local = createLocalParts(deps, core);
   const duties = createDuties(deps, core);
+  core.group.driver.onStall = (stalledMs) => duties.leases.stalled(stalledMs);
   return { ...core, ...local, ...duties };
 }
 

@@ -1,5 +1,5 @@
 import { idToHex } from '#base/bytes.ts';
-import type { Member, RangeRequest, ResponseHeader } from '#proto/etcd/rpc.ts';
+import type { Member, ResponseHeader } from '#proto/etcd/rpc.ts';
 import type { RaftResponse } from '#proto/raftdeck/inspect.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
 import type {
@@ -22,14 +22,15 @@ import { minimumTtlSeconds } from '../lease/expiry.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
 import type { MemberEvents } from '../metrics/member-events.ts';
 import type { SnapshotTimes } from '../metrics/snapshot-times.ts';
-import { keyRangeOf } from '../mvcc/key-range.ts';
+import { Pacer } from '../mvcc/pacer.ts';
 import type { RaftStatus, Role } from '../raft/types.ts';
 import { RequestRecorder } from '../requests/recorder.ts';
-import type { StoreSize } from '../storage/types.ts';
+import type { StateView, StoreSize } from '../storage/types.ts';
 import type { RaftGroup } from './group/group.ts';
 import { createParts, type MemberDeps, type MemberParts } from './member-parts.ts';
 import { nodeStatus } from './node-status.ts';
 import { LinkProbe } from './peers/link-probe.ts';
+import { withView } from './with-view.ts';
 
 /** One running member, as the API sees it. member-parts.ts creates its components. */
 export class NodeServer implements Backend, InspectBackend {
@@ -273,8 +274,12 @@ export class NodeServer implements Backend, InspectBackend {
     return this.#parts.hashes.kept(revision);
   }
 
-  countPast({ key, rangeEnd, revision }: RangeRequest, signal?: AbortSignal): Promise<number> {
-    return this.#parts.hashes.count(keyRangeOf(key, rangeEnd), revision, signal);
+  pacer(signal?: AbortSignal): Pacer {
+    return new Pacer(this.#deps.schedule, signal);
+  }
+
+  withView<T>(work: (view: StateView) => Promise<T>): Promise<T> {
+    return withView(this.#deps.opened.store, work);
   }
 
   hash(signal?: AbortSignal): Promise<{ hash: number; revision: number }> {

@@ -1,9 +1,6 @@
 import { hashBeforeCompaction, hashKv, hashState, type KvHash } from '../bolt/hash.ts';
 import { nodeError } from '../errors.ts';
-import { countInSlices } from '../mvcc/history.ts';
-import { Pacer } from '../mvcc/pacer.ts';
 import type { Schedule } from '../mvcc/schedule.ts';
-import type { MvccRange } from '../mvcc/types.ts';
 import type { StateStore, StateView } from '../storage/types.ts';
 import { withView } from './with-view.ts';
 
@@ -16,7 +13,7 @@ const MAX_KEPT_STORE_BYTES = 32 * 1024 * 1024;
 /** Compactions in quick succession must leave views for snapshots. */
 const MAX_KEEPING = 2;
 
-/** Computes hashes and counts over the history, for clients and for the corruption check. */
+/** Computes hashes over the history, for clients and for the corruption check. */
 export class StateHashes {
   readonly #store: StateStore;
   readonly #schedule: Schedule;
@@ -65,12 +62,6 @@ export class StateHashes {
 
   state(signal?: AbortSignal): Promise<{ hash: number; revision: number }> {
     return this.#queue((view) => hashState(view, this.#schedule, signal), signal);
-  }
-
-  /** Counts the keys of a range at a revision, which must be neither compacted nor in the future. */
-  count(range: MvccRange, revision: number, signal?: AbortSignal): Promise<number> {
-    const pacer = new Pacer(this.#schedule, signal);
-    return this.#queue((view) => countInSlices(view, range, revision, pacer), signal);
   }
 
   #queue<T>(work: (view: StateView) => Promise<T>, signal?: AbortSignal): Promise<T> {

@@ -26,6 +26,7 @@ export class SnapshotWriter {
   readonly #full: Buffer[] = [];
   #chunk: Buffer = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
   #used = 0;
+  readonly #rowHeader: Buffer = Buffer.alloc(ROW_HEADER_BYTES);
   #crc = 0;
   #rows = 0;
 
@@ -42,7 +43,7 @@ export class SnapshotWriter {
   }
 
   row(table: TableName, row: StoredRow): void {
-    const header = Buffer.allocUnsafe(ROW_HEADER_BYTES);
+    const header = this.#rowHeader;
     header[0] = TABLES.indexOf(table);
     header.writeUInt32LE(row.key.length, 1);
     header.writeUInt32LE(row.value.length, 5);
@@ -72,6 +73,11 @@ export class SnapshotWriter {
   }
 
   #write(bytes: Uint8Array): void {
+    if (this.#used + bytes.length < SNAPSHOT_CHUNK_BYTES) {
+      this.#chunk.set(bytes, this.#used);
+      this.#used += bytes.length;
+      return;
+    }
     for (let at = 0; at < bytes.length; ) {
       const part = bytes.subarray(at, at + SNAPSHOT_CHUNK_BYTES - this.#used);
       this.#chunk.set(part, this.#used);
@@ -90,8 +96,14 @@ export class SnapshotWriter {
  * Parses a snapshot stream with any chunking. The rows are valid only once `finish` has verified the complete stream.
  */
 export class SnapshotReader {
+  /** The chunk that is being parsed, and the offset of its first unread byte. */
+  #bytes: Buffer = Buffer.alloc(0);
+  #at = 0;
+  /** The chunks after it. */
   #pending: Buffer[] = [];
+  /** All unread bytes. */
   #pendingBytes = 0;
+  /** Covers everything before `#bytes`. */
   #crc = 0;
   #rows = 0;
   /** The stream's own table numbers; undefined until the header is read. */
@@ -105,7 +117,7 @@ export class SnapshotReader {
     this.#pendingBytes += chunk.length;
   }
 
-  /** Returns the next complete row, or undefined until more data is pushed. */
+  /** Returns the next complete row, or undefined until more data is pushed. Its key and value are views of a chunk. */
   next(): SnapshotRow | undefined {
     this.#tables ??= this.#readHeader();
     if (this.#tables === undefined) return undefined;
@@ -113,9 +125,8 @@ export class SnapshotReader {
       if (this.#pendingBytes > 0) throw invalid('bytes after its end');
       return undefined;
     }
-    const tag = this.#peek(1);
-    if (tag === undefined) return undefined;
-    if (tag[0] === END) {
+    if (!this.#has(1)) return undefined;
+    if (this.#bytes[this.#at] === END) {
       this.#readTrailer();
       return undefined;
     }
@@ -127,18 +138,16 @@ export class SnapshotReader {
   }
 
   #readRow(tables: TableName[]): SnapshotRow | undefined {
-    const header = this.#peek(ROW_HEADER_BYTES);
-    if (header === undefined) return undefined;
-    const table = header[0] as number;
+    if (!this.#has(ROW_HEADER_BYTES)) return undefined;
+    const table = this.#bytes[this.#at] as number;
     const name = tables[table];
-    const keyBytes = header.readUInt32LE(1);
-    const valueBytes = header.readUInt32LE(5);
+    const keyBytes = this.#bytes.readUInt32LE(this.#at + 1);
+    const valueBytes = this.#bytes.readUInt32LE(this.#at + 5);
     if (name === undefined || keyBytes + valueBytes > MAX_ROW_BYTES) throw invalid('a corrupt row');
-    const whole = this.#take(ROW_HEADER_BYTES + keyBytes + valueBytes);
-    if (whole === undefined) return undefined;
-    // Copies, so that a small row does not keep a large chunk alive.
-    const key = Buffer.from(whole.subarray(ROW_HEADER_BYTES, ROW_HEADER_BYTES + keyBytes));
-    const value = Buffer.from(whole.subarray(ROW_HEADER_BYTES + keyBytes));
+    if (!this.#has(ROW_HEADER_BYTES + keyBytes + valueBytes)) return undefined;
+    this.#skip(ROW_HEADER_BYTES);
+    const key = this.#take(keyBytes);
+    const value = this.#take(valueBytes);
     const last = this.#last;
     if (last !== undefined && !isAfter(last, table, key)) throw invalid('rows out of order');
     this.#last = { table, key };
@@ -166,39 +175,47 @@ export class SnapshotReader {
       names.push(known);
       length = upToName.length;
     }
-    this.#take(length);
+    this.#skip(length);
     return names;
   }
 
   #readTrailer(): void {
-    if (this.#pendingBytes < TRAILER_BYTES) return;
-    const trailer = this.#take(TRAILER_BYTES - 4) as Buffer;
-    const expected = this.#crc;
-    const crc = (this.#take(4) as Buffer).readUInt32LE(0);
+    if (!this.#has(TRAILER_BYTES)) return;
+    const trailer = this.#take(TRAILER_BYTES - 4);
+    const expected = this.#crcOfRead();
+    const crc = this.#take(4).readUInt32LE(0);
     if (crc !== expected) throw invalid('its CRC does not match');
     if (Number(trailer.readBigUInt64LE(1)) !== this.#rows) throw invalid('rows missing');
     this.#ended = true;
     if (this.#pendingBytes > 0) throw invalid('bytes after its end');
   }
 
-  #peek(bytes: number): Buffer | undefined {
-    if (this.#pendingBytes < bytes) return undefined;
-    const first = this.#pending[0] as Buffer | undefined;
-    if (first !== undefined && first.length >= bytes) return first.subarray(0, bytes);
-    const joined = Buffer.concat(this.#pending);
-    this.#pending = [joined];
-    return joined.subarray(0, bytes);
+  /** Returns whether this many bytes have arrived. If so, they follow `#at` in `#bytes`. */
+  #has(bytes: number): boolean {
+    if (this.#at + bytes <= this.#bytes.length) return true;
+    if (this.#pendingBytes < bytes) return false;
+    this.#crc = this.#crcOfRead();
+    this.#bytes = Buffer.concat([this.#bytes.subarray(this.#at), ...this.#pending.splice(0)]);
+    this.#at = 0;
+    return true;
   }
 
-  #take(bytes: number): Buffer | undefined {
-    const taken = this.#peek(bytes);
-    if (taken === undefined) return undefined;
-    const first = this.#pending[0] as Buffer;
-    if (first.length === bytes) this.#pending.shift();
-    else this.#pending[0] = first.subarray(bytes);
+  #crcOfRead(): number {
+    return this.#at === 0 ? this.#crc : crc32(this.#bytes.subarray(0, this.#at), this.#crc);
+  }
+
+  #peek(bytes: number): Buffer | undefined {
+    return this.#has(bytes) ? this.#bytes.subarray(this.#at, this.#at + bytes) : undefined;
+  }
+
+  #take(bytes: number): Buffer {
+    this.#skip(bytes);
+    return this.#bytes.subarray(this.#at - bytes, this.#at);
+  }
+
+  #skip(bytes: number): void {
+    this.#at += bytes;
     this.#pendingBytes -= bytes;
-    this.#crc = crc32(taken, this.#crc);
-    return taken;
   }
 }
 

@@ -91,6 +91,16 @@ function pause(cluster: SimCluster, chance: Chance): () => void {
   };
 }
 
+function longApply(cluster: SimCluster, chance: Chance): () => void {
+  const hit = victims(cluster, chance, 3);
+  cluster.recorder.fault('longApply', hit);
+  const processes = hit.map(({ process }) => process);
+  for (const process of processes) process.nextApplyMs = chance.between(50, 2_500);
+  return () => {
+    for (const process of processes) process.nextApplyMs = 0;
+  };
+}
+
 /** Partitions the cluster into two sides. */
 function split(cluster: SimCluster, chance: Chance): () => void {
   const all = chance.shuffled(cluster.present());
@@ -184,6 +194,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   holdDown,
   crashAtStep,
   pause,
+  longApply,
   split,
   bridge,
   oneWay,

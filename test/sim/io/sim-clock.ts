@@ -18,11 +18,11 @@ export class SimClock implements Clock {
   }
 
   nowMs(): number {
-    return this.#offsetMs + this.#world.nowMs * this.#rate;
+    return this.#offsetMs + (this.#world.nowMs + this.#process.aheadMs) * this.#rate;
   }
 
   setTimer(delayMs: number, callback: () => void): () => void {
     if (!this.#process.alive) return () => {};
-    return this.#world.after(delayMs / this.#rate, callback, this.#process);
+    return this.#world.after(this.#process.aheadMs + delayMs / this.#rate, callback, this.#process);
   }
 }

@@ -209,12 +209,12 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'src-main/node/api/local-reads.ts',
-        find: 'return this.#scheduler.take(caller, () => this.#read(request, principal), costOfRange);',
-        replace: `const read = () => ({
+        find: 'const taken = this.#scheduler.take(caller, read, costOfRange);',
+        replace: `const first = () => ({
       ...node.state.range(request),
       header: node.header(),
     });
-    const response = await this.#scheduler.take(caller, read, ({ kvs }) => costOf(kvs));
+    const response = await this.#scheduler.take(caller, first, ({ kvs }) => costOf(kvs));
     if (response.kvs.length < 2) return response;
     await new Promise<void>((resolve) => {
       Promise.resolve().then(() => node.linearizableRead()).then(resolve, resolve);
@@ -222,7 +222,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     const rest = node.state.range(request);
     const middle = response.kvs.length >> 1;
     const kvs = [...response.kvs.slice(0, middle), ...rest.kvs.slice(middle)];
-    return { ...response, kvs, count: kvs.length, header: node.header() };`,
+    const taken = { ...response, kvs, count: kvs.length, header: node.header() };`,
       },
     ],
   },

@@ -94,8 +94,8 @@ export const WATCH_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: HUB,
-        find: 'if (full && main !== last) return { upTo: last, lastEvents };',
-        replace: 'if (full) return { upTo: main, lastEvents };',
+        find: 'if (full && main !== last) return last;',
+        replace: 'if (full) return main;',
       },
     ],
   },

@@ -14,11 +14,13 @@ import {
   type TxnResponse,
 } from '#proto/etcd/rpc.ts';
 import { passFindings } from '../../apply/findings.ts';
+import type { Steps } from '../../mvcc/pacer.ts';
 import {
   type CallContext,
   type ResponseSink,
   type ServiceImplementation,
   serverStream,
+  type UnaryDescriptor,
   unary,
 } from '../../rpc/service.ts';
 import type { Authenticator } from '../authenticator.ts';
@@ -34,10 +36,15 @@ import {
 } from '../checks.ts';
 import type { Guard } from '../guard.ts';
 import { HeaderWriter } from '../header-writer.ts';
+import { costOf, costOfTxn } from '../read-scheduler.ts';
 import { kvDescriptors } from './kv-codec.ts';
+import { deleteRangeParts, txnParts } from './large-responses.ts';
 import { checkRangeStream, streamRange } from './range-stream.ts';
 import type { EncodedRange } from './range-writer.ts';
 import { withOpHeaders } from './txn-headers.ts';
+
+/** A response above this cost is encoded in slices; see `costOf`. */
+const LARGE_RESPONSE_BYTES = 1024 * 1024;
 
 export function kvService(
   backend: Backend,
@@ -67,11 +74,11 @@ export function kvService(
         guard.unary((request, context) => kv.put(request, context)),
       ),
       unary(
-        KVService.deleteRange,
+        orEncoded(KVService.deleteRange),
         guard.unary((request, context) => kv.deleteRange(request, context)),
       ),
       unary(
-        KVService.txn,
+        orEncoded(KVService.txn),
         guard.unary((request, context) => kv.txn(request, context)),
       ),
       unary(
@@ -124,7 +131,7 @@ class KvApi {
   async deleteRange(
     request: DeleteRangeRequest,
     caller: CallContext,
-  ): Promise<DeleteRangeResponse> {
+  ): Promise<DeleteRangeResponse | Buffer[]> {
     checkDeleteRange(request);
     checkDeleteRangeSize(request, this.#backend.limits.maxRequestBytes);
     const { response, revision } = await this.#backend.propose<'deleteRange'>(
@@ -132,14 +139,18 @@ class KvApi {
       caller,
       this.#authenticator.of(caller),
     );
-    return { ...response, header: this.#backend.header(revision) };
+    const deleted = { ...response, header: this.#backend.header(revision) };
+    return this.#encodeIfLarge(deleted, costOf(deleted.prevKvs), deleteRangeParts);
   }
 
-  async txn(request: TxnRequest, caller: CallContext): Promise<TxnResponse> {
+  async txn(request: TxnRequest, caller: CallContext): Promise<TxnResponse | Buffer[]> {
     const { maxTxnOps, maxRequestBytes } = this.#backend.limits;
     checkTxn(request, maxTxnOps, this.#backend.state);
     if (isReadOnly(request)) {
-      return this.#backend.reads.txn(request, caller, () => this.#authenticator.of(caller));
+      const read = await this.#backend.reads.txn(request, caller, () =>
+        this.#authenticator.of(caller),
+      );
+      return this.#encodeIfLarge(read, costOfTxn(read), txnParts);
     }
     checkTxnSize(request, maxRequestBytes);
     const { response, revision } = await this.#backend.propose<'txn'>(
@@ -148,7 +159,20 @@ class KvApi {
       this.#authenticator.of(caller),
     );
     passFindings(response, caller);
-    return { ...withOpHeaders(response, revision), header: this.#backend.header(revision) };
+    const applied = {
+      ...withOpHeaders(response, revision),
+      header: this.#backend.header(revision),
+    };
+    return this.#encodeIfLarge(applied, costOfTxn(applied), txnParts);
+  }
+
+  #encodeIfLarge<R>(
+    response: R,
+    cost: number,
+    encode: (response: R) => Steps<Buffer[]>,
+  ): R | Promise<Buffer[]> {
+    if (cost < LARGE_RESPONSE_BYTES) return response;
+    return this.#backend.pacer?.().run(encode(response)) ?? response;
   }
 
   async compact(request: CompactionRequest, caller: CallContext): Promise<CompactionResponse> {
@@ -166,4 +190,15 @@ class KvApi {
 function isReadOnly({ success, failure }: TxnRequest): boolean {
   const reads = ({ request }: RequestOp): boolean => request?.$case === 'requestRange';
   return success.every(reads) && failure.every(reads);
+}
+
+/** Lets a handler return a response that is already encoded. */
+function orEncoded<Request, Response>(
+  method: UnaryDescriptor<Request, Response>,
+): UnaryDescriptor<Request, Response | Buffer[]> {
+  return {
+    ...method,
+    responseSerialize: (response) =>
+      Array.isArray(response) ? response : method.responseSerialize(response),
+  };
 }

@@ -2,6 +2,7 @@
  * Encodes a range response while its keys are read. This creates no object per key, so the garbage collector handles
  * only the response buffer. A test compares it with the generated codec.
  */
+
 import {
   readVarint,
   varint64Bytes,
@@ -25,16 +26,20 @@ import {
   numberBytes,
   writeNumber,
 } from '../header-writer.ts';
+import {
+  contentBytes,
+  TAG_CREATE,
+  TAG_KEY,
+  TAG_LEASE,
+  TAG_MOD,
+  TAG_VALUE,
+  TAG_VERSION,
+  writeContent,
+} from '../pair-codec.ts';
 
 const TAG_KVS = 0x12;
 const TAG_MORE = 0x18;
 const TAG_COUNT = 0x20;
-const TAG_KEY = 0x0a;
-const TAG_CREATE = 0x10;
-const TAG_MOD = 0x18;
-const TAG_VERSION = 0x20;
-const TAG_VALUE = 0x2a;
-const TAG_LEASE = 0x30;
 
 /** Small enough to come from Node's buffer pool. */
 const FIRST_BYTES = 2_048;
@@ -100,7 +105,7 @@ export class RangeWriter implements PairEncoder {
     let at = this.#at;
     bytes[at] = TAG_KVS;
     at = writeVarint(bytes, size, at + 1);
-    at = writeKey(bytes, key, at);
+    at = writeContent(bytes, TAG_KEY, key, at);
     at = writeNumber(bytes, TAG_CREATE, create, at);
     at = writeNumber(bytes, TAG_MOD, mod, at);
     at = writeNumber(bytes, TAG_VERSION, version, at);
@@ -171,20 +176,6 @@ export class RangeWriter implements PairEncoder {
     this.#bytes = bytes;
     return bytes;
   }
-}
-
-/** Protobuf omits empty fields. */
-function contentBytes(length: number): number {
-  return length === 0 ? 0 : 1 + varintBytes(length) + length;
-}
-
-/** Keys are never empty. */
-function writeKey(bytes: Buffer, key: Buffer, at: number): number {
-  bytes[at] = TAG_KEY;
-  const start = writeVarint(bytes, key.length, at + 1);
-  // Copies the key directly, because accessing its `buffer` makes V8 move a small array off the heap.
-  bytes.set(key, start);
-  return start + key.length;
 }
 
 /** Writes `holder` from offset `from` on. It may be a view of a larger buffer; see StateStore.peek. */

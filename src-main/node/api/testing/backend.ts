@@ -23,7 +23,9 @@ import { Access } from '../../auth/access.ts';
 import { AccessTable } from '../../auth/access-table.ts';
 import type { KvHash } from '../../bolt/hash.ts';
 import type { LeaseView } from '../../lease/types.ts';
+import { Pacer } from '../../mvcc/pacer.ts';
 import type { WatchBatch, Watcher, WatchHub, WatchSink, WatchSpec } from '../../mvcc/types.ts';
+import { WorkMeter } from '../../mvcc/work-meter.ts';
 import type { Backend, NodeStatus, StateSnapshot } from '../backend.ts';
 import { LocalReads } from '../local-reads.ts';
 
@@ -241,8 +243,12 @@ export class TestBackend implements Backend {
     return this.kvHash;
   }
 
-  async countPast(): Promise<number> {
-    return 0;
+  pacer(): Pacer {
+    return new Pacer(setImmediate);
+  }
+
+  async withView(): Promise<never> {
+    throw new Error('this backend has no store');
   }
 
   async hash(): Promise<{ hash: number; revision: number }> {
@@ -286,7 +292,8 @@ export class TestBackend implements Backend {
       checkMembershipChange: unexpected,
       applyConfChange: unexpected,
       bootstrap: unexpected,
-      countsFromHistory: () => false,
+      meter: new WorkMeter(),
+      freeze: unexpected,
       range() {
         backend.#note('range');
         return backend.rangeResponse;

@@ -10,6 +10,8 @@ import type {
   StateMachine,
 } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
+import { Pacer } from '../../mvcc/pacer.ts';
+import type { StateView } from '../../storage/types.ts';
 import type { Backend, Caller, NodeStatus } from '../backend.ts';
 import { LocalReads } from '../local-reads.ts';
 
@@ -34,6 +36,15 @@ export class LiveBackend implements Backend {
 
   get state(): StateMachine {
     return this.machine.state;
+  }
+
+  pacer(signal?: AbortSignal): Pacer {
+    return new Pacer(setImmediate, signal);
+  }
+
+  async withView<T>(work: (view: StateView) => Promise<T>): Promise<T> {
+    const view = await this.machine.store.openView();
+    return work(view).finally(() => view.end());
   }
 
   header(revision = this.state.revision): ResponseHeader {
@@ -99,7 +110,6 @@ export class LiveBackend implements Backend {
   readonly memberPromote = notHere;
   readonly openSnapshot = notHere;
   readonly hashKv = notHere;
-  readonly countPast = notHere;
   readonly hash = notHere;
   readonly defragment = notHere;
   readonly moveLeader = notHere;

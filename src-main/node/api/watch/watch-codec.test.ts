@@ -85,11 +85,8 @@ test('encodes the same events correctly as the watch ID, header and flags change
 });
 
 test('encodes an event only once for all of its watchers', () => {
-  const shared = event('v');
+  const events = [event('v')];
   const encoder = new WatchEncoder();
-  encoder.encode({ ...plain, watchId: 1, events: [shared] });
-  const { encoded } = shared;
-  expect(encoded).toBeDefined();
-  encoder.encode({ ...plain, watchId: 2, events: [shared] });
-  expect(shared.encoded).toBe(encoded);
+  const first = encoder.encode({ ...plain, watchId: 1, events });
+  expect(encoder.encode({ ...plain, watchId: 2, events })).toBe(first);
 });

@@ -1,10 +1,9 @@
 /**
  * Encodes watch responses. One change may go to thousands of watchers whose responses differ only in the watch ID, so
- * each event is encoded once and only the ID is replaced. Other responses use the generated codec, which produces the
+ * a response is encoded once and only the ID is replaced. Other responses use the generated codec, which produces the
  * same bytes.
  */
-import { varintBytes, writeVarint } from '#base/varint.ts';
-import { Event } from '#proto/etcd/kv.ts';
+import { writeVarint } from '#base/varint.ts';
 import {
   type ResponseHeader,
   type WatchRequest,
@@ -21,10 +20,14 @@ import {
   writeId,
   writeNumber,
 } from '../header-writer.ts';
+import { pairFieldBytes, writePair } from '../pair-codec.ts';
 
 const TAG_WATCH_ID = 0x10;
 const TAG_FRAGMENT = 0x38;
 const TAG_EVENTS = 0x5a;
+const TAG_TYPE = 0x08;
+const TAG_KV = 0x12;
+const TAG_PREV_KV = 0x1a;
 
 /** Clients may choose any 64-bit ID. It is a bigint only if it is not a safe integer. */
 export type WatchId = number | bigint;
@@ -81,17 +84,13 @@ export class WatchEncoder {
   #encode(response: SharedWatchResponse, header: ResponseHeader, watchId: number): void {
     const { events, fragment } = response;
     let most = HEADER_FIELD_BYTES + NUMBER_FIELD_BYTES + 2;
-    for (const event of events) most += encodedEvent(event).length;
+    for (const event of events) most += NUMBER_FIELD_BYTES + eventBytes(event);
     const bytes = Buffer.allocUnsafe(most);
     this.#idAt = this.#headers.write(bytes, 0, header);
     this.#idBytes = numberBytes(watchId);
     let at = writeNumber(bytes, TAG_WATCH_ID, watchId, this.#idAt);
     if (fragment) at = writeNumber(bytes, TAG_FRAGMENT, 1, at);
-    for (const event of events) {
-      const encoded = encodedEvent(event);
-      bytes.set(encoded, at);
-      at += encoded.length;
-    }
+    for (const event of events) at = writeEvent(bytes, event, at);
     this.#bytes = bytes.subarray(0, at);
     this.#last = response;
   }
@@ -117,16 +116,14 @@ function isSameHeader(a: ResponseHeader | undefined, b: ResponseHeader): boolean
   );
 }
 
-/** Returns the cached encoding of an event, including its tag and length. */
-function encodedEvent(event: WatchEvent): Buffer {
-  event.encoded ??= encodeEvent(event);
-  return event.encoded;
+function eventBytes({ type, kv, prevKv }: WatchEvent): number {
+  return numberBytes(type) + (kv ? pairFieldBytes(kv) : 0) + (prevKv ? pairFieldBytes(prevKv) : 0);
 }
 
-function encodeEvent(event: WatchEvent): Buffer {
-  const message = Event.encode(event).finish();
-  const bytes = Buffer.allocUnsafe(1 + varintBytes(message.length) + message.length);
-  bytes[0] = TAG_EVENTS;
-  bytes.set(message, writeVarint(bytes, message.length, 1));
-  return bytes;
+function writeEvent(bytes: Buffer, event: WatchEvent, start: number): number {
+  const { type, kv, prevKv } = event;
+  bytes[start] = TAG_EVENTS;
+  let at = writeNumber(bytes, TAG_TYPE, type, writeVarint(bytes, eventBytes(event), start + 1));
+  if (kv !== undefined) at = writePair(bytes, TAG_KV, kv, at);
+  return prevKv === undefined ? at : writePair(bytes, TAG_PREV_KV, prevKv, at);
 }

@@ -15,6 +15,7 @@ import { decodeEntry } from './entry-codec.ts';
 import type { Proposals } from './proposals.ts';
 import { ReadBatcher } from './reads.ts';
 import { ReleaseTimer } from './release-timer.ts';
+import { StallGuard } from './stall-guard.ts';
 import { Ticker } from './ticker.ts';
 import { type Persist, WalWriter } from './wal-writer.ts';
 
@@ -31,6 +32,8 @@ export interface DriverOptions {
   logger: Logger;
   tickMs: number;
   electionTimeoutMs: number;
+  /** Whether `send` needs the event loop, as over TLS, so that a member cannot send while it applies an entry. */
+  isSendDeferred?: boolean;
   /** Sends to other members. SNAPSHOT messages are handed to `sendSnapshot` instead. */
   send(messages: Message[]): void;
   sendSnapshot(message: Message): void;
@@ -55,6 +58,9 @@ const LEADERLESS_ELECTIONS = 3;
 const MAX_PROPOSED_BYTES = 1024 * 1024;
 /** etcd's default for --warning-apply-duration. */
 const SLOW_APPLY_MS = 100;
+/** Another member may need this many times longer for an entry, because it has watchers or less CPU time. */
+const PEER_SLOWNESS = 3;
+const MAX_LENIENT_MS = 10_000;
 
 /**
  * The loop that drives one Raft group (raft/README.md). It passes the input of an event-loop tick to Raft as one batch,
@@ -65,7 +71,12 @@ export class RaftDriver {
   slowApplies = 0;
   /** Receives the delay of each round of this leader's heartbeats. */
   onHeartbeatDue: (lateMs: number) => void = () => {};
+  /** Called while this member, or a follower of this leader, is busy with a large write. */
+  onStall: (stalledMs: number) => void = () => {};
   readonly #o: DriverOptions;
+  readonly #stall: StallGuard;
+  /** Until then, the other members may be silent because they apply what has just stalled this one. */
+  #lenientUntilMs = Number.NEGATIVE_INFINITY;
   readonly #writer: WalWriter;
   readonly #queue = new ApplyQueue();
   readonly #releaseTimer: ReleaseTimer;
@@ -109,6 +120,15 @@ export class RaftDriver {
       tick: (count) => this.#tick(count),
       onHeartbeatDue: (lateMs) => this.onHeartbeatDue(lateMs),
     });
+    this.#stall = new StallGuard({
+      clock: options.clock,
+      intervalMs: Math.min(SLOW_APPLY_MS, options.electionTimeoutMs / 4),
+      report: (stalledMs) => {
+        options.send(options.raft.busyMessages(stalledMs));
+        this.onStall(stalledMs);
+      },
+    });
+    options.state.meter.onProgress = () => this.#stall.progress();
     this.#writer = new WalWriter(
       options.wal,
       (done) => this.#durable(done),
@@ -133,8 +153,10 @@ export class RaftDriver {
 
   #tick(count: number): void {
     const { raft, proposals, clock } = this.#o;
-    raft.tick(count);
     const now = clock.nowMs();
+    if (now < this.#lenientUntilMs) raft.tickLeniently(count);
+    else raft.tick(count);
+    if (this.#throttled) this.#stall.waiting();
     proposals.expire(now, raft.leader);
     this.reads.tick(now, raft.leader !== 0n);
     // Run immediately: the ticker has already waited for this iteration's I/O.
@@ -152,7 +174,11 @@ export class RaftDriver {
     if (this.#stopped) return;
     try {
       this.#ticker.catchUp();
-      for (const message of messages) this.#o.raft.step(message);
+      for (const message of messages) {
+        this.#o.raft.step(message);
+        const { type, index: stalledMs } = message;
+        if (type === MessageType.HEARTBEAT_RESPONSE && stalledMs > 0) this.onStall(stalledMs);
+      }
     } catch (error) {
       // Do not throw to the caller, which would blame the connection and continue.
       this.#fatal(error);
@@ -350,12 +376,17 @@ export class RaftDriver {
       this.#waitForStore(store.pressure);
       return;
     }
-    const startedMs = clock.nowMs();
+    this.#stall.begin();
     // All entries share one batch and one metadata row. Responses are sent asynchronously, after endBatch.
     state.beginBatch();
     for (const entry of this.#queue.take()) this.#applyEntry(entry);
     state.endBatch();
-    if (clock.nowMs() - startedMs > SLOW_APPLY_MS) this.slowApplies++;
+    const tookMs = this.#stall.end();
+    if (tookMs > SLOW_APPLY_MS) {
+      this.slowApplies++;
+      if (this.#o.isSendDeferred)
+        this.#lenientUntilMs = clock.nowMs() + Math.min(PEER_SLOWNESS * tookMs, MAX_LENIENT_MS);
+    }
     raft.applied(state.appliedIndex);
     this.reads.applied(state.appliedIndex);
     this.#o.onApplied(state.appliedIndex);
@@ -367,9 +398,11 @@ export class RaftDriver {
    */
   #waitForStore(pressure: Promise<void>): void {
     this.#throttled = true;
+    this.#stall.begin();
     pressure.then(
       () => {
         this.#throttled = false;
+        if (!this.#stopped) this.#stall.end();
         this.wake();
       },
       (error: unknown) => this.#fatal(error),

@@ -132,6 +132,10 @@ export class LeaseTimes {
     return replyTo(call, ttl === undefined ? {} : { found: true, ttl });
   }
 
+  stalled(stalledMs: number): void {
+    this.#leases.stalled(stalledMs);
+  }
+
   promote(term: number): void {
     this.#keeper.promote(term, this.#deps.state, this.#deps.electionTimeoutMs);
   }

@@ -1,0 +1,114 @@
+import { setImmediate as nextTick } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { RangeRequest, RangeResponse, TxnRequest, TxnResponse } from '#proto/etcd/rpc.ts';
+import { MEMBER } from '../auth/types.ts';
+import type { CallContext } from '../rpc/service.ts';
+import { txnParts } from './kv/large-responses.ts';
+import type { EncodedRange } from './kv/range-writer.ts';
+import { withOpHeaders } from './kv/txn-headers.ts';
+import { LiveBackend } from './testing/live-backend.ts';
+
+const KEYS = 600;
+/** Together the values are too large for one event-loop tick. */
+const VALUE_BYTES = 40_000;
+const ALL = { key: Buffer.from('k'), rangeEnd: Buffer.from('l') };
+const caller = { peer: 'client' } as CallContext;
+
+function filled(): LiveBackend {
+  const backend = new LiveBackend();
+  for (let i = 0; i < KEYS; i++)
+    backend.machine.put(`k${(i * 7) % KEYS}`, `${i % 11}`.padEnd(VALUE_BYTES));
+  return backend;
+}
+
+/** Deletes and compacts all keys while the read is under way. */
+async function besideCompaction<T>({ machine }: LiveBackend, read: Promise<T>): Promise<T> {
+  expect(await Promise.race([read.then(() => 'done'), nextTick('under way')])).toBe('under way');
+  machine.delete('k', 'l');
+  machine.compact(machine.state.revision);
+  while (machine.state.compactSlice(KEYS));
+  return read;
+}
+
+it.each<Partial<RangeRequest>>([
+  {},
+  { sortOrder: 2, limit: KEYS - 1 },
+  { sortTarget: 4, sortOrder: 1, keysOnly: true },
+  { revision: KEYS - 5, limit: KEYS - 20, minModRevision: 4 },
+])('a long read with %j yields, and returns the revision at its start', async (options) => {
+  const backend = filled();
+  const request = RangeRequest.create({ ...ALL, ...options });
+  const expected = RangeResponse.encode({
+    ...backend.state.range(request),
+    header: backend.header(),
+  });
+  const response = await besideCompaction(
+    backend,
+    backend.reads.range(request, caller, () => MEMBER),
+  );
+  expect((response as EncodedRange).bytes.equals(expected.finish())).toBe(true);
+});
+
+it.each([1n, 2n])(
+  'a long read-only transaction that expects version %d reads one revision',
+  async (version) => {
+    const backend = filled();
+    const read = (limit: number) => ({
+      request: { $case: 'requestRange' as const, value: { ...ALL, limit } },
+    });
+    const compare = [{ ...ALL, targetUnion: { $case: 'version' as const, value: version } }];
+    const request = TxnRequest.create({ compare, success: [read(0), read(1)], failure: [read(0)] });
+    const header = backend.header();
+    const expected = {
+      ...withOpHeaders(backend.state.readOnlyTxn(request), header.revision),
+      header,
+    };
+    const response = await besideCompaction(
+      backend,
+      backend.reads.txn(request, caller, () => MEMBER),
+    );
+    const parts = await backend.pacer().run(txnParts(response));
+    expect(response.succeeded).toBe(version === 1n);
+    expect(Buffer.concat(parts).equals(TxnResponse.encode(expected).finish())).toBe(true);
+  },
+);
+
+it('sorts more keys than fit in one step, and keeps ties in key order', () => {
+  const { state } = filled();
+  const expected = state
+    .range(RangeRequest.create(ALL))
+    .kvs.sort((a, b) => a.value.compare(b.value));
+  const { kvs } = state.range(RangeRequest.create({ ...ALL, sortTarget: 4, sortOrder: 1 }));
+  expect(kvs.map(({ key }) => `${key}`)).toEqual(expected.map(({ key }) => `${key}`));
+});
+
+it.each([false, true])(
+  'replays a large revision in steps, and never a part of it (compacted: %s)',
+  (isCompacted) => {
+    const { machine } = new LiveBackend();
+    for (let i = 0; i < 2_500; i++) machine.put(`k${i}`);
+    machine.delete('k', 'l');
+    const { hub, revision: startRevision } = machine.state;
+    const seen: (number | string)[] = [];
+    hub.watch(
+      {
+        key: ALL.key,
+        end: ALL.rangeEnd,
+        startRevision,
+        prevKv: true,
+        noPut: false,
+        noDelete: false,
+      },
+      {
+        deliver: ({ events }) => seen.push(events.length) > 0,
+        compacted: () => seen.push('compacted'),
+      },
+    );
+    hub.step();
+    expect(seen).toEqual([]);
+    machine.put('other');
+    if (isCompacted) machine.compact(startRevision + 1);
+    while (hub.step());
+    expect(seen).toEqual([isCompacted ? 'compacted' : 2_500]);
+  },
+);

@@ -72,10 +72,9 @@ export async function* checkRevert(
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
     hash.update(encodeRecord(change));
   }
-  role.finish();
   const digest = hash.digest('hex');
   previewed.keep({ ...revert, digest }, keys);
-  yield { ...totals(), isDone: true, digest };
+  yield { ...totals(), isDone: true, digest, ...role.verdict };
 }
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */

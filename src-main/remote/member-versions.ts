@@ -38,6 +38,8 @@ export class MemberVersions {
   readonly #known = new Map<string, Known>();
   /** The version that each endpoint last reported. */
   readonly #reported = new Map<string, string>();
+  /** The version for which each endpoint is known to be etcd. That check is not repeated, because etcd counts it as a failed call. */
+  readonly #provenEtcd = new Map<string, string>();
 
   constructor(source: VersionSource, clock: Clock) {
     this.#clock = clock;
@@ -66,11 +68,19 @@ export class MemberVersions {
   }
 
   /** Returns true for a Raftdeck server, which has none of etcd's quirks. */
-  #isOwn(url: string, version: string): Promise<boolean> {
+  async #isOwn(url: string, version: string): Promise<boolean> {
+    if (this.#provenEtcd.get(url) === version) return false;
     const limits = { timeoutMs: FAIL_OVER_MS };
-    if (version === ETCD_RELEASE) return succeeds(this.#source.checkOwnServer(url, limits));
-    if (version === FIRST_RELEASE) return succeeds(this.#source.inspectRaft(url, 0, limits));
-    return Promise.resolve(false);
+    try {
+      if (version === ETCD_RELEASE) await this.#source.checkOwnServer(url, limits);
+      else if (version === FIRST_RELEASE) await this.#source.inspectRaft(url, 0, limits);
+      else return false;
+      return true;
+    } catch (error) {
+      const code = error instanceof RemoteError ? error.code : undefined;
+      if (code === 'NotFound' || code === 'Unsupported') this.#provenEtcd.set(url, version);
+      return false;
+    }
   }
 
   async #fetch(url: string): Promise<Possible> {
@@ -88,14 +98,9 @@ export class MemberVersions {
     } catch (error) {
       if (!(error instanceof RemoteError)) return null;
       if (error.code === 'PermissionDenied') return ETCD_FACTS.statusForRootOnly.versions;
+      // Another server may start at this address.
+      if (error.elsewhere) this.#provenEtcd.delete(url);
       return error.elsewhere ? null : ANY;
     }
   }
-}
-
-function succeeds(call: Promise<unknown>): Promise<boolean> {
-  return call.then(
-    () => true,
-    () => false,
-  );
 }

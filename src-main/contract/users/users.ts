@@ -27,7 +27,8 @@ const seenPermissions = z.array(permission.extend({ key: bytes(MAX_KEY_BYTES) })
 /** Every call that changes the cluster succeeds only after the change has been read back. */
 export const USER_CALLS = {
   'users.table': {
-    input: inCluster({}),
+    /** `isPoll` is as for `users.current`. etcd's metrics do not show that authentication was enabled. */
+    input: inCluster({ isPoll: z.boolean().optional() }),
     output: gives<UserTable>(),
     effect: 'read',
     cost: 'result',

@@ -31,12 +31,20 @@ const SECTION_ENDS = [...'dgjmpsv'].map((letter) => Buffer.from(`/${letter}`));
 /** Sends one request of the search, and may delay it. */
 export type Pacer = (send: () => Promise<RangeResponse>) => Promise<RangeResponse>;
 
+interface SearchOptions {
+  pace?: Pacer;
+  isLarge?: boolean;
+  /** Starts from the user's role, so that a repeated search does not repeat a denied request. */
+  wasDenied?: boolean;
+  onDenied?(): void;
+}
+
 /** Returns the prefixes in order. A restricted user's search covers the ranges that the user may read. */
 export async function findPrefixes(
   etcd: EtcdConnection,
   access: UserAccess,
   signal: AbortSignal,
-  { pace = (send) => send(), isLarge = false }: { pace?: Pacer; isLarge?: boolean } = {},
+  { pace = (send) => send(), isLarge = false, wasDenied, onDenied }: SearchOptions = {},
 ): Promise<string[]> {
   const options = { signal, requireLeader: false };
   const read = (request: Partial<RangeRequest>) =>
@@ -49,10 +57,13 @@ export async function findPrefixes(
     }
     for (const range of ranges) await search.walk(range);
   };
+  const known = wasDenied ? knownOrThrow(await access.current()) : null;
+  if (known?.kind === 'unknownName') return [];
   try {
-    await searchAll([ANY_STORE]);
+    await searchAll(known ? within(ANY_STORE, known.keys.readSpans) : [ANY_STORE]);
   } catch (error) {
     if (!hasCode(error, 'PermissionDenied')) throw error;
+    onDenied?.();
     const principal = knownOrThrow(await access.fresh());
     if (principal?.kind === 'restricted')
       await searchAll(within(ANY_STORE, principal.keys.readSpans));

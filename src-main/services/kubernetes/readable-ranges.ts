@@ -7,7 +7,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterAccess, knownOrThrow } from '../users/access.ts';
 import { within } from '../users/permitted-ranges.ts';
 
-export type UserAccess = Pick<ClusterAccess, 'fresh'>;
+export type UserAccess = Pick<ClusterAccess, 'current' | 'fresh'>;
 
 export function below(prefix: string | Uint8Array): KeyRange {
   const key = Buffer.from(prefix);

@@ -45,6 +45,7 @@ export class StoreFinder implements Disposable {
   /** A caller waits for the running search. */
   #isAwaited = false;
   #isLarge = false;
+  #wasDenied = false;
 
   constructor(source: StoreSource, clock: Clock, isOnDemand = false) {
     this.#source = source;
@@ -88,7 +89,14 @@ export class StoreFinder implements Disposable {
   async #search(): Promise<KubernetesStore | null> {
     const { etcd, access, monitor } = this.#source;
     const { signal } = this.#abort;
-    const options = { pace: this.#createPacer(signal), isLarge: this.#isLarge };
+    const options = {
+      pace: this.#createPacer(signal),
+      isLarge: this.#isLarge,
+      wasDenied: this.#wasDenied && !this.#isAwaited,
+      onDenied: () => {
+        this.#wasDenied = true;
+      },
+    };
     const current = await findPrefixes(etcd, access, signal, options);
     const prefixes = [...new Set([...this.#found, ...current])];
     if (!signal.aborted) this.#found = prefixes;

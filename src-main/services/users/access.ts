@@ -70,6 +70,7 @@ export class ClusterAccess implements ProbePermissions {
   /** The last auth revision of each member, by its ID. */
   readonly #revisions = new Map<string, number>();
   #revisionAtMs = Number.NEGATIVE_INFINITY;
+  #editedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(sources: AccessSources) {
     this.#sources = sources;
@@ -114,8 +115,9 @@ export class ClusterAccess implements ProbePermissions {
     const seen = [...this.#revisions.values()];
     this.#revisions.set(memberId, revision);
     this.#revisionAtMs = this.#sources.clock.nowMs();
-    const isUnread = this.#last === null && this.#pending === null;
-    if (isUnread || seen.includes(revision)) return;
+    if (seen.includes(revision)) return;
+    this.#editedAtMs = this.#revisionAtMs;
+    if (this.#last === null && this.#pending === null) return;
     // The first revision may be newer than the role, which matters only if that role forbids anything.
     if (seen.length === 0 && this.#known?.kind === 'unrestricted') return;
     this.expire();
@@ -147,6 +149,12 @@ export class ClusterAccess implements ProbePermissions {
     return found;
   }
 
+  /** Returns a function that checks whether the users and roles that are read now are still recent enough for a poll. */
+  markRead(): () => boolean {
+    const atMs = this.#sources.clock.nowMs();
+    return () => this.#editedAtMs < atMs && this.#isRecent(atMs, ROLE_MAX_AGE_MS);
+  }
+
   /** While a denial is active, checking it keeps the permissions up to date. */
   denial(): Denial {
     const { clock } = this.#sources;
@@ -169,6 +177,7 @@ export class ClusterAccess implements ProbePermissions {
 
   /** Makes the next caller wait for a new read. Call it after a user or role was edited. */
   expire(): void {
+    this.#editedAtMs = this.#sources.clock.nowMs();
     if (this.#last !== null) this.#last = { ...this.#last, name: '' };
     this.#pending = null;
     this.#startedAtMs = Number.NEGATIVE_INFINITY;
@@ -192,10 +201,13 @@ export class ClusterAccess implements ProbePermissions {
     if (this.#last === null || this.#last.name !== this.name) return null;
     const { principal: found, atMs } = this.#last;
     // etcd still rejects what is no longer allowed, and that denial expires this result.
-    if (found.kind === 'unrestricted') return found;
+    return found.kind === 'unrestricted' || this.#isRecent(atMs, maxAgeMs) ? found : null;
+  }
+
+  #isRecent(atMs: number, maxAgeMs: number): boolean {
     const nowMs = this.#sources.clock.nowMs();
     const showsChanges = nowMs - this.#revisionAtMs < REVISION_MAX_AGE_MS;
-    return showsChanges || nowMs - atMs < maxAgeMs ? found : null;
+    return showsChanges || nowMs - atMs < maxAgeMs;
   }
 
   async #query(): Promise<Principal> {

@@ -1,3 +1,4 @@
+import type { UserTable } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { type ClusterAccess, knownOrThrow } from './access.ts';
@@ -13,6 +14,7 @@ export function userHandlers(
   cluster: ClusterLookup<{ etcd: EtcdConnection; user: string | null; access: ClusterAccess }>,
 ): FeatureHandlers<Names> {
   const etcd: ClusterLookup<EtcdConnection> = (input) => cluster(input).etcd;
+  const lastTables = new WeakMap<ClusterAccess, { table: UserTable; isRecent(): boolean }>();
   /** Any edit, even a failed one, may have changed the app's own permissions. */
   const edit = (input: { clusterId: string }, work: Promise<void>) => {
     const { access } = cluster(input);
@@ -20,7 +22,16 @@ export function userHandlers(
   };
   return {
     calls: {
-      'users.table': (input) => userTable(etcd(input), cluster(input).access.name),
+      'users.table': async (input) => {
+        const { access } = cluster(input);
+        const last = lastTables.get(access);
+        if (input.isPoll && last?.isRecent()) return last.table;
+        lastTables.delete(access);
+        const isRecent = access.markRead();
+        const table = await userTable(etcd(input), access.name);
+        lastTables.set(access, { table, isRecent });
+        return table;
+      },
       'users.current': async (input) => {
         const { access } = cluster(input);
         const reading = input.isPoll ? access.current(input.maxAgeMs) : access.fresh();

@@ -14,6 +14,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { UserTable } from '#contract/users/users.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { hasOutage } from '#lib/outage.svelte.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -38,6 +39,7 @@ const w = useMessages(usersMessages);
 const listScroll = useScroll('list');
 const detailScroll = useScroll('detail');
 const model = untrack(() => new UsersModel(client, cluster.id));
+const access = useAccess();
 const map = untrack(() => new KeyMap(client, cluster.id));
 const last = useLastContent(
   'table',
@@ -91,7 +93,9 @@ $effect(() => {
 
 $effect(() => {
   const revision = overview?.revision ?? 0;
-  if (table !== null) untrack(() => map.refreshForRevision(revision));
+  // The map lists all keys, which would be denied again after every write.
+  if (table !== null && access.canReadPrefix(new Uint8Array()))
+    untrack(() => map.refreshForRevision(revision));
 });
 $effect(() => {
   if (awaited === null || isUpdating) return;

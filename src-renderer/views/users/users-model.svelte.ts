@@ -5,7 +5,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { whenVisible } from '#lib/visibility.ts';
 
-/** etcd has no watch for users and roles, so the table is polled. */
+/** etcd has no watch for users and roles, so the table is polled. The main process reads it only after a change. */
 export const POLL_MS = 5_000;
 /** Each user and role costs etcd one Raft entry per read, so large tables are polled less often. */
 const POLL_MS_PER_ROW = 250;
@@ -58,8 +58,15 @@ export class UsersModel {
   }
 
   /** Reloads if the cluster's health or the app's credentials have changed. Returns whether a reload started. */
-  reloadIfChanged({ health, certificates, securing, user, refusedUser }: ClusterSummary): boolean {
-    const state = JSON.stringify([health, certificates, securing, user, refusedUser]);
+  reloadIfChanged({
+    health,
+    certificates,
+    securing,
+    user,
+    refusedUser,
+    needsLogin,
+  }: ClusterSummary): boolean {
+    const state = JSON.stringify([health, certificates, securing, user, refusedUser, needsLogin]);
     if (state === this.#state) return false;
     this.#state = state;
     this.isStopped = health === 'stopped';
@@ -71,17 +78,19 @@ export class UsersModel {
     return !this.isStopped;
   }
 
-  async read(): Promise<void> {
+  async read(options: { isPoll?: true } = {}): Promise<void> {
     clearTimeout(this.#timer);
     const { clusterId } = this;
-    const result = await this.#reading.read(() => this.#client.call('users.table', { clusterId }));
+    const result = await this.#reading.read(() =>
+      this.#client.call('users.table', { clusterId, ...options }),
+    );
     if (result.ok) this.#show(result.value, null);
     else if (result.error !== null) this.#show(null, result.error);
   }
 
   /** Reads again, unless the cluster is stopped or has refused the login. */
-  refresh(): void {
-    if (!this.isStopped && !this.needsLogin && !this.#isDisposed) void this.read();
+  refresh(options: { isPoll?: true } = {}): void {
+    if (!this.isStopped && !this.needsLogin && !this.#isDisposed) void this.read(options);
   }
 
   dispose(): void {
@@ -95,7 +104,7 @@ export class UsersModel {
     this.hasResponded = true;
     const rows = table === null ? 0 : table.users.length + table.roles.length;
     const isDue = () => timer === this.#timer && !this.#reading.isRunning;
-    const poll = () => whenVisible().then(() => isDue() && this.refresh());
+    const poll = () => whenVisible().then(() => isDue() && this.refresh({ isPoll: true }));
     clearTimeout(this.#timer);
     const timer = setTimeout(poll, Math.max(POLL_MS, rows * POLL_MS_PER_ROW));
     this.#timer = timer;

@@ -148,7 +148,7 @@ export class WriteSampler {
   }
 
   async #readableSpans(): Promise<Span[]> {
-    const principal = await this.#sources.access.fresh();
+    const principal = await this.#sources.access.current();
     // Without a known role, etcd either serves all keys or denies the watch.
     const spans = principal.kind === 'unknown' ? [ALL_KEYS] : principal.keys.readSpans;
     if (spans.length > 0) return spans.slice(0, MAX_WATCHES);

@@ -199,6 +199,8 @@ export interface LeaseRow extends LeaseTime {
   /** null if the keys were not read. */
   keyCount: number | null;
   firstKey: Uint8Array | null;
+  /** The folder that the keys share, apart from those of locks. It names a lease that has several. */
+  folder?: Uint8Array;
   /** The oldest key, if it is known and is not `firstKey`. A list shows it, because it outlasts keys such as locks. */
   steadyKey?: Uint8Array;
   /** One of the keys ends in the lease's ID, so it may belong to a lock or an election. */

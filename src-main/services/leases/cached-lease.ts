@@ -1,5 +1,6 @@
 /** What the register knows of one lease, and when that lease needs its next reading. */
 import { equalBytes } from '#base/bytes.ts';
+import { sharedFolder } from '#common/keys/folders.ts';
 import { isLockKey } from '#common/leases/lock-keys.ts';
 import type { LeaseState } from '#contract/leases/lease-state.ts';
 import { leaseToHex } from '../shared/ids.ts';
@@ -23,6 +24,8 @@ export interface CachedLease extends LeaseReading {
   firstKey: Uint8Array | null;
   /** The key that labels the lease for as long as it stays attached: the oldest, or else the first. */
   steadyKey: Uint8Array | null;
+  /** See LeaseRow. */
+  folder: Uint8Array | null;
   hasLockKey: boolean;
   state: LeaseState;
   isLate: boolean;
@@ -40,6 +43,7 @@ export const UNREAD: CachedLease = {
   keyCount: null,
   firstKey: null,
   steadyKey: null,
+  folder: null,
   hasLockKey: false,
   state: 'unobserved',
   isLate: false,
@@ -70,15 +74,25 @@ export function keyFacts(
   id: bigint,
   keys: readonly Uint8Array[],
   steadyKey: Uint8Array | null,
-): Pick<CachedLease, 'keyCount' | 'firstKey' | 'steadyKey' | 'hasLockKey'> {
+): Pick<CachedLease, 'keyCount' | 'firstKey' | 'steadyKey' | 'folder' | 'hasLockKey'> {
   const firstKey = keys[0] ?? null;
   const lease = leaseToHex(id);
   return {
     keyCount: keys.length,
     firstKey,
     steadyKey: keys.find((key) => isSameKey(key, steadyKey)) ?? firstKey,
+    folder: commonFolderOf(
+      keys.length > MAX_LOCK_CHECKS ? keys : keys.filter((key) => !isLockKey(key, lease)),
+    ),
     hasLockKey: keys.slice(0, MAX_LOCK_CHECKS).some((key) => isLockKey(key, lease)),
   };
+}
+
+/** Returns null for a single key, and for keys that share only the root. */
+export function commonFolderOf(keys: readonly Uint8Array[]): Uint8Array | null {
+  if (keys.length < 2) return null;
+  const folder = keys.reduce(sharedFolder);
+  return folder.length > 1 ? folder : null;
 }
 
 export function differs(a: CachedLease, b: CachedLease): boolean {
@@ -90,6 +104,7 @@ export function differs(a: CachedLease, b: CachedLease): boolean {
     a.state !== b.state ||
     a.isLate !== b.isLate ||
     a.hasLockKey !== b.hasLockKey ||
+    !isSameKey(a.folder, b.folder) ||
     !isSameKey(a.firstKey, b.firstKey) ||
     !isSameKey(a.steadyKey, b.steadyKey)
   );

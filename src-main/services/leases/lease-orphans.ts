@@ -8,6 +8,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
+import { commonFolderOf } from './cached-lease.ts';
 import { isDenied } from './lease-reader.ts';
 import type { LeaseKeys, LeaseRegister } from './lease-register.ts';
 
@@ -97,7 +98,10 @@ async function* scanKeys(
       const known = found.get(lease);
       // Copy the key, because a slice would keep the whole response in memory.
       if (known === undefined) found.set(lease, { keyCount: 1, firstKey: new Uint8Array(key) });
-      else known.keyCount += 1;
+      else {
+        known.keyCount += 1;
+        known.folder = known.firstKey && commonFolderOf([known.firstKey, key]);
+      }
     }
     yield { checked: 0, total, orphans: 0, isDone: false, keys };
   }

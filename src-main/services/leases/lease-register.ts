@@ -42,6 +42,7 @@ const UNCHECKED_AFTER_MS = 5_000;
 export interface LeaseKeys {
   keyCount: number;
   firstKey: Uint8Array | null;
+  folder?: Uint8Array | null;
 }
 
 /** `never` acts as `due` while there are few leases. */
@@ -196,7 +197,7 @@ export class LeaseRegister {
       const known = this.#known.get(id);
       if (known === undefined) continue;
       const steadyKey = keys.keyCount > 1 ? known.steadyKey : keys.firstKey;
-      this.#known.set(id, { ...known, ...keys, steadyKey, keysReadAtMs });
+      this.#known.set(id, { ...known, folder: null, ...keys, steadyKey, keysReadAtMs });
       if (!this.#unread.has(id)) this.#rows.add(id);
       // The user is waiting for the orphans, so leases with keys move to the end of the read queue.
       else if (keys.keyCount > 0 && this.#unread.delete(id)) this.#unread.add(id);
@@ -325,7 +326,7 @@ export class LeaseRegister {
   row(id: bigint): LeaseRow | null {
     const known = this.#known.get(id);
     if (known === undefined || this.#unread.has(id)) return null;
-    const { steadyKey, firstKey } = known;
+    const { steadyKey, firstKey, folder } = known;
     return {
       id: leaseToHex(id) ?? '0',
       ...leaseTimeAt(known, this.#clock.nowMs()),
@@ -333,6 +334,7 @@ export class LeaseRegister {
       keyCount: known.keyCount,
       firstKey,
       ...(steadyKey !== null && !isSameKey(steadyKey, firstKey) && { steadyKey }),
+      ...(folder !== null && { folder }),
       ...(known.hasLockKey && { hasLockKey: true }),
       keepAlive: this.#isKeptAlive(id),
       state: known.state,

@@ -56,6 +56,8 @@ const l = useMessages(locksMessages);
 const { name, isRead } = $derived(item);
 const { id, keyCount, grantedTtl } = $derived(item.row);
 const shownId = $derived(formatLeaseId(id));
+/** A search replaces the folder with the key that matches. */
+const isFolder = $derived(item.row.folder !== undefined && name.endsWith('/'));
 const isGone = $derived(state === 'gone');
 /** A key that ends in its lease's ID identifies nothing, so the row adds its value. */
 const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes(name), id));
@@ -83,7 +85,7 @@ const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes
         </Badge>
       {/if}
       {#if keyCount !== null && keyCount > 1}
-        <span class="faint">{w('moreKeys', { n: keyCount - 1 })}</span>
+        <span class="faint">{isFolder ? w('keyCount', { n: keyCount }) : w('moreKeys', { n: keyCount - 1 })}</span>
       {/if}
       {#if isNameless && !isGone}<KeyValue {previews} shown={name} />{/if}
     {/if}

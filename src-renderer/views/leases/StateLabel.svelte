@@ -23,7 +23,15 @@ const GLYPHS: Partial<Record<ShownState, IconName>> = {
   gone: 'close',
 };
 /** The states that follow from the time left, and whose tooltip says how. */
-const INFERRED = ['renewing', 'stopped', 'late', 'neverRenewed', 'overdue', 'unobserved'] as const;
+const INFERRED = [
+  'renewing',
+  'stopped',
+  'late',
+  'timer',
+  'neverRenewed',
+  'overdue',
+  'unobserved',
+] as const;
 
 const tone = $derived(toneOf(state));
 const glyph = $derived(GLYPHS[state]);

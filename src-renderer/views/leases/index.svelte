@@ -33,6 +33,10 @@ const { clock } = table;
 const l = useMessages(locksMessages);
 const access = useAccess();
 clock.isFrozen = untrack(() => !can(cluster, 'live'));
+$effect.pre(() => {
+  const stores = cluster.kubernetes?.prefixes ?? [];
+  if (stores.join() !== table.stores.join()) table.stores = stores;
+});
 const locks = untrack(() => new LocksModel(client, cluster.id, clock));
 
 const last = useLastContent(

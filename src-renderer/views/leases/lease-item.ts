@@ -6,11 +6,11 @@ export type SortColumn = 'key' | 'ttl' | 'granted' | 'keyCount' | 'id';
 
 /** An observed state, or the reason that it does not apply. */
 export type ShownState =
-  LeaseState | 'late' | 'keptAlive' | 'gone' | 'frozen' | 'paused' | 'halted';
+  LeaseState | 'late' | 'timer' | 'keptAlive' | 'gone' | 'frozen' | 'paused' | 'halted';
 
 export interface LeaseItem {
   row: LeaseRow;
-  /** The key that labels the lease, as display text; empty if it has none, or its keys have not been read. */
+  /** The key or shared folder that labels the lease, as display text; empty if it has none, or its keys have not been read. */
   name: string;
   /** False while only the ID is known. */
   isRead: boolean;
@@ -36,10 +36,17 @@ export function unreadItem(id: string): LeaseItem {
   };
 }
 
-export function observedState({ row, isStale, goneAtMs }: LeaseItem): ShownState {
+/** `stores` has the prefixes of Kubernetes, whose API server never renews a lease. */
+export function observedState(
+  { row, name, isStale, goneAtMs }: LeaseItem,
+  stores: readonly string[],
+): ShownState {
   if (goneAtMs !== null) return 'gone';
   if (row.state === 'overdue') return 'overdue';
   if (row.keepAlive) return 'keptAlive';
+  // The API server moves its own key to a new lease every few seconds, and leaves the empty one to expire.
+  const isTimer = stores.some((store) => row.keyCount === 0 || name.startsWith(store));
+  if (isTimer && row.state !== 'renewing' && row.state !== 'stopped') return 'timer';
   // A late renewal is worth showing before the readings prove that the client has stopped.
   if (row.isLate && row.state !== 'stopped') return 'late';
   return isStale && !row.isLate ? 'unobserved' : row.state;
@@ -51,7 +58,7 @@ export function toneOf(state: ShownState): 'warn' | 'danger' | 'plain' {
 }
 
 /** Counts the existing leases: all, those whose time left and whose keys have been read, and so on. */
-export function countAll(items: readonly LeaseItem[]) {
+export function countAll(items: readonly LeaseItem[], stores: readonly string[]) {
   const counts = { living: 0, read: 0, keysRead: 0, keys: 0, noKeys: 0 };
   const states: Partial<Record<ShownState, number>> = {};
   for (const item of items) {
@@ -59,7 +66,7 @@ export function countAll(items: readonly LeaseItem[]) {
     if (goneAtMs !== null) continue;
     counts.living += 1;
     if (isRead) counts.read += 1;
-    const state = observedState(item);
+    const state = observedState(item, stores);
     states[state] = (states[state] ?? 0) + 1;
     if (row.keyCount === null) continue;
     counts.keysRead += 1;

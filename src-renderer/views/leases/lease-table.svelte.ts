@@ -63,6 +63,8 @@ export class LeaseTable {
   /** The leases that the search of all keys has found, each with its matching key or ''. */
   found = $state.raw<ReadonlyMap<string, string>>(new Map());
   filter = $state<Filter>('all');
+  /** The prefixes of the cluster's Kubernetes stores. */
+  stores = $state.raw<readonly string[]>([]);
   /** The previews by key, oldest first. */
   readonly #shownValues = new Map<string, string>();
   /** The default is the key, or the ID if sorting by key would require reading thousands of leases. */
@@ -88,7 +90,7 @@ export class LeaseTable {
   /** A lease that is off screen is read with its keys, because they cannot be read once it has ended. */
   readonly withKeys = $derived(!this.isPart);
 
-  readonly counts = $derived(countAll(this.items));
+  readonly counts = $derived(countAll(this.items, this.stores));
   /** Whether the cluster has more leases than the list. */
   readonly isCut = $derived(this.total > this.items.length && this.counts.living > 0);
   /** Whether the list may lack leases that the user is allowed to see. */
@@ -200,7 +202,7 @@ export class LeaseTable {
   }
 
   stateOf(item: LeaseItem): ShownState {
-    return this.clock.shownState(observedState(item));
+    return this.clock.shownState(observedState(item, this.stores));
   }
 
   /** Returns the time left, or null if it is unknown. */
@@ -273,7 +275,8 @@ export class LeaseTable {
 
   /** Returns whether a lease is about to lose its keys, unless a client renews it unexpectedly. */
   #isExpiring(item: LeaseItem): boolean {
-    const state = observedState(item);
+    const state = observedState(item, this.stores);
+    if (state === 'timer') return false;
     if (state === 'late') return !this.clock.isPaused && !this.clock.isFrozen;
     if (state === 'stopped' || state === 'overdue')
       return state === 'overdue' || !this.clock.isPaused;
@@ -329,7 +332,7 @@ export class LeaseTable {
     const { keyCount, firstKey } = known.row;
     const row = read.keyCount === null ? { ...read, keyCount, firstKey } : read;
     if (read.keyCount !== null) this.#earlier.delete(read.id);
-    const key = read.steadyKey ?? read.firstKey;
+    const key = read.folder ?? read.steadyKey ?? read.firstKey;
     const name = read.keyCount === null ? known.name : displayBytes(key ?? new Uint8Array());
     const endMs = this.clock.isFrozen
       ? Number.POSITIVE_INFINITY

@@ -19,3 +19,18 @@ test('shows the progress of the first load and of a large backlog, but not of on
   const added = Array.from({ length: 60 }, (_, i) => `f${i}`).join(' ');
   expect(progressAfter({ added, total: 63 })).toBe('Loading: 2 of 63.');
 });
+
+test('mentions expiring leases, but not those that Kubernetes never renews', () => {
+  const table = new LeaseTable();
+  table.stores = ['/registry/'];
+  const rows = ['/registry/events/', '/services/'].map((folder, i) => ({
+    ...leaseRow(`${i + 1}`, 60),
+    state: 'neverRenewed' as const,
+    isLate: true as const,
+    keyCount: 2,
+    folder: Buffer.from(folder),
+  }));
+  table.applyChanges([leaseChange({ reset: true, added: '1 2', rows, total: 2 })], 0);
+  const sentences = leasesSummary(table, fakeApp().i18n.messages(leasesMessages));
+  expect(sentences[1]).toEqual({ text: '1 is expiring.', tone: 'warn' });
+});

@@ -36,6 +36,11 @@ export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
   const stoppedKey = table.areStatesComplete ? 'statusStopped' : 'statusStoppedAtLeast';
   if (overdue > 0) sentences.push({ text: w(overdueKey, { n: overdue }), tone: 'danger' });
   if (table.clock.isPaused) return [...sentences, { text: w('statusPaused'), tone: 'warn' }];
+  // A client that stopped before the view was opened has never been seen renewing.
+  if (table.expiringCount > overdue + (table.isPart ? 0 : stopped)) {
+    const expiringKey = table.areStatesComplete ? 'statusExpiring' : 'statusExpiringAtLeast';
+    sentences.push({ text: w(expiringKey, { n: table.expiringCount }), tone: 'warn' });
+  }
   if (table.isPart) return [...sentences, { text: w('statusPart') }];
   if (stopped > 0) sentences.push({ text: w(stoppedKey, { n: stopped }), tone: 'warn' });
   // The header already marks the rows of an earlier visit as updating.

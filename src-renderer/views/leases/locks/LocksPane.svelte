@@ -2,12 +2,13 @@
 import type { Snippet } from 'svelte';
 import { errorText } from '#api/client.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import ListSearch from '../ListSearch.svelte';
 import LockDetail from './LockDetail.svelte';
@@ -28,6 +29,7 @@ interface Props {
 }
 
 let { model, cluster, search = $bindable(), onrevoke, onlease, holders }: Props = $props();
+const app = useApp();
 const w = useMessages(locksMessages);
 let rows: LockList | undefined = $state();
 const { list } = $derived(model);
@@ -43,12 +45,16 @@ const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
 {#if list === null && model.problem !== null}
   <ReadFailure title={w('failed')} text={errorText(model.problem)} testid="locks-failed" onretry={() => model.followLocks()} />
 {:else if list !== null && !list.isLoading && model.items.length === 0 && !hasSearched}
-  {@const isExample = onrevoke !== null && !gap && !list.undecided}
+  {@const store = cluster.kubernetes?.prefixes[0]}
+  {@const isExample = store === undefined && onrevoke !== null && !gap && !list.undecided}
   <EmptyState
     title={w('emptyTitle')}
-    text={isExample ? w('emptyText') : method}
+    text={isExample ? w('emptyText') : store === undefined ? method : joinSentences(w('inKubernetes'), gap || '')}
     testid="locks-empty"
   >
+    {#if store !== undefined}
+      <Button variant="primary" onclick={() => app.navigate('keys', { prefix: `${store}leases/` })}>{w('showLeaseObjects')}</Button>
+    {/if}
     {#if isExample}<CommandLine command={etcdctl(cluster, 'lock', '/locks/demo')} testid="command" />{/if}
     <UndecidedNames {model} />
   </EmptyState>

@@ -31,6 +31,9 @@ const en = {
   onlyReadable: 'Only the locks that you can read are listed.',
   partial: 'Some may be missing, because this user cannot read them or there are too many.',
   emptyTitle: 'No locks or elections',
+  inKubernetes:
+    'Kubernetes does not use etcd’s locks. It elects its leaders with Lease objects, whose holderIdentity names the leader.',
+  showLeaseObjects: 'Show Lease objects',
   emptyText:
     'They appear here while a client holds one. To try it, run the example in two terminals.',
   noMatch: 'No matching locks',
@@ -115,6 +118,9 @@ const zh: Translation<typeof en> = {
   onlyReadable: '仅列出你有权读取的锁。',
   partial: '可能有遗漏：当前用户无权读取，或数量过多。',
   emptyTitle: '没有锁或选举',
+  inKubernetes:
+    'Kubernetes 不使用 etcd 的锁，而是通过 Lease 对象选举领导者，其 holderIdentity 即为领导者。',
+  showLeaseObjects: '显示 Lease 对象',
   emptyText: '客户端持有锁或参与选举时会显示在这里。可在两个终端中运行示例命令试一试。',
   noMatch: '没有匹配的锁',
   noMatchYet: '暂未发现',

@@ -39,6 +39,14 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'Check the names and the namespace, choose another revision, or open a snapshot from before the deletion.',
     zh: '请检查名称和命名空间、选择其他修订版本，或打开删除之前的快照。',
   },
+  contentsCompacted: {
+    en: 'the history from before the deletion of {name} has been compacted',
+    zh: '{name} 删除之前的历史已被压缩',
+  },
+  contentsCompactedHint: {
+    en: 'Open a snapshot from before the deletion, or export what remains by its revision in the Kubernetes view.',
+    zh: '请打开删除之前的快照，或在 Kubernetes 视图中按修订版本导出剩余的对象。',
+  },
   deletionCompacted: {
     en: 'the history from before the deletion of the namespace {name} has been compacted',
     zh: '命名空间 {name} 删除之前的历史已被压缩',
@@ -79,6 +87,10 @@ export const kubernetesMessage = defineMessages('kubernetes', {
   skippedRecreated: {
     en: 'Deleted and created again, without some of its earlier objects',
     zh: '曾被删除后重新创建，且缺少部分原有对象',
+  },
+  skippedTerminating: {
+    en: 'Already being deleted at this revision, so some of its objects may be gone',
+    zh: '在此修订版本时已在删除中，部分对象可能已不存在',
   },
   skippedDeleted: {
     en: 'Skipped deleted objects that are still in the history',

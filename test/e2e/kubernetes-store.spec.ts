@@ -66,10 +66,10 @@ test(
     await screenshots(page, 'kubernetes-namespace');
     await page.getByRole('tab', { name: 'Largest' }).click();
     await screenshots(page, 'kubernetes-largest');
-    await page.getByRole('tab', { name: 'Not decoded' }).click();
-    await expect(page.getByTestId('kubernetes-object')).toContainText(
-      'Encrypted at rest: aescbc key1',
-    );
+    await page.getByRole('tab', { name: 'Encryption' }).click();
+    await expect(page.getByTestId('kubernetes-encryption')).toContainText('stored in clear text');
+    await page.getByRole('button', { name: 'aescbc:key1' }).click();
+    await expect(page.getByRole('tabpanel')).toContainText('kube-prometheus-stack');
     await page.getByRole('tab', { name: 'Most rewritten' }).click();
     await page.locator(`[data-key="${SETTINGS}"]`).getByRole('button').first().click();
     await expect(page).toHaveURL(/keys\?.*key=%2Fregistry%2Fconfigmaps%2Fshop%2Fsettings/);

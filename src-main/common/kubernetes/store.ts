@@ -1,7 +1,7 @@
 /** Checks whether keys belong to a Kubernetes store. */
 
 import type { KubernetesStore } from '#contract/kubernetes/store.ts';
-import { utf8Encode } from '../escapes.ts';
+import { utf8Decode, utf8Encode } from '../escapes.ts';
 
 interface MaybeStore {
   kubernetes?: KubernetesStore | undefined;
@@ -32,6 +32,11 @@ export function touchedPrefix({ kubernetes }: MaybeStore, affected: AffectedKeys
   const isTouched = (store: Uint8Array): boolean =>
     keys.some((key) => startsWith(key, store)) || all.some((range) => overlaps(range, store));
   return kubernetes?.prefixes.find((one) => isTouched(utf8Encode(one))) ?? null;
+}
+
+/** Returns whether a key is named like a namespace or a custom resource definition, whose deletion removes its objects. */
+export function isContainerKey(key: Uint8Array): boolean {
+  return /\/(?:namespaces|customresourcedefinitions)\/[^/]+$/.test(utf8Decode(key) ?? '');
 }
 
 function overlaps({ prefix, rangeEnd }: PrefixOrRange, store: Uint8Array): boolean {

@@ -2,6 +2,10 @@
 
 import type { ReclaimPlan } from '#contract/storage/reclaim.ts';
 import type { StorageView } from '#contract/storage/view.ts';
+import { WARN_SHARE } from './quota-warning.ts';
+
+/** etcd's default, for a member that does not report its quota. */
+const ASSUMED_QUOTA_BYTES = 2 * 1024 ** 3;
 
 /** Returns the revision to compact to, or null if the history is already compacted that far. */
 export function reclaimTarget(
@@ -15,4 +19,17 @@ export function reclaimTarget(
 /** Returns whether a reclaim is refused unless the user accepts that writes stop during a defragmentation. */
 export function needsConsent({ skipped, outage }: ReclaimPlan): boolean {
   return skipped.length > 0 && outage !== null;
+}
+
+/** Returns whether Kubernetes compacts the store, and a defragmentation alone leaves enough space. */
+export function needsOnlyDefragmentation({
+  isCompactedByKubernetes,
+  isFull,
+  members,
+}: ReclaimPlan): boolean {
+  if (!isCompactedByKubernetes || isFull || members.length === 0) return false;
+  return members.every(
+    ({ dbSizeInUseBytes, quotaBytes }) =>
+      dbSizeInUseBytes < WARN_SHARE * (quotaBytes ?? ASSUMED_QUOTA_BYTES),
+  );
 }

@@ -5,8 +5,9 @@
 
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
-import type { DecodedValue, StoredValue } from '#contract/values/decoded.ts';
+import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
 import { equalBytes } from '../bytes.ts';
+import { findWriter } from '../kubernetes/field-manager.ts';
 import { printBinary } from './binary-text.ts';
 import { mayBeCredential } from './credentials.ts';
 import { textOf } from './encodings.ts';
@@ -46,7 +47,7 @@ const UNIX_TIME = /^"?[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?"?$/;
 const TIME_NAME = /time|date|stamp|seen|beat|expir|modified|(?:at|ts|ms)$/i;
 
 export interface Decoder {
-  decode(items: StoredValue[]): Promise<(DecodedValue | null)[]>;
+  decode(items: StoredValue[], options?: DecodeOptions): Promise<(DecodedValue | null)[]>;
 }
 
 type SecretTest = (text: string) => boolean;
@@ -90,9 +91,27 @@ export async function summaryOf(
   values: ChangedValues,
 ): Promise<ValueSummary> {
   if (isTooLarge(values)) return summarizeLarge(values);
-  const version = (value: Uint8Array | null) => value && { key, value, decoder };
-  const text = await summarize(version(values.before), version(values.after));
-  return { ...sizeSummaryOf(values), ...text };
+  const version = (value: Uint8Array | null) => value && decode({ key, value, decoder });
+  const [before, after] = [await version(values.before), await version(values.after)];
+  const manager = before && after && (await findManager(decoder, [before, after]));
+  return {
+    ...sizeSummaryOf(values),
+    ...summarizeDecoded(before, after),
+    ...(manager && { manager }),
+  };
+}
+
+async function findManager(
+  decoder: Decoder,
+  versions: DecodedVersion[],
+): Promise<string | undefined> {
+  if (!versions.every(({ decoded }) => decoded?.hasManagedFields && decoded.isComplete))
+    return undefined;
+  const items = versions.map(({ key, value }) => ({ key, value }));
+  const [before, after] = await decoder.decode(items, { managedFields: true, format: 'json' });
+  return before?.text && after?.text
+    ? findWriter(before.text, after.text)?.slice(0, MAX_CHARS)
+    : undefined;
 }
 
 /** Like `summaryOf`, but synchronous. The values must need no decoder, because only a decoder masks a Secret. */

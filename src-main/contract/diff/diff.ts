@@ -37,6 +37,9 @@ export type SideName = z.output<typeof sideName>;
 export type DiffFilter = z.output<typeof filter>;
 export type DiffSelection = z.output<typeof selection>;
 
+/** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
+const skipsTerminating = z.boolean().optional();
+
 export const DIFF_CALLS = {
   /** Identifies the store behind a connection. The user must have permission to read `prefix`. */
   'diff.locate': {
@@ -74,6 +77,7 @@ export const DIFF_CALLS = {
         limit: index.max(MAX_DIFF_MARKS),
         /** Adds a summary of the write to this side to each named key. */
         to: sideName.optional(),
+        skipsTerminating,
       })
       .strict(),
     output: gives<DiffPreview>(),
@@ -109,6 +113,7 @@ export const DIFF_STREAMS = {
       selection,
       kinds,
       skipsLeased: z.boolean(),
+      skipsTerminating,
       keepsLeases,
       stays,
     }),
@@ -207,6 +212,8 @@ export interface DiffTally {
   keys: number;
   /** How many of the keys have a lease on either side. */
   leased: number;
+  /** How many further keys `skipsTerminating` leaves out. */
+  terminating?: number;
   /** In a summary, `left` is the value that the write replaces, whichever side has it. */
   sample: { name: Uint8Array; isLeased: boolean; summary?: DiffSummary }[];
 }

@@ -36,6 +36,8 @@ const reverted = {
   filter,
   revision: changeRevision,
   includesLeased: z.boolean(),
+  /** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
+  skipsTerminating: z.boolean().optional(),
   /** The keys that pass the filter, if an exact entry names them all. They save a replay, or a list of the filter's range. */
   keys: z.array(nonEmptyKey).min(1).max(MAX_CHANGES_NAMED).optional(),
   /** Has no effect, because an old revision is read from two lists of keys. */
@@ -201,6 +203,8 @@ export interface KeyChange {
 }
 
 export interface ValueSummary extends DiffSummary {
+  /** The field manager that changed a Kubernetes object, if the object's own data proves it. */
+  manager?: string;
   /** The sizes of the values that exist, the previous one first. */
   sizesBytes: number[];
   /** The write left the value as it was. */
@@ -272,6 +276,8 @@ export interface RevertCheck extends UndoCheck {
   isDone: boolean;
   /** Keys that already have their previous value. */
   same: number;
+  /** Keys that `skipsTerminating` leaves out. */
+  terminating?: number;
   /** Keys that have or had a lease. They are reverted only with `includesLeased`. */
   leased: number;
   /** The revision and the hash of the finished preview, to pass to `history.revert`. */

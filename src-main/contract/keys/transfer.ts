@@ -201,6 +201,8 @@ export interface ImportCheck extends RoleVerdict {
   detached?: number;
   /** Keys that have a lease in the file, and that keep their lease in the cluster. */
   stillLeased?: number;
+  /** How many of the written values are Kubernetes objects that are marked for deletion. */
+  terminating?: number;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
   faults: ImportError[];

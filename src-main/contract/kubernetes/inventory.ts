@@ -26,9 +26,26 @@ export interface InventoryObject extends ObjectTotals {
 
 export interface UndecodedObject {
   key: Uint8Array;
-  reason: 'encrypted' | 'unknownKind' | 'unknownField' | 'damaged' | 'notKubernetes';
+  reason:
+    | 'encrypted'
+    | 'undecryptable'
+    | 'unknownKind'
+    | 'unknownField'
+    | 'damaged'
+    | 'notKubernetes';
   /** The encryption provider and key name, the unknown kind, or the path of the field. */
   detail: string;
+}
+
+/** The objects that are encrypted with one key. Without a provider, they are the Secrets in clear text. */
+export interface EncryptionGroup {
+  provider: string;
+  keyName: string;
+  count: number;
+  /** How many of the objects are Secrets. */
+  secrets: number;
+  /** The first few thousand of the objects. */
+  keys: Uint8Array[];
 }
 
 export interface Inventory {
@@ -38,9 +55,14 @@ export interface Inventory {
   kinds: Record<string, string>;
   largest: InventoryObject[];
   mostRewritten: InventoryObject[];
-  /** The first few of `undecodedCount` objects. */
+  /** The first few of `undecodedCount` objects: damaged ones first, and encrypted ones last. */
   undecoded: UndecodedObject[];
   undecodedCount: number;
+  /** How many of those are merely encrypted. */
+  encryptedCount: number;
+  encryption: EncryptionGroup[];
+  /** The custom resources whose definition is gone, so that the API server does not serve their objects. */
+  withoutDefinition: string[];
   /** The period in which `writes` happened, estimated from timestamps in the objects. Null if they do not cover it. */
   historyMs: number | null;
   revision: number;

@@ -69,6 +69,8 @@ export const KUBERNETES_STORE_STREAMS = {
       definitions: z.boolean().default(false),
       /** Also exports the deleted objects of the scope that history retains. */
       deleted: z.boolean().default(false),
+      /** Exports a deleted namespace or definition completely if a key is that container, or was deleted with it. */
+      withContents: z.boolean().optional(),
       /** Keeps the cluster IPs, node ports and nodes that the cluster assigned. */
       keepAssigned: z.boolean().default(false),
       /** The text of an EncryptionConfiguration, used for this export instead of the cluster's loaded keys. */

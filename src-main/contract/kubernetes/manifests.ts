@@ -10,6 +10,7 @@ export type SkipNote =
   | 'skippedForeign'
   | 'skippedDamaged'
   | 'skippedRecreated'
+  | 'skippedTerminating'
   | 'skippedDeleted'
   | 'skippedHistory'
   | 'skippedUnsearched'
@@ -56,8 +57,10 @@ export interface ManifestReport {
   revision: number;
   /** Set if the revision was chosen as the last one before the namespace or key was deleted. */
   isBeforeDeletion: boolean;
-  /** The last revision before the selected namespace or definition was deleted, if it was then created again. */
+  /** The last revision before the selected namespace or definition was deleted, if the export reads a later one. */
   earlierRevision?: number | undefined;
+  /** The namespaces and definitions whose contents `withContents` has added. */
+  containers?: string[];
   /** False if any note is one of LOSSES. */
   isComplete: boolean;
   /** Skipped objects first. */
@@ -77,5 +80,6 @@ export const LOSSES: readonly ManifestNote['id'][] = [
   'skippedForeign',
   'skippedDamaged',
   'skippedRecreated',
+  'skippedTerminating',
   'skippedUnsearched',
 ];

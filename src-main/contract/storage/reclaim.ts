@@ -19,6 +19,8 @@ export interface ReclaimPlan extends Pick<StorageView, 'revision' | 'compactRevi
   outage: { name: string; failing: string[] } | null;
   /** Why the NOSPACE alarm would stay active, even if the defragmentation frees enough space. */
   obstacle: ContractError | null;
+  /** A Kubernetes API server compacts the history regularly. */
+  isCompactedByKubernetes?: boolean;
   /** See `acceptsDenial`. */
   denial?: PlanDenial;
 }

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import type {
   DiffEntry,
   DiffFilter,
@@ -47,7 +48,7 @@ export interface ComparedSide extends DiffSide {
 
 type Applied = Pick<
   StreamParsed<'diff.apply'>,
-  'to' | 'selection' | 'kinds' | 'skipsLeased' | 'keepsLeases'
+  'to' | 'selection' | 'kinds' | 'skipsLeased' | 'skipsTerminating' | 'keepsLeases'
 >;
 
 export class Comparison {
@@ -105,9 +106,10 @@ export class Comparison {
     limit: number,
     signal: AbortSignal,
     to?: SideName,
+    skipsTerminating = false,
   ): Promise<DiffPreview> {
     const either = AbortSignal.any([signal, this.#closed.signal]);
-    return this.#finished.differences.preview(selection, limit, either, to);
+    return this.#finished.differences.preview(selection, limit, either, to, skipsTerminating);
   }
 
   /** Returns the revision at which a side was read. Throws FailedPrecondition if its cluster was replaced since. */
@@ -133,6 +135,7 @@ export class Comparison {
         const present = target && { ...target, value: await differences.valueOf(target) };
         if (source !== null) {
           const value = await differences.valueOf(source);
+          if (applied.skipsTerminating && isMarkedForDeletion(value)) continue;
           const rules = { keepsLeases: keepsLeaseOf({ isLeased: source.lease !== 0n }, choice) };
           yield copyChange({ key, value }, present, positions[to].revision, rules);
         } else if (present !== null) {

@@ -1,6 +1,7 @@
 /** The result of a comparison, on disk. It includes the values, so that it can be applied after a compaction. */
 
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from '#common/values/summary.ts';
 import type {
   DiffFilter,
@@ -179,12 +180,18 @@ export class Differences {
     limit: number,
     signal: AbortSignal,
     to?: SideName,
+    skipsTerminating = false,
   ): Promise<DiffPreview> {
     const none = () => ({ keys: 0, leased: 0, sample: [] });
     const preview: DiffPreview = { left: none(), right: none(), changed: none() };
     for await (const block of this.selected(selection, signal)) {
       for (const difference of block) {
         const tally = preview[kindOf(difference)];
+        const source = to && skipsTerminating ? difference[otherSide(to)] : null;
+        if (source !== null && isMarkedForDeletion(await this.valueOf(source))) {
+          tally.terminating = (tally.terminating ?? 0) + 1;
+          continue;
+        }
         tally.keys += 1;
         if (isLeased(difference)) tally.leased += 1;
         if (tally.sample.length >= limit) continue;

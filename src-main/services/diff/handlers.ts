@@ -54,7 +54,13 @@ export function diffHandlers(
         comparison(input).page(input.filter, input.page, input.omitsLoneHeadings),
       'diff.values': (input) => comparison(input).values(input.index),
       'diff.preview': (input, { signal }) =>
-        comparison(input).preview(input.selection, input.limit, signal, input.to),
+        comparison(input).preview(
+          input.selection,
+          input.limit,
+          signal,
+          input.to,
+          input.skipsTerminating,
+        ),
     },
     streams: {
       'diff.compare': {

@@ -1,6 +1,7 @@
 /** Plans the writes that revert one revision. The plan reads fixed revisions, so the run repeats the preview. */
 
 import { createHash } from 'node:crypto';
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import type { RevertCheck } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
@@ -43,7 +44,15 @@ export async function* checkRevert(
   const [{ key: readableKey }] = await listedRanges(source, input.filter);
   const { revision: checkedAt } = await locate(source.etcd, readableKey, signal);
   if (checkedAt < input.revision) throw previousUnknown(input.revision);
-  const counts = { restores: 0, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
+  const counts = {
+    restores: 0,
+    deletes: 0,
+    skipped: 0,
+    same: 0,
+    leased: 0,
+    terminating: 0,
+    uncertain: 0,
+  };
   const sample: RevertCheck['sample'] = [];
   const hash = createHash('sha256');
   const revert = { ...input, checkedAt };
@@ -59,7 +68,7 @@ export async function* checkRevert(
   for await (const versions of readVersions(source, revert, keys, signal)) {
     if (checked % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
     checked += 1;
-    const change = inverseOf(versions, checkedAt);
+    const change = inverseOf(versions, revert);
     if (typeof change === 'string') {
       counts[change] += 1;
       continue;
@@ -86,7 +95,7 @@ export async function* revertChanges(
   const hash = createHash('sha256');
   const keys = previewed.take(input) ?? (await changedKeys(source, input));
   for await (const versions of readVersions(source, input, keys)) {
-    const change = inverseOf(versions, input.checkedAt);
+    const change = inverseOf(versions, input);
     if (typeof change === 'string' || (isLeased(versions) && !input.includesLeased)) continue;
     hash.update(encodeRecord(change));
     yield change;
@@ -99,12 +108,13 @@ export async function* revertChanges(
 /** Values are compared instead of revisions, so that the changes to a key can be reverted one after the other. */
 function inverseOf(
   { before, after, present, restoresLease }: Versions,
-  checkedAt: number,
-): BulkChange | 'same' | 'skipped' {
+  { checkedAt, skipsTerminating }: Revert,
+): BulkChange | 'same' | 'skipped' | 'terminating' {
   const hasPreviousValue = isSameValue(present, before);
   if (!hasPreviousValue && !isSameValue(present, after)) return 'skipped';
   if (hasPreviousValue && !restoresLease) return 'same';
   if (before !== null) {
+    if (skipsTerminating && isMarkedForDeletion(before.value)) return 'terminating';
     if (restoresLease) return copyChange(before, present, checkedAt, { keepsLeases: false });
     const { key, value } = before;
     return copyChange({ key, value }, present, checkedAt, { keepsLeases: true });

@@ -21,13 +21,16 @@ export async function containerDeletion(
 ): Promise<ContainerDeletion | null> {
   const unmarked = await beforeMark(reader, key, now).catch(nullIfCompacted);
   if (unmarked !== now) return { key, before: unmarked, end: now, isRecreated: false };
-  const end = deletions.get(nameOf(key))?.revision;
-  if (end === undefined) return null;
+  const replayed = deletions.get(nameOf(key))?.revision;
+  const end =
+    replayed ?? (reader.isHistoryPartial ? await reader.findLastDeletion(key, now) : null);
+  if (end === null) return null;
   const before = await beforeMark(reader, key, end - 1).catch(nullIfCompacted);
   return { key, before, end, isRecreated: (await reader.get(key, now)) !== null };
 }
 
-async function beforeMark(reader: StoreReader, key: Buffer, from: number): Promise<number> {
+/** Returns the last revision up to `from` at which the key is not marked for deletion. Throws Compacted. */
+export async function beforeMark(reader: StoreReader, key: Buffer, from: number): Promise<number> {
   for (let revision = from; ; ) {
     const version = await reader.get(key, revision);
     if (!version?.object || !objectAt(version.object, 'metadata').deletionTimestamp)

@@ -7,12 +7,12 @@ import { type OpenCopy, replayPolicy } from '../keys/revisions/replay-policy.ts'
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
-import type { Decrypter } from './read-object.ts';
+import type { KeyHolder } from './read-object.ts';
 import type { StoreFinder, StoreSource } from './store-finder.ts';
 
 interface StoreCluster extends StoreSource {
   readonly kubernetes: StoreFinder;
-  readonly values: Decrypter;
+  readonly values: KeyHolder;
   readonly description: ConnectionType;
   readonly times: { clock: Clock };
   readonly storage: { openCopy: OpenCopy };
@@ -61,14 +61,20 @@ async function* exportManifests(
   input: StreamParsed<'kubernetesStore.manifests'>,
   signal: AbortSignal,
 ): AsyncGenerator<ManifestItem, undefined> {
-  const { scope, revision = 0, deleted, encryptionConfig } = input;
-  const [{ ManifestExport }, { select }, { StoreReader }, { decrypterOf, objectReader }] =
-    await Promise.all([
-      import('./manifests.ts'),
-      import('./select-scope.ts'),
-      import('./store-reader.ts'),
-      import('./read-object.ts'),
-    ]);
+  const { scope, revision = 0, deleted, withContents, encryptionConfig } = input;
+  const [
+    { ManifestExport },
+    { select },
+    { selectContents },
+    { StoreReader },
+    { decrypterOf, objectReader },
+  ] = await Promise.all([
+    import('./manifests.ts'),
+    import('./select-scope.ts'),
+    import('./select-contents.ts'),
+    import('./store-reader.ts'),
+    import('./read-object.ts'),
+  ]);
   const { etcd, access, kubernetes, times, values } = cluster;
   const decrypter = encryptionConfig === undefined ? values : decrypterOf(encryptionConfig);
   const readObject = await objectReader(decrypter);
@@ -82,10 +88,22 @@ async function* exportManifests(
     policy: replayPolicy(input),
   });
   const stores = (kubernetes.store ?? (await kubernetes.find()))?.prefixes ?? [];
-  const selection = await select(reader, stores, { scope, revision, deleted });
+  const isLive = can(cluster.description, 'live');
+  const skipsExpensive = input.ifExpensive === 'skip';
+  const selected = await select(reader, stores, {
+    scope,
+    revision,
+    deleted,
+    withContents,
+    skipsExpensive,
+  });
+  const selection =
+    withContents && scope.kind === 'keys'
+      ? await selectContents(reader, selected, isLive)
+      : selected;
   const options = {
     ...input,
-    isLive: can(cluster.description, 'live'),
+    isLive,
     isDamaged: isUnreliable(cluster.monitor.summary().snapshot),
     hasRevision: revision > 0,
   };

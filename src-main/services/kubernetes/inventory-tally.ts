@@ -6,8 +6,16 @@ import type {
   UndecodedObject,
 } from '#contract/kubernetes/inventory.ts';
 import type { RetainedVersion, ScanBounds, VersionCollector } from '../storage/retained-version.ts';
+import { objectAt } from './clean-object.ts';
+import { EncryptionTally } from './encryption-tally.ts';
 import { HistoryClock } from './history-clock.ts';
-import { BUILT_IN_KINDS, parsePath } from './object-keys.ts';
+import {
+  BUILT_IN_KINDS,
+  DEFINITIONS,
+  folderOfDefinition,
+  isCustom,
+  parsePath,
+} from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
 
 export const MAX_LISTED = 100;
@@ -16,6 +24,15 @@ const MAX_CELLS = 30_000;
 const MAX_RESOURCES = 5_000;
 /** The number of objects whose history is tracked. At the limit, the half with the fewest writes is dropped. */
 const MAX_TRACKED = 100_000;
+/** The first three keep the API server from listing a kind, and encryption is no problem at all. */
+const SEVERITY: readonly UndecodedObject['reason'][] = [
+  'damaged',
+  'notKubernetes',
+  'undecryptable',
+  'unknownKind',
+  'unknownField',
+  'encrypted',
+];
 
 type Tracked = Omit<InventoryObject, 'key'>;
 
@@ -32,8 +49,12 @@ export class InventoryTally implements VersionCollector {
   #largest: InventoryObject[] = [];
   /** Objects up to this size cannot be among the largest. */
   #smallBytes = 0;
-  readonly #undecoded: UndecodedObject[] = [];
+  #undecoded: UndecodedObject[] = [];
   #undecodedCount = 0;
+  #encryptedCount = 0;
+  readonly #encryption = new EncryptionTally();
+  /** The folders of the custom resources that have a definition, and the groups that another API server serves. */
+  readonly #served = new Set<string>();
 
   constructor(store: string, bounds: ScanBounds, readObject: ReadObject) {
     this.#storeBytes = Buffer.byteLength(store);
@@ -62,10 +83,23 @@ export class InventoryTally implements VersionCollector {
     const { decoded, problem } = this.#readObject(key, value);
     if (decoded !== null) this.#clock.add(revision, decoded.object);
     if (decoded !== null && needsKind) this.#kinds.set(cell.resource, decoded.kind);
-    if (problem === null || !isCurrent) return;
-    if (this.#undecodedCount++ < MAX_LISTED) {
-      this.#undecoded.push({ key: Uint8Array.from(key), ...problem });
-    }
+    if (!isCurrent) return;
+    this.#encryption.add(key, value, cell.resource === 'secrets');
+    if (path?.resource === DEFINITIONS) this.#served.add(folderOfDefinition(path.name));
+    const spec = decoded?.kind === 'APIService' ? objectAt(decoded.object, 'spec') : {};
+    if (spec.service) this.#served.add(String(spec.group));
+    if (problem !== null) this.#addProblem({ key: Uint8Array.from(key), ...problem });
+  }
+
+  #addProblem(object: UndecodedObject): void {
+    this.#undecodedCount += 1;
+    if (object.reason === 'encrypted') this.#encryptedCount += 1;
+    if (this.#undecoded.push(object) >= 2 * MAX_LISTED) this.#undecoded = worstOf(this.#undecoded);
+  }
+
+  #lacksDefinition(resource: string): boolean {
+    const [group = ''] = resource.split('/');
+    return isCustom(resource) && !this.#served.has(resource) && !this.#served.has(group);
   }
 
   report(): Omit<Inventory, 'isRestricted'> {
@@ -83,8 +117,11 @@ export class InventoryTally implements VersionCollector {
         key: Buffer.from(name, 'latin1'),
         ...totals,
       })),
-      undecoded: this.#undecoded,
+      undecoded: worstOf(this.#undecoded),
       undecodedCount: this.#undecodedCount,
+      encryptedCount: this.#encryptedCount,
+      encryption: this.#encryption.report(),
+      withoutDefinition: [...this.#kinds.keys()].filter((one) => this.#lacksDefinition(one)),
       historyMs: this.#clock.spanMs(),
       revision: this.#bounds.revision,
     };
@@ -139,6 +176,10 @@ export class InventoryTally implements VersionCollector {
 
 export function topBy<T>(items: readonly T[], rank: (item: T) => number, limit: number): T[] {
   return items.toSorted((a, b) => rank(b) - rank(a)).slice(0, limit);
+}
+
+export function worstOf(objects: readonly UndecodedObject[]): UndecodedObject[] {
+  return topBy(objects, ({ reason }) => -SEVERITY.indexOf(reason), MAX_LISTED);
 }
 
 function noTotals(): ObjectTotals {

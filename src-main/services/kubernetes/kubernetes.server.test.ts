@@ -6,7 +6,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, 
 import { parseAllDocuments } from 'yaml';
 import { prefixEnd } from '#base/bytes.ts';
 import { systemClock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
 import { until } from '#base/testing/wait.ts';
+import type { StreamInput } from '#contract/streams.ts';
 import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
@@ -33,6 +35,10 @@ import { fillStore, storedValue } from './testing/fill-store.ts';
 
 const SECRET = '/registry/secrets/shop/db';
 const SETTINGS = '/registry/configmaps/shop/settings';
+const DEFINITION = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
+const WIDGET = '/registry/example.com/widgets/shop/w';
+/** An object outside any namespace, by which the store is recognised. */
+const NODE = storedObjects().find(({ key }) => key.includes('/minions/')) ?? { key: '', value: '' };
 const AES_KEY = Buffer.alloc(32, 7);
 
 function encrypted(value: Buffer): Buffer {
@@ -75,6 +81,29 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       '--data-dir',
       join(dir, 'cli'),
     ]);
+  const putObject = async (key: string, kind: string, fields = {}) => {
+    const metadata = { name: key.split('/').at(-1), ...fields };
+    return (
+      (await put(key, JSON.stringify({ apiVersion: 'example.com/v1', kind, metadata }))).header
+        ?.revision ?? 0
+    );
+  };
+  const connect = async () => {
+    const { id } = await client.call('clusters.addRemote', {
+      name: 'own',
+      endpoints: [member.clientUrl],
+    });
+    onTestFinished(
+      async () => void (await client.call('clusters.remove', { clusterId: id, deleteData: false })),
+    );
+    return id;
+  };
+  const reportOf = async (input: StreamInput<'kubernetesStore.manifests'>) => {
+    const { items, ends } = client.open('kubernetesStore.manifests', input);
+    await until('the export ends', () => ends.length > 0 || undefined);
+    const last = items.at(-1);
+    return last?.kind === 'done' ? last.report : ends[0];
+  };
   const inventoryOf = async (clusterId: string) => {
     const { items, ends } = client.open('kubernetesStore.inventory', {
       clusterId,
@@ -260,6 +289,89 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect(stderr).toContain('(before the deletion)');
     expect(code).toBe(1);
   });
+
+  it('lists a damaged object before many encrypted ones, and counts those by key', async () => {
+    await inParallel([...Array(250).keys()], 16, async (i) => {
+      await put(`${SECRET}${i}`, `k8s:enc:aescbc:v1:${i < 25 ? 'old' : 'new'}:x`);
+    });
+    await put(SECRET, storedValue(SECRET));
+    await put(SETTINGS, truncated(storedValue(SETTINGS)));
+    await putObject(DEFINITION, 'CustomResourceDefinition');
+    await putObject(WIDGET, 'Widget');
+    await putObject('/registry/example.com/orphans/shop/o', 'Orphan');
+    const inventory = await inventoryOf(await connect());
+    expect(inventory.undecoded[0]?.reason).toBe('damaged');
+    expect(
+      inventory.encryption.map(({ keyName, secrets, keys }) => [keyName, secrets, keys.length]),
+    ).toEqual([
+      ['', 1, 1],
+      ['new', 225, 225],
+      ['old', 25, 25],
+    ]);
+    expect(inventory.withoutDefinition).toEqual(['example.com/orphans']);
+  });
+
+  it.each([
+    ['Namespace', '/registry/namespaces/shop', ['-n', 'shop']],
+    ['CustomResourceDefinition', DEFINITION, ['--kind', 'widgets.example.com']],
+  ])(
+    'recovers a deleted %s with its contents, without a replay',
+    async (kind, container, scope) => {
+      await put(NODE.key, NODE.value);
+      const created = await putObject(container, kind);
+      await putObject(`${WIDGET}1`, 'Widget');
+      const intact = await putObject(`${WIDGET}2`, 'Widget');
+      await putObject(container, kind, { deletionTimestamp: '2026-01-01T00:00:00Z' });
+      for (const key of [`${WIDGET}1`, `${WIDGET}2`, container]) await remove(key);
+      const amid = intact + 2;
+      const search = vi
+        .spyOn(replay, 'replayDeletions')
+        .mockRejectedValue(new CodedError('Expensive', 'too large'));
+      onTestFinished(() => search.mockRestore());
+
+      const clusterId = await connect();
+      for (const [key, revision] of [
+        [container, created],
+        [container, amid],
+        [`${WIDGET}2`, amid],
+      ] as const) {
+        const listed = { kind: 'keys' as const, keys: [{ key: Buffer.from(key), revision }] };
+        const report = await reportOf({ clusterId, scope: listed, withContents: true });
+        expect(report, `${key} at ${revision}`).toMatchObject({
+          objects: 3,
+          revision: intact,
+          isComplete: true,
+        });
+      }
+      const found = await keys('manifests', ...scope);
+      expect([found.code, namesIn(found.stdout).slice(-2)], found.stderr).toEqual([
+        0,
+        ['Widget w1', 'Widget w2'],
+      ]);
+      const partial = await keys('manifests', ...scope, '--rev', `${amid}`);
+      expect(partial).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining(`Add --rev ${intact} `),
+      });
+
+      const filter = { prefix: Buffer.from(container), isKey: true, onlyDeletions: false };
+      const revert = {
+        clusterId,
+        filter,
+        revision: amid + 2,
+        includesLeased: false,
+        skipsTerminating: true,
+      };
+      const { items, ends } = client.open('history.revertCheck', revert);
+      await until('the check ends', () => ends.length > 0 || undefined);
+      expect(items.at(-1)).toMatchObject({ restores: 0, terminating: 1 });
+      const restored = await keys('restore', container, '--rev', `${amid}`);
+      expect(restored).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('marked for deletion'),
+      });
+    },
+  );
 
   it('exports an encrypted, deleted Secret only with consent and the configuration', async () => {
     await fillStore(etcd);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import { touchedPrefix } from '#common/kubernetes/store.ts';
 import { spansWith } from '#common/users/spans.ts';
 import { CASE_PREFIX, SPAN_CASES } from '#common/users/testing/span-cases.ts';
@@ -203,4 +204,9 @@ it('keeps exact totals and the most rewritten object beyond its memory limits', 
   expect(cells.length).toBeLessThan(31_000);
   expect(cells.reduce((sum, { writes }) => sum + writes, 0)).toBe(101_003);
   expect(mostRewritten[0]).toMatchObject({ key: Buffer.from('/r/leases/a/hot'), writes: 3 });
+});
+
+it('recognises the mark for deletion in the stored bytes of only the object that has it', () => {
+  const marked = storedObjects().filter(({ value }) => isMarkedForDeletion(value));
+  expect(marked.map(({ key }) => key)).toEqual(['/registry/pods/shop/dying']);
 });

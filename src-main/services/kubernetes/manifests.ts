@@ -76,7 +76,7 @@ export class ManifestExport {
 
   /** Throws NotFound if the selection is empty. */
   async *run(): AsyncGenerator<ManifestItem, undefined> {
-    const { parts, revision, isBeforeDeletion, earlierRevision } = this.#selection;
+    const { parts, revision, isBeforeDeletion, earlierRevision, containers } = this.#selection;
     if (this.#reader.isRestricted) this.#notes.add('skippedDenied');
     if (this.#reader.isHistoryPartial) this.#notes.add('skippedHistory');
     if (this.#options.isDamaged) this.#notes.add('skippedDamaged');
@@ -98,7 +98,15 @@ export class ManifestExport {
     const isComplete = !notes.some(({ id }) => LOSSES.includes(id));
     yield {
       kind: 'done',
-      report: { objects, revision, isBeforeDeletion, earlierRevision, isComplete, notes },
+      report: {
+        objects,
+        revision,
+        isBeforeDeletion,
+        earlierRevision,
+        isComplete,
+        notes,
+        ...(containers.length > 0 && { containers }),
+      },
     };
   }
 

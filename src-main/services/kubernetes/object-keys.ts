@@ -88,6 +88,11 @@ export function qualifiedName(resource: string): string {
   return resource.split('/').reverse().join('.');
 }
 
+/** The reverse of `qualifiedName`. */
+export function folderOfDefinition(name: string): string {
+  return name.replace(/^([^./]+)\.([^/]+)$/, '$2/$1');
+}
+
 export function pluralOf(kind: string): string {
   return kind
     .toLowerCase()

@@ -16,6 +16,8 @@ export interface Decrypter {
   decrypt(item: { key: Uint8Array; value: Uint8Array }): Uint8Array | null;
 }
 
+export type KeyHolder = Decrypter & Pick<ValueDecoder, 'settings'>;
+
 /** Returns a function that decrypts and decodes a stored value. */
 export async function objectReader(values: Decrypter): Promise<ReadObject> {
   const codec = await loadCodec();

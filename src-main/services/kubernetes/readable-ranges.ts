@@ -23,7 +23,10 @@ export function only(key: Buffer): KeyRange {
   return { key, end: successor(key) };
 }
 
-export function hasCode(error: unknown, code: 'PermissionDenied' | 'Compacted'): boolean {
+export function hasCode(
+  error: unknown,
+  code: 'PermissionDenied' | 'Compacted' | 'Expensive',
+): boolean {
   return error instanceof CodedError && error.code === code;
 }
 

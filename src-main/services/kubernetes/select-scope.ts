@@ -1,14 +1,16 @@
 /** Resolves the scope of an export to keys and revisions, and accounts for the deleted objects in it. */
 import type { KeyRange } from '#base/bytes.ts';
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { failure } from '../shared/errors.ts';
 import { isFinished } from './clean-object.ts';
-import { type ContainerDeletion, containerDeletion } from './container-deletion.ts';
+import { beforeMark, type ContainerDeletion, containerDeletion } from './container-deletion.ts';
 import { foreignObjects } from './foreign-objects.ts';
 import { hasKnownController, isGenerated } from './generated.ts';
 import {
   definitionKey,
+  folderOfDefinition,
   INTERNAL_RESOURCES,
   isCustom,
   keyOf,
@@ -17,17 +19,21 @@ import {
   pathIn,
   withCompanion,
 } from './object-keys.ts';
-import { below, intersect, only } from './readable-ranges.ts';
+import { below, hasCode, intersect, only } from './readable-ranges.ts';
 import { resolveResource, type Sample } from './resource-names.ts';
 import { selectKeys } from './select-keys.ts';
 import { type Folder, Selection } from './selection.ts';
-import type { Deletions, StoreReader } from './store-reader.ts';
+import { type Deletions, nullIfCompacted, type StoreReader } from './store-reader.ts';
 
 interface Request {
   scope: ManifestScope;
   /** 0 if the user gave none. */
   revision: number;
   deleted: boolean;
+  /** Exports the current objects even if searching for deleted ones would be expensive. */
+  skipsExpensive?: boolean;
+  /** Adds a deleted definition to its objects. */
+  withContents?: boolean | undefined;
 }
 
 interface Filter extends Omit<Request, 'scope'> {
@@ -42,7 +48,7 @@ interface Filter extends Omit<Request, 'scope'> {
 export async function select(
   reader: StoreReader,
   known: readonly string[],
-  { scope, revision, deleted }: Request,
+  { scope, ...request }: Request,
 ): Promise<Selection> {
   const named = scope.kind === 'objects' ? scope.store?.replace(/\/?$/, '/') : undefined;
   const chosen = named === undefined ? known : [named];
@@ -50,14 +56,14 @@ export async function select(
     throw failure('NotFound', kubernetesMessage('noStore'), kubernetesMessage('noStoreHint'));
   }
   const stores = [...new Set(chosen.flatMap(withCompanion))];
-  if (scope.kind === 'keys') return selectKeys(reader, stores, scope.keys, revision);
+  if (scope.kind === 'keys') return selectKeys(reader, stores, scope.keys, request.revision);
   if (scope.kind === 'objects' && chosen.length > 1) {
     const message = kubernetesMessage('severalStores', { prefixes: chosen.join(', ') });
     throw failure('InvalidArgument', message, kubernetesMessage('severalStoresHint'));
   }
   const range = below(scope.kind === 'prefix' ? scope.prefix : '');
   if (scope.kind === 'prefix' && scope.rangeEnd) range.end = Buffer.from(scope.rangeEnd);
-  const filter: Filter = { ...scope, stores, range, revision, deleted };
+  const filter: Filter = { ...scope, ...request, stores, range };
   const selection = await new ScopeSelector(reader, filter).select();
   const { namespace, resource } = filter;
   if (resource !== undefined) return selection;
@@ -76,6 +82,8 @@ class ScopeSelector {
   readonly #readable: { store: string; range: KeyRange }[] = [];
   /** The folders that the filter's resource stands for, or null for all. */
   #resources: string[] | null = null;
+  /** The error of a replay that was refused as expensive. It is thrown only if the export needs that replay. */
+  #refusal: unknown = null;
 
   constructor(reader: StoreReader, filter: Filter) {
     this.#reader = reader;
@@ -87,10 +95,13 @@ class ScopeSelector {
     const ranges = await this.#findReadable();
     if (ranges[0] === undefined) return new Selection(revision);
     const now = revision || (await this.#reader.currentRevision(ranges[0].key));
-    const deletions = await this.#reader.deletions(revision === 0 || deleted ? ranges : [], now);
+    const deletions = await this.#findDeletions(revision === 0 || deleted ? ranges : [], now);
     const past = this.#lastVersions(deletions);
     const current = await this.#samples(now);
-    await this.#resolve([...past, ...current], now);
+    await this.#resolve(
+      [...past, ...current, ...(await this.#samplesBeforeDeletion(deletions, now))],
+      now,
+    );
     const containers = revision === 0 ? await this.#containers(deletions, now) : [];
     const at = Math.min(
       now,
@@ -102,6 +113,9 @@ class ScopeSelector {
     for (const folder of at === now ? current : await this.#samples(at)) {
       for (const range of this.#rangesOf(folder)) selection.addRange(folder, range);
     }
+    if (revision > 0 && !deleted) await this.#noteTerminating(selection);
+    if (this.#refusal !== null) await this.#continueWithoutReplay(selection, containers);
+    if (this.#filter.withContents) this.#addDeletedDefinition(selection, containers);
     const missing = await this.#missingAt(at, past);
     if (missing.length > 0 && (await this.#isEmpty(selection))) {
       const onlyDeleted = new Selection(0);
@@ -118,6 +132,83 @@ class ScopeSelector {
       selection.notes.add('skippedDeleted', one.key.toString(), `last at revision ${one.revision}`);
     }
     return selection;
+  }
+
+  async #findDeletions(ranges: readonly KeyRange[], now: number): Promise<Deletions> {
+    try {
+      return await this.#reader.deletions(ranges, now);
+    } catch (error) {
+      if (!hasCode(error, 'Expensive') || this.#filter.deleted) throw error;
+      this.#refusal = error;
+      this.#reader.isHistoryPartial = true;
+      return new Map();
+    }
+  }
+
+  /** The state before a container's deletion is complete without a replay. Any other may lack deleted objects. */
+  async #continueWithoutReplay(
+    selection: Selection,
+    containers: readonly ContainerDeletion[],
+  ): Promise<void> {
+    const { isBeforeDeletion } = selection;
+    if (!(isBeforeDeletion || this.#filter.skipsExpensive) || (await this.#isEmpty(selection)))
+      throw this.#refusal;
+    this.#reader.isHistoryPartial = !isBeforeDeletion;
+    if (containers.some(({ isRecreated }) => isRecreated)) selection.notes.add('skippedUnsearched');
+  }
+
+  /** Without a replay, a kind whose objects are all gone is known only from before the deletion of their container. */
+  async #samplesBeforeDeletion(deletions: Deletions, now: number): Promise<Sample[]> {
+    const { resource } = this.#filter;
+    if (this.#refusal === null || resource === undefined) return [];
+    for (const key of Object.values(this.#containerKeys([folderOfDefinition(resource)]))) {
+      const deletion = key && (await containerDeletion(this.#reader, key, deletions, now));
+      if (deletion?.before) return this.#samples(deletion.before);
+    }
+    return [];
+  }
+
+  #addDeletedDefinition(selection: Selection, containers: readonly ContainerDeletion[]): void {
+    const { definition } = this.#containerKeys();
+    const deletion = containers.find(({ key }) => definition?.equals(key));
+    if (!deletion?.before || deletion.isRecreated) return;
+    selection.addDefinition(
+      { store: this.#filter.stores[0] ?? '', revision: deletion.before },
+      deletion.key,
+    );
+  }
+
+  /** Notes each container in the scope whose deletion has begun at the chosen revision. */
+  async #noteTerminating(selection: Selection): Promise<void> {
+    if (this.#filter.name !== undefined) return;
+    const { revision } = selection;
+    const named = Object.values(this.#containerKeys()).filter((key) => key !== null);
+    for (const key of named.length > 0 ? named : await this.#findMarkedNamespaces(selection)) {
+      const before = await beforeMark(this.#reader, key, revision).catch(nullIfCompacted);
+      // A namespace can be stuck for months, which must not fail the export of all others.
+      if (before !== revision && (before !== null || named.length > 0))
+        selection.noteTerminating(key, before);
+    }
+  }
+
+  /** Returns the namespaces that are marked for deletion, and could have objects in the filter's range. */
+  async #findMarkedNamespaces({ revision, parts }: Selection): Promise<Buffer[]> {
+    const folder = namespaceKey(this.#filter.stores[0] ?? '', '');
+    const isInScope = (namespace: string): boolean =>
+      parts.some(
+        ({ store, resource }) =>
+          intersect(this.#filter.range, below(keyOf(store, { resource, namespace, name: '' })))
+            .length > 0,
+      );
+    const marked: Buffer[] = [];
+    for (const range of await this.#reader.readableOutside(below(folder))) {
+      for await (const rows of this.#reader.pages(range, revision, false)) {
+        marked.push(
+          ...rows.filter(({ value }) => isMarkedForDeletion(value)).map(({ key }) => key),
+        );
+      }
+    }
+    return marked.filter((key) => isInScope(key.toString('utf8', folder.length)));
   }
 
   #addDeleted(selection: Selection, versions: readonly Sample[]): Selection {
@@ -163,28 +254,36 @@ class ScopeSelector {
       const found = await resolveResource(this.#reader, name, onePerResource(samples));
       if (found.length === 0) {
         const message = kubernetesMessage('noResource', { name, revision });
-        throw failure('NotFound', message, kubernetesMessage('noResourceHint'));
+        throw this.#refusal ?? failure('NotFound', message, kubernetesMessage('noResourceHint'));
       }
       this.#resources = [...(this.#resources ?? []), ...found];
     }
   }
 
-  /** Returns the deletions of the selected namespace, and of the definition of the only selected resource. */
-  async #containers(deletions: Deletions, now: number): Promise<ContainerDeletion[]> {
+  /** Returns the keys of the selected namespace, and of the definition of the only selected resource. */
+  #containerKeys(resources = this.#resources): Record<'namespace' | 'definition', Buffer | null> {
     const {
       stores: [store = ''],
-      namespace: name,
+      namespace,
     } = this.#filter;
-    const find = (key: Buffer) => containerDeletion(this.#reader, key, deletions, now);
-    const namespace = name === undefined ? null : await find(namespaceKey(store, name));
+    const [resource = '', ...others] = resources ?? [];
+    return {
+      namespace: namespace === undefined ? null : namespaceKey(store, namespace),
+      definition: isCustom(resource) && others.length === 0 ? definitionKey(store, resource) : null,
+    };
+  }
+
+  async #containers(deletions: Deletions, now: number): Promise<ContainerDeletion[]> {
+    const { namespace: name } = this.#filter;
+    const keys = this.#containerKeys();
+    const find = (key: Buffer | null) =>
+      key && containerDeletion(this.#reader, key, deletions, now);
+    const namespace = await find(keys.namespace);
     if (name !== undefined && namespace?.before === null && !namespace.isRecreated) {
       const message = kubernetesMessage('deletionCompacted', { name });
       throw failure('Compacted', message, kubernetesMessage('deletionCompactedHint'));
     }
-    const [resource = '', ...others] = this.#resources ?? [];
-    const definition =
-      isCustom(resource) && others.length === 0 ? await find(definitionKey(store, resource)) : null;
-    return [namespace, definition].filter((one) => one !== null);
+    return [namespace, await find(keys.definition)].filter((one) => one !== null);
   }
 
   /** Returns the readable ranges of a resource that the filter selects. */

@@ -1,6 +1,7 @@
 import type { KeyRange } from '#base/bytes.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { ManifestNotes } from './manifest-notes.ts';
+import { DEFINITIONS } from './object-keys.ts';
 import { intersect, only } from './readable-ranges.ts';
 
 /** One resource of a store at one revision. */
@@ -19,12 +20,15 @@ export class Selection {
   isBeforeDeletion = false;
   /** See ManifestReport. */
   earlierRevision: number | undefined;
-  readonly notes = new ManifestNotes();
+  /** The names of the namespaces and definitions whose contents were added to listed keys. */
+  readonly containers: string[] = [];
+  readonly notes: ManifestNotes;
   readonly #ranges: (Folder & { range: KeyRange })[] = [];
   readonly #lists = new Map<string, Folder & { keys: Buffer[] }>();
   readonly #revisions = new Map<string, number>();
 
-  constructor(revision: number) {
+  constructor(revision: number, notes = new ManifestNotes()) {
+    this.notes = notes;
     this.revision = revision;
   }
 
@@ -43,6 +47,30 @@ export class Selection {
     part.keys.push(key);
     this.#revisions.set(nameOf(key), revision);
     this.revision = Math.max(this.revision, revision);
+  }
+
+  addDefinition({ store, revision }: Omit<Folder, 'resource'>, key: Buffer): void {
+    this.addKey({ store, revision, resource: DEFINITIONS }, key);
+    this.notes.add('addedDefinition', key.toString().split('/').at(-1));
+  }
+
+  /** Adds the ranges and the notes of another selection. */
+  addAll(other: Selection): void {
+    this.#ranges.push(...other.#ranges);
+    this.revision = Math.max(this.revision, other.revision);
+    for (const { id, objects } of other.notes.report()) {
+      for (const label of objects) this.notes.add(id, label);
+    }
+  }
+
+  /** Marks the export as incomplete, because it is read amid the deletion of a container. */
+  noteTerminating(key: Buffer, before: number | null): void {
+    this.notes.add(
+      'skippedTerminating',
+      key.toString(),
+      before === null ? '' : `intact at revision ${before}`,
+    );
+    if (before !== null) this.earlierRevision = Math.min(before, this.earlierRevision ?? before);
   }
 
   /** Returns the revision at which a key is read, or undefined if the key is not selected. */

@@ -5,17 +5,22 @@ import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { scanPages } from '../keys/paged-scan.ts';
+import { findDeletions } from '../keys/revisions/deletion-revisions.ts';
 import { replayDeletions } from '../keys/revisions/deletion-search.ts';
 import { historyBounds } from '../keys/revisions/history-bounds.ts';
+import { KeyListing } from '../keys/revisions/key-listing.ts';
 import type { ReplayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { KeyReader } from '../keys/stale-reads.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { pathIn } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
-import { hasCode, readableRanges, type UserAccess } from './readable-ranges.ts';
+import { hasCode, only, readableRanges, type UserAccess } from './readable-ranges.ts';
 
 /** etcd counts the rest of the store for every request, so small resources share a request. */
 const RESOURCE_ROWS = 2_000;
+/** A search without a replay reads a key at this many evenly spaced revisions, and more densely near the newest. */
+const SAMPLES = 128;
+const CONCURRENT_SAMPLES = 16;
 
 export interface StoreAccess {
   etcd: EtcdConnection;
@@ -137,6 +142,41 @@ export class StoreReader {
       if (!more || kvs.length === 0) break;
     }
     return found;
+  }
+
+  /** Returns when the key that existed at `revision` was deleted, by bisection, or null if it still exists at `now`. */
+  async findDeletionAfter(key: Buffer, revision: number, now: number): Promise<number | null> {
+    const [old, current] = await Promise.all([this.get(key, revision), this.get(key, now)]);
+    if (old === null || old.row.createRevision === current?.row.createRevision) return null;
+    const listing = new KeyListing(this.#access.etcd, [only(key)], this.#access.signal);
+    const placed = { ...old.row, name: nameOf(key), position: 0 };
+    const { value } = await findDeletions(listing, [placed], { after: revision, upTo: now }).next();
+    return value?.[0]?.revision ?? null;
+  }
+
+  /** Finds a key's last deletion without a replay. Null is no proof: the key may have lived between two samples. */
+  async findLastDeletion(key: Buffer, now: number): Promise<number | null> {
+    try {
+      const upTo = ((await this.get(key, now))?.row.createRevision ?? now) - 1;
+      const span = upTo - Math.max(1, await this.compactRevision(key));
+      const distances = Array.from({ length: span < 0 ? 0 : SAMPLES + 1 }, (_, i) => [
+        (span * i) / SAMPLES,
+        span ** (i / SAMPLES),
+      ]);
+      const revisions = [
+        ...new Set(distances.flat().map((distance) => upTo - Math.min(span, Math.round(distance)))),
+      ].sort((a, b) => b - a);
+      while (revisions.length > 0) {
+        const batch = revisions.splice(0, CONCURRENT_SAMPLES);
+        const versions = await Promise.all(batch.map((revision) => this.get(key, revision)));
+        const seenAt = batch.find((_, i) => versions[i] !== null);
+        if (seenAt !== undefined) return await this.findDeletionAfter(key, seenAt, now);
+      }
+    } catch (error) {
+      // The history is already reported as partly searched.
+      if (this.#access.signal.aborted || !(error instanceof CodedError)) throw error;
+    }
+    return null;
   }
 
   /** Returns the retained deletions in readable ranges, up to a revision. Throws Expensive. */

@@ -4,6 +4,7 @@ import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
+import { isCompactedByKubernetes } from './kubernetes-compaction.ts';
 import { planReclaim, reclaim } from './reclaim.ts';
 import { openSnapshot, sizeOfSnapshotItem } from './snapshot-download.ts';
 import { scanSpace } from './space-scan.ts';
@@ -25,8 +26,13 @@ export function storageHandlers(
       'storage.setAutoCompaction': (input) => done(cluster(input).storage.setAutoCompaction(input)),
       'storage.raiseQuota': (input) => done(cluster(input).storage.raiseQuota(input.quotaBytes)),
       'storage.disarm': (input, { signal }) => cluster(input).storage.disarm(input, signal),
-      'storage.reclaimPlan': (input) =>
-        planReclaim(cluster(input).storage, input.requiresAll, input.acceptsDenial),
+      'storage.reclaimPlan': async (input) => {
+        const { storage, etcd } = cluster(input);
+        const plan = await planReclaim(storage, input.requiresAll, input.acceptsDenial);
+        const isCompacted =
+          plan.denial === undefined && (await isCompactedByKubernetes(etcd, plan.compactRevision));
+        return isCompacted ? { ...plan, isCompactedByKubernetes: true } : plan;
+      },
       'storage.compactionEffect': (input, context) =>
         compactionEffect(cluster(input).etcd, cluster(input).storage, input, context),
       'storage.timeline': (input) => cluster(input).revisionTimes.timeline(input.sinceStart),

@@ -1,5 +1,6 @@
 /** The dialogs that write keys or their decoding settings. */
 import { ContractCallError } from '#api/client.ts';
+import EncryptionDialog from '#components/kubernetes/EncryptionDialog.svelte';
 import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import type { StreamName } from '#contract/streams.ts';
@@ -20,7 +21,6 @@ import DeleteDialog from '#views/keys/DeleteDialog.svelte';
 import { DeletePlan } from '#views/keys/delete-plan.svelte.ts';
 import { Editor } from '#views/keys/detail/drafts/editor.svelte.ts';
 import { Preferences } from '#views/keys/detail/preferences.svelte.ts';
-import EncryptionDialog from '#views/keys/detail/schemas/EncryptionDialog.svelte';
 import SchemasDialog from '#views/keys/detail/schemas/SchemasDialog.svelte';
 import type { KeysModel } from '#views/keys/keys-model.svelte.ts';
 import RestoreKeyDialog from '#views/keys/past/RestoreDialog.svelte';
@@ -161,7 +161,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     },
   },
   {
-    file: 'views/keys/detail/schemas/EncryptionDialog.svelte',
+    file: 'components/kubernetes/EncryptionDialog.svelte',
     request: 'values.loadDecryptionKeys',
     report: 'Loading the decryption keys in dev',
     submit(fake) {

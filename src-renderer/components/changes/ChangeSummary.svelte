@@ -35,12 +35,17 @@ const MORE_PX = 76;
 let widthPx = $state(0);
 
 const { left, right, lines } = $derived(summary);
+const writer = $derived(
+  'manager' in summary && summary.manager
+    ? w('byManager', { name: displayText(summary.manager) })
+    : '',
+);
 /** The further changes that fit without cutting any text. */
 const others = $derived.by(() => {
   if (sides !== undefined || summary.others === undefined) return [];
   const measure = (one: Pick<DiffSummary, 'left' | 'right'>) =>
     namePx(cellsOf(displayText((one.left ?? '') + (one.right ?? '')))) + JOINERS_PX;
-  let usedPx = measure(summary);
+  let usedPx = measure(summary) + namePx(cellsOf(writer));
   let count = 0;
   for (const [i, other] of summary.others.entries()) {
     usedPx += measure(other);
@@ -111,6 +116,8 @@ function observeWidth(element: HTMLElement): () => void {
   {#if hidden > 0}
     {@const more = w('moreDifferences', { n: hidden })}
     <span class="faint more" data-short="+{hidden}" title={more}>{more}</span>
+  {/if}{#if writer !== ''}
+    <span class="writer dim ell" title={writer} data-testid="change-manager">{writer}</span>
   {/if}
 </span>
 
@@ -128,6 +135,7 @@ function observeWidth(element: HTMLElement): () => void {
   }
   /* The texts grow together, so a short one is never cut for the sake of a long one. The old value grows the least. */
   .mono,
+  .writer,
   .side {
     flex: 2 1 0;
     max-width: max-content;

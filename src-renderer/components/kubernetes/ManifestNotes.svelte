@@ -36,7 +36,6 @@ function textOf({ id }: ManifestNote): string {
       {:else}
         <details open={note.id !== 'skippedSecret' && LOSSES.includes(note.id) && note.count === note.examples.length}>
           <summary>{textOf(note)}</summary>
-          {#if note.id === 'skippedEncrypted'}<p>{w('encryptionHint')}</p>{/if}
           {#each note.objects.slice(0, MAX_SHOWN) as label}<p class="mono">{label}</p>{/each}
           {#if note.count > MAX_SHOWN}<p>{w('more', { n: note.count - MAX_SHOWN })}</p>{/if}
         </details>

@@ -1,7 +1,7 @@
 <!-- The recommended way to bring Kubernetes objects back. It renders nothing for other keys. -->
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import { touchedPrefix } from '#common/kubernetes/store.ts';
+import { isContainerKey, touchedPrefix } from '#common/kubernetes/store.ts';
 import type { KeyOrPrefix } from '#common/users/spans.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
@@ -18,10 +18,12 @@ interface Props {
   revision: number;
   /** Returns the keys to export if they are only a part of `place`, or null if there are too many to list. */
   keys?: (() => Promise<Uint8Array[] | null>) | undefined;
+  /** The version is the last one of a deleted key. */
+  isDeleted?: boolean;
   size?: 'md' | 'sm' | undefined;
 }
 
-const { client, cluster, target, revision, keys, size }: Props = $props();
+const { client, cluster, target, revision, keys, isDeleted = false, size }: Props = $props();
 const app = useApp();
 const w = useMessages(kubernetesMessages);
 
@@ -29,6 +31,7 @@ const w = useMessages(kubernetesMessages);
 let opened = $state.raw<{ scope: ManifestScope; revision?: number } | null>(null);
 const source = $derived(cluster ?? app.cluster);
 const affected = $derived(target.isPrefix ? { prefix: target.key } : { keys: [target.key] });
+const hasContents = $derived(isDeleted && isContainerKey(target.key));
 
 async function open(): Promise<void> {
   try {
@@ -49,7 +52,7 @@ async function open(): Promise<void> {
 
 {#if source !== null && touchedPrefix(source, affected) !== null}
   <Button variant="primary" {size} haspopup="dialog" testid="manifests-open" onclick={() => void open()}>
-    {w(target.isPrefix ? 'open' : 'openOne')}
+    {w(target.isPrefix ? 'open' : hasContents ? 'openContents' : 'openOne')}
   </Button>
   {#if opened !== null}
     <div><ManifestsDialog {client} cluster={source} {...opened} onclose={() => (opened = null)} /></div>

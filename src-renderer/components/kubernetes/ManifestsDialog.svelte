@@ -4,6 +4,7 @@ import { type Snippet, untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { errorText, isExpensive } from '#api/errors.ts';
 import { applyCommand } from '#common/kubernetes/manifest-notes.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import type { ManifestNote } from '#contract/kubernetes/manifests.ts';
@@ -18,6 +19,9 @@ import CopyButton from '../controls/CopyButton.svelte';
 import ExactText from '../ExactText.svelte';
 import Dialog from '../overlays/Dialog.svelte';
 import ReplayPrompt from '../ReplayPrompt.svelte';
+import { decoderOf } from '../values/decoder-client.svelte.ts';
+import EncryptionDialog from './EncryptionDialog.svelte';
+import HistoryDeadline from './HistoryDeadline.svelte';
 import { kubernetesMessages } from './kubernetes-messages.ts';
 import ManifestNotes from './ManifestNotes.svelte';
 import { ManifestsRun } from './manifests-run.svelte.ts';
@@ -36,7 +40,7 @@ interface Props {
   onclose: () => void;
 }
 
-const { client, cluster, scope, revision, children, onrevision, onclose }: Props = $props();
+const { client, cluster, scope, revision: given, children, onrevision, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(kubernetesMessages);
 
@@ -47,13 +51,35 @@ let deleted = $state(false);
 let definitions = $state(false);
 let keepAssigned = $state(false);
 let mayReplay = $state(false);
+let withContents = $state(true);
+let isLoadingKeys = $state(false);
+let revision = $derived(given);
+/** These outlast a report, so that the dialog keeps its layout while it exports again. */
+let containers = $state.raw<readonly string[]>([]);
+let wasDeleted = $state(false);
 let savedName = $state('');
 const clusterId = $derived(cluster.id);
 const notes = $derived(run.report?.notes ?? []);
 const canSave = $derived((run.report?.objects ?? 0) > 0);
 const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
+const decoder = untrack(() => decoderOf(client, cluster.id));
+const needsKeys = $derived(has('skippedEncrypted') && decoder.settings.decryptionKeys.length === 0);
+const isPast = $derived(
+  wasDeleted ||
+    deleted ||
+    revision !== undefined ||
+    (scope?.kind === 'keys' && scope.keys.some((key) => key.revision)),
+);
+/** Counts the times that keys were loaded. Other keys can have the same names, so the settings need not change. */
+let keyLoads = $state(0);
 
 $effect(() => {
+  if (run.report?.containers) containers = run.report.containers;
+  if (run.report) wasDeleted = run.report.isBeforeDeletion;
+});
+
+$effect(() => {
+  void keyLoads;
   savedName = '';
   if (scope === null) return;
   const input = {
@@ -65,13 +91,25 @@ $effect(() => {
     deleted,
     definitions,
     keepAssigned,
-    ifExpensive: mayReplay ? ('once' as const) : ('refuse' as const),
+    withContents,
+    ifExpensive: mayReplay ? ('once' as const) : ('skip' as const),
   };
   untrack(() => run.start(client, input));
   return () => run.reset();
 });
 
+function includeDecrypted(): void {
+  secrets = true;
+  keyLoads += 1;
+}
+
+function chooseRevision(earlier: number): void {
+  if (onrevision === undefined) revision = earlier;
+  else onrevision(earlier);
+}
+
 function subject(): string[] {
+  if (run.report?.containers?.length === 1) return run.report.containers;
   if (scope?.kind === 'objects') return [scope.namespace ?? '', scope.resource ?? ''];
   const only = scope?.kind === 'keys' && scope.keys.length === 1 ? scope.keys[0] : undefined;
   return only === undefined ? [cluster.name] : displayBytes(only.key).split('/').slice(-2);
@@ -85,6 +123,7 @@ function save(): void {
 </script>
 
 <Dialog open title={w('title')} intro={w('intro')} width="720px" testid="manifests-dialog" {onclose}>
+  {#if isPast && can(cluster, 'live')}<HistoryDeadline {client} {cluster} />{/if}
   <div class="stack">
     {@render children?.()}
     {#if isExpensive(run.error)}<ReplayPrompt error={run.error} onconfirm={() => (mayReplay = true)} />{/if}
@@ -98,21 +137,24 @@ function save(): void {
         {w('reading', { n: run.objects })}
       {/if}
     </p>
-    {#if onrevision !== undefined && run.report?.earlierRevision !== undefined}
+    {#if run.report?.earlierRevision !== undefined}
       {@const earlier = run.report.earlierRevision}
       <div>
-        <Button size="sm" testid="manifests-earlier" onclick={() => onrevision(earlier)}>{w('earlier', { revision: earlier })}</Button>
+        <Button size="sm" testid="manifests-earlier" onclick={() => chooseRevision(earlier)}>{w('earlier', { revision: earlier })}</Button>
       </div>
     {/if}
     {#if notes.length > 0}<ManifestNotes {notes} />{/if}
     <div class="options">
+      {#if containers.length > 0}
+        <Checkbox bind:checked={withContents} testid="manifests-contents">{w('contents', { names: containers.join(', ') })}</Checkbox>
+      {/if}
       {#if secrets || has('skippedSecret')}
         <Checkbox bind:checked={secrets} testid="manifests-secrets">{w('secrets')}</Checkbox>
       {/if}
       {#if generated || has('skippedOwned', 'skippedGenerated', 'skippedFinished')}
         <Checkbox bind:checked={generated} testid="manifests-generated">{w('generated')}</Checkbox>
       {/if}
-      {#if deleted || has('skippedDeleted')}
+      {#if deleted || has('skippedDeleted', 'skippedHistory')}
         <Checkbox bind:checked={deleted} testid="manifests-deleted">{w('deleted')}</Checkbox>
       {/if}
       {#if definitions || has('needsDefinition', 'needsNamespace')}
@@ -143,9 +185,15 @@ function save(): void {
     {#if canSave && !run.isCut}
       <CopyButton text={() => run.text} label={w('copy')} withLabel variant="default" size="md" />
     {/if}
-    <Button variant="primary" disabled={!canSave} testid="manifests-save" onclick={save}>{w('save')}</Button>
+    {#if has('skippedEncrypted')}
+      <Button variant={needsKeys ? 'primary' : 'default'} haspopup="dialog" testid="manifests-decrypt" onclick={() => (isLoadingKeys = true)}>{w('decrypt')}</Button>
+    {/if}
+    <Button variant={needsKeys ? 'default' : 'primary'} disabled={!canSave} testid="manifests-save" onclick={save}>{w('save')}</Button>
   {/snippet}
 </Dialog>
+{#if isLoadingKeys}
+  <EncryptionDialog {decoder} onloaded={includeDecrypted} onclose={() => (isLoadingKeys = false)} />
+{/if}
 
 <style>
   .stack {

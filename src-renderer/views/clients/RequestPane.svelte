@@ -192,9 +192,9 @@ function resume(): void {
         {#if cluster.snapshot !== undefined}
           <EmptyState title={w(isFiltered ? 'noneMatch' : 'artifactNone')} testid="requests-none" />
         {:else if !list.isRecording}
-          <EmptyState title={w(isFiltered ? 'noneMatch' : 'idleTitle')} text={w('idleText')} testid="requests-idle" />
+          <EmptyState title={w(isFiltered ? 'noneMatch' : 'idleTitle')} text={w(isFiltered ? 'capped' : 'idleText')} testid="requests-idle" />
         {:else if isFiltered}
-          <EmptyState title={w('noneMatch')} testid="requests-none" />
+          <EmptyState title={w('noneMatch')} text={w('capped')} testid="requests-none" />
         {:else}
           <EmptyState title={w('waitingTitle')} text={w('waitingText')} testid="requests-waiting">
             <CommandLine command={etcdctl(cluster, 'put', '/example', 'hello')} />

@@ -93,6 +93,8 @@ const en = {
     'Choose Start recording, then run your application. Its requests appear here, each failure with its reason.',
   waitingTitle: 'Waiting for requests',
   waitingText: 'Point a client at this cluster, or try the example.',
+  capped:
+    'The filter covers only the newest requests, because a long recording discards older ones.',
   noneMatch: 'No request matches the filter',
   held: { one: '1 new request is held.', other: '{n} new requests are held.' },
   heldMany: 'At least {n} new requests are held.',
@@ -198,6 +200,7 @@ const zh: Translation<typeof en> = {
   idleText: '选择“开始记录”，然后运行你的应用。其请求会显示在这里，每次失败都附有原因。',
   waitingTitle: '正在等待请求',
   waitingText: '让客户端连接此集群，或试试示例命令。',
+  capped: '筛选仅涵盖最新的请求，因为长时间的记录会丢弃较早的请求。',
   noneMatch: '没有请求符合筛选条件',
   held: '已暂存 {n} 个新请求。',
   heldMany: '已暂存至少 {n} 个新请求。',

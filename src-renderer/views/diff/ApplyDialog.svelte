@@ -45,7 +45,13 @@ $effect(() => {
   const compared = result;
   const started =
     compared &&
-    untrack(() => new ApplyRun(client, compared.id, compared.sides[to].clusterId, choice));
+    untrack(
+      () =>
+        new ApplyRun(client, compared.id, compared.sides[to].clusterId, {
+          ...choice,
+          skipsTerminating: target?.kubernetes && true,
+        }),
+    );
   run = started;
   return () => started?.dispose();
 });

@@ -2,6 +2,7 @@
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
+import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import type { SideName } from '#contract/diff/diff.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -19,12 +20,16 @@ interface Props {
 }
 
 const { run, result, to, hasLeases }: Props = $props();
+const kubernetesText = useMessages(kubernetesMessages);
 const w = useMessages(diffMessages);
 
 const MAX_SHOWN = 8;
 
 const from = $derived(to === 'left' ? 'right' : 'left');
 const created = $derived(run.check?.[from].sample.map(({ name }) => result.keyOf(to, name)) ?? []);
+const terminating = $derived(
+  (run.check?.[from].terminating ?? 0) + (run.check?.changed.terminating ?? 0),
+);
 const leaseHint = $derived.by(() => {
   const { left, right } = result.sides;
   const isRevert =
@@ -55,6 +60,7 @@ const sample = $derived(
 );
 </script>
 
+{#if terminating > 0}<p class="t-warn">{kubernetesText('skipsTerminating', { n: terminating })}</p>{/if}
 {#if offered.length === 0}
   <p data-testid="apply-nothing">{w('nothingToDo')}</p>
 {:else}

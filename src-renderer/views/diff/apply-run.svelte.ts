@@ -15,6 +15,7 @@ export interface ApplyChoice {
   /** The effects that are offered, and whether each is ticked at first. */
   effects: Partial<Record<Effect, boolean>>;
   includesLeased: boolean;
+  skipsTerminating?: true | undefined;
 }
 
 /** Previews, applies and undoes differences. */
@@ -22,13 +23,16 @@ export class ApplyRun extends CallCheckedRun<DiffPreview> {
   effects = $state<ApplyChoice['effects']>({});
   includesLeased = $state(false);
   protected override readonly writeAction = 'diff.apply';
-  readonly #target: { id: string; clusterId: string; to: SideName; selection: DiffSelection };
+  readonly #target: { id: string; clusterId: string } & Pick<
+    ApplyChoice,
+    'to' | 'selection' | 'skipsTerminating'
+  >;
 
   /** `id` is the comparison, and `clusterId` the cluster that is written. */
   constructor(client: ContractClient, id: string, clusterId: string, choice: ApplyChoice) {
     super(client, clusterId);
-    const { to, selection } = choice;
-    this.#target = { id, clusterId, to, selection };
+    const { to, selection, skipsTerminating } = choice;
+    this.#target = { id, clusterId, to, selection, skipsTerminating };
     this.effects = choice.effects;
     this.includesLeased = choice.includesLeased;
     this.startCheck();
@@ -59,8 +63,12 @@ export class ApplyRun extends CallCheckedRun<DiffPreview> {
   }
 
   protected readPreview(signal: AbortSignal): Promise<DiffPreview> {
-    const { id, selection, to } = this.#target;
-    return this.client.call('diff.preview', { id, selection, to, limit: SAMPLE_KEYS }, { signal });
+    const { id, selection, to, skipsTerminating } = this.#target;
+    return this.client.call(
+      'diff.preview',
+      { id, selection, to, skipsTerminating, limit: SAMPLE_KEYS },
+      { signal },
+    );
   }
 
   protected openRun(_revision: number, handlers: Handlers<BulkProgress>): void {

@@ -92,7 +92,15 @@ const session = new HistorySession({
 });
 const { model } = $derived(session);
 const words = $derived(typedWords(query.words.toLowerCase()));
-const folded = $derived(model && new FoldedRows(model, access, () => selectedId));
+const folded = $derived(
+  model &&
+    new FoldedRows(
+      model,
+      access,
+      () => selectedId,
+      () => cluster.kubernetes !== undefined,
+    ),
+);
 const selected = $derived(folded?.rows.find(({ id }) => id === selectedId));
 const headline = $derived.by(() => {
   const since = model?.since ?? null;

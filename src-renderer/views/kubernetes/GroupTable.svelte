@@ -14,6 +14,7 @@ import {
   formatWrites,
   type Group,
   groupBy,
+  MAX_ROWS,
   prefixOf,
   type Slice,
   type SortColumn,
@@ -33,8 +34,6 @@ const { model, inventory, store, onexport }: Props = $props();
 const app = useApp();
 const w = useMessages(inventoryMessages);
 
-const MAX_ROWS = 300;
-
 const by = $derived((model.tab === 'kinds') === (model.within === null) ? 'resource' : 'namespace');
 const groups = $derived(sortGroups(groupBy(inventory, by, model.within ?? {}), model.sortBy));
 const rows = $derived(groups.filter((group) => model.matches(label(group), group.id ?? '')));
@@ -53,10 +52,18 @@ function showKeys(slice: Slice): void {
   app.navigate('keys', { prefix: displayText(prefixOf(store, slice)) });
 }
 
-/** The objects of a deleted namespace are exported from the revision before its deletion. */
+function lacksDefinition(resource: string | undefined): boolean {
+  return resource !== undefined && inventory.withoutDefinition.includes(resource);
+}
+
+/** The objects of a deleted namespace or definition are exported from the revision before its deletion. */
 function canExport({ slice: { resource, namespace }, count }: Group): boolean {
   if (resource === '' || namespace === null || (resource === undefined && !namespace)) return false;
-  return count > 0 || (namespace !== undefined && !liveNamespaces.has(namespace));
+  return (
+    count > 0 ||
+    lacksDefinition(resource) ||
+    (namespace !== undefined && !liveNamespaces.has(namespace))
+  );
 }
 
 function sortable(column: SortColumn) {
@@ -99,7 +106,8 @@ const columns: Columns<Group> = $derived([
   {#if by === 'resource' && group.id !== group.name && group.id?.includes('.')}
     <span class="faint ell grow">{displayText(group.id.replace(/\/.*/, ''))}</span>
   {/if}
-  {#if group.count === 0}<Badge>{w('deleted')}</Badge>{/if}
+  {#if group.count === 0}<Badge>{w('deleted')}</Badge>
+  {:else if lacksDefinition(group.slice.resource)}<Badge tone="warn" title={w('noDefinitionHint')}>{w('noDefinition')}</Badge>{/if}
 {/snippet}
 
 {#snippet shareCell({ bytes }: Group)}

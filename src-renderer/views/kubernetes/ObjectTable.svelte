@@ -4,6 +4,7 @@ import Badge from '#components/Badge.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import KeyName from '#components/KeyName.svelte';
+import Notice from '#components/Notice.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type {
@@ -14,7 +15,7 @@ import type {
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import { formatWrites } from './groups.ts';
+import { formatWrites, routeOfKey } from './groups.ts';
 import type { InventoryModel } from './inventory-model.svelte.ts';
 import { inventoryMessages } from './messages.ts';
 
@@ -33,14 +34,18 @@ const w = useMessages(inventoryMessages);
 
 const isUndecoded = $derived(model.tab === 'undecoded');
 const ranked = $derived(model.tab === 'largest' ? inventory.largest : inventory.mostRewritten);
-const objects = $derived(isUndecoded ? inventory.undecoded : ranked);
+const problems = $derived(inventory.undecoded.filter(({ reason }) => reason !== 'encrypted'));
+const objects = $derived(isUndecoded ? problems : ranked);
 const keyOf = ({ key }: Listed) => displayBytes(key);
 const matches = (object: Listed) => model.matches(keyOf(object));
-const unlisted = $derived(isUndecoded ? inventory.undecodedCount - objects.length : 0);
-
-function open(key: string): void {
-  app.navigate('keys', { prefix: key.slice(0, key.lastIndexOf('/') + 1), key });
-}
+const total = $derived(
+  isUndecoded
+    ? inventory.undecodedCount - inventory.encryptedCount
+    : inventory.cells.reduce((sum, { count }) => sum + count, 0),
+);
+const isCapped = $derived(total > objects.length && (isUndecoded || model.filter !== ''));
+const lacksDefinition = (key: string) =>
+  inventory.withoutDefinition.some((resource) => key.startsWith(`${store}${resource}/`));
 
 const rowAttributes = (object: Listed) => ({
   'data-testid': 'kubernetes-object',
@@ -72,21 +77,23 @@ const columns: Columns<InventoryObject> = $derived([
 
 {#snippet keyCell(object: Listed)}
   {@const shown = keyOf(object)}
-  <button type="button" class="link" title={shown} onclick={() => open(shown)}>
+  <button type="button" class="link" title={shown} onclick={() => app.navigate('keys', routeOfKey(shown))}>
     <KeyName {shown} prefix={displayText(store)} />
   </button>
-  {#if 'count' in object && object.count === 0}<Badge>{w('deleted')}</Badge>{/if}
+  {#if 'count' in object && object.count === 0}<Badge>{w('deleted')}</Badge>
+  {:else if lacksDefinition(shown)}<Badge tone="warn" title={w('noDefinitionHint')}>{w('noDefinition')}</Badge>{/if}
 {/snippet}
 
 {#snippet exportButton(object: InventoryObject)}
   <IconButton icon="download" size="sm" label={w('exportRow', { name: keyOf(object) })} testid="kubernetes-export-row" onclick={() => onexport(object)} />
 {/snippet}
 
+{#if isCapped}<Notice testid="kubernetes-capped">{w('capped', { n: objects.length, total })}</Notice>{/if}
+{#if isUndecoded && inventory.encryptedCount > 0}<Notice>{w('unchecked', { n: inventory.encryptedCount })}</Notice>{/if}
 {#if !objects.some(matches)}
   <EmptyState title={objects.length === 0 ? w(`none_${model.tab}`) : w('noMatch')} />
 {:else if isUndecoded}
-  <Table label={w(model.tab)} columns={problemColumns} rows={inventory.undecoded.filter(matches)} {rowAttributes} head="sticky" />
-  {#if unlisted > 0}<p class="more sm dim">{w('moreUndecoded', { n: unlisted })}</p>{/if}
+  <Table label={w(model.tab)} columns={problemColumns} rows={problems.filter(matches)} {rowAttributes} head="sticky" />
 {:else}
   <Table label={w(model.tab)} {columns} rows={ranked.filter(matches)} key={keyOf} {rowAttributes} head="sticky" />
 {/if}
@@ -94,8 +101,5 @@ const columns: Columns<InventoryObject> = $derived([
 <style>
   .link {
     min-width: 0;
-  }
-  .more {
-    padding: var(--s-2) var(--gutter);
   }
 </style>

@@ -1,4 +1,13 @@
-import type { Inventory, InventoryCell, ObjectTotals } from '#contract/kubernetes/inventory.ts';
+import type {
+  EncryptionGroup,
+  Inventory,
+  InventoryCell,
+  ObjectTotals,
+} from '#contract/kubernetes/inventory.ts';
+
+/** A table shows this many rows, and its filter finds the others. */
+export const MAX_ROWS = 300;
+export const CLEAR_TEXT = 'none';
 
 export type Dimension = 'resource' | 'namespace';
 export type SortColumn = keyof ObjectTotals | 'bytes' | 'name';
@@ -64,4 +73,13 @@ export function formatWrites(writes: number, historyMs: number | null): string {
   const rate = historyMs === null ? writes : (writes * 60_000) / historyMs;
   if (rate > 0 && rate < 0.1) return '< 0.1';
   return rate.toLocaleString('en-US', { maximumFractionDigits: rate < 10 ? 1 : 0 });
+}
+
+export function encryptionIdOf({ provider, keyName }: EncryptionGroup): string {
+  return provider === '' ? CLEAR_TEXT : `${provider}:${keyName}`;
+}
+
+/** Returns the parameters with which Keys opens a key in its folder. */
+export function routeOfKey(key: string): { prefix: string; key: string } {
+  return { prefix: key.slice(0, key.lastIndexOf('/') + 1), key };
 }

@@ -24,8 +24,9 @@ import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { identityOf } from '#lib/workspace/last-content.svelte.ts';
 import { useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import EncryptionTable from './EncryptionTable.svelte';
 import GroupTable from './GroupTable.svelte';
-import { kindOf, type Slice } from './groups.ts';
+import { CLEAR_TEXT, kindOf, type Slice } from './groups.ts';
 import { InventoryModel, TABS } from './inventory-model.svelte.ts';
 import { inventoryMessages } from './messages.ts';
 import ObjectTable from './ObjectTable.svelte';
@@ -46,7 +47,7 @@ const model = untrack(() =>
 useRouteParams({
   read: () => model.params,
   apply: (params) => model.applyParams(params),
-  steps: ['tab', 'resource', 'namespace'],
+  steps: ['tab', 'resource', 'namespace', 'key'],
 });
 let recovering = $state.raw<Slice | null>(null);
 let exporting = $state.raw<ManifestScope | null>(null);
@@ -56,6 +57,9 @@ const store = $derived(
   model.store ?? prefixes.find((one) => one === '/registry/') ?? prefixes[0] ?? '',
 );
 const { inventory, progress, within } = $derived(model);
+const problemCount = $derived(
+  inventory === null ? 0 : inventory.undecodedCount - inventory.encryptedCount,
+);
 const isGrouped = $derived(model.tab === 'kinds' || model.tab === 'namespaces');
 const summary = $derived.by((): string => {
   if (inventory === null) return w('stored', { prefix: displayText(store) });
@@ -68,6 +72,9 @@ const summary = $derived.by((): string => {
   });
 });
 const withinName = $derived.by((): string => {
+  const { encryptionKey } = model;
+  if (encryptionKey !== null)
+    return encryptionKey === CLEAR_TEXT ? w('clearText') : displayText(encryptionKey);
   const { resource, namespace } = within ?? {};
   if (resource !== undefined)
     return displayText(kindOf(inventory?.kinds ?? {}, resource)) || w('otherKeys');
@@ -167,18 +174,18 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
       tabs={TABS.map((value) => ({
         value,
         label: w(value),
-        count: value === 'undecoded' && inventory.undecodedCount > 0 ? formatInteger(inventory.undecodedCount) : '',
+        count: value === 'undecoded' && problemCount > 0 ? formatInteger(problemCount) : '',
       }))}
       onchange={() => model.open(null)}
     >
       {#snippet end()}
-        <SearchField bind:value={model.filter} label={w('filter')} placeholder={w('filter')} width="220px" testid="kubernetes-filter" />
+        <SearchField bind:value={model.filter} label={w('filter')} placeholder={w('filter')} width="clamp(140px, 16vw, 220px)" testid="kubernetes-filter" />
       {/snippet}
     </Tabs>
-    {#if within !== null}
+    {#if within !== null || model.encryptionKey !== null}
       <div class="bar">
         <Button size="sm" icon="left" testid="kubernetes-back" onclick={() => model.open(null)}>
-          {w(model.tab === 'kinds' ? 'back_kinds' : 'back_namespaces')}
+          {w(model.tab === 'encryption' ? 'back_encryption' : model.tab === 'kinds' ? 'back_kinds' : 'back_namespaces')}
         </Button>
         <h2 class="med ell">{withinName}</h2>
       </div>
@@ -186,6 +193,8 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
     <div class="rows" id={panelId} {@attach scroll.attach} role="tabpanel" aria-label={w(model.tab)}>
       {#if isGrouped}
         <GroupTable {model} {inventory} {store} onexport={(slice) => (recovering = slice)} />
+      {:else if model.tab === 'encryption'}
+        <EncryptionTable {model} {inventory} {store} />
       {:else}
         <ObjectTable {model} {inventory} {store} onexport={exportObject} />
       {/if}
@@ -202,7 +211,9 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
     <div class="foot-bar">
       <span class="faint ell">
         {w('scanned', { revision: inventory.revision })}
-        {inventory.historyMs === null ? w('writesNote') : w('rateNote', { span: formatDuration(inventory.historyMs, app.i18n.language) })}
+        {#if model.tab !== 'encryption'}
+          {inventory.historyMs === null ? w('writesNote') : w('rateNote', { span: formatDuration(inventory.historyMs, app.i18n.language) })}
+        {/if}
       </span>
     </div>
   {/if}

@@ -6,7 +6,14 @@ import { typedWords } from '#lib/text/search-words.ts';
 import type { ViewParams } from '#lib/view.ts';
 import type { Slice, SortColumn } from './groups.ts';
 
-export const TABS = ['kinds', 'namespaces', 'largest', 'rewritten', 'undecoded'] as const;
+export const TABS = [
+  'kinds',
+  'namespaces',
+  'largest',
+  'rewritten',
+  'encryption',
+  'undecoded',
+] as const;
 type Tab = (typeof TABS)[number];
 
 /** In the route, these stand for the empty name and for the other namespaces. Neither is a valid Kubernetes name. */
@@ -31,6 +38,8 @@ export class InventoryModel {
   tab = $state<Tab>('kinds');
   /** The kind or namespace that the user has opened. */
   within = $state.raw<Slice | null>(null);
+  /** The encryption key whose objects the user has opened. */
+  encryptionKey = $state<string | null>(null);
   filter = $state('');
   readonly #words = $derived(typedWords(this.filter.toLowerCase()));
   sortBy = $state<SortColumn>('bytes');
@@ -49,18 +58,20 @@ export class InventoryModel {
     const { resource, namespace } = this.within ?? {};
     return {
       tab: this.tab === 'kinds' ? '' : this.tab,
+      key: this.encryptionKey ?? '',
       search: this.filter,
       resource: toParam(resource),
       namespace: namespace === null ? OTHERS : toParam(namespace),
     };
   }
 
-  applyParams({ tab, search = '', resource, namespace }: ViewParams): void {
+  applyParams({ tab, search = '', resource, namespace, key }: ViewParams): void {
     const slice: Slice = {};
     if (resource) slice.resource = fromParam(resource);
     if (namespace) slice.namespace = namespace === OTHERS ? null : fromParam(namespace);
     this.tab = TABS.find((one) => one === tab) ?? 'kinds';
     this.within = resource || namespace ? slice : null;
+    this.encryptionKey = key || null;
     this.filter = search;
   }
 
@@ -111,7 +122,8 @@ export class InventoryModel {
     return nowMs - scannedAtMs >= RESCAN_MS;
   }
 
-  open(within: Slice | null): void {
+  open(within: Slice | null, encryptionKey: string | null = null): void {
+    this.encryptionKey = encryptionKey;
     this.within = within;
     this.filter = '';
   }

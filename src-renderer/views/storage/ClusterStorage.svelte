@@ -9,6 +9,7 @@ import Notice from '#components/Notice.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
 import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
@@ -33,7 +34,6 @@ import StorageActions from './StorageActions.svelte';
 import StorageDialogs, { type StorageDialog } from './StorageDialogs.svelte';
 import StoragePlan, { type StorageSteps } from './StoragePlan.svelte';
 import SizePanel, { type SizeTab } from './size/SizePanel.svelte';
-import { SnapshotRun } from './snapshot-run.svelte.ts';
 import { StorageModel } from './storage-model.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
 import { usageMessages } from './usage/messages.ts';
@@ -191,10 +191,7 @@ const stepActions: StorageSteps = $derived({
   },
   isWatching: writes.isRunning,
   compare: () => open('hashes'),
-  reclaim(keepRevisions) {
-    if (!reclaim.task.isRunning) reclaim.keepText = keepRevisions;
-    open('reclaim');
-  },
+  reclaim: (keepRevisions) => open('reclaim', keepRevisions),
   defragment: () => open('defragment'),
   disarm: (type) => void disarm(type, true),
   isDisarming: (type) => model.disarming[type].isRunning,
@@ -274,8 +271,8 @@ function scanUsage(): void {
   else download(() => usage.scan());
 }
 
-function open(name: StorageDialog): void {
-  if (name === 'reclaim') void reclaim.prepare();
+function open(name: StorageDialog, keepRevisions?: string): void {
+  if (name === 'reclaim') void reclaim.prepare(keepRevisions);
   if (name === 'reclaim' || name === 'compact') void model.readTimeline();
   if (name === 'defragment') void model.prepareDefrag().check.run();
   dialog = name;

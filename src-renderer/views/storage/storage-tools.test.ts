@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
+import { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { CompactForm } from './compaction/compact-form.svelte.ts';
 import { parseTime, revisionAt } from './compaction/compact-time.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
-import { SnapshotRun } from './snapshot-run.svelte.ts';
 
 describe('compacting to a time', () => {
   const now = new Date(2026, 10, 23, 13, 0, 0).getTime();

@@ -49,19 +49,7 @@ const en = {
     'Enter a whole number of MiB above the quota and the database’s size, so more than {quota}.',
   autoOpen: 'Auto-compaction…',
 
-  copies: 'Snapshot',
   snapshotStart: 'Save snapshot',
-  snapshotCancel: 'Cancel',
-  snapshotRunning: '{got} of {total} from {node}',
-  snapshotAsking: 'Requesting a snapshot',
-  snapshotDone: '{file}: {size} from {node}; the checksum matches.',
-  snapshotSum: 'SHA-256',
-  snapshotUnreadable:
-    'The database of {node} is damaged, so this snapshot cannot be restored. Open it to recover the readable keys.',
-  snapshotStale: '{node} could not confirm a quorum, so this snapshot may lack recent writes.',
-  snapshotDamaged:
-    'The snapshot was not saved: its checksum does not match, so the download is corrupt. Try again.',
-  snapshotFailed: 'The snapshot was not saved: {error}',
 
   restored: 'Restored the snapshot as {name}.',
   restoreTitle: 'Restore a snapshot into a new local cluster',
@@ -164,18 +152,7 @@ const zh: Translation<typeof en> = {
   quotaProblem: '请输入大于当前配额和数据库大小（即大于 {quota}）的整数，单位为 MiB。',
   autoOpen: '自动压缩…',
 
-  copies: '快照',
   snapshotStart: '保存快照',
-  snapshotCancel: '取消',
-  snapshotRunning: '{got} / {total}，来自 {node}',
-  snapshotAsking: '正在请求快照',
-  snapshotDone: '{file}：{size}，来自 {node}；校验和正确。',
-  snapshotSum: 'SHA-256',
-  snapshotUnreadable:
-    '{node} 的数据库已损坏，此快照无法用于恢复集群。请打开快照以找回仍可读取的键。',
-  snapshotStale: '{node} 无法确认法定人数，此快照可能缺少最近的写入。',
-  snapshotDamaged: '快照未保存：校验和不匹配，下载的内容已损坏。请重试。',
-  snapshotFailed: '快照未保存：{error}',
 
   restored: '已将快照恢复为 {name}。',
   restoreTitle: '将快照恢复到新的本地集群',

@@ -19,6 +19,7 @@ import { countKeys, type OperationPlan, runOperation } from './bulk/operation.ts
 import { StatusLine } from './bulk/status-line.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
 import { warnOfJoin } from './join-warning.ts';
+import { warnOfTerminating } from './kubernetes-warning.ts';
 import { jsonLine } from './read.ts';
 import type { ScopeFlags } from './scope.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
@@ -107,6 +108,7 @@ async function importStaged(
     output.err(`Skipped: ${errorsOf(check)}\n`);
   }
   const results = check.sample.map(({ key }) => key);
+  warnOfTerminating(check.terminating, output);
   warnOfJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
   if (flags.dryRun === true) {
     const overwrites = overwrite

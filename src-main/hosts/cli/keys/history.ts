@@ -2,6 +2,7 @@
 
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import { readDeletedLeases, toLeaseFields } from '#common/leases/deleted-leases.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import type { CallOutput } from '#contract/calls.ts';
@@ -19,6 +20,7 @@ import type { DecodeFlags } from './decode-options.ts';
 import { lookUpLeases } from './deleted-leases.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { warnIfExpensive } from './expensive-replay.ts';
+import { warnOfTerminating } from './kubernetes-warning.ts';
 import { OLDER_MISSING } from './list-deleted.ts';
 import { jsonLine, noSuchKey } from './read.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
@@ -179,6 +181,7 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const was = await client.call('keys.get', version);
     if (was === null) throw noSuchKey([key], { ...flags, rev });
     const isSame = now !== null && equalBytes(now.value, was.value);
+    if (!isSame && isMarkedForDeletion(was.value)) warnOfTerminating(1, output);
     const found =
       now === null
         ? { expectModRevision: 0 }

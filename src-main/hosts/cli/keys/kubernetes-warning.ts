@@ -61,3 +61,12 @@ export function warnBeforeWrites(client: ContractClient, output: Output): void {
     return settlesWithin(SEARCH_TIMEOUT_MS, warn());
   };
 }
+
+/** Warns if a command writes versions of Kubernetes objects that are marked for deletion. */
+export function warnOfTerminating(count: number | undefined, output: Output): void {
+  if (!count) return;
+  const subject = count === 1 ? '1 Kubernetes object is' : `${count} Kubernetes objects are`;
+  output.err(
+    `Warning: ${subject} marked for deletion, and will be deleted again with any contents. Use raftdeck keys manifests instead.\n`,
+  );
+}

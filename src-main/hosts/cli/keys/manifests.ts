@@ -36,6 +36,9 @@ export interface ManifestFlags extends ClusterFlags, EscapeOptions {
   output?: string;
 }
 
+const DEADLINE =
+  'Note: the next compactions destroy this history, by default within 5 to 10 minutes of the deletion. Save a snapshot to keep it.\n';
+
 const NEXT_STEPS: Partial<Record<ManifestNote['id'], string>> = {
   skippedSecret: ' Add --secrets to include them, or --no-secrets to accept this.',
   skippedEncrypted: ' Pass it in --encryption-config.',
@@ -84,6 +87,7 @@ export async function exportManifests(
         client.follow('kubernetesStore.manifests', { clusterId, ...input, ifExpensive }, take),
       );
       if (report === undefined) return undefined;
+      if (report.isBeforeDeletion && flags.snapshot === undefined) output.err(DEADLINE);
       output.err(notesOf(report, flags));
       if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
       return report;
@@ -116,7 +120,12 @@ function notesOf(
   const earlier =
     earlierRevision === undefined ? 'Use an older snapshot' : `Add --rev ${earlierRevision}`;
   const choice = ` ${earlier} for the state before the deletion, or --rev ${revision} for this one.`;
-  const steps: typeof NEXT_STEPS = { ...NEXT_STEPS, recreated: choice, skippedRecreated: choice };
+  const steps: typeof NEXT_STEPS = {
+    ...NEXT_STEPS,
+    recreated: choice,
+    skippedRecreated: choice,
+    skippedTerminating: ` ${earlier} for the state before the deletion.`,
+  };
   if (flags.secrets === false) delete steps.skippedSecret;
   // Without objects there is no file that lists the rest.
   const limitOf = (note: ManifestNote): number =>

@@ -3,7 +3,7 @@
 import { CodedError } from '#base/errors.ts';
 import { formatSize } from '#common/sizes.ts';
 import { WARN_SHARE } from '#common/storage/quota-warning.ts';
-import { needsConsent, reclaimTarget } from '#common/storage/reclaim.ts';
+import { needsConsent, needsOnlyDefragmentation, reclaimTarget } from '#common/storage/reclaim.ts';
 import type { ReclaimEvent, ReclaimPlan, ResizedMember } from '#contract/storage/reclaim.ts';
 import type { StorageMember } from '#contract/storage/view.ts';
 import { storageMessage } from '#messages/storage.ts';
@@ -15,6 +15,8 @@ import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
 
+const KUBERNETES_NOTE =
+  'Note: the Kubernetes API server already compacts this store, and there is enough space. To keep the history that it and a recovery need, run instead';
 const FORCE_HINT = 'or add --force to accept that writes stop while a member is defragmented';
 
 export interface ReclaimFlags extends ClusterFlags {
@@ -36,6 +38,9 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
     const plan = await readPlan(target, flags, output);
     const { compactTo, skipped } = plan;
     const code = skipped.length === 0 ? EXIT_OK : EXIT_FAILURE;
+    if (compactTo !== null && needsOnlyDefragmentation(plan)) {
+      output.err(`${KUBERNETES_NOTE}: ${suggest(['storage', 'defragment'], target.again)}\n`);
+    }
     if (flags.dryRun) {
       const members = plan.members.map(({ name }) => name);
       const disarms = plan.isFull && plan.obstacle === null;

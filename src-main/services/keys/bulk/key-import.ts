@@ -1,5 +1,6 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
 
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import {
@@ -80,6 +81,7 @@ export async function* checkImport(
     kept: 0,
     detached: 0,
     stillLeased: 0,
+    terminating: 0,
   };
   const samples = new Samples();
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
@@ -118,7 +120,10 @@ export async function* checkImport(
       if (what === 'same') continue;
       const { key } = found.entry;
       const isInverted = excepted.size > 0 && excepted.has(nameOf(key));
-      if (what === 'add' || (what === 'change') !== isInverted) role.noteWrite(key);
+      if (what === 'add' || (what === 'change') !== isInverted) {
+        role.noteWrite(key);
+        if (isMarkedForDeletion(found.entry.value)) counts.terminating += 1;
+      }
       samples.add(found, isConflict ? 'conflict' : what === 'add' ? 'add' : 'change');
     }
     yield report(false);

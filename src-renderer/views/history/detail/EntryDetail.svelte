@@ -1,6 +1,7 @@
 <script lang="ts">
 import { getAbortSignal, untrack } from 'svelte';
 import { asCallError, errorText } from '#api/client.ts';
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ChangeAuthor from '#components/clients/ChangeAuthor.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -109,6 +110,11 @@ const oldest = $derived.by(() => {
 });
 const isInHistory = $derived(before >= oldest);
 const isDeletion = $derived(count > 0 && entry?.counts.deleted === count);
+/** Kubernetes would delete the previous version again, so only the export is offered. */
+const isTerminating = $derived.by(() => {
+  const previous = values.value?.before;
+  return cluster.kubernetes !== undefined && previous != null && isMarkedForDeletion(previous);
+});
 const folder = $derived.by(() => {
   const name = entry && foldersOfEntry(entry, { filter: model.filter, access }).at(-1);
   return name ? displayBytes(bytesOf(name)) : null;
@@ -207,7 +213,7 @@ function menuItems(): MenuItem[] {
       <Button disabled={refusal !== null} title={refusal ?? undefined} testid="operation-undo" onclick={() => onrevert({ operation, title })}>
         {w(outcomeVerb(operation) === 'undo' ? 'redo' : 'undo')}
       </Button>
-    {:else if operation === null && can(cluster, 'write')}
+    {:else if operation === null && can(cluster, 'write') && (hasKeyList || !isTerminating)}
       <Button disabled={refusal !== null || !isInHistory} title={isInHistory ? (refusal ?? undefined) : w('compacted')} testid="history-revert" onclick={revert}>
         {w(isDeletion ? 'restore' : 'revert')}
       </Button>
@@ -215,7 +221,7 @@ function menuItems(): MenuItem[] {
     {#if revision >= oldest}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
   {/snippet}
   <div class="entry">
-    {#if operation === null && isInHistory && folder !== null && can(cluster, 'write')}
+    {#if operation === null && isInHistory && folder !== null && !isTerminating && can(cluster, 'write')}
       <div class="line folder">
         <span class="dim sm">{w('folder')}</span>
         <span class="grow"><KeyName shown={folder} /></span>
@@ -248,7 +254,7 @@ function menuItems(): MenuItem[] {
             <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
             <div class="line">
               <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} size="sm" />
-              {#if isInHistory && can(cluster, 'write') && refusalFor([change]) === null}
+              {#if isInHistory && !isTerminating && can(cluster, 'write') && refusalFor([change]) === null}
                 <Button size="sm" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
               {/if}
             </div>

@@ -4,6 +4,7 @@ import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
+import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { outcomeVerb } from '#components/operations/operation-title.ts';
 import RevertEditButton from '#components/operations/RevertEditButton.svelte';
@@ -24,6 +25,7 @@ interface Props {
 
 const { client, cluster, target: given, onclose }: Props = $props();
 const app = useApp();
+const kubernetesText = useMessages(kubernetesMessages);
 const w = useMessages(historyMessages);
 
 const target = untrack(() => given);
@@ -34,6 +36,7 @@ const run = untrack(() =>
 );
 const { clusterId } = run;
 const revert = run instanceof RevertRun ? run : null;
+if (revert !== null) revert.skipsTerminating = untrack(() => cluster.kubernetes && true);
 run.startCheck();
 
 const { check } = $derived(run);
@@ -87,6 +90,7 @@ const progressText = $derived.by(() => {
       </ul>
     {/if}
     {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('operation' in target ? 'undoSkipped' : 'skipped', { n: check.skipped })}</p>{/if}
+    {#if revert?.check?.terminating}<p class="t-warn">{kubernetesText('skipsTerminating', { n: revert.check.terminating })}</p>{/if}
     {#if revert?.check?.same}<p>{w('same', { n: revert.check.same })}</p>{/if}
     {#if check.uncertain > 0}<p class="t-warn">{w('uncertain', { n: check.uncertain })}</p>{/if}
     {#if revert?.check?.leased}

@@ -21,6 +21,7 @@ export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: st
 /** Reverts a revision from the server's history. */
 export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   includesLeased = $state(false);
+  skipsTerminating: true | undefined;
   protected override readonly writeAction = 'history.revert';
   readonly #target: RevisionTarget;
 
@@ -52,9 +53,9 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   get #input() {
-    const { clusterId, includesLeased } = this;
+    const { clusterId, includesLeased, skipsTerminating } = this;
     const { revision, filter, keys } = this.#target;
-    return { revision, filter, keys, clusterId, includesLeased };
+    return { revision, filter, keys, clusterId, includesLeased, skipsTerminating };
   }
 }
 

@@ -4,6 +4,7 @@ import { getAbortSignal, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import KeyName from '#components/KeyName.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import DetailTitle from '#components/lists/DetailTitle.svelte';
 import Notice from '#components/Notice.svelte';
 import Drawer from '#components/overlays/Drawer.svelte';
@@ -52,6 +53,11 @@ const values = new Latest(
 const before = $derived(row.spans[0]?.after ?? 0);
 const oldest = $derived(Math.max(compactedAt, extent.value?.compactedAt ?? 0));
 const isCut = $derived(extent.value?.start === 'compacted' || before < oldest);
+const listedKeys = $derived(run.entries.flatMap(({ changes }) => changes.map(({ key }) => key)));
+/** The export takes the keys of the run if the list has them all, and otherwise its folder. */
+const readKeys = $derived(
+  listedKeys.length >= (extent.value?.count ?? 0) ? async () => listedKeys : undefined,
+);
 
 function restore(): void {
   app.navigate(
@@ -67,6 +73,9 @@ function restore(): void {
       <KeyName shown={folder} wrap />
       {#snippet meta()}<ChangeCounts {row} /> · {w('runSpan', { first: before + 1, last: revisionOf(row) })}{/snippet}
     </DetailTitle>
+    {#if run.kind === 'deleted' && extent.value !== undefined && !isCut}
+      <ManifestsButton {client} target={{ key: bytesOf(extent.value.folder), isPrefix: true }} revision={before} keys={readKeys} />
+    {/if}
     <Button testid="history-expand" onclick={() => folded.setExpanded(row.id, !row.isExpanded)}>{w(row.isExpanded ? 'collapse' : 'expand')}</Button>
     {#if oldest < revisionOf(row)}
       <Button disabled={extent.value === undefined} testid="history-restore-folder" onclick={restore}>

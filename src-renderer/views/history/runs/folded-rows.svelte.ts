@@ -1,4 +1,5 @@
 import { SvelteMap, SvelteSet } from 'svelte/reactivity';
+import { isContainerKey } from '#common/kubernetes/store.ts';
 import type { HistoryEntry } from '#contract/history/history.ts';
 import { bytesOf, type FolderScope } from '../folders.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
@@ -18,18 +19,32 @@ export interface FoldedRow extends HistoryRow {
 export class FoldedRows {
   readonly model: HistoryModel;
   readonly scope: FolderScope;
+  readonly #hasKubernetes: () => boolean;
   readonly #selectedId: () => string;
   readonly #expanded = new SvelteSet<string>();
   readonly #extents = new SvelteMap<string, RunExtent>();
 
   /** A run is also expanded while one of its changes is selected. */
-  constructor(model: HistoryModel, access: FolderScope['access'], selectedId: () => string) {
+  constructor(
+    model: HistoryModel,
+    access: FolderScope['access'],
+    selectedId: () => string,
+    hasKubernetes: () => boolean,
+  ) {
+    this.#hasKubernetes = hasKubernetes;
     this.model = model;
     this.scope = { filter: model.filter, access };
     this.#selectedId = selectedId;
   }
 
-  readonly #runs: Run[] = $derived.by(() => findRuns(serverEntries(this.model.rows), this.scope));
+  readonly #runs: Run[] = $derived.by(() =>
+    findRuns(
+      serverEntries(this.model.rows).filter(
+        (entry) => !(this.#hasKubernetes() && deletesContainer(entry)),
+      ),
+      this.scope,
+    ),
+  );
 
   readonly rows: FoldedRow[] = $derived.by(() => {
     const all = this.model.rows;
@@ -92,6 +107,11 @@ export class FoldedRows {
     if (!log?.shown?.isConfirmed || isSearch) return false;
     return (log.net?.upTo ?? log.shown.after) <= Math.max(1, revision);
   }
+}
+
+/** The deletion of a namespace or a definition keeps its own row, because that leads to the export of its contents. */
+function deletesContainer({ changes }: HistoryEntry): boolean {
+  return changes.some(({ kind, key }) => kind === 'deleted' && isContainerKey(key));
 }
 
 /** Older pages add changes to a run, but it stays the same run unless they widen its folder. */

@@ -281,7 +281,7 @@ function onkey(event: KeyboardEvent): void {
         onclick={() => void restore(entry.revision)}
       >{w('restore')}</Button>
     {/if}
-    <ManifestsButton {client} target={{ key, isPrefix: false }} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
+    <ManifestsButton {client} target={{ key, isPrefix: false }} isDeleted={modRevision === 0} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
   </div>
 {/if}
 

@@ -1,10 +1,14 @@
 <script lang="ts">
+import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
+import { storePrefixOf } from '#common/kubernetes/store.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import KeyName from '#components/KeyName.svelte';
+import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -15,7 +19,7 @@ import { displayBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import NewerVersion from '../NewerVersion.svelte';
 import { keysPastMessages } from './messages.ts';
 import type { RestorePlan } from './restore-plan.svelte.ts';
@@ -28,10 +32,16 @@ interface Props {
 }
 
 const { plan, clientSettings, ondone, onclose }: Props = $props();
+const app = useApp();
+const kubernetesText = useMessages(kubernetesMessages);
 const w = useMessages(keysPastMessages);
 
 const { version, old } = $derived(plan);
 const { client, clusterId, first, newest } = $derived(version);
+const isTerminating = $derived(
+  storePrefixOf(app.cluster ?? {}, old.key) !== null && isMarkedForDeletion(old.value),
+);
+const canRun = $derived(plan.canRun && !isTerminating);
 const action = $derived(
   putIf(old.key, old.value, newest?.modRevision ?? 0, newest ? { ignoreLease: true } : {}),
 );
@@ -62,7 +72,9 @@ async function run(over: 'first' | 'newest'): Promise<void> {
   {:else}
     <CallError call={plan.call} testid="past-restore-error" text={(error) => w('failed', { error })} />
   {/if}
-  {#if newest === undefined}
+  {#if isTerminating}
+    <p data-testid="past-terminating">{kubernetesText('terminating')}</p>
+  {:else if newest === undefined}
     {#if version.error === null}<Skeleton rows={4} columns={['70%']} />{/if}
   {:else if plan.isSame}
     <p data-testid="past-same">{w('restoreSame')}</p>
@@ -75,23 +87,27 @@ async function run(over: 'first' | 'newest'): Promise<void> {
       <ValueDiff {client} {before} {after} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>
   {/if}
-  <NewerVersion {version} call={plan.call} label={plan.canRun ? w('restoreNewest') : null} onreplace={() => void run('newest')} />
+  <NewerVersion {version} call={plan.call} label={canRun ? w('restoreNewest') : null} onreplace={() => void run('newest')} />
   {#snippet footer()}
     <!-- The command contains the stored bytes. -->
-    {#if plan.canRun && !isSensitive(plan.old.key, plan.old.value)}
+    {#if canRun && !isSensitive(plan.old.key, plan.old.value)}
       <div class="grow">
         <CommandButton command={toEtcdctl(action, clientSettings)} typescript={toTypeScript(action, clientSettings)} testid="past-code" />
       </div>
     {/if}
     <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
-    <Button
-      variant="primary"
-      disabled={!plan.canRun || version.hasChanged}
-      busy={plan.call.isRunning}
-      busyLabel={w('restoring')}
-      testid="past-restore-do"
-      onclick={() => void run('first')}
-    >{w('restoreDo')}</Button>
+    {#if isTerminating}
+      <ManifestsButton {client} target={{ key: old.key, isPrefix: false }} revision={old.modRevision} isDeleted />
+    {:else}
+      <Button
+        variant="primary"
+        disabled={!canRun || version.hasChanged}
+        busy={plan.call.isRunning}
+        busyLabel={w('restoring')}
+        testid="past-restore-do"
+        onclick={() => void run('first')}
+      >{w('restoreDo')}</Button>
+    {/if}
   {/snippet}
 </WriteDialog>
 

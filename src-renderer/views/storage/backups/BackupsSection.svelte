@@ -7,18 +7,18 @@ import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
+import SnapshotStatus from '#components/snapshots/SnapshotStatus.svelte';
+import type { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration } from '#lib/format.ts';
 import { useKept, useKeptState } from '#lib/workspace/view-state.svelte.ts';
-import type { SnapshotRun } from '../snapshot-run.svelte.ts';
 import { isAbsoluteOn } from './commands.ts';
 import { backupMessages } from './messages.ts';
 import RestoreInPlaceDialog from './RestoreInPlaceDialog.svelte';
 import ScheduleDialog from './ScheduleDialog.svelte';
-import SnapshotStatus from './SnapshotStatus.svelte';
 
 /** Another process makes the backups, so their state is polled. */
 const POLL_MS = 5_000;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
 import type { AppInfo } from '#contract/app/app.ts';
 import { fakeApp, renderInApp, settled } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
-import { SnapshotRun } from '../snapshot-run.svelte.ts';
 import BackupsSection from './BackupsSection.svelte';
 
 function show(isProgramStable: boolean, refusal = '') {

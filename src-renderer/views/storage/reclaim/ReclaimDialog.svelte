@@ -1,5 +1,6 @@
 <script lang="ts">
 import { ContractCallError, errorText, localize } from '#api/client.ts';
+import { needsOnlyDefragmentation } from '#common/storage/reclaim.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -98,7 +99,10 @@ function commandsOf(shown: ReclaimPlan) {
   };
   const isForced = run.isOutageAccepted || run.isDoneElsewhere;
   return [
-    { label: 'raftdeck', command: reclaimCommand(target, run.keepRevisions ?? 0, isForced) },
+    {
+      label: 'raftdeck',
+      command: reclaimCommand(target, run.compacts ? (run.keepRevisions ?? 0) : null, isForced),
+    },
     { label: 'etcdctl', command: reclaimScript(clientSettings, shown, compactTo, defragCommands) },
   ];
 }
@@ -151,9 +155,13 @@ function start(): void {
   {/if}
 {/snippet}
 
-<WriteDialog open title={w('title')} intro={w('intro')} width="640px" locked={task.isRunning} testid="reclaim-dialog" {onclose}>
+<WriteDialog open title={w('title')} intro={run.compacts ? w('intro') : undefined} width="640px" locked={task.isRunning} testid="reclaim-dialog" {onclose}>
   {#if plan !== null}
-    {#if isIdle}<ReclaimLoss {run} {plan} {timeline} {summary} {view} />{/if}
+    {#if isIdle && needsOnlyDefragmentation(plan)}
+      <p data-testid="reclaim-kubernetes">{w('kubernetesCompacts')}</p>
+      <Checkbox bind:checked={run.compacts} testid="reclaim-compacts">{w('compactAnyway')}</Checkbox>
+    {/if}
+    {#if isIdle && run.compacts}<ReclaimLoss {run} {plan} {timeline} {summary} {view} />{/if}
     {#if run.steps.length > 0}
       <section aria-labelledby="reclaim-steps-title">
         <h3 id="reclaim-steps-title" class="strong">{w('steps')}</h3>

@@ -4,16 +4,23 @@ import { inShell, linesOf, type ShellText } from '#lib/code/command.ts';
 import { compactCommand, etcdctl } from '#lib/code/etcdctl.ts';
 import type { CommandTarget } from '#lib/code/raftdeck.ts';
 
+/** If `keepRevisions` is null, the command keeps the entire history. */
 export function reclaimCommand(
   { cluster, dataDir }: CommandTarget,
-  keepRevisions: number,
+  keepRevisions: number | null,
   isForced: boolean,
 ): ShellText {
   return inShell({
     words: [
-      ...['raftdeck', 'storage', 'reclaim', '--cluster', cluster.id],
+      ...[
+        'raftdeck',
+        'storage',
+        keepRevisions === null ? 'defragment' : 'reclaim',
+        '--cluster',
+        cluster.id,
+      ],
       ...(dataDir === null ? [] : ['--data-dir', dataDir]),
-      ...(keepRevisions === 0 ? [] : ['--keep-revisions', `${keepRevisions}`]),
+      ...(!keepRevisions ? [] : ['--keep-revisions', `${keepRevisions}`]),
       ...(isForced ? ['--force'] : []),
     ],
   });

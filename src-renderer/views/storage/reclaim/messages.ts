@@ -7,6 +7,9 @@ const en = {
   planFailed: 'The members could not be checked, and nothing was changed. {error}',
   again: 'Check again',
 
+  kubernetesCompacts:
+    'The Kubernetes API server already compacts this store, and there is enough space. A further compaction would interrupt its paged lists, and delete the history that a recovery needs.',
+  compactAnyway: 'Compact anyway',
   lossTitle: 'History that is lost',
   keep: 'Recent revisions to keep',
   keepProblem: 'Enter a whole number of revisions, 0 or higher.',
@@ -71,6 +74,9 @@ const zh: Translation<typeof en> = {
   planFailed: '无法检查各成员，未作任何更改。{error}',
   again: '重新检查',
 
+  kubernetesCompacts:
+    'Kubernetes API 服务器已在压缩此存储，且空间充足。再次压缩会中断其分页列表请求，并删除恢复所需的历史。',
+  compactAnyway: '仍然压缩',
   lossTitle: '将丢失的历史',
   keep: '保留最近的修订版本数',
   keepProblem: '请输入不小于 0 的整数作为修订版本数。',

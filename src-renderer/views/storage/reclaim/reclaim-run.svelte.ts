@@ -1,7 +1,7 @@
 import { Call } from '#api/call.svelte.ts';
 import { type ContractClient, isDeclined } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
-import { reclaimTarget } from '#common/storage/reclaim.ts';
+import { needsOnlyDefragmentation, reclaimTarget } from '#common/storage/reclaim.ts';
 import type { ReclaimEvent, ReclaimPlan } from '#contract/storage/reclaim.ts';
 import { parseInteger } from '#lib/text/whole-number.ts';
 import { type Step, stepsOf } from './steps.ts';
@@ -16,6 +16,7 @@ export class ReclaimRun {
   plan = $state.raw<ReclaimPlan | null>(null);
   events = $state.raw<readonly ReclaimEvent[]>([]);
   keepText = $state('0');
+  compacts = $state(true);
   isOutageAccepted = $state(false);
   /** The user has confirmed that the members that cannot be checked have free space. */
   isDoneElsewhere = $state(false);
@@ -34,6 +35,7 @@ export class ReclaimRun {
   }
 
   get compactTo(): number | null {
+    if (!this.compacts) return null;
     const { plan, keepRevisions } = this;
     return plan === null || keepRevisions === null ? null : reclaimTarget(plan, keepRevisions);
   }
@@ -46,14 +48,18 @@ export class ReclaimRun {
   get problem(): ReclaimProblem | null {
     if (this.plan?.isCorrupt) return 'corrupt';
     if (this.plan?.diverged?.length) return 'diverged';
-    if (this.keepRevisions === null) return 'keepProblem';
+    if (this.compacts && this.keepRevisions === null) return 'keepProblem';
     if (this.steps.length === 0) return 'nothing';
     return this.plan?.outage && !this.isOutageAccepted ? 'needsConsent' : null;
   }
 
-  /** Discards the previous result and consent, and reads a new plan. It does nothing while a reclaim runs. */
-  async prepare(): Promise<void> {
+  /**
+   * Discards the previous result and consent, and reads a new plan. It does nothing while a reclaim runs. A repair plan
+   * passes the `keepText` of its step, which then always compacts.
+   */
+  async prepare(keepText?: string): Promise<void> {
     if (this.task.isRunning) return;
+    this.keepText = keepText ?? this.keepText;
     this.task.reset();
     this.plan = null;
     this.events = [];
@@ -63,7 +69,9 @@ export class ReclaimRun {
     const result = await this.planning.read((signal) =>
       this.#client.call('storage.reclaimPlan', input, { signal }),
     );
-    if (result.ok) this.plan = result.value;
+    if (!result.ok) return;
+    this.plan = result.value;
+    this.compacts = keepText !== undefined || !needsOnlyDefragmentation(result.value);
   }
 
   /** Runs the plan. `onEnd` is called after a failure too, because earlier steps may have succeeded. */

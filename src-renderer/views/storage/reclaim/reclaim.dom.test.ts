@@ -150,3 +150,26 @@ test('a single key is named only if it explains the history of its folder', () =
   expect(names([...REPORT.children, spread])).toEqual(['/r/a/x/hot', '/r/d/']);
   expect(names([entry('/large', 0, 100_000), entry('/lock', 0, 10)])).toEqual(['/large']);
 });
+
+test.each([
+  ['has enough space', {}, null],
+  ['is full', { isFull: true }, 50],
+  [
+    'is nearly full',
+    { members: members.map((one) => ({ ...one, quotaBytes: one.dbSizeInUseBytes })) },
+    50,
+  ],
+])(
+  'chooses the compaction of a store that Kubernetes compacts, and that %s',
+  async (_, change, compactTo) => {
+    const roomy = members.map((one) => ({ ...one, quotaBytes: 10 * one.dbSizeBytes }));
+    const { fake, click } = await opened({
+      isCompactedByKubernetes: true,
+      isFull: false,
+      members: roomy,
+      ...change,
+    });
+    await click('reclaim-submit');
+    expect(fake.lastStream('storage.reclaim').input).toMatchObject({ compactTo });
+  },
+);

@@ -14,6 +14,7 @@ import type { ImportRules } from '#services/keys/bulk/key-import.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { nameOf } from '#services/keys/key-lookup.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
+import { warnOfTerminating } from '../kubernetes-warning.ts';
 import { jsonLine } from '../read.ts';
 import { noteParentData } from '../store-reads.ts';
 import type { Target } from '../target/cluster.ts';
@@ -188,6 +189,7 @@ async function write(
 ): Promise<number> {
   const { id, name, details, onLease, onError } = file;
   const compared = await compare(target, id, rules, output);
+  warnOfTerminating(compared.terminating, output);
   const check = asBulkCheck(compared, file, copy);
   const keys = onLease - (compared.stillLeased ?? 0);
   // The obstacles of ZooKeeper and Consul already name the keys that can expire.

@@ -1,7 +1,7 @@
 <script lang="ts">
+import EncryptionDialog from '#components/kubernetes/EncryptionDialog.svelte';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import EncryptionDialog from './EncryptionDialog.svelte';
 import { decoderMessages } from './messages.ts';
 import SchemasDialog from './SchemasDialog.svelte';
 

@@ -1,15 +1,15 @@
 <!-- The progress and the result of "Save snapshot". -->
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/controls/Button.svelte';
-import Meter from '#components/Meter.svelte';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import type { SnapshotRun } from '../snapshot-run.svelte.ts';
-import { storageToolMessages } from '../tool-messages.ts';
+import Button from '../controls/Button.svelte';
+import Meter from '../Meter.svelte';
+import { snapshotRunMessages } from './messages.ts';
+import type { SnapshotRun } from './snapshot-run.svelte.ts';
 
 const { snapshot }: { snapshot: SnapshotRun } = $props();
-const w = useMessages(storageToolMessages);
+const w = useMessages(snapshotRunMessages);
 
 const { bytes, totalBytes, node } = $derived(snapshot);
 </script>

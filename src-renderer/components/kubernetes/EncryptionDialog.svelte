@@ -1,20 +1,26 @@
 <script lang="ts">
 import { Call, type Write } from '#api/call.svelte.ts';
-import CallError from '#components/CallError.svelte';
-import Button from '#components/controls/Button.svelte';
-import CancelButton from '#components/controls/CancelButton.svelte';
-import TextArea from '#components/controls/TextArea.svelte';
-import Notice from '#components/Notice.svelte';
-import Dialog from '#components/overlays/Dialog.svelte';
-import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { MAX_ENCRYPTION_CONFIG_CHARS } from '#contract/values/decoded.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import { decoderMessages } from './messages.ts';
+import CallError from '../CallError.svelte';
+import Button from '../controls/Button.svelte';
+import CancelButton from '../controls/CancelButton.svelte';
+import TextArea from '../controls/TextArea.svelte';
+import Notice from '../Notice.svelte';
+import Dialog from '../overlays/Dialog.svelte';
+import type { DecoderClient } from '../values/decoder-client.svelte.ts';
+import { encryptionMessages } from './encryption-messages.ts';
 
-const { decoder, onclose }: { decoder: DecoderClient; onclose: () => void } = $props();
+interface Props {
+  decoder: DecoderClient;
+  onloaded?: () => void;
+  onclose: () => void;
+}
+
+const { decoder, onloaded, onclose }: Props = $props();
 const app = useApp();
-const w = useMessages(decoderMessages);
+const w = useMessages(encryptionMessages);
 
 let pasted = $state('');
 const call = new Call();
@@ -37,6 +43,7 @@ function load(read: () => string | Promise<string>): void {
   const ownDecoder = decoder;
   void run('values.loadDecryptionKeys', async () => {
     await ownDecoder.loadDecryptionKeys(await read());
+    onloaded?.();
     return w('loaded', { n: ownDecoder.settings.decryptionKeys.length });
   });
 }

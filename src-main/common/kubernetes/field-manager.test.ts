@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { findWriter } from './field-manager.ts';
+
+/** An entry is written as its manager, the second of its time, and its fields. */
+function objectOf(entries: string): string {
+  const managedFields = entries.split(' ').map(([manager, second, ...fields]) => ({
+    manager,
+    time: `2026-01-01T00:00:0${second}Z`,
+    fieldsV1: { 'f:spec': Object.fromEntries(fields.map((name) => [`f:${name}`, {}])) },
+  }));
+  return JSON.stringify({ metadata: { managedFields } });
+}
+
+it.each([
+  ['a newer time', 'A1x B1y', 'A1x B2y', 'B'],
+  ['a field that is taken over within a second', 'A1xy B1z', 'A1x B1yz', 'B'],
+  ['a new manager', 'A1x', 'B1x', 'B'],
+  ['unchanged entries', 'A1x', 'A1x', undefined],
+  ['two newer times', 'A1x B1y', 'A2x B3y', undefined],
+  ['a restored version', 'B2x', 'A1x', undefined],
+])('names a writer only on proof: %s', (_, before, after, writer) => {
+  expect(findWriter(objectOf(before), objectOf(after))).toBe(writer);
+});

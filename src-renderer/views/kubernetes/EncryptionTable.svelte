@@ -1,0 +1,82 @@
+<!-- The number of objects for each encryption key, and of Secrets in clear text. A row opens its objects. -->
+<script lang="ts">
+import EmptyState from '#components/EmptyState.svelte';
+import KeyName from '#components/KeyName.svelte';
+import Notice from '#components/Notice.svelte';
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
+import type { EncryptionGroup, Inventory } from '#contract/kubernetes/inventory.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { CLEAR_TEXT, encryptionIdOf, MAX_ROWS, routeOfKey } from './groups.ts';
+import type { InventoryModel } from './inventory-model.svelte.ts';
+import { inventoryMessages } from './messages.ts';
+
+interface Props {
+  model: InventoryModel;
+  inventory: Inventory;
+  store: string;
+}
+
+const { model, inventory, store }: Props = $props();
+const app = useApp();
+const w = useMessages(inventoryMessages);
+
+const { encryption: groups } = $derived(inventory);
+const find = (id: string | null) => groups.find((group) => encryptionIdOf(group) === id);
+const label = (group: EncryptionGroup) =>
+  group.provider === '' ? w('clearText') : displayText(encryptionIdOf(group));
+const opened = $derived(find(model.encryptionKey));
+const names = $derived(opened?.keys.map(displayBytes).sort() ?? []);
+const matching = $derived(names.filter((name) => model.matches(name)));
+const total = $derived(groups.reduce((sum, { secrets }) => sum + secrets, 0));
+const clear = $derived(find(CLEAR_TEXT)?.count ?? 0);
+
+const columns: Columns<EncryptionGroup> = $derived([
+  { label: w('encryptionKey'), kind: 'inline', width: grow(140), cell: groupCell },
+  numeric(w('secrets'), (group) => group.secrets),
+  numeric(w('otherObjects'), (group) => group.count - group.secrets),
+]);
+const keyColumns: Columns<string> = $derived([
+  { label: w('object'), kind: 'inline', width: grow(140), cell: keyCell },
+]);
+</script>
+
+{#snippet groupCell(group: EncryptionGroup)}
+  <button type="button" class="link ell" onclick={() => model.open(null, encryptionIdOf(group))}>{label(group)}</button>
+{/snippet}
+
+{#snippet keyCell(shown: string)}
+  <button type="button" class="link" title={shown} onclick={() => app.navigate('keys', routeOfKey(shown))}>
+    <KeyName {shown} prefix={displayText(store)} />
+  </button>
+{/snippet}
+
+{#if groups.length === 0}
+  <EmptyState title={w('none_encryption')} />
+{:else if model.encryptionKey === null}
+  <Notice tone={clear > 0 ? 'warn' : 'plain'} testid="kubernetes-encryption">
+    {clear > 0 ? w('someClear', { n: clear, total }) : w(inventory.isRestricted ? 'noReadableClear' : 'noneClear')}
+    {#if !inventory.isRestricted}{w('unlistedKeys')}{/if}
+  </Notice>
+  <Table label={w('encryption')} {columns} rows={groups.filter((group) => model.matches(label(group)))} key={encryptionIdOf} />
+{:else}
+  {#if opened !== undefined && opened.count > names.length}
+    <Notice>{w('capped', { n: names.length, total: opened.count })}</Notice>
+  {/if}
+  {#if matching.length === 0}
+    <EmptyState title={w(opened === undefined ? 'noneWithKey' : 'noMatch')} />
+  {:else}
+    <Table label={w('count')} columns={keyColumns} rows={matching.slice(0, MAX_ROWS)} head="sticky" />
+    {#if matching.length > MAX_ROWS}<p class="more sm dim">{w('more', { n: matching.length - MAX_ROWS })}</p>{/if}
+  {/if}
+{/if}
+
+<style>
+  .link {
+    min-width: 0;
+  }
+  .more {
+    padding: var(--s-2) var(--gutter);
+  }
+</style>

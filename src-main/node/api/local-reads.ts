@@ -18,7 +18,7 @@ import type { CallContext } from '../rpc/service.ts';
 import type { StateView } from '../storage/types.ts';
 import type { Backend, CurrentPrincipal, FoundKeys, StateReads } from './backend.ts';
 import { HeaderWriter } from './header-writer.ts';
-import { rangeParts } from './kv/large-responses.ts';
+import { encodedRange } from './kv/large-responses.ts';
 import { EncodedRange, RangeWriter } from './kv/range-writer.ts';
 import { withOpHeaders } from './kv/txn-headers.ts';
 import { type LongReader, LongReads } from './long-reads.ts';
@@ -79,13 +79,7 @@ export class LocalReads implements StateReads {
       this.#inSlices(caller, {
         ranges: [request],
         check: () => this.#checkRange(request, principal),
-        *steps(keys) {
-          const response = {
-            ...(yield* rangeSteps(keys, request)),
-            header: node.header(keys.head),
-          };
-          return new EncodedRange(yield* rangeParts(response), response.kvs.length);
-        },
+        steps: (keys) => encodedRange(keys, request, node.header(keys.head)),
       })
     );
   }

@@ -96,6 +96,7 @@ class StoredStateMachine implements BatchingStateMachine {
   constructor(store: StateStore, { schedule, later }: StateMachineExtras) {
     this.#store = store;
     this.#kv = new KvState(store, schedule, later);
+    store.onSkip = () => this.#kv.meter.spend(0);
     this.#leases = new LeaseTable(store, this.#kv.meter);
     this.#alarms = new AlarmTable(store);
     this.#members = new MemberTable(store);

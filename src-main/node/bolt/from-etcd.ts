@@ -12,7 +12,7 @@ import {
   roleKey,
   userKey,
 } from '../storage/schema/access.ts';
-import { currentOf } from '../storage/schema/current.ts';
+import { CURRENT_BYTES, type VersionNumbers, writeVersion } from '../storage/schema/current.ts';
 import { historyKey, isSignpost } from '../storage/schema/history.ts';
 import {
   encodeApplied,
@@ -21,13 +21,7 @@ import {
   META_COMPACTION,
 } from '../storage/schema/meta.ts';
 import { idKey, readU64, U64_BYTES } from '../storage/schema/numbers.ts';
-import {
-  encodeDelete,
-  encodePut,
-  type Revision,
-  revisionKey,
-  versionOf,
-} from '../storage/schema/revisions.ts';
+import { encodeDelete, encodePut, revisionKey } from '../storage/schema/revisions.ts';
 import { decodeLease, encodeLease, leaseKeyKey, PRESENT } from '../storage/schema/small-tables.ts';
 import type { StateStore } from '../storage/types.ts';
 import { boltInvalid } from './errors.ts';
@@ -52,7 +46,7 @@ export interface Restored {
 }
 
 /** The newest version read so far, by key as latin1. */
-type Newest = Map<string, Revision & { lease: bigint }>;
+type Newest = Map<string, VersionNumbers>;
 
 /**
  * Fills an empty state from a snapshot (etcd's or ours), or from a database file copied from a data directory. As with
@@ -67,6 +61,8 @@ export async function restoreState(
   { isSameFile = false } = {},
 ): Promise<Restored> {
   if (!isSameFile) for (const _ of store.keys('revisions', {})) throw cutShort();
+  // Earlier releases wrote these rows as they went, so an interrupted attempt may have left keys that were deleted later.
+  for (const key of [...store.keys('current', {})]) store.delete('current', key);
   const file = await BoltFile.open(path);
   try {
     if (file.hasDigest) await file.checkDigest();
@@ -74,10 +70,7 @@ export async function restoreState(
     const newest: Newest = new Map();
     const last = await restoreKeys(store, file, newest);
     const revision = Math.max(last, compaction.scheduled, 1);
-    for (const [text, { lease }] of newest) {
-      if (lease === 0n) continue;
-      store.put('leaseKeys', leaseKeyKey(lease, Buffer.from(text, 'latin1')), PRESENT);
-    }
+    await restoreCurrent(store, newest);
     let leases = 0;
     for await (const { value } of file.rows('lease')) {
       const lease = decodeLease(value);
@@ -123,11 +116,10 @@ async function restoreKeys(store: StateStore, file: BoltFile, newest: Newest): P
     const kv = KeyValue.decode(value);
     const name = kv.key.toString('latin1');
     const before = newest.get(name);
-    const [prevMain, prevSub] = [before?.main ?? 0, before?.sub ?? 0];
+    const [prevMain, prevSub] = [before?.modRevision ?? 0, before?.sub ?? 0];
     if (isTombstone) {
       store.put('revisions', revisionKey(main, sub), encodeDelete(kv.key, prevMain, prevSub));
       store.put('history', historyKey(kv.key, main, sub), PRESENT);
-      store.delete('current', kv.key);
       newest.delete(name);
     } else {
       const { createRevision, version, lease } = kv;
@@ -137,14 +129,29 @@ async function restoreKeys(store: StateStore, file: BoltFile, newest: Newest): P
       if (isSignpost(version, kv.value.length)) {
         store.put('history', historyKey(kv.key, main, sub), PRESENT);
       }
-      store.put('current', kv.key, currentOf(versionOf(event)));
-      newest.set(name, { main, sub, lease });
+      newest.set(name, numbers);
     }
     if (++rows % ROWS_PER_BATCH > 0) continue;
     store.endBatch();
     await store.pressure;
   }
   return last;
+}
+
+/** Writes each key once and in key order, so that LMDB appends full pages instead of rewriting them for every flush. */
+async function restoreCurrent(store: StateStore, newest: Newest): Promise<void> {
+  const noValue = Buffer.alloc(0);
+  for (const [i, name] of [...newest.keys()].sort().entries()) {
+    const numbers = newest.get(name) as VersionNumbers;
+    const key = Buffer.from(name, 'latin1');
+    const row = Buffer.allocUnsafe(CURRENT_BYTES);
+    writeVersion(row, 0, numbers, noValue);
+    store.put('current', key, row);
+    if (numbers.lease !== 0n) store.put('leaseKeys', leaseKeyKey(numbers.lease, key), PRESENT);
+    if (i % ROWS_PER_BATCH > 0) continue;
+    store.endBatch();
+    await store.pressure;
+  }
 }
 
 /** Restores users and roles. Returns true if authentication was ever set up. */

@@ -73,10 +73,11 @@ export class BoltFile {
     if (!this.hasDigest) throw boltInvalid(this.path, 'it has no digest');
     const hash = createHash('sha256');
     const end = this.#fileBytes - DIGEST_BYTES;
+    const piece = Buffer.allocUnsafeSlow(READ_BYTES);
     for (let at = 0; at < end; at += READ_BYTES) {
-      hash.update(await this.#read(at, Math.min(READ_BYTES, end - at)));
+      hash.update(await this.#read(at, piece.subarray(0, end - at)));
     }
-    const digest = await this.#read(end, DIGEST_BYTES);
+    const digest = await this.#read(end, piece.subarray(0, DIGEST_BYTES));
     if (!hash.digest().equals(digest)) throw boltInvalid(this.path, 'its digest does not match');
   }
 
@@ -140,10 +141,9 @@ export class BoltFile {
     throw boltInvalid(this.path, reason);
   }
 
-  async #read(position: number, length: number): Promise<Buffer> {
-    const bytes = Buffer.allocUnsafeSlow(length);
+  async #read(position: number, bytes: Buffer): Promise<Buffer> {
     const got = await readFull(this.#file, bytes, position);
-    if (got < length) throw boltInvalid(this.path, 'it is truncated');
+    if (got < bytes.length) throw boltInvalid(this.path, 'it is truncated');
     return bytes;
   }
 }

@@ -205,7 +205,7 @@ export const FLAGS = {
     '<duration>',
     duration,
     '0s',
-    'minimum pause between compaction batches; a compaction pauses three times as long as it worked',
+    'minimum pause between compaction batches; beside requests, a compaction pauses three times as long as it worked',
   ),
   'experimental-fault-lab': onOff(
     false,

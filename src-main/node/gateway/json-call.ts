@@ -1,13 +1,14 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '#base/logger.ts';
+import { Pacer, type Steps } from '../mvcc/pacer.ts';
 import { type CallEnd, endCall, type MethodCount } from '../rpc/call-counts.ts';
 import { parseTimeoutMs } from '../rpc/h2/grpc-headers.ts';
 import { BufferedRequests } from '../rpc/h2/request-stream.ts';
 import { handlerError } from '../rpc/handler-error.ts';
-import { joined } from '../rpc/response-bytes.ts';
+import { joined, lengthOf, type ResponseBytes } from '../rpc/response-bytes.ts';
 import type { CallContext, MessageSink, MethodImplementation } from '../rpc/service.ts';
 import { CANCELLED, RpcError, RpcStatus } from '../rpc/status.ts';
-import { protoToJson } from './json/from-proto.ts';
+import { PIECE_BYTES, protoToJson, protoToJsonPieces } from './json/from-proto.ts';
 import type { Message } from './json/schema.ts';
 import { respond } from './respond.ts';
 
@@ -40,6 +41,21 @@ export function respondError(response: ServerResponse, { status, message }: RpcE
 function errorLine({ status, message }: RpcError): string {
   const error = { code: status, message, grpc_code: status, http_code: HTTP_STATUS[status] };
   return `${JSON.stringify({ error })}\n`;
+}
+
+function* jsonSteps(type: Message, message: ResponseBytes): Steps<Buffer[]> {
+  const bytes = Buffer.allocUnsafe(lengthOf(message));
+  let at = 0;
+  for (const part of [message].flat()) {
+    at += part.copy(bytes, at);
+    yield part.length;
+  }
+  const json: Buffer[] = [];
+  for (const piece of protoToJsonPieces(type, bytes)) {
+    json.push(Buffer.from(piece));
+    yield piece.length;
+  }
+  return json;
 }
 
 export type UnaryMethod = Extract<MethodImplementation, { kind: 'unary' }>;
@@ -105,7 +121,10 @@ export class JsonCall implements CallContext {
   run(method: UnaryMethod, request: Buffer): void {
     this.#begin([request]);
     method.invoke(request, this).then(
-      (message) => this.#respond(joined(message)),
+      (message) =>
+        lengthOf(message) > PIECE_BYTES
+          ? this.#respondInSlices(message)
+          : this.#respond(joined(message)),
       (error: unknown) => this.#fail(error),
     );
   }
@@ -168,6 +187,19 @@ export class JsonCall implements CallContext {
     respond(this.#response, 200, json, 'application/json');
   }
 
+  async #respondInSlices(message: ResponseBytes): Promise<void> {
+    try {
+      const json = await new Pacer(setImmediate, this.signal).run(
+        jsonSteps(this.#method.output, message),
+      );
+      if (!this.#end(message)) return;
+      this.#countSent({ length: lengthOf(message) });
+      respond(this.#response, 200, json, 'application/json');
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
   #fail(error: unknown): void {
     const { path } = this.#method.count.method;
     this.end(handlerError(this.#deps.logger, path, error, this.#aborted));
@@ -201,7 +233,7 @@ export class JsonCall implements CallContext {
     };
   }
 
-  #countSent({ length }: Buffer): void {
+  #countSent({ length }: { length: number }): void {
     this.#method.count.sent++;
     this.#method.count.sentBytes += length;
     this.#sentBytes += length;

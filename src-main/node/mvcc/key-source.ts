@@ -6,7 +6,7 @@ import type { MvccRange } from './types.ts';
 
 /** What a read needs: either the live KvState, or a view of it that later writes and compactions do not change. */
 export interface KeySource {
-  readonly store: Pick<StateView, 'get' | 'range'>;
+  readonly store: Pick<StateView, 'get' | 'peek' | 'range'>;
   readonly head: number;
   readonly compactRevision: number;
   /** `count` returns the number of current keys, or undefined if the read must count them itself. */

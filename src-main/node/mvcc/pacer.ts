@@ -22,6 +22,10 @@ export class Pacer {
     this.#signal = signal;
   }
 
+  get isAborted(): boolean {
+    return this.#signal?.aborted === true;
+  }
+
   /** Counts a row. Returns true if the slice is used up, and the caller must then await `nextSlice`. */
   spend(bytes: number): boolean {
     this.#rows++;

@@ -170,7 +170,36 @@ export function listKeys(
   return { parts, pairs, count, more: count > pairs };
 }
 
-function isWalkable(kv: KvState, request: RangeRequest, range: MvccRange): boolean {
+/** Like `walkKeys`, in steps. */
+export function* walkSteps(
+  kv: KeySource,
+  request: RangeRequest,
+  sink: PairSink,
+): Steps<Walked | undefined> {
+  const range = keyRangeOf(request.key, request.rangeEnd);
+  if (!isWalkable(kv, request, range)) return undefined;
+  const { store } = kv;
+  const read = (store.peek ?? store.get).bind(store, 'revisions');
+  const revisions: RevisionReader = { peek: read, close() {} };
+  const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
+  const accepts = filterOf(request);
+  const bounds = { ...userKeyBounds(range), reverse: request.sortOrder === Order.DESCEND };
+  let found = 0;
+  let count = 0;
+  for (const { key, value: row } of store.range('current', bounds)) {
+    count++;
+    let bytes = key.length;
+    if (passes(row, accepts)) {
+      if (++found > limit) return { more: true, count: yield* countAt(kv, range, kv.head) };
+      if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
+      else bytes = addPair(revisions, sink, key, row);
+    }
+    yield bytes;
+  }
+  return { more: false, count };
+}
+
+function isWalkable(kv: KeySource, request: RangeRequest, range: MvccRange): boolean {
   const isAtHead = request.revision <= 0 || request.revision === kv.head;
   if (!isAtHead || request.countOnly || request.sortTarget !== Target.KEY) return false;
   return !isSingleKey(range) && !isEmptyRange(range);

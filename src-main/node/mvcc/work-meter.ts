@@ -1,11 +1,11 @@
 import type { Steps } from './pacer.ts';
 
-/** Work is counted in rows, each a microsecond or two. This many bytes cost as much as one row. */
+/** Work is counted in rows, each a few microseconds. This many bytes cost as much as one row. */
 const ROW_BYTES = 1_024;
 /** A step builds an object, which is encoded later. */
 const STEP_ROWS = 2;
-/** The most that a read may do in one event-loop tick: about 40 ms. */
-const MAX_READ_ROWS = 20_000;
+/** The most that a read may do in one event-loop tick: about 50 ms on a slow machine. */
+const MAX_READ_ROWS = 14_000;
 /** Progress is reported every few milliseconds. */
 const PROGRESS_ROWS = 500;
 

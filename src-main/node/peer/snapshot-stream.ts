@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { crc32 } from 'node:zlib';
 import type { Clock } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { varintBytes, writeVarint } from '#base/varint.ts';
 import {
   type PeerHello,
   SnapshotChunk,
@@ -10,7 +11,7 @@ import {
   SnapshotReceipt,
 } from '#proto/raftdeck/raft.ts';
 import type { PeerDialer } from './dialer.ts';
-import { FrameReader, frame } from './frames.ts';
+import { FrameReader, frame, HEADER_BYTES } from './frames.ts';
 import {
   FRAME_SLACK_BYTES,
   type PeerAddress,
@@ -57,6 +58,8 @@ function reportProgress(socket: Socket, clock: Clock, isInstalling: () => boolea
   return () => cancel();
 }
 
+const TAG_DATA = 0x0a;
+
 /** Streams a snapshot to a member and waits for its receipt. Rejects on any failure. */
 export async function sendSnapshot(
   dialer: Pick<PeerDialer, 'dial'>,
@@ -69,17 +72,18 @@ export async function sendSnapshot(
   connected(socket, reply);
   try {
     giveUpWhenIdle(socket);
-    const write = async (payload: Uint8Array) => {
-      if (!socket.write(frame(payload)) && !socket.destroyed) await drainedOrClosed(socket);
+    const write = async (bytes: Buffer) => {
+      if (!socket.write(bytes) && !socket.destroyed) await drainedOrClosed(socket);
       if (socket.destroyed) throw new CodedError('PeerProtocol', 'snapshot receiver disconnected');
     };
-    await write(SnapshotHeader.encode(header).finish());
+    await write(frame(SnapshotHeader.encode(header).finish()));
     let crc = 0;
     for await (const data of chunks) {
       crc = crc32(data, crc);
-      await write(SnapshotChunk.encode({ data, last: false, crc: 0 }).finish());
+      socket.write(chunkStart(data.length));
+      await write(data);
     }
-    await write(SnapshotChunk.encode({ data: Buffer.alloc(0), last: true, crc }).finish());
+    await write(frame(SnapshotChunk.encode({ data: Buffer.alloc(0), last: true, crc }).finish()));
     for await (const payload of frames(socket)) {
       if (payload.length === 0) continue;
       const receipt = SnapshotReceipt.decode(payload);
@@ -90,6 +94,15 @@ export async function sendSnapshot(
   } finally {
     socket.destroy();
   }
+}
+
+/** Returns what precedes the data in the frame of a SnapshotChunk, so that the data need not be copied. */
+function chunkStart(dataBytes: number): Buffer {
+  const start = Buffer.allocUnsafe(HEADER_BYTES + 1 + varintBytes(dataBytes));
+  start.writeUInt32BE(start.length - HEADER_BYTES + dataBytes);
+  start[HEADER_BYTES] = TAG_DATA;
+  writeVarint(start, dataBytes, HEADER_BYTES + 1);
+  return start;
 }
 
 /** The receiving side of `sendSnapshot`, after the handshake. Resolves with the receipt that it sent. */

@@ -83,6 +83,8 @@ export interface ResponseSink<Response> {
    * the caller should wait for `onDrain`. After the call has ended it does nothing and returns true.
    */
   write(response: Response): boolean;
+  /** Like `write`, for one message that is already encoded, in parts that must not change. */
+  writeParts?(parts: Buffer[]): boolean;
   /** Sets the single listener that is called when the backlog has drained after `write` returned false. */
   onDrain(listener: () => void): void;
 }
@@ -207,6 +209,7 @@ function encodingSink<Response>(
     write: reusesResponseBytes
       ? (response) => copy(encode(response))
       : (response) => sink.write(encode(response)),
+    writeParts: (parts) => sink.writeParts?.(parts) ?? sink.write(Buffer.concat(parts)),
     onDrain: (listener) => sink.onDrain(listener),
   };
 }

@@ -73,6 +73,9 @@ const APPEND = { append: true } as const;
 interface Appending {
   put(key: Buffer, value: Buffer, options: typeof APPEND): Promise<boolean>;
 }
+interface Peeking {
+  getBinaryFast(key: Buffer, options?: { transaction: ReadTransaction }): Buffer | undefined;
+}
 
 /** The thread that writes large flushes, and the number of rows that makes a flush large. */
 export interface Flushing {
@@ -102,6 +105,7 @@ export class LmdbEnvironment {
   readonly #options: typeof OPTIONS & { noSync: boolean };
   /** The most frequently scanned table, opened so that scans borrow rows instead of copying them. */
   readonly #lentCurrent: LentTable;
+  readonly #lentRevisions: BinaryDatabase;
 
   constructor(path: string, flushing?: Flushing) {
     this.path = path;
@@ -115,6 +119,10 @@ export class LmdbEnvironment {
     const rows = new LentRows();
     const lent = { name: 'current', encoding: 'binary', ...rows.options } as const;
     this.#lentCurrent = { database: this.#root.openDB<Buffer, Buffer>(lent), rows, isLent: false };
+    const decode = ({ buffer, byteOffset, length }: Buffer) =>
+      Buffer.from(buffer, byteOffset, length);
+    const viewed = { name: 'revisions', ...BINARY, encoder: { ...ROW_ENCODER, decode } };
+    this.#lentRevisions = this.#root.openDB<Buffer, Buffer>(viewed);
     this.revisionCursor = new RevisionCursor((options) =>
       this.#root.openDB<Buffer, Buffer>({ name: 'revisions', encoding: 'binary', ...options }),
     );
@@ -151,9 +159,15 @@ export class LmdbEnvironment {
   }
 
   /** Like `get`, but the bytes are valid only until the next read. See StateStore.peek. */
-  peek(table: TableName, key: Uint8Array): Buffer | undefined {
-    if (key.length > CHUNK_BYTES) return this.get(table, key);
-    return this.#tables[table].getBinaryFast(this.#physical(key));
+  peek(table: TableName, key: Uint8Array, transaction?: ReadTransaction): Buffer | undefined {
+    if (key.length > CHUNK_BYTES) return this.get(table, key, transaction);
+    const database: Peeking = this.#tables[table];
+    return database.getBinaryFast(this.#physical(key), transaction && { transaction });
+  }
+
+  /** Scans all of `revisions` without copying the values, each of which is valid only until the next read. */
+  lendRevisions(transaction: ReadTransaction): TableCursor {
+    return new TableCursor(this.#lentRevisions, {}, { values: true, transaction });
   }
 
   scan(

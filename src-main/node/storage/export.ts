@@ -23,7 +23,7 @@ async function* generate(view: ReadView): AsyncGenerator<Buffer, undefined> {
     await view.ready;
     const writer = new SnapshotWriter();
     for (const table of TABLES) {
-      for (const row of view.range(table, {})) {
+      for (const row of view.lendAll(table)) {
         writer.row(table, row);
         for (let chunk = writer.take(); chunk !== undefined; chunk = writer.take()) {
           yield chunk;

@@ -8,7 +8,7 @@ import { SnapshotReader } from './snapshot-format.ts';
 /**
  * The size of one import transaction: large enough to amortize its sync, small enough for memory and the event loop.
  */
-const IMPORT_BATCH_BYTES = 1024 * 1024;
+const IMPORT_BATCH_BYTES = 4 * 1024 * 1024;
 
 /** Writes a snapshot stream into an empty file. The rows are valid only if this resolves. */
 export async function importRows(

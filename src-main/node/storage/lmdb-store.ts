@@ -67,6 +67,7 @@ export interface LmdbStoreOptions {
 
 /** A memory overlay (`WriteBuffer`) over LMDB (`LmdbEnvironment`), read as one ordered view. */
 export class LmdbStateStore implements StateStore {
+  onSkip: () => void = () => {};
   readonly #dir: string;
   readonly #lock: LockFile;
   readonly #buffer: WriteBuffer;
@@ -276,7 +277,13 @@ export class LmdbStateStore implements StateStore {
 
   #merged(table: TableName, bounds: RangeBounds, stored: TableCursor): MergedRange {
     const overlays = this.#buffer.scan(table, bounds);
-    return new MergedRange(overlays, stored, bounds.reverse === true, this.#buffer.epoch);
+    return new MergedRange(
+      overlays,
+      stored,
+      bounds.reverse === true,
+      this.#buffer.epoch,
+      this.onSkip,
+    );
   }
 
   /** Returns a view that becomes ready once everything written so far is on disk. */

@@ -25,8 +25,16 @@ export class MergedRange implements IterableIterator<StoredRow> {
   readonly #direction: 1 | -1;
   readonly #epoch: Epoch;
   readonly #startedAt: number;
+  readonly #onSkip: () => void;
 
-  constructor(overlays: OverlayCursor[], stored: TableCursor, reverse: boolean, epoch: Epoch) {
+  constructor(
+    overlays: OverlayCursor[],
+    stored: TableCursor,
+    reverse: boolean,
+    epoch: Epoch,
+    onSkip: () => void,
+  ) {
+    this.#onSkip = onSkip;
     this.#stored = stored;
     this.#direction = reverse ? -1 : 1;
     this.#epoch = epoch;
@@ -50,6 +58,13 @@ export class MergedRange implements IterableIterator<StoredRow> {
       if (head === undefined) return { done: true, value: undefined };
       const { value } = head;
       if (value !== TOMBSTONE) return { done: false, value: { key: head.key, value } };
+      try {
+        this.#onSkip();
+      } catch (error) {
+        // A loop does not close an iterator that throws.
+        this.#stored.close();
+        throw error;
+      }
     }
   }
 

@@ -195,9 +195,25 @@ export class SnapshotReader {
     if (this.#at + bytes <= this.#bytes.length) return true;
     if (this.#pendingBytes < bytes) return false;
     this.#crc = this.#crcOfRead();
-    this.#bytes = Buffer.concat([this.#bytes.subarray(this.#at), ...this.#pending.splice(0)]);
+    const rest = this.#bytes.subarray(this.#at);
+    if (rest.length > 0) this.#pending.unshift(rest);
+    this.#bytes = this.#joinPending(bytes);
     this.#at = 0;
     return true;
+  }
+
+  /** Returns the next chunk if it has this many bytes. Otherwise it copies only those bytes, not the chunks around them. */
+  #joinPending(bytes: number): Buffer {
+    const pending = this.#pending;
+    if ((pending[0] as Buffer).length >= bytes) return pending.shift() as Buffer;
+    const joined = Buffer.allocUnsafe(bytes);
+    for (let at = 0; at < bytes; ) {
+      const chunk = pending.shift() as Buffer;
+      const copied = chunk.copy(joined, at);
+      if (copied < chunk.length) pending.unshift(chunk.subarray(copied));
+      at += copied;
+    }
+    return joined;
   }
 
   #crcOfRead(): number {

@@ -41,6 +41,8 @@ export interface StateView {
   get(table: TableName, key: Uint8Array): Buffer | undefined;
   /** Iterates over rows in order, lazily. Several ranges may be open at a time. */
   range(table: TableName, bounds: RangeBounds): Iterable<Row>;
+  /** See StateStore.peek. Defined if it is faster than `get`. */
+  peek?(table: TableName, key: Uint8Array): Buffer | undefined;
   /** Releases the view. It is idempotent. */
   end(): void;
 }
@@ -59,6 +61,8 @@ export interface RevisionReader {
  * in.
  */
 export interface StateStore {
+  /** Called for each deleted row that a range passes over, because those can be many. It may throw to end the range. */
+  onSkip?: () => void;
   get(table: TableName, key: Uint8Array): Buffer | undefined;
   /**
    * Like `get` without a copy: the bytes are valid until the next read. Use only `length`, indexing, and `buffer` with

@@ -39,10 +39,28 @@ export class ReadView implements StateView {
     return (this.environment as LmdbEnvironment).get(table, key, transaction);
   }
 
-  *range(table: TableName, bounds: RangeBounds): Generator<Row, undefined> {
+  peek(table: TableName, key: Uint8Array): Buffer | undefined {
     this.check();
-    const options = { values: true, transaction: this.#transaction as ReadTransaction };
-    const cursor = (this.environment as LmdbEnvironment).scan(table, bounds, options);
+    return (this.environment as LmdbEnvironment).peek(table, key, this.#transaction);
+  }
+
+  range(table: TableName, bounds: RangeBounds): Generator<Row, undefined> {
+    return this.#rows((file, transaction) =>
+      file.scan(table, bounds, { values: true, transaction }),
+    );
+  }
+
+  /** Yields all rows of a table. A value may be overwritten by the next read of any table. */
+  lendAll(table: TableName): Generator<Row, undefined> {
+    if (table !== 'revisions') return this.range(table, {});
+    return this.#rows((file, transaction) => file.lendRevisions(transaction));
+  }
+
+  *#rows(
+    open: (file: LmdbEnvironment, transaction: ReadTransaction) => TableCursor,
+  ): Generator<Row, undefined> {
+    this.check();
+    const cursor = open(this.environment as LmdbEnvironment, this.#transaction as ReadTransaction);
     this.#cursors.add(cursor);
     try {
       for (let row = cursor.next(); row !== undefined; row = cursor.next()) {

@@ -1,11 +1,22 @@
 /** Encodes responses with many pairs in steps, and in parts that are sent without being joined. */
+
 import { writeVarint } from '#base/varint.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from '#proto/etcd/rpc.ts';
+import {
+  DeleteRangeResponse,
+  type RangeRequest,
+  RangeResponse,
+  type ResponseHeader,
+  ResponseOp,
+  TxnResponse,
+} from '#proto/etcd/rpc.ts';
+import type { KeySource } from '../../mvcc/key-source.ts';
 import type { Steps } from '../../mvcc/pacer.ts';
+import { rangeSteps, walkSteps } from '../../mvcc/range.ts';
 import { lengthOf } from '../../rpc/response-bytes.ts';
-import { NUMBER_FIELD_BYTES } from '../header-writer.ts';
+import { HeaderWriter, NUMBER_FIELD_BYTES } from '../header-writer.ts';
 import { pairFieldBytes, writePair } from '../pair-codec.ts';
+import { EncodedRange, RangeWriter } from './range-writer.ts';
 
 const PART_BYTES = 1024 * 1024;
 const TAG_KVS = 0x12;
@@ -15,7 +26,31 @@ const TAG_RANGE = 0x0a;
 const TAG_DELETE_RANGE = 0x1a;
 const TAG_TXN = 0x22;
 
-export function* rangeParts({ header, kvs, more, count }: RangeResponse): Steps<Buffer[]> {
+/** Reads and encodes a range. Current keys in key order are encoded as they are read, without an object for each. */
+export function* encodedRange(
+  keys: KeySource,
+  request: RangeRequest,
+  header: ResponseHeader,
+): Steps<EncodedRange> {
+  const writer = new RangeWriter(new HeaderWriter());
+  const parts: Buffer[] = [];
+  let pairs = 0;
+  const walked = yield* walkSteps(keys, request, {
+    add(key, row, holder, valueAt) {
+      writer.add(key, row, holder, valueAt);
+      pairs++;
+      if (writer.length < PART_BYTES) return;
+      parts.push(writer.copy());
+      writer.discard();
+    },
+  });
+  if (walked !== undefined)
+    return writer.around(header, { ...walked, pairs, parts: [...parts, writer.copy()] });
+  const response = yield* rangeSteps(keys, request);
+  return new EncodedRange(yield* rangeParts({ ...response, header }), response.kvs.length);
+}
+
+function* rangeParts({ header, kvs, more, count }: RangeResponse): Steps<Buffer[]> {
   const encode = (fields: Partial<RangeResponse>) =>
     Buffer.from(RangeResponse.encode({ ...RangeResponse.create(), ...fields }).finish());
   return [encode({ header }), ...(yield* pairParts(TAG_KVS, kvs)), encode({ more, count })];

@@ -3,6 +3,7 @@
  * a response is encoded once and only the ID is replaced. Other responses use the generated codec, which produces the
  * same bytes.
  */
+
 import { writeVarint } from '#base/varint.ts';
 import {
   type ResponseHeader,
@@ -10,6 +11,7 @@ import {
   WatchResponse,
   WatchService,
 } from '#proto/etcd/rpc.ts';
+import type { Steps } from '../../mvcc/pacer.ts';
 import type { WatchEvent } from '../../mvcc/types.ts';
 import type { BidiDescriptor } from '../../rpc/service.ts';
 import {
@@ -28,6 +30,7 @@ const TAG_EVENTS = 0x5a;
 const TAG_TYPE = 0x08;
 const TAG_KV = 0x12;
 const TAG_PREV_KV = 0x1a;
+const PART_BYTES = 256 * 1024;
 
 /** Clients may choose any 64-bit ID. It is a bigint only if it is not a safe integer. */
 export type WatchId = number | bigint;
@@ -94,6 +97,24 @@ export class WatchEncoder {
     this.#bytes = bytes.subarray(0, at);
     this.#last = response;
   }
+}
+
+/** Encodes a large response in steps. */
+export function* responseParts(response: SharedWatchResponse): Steps<Buffer[]> {
+  const { events } = response;
+  const parts = [new WatchEncoder().encode({ ...response, events: [] })];
+  for (let next = 0; next < events.length; ) {
+    let size = 0;
+    let end = next;
+    while (end < events.length && size < PART_BYTES)
+      size += NUMBER_FIELD_BYTES + eventBytes(events[end++] as WatchEvent);
+    const part = Buffer.allocUnsafe(size);
+    let at = 0;
+    for (; next < end; next++) at = writeEvent(part, events[next] as WatchEvent, at);
+    parts.push(part.subarray(0, at));
+    yield size;
+  }
+  return parts;
 }
 
 function isControl({

@@ -1,12 +1,29 @@
+import { readVarint } from '#base/varint.ts';
 import type { Field, Message } from './schema.ts';
 
 const WIRE_BYTES = 2;
 /** This many seven-bit varint groups fit in a number without loss. */
 const EXACT_GROUPS = 7;
 
+/** `protoToJsonPieces` converts about this much at a time. */
+export const PIECE_BYTES: number = 256 * 1024;
+
 /** Converts an encoded message to JSON. Like etcd's gateway, it omits zero and empty fields. */
 export function protoToJson(message: Message, bytes: Buffer): string {
   return new JsonWriter(bytes).message(message, bytes.length);
+}
+
+/** Like `protoToJson`, in pieces, between which the caller can yield to the event loop. */
+export function protoToJsonPieces(message: Message, bytes: Buffer): Iterable<string> {
+  return new JsonWriter(bytes).pieces(message, bytes.length);
+}
+
+/** Returns the text before a field's value. Our encoders write the elements of a repeated field consecutively. */
+function lead(field: Field, last: Field | undefined): string {
+  if (field === last) return ',';
+  const name = field.repeated ? `"${field.name}":[` : `"${field.name}":`;
+  if (last === undefined) return name;
+  return `${last.repeated ? '],' : ','}${name}`;
 }
 
 class JsonWriter {
@@ -27,15 +44,34 @@ class JsonWriter {
         this.#skip(tag & 7);
         continue;
       }
-      // Our encoders write the elements of a repeated field consecutively.
-      if (field !== last) {
-        if (last !== undefined) text += last.repeated ? '],' : ',';
-        text += field.repeated ? `"${field.name}":[` : `"${field.name}":`;
-        last = field;
-      } else text += ',';
-      text += this.#value(field);
+      text += lead(field, last) + this.#value(field);
+      last = field;
     }
     return last?.repeated ? `${text}]}` : `${text}}`;
+  }
+
+  *pieces({ byNumber }: Message, end: number): Generator<string> {
+    let text = '{';
+    let last: Field | undefined;
+    while (this.#at < end) {
+      const tag = this.#number();
+      const field = byNumber[tag >>> 3];
+      if (field === undefined) {
+        this.#skip(tag & 7);
+        continue;
+      }
+      text += lead(field, last);
+      last = field;
+      if (field.type === 'message' && readVarint(this.#bytes, this.#at) > PIECE_BYTES) {
+        yield text;
+        text = '';
+        yield* this.pieces(field.message, this.#end());
+      } else text += this.#value(field);
+      if (text.length < PIECE_BYTES) continue;
+      yield text;
+      text = '';
+    }
+    yield last?.repeated ? `${text}]}` : `${text}}`;
   }
 
   #value(field: Field): string {

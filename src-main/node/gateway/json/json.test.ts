@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { LeaseGrantRequest, PutRequest, RangeResponse, TxnRequest } from '#proto/etcd/rpc.ts';
-import { protoToJson } from './from-proto.ts';
+import {
+  LeaseGrantRequest,
+  PutRequest,
+  RangeResponse,
+  TxnRequest,
+  TxnResponse,
+} from '#proto/etcd/rpc.ts';
+import { PIECE_BYTES, protoToJson, protoToJsonPieces } from './from-proto.ts';
 import { parseObjects } from './parse.ts';
 import { messageOf } from './schema.ts';
 import { jsonToProto } from './to-proto.ts';
@@ -105,4 +111,19 @@ test('a JSON response omits zero values, and encodes 64-bit numbers as strings',
     header: { cluster_id: '18446744073709551615', member_id: '1', revision: '1125899906842624' },
     kvs: [{ key: 'YQ==', version: '1', lease: '-5' }, { key: 'Yg==' }],
   });
+});
+
+test('a large nested response is converted in small pieces that add up to the same JSON', () => {
+  const kvs = Array.from({ length: 900 }, (_, i) => ({
+    key: Buffer.from(`${i}`),
+    value: Buffer.alloc(1_000),
+  }));
+  const op = { response: { $case: 'responseRange' as const, value: { kvs, count: kvs.length } } };
+  const bytes = Buffer.from(
+    TxnResponse.encode(TxnResponse.create({ succeeded: true, responses: [op, op] })).finish(),
+  );
+  const type = messageOf('etcdserverpb.TxnResponse');
+  const pieces = [...protoToJsonPieces(type, bytes)];
+  expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(2 * PIECE_BYTES);
+  expect(pieces.join('') === protoToJson(type, bytes)).toBe(true);
 });

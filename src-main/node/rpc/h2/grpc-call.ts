@@ -283,6 +283,12 @@ export class GrpcCall implements StreamListener, CallContext {
         if (!this.#writeNow(message)) this.#queueMessage(Buffer.from(message));
         return !this.#drainWanted;
       },
+      writeParts: (parts) => {
+        if (!this.#open) return true;
+        this.#countSent(lengthOf(parts));
+        this.#queueMessage(parts);
+        return !this.#drainWanted;
+      },
       onDrain: (listener) => {
         this.#onDrain = listener;
       },
@@ -299,15 +305,17 @@ export class GrpcCall implements StreamListener, CallContext {
     return this.#headersSent && this.#stream.writeNow(message);
   }
 
-  #queueMessage(message: Buffer): void {
+  #queueMessage(message: ResponseBytes): void {
+    const bytes = lengthOf(message);
     this.#sendHeaders();
     // The messages of a stream often have the same size.
-    if (this.#prefix === undefined || this.#prefixedBytes !== message.length) {
-      this.#prefix = messagePrefix(message.length);
-      this.#prefixedBytes = message.length;
+    if (this.#prefix === undefined || this.#prefixedBytes !== bytes) {
+      this.#prefix = messagePrefix(bytes);
+      this.#prefixedBytes = bytes;
     }
     this.#stream.write(this.#prefix);
-    this.#stream.write(message);
+    if (Array.isArray(message)) for (const part of message) this.#stream.write(part);
+    else this.#stream.write(message);
     this.#drainWanted ||= this.#stream.queuedBytes >= this.#environment.maxQueuedBytesPerStream;
   }
 

@@ -91,7 +91,11 @@ export class RaftGroup {
       state,
       () => this.driver.isInstalling,
       deps.onFatal,
-      { sliceRows: config.compactionBatchLimit, pauseMs: config.compactionSleepMs },
+      {
+        sliceRows: config.compactionBatchLimit,
+        pauseMs: config.compactionSleepMs,
+        isDiskBehind: () => store.pressure !== undefined,
+      },
       deps.clock,
       deps.schedule,
     );

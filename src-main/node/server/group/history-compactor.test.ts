@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '#base/clock.ts';
-import type { StateMachine } from '../../apply/types.ts';
-import { HistoryCompactor } from './history-compactor.ts';
+import { type CompactionState, HistoryCompactor } from './history-compactor.ts';
 
 /** Creates a state with `rows` rows to remove. Each row advances `clock` by 0.1 ms. */
 function setup(rows: number, pace = { sliceRows: 50, pauseMs: 0 }) {
@@ -9,6 +8,7 @@ function setup(rows: number, pace = { sliceRows: 50, pauseMs: 0 }) {
   let now = 0;
   let fail = false;
   let paused = false;
+  const operations = { put: 0, delete: 0, range: 0, txn: 0 };
   const slices: number[] = [];
   const rests: number[] = [];
   let waiting: (() => void) | undefined;
@@ -22,7 +22,9 @@ function setup(rows: number, pace = { sliceRows: 50, pauseMs: 0 }) {
       };
     },
   };
-  const state: Pick<StateMachine, 'pendingCompaction' | 'compactSlice'> = {
+  const state: CompactionState = {
+    appliedIndex: 1,
+    operations,
     get pendingCompaction() {
       return left > 0 ? 9 : undefined;
     },
@@ -47,6 +49,7 @@ function setup(rows: number, pace = { sliceRows: 50, pauseMs: 0 }) {
   const passTurn = () => new Promise((resolve) => setImmediate(resolve));
   return {
     compactor,
+    operations,
     slices,
     rests,
     failures,
@@ -77,6 +80,17 @@ test('compacts in slices, and pauses three times as long as each slice took', as
   expect(slices).toEqual([50, 50, 20]);
   expect(rests.map(Math.round)).toEqual([15, 15, 6]);
   expect(isResting()).toBe(false);
+});
+
+test('stops pausing while no requests arrive', async () => {
+  const { compactor, operations, rest, passTurn, isResting } = setup(1_000);
+  compactor.kick();
+  await passTurn();
+  for (let i = 0; i < 5; i++) rest();
+  expect(isResting()).toBe(false);
+  operations.range++;
+  await passTurn();
+  expect(isResting()).toBe(true);
 });
 
 test('pauses at least for the configured time', async () => {

@@ -3,7 +3,10 @@ import type { StateMachine } from '../../apply/types.ts';
 import type { Schedule } from '../../mvcc/schedule.ts';
 
 /** The part of the state machine that compactions need. */
-export type CompactionState = Pick<StateMachine, 'pendingCompaction' | 'compactSlice'>;
+export type CompactionState = Pick<
+  StateMachine,
+  'pendingCompaction' | 'compactSlice' | 'appliedIndex' | 'operations'
+>;
 
 /** The pace of a compaction: etcd's --experimental-compaction-batch-limit and -sleep-interval. */
 export interface CompactionPace {
@@ -11,13 +14,16 @@ export interface CompactionPace {
   sliceRows: number;
   /** The minimum pause after each slice. */
   pauseMs: number;
+  isDiskBehind?(): boolean;
 }
 
 /**
- * After each slice a compaction pauses for this multiple of the slice's duration, so it uses at most a quarter of the
- * event loop. Otherwise a put would wait for a slice in every event-loop tick that it needs.
+ * While requests arrive, a compaction pauses after each slice for this multiple of its duration, so it uses at most a
+ * quarter of the event loop. Otherwise a put would wait for a slice in every event-loop tick that it needs.
  */
 const PAUSE_FACTOR = 3;
+/** After this long without a request, a compaction stops pausing. */
+const QUIET_MS = 20;
 
 /** Removes compacted revisions in slices and lets requests run in between. Resumes after a restart. */
 export class HistoryCompactor {
@@ -29,6 +35,8 @@ export class HistoryCompactor {
   readonly #schedule: Schedule;
   #running = false;
   #stopped = false;
+  /** The number of requests so far, and when it last changed. */
+  #requests = { count: -1, atMs: 0 };
   #cancelPause: () => void = () => {};
 
   /** `isPaused` is true while a snapshot is replacing the state and nothing may be written. Call `kick` afterwards. */
@@ -60,18 +68,30 @@ export class HistoryCompactor {
     this.#cancelPause();
   }
 
+  #isQuiet(): boolean {
+    const count = this.#state.appliedIndex + this.#state.operations.range;
+    const nowMs = this.#clock.nowMs();
+    if (count !== this.#requests.count) this.#requests = { count, atMs: nowMs };
+    return nowMs - this.#requests.atMs > QUIET_MS;
+  }
+
   #slice(): void {
     if (this.#stopped || this.#isPaused() || this.#state.pendingCompaction === undefined) {
       this.#running = false;
       return;
     }
+    // Otherwise the deletions would fill the write buffer, and requests would wait for it.
+    if (this.#pace.isDiskBehind?.()) {
+      this.#cancelPause = this.#clock.setTimer(QUIET_MS, () => this.#slice());
+      return;
+    }
     try {
       const startedMs = this.#clock.nowMs();
       this.#state.compactSlice(this.#pace.sliceRows);
-      const pauseMs = PAUSE_FACTOR * (this.#clock.nowMs() - startedMs);
-      this.#cancelPause = this.#clock.setTimer(Math.max(pauseMs, this.#pace.pauseMs), () =>
-        this.#slice(),
-      );
+      const factor = this.#isQuiet() ? 0 : PAUSE_FACTOR;
+      const pauseMs = Math.max(factor * (this.#clock.nowMs() - startedMs), this.#pace.pauseMs);
+      if (factor === 0 && pauseMs === 0) this.#schedule(() => this.#slice());
+      else this.#cancelPause = this.#clock.setTimer(pauseMs, () => this.#slice());
     } catch (error) {
       this.#onFatal(error);
     }

@@ -8,6 +8,7 @@ import { NodeCounters } from '../../metrics/node-counters.ts';
 import { askMembers } from '../../peer/ask-members.ts';
 import { PeerTransport } from '../../peer/transport.ts';
 import { LmdbStateStore } from '../../storage/lmdb-store.ts';
+import { SNAPSHOT_CHUNK_BYTES } from '../../storage/snapshot-format.ts';
 import type { SecurePeers } from '../../tls/peers.ts';
 import { systemFiles } from '../../wal/files.ts';
 import { unsyncedFiles } from '../../wal/unsynced-files.ts';
@@ -21,7 +22,7 @@ export const systemDisk: NodeDisk = {
     const { bavail, blocks, bsize } = statfsSync(dir);
     return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
   },
-  readInPieces: (path) => createReadStream(path),
+  readInPieces: (path) => createReadStream(path, { highWaterMark: SNAPSHOT_CHUNK_BYTES }),
 };
 
 /** Returns the real clock, disk and network, with metrics counters and TLS for https peer URLs. */

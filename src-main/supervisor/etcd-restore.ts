@@ -36,8 +36,9 @@ export async function restoreWithEtcd(
   const targets = cluster.nodes
     .filter((node) => node.joins !== true)
     .map((node) => ({ node, dataDir: nodePaths(clusterDir, node).dataDir }));
-  // The staging folder gets this name once it has the data of all nodes.
-  const staged = join(clusterDir, 'restored');
+  // The staging folder gets this name once it has the data of all nodes. Each reset has its own.
+  const [reset = ''] = /-[0-9a-f]{8}$/.exec(cluster.nodes[0]?.dataDir ?? '') ?? [];
+  const staged = join(clusterDir, `restored${reset}`);
   if (!existsSync(staged)) {
     const restored = targets
       .filter(({ dataDir }) => existsSync(dataDir))

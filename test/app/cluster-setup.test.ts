@@ -1,12 +1,15 @@
 /** The options that the commands share, and the settings and the reset of a saved cluster. */
+
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '#base/testing/wait.ts';
+import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
+import { readExample } from '../support/manual-examples.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { etcdctl, freeBasePort, url } from '../support/tools.ts';
-import { nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { BIN, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -31,6 +34,43 @@ async function workspace() {
   const folder = join(dir, 'data', 'clusters', 'shop');
   return { dir, folder, port: await freeBasePort(12), start, ok, fails, mode };
 }
+
+it(
+  'runs the recipes of the manual, and resets the data under a connected client',
+  inFull,
+  async () => {
+    const { dir, port, ok } = await workspace();
+    const recipe = (title: string) =>
+      readExample('docs/local-clusters.md', title).map(({ command }) =>
+        command.replace('2379', `${port}`),
+      );
+    await writeFile(join(dir, 'keys.yaml'), '/mode: seeded\n');
+    const [create = '', set = '', reset = '', stop = ''] = recipe(
+      'Replace the etcd of a Compose file',
+    );
+    await ok(create);
+    await ok(set);
+    const client = new TestClient(url(port));
+    onTestFinished(() => client.close());
+    const put = (_: unknown, i: number) => ({
+      request: { $case: 'requestPut' as const, value: { key: Buffer.from(`/${i}`) } },
+    });
+    await client.txn({ success: Array.from({ length: 200 }, put) });
+    await ok(reset);
+    const keys = await until('the client has reconnected', () =>
+      client.local('/').catch(() => undefined),
+    );
+    expect([...keys]).toEqual([['/mode', 'seeded']]);
+    await ok(stop);
+
+    await writeFile(
+      join(dir, 'package.json'),
+      JSON.stringify({ scripts: { test: `node "${BIN}" keys get /mode` } }),
+    );
+    const [inCi = ''] = recipe('Use the same set-up in CI');
+    expect((await ok(inCi, { npm_config_update_notifier: 'false' })).stdout).toContain('seeded');
+  },
+);
 
 it('keeps the meaning of a name', inFull, async () => {
   const { dir, port, ok, fails, mode } = await workspace();

@@ -81,7 +81,11 @@ export async function resetCluster(
   const effect = `${id} deletes its keys, history, leases and users, and ${result}`;
   if (!options.yes && !isOnTerminal())
     throw new UsageError(`resetting ${effect}`, 'add --yes to confirm');
-  await requireConsent(`Resetting ${effect}.\n`, options, output);
+  await requireConsent(
+    `Resetting ${effect}.\nThe revision goes back, so restart the clients that watch keys.\n`,
+    options,
+    output,
+  );
   const overview = await withDataFolder(options, async (client) => {
     await client.call('clusters.reset', { clusterId: id, from });
     const after = await afterRestart(client, id, wanted);

@@ -11,6 +11,7 @@ import { deleteReplacedData, withNewData } from '#supervisor/node-data.ts';
 import { checkPorts } from '#supervisor/ports/ports.ts';
 import { hasSameSetup, type SetupChange, withSetup } from '#supervisor/setup.ts';
 import { failure } from '../../shared/errors.ts';
+import { isEnabled } from '../../users/users.ts';
 import type { Cluster } from '../cluster.ts';
 import { type ClusterContext, requireRemovable } from '../cluster-context.ts';
 import { requirePortsNotShared } from '../taken-ports.ts';
@@ -57,12 +58,12 @@ export class ClusterSetup {
       const snapshot = from === null ? undefined : await snapshotOfSeed(this.#site, engine, from);
       const snapshotBytes = snapshot === undefined ? 0 : await sizeOf(snapshot);
       await requireRemovable(this.#context, cluster.id);
-      const hasRootPassword = existsSync(certificateFiles(supervisor.clusterDir).password);
+      const isSecured = await hasTlsAndAuth(cluster);
       await this.#replace(cluster, (definition) => ({
         ...withNewData(definition, snapshot),
         quotaBytes: fittingQuota(snapshotBytes, definition.quotaBytes),
         // Authentication is part of the data, so a secured cluster must enable it again.
-        securing: isSecure(definition) && hasRootPassword ? 'on' : undefined,
+        securing: isSecured ? 'on' : undefined,
       }));
       // A snapshot may have the same users, but the root certificate works in any case.
       if (from === null || isSecure(supervisor.definition))
@@ -117,6 +118,14 @@ export class ClusterSetup {
     const { nodes } = supervisor.snapshot();
     if (nodes.every(({ state }) => state === 'running')) await supervisor.forgetSnapshot();
   }
+}
+
+/** A cluster that cannot respond counts as secured if it has the password that securing generates. */
+async function hasTlsAndAuth(cluster: Cluster): Promise<boolean> {
+  const { definition, clusterDir } = cluster.requireSupervisor();
+  if (!isSecure(definition)) return false;
+  const hasPassword = existsSync(certificateFiles(clusterDir).password);
+  return isRunning(cluster) ? isEnabled(cluster.etcd).catch(() => hasPassword) : hasPassword;
 }
 
 function isRunning(cluster: Cluster): boolean {

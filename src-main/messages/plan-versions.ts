@@ -70,8 +70,8 @@ export const VERSION_STEPS = {
     zh: '每个成员都必须在成员列表中它的对等 URL 上监听。',
   },
   'check-peer-dates': {
-    en: 'The certificates in peer-cert-file, peer-trusted-ca-file and any peer-client-cert-file must be valid for {days} more days, which openssl x509 -noout -enddate -in FILE shows.',
-    zh: 'peer-cert-file、peer-trusted-ca-file 以及 peer-client-cert-file（如有）中的证书，其剩余有效期必须至少为 {days} 天，可用 openssl x509 -noout -enddate -in FILE 查看。',
+    en: 'The certificates in peer-cert-file, peer-trusted-ca-file and any peer-client-cert-file must be valid for {days} more days, which openssl x509 -noout -enddate -in FILE shows. Raftdeck can read the peer certificate of a member only if the connection reaches its peer port.',
+    zh: 'peer-cert-file、peer-trusted-ca-file 以及 peer-client-cert-file（如有）中的证书，其剩余有效期必须至少为 {days} 天，可用 openssl x509 -noout -enddate -in FILE 查看。只有当连接能访问成员的对等端口时，Raftdeck 才能读取其成员间证书。',
   },
   'check-process': {
     en: 'The recent log must show no repeated starts, no lost connections to peers and no "too many open files".',

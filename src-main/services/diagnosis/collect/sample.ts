@@ -262,7 +262,10 @@ export class Sample implements Disposable {
   async #readPeerDates(url: string): Promise<number> {
     const { access, wallClockMs } = this.#sources;
     const found = await readPeerCertificate(url, access, this.#abort.signal).catch(() => null);
+    const isFirst = !this.#peerCertificates.has(url);
     this.#peerCertificates.set(url, found);
+    // The first handshake competes with all other new connections, which a tunnel opens slowly.
+    if (found === null && isFirst) return 0;
     return found !== null && isExpiring(found, wallClockMs()) ? OCCASIONAL_MS : RARE_MS;
   }
 

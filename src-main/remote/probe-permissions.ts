@@ -15,7 +15,7 @@ export interface ProbePermissions {
   noteProbeDenied(): void;
   /** Takes the revision of a member's users and roles, as its metrics report it. */
   noteAuthRevision(memberId: string, revision: number): void;
-  denial(): Denial;
+  denial(options?: { dependsOnlyOnRole: boolean }): Denial;
 }
 
 export const DEFAULT_PROBE_KEY: Buffer = Buffer.of(0);

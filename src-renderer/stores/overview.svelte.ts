@@ -1,4 +1,4 @@
-import type { ContractCallError, ContractClient } from '#api/client.ts';
+import { asCallError, type ContractCallError, type ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import { hasFewKeys } from '#common/overview/few-keys.ts';
 import { isServed } from '#common/overview/served.ts';
@@ -26,6 +26,8 @@ export class OverviewStore {
   /** The earliest time for the next count, by performance.now(). */
   #nextCountAtMs = 0;
   #countedRevision = -1;
+  /** The shared count takes over after a denial, because it repeats no denied request. */
+  #isCountDenied = false;
   #abort = new AbortController();
 
   constructor(client: ContractClient) {
@@ -53,6 +55,7 @@ export class OverviewStore {
     this.keyCount = null;
     this.leaseCount = null;
     this.#countedRevision = -1;
+    this.#isCountDenied = false;
     this.#nextCountAtMs = 0;
     this.#abort = new AbortController();
   }
@@ -125,7 +128,9 @@ export class OverviewStore {
     const startedAtMs = performance.now();
     const wanted = this.current?.revision ?? -1;
     const isShared =
-      this.current !== null && can(this.current.cluster, 'maintenance') && !this.#hasFewKeys();
+      this.current !== null &&
+      can(this.current.cluster, 'maintenance') &&
+      (this.#isCountDenied || !this.#hasFewKeys());
     try {
       const { count, revision } = await (isShared
         ? this.#client.call('storage.keyCount', { clusterId }, { signal })
@@ -134,7 +139,8 @@ export class OverviewStore {
       this.keyCount = count;
       // A shared count may be older than the request.
       this.#countedRevision = isShared ? revision : Math.max(revision, wanted);
-    } catch {
+    } catch (error) {
+      if (asCallError(error).code === 'PermissionDenied') this.#isCountDenied = true;
       // The count is optional. The next revision triggers a retry, and the views report their own errors.
       this.#countedRevision = wanted;
     }

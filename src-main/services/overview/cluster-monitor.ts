@@ -109,7 +109,7 @@ export class ClusterMonitor implements Disposable {
       metrics: this.metrics,
       clock,
       members,
-      denial: options.access.permissions.denial(),
+      denial: options.access.permissions.denial({ dependsOnlyOnRole: true }),
     });
     this.#clock = clock;
     this.#attention = new Attention(clock);

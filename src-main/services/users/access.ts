@@ -156,12 +156,13 @@ export class ClusterAccess implements ProbePermissions {
   }
 
   /** While a denial is active, checking it keeps the permissions up to date. */
-  denial(): Denial {
+  denial({ dependsOnlyOnRole = false } = {}): Denial {
     const { clock } = this.#sources;
     let noted: { generation: number; atMs: number } | null = null;
     const isActive = (): boolean => {
       if (noted?.generation !== this.#generation) return false;
       if (clock.nowMs() - this.#startedAtMs >= RETRY_MS) void this.current();
+      if (dependsOnlyOnRole && this.#known?.kind === 'restricted') return true;
       return clock.nowMs() - noted.atMs < DENIED_FOR_MS;
     };
     return {

@@ -108,7 +108,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     container:
-      image: node:22-bookworm
+      image: node:24-bookworm
       options: --init
     timeout-minutes: 120
     steps:

@@ -63,9 +63,11 @@ for (const [serverName, seed] of [
   [NEWEST_SERIES, 1],
   ['3.4', 2],
   ['raftdeck', 3],
+  // This seed uses TLS.
+  [NEWEST_SERIES, 4],
 ] as const) {
   test.skipIf(findServer(serverName) === null || !canRestore())(
-    `the app keeps its invariants in a longer run on ${serverName}`,
+    `the app keeps its invariants in a longer run of seed ${seed} on ${serverName}`,
     { ...inFull, timeout: TIMEOUT_MS },
     async () => {
       expect((await checkSeed(serverName, seed, LONG)).faultCount).toBeGreaterThanOrEqual(25);

@@ -6,7 +6,7 @@ import { rushRevisions } from './ballast.ts';
 import { type FaultSite, kindOf } from './faults.ts';
 import { type Counts, Injector } from './injector.ts';
 import type { Lane } from './lane.ts';
-import type { Request } from './network/relay.ts';
+import { ENCRYPTED, type Request } from './network/relay.ts';
 import { judgeAttempts, MAX_REJECTIONS } from './oracles/limits.ts';
 import type { RecordVerdict } from './oracles/verdict.ts';
 import { Scene } from './scene.ts';
@@ -131,7 +131,16 @@ export class EpisodeRun {
   #isOwn({ method, body, connectedAtMs }: Request): boolean {
     const { prefix, standaloneSinceMs } = this.#scene;
     const { methods = [] } = actionOf(this.#episode);
+    // Only its connection can tell encrypted data apart from that of the views.
+    if (method === ENCRYPTED && this.#episode.driver !== 'standalone') return true;
     return connectedAtMs >= standaloneSinceMs || methods.includes(method) || body.includes(prefix);
+  }
+
+  /** With TLS, only the history shows a write. */
+  #hasWritten(): boolean {
+    if (this.#context.world.servers.tls === undefined) return this.counts.writes > 0;
+    const { history, prefix } = this.#scene;
+    return history.log.some(({ by, key }) => by === 'app' && key.startsWith(prefix));
   }
 
   async #inject(fault: Fault, request: Request, release: () => void): Promise<void> {
@@ -139,7 +148,7 @@ export class EpisodeRun {
     const affected = kindOf(fault).scope === 'shared' ? lanes : [lane];
     for (const one of affected) one.noteFaultStart(fault);
     try {
-      if (this.counts.writes > 0) await this.#scene.interfere();
+      if (this.#hasWritten()) await this.#scene.interfere();
       const site = this.#describeSite(fault, request, release);
       await Promise.all([kindOf(fault).inject(site), this.#rush(fault)]);
       onInjected(fault);

@@ -45,6 +45,8 @@ export interface FaultKind {
   isRoutine?: true;
   /** It ends as soon as it has struck. */
   isInstant?: true;
+  /** The relay must read the requests, which TLS prevents. */
+  isHttp?: true;
   needs?: 'auth' | 'tunnel' | 'command' | 'action';
   inject(site: FaultSite): Promise<void> | void;
 }
@@ -52,7 +54,7 @@ export interface FaultKind {
 export const FAULTS = {
   reset: { scope: 'link', weight: 5, inject: (site) => breakCables(site, cutCable) },
   refusal: { scope: 'link', weight: 2, inject: refuseConnections },
-  lostResponse: { scope: 'link', weight: 4, inject: loseResponse },
+  lostResponse: { scope: 'link', weight: 4, isHttp: true, inject: loseResponse },
   silence: {
     scope: 'link',
     weight: 3,
@@ -72,6 +74,7 @@ export const FAULTS = {
   goAway: {
     scope: 'link',
     weight: 3,
+    isHttp: true,
     isRoutine: true,
     isInstant: true,
     inject: ({ request }) => request.goAway(),
@@ -79,16 +82,18 @@ export const FAULTS = {
   idleCut: {
     scope: 'link',
     weight: 2,
+    isHttp: true,
     isRoutine: true,
     isInstant: true,
     inject: ({ relays }) => resetStreams(relays),
   },
-  http413: { scope: 'link', weight: 2, needs: 'action', inject: limitSize },
-  http502: { scope: 'link', weight: 2, inject: (site) => failBackend(site, 502) },
-  http503: { scope: 'link', weight: 2, inject: (site) => failBackend(site, 503) },
+  http413: { scope: 'link', weight: 2, isHttp: true, needs: 'action', inject: limitSize },
+  http502: { scope: 'link', weight: 2, isHttp: true, inject: (site) => failBackend(site, 502) },
+  http503: { scope: 'link', weight: 2, isHttp: true, inject: (site) => failBackend(site, 503) },
   expiredToken: {
     scope: 'link',
     weight: 3,
+    isHttp: true,
     isRoutine: true,
     isInstant: true,
     needs: 'auth',
@@ -230,7 +235,7 @@ async function freeze(site: FaultSite, send: (signal: NodeJS.Signals) => void): 
 
 /** Kills the leader or, for a partial fault, the member that has the request. */
 async function killMember({ servers, request, fault, release }: FaultSite): Promise<void> {
-  const url = fault.isPartial ? request.target : await servers.witness.findLeader();
+  const url = fault.isPartial ? request.target : await servers.findLeader();
   await servers.killMember(url, fault.ms, release);
 }
 

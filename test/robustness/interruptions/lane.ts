@@ -134,15 +134,17 @@ export class Lane {
     await this.waitForRecovery();
     await this.screen.judge(this.record);
     const streams = await this.judgeStreams(SCREEN_STREAMS);
-    this.record('server streams', streams);
-    if (this.#hasRecovered && streams.result !== 'no') return;
+    if (streams !== null) this.record('server streams', streams);
+    if (this.#hasRecovered && streams?.result !== 'no') return;
     this.#hasRecovered = true;
     for (const { cable } of this.route.relays) cable.cut();
     await this.retry();
     await this.openScreen();
   }
 
-  judgeStreams(expected: number): Promise<Verdict> {
+  /** Returns null with TLS, which hides the streams. */
+  async judgeStreams(expected: number): Promise<Verdict | null> {
+    if (this.#world.servers.tls !== undefined) return null;
     return this.#world.stalls.within(this.recoveryMs, () => {
       const methods = this.route.streams.map(({ method }) => method);
       if (methods.length <= expected) return null;
@@ -187,5 +189,5 @@ function toProfile(
   index: number,
   { endpoints, via }: Route,
 ): Omit<CallInput<'profiles.edit'>, 'clusterId'> {
-  return { name: `lane-${index}`, endpoints, via, user: servers.user };
+  return { name: `lane-${index}`, endpoints, via, user: servers.user, tls: servers.tls?.settings };
 }

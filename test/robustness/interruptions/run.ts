@@ -48,7 +48,7 @@ export async function runSchedule(
 ): Promise<Report> {
   const stalls = new Stalls();
   const app = new AppProcess(target.app, stalls);
-  const starting = Servers.start(target.server, MEMBERS, schedule.hasAuth);
+  const starting = Servers.start(target.server, MEMBERS, schedule.hasAuth, schedule.hasTls);
   try {
     const [servers] = await Promise.all([starting, app.startFirst()]);
     const world = { app, servers, witness: servers.witness, stalls };
@@ -206,7 +206,8 @@ class Run {
     const closeLane = async (lane: Lane): Promise<void> => {
       const { screen, session, clusterId, route } = lane;
       screen.close();
-      report.record('server streams', await lane.judgeStreams(0));
+      const streams = await lane.judgeStreams(0);
+      if (streams !== null) report.record('server streams', streams);
       await session.require('clusters.remove', { clusterId, deleteData: false });
       const findSockets = () =>
         route.socketCount === 0 ? null : `${route.socketCount} sockets in lane ${lane.index}`;

@@ -136,7 +136,14 @@ export class Scene {
     const endpoints = this.lane.route.endpoints.join(',');
     const target =
       this.episode.driver === 'standalone'
-        ? ['--endpoints', endpoints, ...login, '--data-dir', join(this.dir, 'app')]
+        ? [
+            '--endpoints',
+            endpoints,
+            ...login,
+            ...(servers.tls?.flags ?? []),
+            '--data-dir',
+            join(this.dir, 'app'),
+          ]
         : ['--cluster', this.clusterId, '--data-dir', app.dataDir];
     const running = app.run([...args, ...target, '--json']);
     this.#command = { running, startMs: Date.now() };

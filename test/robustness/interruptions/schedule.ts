@@ -64,6 +64,8 @@ export interface Shape {
 export interface Schedule {
   seed: number;
   hasAuth: boolean;
+  /** The app reaches the members' own TLS listeners, through relays that only forward bytes. */
+  hasTls: boolean;
   /** The database is large, and some faults span many revisions; see ballast.ts. */
   isLarge: boolean;
   rounds: readonly Round[];
@@ -79,15 +81,16 @@ export function findShared(round: Round): Fault | undefined {
 
 export function planSchedule(seed: number, shape: Shape): Schedule {
   const hasAuth = seed % 2 === 1;
+  const hasTls = seed % 5 === 4;
   const isLarge = seed % 3 !== 0;
-  const planner = new Planner(seededRandom(seed), hasAuth, shape);
+  const planner = new Planner(seededRandom(seed), { hasAuth, hasTls }, shape);
   const rounds = Array.from({ length: shape.cycles }, (_, cycle) => [
     planner.planIndependentRound(),
     ...Array.from({ length: SHARED_ROUNDS }, (_, round) =>
       planner.planSharedRound(isLarge && cycle === 0 && round === 0),
     ),
   ]);
-  return { seed, hasAuth, isLarge, rounds: rounds.flat() };
+  return { seed, hasAuth, hasTls, isLarge, rounds: rounds.flat() };
 }
 
 /** Keeps the named episodes and faults. The ID of a fault also keeps its episode. */
@@ -121,16 +124,18 @@ function describeFault({ id, name, position, isAfter, ms, isPartial }: Fault): s
   return `${what}, ${when} ${Math.round(100 * position.fraction)}% of the ${position.among}`;
 }
 
+type Security = Pick<Schedule, 'hasAuth' | 'hasTls'>;
+
 class Planner {
   readonly #random: Random;
-  readonly #hasAuth: boolean;
+  readonly #security: Security;
   readonly #lanes: number[];
   readonly #roundMs: number;
   #nextId = 1;
 
-  constructor(random: Random, hasAuth: boolean, { lanes, roundSeconds }: Shape) {
+  constructor(random: Random, security: Security, { lanes, roundSeconds }: Shape) {
     this.#random = random;
-    this.#hasAuth = hasAuth;
+    this.#security = security;
     this.#lanes = Array.from({ length: lanes }, (_, lane) => lane);
     this.#roundMs = 1_000 * roundSeconds;
   }
@@ -171,7 +176,7 @@ class Planner {
     const [id, seed, size] = [this.#nextId++, this.#random.below(2 ** 31), this.#pick(sizes)];
     const episode: Episode = { id, lane, seed, action, driver, size, faults: [] };
     const has = {
-      auth: this.#hasAuth,
+      auth: this.#security.hasAuth,
       tunnel: routeOf(lane) === 'tunnel',
       command: driver !== 'contract',
       action: true,
@@ -215,6 +220,7 @@ class Planner {
   #pickFault(isAllowed: (kind: ReturnType<typeof kindOf>) => boolean): FaultName {
     const names = (Object.keys(FAULTS) as FaultName[]).flatMap((name) => {
       const kind = kindOf({ name });
+      if (kind.isHttp && this.#security.hasTls) return [];
       return isAllowed(kind) ? Array<FaultName>(kind.weight).fill(name) : [];
     });
     return this.#pick(names);

@@ -166,9 +166,12 @@ class ChangeCheck {
   }
 
   #judgeClaim(claim: Claim, changes: readonly Change[], isDone: boolean): Verdict {
-    const { sentWrites, faults } = this.#scene;
+    const { sentWrites, faults, world } = this.#scene;
     const planned = this.#plan.steps.reduce((sum, { writes }) => sum + writes.size, 0);
-    const flight = { planned, transactions: sentWrites.size, faults: faults.length, isDone };
+    // With TLS, the history shows the transactions, except for the last one that was sent.
+    const applied = new Set(selectWrites(changes).map(({ revision }) => revision));
+    const transactions = world.servers.tls ? applied.size + 1 : sentWrites.size;
+    const flight = { planned, transactions, faults: faults.length, isDone };
     return findWorst([judgeCount(claim, changes), judgeUncertainty(claim, flight)]);
   }
 

@@ -1,4 +1,8 @@
-/** An HTTP/2 proxy behind a `Cable`. It sees each gRPC request, so that a fault can start exactly at one. */
+/**
+ * An HTTP/2 proxy behind a `Cable`. It sees each gRPC request, so that a fault can start exactly at one. With TLS, it
+ * only forwards bytes.
+ */
+
 import { once } from 'node:events';
 import {
   type ClientHttp2Session,
@@ -13,8 +17,11 @@ import {
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setImmediate as nextTick, setTimeout as sleep } from 'node:timers/promises';
 import { Cable } from '#services/testing/cable.ts';
+import { forwardEncrypted } from './encrypted-link.ts';
 
 const DUPLEX_METHODS = ['Watch', 'LeaseKeepAlive'];
+/** Stands for the method of a request that the relay cannot read. */
+export const ENCRYPTED = 'encrypted data';
 const WINDOW_BYTES = 4 * 1024 * 1024;
 
 /** A unary request, or one message of a duplex stream. */
@@ -48,6 +55,7 @@ export interface RelayOptions {
   rewriteMembers(response: Buffer): Buffer;
   latencyMs: number;
   maxStreams: number;
+  hasTls?: boolean;
 }
 
 interface Connection {
@@ -82,7 +90,7 @@ export class Relay {
 
   private constructor(options: RelayOptions) {
     this.options = options;
-    this.url = `http://127.0.0.1:${options.port}`;
+    this.url = `${options.hasTls ? 'https' : 'http'}://127.0.0.1:${options.port}`;
     this.cable = new Cable(this.url, { noDelay: true });
   }
 
@@ -121,6 +129,32 @@ export class Relay {
       socket.destroy();
       return;
     }
+    this.#sockets.add(socket);
+    socket.once('close', () => this.#sockets.delete(socket));
+    if (this.options.hasTls) this.#forwardBytes(socket, target);
+    else this.#forwardCalls(socket, target);
+  }
+
+  #forwardBytes(socket: Socket, target: string): void {
+    const fail = (): never => {
+      throw new Error('this fault needs a relay that reads requests');
+    };
+    const request = {
+      relay: this,
+      target,
+      method: ENCRYPTED,
+      isDuplex: false,
+      connectedAtMs: Date.now(),
+    };
+    forwardEncrypted(socket, {
+      target,
+      latencyMs: this.options.latencyMs,
+      intercept: (body) =>
+        this.options.intercept({ ...request, body, reject: fail, reset: fail, goAway: fail }),
+    });
+  }
+
+  #forwardCalls(socket: Socket, target: string): void {
     const settings = { initialWindowSize: WINDOW_BYTES };
     const upstream = connect(target, { settings }).on('error', () => {});
     const session = performServerHandshake(socket, {
@@ -128,7 +162,6 @@ export class Relay {
     }).on('error', () => {});
     const state = { connectedAtMs: Date.now(), lastForwardedId: 0, isRetired: false };
     const connection = { target, socket, session, upstream, ...state };
-    this.#sockets.add(socket);
     upstream.once(
       'close',
       defer(() => socket.destroy()),
@@ -137,10 +170,10 @@ export class Relay {
       'close',
       defer(() => socket.destroySoon()),
     );
-    socket.once('close', () => {
-      this.#sockets.delete(socket);
-      setImmediate(() => upstream.destroy());
-    });
+    socket.once(
+      'close',
+      defer(() => upstream.destroy()),
+    );
     session.on('stream', (stream, headers) => new Call(this, connection, stream, headers));
   }
 }

@@ -32,7 +32,7 @@ export class Route {
 
   static async open(kind: RouteKind, servers: Servers): Promise<Route> {
     const route = new Route(kind);
-    const { endpoints } = servers.cluster;
+    const { endpoints } = servers;
     const isBalanced = kind === 'balancer' || kind === 'tunnel';
     const ports = await freePorts(isBalanced ? 1 : endpoints.length);
     let dials = 0;
@@ -47,6 +47,7 @@ export class Route {
         rewriteMembers: (response) => replacePorts(response, endpoints, ports),
         latencyMs: route.latencyMs,
         maxStreams: isBalanced ? BALANCER_STREAMS : MEMBER_STREAMS,
+        hasTls: servers.tls !== undefined,
       });
       route.relays.push(relay);
     }

@@ -1,11 +1,14 @@
 /** The cluster under the app, with its second client and the faults that need its processes or files. */
+
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { etcdctlAlone } from '#test/compat/support/etcdctl.ts';
 import { type ClusterOptions, TestCluster } from '#test/support/cluster.ts';
 import { etcdVersions } from '#test/support/etcd-versions.mjs';
+import { MutualTls, type TlsClient } from '#test/support/mutual-tls.ts';
 import { has } from '#test/support/programs/find.mjs';
 import { ROOT_USER, Witness } from './witness.ts';
 
@@ -29,20 +32,32 @@ export class Servers {
   readonly witness: Witness;
   /** The user that the app logs in as, if authentication is enabled. */
   readonly user: typeof ROOT_USER | undefined;
+  /** The members' URLs for the app. The second client never uses TLS. */
+  endpoints: string[];
+  /** The app's certificates, if those URLs require mutual TLS. */
+  tls: TlsClient | undefined;
   #snapshot: { path: string; revision: number } | undefined;
   #isRestoring = false;
 
   private constructor(cluster: TestCluster, hasAuth: boolean) {
     this.cluster = cluster;
+    this.endpoints = cluster.endpoints;
     this.witness = new Witness(cluster);
     this.user = hasAuth ? ROOT_USER : undefined;
   }
 
-  static async start(server: ClusterOptions, count: number, hasAuth: boolean): Promise<Servers> {
+  static async start(
+    server: ClusterOptions,
+    count: number,
+    hasAuth: boolean,
+    hasTls = false,
+  ): Promise<Servers> {
     const flags = ['--bcrypt-cost', '4', '--log-level', 'warn'];
-    const cluster = await TestCluster.start({ ...server, count, fastElections: true, flags });
+    const cluster = await TestCluster.prepare({ ...server, count, fastElections: true, flags });
     const servers = new Servers(cluster, hasAuth);
     try {
+      if (hasTls) await servers.#addTls();
+      await cluster.start();
       if (hasAuth) await servers.witness.enableAuth();
       servers.witness.startRecording();
       return servers;
@@ -54,13 +69,17 @@ export class Servers {
 
   /** The URLs of the members that the relays may reach. */
   get reachable(): string[] {
-    const running = this.cluster.members.filter(({ hasEnded }) => !hasEnded);
-    return this.#isRestoring ? [] : running.map(({ clientUrl }) => clientUrl);
+    return this.endpoints.filter((_, i) => !this.#isRestoring && !this.cluster.at(i).hasEnded);
+  }
+
+  async findLeader(): Promise<string> {
+    const url = await this.witness.findLeader();
+    return this.endpoints[this.cluster.endpoints.indexOf(url)] as string;
   }
 
   /** Kills a member, calls `onKilled`, and resolves once the member serves again. */
   async killMember(url: string, downMs: number, onKilled: () => void): Promise<void> {
-    const member = this.cluster.at(this.cluster.endpoints.indexOf(url));
+    const member = this.cluster.at(this.endpoints.indexOf(url));
     await member.kill();
     onKilled();
     await sleep(downMs);
@@ -120,5 +139,16 @@ export class Servers {
   async dispose(): Promise<void> {
     this.witness.dispose();
     await this.cluster.dispose();
+  }
+
+  async #addTls(): Promise<void> {
+    const tls = new MutualTls(this.cluster.at(0).dir);
+    this.tls = tls.client('app');
+    this.endpoints = [];
+    for (const member of this.cluster.members) {
+      this.endpoints.push(await tls.addListener(member));
+      // The relays cannot rewrite an encrypted member list, and the app must not bypass them.
+      member.setFlag('advertise-client-urls', `https://${await closedEndpoint()}`);
+    }
   }
 }

@@ -106,7 +106,7 @@ export default defineConfig({
           name: 'integration',
           include: [
             'test/{compat,robustness,app,packages,claims,incidents}/**/*.test.ts',
-            'test/costs/{growth,permissions}.test.ts',
+            'test/costs/{growth,permissions,transfers}.test.ts',
             'test/releases/data.test.ts',
             'test/releases/transcripts/replay.test.ts',
             SERVER_TESTS,

@@ -1,6 +1,6 @@
 /**
- * Runs every read on two stores that are ten times apart, and holds it to its declared cost. Unless that is the
- * whole store, it also runs with a result of many more keys. It takes no times.
+ * Runs every read over mutual TLS on two stores that are ten times apart, and holds it to its declared cost. Unless
+ * that is the whole store, it also runs with a result of many more keys. It takes no times.
  * COSTS_TABLE=FILE also writes the measurements, and COSTS_ETCD=PATH chooses another etcd than the newest.
  */
 import { writeFile } from 'node:fs/promises';
@@ -24,6 +24,8 @@ const FEW_ITEMS = 10;
 const ITEM_BYTES = { min: 15, max: 1_000 };
 /** A bisection grows with the logarithm of the size. A read of the whole store must not grow with its square. */
 const MAX_GROWTH: Record<Cost, number> = { constant: 2, result: 2, store: 3 * SCALE };
+/** No read makes etcd send more than this many times the size of its database. */
+const MAX_DATABASES = 1.2;
 /** Covers the app's polls and etcd's own work. Reading all keys, values or lease IDs of the larger store exceeds it. */
 const NOISE: Spent = { requests: 40, receivedBytes: 20_000, allocatedBytes: 12_000_000 };
 const COUNTERS = Object.keys(NOISE) as (keyof Spent)[];
@@ -86,6 +88,7 @@ async function measureRead({ name, run }: Read, store: Store): Promise<Spent> {
     const { id } = await client.call('clusters.addRemote', {
       name: 'costs',
       endpoints: [store.url],
+      tls: store.tls?.settings,
     });
     const monitor = async () => {
       client.open('cluster.overview', { clusterId: id });
@@ -113,7 +116,7 @@ async function measureCommand(command: ReadingCommand, store: Store): Promise<Sp
   const args = line.replace(/\$(\w+)/g, (_, name) => Reflect.get(numbers, name)).split(' ');
   const before = await store.spent();
   const running = raftdeck(
-    [...args, '--endpoints', store.url, '--data-dir', folder],
+    [...args, '--endpoints', store.url, ...(store.tls?.flags ?? []), '--data-dir', folder],
     {},
     '',
     folder,
@@ -132,7 +135,7 @@ describe.skipIf(ETCD === undefined)('the cost of', inFull, () => {
   const table = [`| read | cost | ${COUNTERS.join(' | ')} |`, '| --- | --- | --- | --- | --- |'];
 
   beforeAll(async () => {
-    const server = { engine: 'etcd', command: [ETCD as string] } as const;
+    const server = { engine: 'etcd', command: [ETCD as string], hasTls: true } as const;
     for (const scale of [1, SCALE]) stores.push(await startStore(server, scale, FEW_ITEMS));
     stores.push(await startStore(server, 1, MANY_ITEMS));
   });
@@ -155,6 +158,8 @@ describe.skipIf(ETCD === undefined)('the cost of', inFull, () => {
     const withStore = (counter: keyof Spent) =>
       MAX_GROWTH[STILL_CONSTANT[name]?.includes(counter) ? 'constant' : cost];
     expect(findExcess(small, large, withStore), 'in a larger store').toEqual([]);
+    const maxBytes = MAX_DATABASES * (stores[1] as Store).sizeBytes;
+    expect(large.receivedBytes, 'the bytes that etcd sent').toBeLessThan(maxBytes);
     if (wide === undefined) return;
     // Only the received bytes may grow with the keys of a result, because a request can read many keys.
     const resultBytes = cost === 'result' ? MANY_ITEMS * ITEM_BYTES.max : 0;

@@ -1,4 +1,5 @@
 /** An etcd whose keys, large values and leases grow with a scale, beside an application with a given number of keys. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { prefixEnd } from '#base/bytes.ts';
 import { PutRequest } from '#proto/etcd/rpc.ts';
@@ -7,6 +8,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import { Cable } from '#services/testing/cable.ts';
 import { type ClusterOptions, TestCluster } from '../support/cluster.ts';
+import { MutualTls, type TlsClient, toHttps } from '../support/mutual-tls.ts';
 
 /** The amounts at scale 1. */
 const AMOUNTS = { keys: 5_000, largeValues: 80, leases: 600, deletedLeases: 100 };
@@ -29,6 +31,10 @@ export interface Spent {
 
 export interface Store {
   url: string;
+  /** Set if `url` requires mutual TLS. */
+  tls: TlsClient | undefined;
+  /** The size of the database. */
+  sizeBytes: number;
   /** Carries all connections to `url`. */
   cable: Cable;
   etcd: EtcdConnection;
@@ -49,23 +55,26 @@ const upTo = (length: number) => Array.from({ length }, (_, i) => i);
 
 /** `access` is for the store's own connection, which needs a login once a test enables authentication. */
 export async function startStore(
-  server: ClusterOptions,
+  server: ClusterOptions & { hasTls?: boolean },
   scale: number,
   items: number,
   access = new Access(),
 ): Promise<Store> {
   const cluster = await TestCluster.prepare(server);
   const member = cluster.at(0);
-  const cable = new Cable(member.clientUrl, { noDelay: true });
-  const url = await cable.open();
+  const tls = server.hasTls ? new MutualTls(member.dir) : undefined;
+  const cable = new Cable((await tls?.addListener(member)) ?? member.clientUrl, { noDelay: true });
+  const url = tls ? toHttps(await cable.open()) : await cable.open();
   member.setFlag('advertise-client-urls', url);
   await cluster.start();
   const etcd = new EtcdConnection([member.clientUrl], { access, timeoutMs: 60_000 });
   return {
     url,
+    tls: tls?.client('costs'),
     cable,
     etcd,
     revisions: await fill(etcd, scale, items),
+    sizeBytes: (await etcd.status(member.clientUrl)).dbSize,
     items,
     deletedLeases: AMOUNTS.deletedLeases * scale,
     spent: () => readCounters(member.clientUrl),
@@ -151,7 +160,7 @@ async function scrape(url: string): Promise<(name: string, label?: string) => nu
   };
 }
 
-async function readCounters(url: string): Promise<Spent> {
+export async function readCounters(url: string): Promise<Spent> {
   const sum = await scrape(url);
   return {
     requests: sum('grpc_server_started_total'),

@@ -1,7 +1,10 @@
 /** The options that the commands share, and the settings and the reset of a saved cluster. */
 
+import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { get } from 'node:http';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
@@ -139,6 +142,28 @@ for (const engine of ['bundled', 'etcd']) {
     );
   });
 }
+
+it(
+  'accepts another host name once it is on the whitelist, as the rejection suggests',
+  inFull,
+  async () => {
+    const { port, ok } = await workspace();
+    const request = async (host: string) => {
+      const [response] = await once(
+        get(`${url(port)}/version`, { headers: { host }, agent: false }),
+        'response',
+      );
+      return text(response);
+    };
+    await ok(
+      `clusters create shop --nodes 1 --port ${port} --client-host host.docker.internal=127.0.0.1`,
+    );
+    expect(await request('etcd')).toContain('--node-flag host-whitelist=NAME');
+    await ok('clusters set shop --node-flag host-whitelist=etcd');
+    for (const host of ['etcd', 'host.docker.internal'])
+      expect(await request(host)).toContain('etcdserver');
+  },
+);
 
 it('lets two clusters take turns on a port', inFull, async () => {
   const { port, ok, fails, mode } = await workspace();

@@ -282,8 +282,12 @@ describe('invalid arguments', () => {
   it('an ambiguous cluster name is rejected with the matching ids', async () => {
     const dir = await tempDir();
     for (const _ of [1, 2]) {
-      await json(dir, 'clusters', 'create', 'My test', '--nodes', '1', '--no-start');
+      await run(dir, 'clusters', 'create', 'My test', '--nodes', '1', '--no-start');
     }
+    expect((await json(dir, 'clusters', 'status', 'My test')).id).toBe('my-test');
+    // Earlier releases saved the same name twice.
+    const file = join(dir, 'clusters', 'my-test-2', 'cluster.json');
+    await writeFile(file, (await readFile(file, 'utf8')).replace('My test-2', 'My test'));
     const { code, stderr } = await run(dir, 'clusters', 'status', 'My test');
     expect(code).toBe(1);
     expect(stderr).toContain('hint: select one by its id: my-test, my-test-2');

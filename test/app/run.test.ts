@@ -23,7 +23,7 @@ async function leftIn(dir: string): Promise<unknown[]> {
 
 describe('raftdeck run', () => {
   it.runIf(has('etcdctl'))(
-    'passes arguments, stdin and the exit code through, prints nothing, and cleans up',
+    'passes arguments, stdin and the exit code through, notes only ignored variables, and cleans up',
     async () => {
       const TMPDIR = await tempDir();
       const seed = join(await tempDir(), 'seed.json');
@@ -36,7 +36,7 @@ describe('raftdeck run', () => {
       expect(await raftdeck(command, env, 'typed\n').exit).toMatchObject({
         code: 7,
         stdout: 'hello\ntyped\n[$HOME][a b][*][--][--help][]',
-        stderr: '',
+        stderr: expect.stringMatching(/^Note: the nodes ignore ETCD_DATA_DIR, ETCD_NAME\. .*\n$/),
       });
       expect(await leftIn(TMPDIR)).toEqual([]);
     },

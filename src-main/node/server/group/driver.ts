@@ -75,8 +75,8 @@ export class RaftDriver {
   onStall: (stalledMs: number) => void = () => {};
   readonly #o: DriverOptions;
   readonly #stall: StallGuard;
-  /** Until then, the other members may be silent because they apply what has just stalled this one. */
-  #lenientUntilMs = Number.NEGATIVE_INFINITY;
+  /** The latest slow apply. Until `untilMs`, the other members may still be busy with the same entries. */
+  #slowApply = { tookMs: 0, untilMs: Number.NEGATIVE_INFINITY };
   readonly #writer: WalWriter;
   readonly #queue = new ApplyQueue();
   readonly #releaseTimer: ReleaseTimer;
@@ -154,10 +154,12 @@ export class RaftDriver {
   #tick(count: number): void {
     const { raft, proposals, clock } = this.#o;
     const now = clock.nowMs();
-    if (now < this.#lenientUntilMs) raft.tickLeniently(count);
+    const excusedMs = now < this.#slowApply.untilMs ? this.#slowApply.tookMs : 0;
+    if (excusedMs > 0 && this.#o.isSendDeferred) raft.tickLeniently(count);
     else raft.tick(count);
     if (this.#throttled) this.#stall.waiting();
-    proposals.expire(now, raft.leader);
+    // A write that waited behind a large one gets that time back.
+    proposals.expire(now - excusedMs, raft.leader);
     this.reads.tick(now, raft.leader !== 0n);
     // Run immediately: the ticker has already waited for this iteration's I/O.
     if (this.#hasWork) this.#runNow();
@@ -384,8 +386,8 @@ export class RaftDriver {
     const tookMs = this.#stall.end();
     if (tookMs > SLOW_APPLY_MS) {
       this.slowApplies++;
-      if (this.#o.isSendDeferred)
-        this.#lenientUntilMs = clock.nowMs() + Math.min(PEER_SLOWNESS * tookMs, MAX_LENIENT_MS);
+      const untilMs = clock.nowMs() + Math.min(PEER_SLOWNESS * tookMs, MAX_LENIENT_MS);
+      if (untilMs > this.#slowApply.untilMs) this.#slowApply = { tookMs, untilMs };
     }
     raft.applied(state.appliedIndex);
     this.reads.applied(state.appliedIndex);

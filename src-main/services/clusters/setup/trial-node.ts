@@ -131,7 +131,7 @@ export async function untilListening(
     if (!exit) return nodes.every(({ state }) => state !== 'starting');
     throw failure(
       'FailedPrecondition',
-      exit.reason.replace(/^raftdeck node: /, '') || describeExit(exit),
+      exit.reason.replace(/^raftdeck node: /, '').replace(/\.?\n\s*/g, '. ') || describeExit(exit),
     );
   });
   const waiting = new AbortController();

@@ -38,6 +38,8 @@ export interface EndedLease {
   /** The first of its last known keys. */
   keys: EndedKey[];
   keyCount: number;
+  /** See LeaseRow. */
+  folder?: Uint8Array | undefined;
   /** Its times are relative to `lastSeenAtMs`. It is present only if the lease was observed and requested by its ID. */
   history?: LeaseHistory;
 }

@@ -102,6 +102,25 @@ describe('a comparison', () => {
     expect(found).toMatchObject({ counts: { left: 0, right: 0, changed: 300 }, same: 300 });
   });
 
+  it('skips a Kubernetes object that is marked for deletion, on request', async () => {
+    const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z' };
+    await one.put('/marked/a', JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata }));
+    await one.put('/marked/b', '1');
+    const { id } = await compare({
+      left: side(ids.one, '/marked/'),
+      right: side(ids.two, '/marked/'),
+    });
+    const preview = await client.call('diff.preview', {
+      id,
+      selection,
+      limit: 0,
+      to: 'right',
+      skipsTerminating: true,
+    });
+    expect(preview.left).toMatchObject({ keys: 1, terminating: 1 });
+    expect(await apply(ids.two, id, { skipsTerminating: true })).toMatchObject({ changed: 1 });
+  });
+
   it('applies across clusters, skips keys that changed since, and can be undone', async () => {
     for (const name of ['new', 'raced', 'same', 'value']) await one.put(`/a/${name}`, '1');
     const before = { '/b/extra': '2', '/b/raced': '2', '/b/same': '1', '/b/value': '2' };

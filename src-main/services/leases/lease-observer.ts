@@ -5,6 +5,7 @@ import type { LeaseHistory, LeaseState } from '#contract/leases/lease-state.ts';
 import type { LeaseTimeToLiveResponse, ResponseHeader } from '#proto/etcd/rpc.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
+import { keyFacts } from './cached-lease.ts';
 import { EndedLeases } from './ended-leases.ts';
 import { inferCause } from './lease-end.ts';
 import {
@@ -21,7 +22,7 @@ const CONSTANT_TERM = 1;
 /** A watch adds a lease for each deletion, and only a list of all leases removes any, so their number is limited. */
 const MAX_OBSERVED = 100_000;
 
-interface Observed extends Pick<EndedLease, 'keys' | 'keyCount'> {
+interface Observed extends Pick<EndedLease, 'keys' | 'keyCount' | 'folder'> {
   seen: Observations;
   /** The time of `seen.last` in Unix milliseconds. Unlike the clock, it advances while the machine sleeps. */
   seenAtMs: number;
@@ -91,6 +92,7 @@ export class LeaseObserver {
       const first = response.keys.slice(0, MAX_ENDED_KEYS);
       current.keys = first.map((key) => ({ key: new Uint8Array(key), revision }));
       current.keyCount = response.keys.length;
+      current.folder = keyFacts(id, response.keys, null).folder ?? undefined;
     }
     this.#observed.set(id, current);
   }
@@ -126,7 +128,7 @@ export class LeaseObserver {
       this.ended.add({ ...found, ...unknown, cause: 'ended', keys: [], keyCount: 0 });
       return;
     }
-    const { seen, seenAtMs, keys, keyCount, outlivedRevision } = observed;
+    const { seen, seenAtMs, keys, keyCount, folder, outlivedRevision } = observed;
     const gapMs = Math.max(this.#clock.nowMs() - seen.last.receivedAtMs, found.goneAtMs - seenAtMs);
     this.#observed.delete(id);
     this.ended.add({
@@ -137,6 +139,7 @@ export class LeaseObserver {
       grantedTtl: seen.last.grantedTtl,
       keys,
       keyCount,
+      ...(folder && { folder }),
       outlivedRevision,
       history: historyOf(seen, seen.last.receivedAtMs),
     });

@@ -4,6 +4,7 @@ import { type Snippet, untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { errorText, isExpensive } from '#api/errors.ts';
 import { applyCommand } from '#common/kubernetes/manifest-notes.ts';
+import { isContainerKey } from '#common/kubernetes/store.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
@@ -147,6 +148,8 @@ function save(): void {
     <div class="options">
       {#if containers.length > 0}
         <Checkbox bind:checked={withContents} testid="manifests-contents">{w('contents', { names: containers.join(', ') })}</Checkbox>
+      {:else if !withContents || (run.error?.code === 'Compacted' && scope?.kind === 'keys' && scope.keys.some(({ key }) => isContainerKey(key)))}
+        <Checkbox bind:checked={withContents}>{w('anyContents')}</Checkbox>
       {/if}
       {#if secrets || has('skippedSecret')}
         <Checkbox bind:checked={secrets} testid="manifests-secrets">{w('secrets')}</Checkbox>

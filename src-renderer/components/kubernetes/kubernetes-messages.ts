@@ -38,6 +38,7 @@ const en = {
   saveSnapshot: 'Save snapshot',
   decrypt: 'Decrypt and include Secrets…',
   contents: 'Include all of {names}',
+  anyContents: 'Include the contents',
   openContents: 'Export with contents…',
   terminating:
     'This version is marked for deletion, so Kubernetes would delete it again, with any contents. Export it instead.',
@@ -84,6 +85,7 @@ const zh: Translation<typeof en> = {
   saveSnapshot: '保存快照',
   decrypt: '解密并包含 Secret…',
   contents: '包含 {names} 的全部内容',
+  anyContents: '包含其内容',
   openContents: '连同内容导出…',
   terminating: '此版本已被标记为删除，Kubernetes 会再次删除它及其内容。请改用导出。',
   skipsTerminating: '已跳过 {n} 个对象，因为相应版本已被标记为删除。请改为导出清单。',

@@ -50,6 +50,24 @@ describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
     expect((await member.client.get('/imported')).kvs).toHaveLength(1);
   });
 
+  it('still compacts a store that Kubernetes compacts, but suggests only defragmenting', async () => {
+    const member = await startMember('etcd');
+    onTestFinished(() => member.dispose());
+    await member.client.put('compact_rev_key', '1');
+    const target = ['--endpoints', member.address, '--data-dir', await tempDir()];
+    const { stdout, stderr } = await runInProcess(['storage', 'reclaim', '--dry-run', ...target]);
+    expect(stdout).toContain('Would compact');
+    const args =
+      stderr
+        .split(`run instead: ${suggest([])} `)[1]
+        ?.trim()
+        .split(' ') ?? [];
+    expect(await runInProcess([...args, '--yes'])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('Defragmented'),
+    });
+  });
+
   it('keeps the alarm while a learner is full or unreachable, until it is removed', async () => {
     const flags = ['--quota-backend-bytes', String(QUOTA_BYTES)];
     const voter = await startMember('etcd', flags);

@@ -58,6 +58,10 @@ const listedKeys = $derived(run.entries.flatMap(({ changes }) => changes.map(({ 
 const readKeys = $derived(
   listedKeys.length >= (extent.value?.count ?? 0) ? async () => listedKeys : undefined,
 );
+/** Exporting an entire store would also revert every other object in it. */
+const canExport = $derived(
+  readKeys !== undefined || !cluster.kubernetes?.prefixes.some((store) => store.startsWith(folder)),
+);
 
 function restore(): void {
   app.navigate(
@@ -73,7 +77,7 @@ function restore(): void {
       <KeyName shown={folder} wrap />
       {#snippet meta()}<ChangeCounts {row} /> · {w('runSpan', { first: before + 1, last: revisionOf(row) })}{/snippet}
     </DetailTitle>
-    {#if run.kind === 'deleted' && extent.value !== undefined && !isCut}
+    {#if run.kind === 'deleted' && extent.value !== undefined && !isCut && canExport}
       <ManifestsButton {client} target={{ key: bytesOf(extent.value.folder), isPrefix: true }} revision={before} keys={readKeys} />
     {/if}
     <Button testid="history-expand" onclick={() => folded.setExpanded(row.id, !row.isExpanded)}>{w(row.isExpanded ? 'collapse' : 'expand')}</Button>

@@ -57,10 +57,10 @@ async function run(over: 'first' | 'newest'): Promise<void> {
 </script>
 
 <WriteDialog
-  places={[{ key: plan.old.key, isPrefix: false }]}
+  places={isTerminating ? [] : [{ key: plan.old.key, isPrefix: false }]}
   open
   title={w('restoreTitle')}
-  intro={w('restoreIntro', { revision: plan.revision })}
+  intro={isTerminating ? undefined : w('restoreIntro', { revision: plan.revision })}
   width="720px"
   locked={plan.call.isRunning}
   testid="past-restore-dialog"

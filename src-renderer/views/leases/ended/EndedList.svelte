@@ -101,6 +101,9 @@ function onkey(event: KeyboardEvent): void {
             <span role="gridcell" class="keys">
               {#if first === undefined}
                 <span class="mono faint">{formatLeaseId(lease.id)}</span>
+              {:else if lease.folder !== undefined && table.words.length === 0}
+                <KeyName shown={displayBytes(lease.folder)} />
+                <span class="faint">{w('keyCount', { n: lease.keyCount })}</span>
               {:else}
                 {@const shown = displayBytes(first.key)}
                 <KeyName {shown} marks={wordSpans(shown, table.words, 0)} />

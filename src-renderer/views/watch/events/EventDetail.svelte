@@ -7,6 +7,7 @@ import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import KeyName from '#components/KeyName.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import DeletedLease from '#components/leases/DeletedLease.svelte';
 import DetailTitle from '#components/lists/DetailTitle.svelte';
 import Drawer from '#components/overlays/Drawer.svelte';
@@ -68,6 +69,7 @@ const read = $derived({
       <KeyName {shown} wrap />
       {#snippet meta()}<p data-testid="watch-facts"><ChangeKind {kind} /> · {facts.join(' · ')}</p>{/snippet}
     </DetailTitle>
+    {#if kind === 'deleted'}<ManifestsButton {client} target={{ key, isPrefix: false }} revision={read.revision} isDeleted />{/if}
     <Button testid="watch-open-key" onclick={() => app.navigate('keys', { prefix: shown, key: shown })}>
       {w('openKey')}
     </Button>

@@ -120,7 +120,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
           {
             id: 'reset',
             label: i18n.messages(setupMessages)('reset'),
-            icon: 'undo' as const,
+            icon: 'history' as const,
             run: dialog('reset'),
           },
         ]

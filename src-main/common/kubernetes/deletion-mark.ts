@@ -1,7 +1,6 @@
 /** Recognises a `deletionTimestamp` in stored bytes without a schema, so that any preview of a write can check for it. */
-import { LENGTH, payloadOf } from '#base/protobuf-fields.ts';
 import { mayBeKubernetes } from '../values/sensitive.ts';
-import { decodeWire } from '../values/wire.ts';
+import { readPayload } from '../values/wire.ts';
 
 const PROTOBUF_MAGIC = 'k8s\0';
 /** The field numbers of the envelope's object, its metadata and its timestamp, which are the same for every kind. */
@@ -14,7 +13,7 @@ const latin1 = new TextDecoder('latin1');
 export function isMarkedForDeletion(value: Uint8Array): boolean {
   if (!mayBeKubernetes(value)) return false;
   if (latin1.decode(value.subarray(0, PROTOBUF_MAGIC.length)) === PROTOBUF_MAGIC) {
-    return PROTOBUF_PATH.reduce(readField, value.subarray(PROTOBUF_MAGIC.length)).length > 0;
+    return PROTOBUF_PATH.reduce(readPayload, value.subarray(PROTOBUF_MAGIC.length)).length > 0;
   }
   const text = latin1.decode(value);
   if (!text.includes('deletionTimestamp')) return false;
@@ -23,11 +22,4 @@ export function isMarkedForDeletion(value: Uint8Array): boolean {
   } catch {
     return CBOR_MARK.test(text);
   }
-}
-
-function readField(message: Uint8Array, number: number): Uint8Array {
-  const field = decodeWire(message)?.find(
-    (one) => one.number === number && one.wireType === LENGTH,
-  );
-  return field === undefined ? new Uint8Array() : payloadOf(field);
 }

@@ -112,3 +112,11 @@ function printBytes(bytes: Uint8Array): string {
   const rest = bytes.length > MAX_SHOWN_BYTES ? '…' : '';
   return `0x${shown}${rest}  # ${bytes.length} B`;
 }
+
+/** Returns the bytes of a length-delimited field. They are empty if the message is invalid or lacks the field. */
+export function readPayload(message: Uint8Array, number: number): Uint8Array {
+  const field = decodeWire(message)?.find(
+    (one) => one.number === number && one.wireType === LENGTH,
+  );
+  return field === undefined ? new Uint8Array() : payloadOf(field);
+}

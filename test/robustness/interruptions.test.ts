@@ -64,7 +64,7 @@ for (const [serverName, seed] of [
   ['3.4', 2],
   ['raftdeck', 3],
   // This seed uses TLS.
-  [NEWEST_SERIES, 4],
+  [NEWEST_SERIES, 9],
 ] as const) {
   test.skipIf(findServer(serverName) === null || !canRestore())(
     `the app keeps its invariants in a longer run of seed ${seed} on ${serverName}`,

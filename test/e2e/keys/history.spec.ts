@@ -59,6 +59,8 @@ test('History folds a script into one row, and restores its folder after another
   const rows = id('history-entry');
   await putMany(client, 120, (i) => [`${DEPLOYMENTS}${i}`, 'replicas: 2']);
   const stored = await client.local(DEPLOYMENTS);
+  // A script that directly follows the compaction of the shared cluster could have begun before it.
+  for (let i = 0; i < 3; i++) await client.put('/heartbeat', `${i}`);
   await Promise.all([...stored.keys()].map((key) => client.put(key, 'replicas: 0')));
   await client.put('/shops/settings/currency', 'EUR');
   await goTo(page, 'history');

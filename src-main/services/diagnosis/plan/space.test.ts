@@ -80,7 +80,8 @@ test.each([
 test.each([21, 45])('does not repeat a failed defragmentation with %d MiB in use', (inUseMib) => {
   const steps = stepsForFull(inUseMib, true);
   const commands = steps.flatMap(({ command }) => command?.args.join(' ') ?? []);
-  expect(commands.filter((one) => one.startsWith('storage'))).toEqual(['storage disarm nospace']);
+  const changes = commands.filter((one) => one.startsWith('storage') && one !== 'storage growth');
+  expect(changes).toEqual(['storage disarm nospace']);
   expect(steps.find(({ id }) => id === 'free-disk')?.text.text).toContain('member/snap/db.tmp.*');
 });
 

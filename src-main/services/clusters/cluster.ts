@@ -284,6 +284,7 @@ export class Cluster implements Disposable {
     if (clusterId !== this.#identity.clusterId) {
       this.storage.forgetHistory();
       this.revisionTimes.expire();
+      this.lists.dispose();
       this.leases.forgetObservations();
     }
     this.#identity.reset(clusterId);
@@ -420,6 +421,7 @@ export class Cluster implements Disposable {
     this.kubernetes.expire();
     this.storage.forgetHistory();
     this.revisionTimes.expire();
+    this.lists.dispose();
     this.clients.log.authors.clear();
     this.leases.forgetObservations();
     this.monitor.reconnect();

@@ -98,6 +98,10 @@ const deletion = $derived.by(() => {
     width: 24px;
     height: 24px;
     margin-inline: -6px;
+    padding: 0;
+    border: 0;
+    background: none;
+    cursor: pointer;
   }
   .nested {
     padding-left: 20px;

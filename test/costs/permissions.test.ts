@@ -3,11 +3,9 @@
  * leases of another team. Each gives root's result limited to those prefixes, or is refused before any effect.
  * PERMISSIONS_TABLE=FILE also writes the outcomes.
  */
-
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
-import type { RoleVerdict } from '#contract/users/users.ts';
 import { compareVersions } from '#remote/etcd-facts.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { inParallel } from '#services/shared/parallel.ts';
@@ -120,7 +118,7 @@ async function checkForbidden(
     for (const step of preview ? [preview, run] : [run]) {
       errors.push(
         await step()
-          .then((result) => (result as RoleVerdict | undefined)?.denial?.error ?? null)
+          .then(() => null)
           .catch((thrown: Result['error']) => thrown),
       );
     }

@@ -5,6 +5,7 @@ import type { DiffSummary } from '../diff/diff.ts';
 import { inCluster, keyBytes, nonEmptyKey, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.ts';
 import type { HistoryBounds } from '../keys/past.ts';
+import { acceptsDenial } from '../users/users.ts';
 import { ifExpensive } from './replay.ts';
 
 const MAX_TIMES = 1_000;
@@ -179,7 +180,7 @@ export const HISTORY_CALLS = {
 export const HISTORY_STREAMS = {
   /** Previews the revert of a revision's changes that pass the filter, with the totals so far. Throws Compacted. */
   'history.revertCheck': {
-    input: inCluster(reverted),
+    input: inCluster({ ...reverted, acceptsDenial }),
     output: gives<RevertCheck>(),
     effect: 'read',
     cost: 'result',

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { ifExpensive } from '../history/replay.ts';
-import type { RoleVerdict } from '../users/users.ts';
+import { acceptsDenial, type RoleVerdict } from '../users/users.ts';
 import { MAX_BULK_KEYS, MAX_BULK_RANGES } from './bulk-limits.ts';
 
 export { MAX_BULK_SAMPLE } from './bulk-limits.ts';
@@ -67,7 +67,7 @@ export const KEY_BULK_CALLS = {
   },
   /** Previews the undo of an operation without changing anything. */
   'keys.undoCheck': {
-    input: inCluster({ id: bulkId, ifExpensive }),
+    input: inCluster({ id: bulkId, ifExpensive, acceptsDenial }),
     output: gives<UndoCheck>(),
     effect: 'read',
     cost: 'result',
@@ -84,6 +84,7 @@ export const KEY_BULK_STREAMS = {
       sampleSize: z.number().int().min(0).max(1_000).optional(),
       /** The revision at which a search found the keys. The preview and its run skip those that were written later. */
       matchedAt: revision.optional(),
+      acceptsDenial,
     }),
     output: gives<BulkCheck>(),
     effect: 'read',

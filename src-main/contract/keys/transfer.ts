@@ -78,7 +78,7 @@ export const KEY_TRANSFER_STREAMS = {
       skipLeased: z.boolean().optional(),
       /** As for the run. It affects only the check against the user's role, and no count. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
-      /** Ignored: every preview lists the forbidden keys. One that the user may not read counts as new. */
+      /** Like `acceptsDenial` of the other previews. A key that the user may not read counts as new. */
       listsForbidden: z.boolean().optional(),
     }),
     output: gives<ImportCheck>(),

@@ -81,9 +81,10 @@ export async function* checkRevert(
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
     hash.update(encodeRecord(change));
   }
+  const verdict = role.verdict(input.acceptsDenial);
   const digest = hash.digest('hex');
   previewed.keep({ ...revert, digest }, keys);
-  yield { ...totals(), isDone: true, digest, ...role.verdict };
+  yield { ...totals(), isDone: true, digest, ...verdict };
 }
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */

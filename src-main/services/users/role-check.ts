@@ -39,8 +39,9 @@ export class RoleCheck {
     return new RoleCheck(principal.user?.name, principal.keys);
   }
 
-  /** For the final result of a preview. Empty if no key is forbidden. */
-  get verdict(): RoleVerdict {
+  /** For the final result of a preview. Empty if no key is forbidden. Without `acceptsDenial`, it throws like `finish`. */
+  verdict(acceptsDenial: boolean | undefined): RoleVerdict {
+    if (!acceptsDenial) this.finish();
     if (this.#forbidden.count === 0) return {};
     const isReviewer = this.keys.isReadOnly && !this.#hasUnreadable;
     return {

@@ -207,7 +207,7 @@ async function checked(
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
   let check: ImportCheck | undefined;
-  await client.follow('keys.importCheck', { clusterId, ...input }, (item) => {
+  await client.follow('keys.importCheck', { clusterId, ...input, listsForbidden: true }, (item) => {
     check = item;
     if (item.file === null) status.show('Reading the file', item.read, 1);
     else status.show(`Comparing ${countKeys(item.total)}`, item.looked, item.total);

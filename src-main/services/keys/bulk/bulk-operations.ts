@@ -90,11 +90,11 @@ export class BulkOperations implements Disposable {
     input: Omit<StreamParsed<'keys.bulkCheck'>, 'clusterId'>,
     sink: StreamSink<BulkCheck>,
   ): StreamSource {
-    const { scope, action, sampleSize, matchedAt } = input;
+    const { scope, action, sampleSize, matchedAt, acceptsDenial } = input;
     const [etcd, access] = [this.#etcd, this.#access];
     return pausable(sink, async function* (signal) {
       const role = await RoleCheck.begin(access);
-      yield* checkBulk(etcd, scope, action, signal, { sampleSize, matchedAt, role });
+      yield* checkBulk(etcd, scope, action, signal, { sampleSize, matchedAt, acceptsDenial, role });
     });
   }
 
@@ -106,6 +106,7 @@ export class BulkOperations implements Disposable {
       keepsLeases,
       isOwnPast,
       except,
+      listsForbidden,
       ...choice
     }: { id: string } & CheckedRules & ReadingChoice,
     sink: StreamSink<ImportCheck>,
@@ -115,7 +116,7 @@ export class BulkOperations implements Disposable {
       readAndCheck(
         this.#etcd,
         read,
-        { overwrite, keepsLeases, isOwnPast, except },
+        { overwrite, keepsLeases, isOwnPast, except, listsForbidden },
         signal,
         this.#retry.clock,
         RoleCheck.begin(this.#access),
@@ -192,8 +193,13 @@ export class BulkOperations implements Disposable {
     });
   }
 
-  /** Previews an undo, and throws what starting it would throw, except for a missing write permission. */
-  async checkUndo(id: string, signal: AbortSignal, policy: ReplayPolicy = {}): Promise<UndoCheck> {
+  /** Previews an undo, and throws what starting it would throw. `acceptsDenial` exempts a missing write permission. */
+  async checkUndo(
+    id: string,
+    signal: AbortSignal,
+    policy: ReplayPolicy = {},
+    acceptsDenial = false,
+  ): Promise<UndoCheck> {
     this.#requireIdle();
     await this.#folder.requireUnclaimed();
     const [etcd, folder] = [this.#startupReader, this.#folder];
@@ -208,6 +214,7 @@ export class BulkOperations implements Disposable {
     const role = await RoleCheck.begin(this.#access);
     await role.noteSteps(() => undoStepsToCheck(folder, planned));
     role.requireReadable();
+    const verdict = role.verdict(acceptsDenial);
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
     const undo = unsentUndo(source, { ...planned, edit });
@@ -217,7 +224,7 @@ export class BulkOperations implements Disposable {
     return {
       ...check,
       ...(undo.mayRestoreDeleted() && { mayRestoreDeleted: true }),
-      ...role.verdict,
+      ...verdict,
     };
   }
 

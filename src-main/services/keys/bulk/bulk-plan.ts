@@ -69,6 +69,7 @@ export interface PlanOptions {
 /** See `keys.bulkCheck`. */
 interface CheckOptions {
   sampleSize?: number | undefined;
+  acceptsDenial?: boolean | undefined;
   matchedAt?: number | undefined;
   role: RoleCheck;
 }
@@ -122,7 +123,12 @@ export async function* checkBulk(
   scope: BulkScope,
   action: BulkAction,
   signal: AbortSignal,
-  { sampleSize = MAX_BULK_SAMPLE, matchedAt = Number.POSITIVE_INFINITY, role }: CheckOptions,
+  {
+    sampleSize = MAX_BULK_SAMPLE,
+    matchedAt = Number.POSITIVE_INFINITY,
+    acceptsDenial,
+    role,
+  }: CheckOptions,
 ): AsyncGenerator<BulkCheck, undefined> {
   const sample: BulkCheck['sample'] = [];
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
@@ -164,7 +170,7 @@ export async function* checkBulk(
     if (detached > 0) totals.detached = detached;
     if (outdated > 0) totals.outdated = outdated;
     if (isLast && unseen.size > 0) totals.missing = unseen.size;
-    yield isLast ? { ...totals, ...role.verdict } : totals;
+    yield isLast ? { ...totals, ...role.verdict(acceptsDenial) } : totals;
   }
 }
 

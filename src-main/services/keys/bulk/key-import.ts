@@ -45,6 +45,7 @@ export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOw
 /** See `keys.importCheck`. */
 export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
+  listsForbidden?: boolean | undefined;
 }
 
 interface ImportWork extends ImportChoice {
@@ -129,7 +130,7 @@ export async function* checkImport(
     yield report(false);
   }
   file.isNew = isNew;
-  yield { ...report(true), ...role.verdict };
+  yield { ...report(true), ...role.verdict(choice.listsForbidden) };
 }
 
 function rulesFor(

@@ -40,7 +40,8 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   protected openCheck({ onItems, onEnd }: Handlers<ChangeCheck & RevertCheck>): void {
-    this.task.run(this.client, 'history.revertCheck', this.#input, {
+    const input = { ...this.#input, acceptsDenial: true };
+    this.task.run(this.client, 'history.revertCheck', input, {
       onItems: (checks) =>
         onItems(checks.map((check) => ({ ...check, revision: check.checkedAt }))),
       onEnd,
@@ -78,7 +79,7 @@ export class UndoRun extends CallCheckedRun<UndoCheck> {
   }
 
   protected readPreview(signal: AbortSignal): Promise<UndoCheck> {
-    return this.client.call('keys.undoCheck', this.#input, { signal });
+    return this.client.call('keys.undoCheck', { ...this.#input, acceptsDenial: true }, { signal });
   }
 
   protected openRun(_revision: number, handlers: Handlers<BulkProgress>): void {

@@ -110,7 +110,14 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     this.task.run(
       this.client,
       'keys.bulkCheck',
-      { clusterId, scope, action, sampleSize: SAMPLE_KEYS, matchedAt: this.#matchedAt },
+      {
+        clusterId,
+        scope,
+        action,
+        sampleSize: SAMPLE_KEYS,
+        matchedAt: this.#matchedAt,
+        acceptsDenial: true,
+      },
       handlers,
     );
   }

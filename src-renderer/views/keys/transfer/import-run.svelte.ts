@@ -148,6 +148,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       prefix,
       encoding,
       skipLeased,
+      listsForbidden: true,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,

@@ -145,7 +145,8 @@ async function checked(
 ): Promise<BulkCheck> {
   const status = new StatusLine(output);
   let check: BulkCheck | undefined;
-  await client.follow('keys.bulkCheck', { clusterId, scope, action }, (item) => {
+  const input = { clusterId, scope, action, acceptsDenial: true };
+  await client.follow('keys.bulkCheck', input, (item) => {
     check = item;
     status.show(`Checking ${countKeys(item.total)}`, item.looked, item.total);
     return false;

@@ -156,7 +156,7 @@ async function previewUndo(
 ): Promise<number> {
   const { client, clusterId } = target;
   const check = await withUndoHistory(target, { ...flags, id }, output, (ifExpensive) =>
-    client.call('keys.undoCheck', { clusterId, id, ifExpensive }),
+    client.call('keys.undoCheck', { clusterId, id, ifExpensive, acceptsDenial: true }),
   );
   if (check.mayRestoreDeleted) output.err(UNCHECKED_DELETIONS);
   output.out(flags.json === true ? undoJson(check) : undoText(check, flags));

@@ -1,6 +1,6 @@
 /** Reports a plan that the user's role does not permit. */
-import { CodedError } from '#base/errors.ts';
 import type { RoleVerdict } from '#contract/users/users.ts';
+import { CallError } from '#hosts/control/client.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../../output/output.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
@@ -8,9 +8,7 @@ import { countKeys } from './operation.ts';
 
 /** Throws the error that the run would end with, so that the user is not asked to confirm it first. */
 export function requirePermitted({ denial }: RoleVerdict): void {
-  if (denial === undefined) return;
-  const { code, message, hint } = denial.error;
-  throw new CodedError(code, message, { hint });
+  if (denial !== undefined) throw new CallError(denial.error);
 }
 
 /** Lists the forbidden keys after a dry run. A reviewer then gets a warning, and any other user the error. */

@@ -26,15 +26,11 @@ export interface InventoryObject extends ObjectTotals {
 
 export interface UndecodedObject {
   key: Uint8Array;
-  reason:
-    | 'encrypted'
-    | 'undecryptable'
-    | 'unknownKind'
-    | 'unknownField'
-    | 'damaged'
-    | 'notKubernetes';
+  reason: 'encrypted' | 'unknownKind' | 'unknownField' | 'damaged' | 'notKubernetes';
   /** The encryption provider and key name, the unknown kind, or the path of the field. */
   detail: string;
+  /** The object stays encrypted although a key of that name is loaded. */
+  isUndecryptable?: boolean;
 }
 
 /** The objects that are encrypted with one key. Without a provider, they are the Secrets in clear text. */

@@ -1,3 +1,4 @@
+import { type ObjectProblem, problemOf } from '#common/kubernetes/object-problem.ts';
 import type {
   Inventory,
   InventoryCell,
@@ -25,7 +26,7 @@ const MAX_RESOURCES = 5_000;
 /** The number of objects whose history is tracked. At the limit, the half with the fewest writes is dropped. */
 const MAX_TRACKED = 100_000;
 /** The first three keep the API server from listing a kind, and encryption is no problem at all. */
-const SEVERITY: readonly UndecodedObject['reason'][] = [
+const SEVERITY: readonly ObjectProblem[] = [
   'damaged',
   'notKubernetes',
   'undecryptable',
@@ -93,7 +94,7 @@ export class InventoryTally implements VersionCollector {
 
   #addProblem(object: UndecodedObject): void {
     this.#undecodedCount += 1;
-    if (object.reason === 'encrypted') this.#encryptedCount += 1;
+    if (problemOf(object) === 'encrypted') this.#encryptedCount += 1;
     if (this.#undecoded.push(object) >= 2 * MAX_LISTED) this.#undecoded = worstOf(this.#undecoded);
   }
 
@@ -179,7 +180,7 @@ export function topBy<T>(items: readonly T[], rank: (item: T) => number, limit: 
 }
 
 export function worstOf(objects: readonly UndecodedObject[]): UndecodedObject[] {
-  return topBy(objects, ({ reason }) => -SEVERITY.indexOf(reason), MAX_LISTED);
+  return topBy(objects, (object) => -SEVERITY.indexOf(problemOf(object)), MAX_LISTED);
 }
 
 function noTotals(): ObjectTotals {

@@ -54,6 +54,6 @@ async function inventoryReader(values: KeyHolder): Promise<ReadObject> {
   return (key, value) => {
     const { decoded, problem } = read(key, value);
     const hasFailed = problem?.reason === 'encrypted' && loaded.includes(problem.detail);
-    return { decoded, problem: hasFailed ? { ...problem, reason: 'undecryptable' } : problem };
+    return { decoded, problem: hasFailed ? { ...problem, isUndecryptable: true } : problem };
   };
 }

@@ -36,6 +36,8 @@ import { fillStore, storedValue } from './testing/fill-store.ts';
 const SECRET = '/registry/secrets/shop/db';
 const SETTINGS = '/registry/configmaps/shop/settings';
 const DEFINITION = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
+const NAMESPACE = '/registry/namespaces/shop';
+const MARK = { deletionTimestamp: '2026-01-01T00:00:00Z' };
 const WIDGET = '/registry/example.com/widgets/shop/w';
 /** An object outside any namespace, by which the store is recognised. */
 const NODE = storedObjects().find(({ key }) => key.includes('/minions/')) ?? { key: '', value: '' };
@@ -299,7 +301,8 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     await putObject(DEFINITION, 'CustomResourceDefinition');
     await putObject(WIDGET, 'Widget');
     await putObject('/registry/example.com/orphans/shop/o', 'Orphan');
-    const inventory = await inventoryOf(await connect());
+    const clusterId = await connect();
+    const inventory = await inventoryOf(clusterId);
     expect(inventory.undecoded[0]?.reason).toBe('damaged');
     expect(
       inventory.encryption.map(({ keyName, secrets, keys }) => [keyName, secrets, keys.length]),
@@ -309,19 +312,29 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       ['old', 25, 25],
     ]);
     expect(inventory.withoutDefinition).toEqual(['example.com/orphans']);
+
+    const aescbc = { keys: [{ name: 'old', secret: AES_KEY.toString('base64') }] };
+    const resources = [{ resources: ['secrets'], providers: [{ aescbc }] }];
+    const configuration = JSON.stringify({ kind: 'EncryptionConfiguration', resources });
+    await client.call('values.loadDecryptionKeys', { clusterId, configuration });
+    const { undecoded, encryptedCount } = await inventoryOf(clusterId);
+    expect(undecoded[1]).toMatchObject({ reason: 'encrypted', isUndecryptable: true });
+    expect(encryptedCount).toBe(225);
   });
 
   it.each([
     ['Namespace', '/registry/namespaces/shop', ['-n', 'shop']],
     ['CustomResourceDefinition', DEFINITION, ['--kind', 'widgets.example.com']],
+    ['CustomResourceDefinition', DEFINITION, ['--kind', 'widget']],
   ])(
-    'recovers a deleted %s with its contents, without a replay',
+    'recovers a deleted %s with its contents, without a replay (%#)',
     async (kind, container, scope) => {
       await put(NODE.key, NODE.value);
-      const created = await putObject(container, kind);
-      await putObject(`${WIDGET}1`, 'Widget');
+      await putObject(container, kind);
+      const created = await putObject(`${WIDGET}1`, 'Widget');
+      await etcd.compact({ revision: created, physical: false });
       const intact = await putObject(`${WIDGET}2`, 'Widget');
-      await putObject(container, kind, { deletionTimestamp: '2026-01-01T00:00:00Z' });
+      await putObject(container, kind, MARK);
       for (const key of [`${WIDGET}1`, `${WIDGET}2`, container]) await remove(key);
       const amid = intact + 2;
       const search = vi
@@ -372,6 +385,47 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       });
     },
   );
+
+  it('fails an export amid a deletion only if the named namespace has lost objects', async () => {
+    await put(NODE.key, NODE.value);
+    await putObject(NAMESPACE, 'Namespace');
+    await putObject(WIDGET, 'Widget');
+    await put(SETTINGS, storedValue(SETTINGS));
+    const marked = await putObject(NAMESPACE, 'Namespace', MARK);
+    await remove(WIDGET);
+    const outcome = async (revision: number, ...scope: string[]) => {
+      const { code, stderr } = await keys('manifests', ...scope, '--rev', `${revision}`);
+      return [code, stderr.includes(`Add --rev ${marked - 1} `)];
+    };
+    expect(await outcome(marked, '-n', 'shop')).toEqual([0, false]);
+    expect(await outcome(marked + 1, '-n', 'shop')).toEqual([1, true]);
+    expect(await outcome(marked + 1, '--kind', 'cm')).toEqual([0, false]);
+    expect(await outcome(marked + 1, '--kind', 'nodes')).toEqual([0, false]);
+    expect(await outcome(marked + 1, '--prefix', '/registry/')).toEqual([0, true]);
+    await etcd.compact({ revision: marked + 1, physical: false });
+    expect(await outcome(marked + 1, '-n', 'shop')).toEqual([0, false]);
+  });
+
+  it('warns if an import or a copy writes a version that is marked for deletion', async () => {
+    const intact = await putObject(NAMESPACE, 'Namespace');
+    const marked = await putObject(NAMESPACE, 'Namespace', MARK);
+    for (const revision of [intact, marked]) {
+      const file = join(dir, `${revision}.jsonl`);
+      const source = ['--prefix', '/registry/', '--rev', `${revision}`];
+      await keys('export', ...source, '-o', file);
+      for (const args of [
+        ['import', file],
+        ['copy', ...source, '--to', '/registry/'],
+      ]) {
+        await remove(NAMESPACE);
+        const { code, stderr } = await keys(...args);
+        expect([code, stderr.includes('marked for deletion')], stderr).toEqual([
+          0,
+          revision === marked,
+        ]);
+      }
+    }
+  });
 
   it('exports an encrypted, deleted Secret only with consent and the configuration', async () => {
     await fillStore(etcd);

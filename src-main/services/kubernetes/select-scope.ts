@@ -165,7 +165,10 @@ class ScopeSelector {
       const deletion = key && (await containerDeletion(this.#reader, key, deletions, now));
       if (deletion?.before) return this.#samples(deletion.before);
     }
-    return [];
+    // A short name does not reveal its definition's key, but most kinds are older than the history.
+    const [first] = this.#readable;
+    const oldest = first && (await this.#reader.compactRevision(first.range.key));
+    return oldest ? ((await this.#samples(oldest).catch(nullIfCompacted)) ?? []) : [];
   }
 
   #addDeletedDefinition(selection: Selection, containers: readonly ContainerDeletion[]): void {
@@ -178,17 +181,38 @@ class ScopeSelector {
     );
   }
 
-  /** Notes each container in the scope whose deletion has begun at the chosen revision. */
+  /** Notes each container in the scope whose deletion has removed selected objects by the chosen revision. */
   async #noteTerminating(selection: Selection): Promise<void> {
     if (this.#filter.name !== undefined) return;
     const { revision } = selection;
     const named = Object.values(this.#containerKeys()).filter((key) => key !== null);
     for (const key of named.length > 0 ? named : await this.#findMarkedNamespaces(selection)) {
       const before = await beforeMark(this.#reader, key, revision).catch(nullIfCompacted);
+      if (before === revision) continue;
       // A namespace can be stuck for months, which must not fail the export of all others.
-      if (before !== revision && (before !== null || named.length > 0))
+      if (before === null ? named.length > 0 : await this.#hasShrunk(key, before, revision))
         selection.noteTerminating(key, before);
     }
+  }
+
+  /** Returns whether a container has lost any selected object between two revisions. */
+  async #hasShrunk(container: Buffer, before: number, revision: number): Promise<boolean> {
+    const path = pathIn(this.#filter.stores[0] ?? '', container);
+    for (const folder of await this.#samples(before)) {
+      const { store, resource } = folder;
+      const contents = below(
+        path?.resource === NAMESPACES
+          ? keyOf(store, { resource, namespace: path.name, name: '' })
+          : store,
+      );
+      for (const range of this.#rangesOf(folder).flatMap((one) => intersect(one, contents))) {
+        for await (const rows of this.#reader.pages(range, before, true)) {
+          const keys = rows.map(({ key }) => key);
+          if ((await this.#reader.find(keys, revision, true)).includes(null)) return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Returns the namespaces that are marked for deletion, and could have objects in the filter's range. */

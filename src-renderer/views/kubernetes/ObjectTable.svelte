@@ -1,5 +1,6 @@
 <!-- The largest or most rewritten objects, or those that cannot be decoded. A row opens its key. -->
 <script lang="ts">
+import { problemOf } from '#common/kubernetes/object-problem.ts';
 import Badge from '#components/Badge.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
@@ -34,7 +35,7 @@ const w = useMessages(inventoryMessages);
 
 const isUndecoded = $derived(model.tab === 'undecoded');
 const ranked = $derived(model.tab === 'largest' ? inventory.largest : inventory.mostRewritten);
-const problems = $derived(inventory.undecoded.filter(({ reason }) => reason !== 'encrypted'));
+const problems = $derived(inventory.undecoded.filter((one) => problemOf(one) !== 'encrypted'));
 const objects = $derived(isUndecoded ? problems : ranked);
 const keyOf = ({ key }: Listed) => displayBytes(key);
 const matches = (object: Listed) => model.matches(keyOf(object));
@@ -57,7 +58,7 @@ const problemColumns: Columns<UndecodedObject> = $derived([
     label: w('problem'),
     width: grow(240),
     class: 'dim',
-    value: ({ reason, detail }) => w(reason, { detail: displayText(detail) }),
+    value: (object) => w(problemOf(object), { detail: displayText(object.detail) }),
   },
 ]);
 const columns: Columns<InventoryObject> = $derived([

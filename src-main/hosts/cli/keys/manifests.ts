@@ -104,13 +104,24 @@ export async function exportManifests(
     if (file !== undefined && flags.json !== true) {
       output.err(`To apply it, run: ${applyCommand(report.notes, shellQuote(file)).join(' ')}\n`);
     }
-    const isLost = ({ id }: ManifestNote): boolean =>
-      LOSSES.includes(id) && (id !== 'skippedSecret' || flags.secrets === undefined);
-    if (!report.notes.some(isLost)) return EXIT_OK;
+    if (!report.notes.some((note) => isFailure(note, report, flags))) return EXIT_OK;
     if (file !== undefined)
       output.err(`Before you repeat the export, delete ${file} or choose another --output.\n`);
     return EXIT_FAILURE;
   });
+}
+
+function isFailure(
+  { id, objects }: ManifestNote,
+  { earlierRevision }: ManifestReport,
+  flags: ManifestFlags,
+): boolean {
+  if (id === 'skippedSecret') return flags.secrets === undefined;
+  if (id !== 'skippedTerminating') return LOSSES.includes(id);
+  // After a compaction, --rev is the way to export what remains of a stuck namespace.
+  if (earlierRevision === undefined) return false;
+  // A script that exports all namespaces must not fail whenever one of them is being deleted.
+  return flags.namespace !== undefined || objects.some((label) => !label.includes('/namespaces/'));
 }
 
 function notesOf(

@@ -13,21 +13,26 @@ export interface Match {
   isProven: boolean;
 }
 
-const IDENTIFIER = /(?:^|_)(?:u?u?id|name|key|host|hostname|ip|addr|address|endpoint|ur[il]|port)$/;
+const IDENTIFIER = /(?:^|_)(?:u?u?id|name|key|host|hostname|ip|addr|address|endpoint|ur[il])$/;
+/** Identifiers that many items share, so that they name none by themselves. */
+const QUALIFIER = /(?:^|_)(?:port|listen|db|shard|partition)$/;
 const CLOCK =
   /(?:^|_)(?:at|ts|time|timestamp|uptime|updated|modified|seen|beats?|heartbeats?|ticks?|count|counter|hits|requests|seq|revision|generation)$/;
-/** A date or a time of day, but no part of a MAC address, or Unix time in seconds or milliseconds. */
+/** A time of day with its date, but no part of a MAC address, or Unix time in seconds or milliseconds. */
 const TIME =
-  /\d{4}[-/]\d\d[-/]\d\d|(?<![\d:])\d\d?:\d\d:\d\d(?:[.,]\d+)?(?![\d:])|\b1\d{9}(?:\d{3})?\b/g;
+  /\d{4}[-/]\d\d[-/]\d\d(?=[T _]\d)|(?<![\d:])\d\d?:\d\d:\d\d(?:[.,]\d+)?(?![\d:])|\b1\d{9}(?:\d{3})?\b/g;
 /** A number, a size or a duration. */
 const NUMBER = /^["']?-?(?:\d+[hm]){0,2}\d+(?:\.\d+)?(?:e[+-]?\d+|[a-z%]{1,3})?["']?$/i;
+/** A named number within a line: `hits=1`, `hits: 1` or `name="hits" value="1"`. The group is the name. */
+const INLINE_NUMBER =
+  /(?<=^|[\s{,"])([\w.-]+)(?:" value)?(?:="?|": ?|: | = )-?\d+(?:\.\d+)?(?=$|[\s,"}])/g;
 
 function hasName({ name }: Field, pattern: RegExp): boolean {
   return pattern.test(name.replace(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_').toLowerCase());
 }
 
 export function isIdentifier(field: Field): boolean {
-  return hasName(field, IDENTIFIER);
+  return hasName(field, IDENTIFIER) || hasName(field, QUALIFIER);
 }
 
 /** Returns the value without the parts that are evidently a timestamp or a counter. */
@@ -39,6 +44,13 @@ function withoutClock(field: Field): string {
 /** Returns the value without any part that could be a counter. */
 function withoutNumber(field: Field): string {
   return NUMBER.test(field.value) && !isIdentifier(field) ? '' : withoutClock(field);
+}
+
+function withoutInlineNumbers(field: Field): string {
+  if (isIdentifier(field)) return field.value;
+  return withoutNumber(field).replace(INLINE_NUMBER, (value, name: string) =>
+    isIdentifier({ name, value }) ? value : name,
+  );
 }
 
 /** Returns whether a field could be what a person calls its item by. */
@@ -61,14 +73,13 @@ export function differsOnlyInClocks(a: readonly Field[], b: readonly Field[]): b
 }
 
 export function differsOnlyInNumbers(a: readonly Field[], b: readonly Field[]): boolean {
-  return printFields(a, withoutNumber) === printFields(b, withoutNumber);
+  return printFields(a, withoutInlineNumbers) === printFields(b, withoutInlineNumbers);
 }
 
 /** Returns the fields that name an item: its heading and its identifiers, or else its first field that is no clock. */
 export function findLabel(fields: readonly Field[]): Field[] {
   const named = fields.filter((field, i) => (i === 0 ? isText(field) : isIdentifier(field)));
-  // Many items share a port, so a port alone names none.
-  if (named.some((field) => !hasName(field, /port$/))) return named;
+  if (named.some((field) => !hasName(field, QUALIFIER))) return named;
   const first = fields.find(
     (field) => field.value !== '' && field.name !== '#' && withoutClock(field) === field.value,
   );

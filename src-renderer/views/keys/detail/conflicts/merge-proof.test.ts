@@ -65,6 +65,9 @@ const FORMATS: Record<string, (rows: Row[]) => string> = {
     (row) => `<node>\n${lines(row, (name, value) => `  <${name}>${value}</${name}>`)}</node>\n`,
   ),
   'numbered properties': each((row, i) => pairs(row, `nodes[${i}].`)),
+  'variables that end with a number': each((row, i) =>
+    lines(row, (name, value) => `${name}_${i}=${value}`),
+  ),
   'records without headings': each((row) => `${pairs(row)}\n`),
 };
 
@@ -189,6 +192,38 @@ test.each([
     'n0.q=a\nn1.q=c\nn1.w=1\n',
     'n0.q=a\nn1.q=b\nn1.w=1\n',
   ],
+  [
+    'numbered JSON fields pass to another item',
+    '{"n.0.host":"a","n.0.w":1}',
+    '{"n.0.host":"b","n.0.w":1}',
+    '{"n.0.host":"a","n.0.w":0}',
+  ],
+  [
+    'a parallel list is reordered',
+    '{"hosts":["a","b"],"w":[1,1]}',
+    '{"hosts":["b","a"],"w":[1,1]}',
+    '{"hosts":["a","b"],"w":[1,0]}',
+  ],
+  [
+    'a date that names an item changes',
+    '- day: 2026-01-01\n  w: 1',
+    '- day: 2026-01-02\n  w: 1',
+    '- day: 2026-01-01\n  w: 0',
+  ],
+  [
+    'a database number changes',
+    '[{"host":"a","db":1,"w":1}]',
+    '[{"host":"a","db":2,"w":1}]',
+    '[{"host":"a","db":1,"w":0}]',
+  ],
+  [
+    'a port within a line changes',
+    '- q: a\n  to: {port: 1}\n  w: 1',
+    '- q: a\n  to: {port: 2}\n  w: 1',
+    '- q: a\n  to: {port: 1}\n  w: 0',
+  ],
+  ['a parallel YAML list changes', 'h:\n- a\nw:\n- 1', 'h:\n- b\nw:\n- 1', 'h:\n- a\nw:\n- 0'],
+  ['a prefix passes to another host', 'p.host=a\np.w=1', 'p.host=b\np.w=1', 'p.host=a\np.w=0'],
   ['a tuple is replaced', '[["a",1],["b",1]]', '[["a",1],["c",1]]', '[["a",1],["b",0]]'],
   [
     'a nested name changes',
@@ -219,6 +254,16 @@ test.each([
     'a line among repeated names',
     'n 77\nallow a\ndeny b\nallow c',
     'n 77\nallow a\ndeny b\nallow c\ndeny d',
+  ],
+  [
+    'an item with a counter within a line',
+    '- host: a\n  w: 1\n  s: {n: 77}',
+    '- host: a\n  w: 0\n  s: {n: 77}',
+  ],
+  [
+    'an item with a commented counter',
+    '[[s]]\nhost=a\nw=1\nn=77 // live',
+    '[[s]]\nhost=a\nw=0\nn=77 // live',
   ],
   ['a number in a list', '[77,1]', '[77,2]'],
 ])('merges %s beside a writer', (_, base, mine) => {

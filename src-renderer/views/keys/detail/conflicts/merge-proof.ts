@@ -7,6 +7,7 @@ import {
   differsOnlyInNumbers,
   type Field,
   findLabel,
+  isIdentifier,
   isText,
   listFields,
   matchItems,
@@ -69,6 +70,7 @@ function mergeSiblings(sides: Sides<Outline[]>): Merged {
   const changed = takeChanged(sides);
   if (changed !== null) return changed;
   const groups = mapSides(sides, groupByName);
+  if (changesParallelLists(groups) || replacesEditedPrefix(groups)) return null;
   if (Object.values(sides).some(hasFlatRecords)) {
     const isRepeated = ({ name }: Outline) => groups.base.get(name)?.length !== 1;
     const repeated = mapSides(sides, (nodes) =>
@@ -85,6 +87,40 @@ function mergeSiblings(sides: Sides<Outline[]>): Merged {
         mapSides(groups, (side) => side.get(name) ?? []),
       ),
     ),
+  );
+}
+
+/** Lists of scalars with one length, such as `hosts` and `weights`, may describe the same items by their positions. */
+function changesParallelLists(groups: Sides<Map<string, Outline[]>>): boolean {
+  const lists = [...groups.base.keys()]
+    .map((name) => mapSides(groups, (side) => side.get(name)?.[0]?.children ?? []))
+    .filter(({ base }) => base.length > 0 && base.every(isScalarItem))
+    .map((list) => mapSides(list, (items) => items.map(readScalar)));
+  const edited = lists.filter(({ base, mine }) => printFields(base) !== printFields(mine));
+  return lists
+    .filter(({ base, theirs }) => !differsOnlyInNumbers(base, theirs))
+    .some((moved) => edited.some((one) => one !== moved && one.base.length === moved.base.length));
+}
+
+function isScalarItem(item: Outline): boolean {
+  return item.name === '' && listFields(item).filter(({ name }) => name !== '#').length <= 2;
+}
+
+/** In YAML, the scalar is the line after the dash. */
+function readScalar({ value, children: [line] }: Outline): Field {
+  return { name: '', value: line === undefined ? value : line.name + line.value };
+}
+
+/** Names such as `primary.host` and `primary.weight` form a section, which can pass to another item. */
+function replacesEditedPrefix(groups: Sides<Map<string, Outline[]>>): boolean {
+  const prefixOf = (name: string) => /^.+[._]/.exec(name)?.[0];
+  const listChanged = (side: Map<string, Outline[]>): string[] =>
+    [...new Set([...groups.base.keys(), ...side.keys()])].filter(
+      (name) => prefixOf(name) && groups.base.get(name)?.[0]?.value !== side.get(name)?.[0]?.value,
+    );
+  const edited = new Set(listChanged(groups.mine).map(prefixOf));
+  return listChanged(groups.theirs).some(
+    (name) => groups.base.get(name)?.some(isIdentifier) && edited.has(prefixOf(name)),
   );
 }
 

@@ -25,10 +25,17 @@ const SECTION = /^\[[^,]+\]$/;
 const SETTING = /^(?:export )?[<"']?([^\s=:,>"'{]*)["']?[\s=:,>]*(.*)$/s;
 /** A name such as `nodes[0].host` or `NODE_1_HOST`. The groups are the item and its field. */
 const NUMBERED = /^(.*\d\]?)[._]([a-z].*)$/i;
+/** A name such as `HOST_1` or `weight[1]`. The groups are the field and its item. */
+const SUFFIXED = /^(\D*[a-z])[._[-]?(\d+)\]?$/i;
 
 export function outlineJson({ kind, text, members }: JsonNode, name = ''): Outline {
   const children = members.map((one) => outlineJson(one.value, one.name && JSON.parse(one.name)));
-  return { name, value: kind === 'scalar' ? text : '', comment: '', children };
+  return {
+    name,
+    value: kind === 'scalar' ? text : '',
+    comment: '',
+    children: groupNumbered(children),
+  };
 }
 
 export function outlineText(text: string): Outline {
@@ -53,7 +60,7 @@ function outlineDocument(text: string): Outline {
   };
   for (const line of text.split('\n')) {
     const trimmed = line.trim();
-    const end = COMMENT.test(trimmed) ? 0 : trimmed.search(/\s#|$/);
+    const end = COMMENT.test(trimmed) ? 0 : trimmed.search(/\s#|\s\/\/ |$/);
     let [code, level] = [trimmed.slice(0, end).trimEnd(), line.search(/\S/)];
     comment += trimmed.slice(end);
     while (/^-(?: |$)/.test(code)) {
@@ -74,10 +81,23 @@ function readSetting(code: string): Outline {
 }
 
 function nestNumbered(node: Outline): Outline {
+  return { ...node, children: groupNumbered(node.children.map(nestNumbered)) };
+}
+
+/** Moves the fields whose names have the same number into one item. */
+function groupNumbered(nodes: readonly Outline[]): Outline[] {
+  const suffixes = nodes.map(({ name, children }) =>
+    children.length === 0 ? SUFFIXED.exec(name) : null,
+  );
+  const counts = new Map<string | undefined, number>();
+  for (const suffix of suffixes) counts.set(suffix?.[2], (counts.get(suffix?.[2]) ?? 0) + 1);
   const items = new Map<string, Outline>();
   const children: Outline[] = [];
-  for (const child of node.children.map(nestNumbered)) {
-    const [, itemName, name = ''] = NUMBERED.exec(child.name) ?? [];
+  for (const [i, child] of nodes.entries()) {
+    const [, field, number] = suffixes[i] ?? [];
+    // A number that only one name ends with, as in `sha256`, is a part of that name.
+    const suffixed = counts.get(number) === 1 ? [] : [number, field];
+    const [itemName, name = ''] = NUMBERED.exec(child.name)?.slice(1) ?? suffixed;
     if (itemName === undefined) {
       children.push(child);
       continue;
@@ -87,7 +107,7 @@ function nestNumbered(node: Outline): Outline {
     items.set(itemName, item);
     item.children.push({ ...child, name });
   }
-  return { ...node, children };
+  return children;
 }
 
 function createNode(name: string, value = ''): Outline {

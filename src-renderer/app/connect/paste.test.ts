@@ -37,6 +37,9 @@ describe('readPasted', () => {
     ['Name: api\nHost: 0.0.0.0\nPort: 8888\nRedis:\n  Host: r:6379', []],
     ['registry {\n nacos {\n  serverAddr = "n:8848"\n }\n eureka { url = "http://e:8761" }\n}', []],
     ['[redis]\naddr = "r:6379"', []],
+    ['etcd.endpoints = 10.0.0.1:32379\nredis.addr = 10.0.0.2:6379', ['10.0.0.1:32379']],
+    ['[etcd]\n10.0.0.1:12379\n[redis]\n10.0.0.2:6379', ['10.0.0.1:12379']],
+    ['host: 0.0.0.0\nport: 2379', ['0.0.0.0:2379']],
     ['', []],
   ])('parses %j into the addresses %j', (text, addresses) => {
     expect(readPasted(text)).toEqual({ addresses });

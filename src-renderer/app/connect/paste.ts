@@ -39,6 +39,8 @@ const INPUT = /(\betcdctl .*?)<<-? ?['"]?(\w+)['"]?.*\n[\s\S]*?^\t*\2$/gm;
 /** A line of a format that is not parsed, such as TOML, HOCON or properties: a section, a block or an assignment. */
 const OTHER_FORMAT =
   /^[ \t]*(?:\[+[a-z][\w.-]*\]+[ \t]*$|[\w.-]+(?: [\w."-]+)? ?\{|[\w.-]+[ \t]+=|[\w-]+\.[\w.-]+=)/im;
+/** A section or a line that names etcd. */
+const ETCD_PART = /^\[etcd\w*\][^[]*|^.*etcd.*/gim;
 
 interface Reading {
   sources: Source[];
@@ -117,11 +119,12 @@ function readScript(text: string): Reading {
     /^https?:\/\/\S*@/i.test(word) ? word : splitAddresses(word),
   );
   const loose = words.map((word) => word.replace(/\.$/, '')).filter(isSurelyAddress);
-  // Such a file names other services too, so only etcd's own port identifies an address.
+  // Such a file names other services too, so only etcd's name or port identifies an address.
   const isOtherFormat = OTHER_FORMAT.test(text) && text.trim().includes('\n');
+  const named = text.match(ETCD_PART)?.join('\n') ?? '';
   return {
     sources: reader.sources,
-    loose: loose.filter((word) => !isOtherFormat || /:2379\b/.test(word)),
+    loose: loose.filter((word) => !isOtherFormat || /:2379\b/.test(word) || named.includes(word)),
   };
 }
 

@@ -57,7 +57,9 @@ function mappingSource(mapping: Mapping, key: string): Source {
     .flatMap((part) => Object.entries(part))
     .map(([name, value]) => [name, isReference(text(value)) ? UNKNOWN : text(value)] as const);
   // The top of an application's file has the address on which the application itself listens.
-  const isListener = entries.some(([name, value]) => /^host$/i.test(name) && value === '0.0.0.0');
+  const isListener =
+    entries.some(([name, value]) => /^host$/i.test(name) && value === '0.0.0.0') &&
+    !entries.some(([, value]) => value === '2379');
   if (SECTION.test(key) || (key === '' && !isListener)) {
     const settings = sectionSettings(entries);
     const login = key === '' ? undefined : settings.password;

@@ -386,6 +386,19 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     },
   );
 
+  it('exports an object once if its namespace and its definition were both deleted', async () => {
+    await put(NODE.key, NODE.value);
+    await putObject(NAMESPACE, 'Namespace');
+    await putObject(DEFINITION, 'CustomResourceDefinition');
+    await putObject(WIDGET, 'Widget');
+    await putObject(NAMESPACE, 'Namespace', MARK);
+    const revision = await putObject(DEFINITION, 'CustomResourceDefinition', MARK);
+    for (const key of [WIDGET, DEFINITION, NAMESPACE]) await remove(key);
+    const scope = { kind: 'keys' as const, keys: [{ key: Buffer.from(WIDGET), revision }] };
+    const report = await reportOf({ clusterId: await connect(), scope, withContents: true });
+    expect(report).toMatchObject({ objects: 3, isComplete: true });
+  });
+
   it('fails an export amid a deletion only if the named namespace has lost objects', async () => {
     await put(NODE.key, NODE.value);
     await putObject(NAMESPACE, 'Namespace');

@@ -2,6 +2,7 @@
 import { LOSSES, type ManifestItem, type SkipNote } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
+import { nameOf } from '../keys/key-lookup.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';
 import { toYaml } from '../kubernetes-codec/yaml.ts';
@@ -82,10 +83,17 @@ export class ManifestExport {
     if (this.#options.isDamaged) this.#notes.add('skippedDamaged');
     const added = new Set(await this.#dependencies());
     let head = `# Kubernetes objects as of etcd revision ${revision}, without status and server-set metadata.\n`;
+    const seen = new Set<string>();
     for (const part of [...added, ...parts].sort((a, b) => rankOf(a) - rankOf(b))) {
+      // A custom object can be among the contents of both its namespace and its definition.
+      const mayRepeat = containers.length > 1 && isCustom(part.resource);
       for await (const rows of this.#pages(part, false)) {
         let text = '';
-        for (const row of rows) text += await this.#manifest(row, part, added.has(part));
+        for (const row of rows) {
+          if (mayRepeat && seen.has(nameOf(row.key))) continue;
+          if (mayRepeat) seen.add(nameOf(row.key));
+          text += await this.#manifest(row, part, added.has(part));
+        }
         if (text === '') continue;
         yield { kind: 'chunk', text: head + text, objects: this.#objects };
         head = '';

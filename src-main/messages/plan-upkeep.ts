@@ -140,6 +140,10 @@ export const UPKEEP_STEPS = {
     en: 'Stop or throttle the client that writes {writtenKeys}, which received the most bytes in a recent sample: {rate} per second.',
     zh: '请停止写入 {writtenKeys} 的客户端或对其限流。在最近的采样中，该处的写入量最大：每秒 {rate}。',
   },
+  'stop-last-writer': {
+    en: 'Stop or throttle the client that writes {writtenKeys}, which received the most bytes just before the alarm.',
+    zh: '请停止写入 {writtenKeys} 的客户端或对其限流。告警前不久，该处的写入量最大。',
+  },
   'find-last-writer': {
     en: 'Find the keys that received the last writes before the alarm, and stop the client that wrote them. Otherwise it fills the database again.',
     zh: '请找出告警前最后写入的键，并停止写入它们的客户端，否则它会再次写满数据库。',

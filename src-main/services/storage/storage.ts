@@ -130,6 +130,7 @@ export class StorageInspector implements Disposable {
       etcd: options.etcd,
       clock,
       wallClockMs: options.wallClockMs,
+      followAlarms: () => monitor.follow(() => {}),
       isFull: () => monitor.observations().alarms.some(({ type }) => type === 'NOSPACE'),
       points: () => this.samples.after(0),
       access,

@@ -50,6 +50,11 @@ test('looks for the last writer during the alarm, before any download', () => {
   expect([find?.command?.args, save?.id]).toEqual([['storage', 'growth'], 'save-history']);
 });
 
+test('names the last writer before the alarm, which has no rate', () => {
+  const [stop] = stepsFor({ ...GROWTH, writer: { writtenKeys: '/jobs/*', rate: null } }, true);
+  expect(stop?.text.text).toMatch(/^Stop .* \/jobs\/\*, .* before the alarm/);
+});
+
 function stepsForFull(inUseMib: number, hasFailed: boolean, other: Partial<Situation> = {}) {
   const sizes = { dbSizeBytes: 46 * MIB, dbSizeInUseBytes: inUseMib * MIB, quotaBytes: 46 * MIB };
   const state = { version: '3.6.17', ...sizes };

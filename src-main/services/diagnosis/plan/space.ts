@@ -33,14 +33,21 @@ export function stopWriter(draft: Draft): void {
   const { growth, hasNoSpaceAlarm } = draft.situation;
   const writer = growth?.writer;
   // An alarm that comes from free pages or a small quota ends without a download, and has no writer to blame.
-  if (hasNoSpaceAlarm && !writer && remedyOf(draft) !== 'compact') return;
+  if (hasNoSpaceAlarm && !writer?.rate && remedyOf(draft) !== 'compact') return;
   const find = planMessage(hasNoSpaceAlarm ? 'find-last-writer' : 'find-growth');
-  const text = writer ? planMessage('stop-writer', writer) : find;
+  const text = writer ? nameWriter(writer.writtenKeys, writer.rate) : find;
   draft.add(draft.find('quota'), 'find-growth', text, {
     members: [],
     action: 'openStorage',
     command: read('storage', 'growth'),
   });
+}
+
+/** The writes before an alarm have no rate. */
+function nameWriter(writtenKeys: string, rate: string | null): Message {
+  return rate === null
+    ? planMessage('stop-last-writer', { writtenKeys })
+    : planMessage('stop-writer', { writtenKeys, rate });
 }
 
 export function freeSpace(draft: Draft): void {

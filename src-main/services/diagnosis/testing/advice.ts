@@ -18,7 +18,7 @@ const KEYS_BY_CATALOGUE = {
     renew-certificate renew-client replace-certificate free-descriptors check-compaction find-growth add-metrics
     find-delay relieve-disk relieve-cpu measure-network find-pauses limit-reads cancel-watches read-events
     revoke-leases upgrade-with-auth check-upgrade check-download resolve-unknown repair-first prepare-removal
-    remove-through feature-gates compare-flags check-v2 if-v2 verify-upgrade stop-writer find-last-writer
+    remove-through feature-gates compare-flags check-v2 if-v2 verify-upgrade stop-writer find-last-writer stop-last-writer
     download-too-slow supplying-release read-metrics check-hosts check-forced check-listener check-peer-dates
     check-process check-variables unset-variables snapshot-v2 check-v2-again check-quota needs-disk
     needs-disk-unknown if-disk-free cancel-downgrade`,

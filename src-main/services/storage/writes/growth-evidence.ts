@@ -31,11 +31,12 @@ export function growthEvidence(
 
 function writerOf({ earlier, targets, gaps, beforeAlarm }: WriteSample): GrowthEvidence['writer'] {
   // During the alarm, a watch sees only deletions.
-  const top = earlier ?? (beforeAlarm === undefined ? targets[0] : undefined);
+  const top = earlier ?? (beforeAlarm === undefined ? targets[0] : beforeAlarm?.[0]);
   // The keys that a restricted user cannot see may receive more.
   if (top === undefined || top.kind === 'rest' || gaps.includes('restricted')) return null;
-  if (top.bytesPerSecond < MIN_BYTES_PER_SECOND) return null;
   const isPrefix = top.kind === 'prefix' || top.key.length > MAX_NAME_BYTES;
   const writtenKeys = displayBytes(top.key.subarray(0, MAX_NAME_BYTES)) + (isPrefix ? '*' : '');
+  if ('share' in top) return { writtenKeys, rate: null };
+  if (top.bytesPerSecond < MIN_BYTES_PER_SECOND) return null;
   return { writtenKeys, rate: formatSize(top.bytesPerSecond) };
 }

@@ -13,8 +13,8 @@ import { inParallel } from '../../shared/parallel.ts';
 import { MAX_SAMPLED_BYTES } from './bounded-watch.ts';
 import { WriteTally } from './write-tally.ts';
 
-/** With fewer bytes, the newest revisions are only heartbeats, or leases that have expired since the alarm. */
-const MIN_REPLAYED_BYTES = 64 * 1024;
+/** With fewer bytes, the newest revisions may be only heartbeats, or leases that have expired since the alarm. */
+const MIN_REPLAYED_BYTES = 512 * 1024;
 /** The list of keys then shows the writes of this many revisions before the last put. */
 const LISTED_REVISIONS = 1_000;
 const MAX_READ_KEYS = 1_000;

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';
 import { until } from '#base/testing/wait.ts';
 import type { CallInput } from '#contract/calls.ts';
-import type { WriteSample } from '#contract/storage/writes.ts';
+import { SAMPLE_MS, type WriteSample } from '#contract/storage/writes.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE, hasEtcd } from '#remote/testing/etcd.ts';
 import { SlowLink } from '#remote/testing/slow-link.ts';
@@ -154,7 +154,7 @@ describe('a sample', inFull, () => {
 it.each([0, 200])(
   'names the last writer of a full database, %i deletions after the alarm',
   async (deletions) => {
-    const { etcd, client, put, connect } = await start([`--quota-backend-bytes=${4 * KIB * KIB}`]);
+    const { etcd, put, connect } = await start([`--quota-backend-bytes=${4 * KIB * KIB}`]);
     const sessions = Array.from({ length: deletions }, (_, i) => `/sessions/${i}`);
     await Promise.all(sessions.map((key) => put(key, 10)));
     const fill = async () => {
@@ -162,10 +162,8 @@ it.each([0, 200])(
     };
     await expect(fill()).rejects.toMatchObject({ code: 'NoSpace' });
     await Promise.all(sessions.map((key) => etcd.deleteRange({ key: Buffer.from(key) })));
-    const { clusterId, sample } = await connect();
-    const { items } = client.open('storage.follow', { clusterId });
-    await until('the alarm', () => items.some(({ alarms }) => alarms.length > 0));
-    const [top] = (await sample()).beforeAlarm ?? [];
+    const { sample } = await connect();
+    const [top] = (await sample(SAMPLE_MS)).beforeAlarm ?? [];
     expect([text(top?.key), top?.share]).toEqual(['/app/uploads/', expect.closeTo(1, 1)]);
   },
 );

@@ -1,5 +1,6 @@
 /** Finds what is growing from a short watch, without reading the stored keys. README.md explains the limits. */
 import { type Clock, sleep } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
 import { untilAborted } from '#base/until-aborted.ts';
 import { contains, type Span } from '#common/users/spans.ts';
 import type { PastTarget, SampleGap, WriteSample } from '#contract/storage/writes.ts';
@@ -30,6 +31,8 @@ export interface SamplerSources {
   etcd: EtcdConnection;
   clock: Clock;
   wallClockMs(): number;
+  /** Keeps `isFull` up to date. A command has no view that monitors the cluster. */
+  followAlarms(): Disposable;
   /** Returns whether the cluster has a NOSPACE alarm. */
   isFull(): boolean;
   /** Returns the recent sizes, oldest first. */
@@ -86,6 +89,7 @@ export class WriteSampler {
     const watch = new BoundedWatch(etcd, spans, burst?.fromRevision ?? 0, clock);
     // The timer closes the watch even if the caller stops reading.
     const cancelTimer = clock.setTimer(durationMs + OVERDUE_MS, () => watch.interrupt());
+    const alarms = this.#sources.followAlarms();
     try {
       const revision = await untilAborted(watch.opened, signal);
       const openedAtMs = wallClockMs();
@@ -128,6 +132,7 @@ export class WriteSampler {
       }
     } finally {
       cancelTimer();
+      alarms.dispose();
       watch.dispose();
     }
   }

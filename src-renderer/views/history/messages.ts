@@ -102,6 +102,8 @@ const en = {
     'These changes may have begun earlier. Check the result in Compare, and enter an earlier revision there if keys are missing.',
   runCut:
     'These changes may have begun before the compaction at revision {revision}. Only a backup has the keys that were changed until then.',
+  runEarlier:
+    'Similar changes to this folder are listed further down. If they are wrong too, restore the folder from the oldest one.',
   openBackup: 'Open a backup…',
   andMore: 'and {n} more',
   atRevision: 'Revision {revision}',
@@ -266,6 +268,7 @@ const zh: Translation<typeof en> = {
     '这些变更可能开始得更早。请在“比较”中检查结果；如果缺少键，请在那里输入更早的修订版本。',
   runCut:
     '这些变更可能在修订版本 {revision} 的压缩之前就已开始。在那之前被更改的键只能从备份恢复。',
+  runEarlier: '下方还列有此文件夹的类似变更。如果它们也有误，请从最早的一条恢复此文件夹。',
   openBackup: '打开备份…',
   andMore: '另有 {n} 个',
   atRevision: '修订版本 {revision}',

@@ -15,7 +15,7 @@ import {
 import { ANY_RANGE_REVISIONS } from './replay-meter.ts';
 
 /** A search has this much time for each revision, within these bounds. */
-const TIMEOUT = { perRevisionMs: 0.3, minMs: 15_000, maxMs: 60_000 };
+const TIMEOUT = { perRevisionMs: 0.45, minMs: 15_000, maxMs: 60_000 };
 /**
  * History is replayed oldest first, so a search that ends early lacks the newest deletions, and a shorter one follows.
  * The last attempt covers this many revisions.

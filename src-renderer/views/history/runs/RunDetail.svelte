@@ -12,12 +12,12 @@ import ReadFailure from '#components/ReadFailure.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import ChangeValues from '../detail/ChangeValues.svelte';
 import { bytesOf } from '../folders.ts';
 import ChangeCounts from '../list/ChangeCounts.svelte';
-import { revisionOf } from '../list/rows.ts';
+import { revisionOf, serverEntries } from '../list/rows.ts';
 import { historyMessages } from '../messages.ts';
 import { compareParams, queryOf } from '../query.ts';
 import { type FoldedRow, type FoldedRows, identityOf } from './folded-rows.svelte.ts';
@@ -62,6 +62,16 @@ const readKeys = $derived(
 const canExport = $derived(
   readKeys !== undefined || !cluster.kubernetes?.prefixes.some((store) => store.startsWith(folder)),
 );
+/** A script that paused, or that was run again, has further rows. */
+const hasEarlier = $derived.by(() => {
+  const prefix = row.entry?.folder ?? bytesOf(run.folder);
+  return serverEntries(folded.model.rows).some(
+    ({ revision, counts, changes }) =>
+      revision <= before &&
+      counts[run.kind] > 0 &&
+      changes.some(({ key }) => equalBytes(key.subarray(0, prefix.length), prefix)),
+  );
+});
 
 function restore(): void {
   app.navigate(
@@ -95,6 +105,8 @@ function restore(): void {
       </Notice>
     {:else if extent.value?.start === 'unknown'}
       <Notice tone="warn" testid="history-run-unknown">{w('runUnknown')}</Notice>
+    {:else if extent.value !== undefined && hasEarlier}
+      <Notice testid="history-run-earlier">{w('runEarlier')}</Notice>
     {/if}
     {#if extent.error !== undefined}
       <ReadFailure text={w('runFailed', { error: errorText(extent.error) })} onretry={() => attempts++} />

@@ -12,6 +12,7 @@ import {
   candidatesOf,
   countKeys,
   findRuns,
+  firstKeyOf,
   gapsOf,
   largestOf,
   MAX_GAP_REVISIONS,
@@ -152,7 +153,17 @@ function extend({ kind, entries: listed }: Run, known: HistoryEntry[]): HistoryE
   const members = new Set(
     chains.filter((chain) => chain.some(({ revision }) => revisions.has(revision))).flat(),
   );
-  return sorted.filter((entry) => members.has(entry) || revisions.has(entry.revision));
+  const entries = sorted.filter((entry) => members.has(entry) || revisions.has(entry.revision));
+  const first = entries.at(-1) as HistoryEntry;
+  // A script that deletes each key before it writes it has begun with a deletion.
+  const previous = sorted.find(
+    (entry) => entry.revision < first.revision && firstKeyOf(entry) === firstKeyOf(first),
+  );
+  const isReplaced =
+    kind === 'created' &&
+    previous?.counts.deleted === 1 &&
+    first.revision - previous.revision <= MAX_GAP_REVISIONS;
+  return isReplaced ? [...entries, previous] : entries;
 }
 
 /** Returns whether, at the run's pace, its previous change could have been compacted. */

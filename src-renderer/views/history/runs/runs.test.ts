@@ -63,6 +63,13 @@ describe('runs', () => {
     expect(findRuns(entries, scope)[0]?.entries).toEqual(entries.toSpliced(9, 1));
   });
 
+  it('include an expiry across a few subfolders', () => {
+    const expired = script.map((_, i) => `/app/services/${i % 4}/${i}`);
+    expect(findRuns(historyOf(expired, 'deleted'), scope).map(describeRun)).toEqual([
+      '/app/services/ 2-31',
+    ]);
+  });
+
   it('stay within the folders that the user can read', () => {
     const access = { canReadPrefix: (key: Uint8Array) => nameOf(key) !== '/app/' };
     const runs = findRuns(historyOf([...script, ...keys('/app/mail/', 20)]), { ...scope, access });
@@ -108,6 +115,18 @@ describe('a run of which only the end is listed', () => {
     const all = historyOf([100, ...script]);
     expect(await follow(all, 105)).toBe('/app/dns/ 106-131 compacted');
     expect(await follow(all, 50)).toBe('/app/dns/ 102-131 found');
+  });
+
+  it('starts with the deletion if a script deletes each key before it writes it', async () => {
+    const deletions = historyOf(
+      script.flatMap((key) => [key, 1]),
+      'deleted',
+    );
+    const creations = historyOf(
+      script.flatMap((key) => [1, key]),
+      'created',
+    );
+    expect(await follow([...creations, ...deletions])).toBe('/app/dns/ 2-61 found');
   });
 
   it('has an unknown start if it is too long', async () => {

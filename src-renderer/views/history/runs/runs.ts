@@ -17,8 +17,8 @@ const STRAY = { revisions: 50, factor: 10 };
 const BUSY_KEY_ENTRIES = 4;
 /** A change with this many times the usual number of keys is an event of its own. */
 const SIZE_FACTOR = 8;
-/** Changes that alternate between fewer subfolders come from separate clients. */
-const MANY_SUBFOLDERS = 10;
+/** Changes that alternate between fewer subfolders come from separate clients. Leases expire in any order. */
+const MANY_SUBFOLDERS: Record<ChangeKind, number> = { created: 10, changed: 10, deleted: 4 };
 
 export interface Run {
   kind: ChangeKind;
@@ -36,7 +36,7 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
       if (folder === undefined || inside.length < MIN_RUN_ENTRIES) return [];
       const childOf = (entry: HistoryEntry) => folders.get(entry)?.[depth + 1] ?? entry;
       const chains = splitIntoChains(inside).filter(
-        (chain) => chain.length >= MIN_RUN_ENTRIES && isSpread(chain, chain.map(childOf)),
+        (chain) => chain.length >= MIN_RUN_ENTRIES && isSpread(kind, chain, chain.map(childOf)),
       );
       const taken = new Set(chains.flat());
       const rest = inside.filter((entry) => !taken.has(entry));
@@ -116,10 +116,14 @@ function withoutStrays(chain: HistoryEntry[]): HistoryEntry[] {
 }
 
 /** Returns whether a chain concerns its folder as a whole. `children` has the key or the subfolder of each change. */
-function isSpread(chain: readonly HistoryEntry[], children: readonly unknown[]): boolean {
+function isSpread(
+  kind: ChangeKind,
+  chain: readonly HistoryEntry[],
+  children: readonly unknown[],
+): boolean {
   const sizes = [...groupBy(children, (child) => child).values()].map(({ length }) => length);
   const outside = chain.length - largestOf(sizes);
-  if (sizes.length >= MANY_SUBFOLDERS && outside > chain.length / 2) return true;
+  if (sizes.length >= MANY_SUBFOLDERS[kind] && outside > chain.length / 2) return true;
   if (outside < Math.min(MIN_RUN_ENTRIES, chain.length / 3)) return false;
   // One script finishes each subfolder before the next, and keeps its pace between them.
   const gaps = gapsOf(chain);
@@ -133,7 +137,7 @@ export function largestOf(numbers: readonly number[]): number {
   return numbers.reduce((a, b) => Math.max(a, b), 1);
 }
 
-function firstKeyOf({ changes: [first] }: HistoryEntry): string {
+export function firstKeyOf({ changes: [first] }: HistoryEntry): string {
   return first === undefined ? '' : nameOf(first.key);
 }
 

@@ -94,6 +94,7 @@ it('closes no stream from inside a listener, where nghttp2 would corrupt its mem
   onTestFinished(() => session.destroy());
   await once(session, 'remoteSettings');
   controlSession(socket, access.traffic);
+  session.request({ ':path': '/small' }).on('error', () => {});
   const stream = session.request({ ':path': '/events' });
   await once(stream, 'response');
   stream.close(constants.NGHTTP2_CANCEL);
@@ -110,6 +111,7 @@ it('enlarges the window of its streams only after the first settings were acknow
   onTestFinished(() => session.destroy());
   const settings = vi.spyOn(session, 'settings');
   controlSession(socket, access.traffic);
+  session.request({ ':path': '/small' }).on('error', () => {});
   expect(settings).not.toHaveBeenCalled();
   await expect.poll(() => session.localSettings.initialWindowSize).toBe(MAX_WINDOW_BYTES);
 });

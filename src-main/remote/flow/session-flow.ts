@@ -88,6 +88,7 @@ class SessionFlow implements Flow {
   readonly #uploads = new Map<CallProgress, number>();
   #connectionWindowBytes = INITIAL_WINDOW_BYTES;
   #streamWindowBytes = INITIAL_WINDOW_BYTES;
+  #isFollowingSettings = false;
   #watches = 0;
   #unaryCalls = 0;
   #clearedAtMs = NEVER;
@@ -106,6 +107,7 @@ class SessionFlow implements Flow {
     const request = session.request.bind(session);
     Object.assign(session, {
       request: ({ [CALL_ID_KEY]: callId, ...headers }: OutgoingHttpHeaders) => {
+        this.#followSettings();
         const stream = request(headers);
         deferReset(stream);
         deferClose(stream, socket);
@@ -116,7 +118,13 @@ class SessionFlow implements Flow {
       },
       ping: (callback: PingCallback) => this.#keepAlive(callback),
     });
-    session.on('localSettings', () => this.#resizeStreams());
+  }
+
+  /** grpc-js removes all listeners of a session when it has connected, so this waits for the first call. */
+  #followSettings(): void {
+    if (this.#isFollowingSettings) return;
+    this.#isFollowingSettings = true;
+    this.#session.on('localSettings', () => this.#resizeStreams());
     this.#resizeStreams();
   }
 

@@ -12,6 +12,8 @@ import { EXIT_FAILURE, type Output } from '#hosts/cli/output/output.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { historyHandlers } from '#services/history/handlers.ts';
+import { ListCache } from '#services/history/net/list-cache.ts';
+import { RecentGrowth } from '#services/history/recent-growth.ts';
 import { BulkOperations } from '#services/keys/bulk/bulk-operations.ts';
 import { bulkHandlers } from '#services/keys/bulk/handlers.ts';
 import * as reader from '#services/keys/files/file-reader.ts';
@@ -50,6 +52,8 @@ export class Terminal {
       bulk: this.#bulk,
       storage: this.#storage,
       times: { clock: this.clock },
+      growth: new RecentGrowth(() => this.clock.nowMs()),
+      lists: new ListCache(),
       name: 'c',
     }) as never;
   readonly #bulkHandlers = bulkHandlers(this.#services, this.#services) as unknown as Handlers;

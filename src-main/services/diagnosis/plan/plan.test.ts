@@ -38,7 +38,13 @@ test.each([
   ['a fragmented database', ['storage defragment', 'doctor']],
   [
     'a full database',
-    [expect.stringMatching(/^backup --node/), 'storage reclaim', 'make-space?', 'doctor'],
+    [
+      'storage growth',
+      expect.stringMatching(/^backup --node/),
+      'storage reclaim',
+      'make-space?',
+      'doctor',
+    ],
   ],
   ['a smaller quota on one member', ['storage growth', 'raise-quota', 'doctor']],
   ['a hung disk on the leader', ['find-stall', 'restart-stalled?', 'doctor']],

@@ -131,6 +131,8 @@ test('the README quotes the published ratios', () => {
     publishedRows(table)
       .find(([first]) => first === title)
       ?.[column]?.split(' ')[0];
+  const recovery = `| ${ratio('incident', 'Bring back a deleted folder', 2)} s |`;
+  expect(readFileSync('README.md', 'utf8')).toContain(recovery);
   const getSeconds = (column: number) => Number(ratio('commands', 'get one key', column));
   const [, scanOnDisk] =
     /disk, the scan .* took ([\d.]+) times/.exec(readFileSync(PAGE, 'utf8')) ?? [];

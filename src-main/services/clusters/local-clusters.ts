@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { errorMessage } from '#base/errors.ts';
 import { isLeaseExpiryPaused, leasePauseFile } from '#base/lease-pause.ts';
 import { clientSettingsFor } from '#common/clusters/client-settings.ts';
@@ -110,7 +111,8 @@ export class LocalClusters {
         certificates,
         securing,
         clientHost,
-        dataId: token,
+        // A summary appears in the diagnostics, which must not contain the token.
+        dataId: createHash('sha256').update(token).digest('hex').slice(0, 16),
         setup: { port: nodes[0]?.clientPort ?? 0, quotaBytes, flags, seed },
         ...clientSettingsFor(certificates, profiles.localSettings(id).user?.name),
         ...preferences.of(id),

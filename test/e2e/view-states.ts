@@ -72,7 +72,7 @@ export const VIEW_STATES: Record<string, ViewState> = {
   },
   history: {
     routed: [type('history-prefix', 'item'), open('history-entry', 'history-detail')],
-    kept: [scroll(id('history-entries'))],
+    kept: [open('history-run', 'history-entries'), scroll(id('history-entries'))],
   },
   diff: { kept: [type('diff-left-prefix', '/unfinished')] },
   kubernetes: {

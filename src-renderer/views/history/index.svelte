@@ -1,5 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { SvelteSet } from 'svelte/reactivity';
 import { storeIdOf } from '#common/clusters/store-id.ts';
 import HideBusiestButton from '#components/changes/HideBusiestButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -92,11 +93,13 @@ const session = new HistorySession({
 });
 const { model } = $derived(session);
 const words = $derived(typedWords(query.words.toLowerCase()));
+const expanded = useKept('expanded', () => new SvelteSet<string>());
 const folded = $derived(
   model &&
     new FoldedRows(
       model,
       access,
+      expanded,
       () => selectedId,
       () => cluster.kubernetes !== undefined,
     ),
@@ -128,6 +131,15 @@ $effect(() =>
     { id: 'history.compare', label: () => compareLabel, icon: 'diff', run: compare },
   ]),
 );
+// A revision becomes part of an operation's row once that journal has been read, and the selection follows it.
+$effect(() => {
+  if (selected !== undefined) return;
+  const revision = Number(selectedId);
+  const row = model?.rows.find(({ spans }) =>
+    spans.some(({ after, upTo }) => after < revision && revision <= upTo),
+  );
+  if (row !== undefined) selectedId = row.id;
+});
 $effect(() => {
   const typed = text;
   const timer = setTimeout(() => (searchedText = typed), TYPING_PAUSE_MS);

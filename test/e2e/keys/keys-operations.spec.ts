@@ -160,7 +160,7 @@ test('undoes a create, a save and a delete, from the toast and from History', as
   await expect(toast).toContainText('Deleted');
   await client.put(key, 'theirs');
   await toast.getByRole('button', { name: 'Undo' }).click();
-  await expect(toast).toContainText('Cannot undo: The key was written again later');
+  await expect(toast).toContainText('Nothing was undone, because a key has been written again');
   expect(await stored()).toBe('theirs');
 
   await toast.getByRole('button', { name: 'Close' }).click();

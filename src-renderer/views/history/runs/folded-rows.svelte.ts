@@ -1,4 +1,4 @@
-import { SvelteMap, SvelteSet } from 'svelte/reactivity';
+import { SvelteMap, type SvelteSet } from 'svelte/reactivity';
 import { isContainerKey } from '#common/kubernetes/store.ts';
 import type { HistoryEntry } from '#contract/history/history.ts';
 import { bytesOf, type FolderScope } from '../folders.ts';
@@ -21,19 +21,21 @@ export class FoldedRows {
   readonly scope: FolderScope;
   readonly #hasKubernetes: () => boolean;
   readonly #selectedId: () => string;
-  readonly #expanded = new SvelteSet<string>();
+  readonly #expanded: SvelteSet<string>;
   readonly #extents = new SvelteMap<string, RunExtent>();
 
-  /** A run is also expanded while one of its changes is selected. */
+  /** `expanded` has the IDs of the rows that the user has expanded. A run is also expanded while one of its changes is selected. */
   constructor(
     model: HistoryModel,
     access: FolderScope['access'],
+    expanded: SvelteSet<string>,
     selectedId: () => string,
     hasKubernetes: () => boolean,
   ) {
     this.#hasKubernetes = hasKubernetes;
     this.model = model;
     this.scope = { filter: model.filter, access };
+    this.#expanded = expanded;
     this.#selectedId = selectedId;
   }
 

@@ -37,6 +37,7 @@ describe.skipIf(!hasEtcd)('a long history', inFull, () => {
     };
     expect(await readOld('/config/')).toEqual([5, 4]);
     expect(await listDeleted('/config/')).toEqual([['/config/old', '/config/sale'], true]);
+    expect(await listDeleted('/')).toEqual([['/config/old', '/config/sale'], true]);
     for (const busy of ['', '/'])
       await expect(readOld(busy)).rejects.toMatchObject({ code: 'Expensive' });
     expect(await listDeleted('')).toEqual([expect.arrayContaining(['/config/old']), false]);

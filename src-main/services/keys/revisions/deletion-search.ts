@@ -31,6 +31,11 @@ export interface Replayed {
   isComplete: boolean;
 }
 
+interface Searched extends Omit<Replayed, 'isComplete'> {
+  /** The server has confirmed that it sent every deletion from `since` on. */
+  isProven: boolean;
+}
+
 export interface SearchOptions extends ReplayOptions {
   /** Searches only the newest revisions if the complete search would be expensive. */
   mayShorten?: boolean | undefined;
@@ -66,22 +71,34 @@ export async function replayDeletions(
   };
   if (options.mayShorten) {
     const isCheap = (await estimateReplay(etcd, span, options)) === null;
-    return search(etcd, plan, isCheap ? attempts : [newestOnly(CHEAP_REVISIONS)]);
+    return outcomeOf(await search(etcd, plan, isCheap ? attempts : [newestOnly(CHEAP_REVISIONS)]));
   }
   return guardReplay(etcd, span, options, async (source) => {
     const ranges = [{ key: range.key, end: range.rangeEnd ?? successor(range.key) }] as const;
     const wanted = { ranges, after: 0, upTo: newest, newest, onlyDeletions: true };
     const longest = anyRange.after > 0 ? await planCheapReplay(source, wanted, options) : anyRange;
-    return search(source, plan, longest.after < anyRange.after ? [longest, ...attempts] : attempts);
+    // The newest revisions are searched in any case, so only the older ones need the meter, and the puts that it counts.
+    const hasOlder = longest.after < anyRange.after;
+    const older = hasOlder
+      ? await search(source, { ...plan, last: anyRange.after }, [longest])
+      : null;
+    const recent = await search(source, plan, attempts);
+    const isJoined = recent.since === span.from && recent.compactedAt < span.from;
+    if (older === null || !isJoined) return outcomeOf(recent);
+    return outcomeOf({ ...older, isProven: older.isProven && recent.isProven });
   });
 }
 
-/** Makes each attempt in turn, until one reaches the newest revision. */
+function outcomeOf({ compactedAt, since, isProven }: Searched): Replayed {
+  return { compactedAt, since, isComplete: isProven && since <= Math.max(1, compactedAt) };
+}
+
+/** Makes each attempt in turn, until one reaches the last revision. */
 async function search(
   etcd: EtcdConnection,
   plan: Omit<ReplayPlan, 'from'>,
   attempts: readonly CheapReplay[],
-): Promise<Replayed> {
+): Promise<Searched> {
   let compactedAt = 0;
   for (const { after, meter } of attempts) {
     const first = after + 1;
@@ -94,8 +111,7 @@ async function search(
     let end = await run();
     for (; end.kind === 'compacted'; end = await run()) compactedAt = end.revision;
     if (end.kind === 'late') continue;
-    const isAll = first === 1 || compactedAt >= first;
-    return { compactedAt, since: first, isComplete: end.kind === 'done' && isAll };
+    return { compactedAt, since: first, isProven: end.kind === 'done' };
   }
-  return { compactedAt, since: plan.last + 1, isComplete: false };
+  return { compactedAt, since: plan.last + 1, isProven: false };
 }

@@ -18,7 +18,7 @@ import { ANY_RANGE_REVISIONS } from './replay-meter.ts';
 const MAX_REMEMBERED = 20_000;
 /** Keys per lookup. */
 const LOOK_UPS = 128;
-/** After this time, the search by lists ends with its next result. */
+/** After this time, the search by lists ends with what it has found. */
 const LISTS_TIMEOUT_MS = 15_000;
 
 /** Returns the deleted keys below a prefix, newest deletion first. Keys that exist again are omitted. */
@@ -63,8 +63,7 @@ export async function keyTrash(
   if (isCut && newest.length <= MAX_TRASH) {
     const range = { key, end: below.rangeEnd };
     const known = new Set(newest.map((one) => nameOf(one.key)));
-    // The result is marked as incomplete in any case, so a failure must not hide the replayed deletions.
-    const older = await findOlder(etcd, range, since - 1, options, clock).catch(() => []);
+    const older = await findOlder(etcd, range, since - 1, options, clock);
     for (const one of older) if (!known.has(nameOf(one.key))) newest.push(one);
   }
   const lookup = new KeyLookup(etcd, { keysOnly: true });
@@ -92,22 +91,31 @@ async function findOlder(
   etcd: EtcdConnection,
   range: KeyRange,
   upTo: number,
-  { signal = new AbortController().signal }: ReplayOptions,
+  options: ReplayOptions,
   clock: Clock = systemClock,
 ): Promise<DeletedKey[]> {
+  const deadline = new AbortController();
+  const cancelTimer = clock.setTimer(LISTS_TIMEOUT_MS, () => deadline.abort());
+  const signal = AbortSignal.any([deadline.signal, options.signal ?? deadline.signal]);
   const listing = new KeyListing(etcd, [range], signal);
-  const { compactedAt } = await historyBounds(etcd, null, { signal }, range.key);
-  const remaining = await listing.list(range, upTo);
-  const query = { range, remaining, after: Math.max(1, compactedAt), upTo };
-  const deadlineMs = clock.nowMs() + LISTS_TIMEOUT_MS;
   const found = new Map<string, DeletedKey>();
-  for await (const batch of findNetDeletions(listing, { ...query, select: (keys) => keys })) {
-    for (const { revision, keys } of batch) {
-      for (const { name } of keys) {
-        if (!found.has(name)) found.set(name, { key: keyOf(name), deletedRevision: revision });
+  try {
+    const { compactedAt } = await historyBounds(etcd, null, { signal }, range.key);
+    const remaining = await listing.list(range, upTo);
+    const query = { range, remaining, after: Math.max(1, compactedAt), upTo };
+    for await (const batch of findNetDeletions(listing, { ...query, select: (keys) => keys })) {
+      for (const { revision, keys } of batch) {
+        for (const { name } of keys) {
+          if (!found.has(name)) found.set(name, { key: keyOf(name), deletedRevision: revision });
+        }
       }
+      if (found.size > MAX_TRASH) break;
     }
-    if (found.size > MAX_TRASH || clock.nowMs() > deadlineMs) break;
+  } catch {
+    // The result is marked as incomplete in any case, so a failure must not hide the deletions that were found.
+    options.signal?.throwIfAborted();
+  } finally {
+    cancelTimer();
   }
   return [...found.values()];
 }

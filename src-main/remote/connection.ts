@@ -242,14 +242,20 @@ export class EtcdConnection extends FailOver {
   /**
    * Sends a linearizable read to any member, or to the one at `endpoint`. It reads a key or, if the user can read none,
    * the member list. etcd checks permissions only after it has confirmed the read index, so a denial proves a quorum too.
+   * The member list of etcd 3.4 only shows that the member has a leader, so it is read there only with `avoidsDenial`.
    */
-  async confirmQuorum(options: CallOptions, endpoint?: string): Promise<QuorumRead> {
-    if (this.permissions.probeKey === null && !(await this.mayBe('memberListIsLocal'))) {
+  async confirmQuorum(
+    { avoidsDenial, ...options }: CallOptions & { avoidsDenial?: boolean },
+    endpoint?: string,
+  ): Promise<QuorumRead> {
+    const hasNoKey = this.permissions.probeKey === null;
+    const mayBeLocal = hasNoKey && (await this.mayBe('memberListIsLocal'));
+    if (hasNoKey && (avoidsDenial || !mayBeLocal)) {
       const { memberList } = ClusterService;
       const { header } = await (endpoint === undefined
         ? this.read(memberList, AGREED_MEMBERS, options)
         : this.at(endpoint, memberList, AGREED_MEMBERS, options));
-      return { header, isDenied: true };
+      return { header: mayBeLocal ? undefined : header, isDenied: true };
     }
     const request = { key: this.probeKey, countOnly: true };
     try {

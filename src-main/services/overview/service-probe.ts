@@ -12,6 +12,11 @@ import { AdaptiveTimeout } from './adaptive-timeout.ts';
 const SLOW_READ_MS = { min: 1_500, max: 4_000 } as const;
 /** The timeout is longer than an election, so that a read can wait for the new leader. */
 const TIMEOUT_FACTOR = 2;
+/**
+ * etcd counts and logs every denial. For this long after one, it is enough that a member has a leader, which it loses
+ * within two election timeouts of losing the quorum.
+ */
+const DENIAL_PAUSE_MS = 60_000;
 
 /** A linearizable read, which proves that the cluster had this term after the read had started. */
 export interface ServedRead {
@@ -36,6 +41,7 @@ export class ServiceProbe {
   /** The result of the last read; null if it was inconclusive. */
   #isServed: boolean | null = null;
   #startedAtMs: number | null = null;
+  #deniedAtMs = Number.NEGATIVE_INFINITY;
   /** Like every timeout, it is for a nearby cluster and is scaled by the distance. */
   readonly #slowRead = new AdaptiveTimeout(SLOW_READ_MS.min, SLOW_READ_MS.max);
 
@@ -69,7 +75,10 @@ export class ServiceProbe {
     this.#startedAtMs = this.#wallClockMs();
     try {
       const timeoutMs = TIMEOUT_FACTOR * this.#slowRead.ms;
-      const { header, isDenied } = await this.#etcd.confirmQuorum({ timeoutMs });
+      const avoidsDenial =
+        this.#isServed === true && this.#startedAtMs - this.#deniedAtMs < DENIAL_PAUSE_MS;
+      const { header, isDenied } = await this.#etcd.confirmQuorum({ timeoutMs, avoidsDenial });
+      if (isDenied && !avoidsDenial) this.#deniedAtMs = this.#startedAtMs;
       this.isDenied = isDenied;
       if (header?.raftTerm)
         this.lastRead = { startedAtMs: this.#startedAtMs, term: header.raftTerm };

@@ -52,7 +52,7 @@ const WITHOUT_KEYS = { title: 'who can read nothing', ranges: [], allowed: 3 };
 describe.for([
   { version: '3.7.4', poll: '"Status"', users: [WITH_PREFIXES, WITHOUT_KEYS] },
   // This version reports its status only to root. It could then be 3.4, on which only a read of a key confirms the quorum.
-  { version: '3.6.11', poll: '"MemberList"', users: [WITH_PREFIXES] },
+  { version: '3.6.11', poll: '"MemberList"', users: [WITH_PREFIXES, WITHOUT_KEYS] },
 ])('an idle window on etcd $version', inFull, ({ version, poll, users }) => {
   const command = builtEtcd(version);
 

@@ -33,13 +33,9 @@ import {
   EditorSelection,
   EditorState,
   type Extension,
-  RangeSetBuilder,
-  StateEffect,
-  StateField,
+  type StateEffect,
 } from '@codemirror/state';
 import {
-  Decoration,
-  type DecorationSet,
   drawSelection,
   EditorView,
   highlightActiveLine,
@@ -48,22 +44,19 @@ import {
 } from '@codemirror/view';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { isPressed } from '#lib/keyboard.ts';
-import { diffLines } from '#lib/text/line-diff.ts';
 import type { Issue } from '../issue.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import { colouredYaml } from './code-yaml.ts';
 import { findStatus } from './find-status.ts';
 import type { Language } from './languages.ts';
+import { changedLines, type Mark, marks, setBaseline, setMarksEffect } from './line-highlights.ts';
 import { locateMatch } from './locate-match.ts';
 import { replaceText } from './replace-text.ts';
 import type { Edit } from './text-edits.ts';
 import { offsetOf, placeOf, type TextPlace } from './text-place.ts';
 
-export type { Edit };
-
-/** Changed lines are not highlighted in longer texts, because the diff runs on every keystroke. */
-const MAX_MARKED_LINES = 5_000;
+export type { Edit, Mark };
 
 export interface EditorSettings {
   language: Language;
@@ -115,17 +108,7 @@ export interface EditorEvents {
   onescape: () => void;
 }
 
-/** A range of lines highlighted during a merge; see `setMarks`. */
-export interface Mark {
-  from: number;
-  to: number;
-  tone: 'conflict' | 'theirs' | 'mine';
-}
-
 const KEPT_FIELDS = { history: historyField };
-
-const setMarksEffect = StateEffect.define<readonly Mark[]>();
-const setBaseline = StateEffect.define<string | null>();
 
 export class CodeEditorView {
   readonly #view: EditorView;
@@ -403,69 +386,6 @@ function foldMarker(open: boolean): HTMLElement {
   const marker = document.createElement('span');
   marker.className = open ? 'fold open' : 'fold';
   return marker;
-}
-
-const changedLine = Decoration.line({ class: 'cm-changed' });
-
-/** Highlights the lines that differ from the baseline. */
-const changedLines = StateField.define<{ baseline: readonly string[] | null; set: DecorationSet }>({
-  create: () => ({ baseline: null, set: Decoration.none }),
-  update(value, transaction) {
-    let { baseline } = value;
-    let isNew = false;
-    for (const effect of transaction.effects) {
-      if (!effect.is(setBaseline)) continue;
-      baseline = effect.value === null ? null : effect.value.split('\n');
-      isNew = true;
-    }
-    if (!isNew && !transaction.docChanged) return value;
-    return { baseline, set: changedSet(baseline, transaction.state) };
-  },
-  provide: (field) => EditorView.decorations.from(field, (value) => value.set),
-});
-
-function changedSet(baseline: readonly string[] | null, state: EditorState): DecorationSet {
-  const { doc } = state;
-  if (baseline === null || Math.max(doc.lines, baseline.length) > MAX_MARKED_LINES) {
-    return Decoration.none;
-  }
-  const builder = new RangeSetBuilder<Decoration>();
-  for (const hunk of diffLines(baseline, doc.toString().split('\n'))) {
-    for (let i = hunk.bFrom; i < hunk.bTo; i++) {
-      const { from } = doc.line(i + 1);
-      builder.add(from, from, changedLine);
-    }
-  }
-  return builder.finish();
-}
-
-/** Marks move with the text until they are replaced. */
-const marks = StateField.define<DecorationSet>({
-  create: () => Decoration.none,
-  update(value, transaction) {
-    let set = value.map(transaction.changes);
-    for (const effect of transaction.effects) {
-      if (effect.is(setMarksEffect)) set = markSet(effect.value, transaction.state);
-    }
-    return set;
-  },
-  provide: (field) => EditorView.decorations.from(field),
-});
-
-function markSet(list: readonly Mark[], state: EditorState): DecorationSet {
-  const builder = new RangeSetBuilder<Decoration>();
-  for (const mark of list) {
-    // An empty range, which represents deleted lines, has no line to highlight.
-    if (mark.to <= mark.from) continue;
-    const line = Decoration.line({ class: `cm-mark-${mark.tone}` });
-    let at = mark.from;
-    while (at < mark.to) {
-      const { from, to } = state.doc.lineAt(at);
-      builder.add(from, from, line);
-      at = to + 1;
-    }
-  }
-  return builder.finish();
 }
 
 function escaped(events: EditorEvents): boolean {

@@ -1,5 +1,6 @@
 import type { Component } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
+import { ContractCallError } from '#api/client.ts';
 import { ChangeFilter } from '#common/changes/change-filter.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
@@ -77,4 +78,32 @@ test('a period whose start is unknown lists the known part, and names its start'
   const page = open();
   await page.expectOnly('/after');
   expect((await page.find('history-partial')).textContent).toMatch(/since .*\d\d:\d\d/);
+});
+
+test('a script that was run twice points from its second run to the first', async () => {
+  const script = Array.from({ length: 20 }, (_, i) => `/app/dns/${i}`);
+  const page = setup([...script, ...script]).open();
+  await page.click('history-entry');
+  expect((await page.find('history-run-earlier')).textContent).toContain('further down');
+});
+
+test('an empty list of net changes offers the replay, which finds the change', async () => {
+  const { fake, open } = setup([]);
+  const empty = { newest: 900, compactedAt: 0, isConfirmed: true, after: 1, entries: [] };
+  const changes = [{ key: utf8Encode('/sale'), kind: 'deleted' as const, revision: 5 }];
+  const counts = { created: 0, changed: 0, deleted: 1 };
+  fake.answer('history.netPage', ({ upTo }) => ({ ...empty, upTo }));
+  fake.answer('history.page', ({ upTo = 900, ifExpensive }) => {
+    if (upTo === 900) return { ...empty, after: 800, upTo, isBeforeExpensive: true as const };
+    if (ifExpensive !== 'once') throw new ContractCallError('Expensive', 'too much');
+    return {
+      ...empty,
+      upTo,
+      entries: [{ revision: 5, counts, changes, summary: null, atMs: null }],
+    };
+  });
+  const page = open();
+  await page.click('history-none-replay');
+  await page.click('replay-confirm');
+  await page.expectOnly('/sale');
 });

@@ -11,7 +11,7 @@ export interface Question {
 
 export const QUESTIONS: readonly Question[] = [
   { id: 'setting', title: 'Which setting changed?' },
-  { id: 'twice', title: 'Take back a setting that was written twice' },
+  { id: 'twice', title: 'Revert a setting that was written twice' },
   { id: 'restore', title: 'Bring back a deleted folder' },
   { id: 'script', title: 'Bring back 500 keys that were deleted one by one' },
   { id: 'writer', title: 'Who is filling the database?' },

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { sweepDiscarded } from '#base/fs/clean-up.ts';
 import { allowDeletion, blockDeletion, captureWarnings } from '#base/testing/undeletable.ts';
@@ -10,7 +10,13 @@ import { makeUnreadable } from '#base/testing/unreadable.ts';
 import { composeDefinition, type NodeDefinition, writeDefinition } from './definition.ts';
 import { type NodePaths, nodePaths } from './layout.ts';
 import { nodeArgs } from './node-args.ts';
-import { discardNode, freeNodeName, portsOfSiblings } from './node-data.ts';
+import {
+  deleteReplacedData,
+  discardNode,
+  freeNodeName,
+  portsOfSiblings,
+  withNewData,
+} from './node-data.ts';
 
 let dir: string;
 const cluster = (id: string, basePort: number) =>
@@ -34,6 +40,17 @@ it('deletes or renames the folder of a removed node, idempotently', async () => 
   const left = await readdir(join(dir, 'nodes'));
   expect(left).toEqual([expect.stringMatching(/^n2\.removed-\d+$/)]);
   expect(await readdir(join(dir, 'nodes', left[0] ?? '', 'data'))).toEqual(['wal']);
+});
+
+it("deletes the data that resets have replaced, but not a user's dated copy", async () => {
+  const first = cluster('a', 20_000);
+  const [second, third] = [withNewData(first, undefined), withNewData(first, undefined)];
+  const folders = [first, second, third].map(({ nodes }) => basename(nodes[0]?.dataDir ?? ''));
+  for (const folder of [...folders, 'data-20270102']) {
+    await mkdir(join(dir, 'nodes', 'n1', folder), { recursive: true });
+  }
+  await deleteReplacedData(dir, third);
+  expect((await readdir(join(dir, 'nodes', 'n1'))).sort()).toEqual(['data-20270102', folders[2]]);
 });
 
 it('chooses a node name that no current or former node has', async () => {

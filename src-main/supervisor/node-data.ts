@@ -16,8 +16,8 @@ import { nodePaths } from './layout.ts';
 import { APP_BASE_PORT, findFreeBlock } from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
 
-/** A node's first data folder, or one that a reset has given it. */
-const DATA_FOLDER = /^data(-[0-9a-f]{8})?$/;
+/** A node's first data folder, or one that a reset has given it. A user's copy, such as data-20270102, must not match. */
+const DATA_FOLDER = /^data(-reset-[0-9a-f]{8})?$/;
 /** Our node writes this file at the end of its first start. */
 const NODE_MARKER = 'raftdeck-node.json';
 
@@ -53,7 +53,7 @@ export function withNewData(
   definition: ClusterDefinition,
   restoreFrom: string | undefined,
 ): ClusterDefinition {
-  const folder = `data-${randomBytes(4).toString('hex')}`;
+  const folder = `data-reset-${randomBytes(4).toString('hex')}`;
   const nodes = definition.nodes.map(({ joins: _, change: __, ...node }) => ({
     ...node,
     dataDir: `nodes/${node.name}/${folder}`,

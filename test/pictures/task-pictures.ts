@@ -7,6 +7,7 @@ import { field } from '#services/kubernetes-codec/testing/protobuf.ts';
 import { openCompany } from '../e2e/company.ts';
 import { addRemote, expect, goTo, ownApp } from '../e2e/fixtures.ts';
 import { appEnv, ROOT, TestCluster } from '../support/cluster.ts';
+import { builtEtcd } from '../support/etcd-versions.mjs';
 import { TestPostgres } from '../support/postgres.ts';
 import { TestZooKeeper } from '../support/zookeeper.ts';
 import { collectSamples, take, test } from './stage.ts';
@@ -100,6 +101,37 @@ test('values', ownApp, async ({ page, etcd3 }) => {
   await page.getByTestId('schemas-save').click();
   await expect(page.getByTestId('key-value')).toContainText('"priceCents": 7900');
   await take(page, 'values', 680);
+});
+
+test('command', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'keys');
+  await page.getByTestId('keys-search').fill('/config/staging/eu-west-1/inventory/');
+  await expect(page.getByTestId('key-row').first()).toContainText('/inventory/');
+  await page.getByTestId('keys-more').click();
+  await page.getByRole('menuitem', { name: 'Delete…' }).click();
+  await page.getByTestId('bulk-does').waitFor();
+  await page.getByTestId('bulk-code-show').click();
+  await expect(page.getByTestId('bulk-code-popover')).toContainText('--prefix');
+  await take(page, 'command', 680);
+});
+
+test('upgrade', ownApp, async ({ page }) => {
+  const etcd = builtEtcd('3.5.4');
+  test.skip(etcd === undefined, 'etcd 3.5.4 is not built');
+  const cluster = await TestCluster.start({
+    engine: 'etcd',
+    command: [etcd as string, '--enable-v2'],
+  });
+  try {
+    await addRemote(page, cluster.at(0).address, 'prod-eu-west-1', 'degraded');
+    await goTo(page, 'overview');
+    await page.getByTestId('overview-more').click();
+    await page.getByRole('menuitem', { name: 'Check an upgrade' }).click();
+    await page.getByTestId('upgrade-flags').waitFor();
+    await take(page, 'upgrade', 820);
+  } finally {
+    await cluster.dispose();
+  }
 });
 
 test('failed-test', ownApp, async ({ page, dataDir }) => {

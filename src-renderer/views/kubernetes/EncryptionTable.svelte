@@ -27,6 +27,7 @@ const find = (id: string | null) => groups.find((group) => encryptionIdOf(group)
 const label = (group: EncryptionGroup) =>
   group.provider === '' ? w('clearText') : displayText(encryptionIdOf(group));
 const opened = $derived(find(model.encryptionKey));
+const listed = $derived(groups.filter((group) => model.matches(label(group))));
 const names = $derived(opened?.keys.map(displayBytes).sort() ?? []);
 const matching = $derived(names.filter((name) => model.matches(name)));
 const total = $derived(groups.reduce((sum, { secrets }) => sum + secrets, 0));
@@ -57,9 +58,13 @@ const keyColumns: Columns<string> = $derived([
 {:else if model.encryptionKey === null}
   <Notice tone={clear > 0 ? 'warn' : 'plain'} testid="kubernetes-encryption">
     {clear > 0 ? w('someClear', { n: clear, total }) : w(inventory.isRestricted ? 'noReadableClear' : 'noneClear')}
-    {#if !inventory.isRestricted}{w('unlistedKeys')}{/if}
+    {#if !inventory.isRestricted && listed.length === groups.length}{w('unlistedKeys')}{/if}
   </Notice>
-  <Table label={w('encryption')} {columns} rows={groups.filter((group) => model.matches(label(group)))} key={encryptionIdOf} />
+  {#if listed.length === 0}
+    <EmptyState title={w('noMatch')} text={w('filtersKeys')} />
+  {:else}
+    <Table label={w('encryption')} {columns} rows={listed} key={encryptionIdOf} />
+  {/if}
 {:else}
   {#if opened !== undefined && opened.count > names.length}
     <Notice>{w('capped', { n: names.length, total: opened.count })}</Notice>

@@ -24,7 +24,7 @@ const MIN_WINDOW_MS = 30_000;
 /** Readings are a second apart, so a shorter interval than this cannot be measured. */
 const MIN_INTERVAL_MS = 2_000;
 /** The states in which the lease is not expected to be renewed. */
-const FALLING: readonly ShownState[] = ['stopped', 'late', 'neverRenewed', 'unobserved'];
+const FALLING: readonly ShownState[] = ['stopped', 'late', 'timer', 'neverRenewed', 'unobserved'];
 
 const duration = (ms: number) =>
   formatDuration(Math.max(1, Math.round(ms / 1_000)) * 1_000, app.i18n.language);
@@ -33,6 +33,7 @@ const sentence = $derived.by(() => {
   if (state === 'frozen' || state === 'overdue' || state === 'keptAlive')
     return w(`about_${state}`);
   if (state === 'gone' || state === 'paused' || state === 'halted') return w(`about_${state}`);
+  if (state === 'timer') return w('stateWhy_timer');
   if (history === null) return '';
   const { renewedAgoMs, intervalMs, observedMs } = history;
   if (renewedAgoMs === null) {

@@ -329,8 +329,9 @@ export class LeaseTable {
       return true;
     }
     // A reopened stream sends the times before the keys, and the row must keep its name meanwhile.
-    const { keyCount, firstKey } = known.row;
-    const row = read.keyCount === null ? { ...read, keyCount, firstKey } : read;
+    const { keyCount, firstKey, folder } = known.row;
+    const row =
+      read.keyCount === null ? { ...read, keyCount, firstKey, ...(folder && { folder }) } : read;
     if (read.keyCount !== null) this.#earlier.delete(read.id);
     const key = read.folder ?? read.steadyKey ?? read.firstKey;
     const name = read.keyCount === null ? known.name : displayBytes(key ?? new Uint8Array());

@@ -20,6 +20,16 @@ test('shows the progress of the first load and of a large backlog, but not of on
   expect(progressAfter({ added, total: 63 })).toBe('Loading: 2 of 63.');
 });
 
+test('keeps the folder of a lease while only its time is read', () => {
+  const table = new LeaseTable();
+  const folder = Buffer.from('/registry/events/');
+  const shared = { ...leaseRow('1', 60), keyCount: 2, folder };
+  table.applyChanges([leaseChange({ reset: true, added: '1', rows: [shared], total: 1 })], 0);
+  const timeOnly = { ...leaseRow('1', 50), keyCount: null };
+  table.applyChanges([leaseChange({ rows: [timeOnly], total: 1 })], 0);
+  expect(table.items[0]?.row).toMatchObject({ ttl: 50, keyCount: 2, folder });
+});
+
 test('mentions expiring leases, but not those that Kubernetes never renews', () => {
   const table = new LeaseTable();
   table.stores = ['/registry/'];

@@ -39,6 +39,10 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'Check the names and the namespace, choose another revision, or open a snapshot from before the deletion.',
     zh: '请检查名称和命名空间、选择其他修订版本，或打开删除之前的快照。',
   },
+  earlierHint: {
+    en: 'Choose revision {revision}, from before the deletion.',
+    zh: '请选择删除之前的修订版本 {revision}。',
+  },
   contentsCompacted: {
     en: 'the history from before the deletion of {name} has been compacted',
     zh: '{name} 删除之前的历史已被压缩',
@@ -91,6 +95,18 @@ export const kubernetesMessage = defineMessages('kubernetes', {
   skippedTerminating: {
     en: 'Already being deleted at this revision, so some of its objects may be gone',
     zh: '在此修订版本时已在删除中，部分对象可能已不存在',
+  },
+  skippedUnchecked: {
+    en: 'Encrypted or damaged, so it is unknown whether its deletion had already removed objects',
+    zh: '已加密或已损坏，无法确定其删除过程是否已移除对象',
+  },
+  skippedLaterDeletion: {
+    en: 'The history was only sampled, so a later deletion may have been missed. Check the revision in History',
+    zh: '仅对历史进行了抽样，可能遗漏了之后的删除。请在“历史”中核对修订版本',
+  },
+  uncheckedDeletion: {
+    en: 'This user has no permission to check whether a namespace or definition was being deleted at this revision',
+    zh: '此用户无权检查在此修订版本时是否有命名空间或定义正在被删除',
   },
   skippedDeleted: {
     en: 'Skipped deleted objects that are still in the history',

@@ -76,6 +76,30 @@ test(
   },
 );
 
+test('Watch exports a deleted namespace with its contents', {
+  tag: [ownApp.tag, inFull.tag],
+}, async ({ page }) => {
+  const id = (testid: string) => page.getByTestId(testid);
+  const namespace = '/registry/namespaces/shop';
+  for (const key of [namespace, SETTINGS]) await put(key, storedValue(key));
+  await addRemote(page, member.clientUrl);
+  await id('nav-kubernetes').waitFor();
+  await goTo(page, 'watch');
+  await id('watch-new').click();
+  await id('watch-key').fill('/registry/namespaces/');
+  await id('watch-key').press('Enter');
+  await expect(id('watch-status')).toHaveText(/Live/);
+  const metadata = { name: 'shop', deletionTimestamp: '2026-01-01T00:00:00Z' };
+  await put(
+    namespace,
+    Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata })),
+  );
+  for (const key of [SETTINGS, namespace]) await etcd.deleteRange({ key: Buffer.from(key) });
+  await page.locator('[data-testid=watch-event][data-type=delete]').click();
+  await id('manifests-open').click();
+  await expect(id('manifests-result')).toHaveText(/^\s*2 objects .*before the deletion\s*$/);
+});
+
 test('an incomplete export or search is marked, and a re-created namespace can be recovered', {
   tag: [ownApp.tag, inFull.tag],
 }, async ({ page }) => {

@@ -214,6 +214,8 @@ export interface DiffTally {
   leased: number;
   /** How many further keys `skipsTerminating` leaves out. */
   terminating?: number;
+  /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */
+  maybeTerminating?: number;
   /** In a summary, `left` is the value that the write replaces, whichever side has it. */
   sample: { name: Uint8Array; isLeased: boolean; summary?: DiffSummary }[];
 }

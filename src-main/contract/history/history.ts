@@ -279,6 +279,8 @@ export interface RevertCheck extends UndoCheck {
   same: number;
   /** Keys that `skipsTerminating` leaves out. */
   terminating?: number;
+  /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */
+  maybeTerminating?: number;
   /** Keys that have or had a lease. They are reverted only with `includesLeased`. */
   leased: number;
   /** The revision and the hash of the finished preview, to pass to `history.revert`. */

@@ -203,6 +203,8 @@ export interface ImportCheck extends RoleVerdict {
   stillLeased?: number;
   /** How many of the written values are Kubernetes objects that are marked for deletion. */
   terminating?: number;
+  /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */
+  maybeTerminating?: number;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
   faults: ImportError[];

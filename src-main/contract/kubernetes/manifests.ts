@@ -11,6 +11,8 @@ export type SkipNote =
   | 'skippedDamaged'
   | 'skippedRecreated'
   | 'skippedTerminating'
+  | 'skippedUnchecked'
+  | 'skippedLaterDeletion'
   | 'skippedDeleted'
   | 'skippedHistory'
   | 'skippedUnsearched'
@@ -35,6 +37,7 @@ export type ChangeNote =
   | 'hasNulls'
   | 'defaultAccount'
   | 'recreated'
+  | 'uncheckedDeletion'
   | 'needsNamespace'
   | 'needsDefinition'
   | 'runsAgain'
@@ -70,6 +73,13 @@ export interface ManifestReport {
 export type ManifestItem =
   { kind: 'chunk'; text: string; objects: number } | { kind: 'done'; report: ManifestReport };
 
+/** The export has the objects of its revision, but that revision may be the wrong one for a recovery. */
+export const REVISION_DOUBTS: readonly ManifestNote['id'][] = [
+  'skippedTerminating',
+  'skippedUnchecked',
+  'skippedLaterDeletion',
+];
+
 /** These objects are lost by the export, unlike those that a cluster re-creates. */
 export const LOSSES: readonly ManifestNote['id'][] = [
   'skippedSecret',
@@ -80,6 +90,6 @@ export const LOSSES: readonly ManifestNote['id'][] = [
   'skippedForeign',
   'skippedDamaged',
   'skippedRecreated',
-  'skippedTerminating',
+  ...REVISION_DOUBTS,
   'skippedUnsearched',
 ];

@@ -49,6 +49,8 @@ export interface DecodedValue {
   isComplete: boolean;
   /** Whether the object has `metadata.managedFields`, shown or not. */
   hasManagedFields: boolean;
+  /** Set if a decrypted object is marked for deletion, which its stored bytes do not show. */
+  isTerminating?: true;
   encryption: Encryption | null;
   problems: Note[];
 }

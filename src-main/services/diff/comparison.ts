@@ -3,7 +3,6 @@
 import { randomUUID } from 'node:crypto';
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import type {
   DiffEntry,
   DiffFilter,
@@ -135,7 +134,8 @@ export class Comparison {
         const present = target && { ...target, value: await differences.valueOf(target) };
         if (source !== null) {
           const value = await differences.valueOf(source);
-          if (applied.skipsTerminating && isMarkedForDeletion(value)) continue;
+          if (applied.skipsTerminating && differences.markOf(difference, value) === 'marked')
+            continue;
           const rules = { keepsLeases: keepsLeaseOf({ isLeased: source.lease !== 0n }, choice) };
           yield copyChange({ key, value }, present, positions[to].revision, rules);
         } else if (present !== null) {

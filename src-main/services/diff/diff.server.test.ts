@@ -105,7 +105,7 @@ describe('a comparison', () => {
   it('skips a Kubernetes object that is marked for deletion, on request', async () => {
     const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z' };
     await one.put('/marked/a', JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata }));
-    await one.put('/marked/b', '1');
+    await one.put('/marked/b', 'k8s:enc:aescbc:v1:key1:x');
     const { id } = await compare({
       left: side(ids.one, '/marked/'),
       right: side(ids.two, '/marked/'),
@@ -117,7 +117,7 @@ describe('a comparison', () => {
       to: 'right',
       skipsTerminating: true,
     });
-    expect(preview.left).toMatchObject({ keys: 1, terminating: 1 });
+    expect(preview.left).toMatchObject({ keys: 1, terminating: 1, maybeTerminating: 1 });
     expect(await apply(ids.two, id, { skipsTerminating: true })).toMatchObject({ changed: 1 });
   });
 

@@ -1,7 +1,7 @@
 /** The result of a comparison, on disk. It includes the values, so that it can be applied after a compaction. */
 
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
+import { type DeletionMark, deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from '#common/values/summary.ts';
 import type {
   DiffFilter,
@@ -175,6 +175,13 @@ export class Differences {
     }
   }
 
+  /** Uses the decryption keys of either side, because a snapshot has the same keys as its cluster. */
+  markOf({ name }: StoredDifference, value: Uint8Array): DeletionMark {
+    const decrypt = (side: SideName) =>
+      this.#sides[side].values.decrypt({ key: this.keyOf(side, name), value });
+    return deletionMarkOf(decrypt('left') ?? decrypt('right'));
+  }
+
   async preview(
     selection: DiffSelection,
     limit: number,
@@ -188,7 +195,9 @@ export class Differences {
       for (const difference of block) {
         const tally = preview[kindOf(difference)];
         const source = to && skipsTerminating ? difference[otherSide(to)] : null;
-        if (source !== null && isMarkedForDeletion(await this.valueOf(source))) {
+        const mark = source && this.markOf(difference, await this.valueOf(source));
+        if (mark === 'unknown') tally.maybeTerminating = (tally.maybeTerminating ?? 0) + 1;
+        if (mark === 'marked') {
           tally.terminating = (tally.terminating ?? 0) + 1;
           continue;
         }

@@ -1,13 +1,13 @@
 /** Reads the changes in a span of revisions, by replaying the server's history to a watch. */
 import { equalBytes, type KeyRange, startsWith } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
-import type { Decoder } from '#common/values/summary.ts';
 import type { HistoryFilter, KeyChange, RevisionSpan } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ReplayEnd, type ReplayPlan, replay } from '../keys/revisions/replay.ts';
 import { mapInParallel } from '../shared/parallel.ts';
+import type { ValueDecoder } from '../values/value-decoder.ts';
 import type { KeyRanges, RangeSource } from './listed-ranges.ts';
 import type { ListCache } from './net/list-cache.ts';
 import type { RecentGrowth } from './recent-growth.ts';
@@ -18,7 +18,7 @@ const CONCURRENT_RANGES = 32;
 
 export interface HistorySource extends RangeSource {
   etcd: EtcdConnection;
-  values: Decoder;
+  values: Pick<ValueDecoder, 'decode' | 'decrypt'>;
   times: { clock: Clock };
   growth: RecentGrowth;
   lists: ListCache;

@@ -1,7 +1,7 @@
 /** Plans the writes that revert one revision. The plan reads fixed revisions, so the run repeats the preview. */
 
 import { createHash } from 'node:crypto';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
+import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { RevertCheck } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
@@ -51,6 +51,7 @@ export async function* checkRevert(
     same: 0,
     leased: 0,
     terminating: 0,
+    maybeTerminating: 0,
     uncertain: 0,
   };
   const sample: RevertCheck['sample'] = [];
@@ -68,7 +69,7 @@ export async function* checkRevert(
   for await (const versions of readVersions(source, revert, keys, signal)) {
     if (checked % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
     checked += 1;
-    const change = inverseOf(versions, revert);
+    const change = inverseOf(source, versions, revert);
     if (typeof change === 'string') {
       counts[change] += 1;
       continue;
@@ -76,6 +77,12 @@ export async function* checkRevert(
     if (isLeased(versions)) counts.leased += 1;
     if (isLeased(versions) && !input.includesLeased) continue;
     role.noteWrite(change.key);
+    if (
+      input.skipsTerminating &&
+      versions.before &&
+      source.values.decrypt(versions.before) === null
+    )
+      counts.maybeTerminating += 1;
     const isDeleted = change.put === null;
     counts[isDeleted ? 'deletes' : 'restores'] += 1;
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
@@ -96,7 +103,7 @@ export async function* revertChanges(
   const hash = createHash('sha256');
   const keys = previewed.take(input) ?? (await changedKeys(source, input));
   for await (const versions of readVersions(source, input, keys)) {
-    const change = inverseOf(versions, input);
+    const change = inverseOf(source, versions, input);
     if (typeof change === 'string' || (isLeased(versions) && !input.includesLeased)) continue;
     hash.update(encodeRecord(change));
     yield change;
@@ -108,6 +115,7 @@ export async function* revertChanges(
 
 /** Values are compared instead of revisions, so that the changes to a key can be reverted one after the other. */
 function inverseOf(
+  { values }: HistorySource,
   { before, after, present, restoresLease }: Versions,
   { checkedAt, skipsTerminating }: Revert,
 ): BulkChange | 'same' | 'skipped' | 'terminating' {
@@ -115,7 +123,8 @@ function inverseOf(
   if (!hasPreviousValue && !isSameValue(present, after)) return 'skipped';
   if (hasPreviousValue && !restoresLease) return 'same';
   if (before !== null) {
-    if (skipsTerminating && isMarkedForDeletion(before.value)) return 'terminating';
+    if (skipsTerminating && deletionMarkOf(values.decrypt(before)) === 'marked')
+      return 'terminating';
     if (restoresLease) return copyChange(before, present, checkedAt, { keepsLeases: false });
     const { key, value } = before;
     return copyChange({ key, value }, present, checkedAt, { keepsLeases: true });

@@ -29,6 +29,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { openApp, TestClient, text } from '../testing/client.ts';
 import { ClusterAccess } from '../users/access.ts';
+import { CountSearch } from './count-search.ts';
 import { findPrefixes, type Pacer } from './find-store.ts';
 import { StoreFinder } from './store-finder.ts';
 import { fillStore, storedValue } from './testing/fill-store.ts';
@@ -56,6 +57,14 @@ function encrypted(value: Buffer): Buffer {
 
 function truncated(value: Buffer): Buffer {
   return value.subarray(0, value.length - 20);
+}
+
+/** Acts like a large database. A command that consents to the replay fails too. */
+function refuseReplays(): void {
+  const search = vi
+    .spyOn(replay, 'replayDeletions')
+    .mockRejectedValue(new CodedError('Expensive', 'too large'));
+  onTestFinished(() => search.mockRestore());
 }
 
 const namesIn = (yaml: string): string[] =>
@@ -99,6 +108,12 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       async () => void (await client.call('clusters.remove', { clusterId: id, deleteData: false })),
     );
     return id;
+  };
+  const loadKey = (clusterId: string, name: string) => {
+    const aescbc = { keys: [{ name, secret: AES_KEY.toString('base64') }] };
+    const resources = [{ resources: ['*.*'], providers: [{ aescbc }] }];
+    const configuration = JSON.stringify({ kind: 'EncryptionConfiguration', resources });
+    return client.call('values.loadDecryptionKeys', { clusterId, configuration });
   };
   const reportOf = async (input: StreamInput<'kubernetesStore.manifests'>) => {
     const { items, ends } = client.open('kubernetesStore.manifests', input);
@@ -313,10 +328,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     ]);
     expect(inventory.withoutDefinition).toEqual(['example.com/orphans']);
 
-    const aescbc = { keys: [{ name: 'old', secret: AES_KEY.toString('base64') }] };
-    const resources = [{ resources: ['secrets'], providers: [{ aescbc }] }];
-    const configuration = JSON.stringify({ kind: 'EncryptionConfiguration', resources });
-    await client.call('values.loadDecryptionKeys', { clusterId, configuration });
+    await loadKey(clusterId, 'old');
     const { undecoded, encryptedCount } = await inventoryOf(clusterId);
     expect(undecoded[1]).toMatchObject({ reason: 'encrypted', isUndecryptable: true });
     expect(encryptedCount).toBe(225);
@@ -325,7 +337,6 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
   it.each([
     ['Namespace', '/registry/namespaces/shop', ['-n', 'shop']],
     ['CustomResourceDefinition', DEFINITION, ['--kind', 'widgets.example.com']],
-    ['CustomResourceDefinition', DEFINITION, ['--kind', 'widget']],
   ])(
     'recovers a deleted %s with its contents, without a replay (%#)',
     async (kind, container, scope) => {
@@ -337,10 +348,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       await putObject(container, kind, MARK);
       for (const key of [`${WIDGET}1`, `${WIDGET}2`, container]) await remove(key);
       const amid = intact + 2;
-      const search = vi
-        .spyOn(replay, 'replayDeletions')
-        .mockRejectedValue(new CodedError('Expensive', 'too large'));
-      onTestFinished(() => search.mockRestore());
+      refuseReplays();
 
       const clusterId = await connect();
       for (const [key, revision] of [
@@ -363,7 +371,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       ]);
       const partial = await keys('manifests', ...scope, '--rev', `${amid}`);
       expect(partial).toMatchObject({
-        code: 1,
+        code: 0,
         stderr: expect.stringContaining(`Add --rev ${intact} `),
       });
 
@@ -399,7 +407,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect(report).toMatchObject({ objects: 3, isComplete: true });
   });
 
-  it('fails an export amid a deletion only if the named namespace has lost objects', async () => {
+  it('warns of an export amid a deletion only if it lacks objects, and keeps the exit code', async () => {
     await put(NODE.key, NODE.value);
     await putObject(NAMESPACE, 'Namespace');
     await putObject(WIDGET, 'Widget');
@@ -411,12 +419,129 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       return [code, stderr.includes(`Add --rev ${marked - 1} `)];
     };
     expect(await outcome(marked, '-n', 'shop')).toEqual([0, false]);
-    expect(await outcome(marked + 1, '-n', 'shop')).toEqual([1, true]);
+    expect(await outcome(marked + 1, '-n', 'shop')).toEqual([0, true]);
+    expect(await outcome(marked + 1, '-n', 'shop', '--deleted')).toEqual([0, false]);
     expect(await outcome(marked + 1, '--kind', 'cm')).toEqual([0, false]);
     expect(await outcome(marked + 1, '--kind', 'nodes')).toEqual([0, false]);
     expect(await outcome(marked + 1, '--prefix', '/registry/')).toEqual([0, true]);
     await etcd.compact({ revision: marked + 1, physical: false });
-    expect(await outcome(marked + 1, '-n', 'shop')).toEqual([0, false]);
+    for (const scope of ['-n shop', '-n shop --deleted', '--prefix /registry/configmaps/shop/']) {
+      const { code, stderr } = await keys(
+        'manifests',
+        ...scope.split(' '),
+        '--rev',
+        `${marked + 1}`,
+      );
+      expect([code, stderr], scope).toEqual([0, expect.stringContaining('Use an older snapshot')]);
+    }
+  });
+
+  it('names the revision before the deletion of a definition in every scope', async () => {
+    await put(NODE.key, NODE.value);
+    await putObject(DEFINITION, 'CustomResourceDefinition');
+    await putObject(`${WIDGET}1`, 'Widget');
+    const intact = await putObject(`${WIDGET}2`, 'Widget');
+    await putObject(DEFINITION, 'CustomResourceDefinition', MARK);
+    await remove(`${WIDGET}1`);
+    const amid = `--rev ${intact + 2}`;
+    for (const scope of [
+      `--prefix /registry/ ${amid}`,
+      `--prefix /registry/example.com/widgets/ ${amid}`,
+      '--prefix /registry/example.com/widgets/',
+      `--kind widgets,nodes ${amid}`,
+      `-n shop ${amid}`,
+    ]) {
+      const { code, stderr } = await keys('manifests', ...scope.split(' '));
+      expect([code, stderr], scope).toEqual([0, expect.stringContaining(`Add --rev ${intact} `)]);
+    }
+    await remove(`${WIDGET}2`);
+    const { stderr } = await keys('manifests', '--kind', 'widgets', '--rev', `${intact + 3}`);
+    expect(stderr).toContain(`revision ${intact}, from before the deletion`);
+  });
+
+  it('finds the last, short life of a namespace or kind, and reports a search with gaps', async () => {
+    const definition = {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'widgets.example.com' },
+      spec: { names: { kind: 'Widget', shortNames: ['wg'] } },
+    };
+    await put(NODE.key, NODE.value);
+    await putObject(NAMESPACE, 'Namespace');
+    await remove(NAMESPACE);
+    await put(DEFINITION, JSON.stringify(definition));
+    await putObject(WIDGET, 'Widget');
+    const revision = await putObject(NAMESPACE, 'Namespace');
+    await remove('/registry/namespaces/');
+    for (const key of [DEFINITION, WIDGET]) await remove(key);
+    refuseReplays();
+    for (const scope of [
+      '-n shop',
+      '--kind wg',
+      '--kind Widget',
+      '--kind widgets.v1.example.com',
+    ]) {
+      const { code, stdout, stderr } = await keys('manifests', ...scope.split(' '));
+      expect([code, namesIn(stdout).at(-1)], scope + stderr).toEqual([0, 'Widget w']);
+    }
+    const clusterId = await connect();
+    const typed = (namespace: string) =>
+      reportOf({ clusterId, scope: { kind: 'objects', namespace }, ifExpensive: 'skip' });
+    expect(await typed('shop')).toMatchObject({ revision, isComplete: true });
+    expect(await typed('sho')).toMatchObject({ code: 'NotFound' });
+
+    // Reaching the real limit takes 100,000 writes.
+    const { drops } = CountSearch.prototype;
+    const search = vi.spyOn(CountSearch.prototype, 'drops').mockImplementation(function (
+      this: CountSearch,
+      ...span
+    ) {
+      this.isExact = false;
+      return drops.apply(this, span);
+    });
+    onTestFinished(() => search.mockRestore());
+    expect(await typed('shop')).toMatchObject({ isBeforeDeletion: true, isComplete: false });
+  });
+
+  it('reads an encrypted mark for deletion with the key, and reports it as unknown without', async () => {
+    const putEncrypted = async (fields: object) => {
+      const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', ...fields } };
+      await put(NAMESPACE, encrypted(Buffer.from(JSON.stringify(object))));
+    };
+    await put(NODE.key, NODE.value);
+    await putEncrypted({});
+    await putObject(`${WIDGET}1`, 'Widget');
+    const intact = await putObject(`${WIDGET}2`, 'Widget');
+    await putEncrypted(MARK);
+    for (const key of [`${WIDGET}1`, NAMESPACE]) await remove(key);
+    const clusterId = await connect();
+    const exportAmid = () =>
+      reportOf({
+        clusterId,
+        scope: { kind: 'objects', resource: 'widgets' },
+        revision: intact + 2,
+      });
+    const checkRevert = async () => {
+      const { items, ends } = client.open('history.revertCheck', {
+        clusterId,
+        filter: { prefix: Buffer.from(NAMESPACE), isKey: true, onlyDeletions: false },
+        revision: intact + 3,
+        includesLeased: false,
+        skipsTerminating: true,
+      });
+      await until('the check ends', () => ends.length > 0 || undefined);
+      return items.at(-1);
+    };
+    expect(await exportAmid()).toMatchObject({ isComplete: false, earlierRevision: undefined });
+    expect(await checkRevert()).toMatchObject({ restores: 1, maybeTerminating: 1 });
+    for (const command of [`restore ${NAMESPACE}`, `copy --prefix /registry/ --to /registry/`]) {
+      const { stderr } = await keys(...command.split(' '), '--rev', `${intact + 2}`, '--dry-run');
+      expect(stderr, command).toContain('encrypted, and may be marked for deletion');
+    }
+
+    await loadKey(clusterId, 'key1');
+    expect(await exportAmid()).toMatchObject({ isComplete: false, earlierRevision: intact });
+    expect(await checkRevert()).toMatchObject({ restores: 0, terminating: 1 });
   });
 
   it('warns if an import or a copy writes a version that is marked for deletion', async () => {
@@ -637,6 +762,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
 
   it('shows a restricted user the part that the user may read', async () => {
     await fillStore(etcd);
+    const revision = await putObject(WIDGET, 'Widget');
     const ctl = (...args: string[]) => etcdctl([member.clientUrl], ...args);
     ctl('user', 'add', 'jane:secret');
     ctl('role', 'add', 'config');
@@ -657,5 +783,10 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     const { stdout, stderr } = await keys('manifests', '-n', 'shop', '--user', 'jane:secret');
     expect(namesIn(stdout), stderr).toEqual(['ConfigMap frozen', 'ConfigMap settings']);
     expect(stderr).toContain('no permission');
+    const own = ['--prefix', '/registry/configmaps/shop/', '--rev', `${revision}`];
+    expect(await keys('manifests', ...own, '--user', 'jane:secret')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('no permission to check'),
+    });
   });
 });

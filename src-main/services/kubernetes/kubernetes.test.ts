@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
+import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { touchedPrefix } from '#common/kubernetes/store.ts';
 import { spansWith } from '#common/users/spans.ts';
 import { CASE_PREFIX, SPAN_CASES } from '#common/users/testing/span-cases.ts';
@@ -207,6 +207,6 @@ it('keeps exact totals and the most rewritten object beyond its memory limits', 
 });
 
 it('recognises the mark for deletion in the stored bytes of only the object that has it', () => {
-  const marked = storedObjects().filter(({ value }) => isMarkedForDeletion(value));
+  const marked = storedObjects().filter(({ value }) => deletionMarkOf(value) === 'marked');
   expect(marked.map(({ key }) => key)).toEqual(['/registry/pods/shop/dying']);
 });

@@ -80,6 +80,7 @@ export class ManifestExport {
     const { parts, revision, isBeforeDeletion, earlierRevision, containers } = this.#selection;
     if (this.#reader.isRestricted) this.#notes.add('skippedDenied');
     if (this.#reader.isHistoryPartial) this.#notes.add('skippedHistory');
+    for (const key of this.#reader.unchecked) this.#notes.add('skippedUnchecked', key);
     if (this.#options.isDamaged) this.#notes.add('skippedDamaged');
     const added = new Set(await this.#dependencies());
     let head = `# Kubernetes objects as of etcd revision ${revision}, without status and server-set metadata.\n`;
@@ -161,7 +162,7 @@ export class ManifestExport {
 
   /** Returns the namespaces and definitions of the selected objects. Throws NotFound if there are no objects. */
   async #containers(): Promise<(Part & { keys: [Buffer] })[]> {
-    const { parts, revision } = this.#selection;
+    const { parts, revision, earlierRevision } = this.#selection;
     const needed = new Map<string, Part & { keys: [Buffer] }>();
     const need = (key: Buffer, resource: string, { store, revision }: Part): void => {
       needed.set(key.toString(), { store, resource, revision, keys: [key] });
@@ -187,7 +188,11 @@ export class ManifestExport {
     const message = kubernetesMessage(this.#options.hasRevision ? 'noObjectsAt' : inHistory, {
       revision,
     });
-    throw failure('NotFound', message, kubernetesMessage('noObjectsHint'));
+    const hint =
+      earlierRevision === undefined
+        ? kubernetesMessage('noObjectsHint')
+        : kubernetesMessage('earlierHint', { revision: earlierRevision });
+    throw failure('NotFound', message, hint);
   }
 
   /** Returns one YAML document, or nothing for a skipped object. */

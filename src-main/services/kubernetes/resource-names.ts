@@ -4,7 +4,7 @@ import { BUILT_IN_KINDS, definitionKey, isCustom, pluralOf } from './object-keys
 import type { Folder } from './selection.ts';
 import { nullIfCompacted, type StoreReader } from './store-reader.ts';
 
-/** A resource with one of its keys, which exists at that revision. */
+/** A resource with one of its keys, which exists at that revision, or with only its folder as the key. */
 export type Sample = Folder & { key: Buffer };
 
 const SHORT_NAMES: ReadonlyMap<string, string> = new Map(
@@ -63,6 +63,7 @@ async function isNamed(
   )
     return true;
   const definition = await reader.intact(definitionKey(store, resource), revision);
-  const { singular, shortNames, categories } = objectAt(definition ?? {}, 'spec', 'names');
-  return [singular, shortNames, categories].flat().includes(name);
+  const names = objectAt(definition ?? {}, 'spec', 'names');
+  const defined = String(names.kind ?? '').toLowerCase();
+  return [defined, names.singular, names.shortNames, names.categories].flat().includes(name);
 }

@@ -48,7 +48,7 @@ async function skipCompacted(
   const revisionOf = (key: Buffer): number => revisions.get(nameOf(key)) ?? 0;
   const dated = keys.filter((key) => revisionOf(key) > 0);
   if (dated[0] === undefined) return;
-  const oldest = await reader.compactRevision(dated[0]);
+  const oldest = await reader.oldestRevision(dated[0]);
   const compacted = dated.filter((key) => revisionOf(key) < oldest);
   for (const row of await reader.find(compacted, oldest, true)) {
     if (row !== null && row.modRevision <= revisionOf(row.key))

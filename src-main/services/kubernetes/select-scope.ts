@@ -1,14 +1,14 @@
 /** Resolves the scope of an export to keys and revisions, and accounts for the deleted objects in it. */
 import type { KeyRange } from '#base/bytes.ts';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { failure } from '../shared/errors.ts';
 import { isFinished } from './clean-object.ts';
-import { beforeMark, type ContainerDeletion, containerDeletion } from './container-deletion.ts';
+import { type ContainerDeletion, containerDeletion, findMarked } from './container-deletion.ts';
 import { foreignObjects } from './foreign-objects.ts';
 import { hasKnownController, isGenerated } from './generated.ts';
 import {
+  DEFINITIONS,
   definitionKey,
   folderOfDefinition,
   INTERNAL_RESOURCES,
@@ -23,7 +23,8 @@ import { below, hasCode, intersect, only } from './readable-ranges.ts';
 import { resolveResource, type Sample } from './resource-names.ts';
 import { selectKeys } from './select-keys.ts';
 import { type Folder, Selection } from './selection.ts';
-import { type Deletions, nullIfCompacted, type StoreReader } from './store-reader.ts';
+import type { Deletions, StoreReader } from './store-reader.ts';
+import { noteTerminating } from './terminating.ts';
 
 interface Request {
   scope: ManifestScope;
@@ -84,6 +85,8 @@ class ScopeSelector {
   #resources: string[] | null = null;
   /** The error of a replay that was refused as expensive. It is thrown only if the export needs that replay. */
   #refusal: unknown = null;
+  /** False if a search without a replay may have missed a deletion that would change the selection. */
+  #isExact = true;
 
   constructor(reader: StoreReader, filter: Filter) {
     this.#reader = reader;
@@ -113,10 +116,23 @@ class ScopeSelector {
     for (const folder of at === now ? current : await this.#samples(at)) {
       for (const range of this.#rangesOf(folder)) selection.addRange(folder, range);
     }
-    if (revision > 0 && !deleted) await this.#noteTerminating(selection);
-    if (this.#refusal !== null) await this.#continueWithoutReplay(selection, containers);
+    this.#isExact &&= containers.every(({ isLast, isRecreated }) => isLast || isRecreated);
+    if (this.#refusal !== null) await this.#continueWithoutReplay(selection, containers, now);
+    if (!this.#isExact) selection.notes.add('skippedLaterDeletion');
     if (this.#filter.withContents) this.#addDeletedDefinition(selection, containers);
     const missing = await this.#missingAt(at, past);
+    const result = await this.#accountFor(missing, selection, containers);
+    if (this.#filter.name === undefined) await this.#noteTerminating(result, at);
+    return result;
+  }
+
+  /** Adds the missing objects to a selection, or notes that they are skipped. */
+  async #accountFor(
+    missing: readonly Sample[],
+    selection: Selection,
+    containers: readonly ContainerDeletion[],
+  ): Promise<Selection> {
+    const { deleted } = this.#filter;
     if (missing.length > 0 && (await this.#isEmpty(selection))) {
       const onlyDeleted = new Selection(0);
       onlyDeleted.isBeforeDeletion = true;
@@ -149,12 +165,23 @@ class ScopeSelector {
   async #continueWithoutReplay(
     selection: Selection,
     containers: readonly ContainerDeletion[],
+    now: number,
   ): Promise<void> {
-    const { isBeforeDeletion } = selection;
-    if (!(isBeforeDeletion || this.#filter.skipsExpensive) || (await this.#isEmpty(selection)))
+    const isComplete = selection.isBeforeDeletion && this.#isExact;
+    const { skipsExpensive } = this.#filter;
+    if (!isComplete && !skipsExpensive) throw this.#refusal;
+    if ((await this.#isEmpty(selection)) && !(await this.#isUnknownNamespace(now)))
       throw this.#refusal;
-    this.#reader.isHistoryPartial = !isBeforeDeletion;
+    this.#reader.isHistoryPartial = !selection.isBeforeDeletion;
     if (containers.some(({ isRecreated }) => isRecreated)) selection.notes.add('skippedUnsearched');
+  }
+
+  /** Returns whether the selected namespace exists at no retained revision, as after a typing error. */
+  async #isUnknownNamespace(now: number): Promise<boolean> {
+    const { namespace: key } = this.#containerKeys();
+    if (key === null || (await this.#reader.get(key, now)) !== null) return false;
+    const { revision, isExact } = await this.#reader.findLastDeletion(key, new Map(), now);
+    return revision === null && isExact;
   }
 
   /** Without a replay, a kind whose objects are all gone is known only from before the deletion of their container. */
@@ -165,10 +192,25 @@ class ScopeSelector {
       const deletion = key && (await containerDeletion(this.#reader, key, deletions, now));
       if (deletion?.before) return this.#samples(deletion.before);
     }
-    // A short name does not reveal its definition's key, but most kinds are older than the history.
-    const [first] = this.#readable;
-    const oldest = first && (await this.#reader.compactRevision(first.range.key));
-    return oldest ? ((await this.#samples(oldest).catch(nullIfCompacted)) ?? []) : [];
+    return [];
+  }
+
+  /** Returns the kinds whose definition is being deleted or is gone. A short name does not reveal that key. */
+  async #samplesOfDeletedDefinitions(now: number): Promise<Sample[]> {
+    const [store = ''] = this.#filter.stores;
+    const definitions: { key: Buffer; revision: number }[] = [];
+    for (const range of await this.#reader.readableOutside(below(`${store}${DEFINITIONS}/`))) {
+      for (const key of await findMarked(this.#reader, range, now))
+        definitions.push({ key, revision: now });
+      if (this.#refusal === null) continue;
+      const { found, isExact } = await this.#reader.findDeleted(range, now);
+      definitions.push(...found);
+      this.#isExact &&= isExact;
+    }
+    return definitions.map(({ key, revision }) => {
+      const resource = folderOfDefinition(pathIn(store, key)?.name ?? '');
+      return { store, resource, revision, key: Buffer.from(`${store}${resource}/`) };
+    });
   }
 
   #addDeletedDefinition(selection: Selection, containers: readonly ContainerDeletion[]): void {
@@ -181,58 +223,29 @@ class ScopeSelector {
     );
   }
 
-  /** Notes each container in the scope whose deletion has removed selected objects by the chosen revision. */
-  async #noteTerminating(selection: Selection): Promise<void> {
-    if (this.#filter.name !== undefined) return;
-    const { revision } = selection;
-    const named = Object.values(this.#containerKeys()).filter((key) => key !== null);
-    for (const key of named.length > 0 ? named : await this.#findMarkedNamespaces(selection)) {
-      const before = await beforeMark(this.#reader, key, revision).catch(nullIfCompacted);
-      if (before === revision) continue;
-      // A namespace can be stuck for months, which must not fail the export of all others.
-      if (before === null ? named.length > 0 : await this.#hasShrunk(key, before, revision))
-        selection.noteTerminating(key, before);
-    }
+  #noteTerminating(selection: Selection, at: number): Promise<void> {
+    const { stores, range, namespace, revision } = this.#filter;
+    const [store = ''] = stores;
+    // A prefix names the resource and the namespace that all its keys share.
+    const isPrefix = below(range.key).end.equals(range.end);
+    const shared = isPrefix ? pathIn(store, Buffer.from(`${range.key}*`)) : null;
+    const scope = {
+      store,
+      namespace: namespace ?? (shared?.namespace || undefined),
+      resources: this.#resources ?? (shared && [shared.resource]),
+      // Otherwise the deleted objects are listed from the history.
+      checksAll: revision > 0,
+      rangesAt: async (before: number) =>
+        (await this.#samples(before))
+          .filter((folder) => shared !== null || !this.#isRoutine(folder))
+          .flatMap((folder) => this.#rangesOf(folder).map((one) => ({ ...folder, range: one }))),
+    };
+    return noteTerminating(this.#reader, selection, scope, at);
   }
 
-  /** Returns whether a container has lost any selected object between two revisions. */
-  async #hasShrunk(container: Buffer, before: number, revision: number): Promise<boolean> {
-    const path = pathIn(this.#filter.stores[0] ?? '', container);
-    for (const folder of await this.#samples(before)) {
-      const { store, resource } = folder;
-      const contents = below(
-        path?.resource === NAMESPACES
-          ? keyOf(store, { resource, namespace: path.name, name: '' })
-          : store,
-      );
-      for (const range of this.#rangesOf(folder).flatMap((one) => intersect(one, contents))) {
-        for await (const rows of this.#reader.pages(range, before, true)) {
-          const keys = rows.map(({ key }) => key);
-          if ((await this.#reader.find(keys, revision, true)).includes(null)) return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  /** Returns the namespaces that are marked for deletion, and could have objects in the filter's range. */
-  async #findMarkedNamespaces({ revision, parts }: Selection): Promise<Buffer[]> {
-    const folder = namespaceKey(this.#filter.stores[0] ?? '', '');
-    const isInScope = (namespace: string): boolean =>
-      parts.some(
-        ({ store, resource }) =>
-          intersect(this.#filter.range, below(keyOf(store, { resource, namespace, name: '' })))
-            .length > 0,
-      );
-    const marked: Buffer[] = [];
-    for (const range of await this.#reader.readableOutside(below(folder))) {
-      for await (const rows of this.#reader.pages(range, revision, false)) {
-        marked.push(
-          ...rows.filter(({ value }) => isMarkedForDeletion(value)).map(({ key }) => key),
-        );
-      }
-    }
-    return marked.filter((key) => isInScope(key.toString('utf8', folder.length)));
+  /** Returns whether the objects of a resource expire all the time, and were not requested. */
+  #isRoutine({ resource }: Folder): boolean {
+    return this.#resources === null && (resource === 'events' || INTERNAL_RESOURCES.has(resource));
   }
 
   #addDeleted(selection: Selection, versions: readonly Sample[]): Selection {
@@ -275,7 +288,10 @@ class ScopeSelector {
 
   async #resolve(samples: readonly Sample[], revision: number): Promise<void> {
     for (const name of this.#filter.resource?.split(',') ?? []) {
-      const found = await resolveResource(this.#reader, name, onePerResource(samples));
+      const resolve = (among: readonly Sample[]) => resolveResource(this.#reader, name, among);
+      let found = await resolve(onePerResource(samples));
+      if (found.length === 0)
+        found = await resolve(await this.#samplesOfDeletedDefinitions(revision));
       if (found.length === 0) {
         const message = kubernetesMessage('noResource', { name, revision });
         throw this.#refusal ?? failure('NotFound', message, kubernetesMessage('noResourceHint'));
@@ -325,11 +341,8 @@ class ScopeSelector {
   async #missingAt(revision: number, past: readonly Sample[]): Promise<Sample[]> {
     const isSelected = (one: Sample): boolean =>
       this.#rangesOf(one).some((range) => intersect(range, only(one.key)).length > 0);
-    // These expire all the time.
-    const isRoutine = ({ resource }: Sample): boolean =>
-      this.#resources === null && (resource === 'events' || INTERNAL_RESOURCES.has(resource));
     const selected = past.filter(
-      (one) => one.revision < revision && !isRoutine(one) && isSelected(one),
+      (one) => one.revision < revision && !this.#isRoutine(one) && isSelected(one),
     );
     const rows = await this.#reader.find(
       selected.map(({ key }) => key),

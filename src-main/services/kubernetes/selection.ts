@@ -59,6 +59,7 @@ export class Selection {
     this.#ranges.push(...other.#ranges);
     this.revision = Math.max(this.revision, other.revision);
     for (const { id, objects } of other.notes.report()) {
+      if (objects.length === 0) this.notes.add(id);
       for (const label of objects) this.notes.add(id, label);
     }
   }
@@ -71,6 +72,11 @@ export class Selection {
       before === null ? '' : `intact at revision ${before}`,
     );
     if (before !== null) this.earlierRevision = Math.min(before, this.earlierRevision ?? before);
+  }
+
+  /** Returns whether a key was added individually, such as a deleted one. */
+  lists(key: Buffer): boolean {
+    return this.#revisions.has(nameOf(key));
   }
 
   /** Returns the revision at which a key is read, or undefined if the key is not selected. */

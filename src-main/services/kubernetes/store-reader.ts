@@ -12,15 +12,13 @@ import { KeyListing } from '../keys/revisions/key-listing.ts';
 import type { ReplayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { KeyReader } from '../keys/stale-reads.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
+import { CountSearch } from './count-search.ts';
 import { pathIn } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
 import { hasCode, only, readableRanges, type UserAccess } from './readable-ranges.ts';
 
 /** etcd counts the rest of the store for every request, so small resources share a request. */
 const RESOURCE_ROWS = 2_000;
-/** A search without a replay reads a key at this many evenly spaced revisions, and more densely near the newest. */
-const SAMPLES = 128;
-const CONCURRENT_SAMPLES = 16;
 
 export interface StoreAccess {
   etcd: EtcdConnection;
@@ -37,6 +35,13 @@ export interface StoreAccess {
 /** The last deletion of each key, by `nameOf`. */
 export type Deletions = Map<string, { key: Buffer; revision: number }>;
 
+export interface LastDeletion {
+  /** Null if none was found. */
+  revision: number | null;
+  /** False if the search may have missed a later deletion. */
+  isExact: boolean;
+}
+
 /** The reads that an export needs. A revision of 0 is the current one. */
 export class StoreReader {
   readonly readObject: ReadObject;
@@ -46,6 +51,11 @@ export class StoreReader {
   isHistoryPartial = false;
   /** The keys that `resources` found outside the folder of any resource, by `nameOf`. */
   readonly strays = new Map<string, Buffer>();
+  /** The namespaces and definitions that are encrypted or damaged, so that a mark for deletion would not be seen. */
+  readonly unchecked = new Set<string>();
+  /** A replayed deletion before this revision may not be the last one of its key. */
+  #replayedSince = 0;
+  readonly #lastDeletions = new Map<string, LastDeletion>();
   readonly #access: StoreAccess;
 
   constructor(access: StoreAccess) {
@@ -77,10 +87,10 @@ export class StoreReader {
     return (await keys.range({ key, countOnly: true }, { signal })).header?.revision ?? 0;
   }
 
-  /** Returns 0 if the store was never compacted. The user must have permission to read `key`. */
-  async compactRevision(key: Buffer): Promise<number> {
+  /** Returns the oldest revision that can be read. The user must have permission to read `key`. */
+  async oldestRevision(key: Buffer): Promise<number> {
     const { etcd, signal } = this.#access;
-    return (await historyBounds(etcd, null, { signal }, key)).compactedAt;
+    return Math.max(1, (await historyBounds(etcd, null, { signal }, key)).compactedAt);
   }
 
   /** Reads a related object. Returns null if it is missing, unreadable or forbidden. */
@@ -154,29 +164,65 @@ export class StoreReader {
     return value?.[0]?.revision ?? null;
   }
 
-  /** Finds a key's last deletion without a replay. Null is no proof: the key may have lived between two samples. */
-  async findLastDeletion(key: Buffer, now: number): Promise<number | null> {
+  /** Returns a key's last deletion. It searches without a replay unless `replayed` proves the result. */
+  async findLastDeletion(key: Buffer, replayed: Deletions, now: number): Promise<LastDeletion> {
+    const name = nameOf(key);
+    const revision = replayed.get(name)?.revision ?? null;
+    if (!this.isHistoryPartial || (revision !== null && revision >= this.#replayedSince))
+      return { revision, isExact: true };
+    const found = this.#lastDeletions.get(name) ?? (await this.#searchLastDeletion(key, now));
+    this.#lastDeletions.set(name, found);
+    return { ...found, revision: Math.max(found.revision ?? 0, revision ?? 0) || null };
+  }
+
+  async #searchLastDeletion(key: Buffer, now: number): Promise<LastDeletion> {
+    const { signal } = this.#access;
     try {
-      const upTo = ((await this.get(key, now))?.row.createRevision ?? now) - 1;
-      const span = upTo - Math.max(1, await this.compactRevision(key));
-      const distances = Array.from({ length: span < 0 ? 0 : SAMPLES + 1 }, (_, i) => [
-        (span * i) / SAMPLES,
-        span ** (i / SAMPLES),
-      ]);
-      const revisions = [
-        ...new Set(distances.flat().map((distance) => upTo - Math.min(span, Math.round(distance)))),
-      ].sort((a, b) => b - a);
-      while (revisions.length > 0) {
-        const batch = revisions.splice(0, CONCURRENT_SAMPLES);
-        const versions = await Promise.all(batch.map((revision) => this.get(key, revision)));
-        const seenAt = batch.find((_, i) => versions[i] !== null);
-        if (seenAt !== undefined) return await this.findDeletionAfter(key, seenAt, now);
-      }
+      const createdAt = (await this.get(key, now))?.row.createRevision;
+      const search = new CountSearch(async (revision) => {
+        const request = { key, revision, keysOnly: true };
+        return (await this.#access.keys.range(request, { signal })).kvs.length;
+      });
+      // An earlier life of an existing key only adds a note, which is not worth a long search.
+      const drops = search.drops(
+        await this.oldestRevision(key),
+        createdAt ?? now,
+        createdAt !== undefined,
+      );
+      const { value: drop } = await drops.next();
+      const revision = drop ? await this.findDeletionAfter(key, drop.after, drop.upTo) : null;
+      return { revision, isExact: search.isExact };
     } catch (error) {
-      // The history is already reported as partly searched.
-      if (this.#access.signal.aborted || !(error instanceof CodedError)) throw error;
+      if (signal.aborted || !(error instanceof CodedError)) throw error;
+      return { revision: null, isExact: false };
     }
-    return null;
+  }
+
+  /** Finds the deleted keys of a small range without a replay, each with a revision at which it existed. */
+  async findDeleted(
+    range: KeyRange,
+    now: number,
+  ): Promise<{ found: { key: Buffer; revision: number }[]; isExact: boolean }> {
+    const { keys, signal } = this.#access;
+    const search = new CountSearch(async (revision) => {
+      const request = { key: range.key, rangeEnd: range.end, revision, countOnly: true };
+      return (await keys.range(request, { signal })).count;
+    });
+    const found: { key: Buffer; revision: number }[] = [];
+    for await (const { after, upTo } of search.drops(await this.oldestRevision(range.key), now)) {
+      for await (const key of this.lostKeys(range, after, upTo))
+        found.push({ key, revision: after });
+    }
+    return { found, isExact: search.isExact };
+  }
+
+  /** Yields the keys of a range that exist at `before`, but not at `revision`. */
+  async *lostKeys(range: KeyRange, before: number, revision: number): AsyncGenerator<Buffer> {
+    for await (const rows of this.pages(range, before, true)) {
+      const keys = rows.map(({ key }) => key);
+      const later = await this.find(keys, revision, true);
+      yield* keys.filter((_, i) => later[i] === null);
+    }
   }
 
   /** Returns the retained deletions in readable ranges, up to a revision. Throws Expensive. */
@@ -188,7 +234,7 @@ export class StoreReader {
     };
     try {
       for (const { key, end: rangeEnd } of ranges) {
-        const { isComplete } = await replayDeletions(
+        const { isComplete, since } = await replayDeletions(
           etcd,
           { key, rangeEnd },
           note,
@@ -196,11 +242,13 @@ export class StoreReader {
           clock,
         );
         this.isHistoryPartial ||= !isComplete;
+        this.#replayedSince = Math.max(this.#replayedSince, since);
       }
     } catch (error) {
       if (signal.aborted || !(error instanceof CodedError) || error.code === 'Expensive')
         throw error;
       // A replay needs a quorum, but the current objects can be exported without one.
+      this.#replayedSince = until;
       this.isHistoryPartial = true;
     }
     return found;

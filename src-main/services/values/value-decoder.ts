@@ -4,6 +4,7 @@ import { Message } from '#base/message.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { ChangeFilter, type ChangeSearch, needsDecoder } from '#common/changes/change-filter.ts';
 import { displayBytes } from '#common/escapes.ts';
+import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import { isVerbatim } from '#common/values/verbatim.ts';
@@ -221,7 +222,12 @@ export class ValueDecoder {
       plain = result;
     }
     const object = (await loadCodec()).decode(plain, modRevision);
-    return { ...presentObject(object, isSensitive(key, plain), options), encryption };
+    const isTerminating = encryption !== null && deletionMarkOf(plain) === 'marked';
+    return {
+      ...presentObject(object, isSensitive(key, plain), options),
+      encryption,
+      ...(isTerminating && { isTerminating }),
+    };
   }
 
   /** Returns the plain bytes, or the reason that the value cannot be decrypted. */

@@ -14,6 +14,7 @@ const MAX_SHOWN = 200;
 const WARNINGS: readonly ManifestNote['id'][] = [
   ...LOSSES,
   'skippedHistory',
+  'uncheckedDeletion',
   'clearSecret',
   'addedDefinition',
 ];

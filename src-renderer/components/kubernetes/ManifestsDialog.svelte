@@ -169,7 +169,7 @@ function save(): void {
     </div>
     {#if secrets && app.info?.host === 'browser'}<p class="sm dim">{w('secretsInBrowser')}</p>{/if}
     {#if savedName !== ''}
-      <div>
+      <div {@attach (element) => void element.scrollIntoView({ block: 'nearest' })}>
         <span class="field-label">{w('apply')}</span>
         <CommandLine
           command={inShell({ words: applyCommand(notes, savedName) })}
@@ -188,7 +188,7 @@ function save(): void {
     {#if canSave && !run.isCut}
       <CopyButton text={() => run.text} label={w('copy')} withLabel variant="default" size="md" />
     {/if}
-    {#if has('skippedEncrypted')}
+    {#if has('skippedEncrypted', 'skippedUnchecked')}
       <Button variant={needsKeys ? 'primary' : 'default'} haspopup="dialog" testid="manifests-decrypt" onclick={() => (isLoadingKeys = true)}>{w('decrypt')}</Button>
     {/if}
     <Button variant={needsKeys ? 'default' : 'primary'} disabled={!canSave} testid="manifests-save" onclick={save}>{w('save')}</Button>

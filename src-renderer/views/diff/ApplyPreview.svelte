@@ -30,6 +30,9 @@ const created = $derived(run.check?.[from].sample.map(({ name }) => result.keyOf
 const terminating = $derived(
   (run.check?.[from].terminating ?? 0) + (run.check?.changed.terminating ?? 0),
 );
+const maybeTerminating = $derived(
+  (run.check?.[from].maybeTerminating ?? 0) + (run.check?.changed.maybeTerminating ?? 0),
+);
 const leaseHint = $derived.by(() => {
   const { left, right } = result.sides;
   const isRevert =
@@ -61,6 +64,7 @@ const sample = $derived(
 </script>
 
 {#if terminating > 0}<p class="t-warn">{kubernetesText('skipsTerminating', { n: terminating })}</p>{/if}
+{#if maybeTerminating > 0}<p class="t-warn">{kubernetesText('maybeTerminating', { n: maybeTerminating })}</p>{/if}
 {#if offered.length === 0}
   <p data-testid="apply-nothing">{w('nothingToDo')}</p>
 {:else}

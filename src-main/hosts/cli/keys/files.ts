@@ -108,7 +108,7 @@ async function importStaged(
     output.err(`Skipped: ${errorsOf(check)}\n`);
   }
   const results = check.sample.map(({ key }) => key);
-  warnOfTerminating(check.terminating, output);
+  warnOfTerminating(check, output);
   warnOfJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
   if (flags.dryRun === true) {
     const overwrites = overwrite

@@ -2,7 +2,7 @@
 
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
+import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { readDeletedLeases, toLeaseFields } from '#common/leases/deleted-leases.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import type { CallOutput } from '#contract/calls.ts';
@@ -181,7 +181,9 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const was = await client.call('keys.get', version);
     if (was === null) throw noSuchKey([key], { ...flags, rev });
     const isSame = now !== null && equalBytes(now.value, was.value);
-    if (!isSame && isMarkedForDeletion(was.value)) warnOfTerminating(1, output);
+    const mark = isSame ? null : deletionMarkOf(was.value);
+    if (mark === 'marked') warnOfTerminating({ terminating: 1 }, output);
+    if (mark === 'unknown') warnOfTerminating({ maybeTerminating: 1 }, output);
     const found =
       now === null
         ? { expectModRevision: 0 }

@@ -62,11 +62,16 @@ export function warnBeforeWrites(client: ContractClient, output: Output): void {
   };
 }
 
-/** Warns if a command writes versions of Kubernetes objects that are marked for deletion. */
-export function warnOfTerminating(count: number | undefined, output: Output): void {
-  if (!count) return;
-  const subject = count === 1 ? '1 Kubernetes object is' : `${count} Kubernetes objects are`;
-  output.err(
-    `Warning: ${subject} marked for deletion, and will be deleted again with any contents. Use raftdeck keys manifests instead.\n`,
-  );
+/** Warns if a command writes versions of Kubernetes objects that are, or may be, marked for deletion. */
+export function warnOfTerminating(
+  { terminating = 0, maybeTerminating = 0 }: { terminating?: number; maybeTerminating?: number },
+  output: Output,
+): void {
+  const warn = (count: number, problem: string): void => {
+    const subject = count === 1 ? '1 Kubernetes object is' : `${count} Kubernetes objects are`;
+    if (count > 0)
+      output.err(`Warning: ${subject} ${problem}. Use raftdeck keys manifests instead.\n`);
+  };
+  warn(terminating, 'marked for deletion, and will be deleted again with any contents');
+  warn(maybeTerminating, 'encrypted, and may be marked for deletion');
 }

@@ -9,6 +9,7 @@ import {
   type ManifestItem,
   type ManifestNote,
   type ManifestReport,
+  REVISION_DOUBTS,
 } from '#contract/kubernetes/manifests.ts';
 import { shellQuote } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
@@ -42,6 +43,7 @@ const DEADLINE =
 const NEXT_STEPS: Partial<Record<ManifestNote['id'], string>> = {
   skippedSecret: ' Add --secrets to include them, or --no-secrets to accept this.',
   skippedEncrypted: ' Pass it in --encryption-config.',
+  skippedUnchecked: ' If it is encrypted, add --encryption-config.',
   skippedOwned: ' Add --generated to include them.',
   skippedFinished: ' Add --generated to include them.',
   skippedDeleted: ' Add --deleted to include them.',
@@ -88,6 +90,8 @@ export async function exportManifests(
       );
       if (report === undefined) return undefined;
       if (report.isBeforeDeletion && flags.snapshot === undefined) output.err(DEADLINE);
+      if (report.notes.some(({ id }) => REVISION_DOUBTS.includes(id)))
+        output.err('Warning: this export may be incomplete.\n');
       output.err(notesOf(report, flags));
       if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
       return report;
@@ -104,24 +108,17 @@ export async function exportManifests(
     if (file !== undefined && flags.json !== true) {
       output.err(`To apply it, run: ${applyCommand(report.notes, shellQuote(file)).join(' ')}\n`);
     }
-    if (!report.notes.some((note) => isFailure(note, report, flags))) return EXIT_OK;
+    if (!report.notes.some((note) => isFailure(note, flags))) return EXIT_OK;
     if (file !== undefined)
       output.err(`Before you repeat the export, delete ${file} or choose another --output.\n`);
     return EXIT_FAILURE;
   });
 }
 
-function isFailure(
-  { id, objects }: ManifestNote,
-  { earlierRevision }: ManifestReport,
-  flags: ManifestFlags,
-): boolean {
+/** A doubt about the revision is only a warning, because releases up to 0.8.0 exit with 0 for the same objects. */
+function isFailure({ id }: ManifestNote, flags: ManifestFlags): boolean {
   if (id === 'skippedSecret') return flags.secrets === undefined;
-  if (id !== 'skippedTerminating') return LOSSES.includes(id);
-  // After a compaction, --rev is the way to export what remains of a stuck namespace.
-  if (earlierRevision === undefined) return false;
-  // A script that exports all namespaces must not fail whenever one of them is being deleted.
-  return flags.namespace !== undefined || objects.some((label) => !label.includes('/namespaces/'));
+  return LOSSES.includes(id) && !REVISION_DOUBTS.includes(id);
 }
 
 function notesOf(

@@ -1,6 +1,6 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
 
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
+import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import {
@@ -83,6 +83,7 @@ export async function* checkImport(
     detached: 0,
     stillLeased: 0,
     terminating: 0,
+    maybeTerminating: 0,
   };
   const samples = new Samples();
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
@@ -123,7 +124,9 @@ export async function* checkImport(
       const isInverted = excepted.size > 0 && excepted.has(nameOf(key));
       if (what === 'add' || (what === 'change') !== isInverted) {
         role.noteWrite(key);
-        if (isMarkedForDeletion(found.entry.value)) counts.terminating += 1;
+        const mark = deletionMarkOf(found.entry.value);
+        if (mark === 'marked') counts.terminating += 1;
+        if (mark === 'unknown') counts.maybeTerminating += 1;
       }
       samples.add(found, isConflict ? 'conflict' : what === 'add' ? 'add' : 'change');
     }

@@ -1,7 +1,7 @@
 <!-- The buttons for one changed key. -->
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
+import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -50,7 +50,7 @@ const { key, kind, revision } = $derived(change);
   <ManifestsButton {client} target={{ key, isPrefix: false }} revision={revision - 1} isDeleted={kind === 'deleted'} {size} />
 {/if}
 <!-- The command contains the stored bytes. -->
-{#if kind === 'deleted' && before && can(cluster, 'write') && !isSensitive(key, before) && !isMarkedForDeletion(before)}
+{#if kind === 'deleted' && before && can(cluster, 'write') && !isSensitive(key, before) && deletionMarkOf(before) === 'unmarked'}
   {@const restore = putIf(key, before, 0)}
   <CommandButton command={toEtcdctl(restore, cluster)} typescript={toTypeScript(restore, cluster)} label={w('restoreCommand')} {size} testid="history-restore-code" />
 {/if}

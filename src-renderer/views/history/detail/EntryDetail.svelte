@@ -1,12 +1,12 @@
 <script lang="ts">
 import { getAbortSignal, untrack } from 'svelte';
 import { asCallError, errorText } from '#api/client.ts';
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ChangeAuthor from '#components/clients/ChangeAuthor.svelte';
 import Button from '#components/controls/Button.svelte';
 import MoreButton from '#components/controls/MoreButton.svelte';
 import KeyName from '#components/KeyName.svelte';
+import { readDeletionMark } from '#components/kubernetes/version-mark.ts';
 import DeletedLease from '#components/leases/DeletedLease.svelte';
 import DetailTitle from '#components/lists/DetailTitle.svelte';
 import FolderRow from '#components/lists/FolderRow.svelte';
@@ -110,11 +110,14 @@ const oldest = $derived.by(() => {
 });
 const isInHistory = $derived(before >= oldest);
 const isDeletion = $derived(count > 0 && entry?.counts.deleted === count);
-/** Kubernetes would delete the previous version again, so only the export is offered. */
-const isTerminating = $derived.by(() => {
-  const previous = values.value?.before;
-  return cluster.kubernetes !== undefined && previous != null && isMarkedForDeletion(previous);
+const hasKubernetes = $derived(cluster.kubernetes !== undefined);
+const mark = new Latest(async () => {
+  const value = values.value?.before;
+  if (!hasKubernetes || !value || changedKey === undefined) return undefined;
+  return readDeletionMark(client, clusterId, { key: changedKey, value });
 });
+/** Kubernetes would delete the previous version again, so only the export is offered. */
+const isTerminating = $derived(mark.value === 'marked');
 const folder = $derived.by(() => {
   const name = entry && foldersOfEntry(entry, { filter: model.filter, access }).at(-1);
   return name ? displayBytes(bytesOf(name)) : null;

@@ -91,6 +91,7 @@ const progressText = $derived.by(() => {
     {/if}
     {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('operation' in target ? 'undoSkipped' : 'skipped', { n: check.skipped })}</p>{/if}
     {#if revert?.check?.terminating}<p class="t-warn">{kubernetesText('skipsTerminating', { n: revert.check.terminating })}</p>{/if}
+    {#if revert?.check?.maybeTerminating}<p class="t-warn">{kubernetesText('maybeTerminating', { n: revert.check.maybeTerminating })}</p>{/if}
     {#if revert?.check?.same}<p>{w('same', { n: revert.check.same })}</p>{/if}
     {#if check.uncertain > 0}<p class="t-warn">{w('uncertain', { n: check.uncertain })}</p>{/if}
     {#if revert?.check?.leased}

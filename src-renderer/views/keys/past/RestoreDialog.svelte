@@ -1,5 +1,4 @@
 <script lang="ts">
-import { isMarkedForDeletion } from '#common/kubernetes/deletion-mark.ts';
 import { storePrefixOf } from '#common/kubernetes/store.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import CallError from '#components/CallError.svelte';
@@ -9,9 +8,11 @@ import CancelButton from '#components/controls/CancelButton.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
+import { readDeletionMark } from '#components/kubernetes/version-mark.ts';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
+import { Latest } from '#components/values/latest.svelte.ts';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
@@ -38,10 +39,12 @@ const w = useMessages(keysPastMessages);
 
 const { version, old } = $derived(plan);
 const { client, clusterId, first, newest } = $derived(version);
-const isTerminating = $derived(
-  storePrefixOf(app.cluster ?? {}, old.key) !== null && isMarkedForDeletion(old.value),
+const isObject = $derived(storePrefixOf(app.cluster ?? {}, old.key) !== null);
+const mark = new Latest(async () =>
+  isObject ? readDeletionMark(client, clusterId, old) : undefined,
 );
-const canRun = $derived(plan.canRun && !isTerminating);
+const isTerminating = $derived(mark.value === 'marked');
+const canRun = $derived(plan.canRun && (!isObject || mark.value !== undefined) && !isTerminating);
 const action = $derived(
   putIf(old.key, old.value, newest?.modRevision ?? 0, newest ? { ignoreLease: true } : {}),
 );
@@ -80,6 +83,7 @@ async function run(over: 'first' | 'newest'): Promise<void> {
     <p data-testid="past-same">{w('restoreSame')}</p>
   {:else}
     {#if newest === null}<p>{w('restoreNew')}</p>{/if}
+    {#if mark.value === 'unknown'}<Notice tone="warn">{kubernetesText('maybeTerminating', { n: 1 })}</Notice>{/if}
     {#if plan.old.lease !== null && (newest?.lease ?? null) === null}
       <Notice tone="warn" testid="past-lease-dropped">{w('leaseDropped')}</Notice>
     {/if}

@@ -4,6 +4,7 @@ import { plainPreview } from '#common/values/preview.ts';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import KeyName from '#components/KeyName.svelte';
+import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import Notice from '#components/Notice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
@@ -19,6 +20,7 @@ interface Props {
 }
 
 const { run, check }: Props = $props();
+const kubernetesText = useMessages(kubernetesMessages);
 const w = useMessages(keysTransferMessages);
 type Choice = 'keep' | 'take';
 const MAX_NAMED_KEYS = 5;
@@ -54,6 +56,8 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     {w('forbidden', { n: count, keys: [...named, ...(count > named.length ? ['…'] : [])].join(', ') })}
   </Notice>
 {/if}
+{#if check.terminating}<Notice tone="warn">{kubernetesText('writesTerminating', { n: check.terminating })}</Notice>{/if}
+{#if check.maybeTerminating}<Notice tone="warn">{kubernetesText('maybeTerminating', { n: check.maybeTerminating })}</Notice>{/if}
 <JoinNotice join={{ from: new Uint8Array(), to: typedBytes(run.prefix) }} results={check.sample.map(({ key }) => key)} />
 {#if isEmpty}
   <p data-testid="import-empty">{w('empty')}</p>

@@ -190,7 +190,7 @@ async function write(
 ): Promise<number> {
   const { id, name, details, onLease, onError } = file;
   const compared = await compare(target, id, rules, output);
-  warnOfTerminating(compared.terminating, output);
+  warnOfTerminating(compared, output);
   const check = asBulkCheck(compared, file, copy);
   const keys = onLease - (compared.stillLeased ?? 0);
   // The obstacles of ZooKeeper and Consul already name the keys that can expire.

@@ -4,6 +4,9 @@ import { etcdctl } from '../../support/tools.ts';
 import { expectAccessible } from '../a11y.ts';
 import { endpoints, expect, goTo, healthy, inShell, screenshots, test } from '../fixtures.ts';
 
+/** Three nodes restart one after another, which takes longer than the default timeout beside other tests. */
+const AFTER_RESTARTS = { timeout: 90_000 };
+
 test(
   'securing a cluster shows the client settings, and can be reverted',
   inFull,
@@ -29,7 +32,7 @@ test(
     await screenshots(page, 'secure');
     await page.getByTestId('secure-do').click();
     const code = page.getByTestId('connection-code').locator('code');
-    await expect(code).toContainText('client.pem');
+    await expect(code).toContainText('client.pem', AFTER_RESTARTS);
     await screenshots(page, 'secure-connect');
     expect(run(await code.textContent())).toContain(nodes[0]);
     await page.keyboard.press('Escape');
@@ -66,7 +69,7 @@ test(
 
     await menu('menu-secure');
     await page.getByTestId('secure-do').click();
-    await expect(page.getByTestId('secure-cluster')).toBeHidden();
+    await expect(page.getByTestId('secure-cluster')).toBeHidden(AFTER_RESTARTS);
     await healthy(page);
     expect(etcdctl(nodes, 'get', '/greeting').stdout).toContain('hello');
   },

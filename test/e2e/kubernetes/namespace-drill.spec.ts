@@ -13,6 +13,8 @@ import { startControlPlane } from './control-plane.ts';
 const SHOP = join(import.meta.dirname, '../../../src-main/services/kubernetes/testing/shop.yaml');
 /** Restoring a version that is marked for deletion loses the objects again within seconds. */
 const SURVIVAL_MS = 60_000;
+/** Beside other tests, the download of the large database can take more than a minute. */
+const SNAPSHOT_TIMEOUT_MS = 240_000;
 
 const stops: (() => Promise<unknown>)[] = [];
 test.afterEach(async () => {
@@ -86,7 +88,10 @@ test('a deleted namespace is recovered from History in six steps', inFull, async
   copyFileSync(saved.path, join(kubernetes.dir, saved.name));
   const [, args = ''] = /kubectl\s+(.*\.yaml)/s.exec(await id('manifests-apply').innerText()) ?? [];
   await kubectl(...args.split(/\s+/));
-  await savedBy(page, () => id('manifests-snapshot').click());
-  await page.waitForTimeout(SURVIVAL_MS);
+  page.setDefaultTimeout(SNAPSHOT_TIMEOUT_MS);
+  await Promise.all([
+    savedBy(page, () => id('manifests-snapshot').click()),
+    page.waitForTimeout(SURVIVAL_MS),
+  ]);
   expect(await listObjects()).toEqual(expect.arrayContaining(before));
 });

@@ -34,6 +34,8 @@ export class KeyCounts {
   readonly #later: Schedule;
   #blocks: Block[] = [];
   #state: 'none' | 'building' | 'ready' = 'none';
+  /** The result of the latest search. A large deletion needs the same block hundreds of times in a row. */
+  #lastIndex = 0;
   #keyCount = 0;
   /** While building: the last key that the blocks include. */
   #builtTo: Buffer | undefined;
@@ -123,6 +125,7 @@ export class KeyCounts {
 
   /** Returns the index of the last block that starts at or before the key. */
   #indexOf(key: Uint8Array): number {
+    if (this.#isInBlock(key, this.#lastIndex)) return this.#lastIndex;
     let low = 0;
     let high = this.#blocks.length - 1;
     while (low < high) {
@@ -130,7 +133,14 @@ export class KeyCounts {
       if (compareBytes(this.#start(middle), key) <= 0) low = middle;
       else high = middle - 1;
     }
+    this.#lastIndex = low;
     return low;
+  }
+
+  #isInBlock(key: Uint8Array, index: number): boolean {
+    const { length } = this.#blocks;
+    if (index >= length || compareBytes(this.#start(index), key) > 0) return false;
+    return index === length - 1 || compareBytes(key, this.#start(index + 1)) < 0;
   }
 
   #split(block: Block): void {

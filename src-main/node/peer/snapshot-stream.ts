@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { crc32 } from 'node:zlib';
 import type { Clock } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import { varintBytes, writeVarint } from '#base/varint.ts';
+import { readVarint, varintBytes, writeVarint } from '#base/varint.ts';
 import {
   type PeerHello,
   SnapshotChunk,
@@ -105,6 +105,16 @@ function chunkStart(dataBytes: number): Buffer {
   return start;
 }
 
+/** Returns the data as a view if the chunk has no other field, because the generated codec would copy it. */
+function decodeChunk(payload: Buffer): SnapshotChunk {
+  if (payload[0] === TAG_DATA) {
+    const dataBytes = readVarint(payload, 1);
+    const data = payload.subarray(1 + varintBytes(dataBytes));
+    if (data.length === dataBytes) return { data, last: false, crc: 0 };
+  }
+  return SnapshotChunk.decode(payload);
+}
+
 /** The receiving side of `sendSnapshot`, after the handshake. Resolves with the receipt that it sent. */
 export async function receiveSnapshot(
   socket: Socket,
@@ -143,7 +153,7 @@ async function* checkedChunks(input: AsyncGenerator<Buffer>): AsyncGenerator<Buf
   for (;;) {
     const next = await input.next();
     if (next.done) throw new CodedError('PeerProtocol', 'snapshot stream was cut off');
-    const chunk = SnapshotChunk.decode(next.value);
+    const chunk = decodeChunk(next.value);
     if (chunk.last) {
       if (chunk.crc !== crc) throw new CodedError('PeerProtocol', 'snapshot checksum differs');
       return;

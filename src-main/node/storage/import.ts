@@ -17,26 +17,37 @@ export async function importRows(
 ): Promise<void> {
   const reader = new SnapshotReader();
   let layer = new Layer();
-  const write = async () => {
-    if (layer.rows === 0) return;
-    try {
-      await environment.write(layer.tables);
-    } catch (error) {
-      throw storageError('ImportFailed', `the snapshot cannot be stored: ${errorMessage(error)}`, {
-        hint: 'The state is unchanged. Free disk space: the old and new states must both fit temporarily.',
-        cause: error,
-      });
+  // One batch is written and synced while the next is parsed.
+  let writing = Promise.resolve();
+  try {
+    for await (const chunk of chunks) {
+      reader.push(chunk);
+      for (let row = reader.next(); row !== undefined; row = reader.next()) {
+        layer.set(row.table, row.key, row.value);
+      }
+      if (layer.memoryBytes >= IMPORT_BATCH_BYTES) {
+        await writing;
+        writing = writeBatch(environment, layer);
+        // A failure is thrown where the write is awaited.
+        writing.catch(() => {});
+        layer = new Layer();
+      }
+      await yieldToEventLoop();
     }
-    layer = new Layer();
-  };
-  for await (const chunk of chunks) {
-    reader.push(chunk);
-    for (let row = reader.next(); row !== undefined; row = reader.next()) {
-      layer.set(row.table, row.key, row.value);
-      if (layer.memoryBytes >= IMPORT_BATCH_BYTES) await write();
-    }
-    await yieldToEventLoop();
+    reader.finish();
+  } finally {
+    await writing;
   }
-  reader.finish();
-  await write();
+  if (layer.rows > 0) await writeBatch(environment, layer);
+}
+
+async function writeBatch(environment: LmdbEnvironment, layer: Layer): Promise<void> {
+  try {
+    await environment.write(layer.tables);
+  } catch (error) {
+    throw storageError('ImportFailed', `the snapshot cannot be stored: ${errorMessage(error)}`, {
+      hint: 'The state is unchanged. Free disk space: the old and new states must both fit temporarily.',
+      cause: error,
+    });
+  }
 }

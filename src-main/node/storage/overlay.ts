@@ -10,12 +10,14 @@ const LEAF_LIMIT = 128;
  * up.
  */
 const SMALL_ENTRIES = 256;
+/** Bounds the sorting that one read may have to do. An ordinary flush starts before a table has this many. */
+export const MAX_UNSORTED = 20_000;
 /** The memory that an entry needs beyond its bytes: its slot in a leaf. */
 const ENTRY_OVERHEAD_BYTES = 8;
 
 /**
  * The writes to one table that are not in LMDB yet. Sorted entries form a two-level B+ tree, since a few thousand
- * leaves fit in one array. Ascending inserts, such as revisions, only append.
+ * leaves fit in one array. Ascending inserts, such as revisions or the deletions of a range, need no search.
  *
  * Finding a key's position among thousands costs a dozen cache misses, and neither writers nor LMDB need the order.
  * Out-of-order writes are therefore kept unsorted until a range is read.
@@ -29,6 +31,9 @@ export class Overlay {
   /** The newest write of each key among the first `#namedCount` unsorted ones. Built lazily on lookups. */
   readonly #named = new Map<string, RowAddress>();
   #namedCount = 0;
+  /** The position after the latest entry that was not appended. It is only a guess for the next one. */
+  #nextLeafAt = 0;
+  #nextAt = 0;
   #size = 0;
   #dataBytes = 0;
   #longestKeyBytes = 0;
@@ -77,12 +82,16 @@ export class Overlay {
   set(key: Uint8Array, value: Uint8Array | typeof TOMBSTONE): void {
     if (key.length > this.#longestKeyBytes) this.#longestKeyBytes = key.length;
     const address = this.#rows.add(key, value);
-    if (this.#unsorted.length === 0 && (this.#size < SMALL_ENTRIES || this.#isAfterAll(key))) {
-      this.#insert(key, address);
-      return;
+    if (this.#unsorted.length === 0) {
+      if (this.#insertAscending(key, address)) return;
+      if (this.#size < SMALL_ENTRIES) {
+        this.#searchAndInsert(key, address);
+        return;
+      }
     }
     this.#unsorted.push(address);
     this.#added(address);
+    if (this.#unsorted.length >= MAX_UNSORTED) this.#sort();
   }
 
   /** Returns a cursor over the entries in order, including tombstones. */
@@ -114,7 +123,8 @@ export class Overlay {
     for (const address of unsorted) {
       this.#size--;
       this.#dataBytes -= this.#rows.dataBytes(address);
-      this.#insert(this.#rows.key(address), address);
+      const key = this.#rows.key(address);
+      if (!this.#insertAscending(key, address)) this.#searchAndInsert(key, address);
     }
   }
 
@@ -123,15 +133,26 @@ export class Overlay {
     return last === undefined || this.#rows.compare(last, key) < 0;
   }
 
-  #insert(key: Uint8Array, address: RowAddress): void {
+  /** Inserts a key that follows all entries, or directly follows the previous insert. Returns false for any other. */
+  #insertAscending(key: Uint8Array, address: RowAddress): boolean {
     if (this.#isAfterAll(key)) {
       // Ascending inserts fill each leaf completely.
       const last = this.#leaves.at(-1);
       if (last === undefined || last.length >= LEAF_LIMIT) this.#leaves.push([address]);
       else last.push(address);
       this.#added(address);
-      return;
+      return true;
     }
+    const leaf = this.#leaves[this.#nextLeafAt] as RowAddress[];
+    const before = leaf[this.#nextAt - 1];
+    const after = leaf[this.#nextAt] ?? this.#leaves[this.#nextLeafAt + 1]?.[0];
+    if (before === undefined || this.#rows.compare(before, key) >= 0) return false;
+    if (after === undefined || this.#rows.compare(after, key) <= 0) return false;
+    this.#insertAt(this.#nextLeafAt, this.#nextAt, address);
+    return true;
+  }
+
+  #searchAndInsert(key: Uint8Array, address: RowAddress): void {
     const leafAt = leafIndex(this.#rows, this.#leaves, key);
     const leaf = this.#leaves[leafAt] as RowAddress[];
     const at = lowerBound(this.#rows, leaf, key);
@@ -141,9 +162,17 @@ export class Overlay {
       leaf[at] = address;
       return;
     }
+    this.#insertAt(leafAt, at, address);
+  }
+
+  #insertAt(leafAt: number, at: number, address: RowAddress): void {
+    const leaf = this.#leaves[leafAt] as RowAddress[];
     leaf.splice(at, 0, address);
     this.#added(address);
     if (leaf.length > LEAF_LIMIT) this.#leaves.splice(leafAt + 1, 0, leaf.splice(leaf.length >> 1));
+    const hasMoved = at >= leaf.length;
+    this.#nextLeafAt = hasMoved ? leafAt + 1 : leafAt;
+    this.#nextAt = (hasMoved ? at - leaf.length : at) + 1;
   }
 
   #added(address: RowAddress): void {

@@ -3,7 +3,13 @@ import { CodedError } from '#base/errors.ts';
 import type { Random } from '#base/prng.ts';
 import type { Message, PeerCall, PeerReply, SnapshotHeader } from '#proto/raftdeck/raft.ts';
 import type { NodeNetwork } from '../io.ts';
-import type { PeerAddress, PeerHandler, PeerNetwork, PeerNetworkOptions } from '../peer/types.ts';
+import {
+  isBusyMessage,
+  type PeerAddress,
+  type PeerHandler,
+  type PeerNetwork,
+  type PeerNetworkOptions,
+} from '../peer/types.ts';
 import type { Faults } from './faults.ts';
 
 const PER_MILLE = 1_000;
@@ -127,7 +133,10 @@ class FaultyPeers implements PeerNetwork {
   send(group: number, messages: Message[]): void {
     for (const peer of new Set(messages.map(({ to }) => to))) {
       const kept = messages.filter(({ to }) => to === peer && !this.#link.loses(peer));
-      if (kept.length > 0) this.#link.pass(peer, 'out', () => this.#peers.send(group, kept));
+      if (kept.length === 0 || this.#link.isCut(peer, 'out')) continue;
+      // The timer of a delay cannot fire during a long apply.
+      if (kept.every(isBusyMessage)) this.#peers.send(group, kept);
+      else this.#link.pass(peer, 'out', () => this.#peers.send(group, kept));
     }
   }
 
@@ -204,6 +213,11 @@ class FaultyHandler implements PeerHandler {
     const kept = messages.filter(() => !this.#link.loses(from));
     if (kept.length === 0) return;
     this.#link.pass(from, 'in', () => this.#handler.messages(group, from, kept));
+  }
+
+  busy(from: bigint, stalledMs: number): void {
+    if (this.#link.loses(from)) return;
+    this.#link.pass(from, 'in', () => this.#handler.busy(from, stalledMs));
   }
 
   calls(from: bigint, calls: PeerCall[]): void {

@@ -123,6 +123,15 @@ describe('a link', () => {
     );
   });
 
+  test('does not delay the heartbeat of a busy member, but drops it when cut', () => {
+    const { faults, sent, opened } = setup();
+    for (const fault of [{ delayMs: 100 }, { cutOutgoing: true }]) {
+      faults.set(set(link(fault)));
+      opened.send(0, [{ ...message(1), type: MessageType.HEARTBEAT, index: 100 }]);
+      expect(sent).toEqual([1]);
+    }
+  });
+
   test('keeps delayed messages in order, even when the delay is removed', () => {
     const { clock, faults, sent, send } = setup();
     faults.set(set(link({ delayMs: 100 })));

@@ -1,11 +1,18 @@
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { CodedError } from '#base/errors.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import type { PeerHello } from '#proto/raftdeck/raft.ts';
 import type { SecurePeers } from '../tls/peers.ts';
 import { type ConnectionKind, hello, readHello } from './handshake.ts';
 import { HANDSHAKE_TIMEOUT_MS, type PeerAddress, type PeerIdentity } from './types.ts';
+
+/** Opens a socket without TLS, even to a secure address. */
+export function connectPlain({ host, port, path }: PeerAddress): Socket {
+  const tcp = { host, port, noDelay: true, ...sharedSourcePort(host) };
+  return connect(path === undefined ? tcp : { path });
+}
 
 /** Opens outgoing connections to other members. */
 export class PeerDialer {
@@ -19,13 +26,14 @@ export class PeerDialer {
 
   /**
    * Connects and performs the handshake. Rejects with PeerRefused if the peer rejects the connection, or with
-   * PeerRemovedUs if it reports that this member was removed from the cluster.
+   * PeerRemovedUs if it reports that this member was removed from the cluster. TLS runs over `carrier`, if one is given.
    */
   async dial(
     address: PeerAddress,
     kind: ConnectionKind,
+    carrier?: Duplex,
   ): Promise<{ socket: Socket; reply: PeerHello }> {
-    const socket = this.#connect(address);
+    const socket = this.#connect(address, carrier);
     // Node leaves a socket open after a TLS error. The socket's user reports the error.
     socket.on('error', (error) => socket.destroy(error));
     try {
@@ -53,10 +61,9 @@ export class PeerDialer {
     }
   }
 
-  #connect({ host, port, path, secure = false }: PeerAddress): Socket {
-    const tcp = { host, port, noDelay: true, ...sharedSourcePort(host) };
-    if (!secure) return connect(path === undefined ? tcp : { path });
+  #connect(address: PeerAddress, carrier: Duplex | undefined): Socket {
+    if (!address.secure) return connectPlain(address);
     if (this.#tls === undefined) throw new Error('peer TLS is not configured');
-    return this.#tls.connect({ host, port, path });
+    return this.#tls.connect(address, carrier);
   }
 }

@@ -5,7 +5,7 @@ import { PeerHello } from '#proto/raftdeck/raft.ts';
 import { FrameReader, frame } from './frames.ts';
 import { HANDSHAKE_TIMEOUT_MS, PEER_PROTOCOL, type PeerIdentity } from './types.ts';
 
-export type ConnectionKind = 'raft' | 'snapshot' | 'members';
+export type ConnectionKind = 'raft' | 'pulses' | 'snapshot' | 'members';
 
 export interface Refusal {
   reason: string;
@@ -69,7 +69,7 @@ export function refusalOf(
   if (known.isRemoved(other.from)) {
     return refuse(`${idToHex(other.from)} was removed from the cluster`, true);
   }
-  if (other.kind === 'raft' || other.kind === 'snapshot') return undefined;
+  if (['raft', 'pulses', 'snapshot'].includes(other.kind)) return undefined;
   return refuse(`unknown kind ${other.kind}`);
 }
 

@@ -7,8 +7,10 @@ import { StallDetector } from './acknowledgements.ts';
 import { AddressPicker } from './address-picker.ts';
 import type { PeerDialer } from './dialer.ts';
 import { encodeFrame } from './frame-codec.ts';
+import { PulseSender } from './pulses.ts';
 import type { PeerCount } from './traffic.ts';
 import {
+  isBusyMessage,
   MAX_QUEUED_BYTES,
   type PeerAddress,
   type PeerEndpoint,
@@ -46,6 +48,8 @@ export class PeerSender {
   #connectedAtMs: number | undefined;
   #socket: Socket | undefined;
   #stallDetector: StallDetector | undefined;
+  /** Set while there is a connection over TLS. */
+  #pulses: PulseSender | undefined;
   #dialing = false;
   /** Whether a connection has succeeded since the last refused one. */
   #wasConnected = false;
@@ -100,6 +104,7 @@ export class PeerSender {
     this.#count.sentBytes += bytes.length;
     socket.write(bytes);
     this.#stallDetector?.sent();
+    if (this.#pulses !== undefined && messages.some(isBusyMessage)) this.#pulses.send();
   }
 
   /** Reconnects immediately and resets the backoff. Call it when the peer is known to be running. */
@@ -134,6 +139,7 @@ export class PeerSender {
       this.#lastErrors.clear();
       socket.once('close', () => this.#lost(socket.errored?.message ?? 'closed by the peer'));
       this.#stallDetector = new StallDetector(socket, systemClock, this.#stallTimeoutMs);
+      if (address.secure) this.#pulses = new PulseSender(this.#dialer, address);
       this.#logger.info('peer connected', { peer: this.#peer });
       this.#events.connected(socket, reply);
     } catch (error) {
@@ -153,6 +159,8 @@ export class PeerSender {
   #lost(reason: string): void {
     this.#socket = undefined;
     this.#connectedAtMs = undefined;
+    this.#pulses?.close();
+    this.#pulses = undefined;
     if (this.#closed) return;
     this.#count.disconnects++;
     this.#logger.warn('peer connection lost', { peer: this.#peer, reason });

@@ -58,6 +58,7 @@ async function member(id: bigint, port: number, overrides: Partial<PeerHandler> 
       seen.removed = true;
     },
     messages: (_group, _from, messages) => seen.messages.push(...messages),
+    busy: () => {},
     calls: (_from, calls) => seen.calls.push(...calls),
     replies: (_from, replies) => seen.replies.push(...replies),
     unreachable: (other) => seen.unreachable.push(other),

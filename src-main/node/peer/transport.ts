@@ -30,6 +30,7 @@ import {
   type PeerHandler,
   type PeerNetwork,
   type PeerNetworkOptions,
+  PULSE_INTERVAL_MS,
 } from './types.ts';
 
 /** TCP probes an incoming connection after this idle time, because its sender may have abandoned it unnoticed. */
@@ -48,12 +49,14 @@ export class PeerTransport implements PeerNetwork {
   readonly #servers: Server[] = [];
   /** All accepted sockets, including those still in the TLS handshake. */
   readonly #accepted = new Set<Socket>();
-  /** The member id of each incoming connection, or undefined until its hello is read. */
+  /** The member id of each incoming connection, or undefined until its hello is read and for one of pulses. */
   readonly #incoming = new Map<Socket, bigint | undefined>();
   /** Peers that are not in this member's configuration. Their senders exist only while they are connected. */
   readonly #unknownPeers = new Set<bigint>();
   /** The API version of each member that has connected at least once. */
   readonly #versions = new Map<bigint, string>();
+  /** The number of pulses from each member since its last frame. */
+  readonly #pulses = new Map<bigint, number>();
   readonly #staleConnections = new StaleConnections();
 
   constructor(options: PeerNetworkOptions, handler: PeerHandler) {
@@ -218,6 +221,7 @@ export class PeerTransport implements PeerNetwork {
         socket.end(frame(PeerMembers.encode(this.#handler.members()).finish()));
         return;
       }
+      if (other.kind === 'pulses') return this.#readPulses(socket, other);
       this.#incoming.set(socket, other.from);
       this.#connectBack(other);
       this.#senders.get(other.from)?.reconnectNow();
@@ -245,6 +249,16 @@ export class PeerTransport implements PeerNetwork {
       this.#options.logger.warn('snapshot not received', { peer: other.from.toString(16), reason });
   }
 
+  #readPulses(socket: Socket, other: PeerHello): void {
+    this.#staleConnections.register(socket, other);
+    socket.on('data', ({ length }: Buffer) => {
+      const pulses = (this.#pulses.get(other.from) ?? 0) + length;
+      this.#pulses.set(other.from, pulses);
+      this.#handler.busy(other.from, pulses * PULSE_INTERVAL_MS);
+    });
+    socket.resume();
+  }
+
   #readFrames(socket: Socket, from: bigint): void {
     const reader = new FrameReader(this.#options.maxRequestBytes * 2 + FRAME_SLACK_BYTES);
     const count = this.#traffic.of(from);
@@ -256,6 +270,7 @@ export class PeerTransport implements PeerNetwork {
     );
     socket.on('data', (chunk: Buffer) => {
       count.receivedBytes += chunk.length;
+      if (this.#pulses.size > 0) this.#pulses.delete(from);
       try {
         const payloads = reader.push(chunk);
         for (const payload of payloads) this.#dispatch(from, decoder.decode(payload));

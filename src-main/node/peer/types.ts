@@ -1,6 +1,12 @@
 import type { Logger } from '#base/logger.ts';
 import type { PeerMembers } from '#proto/raftdeck/internal.ts';
-import type { Message, PeerCall, PeerReply, SnapshotHeader } from '#proto/raftdeck/raft.ts';
+import {
+  type Message,
+  MessageType,
+  type PeerCall,
+  type PeerReply,
+  type SnapshotHeader,
+} from '#proto/raftdeck/raft.ts';
 import type { SecurePeers } from '../tls/peers.ts';
 import type { PeerTraffic } from './traffic.ts';
 
@@ -19,6 +25,13 @@ export const HANDSHAKE_TIMEOUT_MS = 5_000;
 export const STALL_TIMEOUT_MS = 5_000;
 /** A snapshot stream that makes no progress for this long is aborted. */
 export const SNAPSHOT_IDLE_TIMEOUT_MS = 30_000;
+/** The longest time between two reports of a busy member. */
+export const PULSE_INTERVAL_MS = 100;
+
+/** Returns true for a result of `RaftNode.busyMessages`, which must be sent without waiting for the event loop. */
+export function isBusyMessage({ type, index }: Message): boolean {
+  return (type === MessageType.HEARTBEAT || type === MessageType.HEARTBEAT_RESPONSE) && index > 0;
+}
 
 export interface PeerIdentity {
   clusterId: bigint;
@@ -97,6 +110,8 @@ export interface PeerHandler {
   /** A peer reports that this member has been removed. */
   removed(): void;
   messages(group: number, from: bigint, messages: Message[]): void;
+  /** The member is alive, but a long apply has held back its messages for about `stalledMs`; see pulses.ts. */
+  busy(from: bigint, stalledMs: number): void;
   calls(from: bigint, calls: PeerCall[]): void;
   replies(from: bigint, replies: PeerReply[]): void;
   unreachable(id: bigint): void;

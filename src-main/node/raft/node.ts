@@ -153,22 +153,24 @@ export class RaftNode {
   busyMessages(stalledMs: number): Message[] {
     const core = this.#core;
     const queued = core.messages.length;
+    const index = Math.ceil(stalledMs);
     if (core.role === 'leader') {
       for (const to of core.progress.keys()) {
-        if (to !== core.id) core.send({ type: MessageType.HEARTBEAT, to, silent: true });
+        if (to !== core.id) core.send({ type: MessageType.HEARTBEAT, to, index, silent: true });
       }
     } else if (this.leader !== NONE) {
-      const index = Math.ceil(stalledMs);
       core.send({ type: MessageType.HEARTBEAT_RESPONSE, to: this.leader, index, calm: true });
     }
     return core.messages.splice(queued);
   }
 
-  /** Like `tick`, while the other members are presumably too busy to send: their silence has no effect. */
-  tickLeniently(count: number): void {
+  /** Has the effect of a member's `busyMessages`, for a sign of life that carries no term. */
+  peerBusy(id: RaftId): void {
     const core = this.#core;
-    if (core.role === 'leader') for (const one of core.progress.values()) one.recentActive = true;
-    if (core.role === 'leader' || this.leader === NONE) this.tick(count);
+    if (core.role === 'leader') {
+      const progress = core.progress.get(id);
+      if (progress !== undefined) progress.recentActive = true;
+    } else if (id === core.leader) core.electionElapsed = 0;
   }
 
   /** Reports that a member's process has exited. */

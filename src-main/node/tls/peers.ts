@@ -1,4 +1,5 @@
 import { isIP, type Server } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
 import { CodedError } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
@@ -42,13 +43,17 @@ export class SecurePeers {
   }
 
   /** The socket emits 'secureConnect' if the peer's certificate is valid for the address, and 'error' otherwise. */
-  connect(address: { host: string; port: number; path?: string | undefined }): TLSSocket {
+  connect(
+    address: { host: string; port: number; path?: string | undefined },
+    carrier?: Duplex,
+  ): TLSSocket {
     const { port, path } = address;
     const host = certifiedName(address);
     const { context, revoked } = this.#connecting.current();
     const socket: TLSSocket = connect({
       ...context,
       ...(path === undefined ? { host, port, ...sharedSourcePort(host) } : { path }),
+      ...(carrier && { socket: carrier }),
       ...(isIP(host) === 0 && { servername: host }),
       // Self-signed peer certificates cannot be verified.
       rejectUnauthorized: this.#options.selfSigned === undefined,

@@ -82,6 +82,7 @@ const HANDLER: PeerHandler = {
   messages: () => {},
   calls: () => {},
   replies: () => {},
+  busy: () => {},
   unreachable: () => {},
   ended: () => {},
   async snapshot(_from, _header, chunks) {

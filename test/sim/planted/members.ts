@@ -46,7 +46,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     violates: [...SPLIT, 'refused'],
     edits: [
       {
-        file: 'src-main/node/server/group/driver.ts',
+        file: 'src-main/node/server/group/entry-applier.ts',
         find: '    if (entry.index <= state.appliedIndex) return;\n',
         replace: `    if (entry.index <= state.appliedIndex) {
       if (entry.type === EntryType.CONF_CHANGE) this.#o.raft.applyConfChange(ConfChange.decode(entry.data));

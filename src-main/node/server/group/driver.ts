@@ -2,16 +2,22 @@ import { assert } from '#base/assert.ts';
 import { batches } from '#base/batches.ts';
 import type { Clock } from '#base/clock.ts';
 import type { Logger } from '#base/logger.ts';
-import { MembershipChange } from '#proto/raftdeck/internal.ts';
-import { ConfChange, type Entry, EntryType, Message, MessageType } from '#proto/raftdeck/raft.ts';
+import {
+  type ConfChange,
+  type Entry,
+  EntryType,
+  Message,
+  MessageType,
+} from '#proto/raftdeck/raft.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { Schedule } from '../../mvcc/schedule.ts';
+import { isBusyMessage, PULSE_INTERVAL_MS } from '../../peer/types.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import type { HardState, ProposeResult, Ready, Role, SnapshotMeta } from '../../raft/types.ts';
 import type { StateStore } from '../../storage/types.ts';
 import type { WriteAheadLog } from '../../wal/types.ts';
 import { ApplyQueue } from './apply-queue.ts';
-import { decodeEntry } from './entry-codec.ts';
+import { EntryApplier } from './entry-applier.ts';
 import type { Proposals } from './proposals.ts';
 import { ReadBatcher } from './reads.ts';
 import { ReleaseTimer } from './release-timer.ts';
@@ -32,8 +38,6 @@ export interface DriverOptions {
   logger: Logger;
   tickMs: number;
   electionTimeoutMs: number;
-  /** Whether `send` needs the event loop, as over TLS, so that a member cannot send while it applies an entry. */
-  isSendDeferred?: boolean;
   /** Sends to other members. SNAPSHOT messages are handed to `sendSnapshot` instead. */
   send(messages: Message[]): void;
   sendSnapshot(message: Message): void;
@@ -56,11 +60,6 @@ export interface DriverOptions {
 const LEADERLESS_ELECTIONS = 3;
 /** The maximum size of one batch of proposals, because forwarded proposals must fit into a peer frame. */
 const MAX_PROPOSED_BYTES = 1024 * 1024;
-/** etcd's default for --warning-apply-duration. */
-const SLOW_APPLY_MS = 100;
-/** Another member may need this many times longer for an entry, because it has watchers or less CPU time. */
-const PEER_SLOWNESS = 3;
-const MAX_LENIENT_MS = 10_000;
 
 /**
  * The loop that drives one Raft group (raft/README.md). It passes the input of an event-loop tick to Raft as one batch,
@@ -68,15 +67,13 @@ const MAX_LENIENT_MS = 10_000;
  */
 export class RaftDriver {
   readonly reads: ReadBatcher;
-  slowApplies = 0;
   /** Receives the delay of each round of this leader's heartbeats. */
   onHeartbeatDue: (lateMs: number) => void = () => {};
-  /** Called while this member, or a follower of this leader, is busy with a large write. */
+  /** Called while this member or another one is busy with a large write. */
   onStall: (stalledMs: number) => void = () => {};
   readonly #o: DriverOptions;
   readonly #stall: StallGuard;
-  /** The latest slow apply. Until `untilMs`, the other members may still be busy with the same entries. */
-  #slowApply = { tookMs: 0, untilMs: Number.NEGATIVE_INFINITY };
+  readonly #applier: EntryApplier;
   readonly #writer: WalWriter;
   readonly #queue = new ApplyQueue();
   readonly #releaseTimer: ReleaseTimer;
@@ -122,13 +119,13 @@ export class RaftDriver {
     });
     this.#stall = new StallGuard({
       clock: options.clock,
-      intervalMs: Math.min(SLOW_APPLY_MS, options.electionTimeoutMs / 4),
+      intervalMs: Math.min(PULSE_INTERVAL_MS, options.electionTimeoutMs / 4),
       report: (stalledMs) => {
         options.send(options.raft.busyMessages(stalledMs));
         this.onStall(stalledMs);
       },
     });
-    options.state.meter.onProgress = () => this.#stall.progress();
+    this.#applier = new EntryApplier(options, this.#stall);
     this.#writer = new WalWriter(
       options.wal,
       (done) => this.#durable(done),
@@ -139,6 +136,10 @@ export class RaftDriver {
   /** Whether a snapshot is replacing the state, during which nothing else may write to it. */
   get isInstalling(): boolean {
     return this.#installing;
+  }
+
+  get slowApplies(): number {
+    return this.#applier.slowApplies;
   }
 
   start(): void {
@@ -154,12 +155,9 @@ export class RaftDriver {
   #tick(count: number): void {
     const { raft, proposals, clock } = this.#o;
     const now = clock.nowMs();
-    const excusedMs = now < this.#slowApply.untilMs ? this.#slowApply.tookMs : 0;
-    if (excusedMs > 0 && this.#o.isSendDeferred) raft.tickLeniently(count);
-    else raft.tick(count);
+    raft.tick(count);
     if (this.#throttled) this.#stall.waiting();
-    // A write that waited behind a large one gets that time back.
-    proposals.expire(now - excusedMs, raft.leader);
+    proposals.expire(now - this.#applier.excusedMs(now), raft.leader);
     this.reads.tick(now, raft.leader !== 0n);
     // Run immediately: the ticker has already waited for this iteration's I/O.
     if (this.#hasWork) this.#runNow();
@@ -178,8 +176,7 @@ export class RaftDriver {
       this.#ticker.catchUp();
       for (const message of messages) {
         this.#o.raft.step(message);
-        const { type, index: stalledMs } = message;
-        if (type === MessageType.HEARTBEAT_RESPONSE && stalledMs > 0) this.onStall(stalledMs);
+        if (isBusyMessage(message)) this.onStall(message.index);
       }
     } catch (error) {
       // Do not throw to the caller, which would blame the connection and continue.
@@ -203,6 +200,14 @@ export class RaftDriver {
     if (this.#stopped) return;
     this.#o.raft.step(unreachableMessage(id));
     this.wake();
+  }
+
+  /** Call this when a member is alive, but too busy to send messages. */
+  peerBusy(id: bigint, stalledMs: number): void {
+    if (this.#stopped) return;
+    this.#ticker.catchUp();
+    this.#o.raft.peerBusy(id);
+    this.onStall(stalledMs);
   }
 
   /** Call this when a member's process has exited. If it was the leader, the next election starts sooner. */
@@ -373,22 +378,12 @@ export class RaftDriver {
 
   #apply(): void {
     if (!this.#canApply) return;
-    const { state, raft, store, clock } = this.#o;
+    const { state, raft, store } = this.#o;
     if (store.pressure !== undefined) {
       this.#waitForStore(store.pressure);
       return;
     }
-    this.#stall.begin();
-    // All entries share one batch and one metadata row. Responses are sent asynchronously, after endBatch.
-    state.beginBatch();
-    for (const entry of this.#queue.take()) this.#applyEntry(entry);
-    state.endBatch();
-    const tookMs = this.#stall.end();
-    if (tookMs > SLOW_APPLY_MS) {
-      this.slowApplies++;
-      const untilMs = clock.nowMs() + Math.min(PEER_SLOWNESS * tookMs, MAX_LENIENT_MS);
-      if (untilMs > this.#slowApply.untilMs) this.#slowApply = { tookMs, untilMs };
-    }
+    this.#applier.apply(this.#queue.take());
     raft.applied(state.appliedIndex);
     this.reads.applied(state.appliedIndex);
     this.#o.onApplied(state.appliedIndex);
@@ -409,45 +404,6 @@ export class RaftDriver {
       },
       (error: unknown) => this.#fatal(error),
     );
-  }
-
-  #applyEntry(entry: Entry): void {
-    const { state, proposals } = this.#o;
-    // A snapshot may have overtaken entries that were handed out before it.
-    if (entry.index <= state.appliedIndex) return;
-    assert(
-      entry.index === state.appliedIndex + 1,
-      `applying ${entry.index} after ${state.appliedIndex}`,
-    );
-    if (entry.type === EntryType.CONF_CHANGE) {
-      this.#applyConfChange(entry);
-    } else if (entry.data.length === 0) {
-      state.applyEmpty(entry.index, entry.term);
-    } else {
-      const request = decodeEntry(entry.data);
-      proposals.settle(request.id, state.apply(entry.index, entry.term, request));
-    }
-  }
-
-  #applyConfChange({ index, term, data }: Entry): void {
-    const { state, raft, proposals } = this.#o;
-    const change = ConfChange.decode(data);
-    // A change that leaves a joint configuration has no context.
-    const wanted = change.context.length > 0 ? MembershipChange.decode(change.context) : undefined;
-    const kind = change.changes[0]?.type;
-    const code =
-      wanted !== undefined && kind !== undefined
-        ? state.checkMembershipChange(wanted, kind)
-        : undefined;
-    if (code !== undefined) {
-      state.applyEmpty(index, term);
-      proposals.settle(wanted?.id ?? 0n, { ok: false, code, revision: state.revision });
-      return;
-    }
-    // A promotion keeps the stored member record, which may be newer than the proposer's.
-    const member = wanted?.promote === true ? undefined : wanted?.member;
-    state.applyConfChange(index, term, raft.applyConfChange(change), member);
-    proposals.settle(wanted?.id ?? 0n, { ok: true, response: {}, revision: state.revision });
   }
 
   #install(meta: SnapshotMeta): void {

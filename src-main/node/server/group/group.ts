@@ -3,7 +3,7 @@ import type { Principal } from '#proto/raftdeck/internal.ts';
 import { type Message, MessageType, type SnapshotHeader } from '#proto/raftdeck/raft.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
-import { isSecure, type NodeConfig } from '../../config.ts';
+import type { NodeConfig } from '../../config.ts';
 import { nodeError } from '../../errors.ts';
 import type { NodeIo } from '../../io.ts';
 import { RaftNode } from '../../raft/index.ts';
@@ -180,7 +180,6 @@ export class RaftGroup {
       logger,
       tickMs,
       electionTimeoutMs: config.electionTimeoutMs,
-      isSendDeferred: config.listenPeerUrls.some(isSecure),
       send,
       sendSnapshot: (message) => this.snapshots.send(message, sendSnapshot),
       isConnected: this.#deps.isConnected,

@@ -80,6 +80,11 @@ class Member {
     for (const task of this.#immediates.splice(0)) task();
   }
 
+  receivePulse(from: bigint): void {
+    this.#ticker.catchUp();
+    this.raft.peerBusy(from);
+  }
+
   #send(): void {
     const { raft } = this;
     if (raft.role !== 'follower' && !raft.isLeader) this.#cluster.campaigned.add(this);
@@ -167,6 +172,34 @@ describe.each([
       }
     });
     expect(found).toEqual([]);
+  });
+
+  function runWithPulses(cluster: Cluster, running: Member[], from: bigint): void {
+    for (let i = 0; i < 50; i++) {
+      for (const member of running) member.receivePulse(from);
+      cluster.run(ELECTION_MS / 4, running);
+    }
+  }
+
+  test('keeps a leader while it sends pulses, and replaces it as quickly as usual afterwards', () => {
+    const cluster = new Cluster(hasRequests, 1_000);
+    const followers = cluster.members.slice(1);
+    runWithPulses(cluster, followers, 1n);
+    expect(cluster.campaigned.size).toBe(0);
+    cluster.run(3 * ELECTION_MS, followers);
+    expect(followers.filter(({ raft }) => raft.isLeader)).toHaveLength(1);
+  });
+
+  test('keeps a leader whose quorum only sends pulses', () => {
+    const cluster = new Cluster(hasRequests, 1_000);
+    runWithPulses(cluster, cluster.members.slice(0, 1), 2n);
+    expect(cluster.leaders[0]).toBe(1n);
+  });
+
+  test('does not take the pulses of a follower for those of the leader', () => {
+    const cluster = new Cluster(hasRequests, 1_000);
+    runWithPulses(cluster, cluster.members.slice(2), 2n);
+    expect(cluster.campaigned.size).toBe(1);
   });
 
   test('still replaces a leader that has stopped', () => {

@@ -195,6 +195,7 @@ export class Peers {
         received(from, messages);
         group().receive(messages);
       },
+      busy: (from, stalledMs) => group().driver.peerBusy(from, stalledMs),
       calls: (from, calls) => {
         for (const call of calls) void this.#reply(from, call);
       },

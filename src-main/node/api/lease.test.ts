@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { setImmediate as nextTick } from 'node:timers/promises';
+import { describe, expect, it, vi } from 'vitest';
 import { LeaseGrantResponse, LeaseService } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { RpcStatus } from '../rpc/status.ts';
@@ -57,6 +58,19 @@ describe('leases', () => {
       'linearizableRead',
     ]);
     expect(await ask(6n, true)).toMatchObject({ ID: 6n, TTL: -1, grantedTTL: 0, keys: [] });
+  });
+
+  it('are checked over several event-loop ticks for a restricted user', async () => {
+    const { backend, caller } = setUp();
+    backend.leases = Array.from({ length: 500 }, (_, i) => ({
+      id: BigInt(i),
+      ttl: 9,
+      remainingTtl: 0,
+    }));
+    vi.spyOn(backend.state.access, 'isRoot').mockReturnValue(false);
+    const listed = caller.unary(LeaseService.leaseLeases, {});
+    expect(await Promise.race([listed, nextTick('under way')])).toBe('under way');
+    expect((await listed).leases).toHaveLength(500);
   });
 
   it('are listed after a read barrier', async () => {

@@ -215,7 +215,11 @@ class LeaseApi {
     state.access.requireUser(principal);
     const leases = await reads.leases();
     if (!state.access.isRoot(principal)) {
-      for (const { id } of leases) await this.#readableKeys(id, context);
+      const pacer = this.#backend.pacer?.(context.signal);
+      for (const { id } of leases) {
+        const keys = await this.#readableKeys(id, context);
+        if (pacer?.spend(0, 1 + keys.length)) await pacer.nextSlice();
+      }
     }
     return { header: this.#backend.header(), leases: leases.map(({ id }) => ({ ID: id })) };
   }

@@ -1,12 +1,20 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { expect, it } from 'vitest';
-import { RangeRequest, RangeResponse, TxnRequest, TxnResponse } from '#proto/etcd/rpc.ts';
+import { expect, it, vi } from 'vitest';
+import {
+  RangeRequest,
+  RangeResponse,
+  TxnRequest,
+  TxnResponse,
+  WatchResponse,
+} from '#proto/etcd/rpc.ts';
 import { MEMBER } from '../auth/types.ts';
+import type { WatchBatch } from '../mvcc/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { txnParts } from './kv/large-responses.ts';
 import type { EncodedRange } from './kv/range-writer.ts';
 import { withOpHeaders } from './kv/txn-headers.ts';
 import { LiveBackend } from './testing/live-backend.ts';
+import { SlicedSink } from './watch/sliced-sink.ts';
 
 const KEYS = 600;
 /** Together the values are too large for one event-loop tick. */
@@ -47,6 +55,56 @@ it.each<Partial<RangeRequest>>([
     backend.reads.range(request, caller, () => MEMBER),
   );
   expect((response as EncodedRange).bytes.equals(expected.finish())).toBe(true);
+});
+
+it('a long list that starts from the cache shows the writes since it was cached', async () => {
+  const backend = filled();
+  const request = RangeRequest.create(ALL);
+  for (const key of ['k0', 'k150', 'k99']) {
+    // Each attempt caches more, so the list has to grow to stay long.
+    for (let i = 0; i < 5; i++) backend.machine.put(`${key}/${i}`, ''.padEnd(1_000_000));
+    const expected = RangeResponse.encode({
+      ...backend.state.range(request),
+      header: backend.header(),
+    });
+    const response = await backend.reads.range(request, caller, () => MEMBER);
+    expect((response as EncodedRange).bytes.equals(expected.finish())).toBe(true);
+  }
+});
+
+it('replays and encodes a revision in steps if only its previous values are large', async () => {
+  const backend = filled();
+  backend.machine.delete('k', 'l');
+  const { hub, revision: startRevision } = backend.machine.state;
+  const write = vi.fn(() => true);
+  const writeParts = vi.fn((_parts: Buffer[]) => true);
+  const sink = new SlicedSink({ write, writeParts, onDrain() {} }, backend.pacer());
+  const deliver = vi.fn(({ events }: WatchBatch) =>
+    sink.write({ ...WatchResponse.create(), watchId: 0, header: backend.header(), events }),
+  );
+  hub.watch(
+    { key: ALL.key, end: ALL.rangeEnd, startRevision, prevKv: true, noPut: false, noDelete: false },
+    { deliver, compacted() {} },
+  );
+  hub.step();
+  expect(deliver).not.toHaveBeenCalled();
+  while (hub.step());
+  await new Promise<void>((resolve) => sink.onDrain(resolve));
+  expect(write).not.toHaveBeenCalled();
+  const { events } = WatchResponse.decode(Buffer.concat(writeParts.mock.lastCall?.[0] ?? []));
+  expect(events.map(({ prevKv }) => prevKv?.value.length)).toEqual(Array(KEYS).fill(VALUE_BYTES));
+});
+
+it('reads the keys of a large lease while long lists have taken every place', async () => {
+  const backend = new LiveBackend();
+  vi.spyOn(backend.state.meter, 'ifShort').mockReturnValue(undefined);
+  const withView = vi.spyOn(backend, 'withView').mockReturnValue(new Promise(() => {}));
+  for (const peer of ['a', 'b', 'c']) {
+    void backend.reads.range(RangeRequest.create(ALL), { peer } as CallContext, () => MEMBER);
+  }
+  await expect.poll(() => withView.mock.calls.length).toBe(3);
+  withView.mockRestore();
+  expect(await backend.reads.leaseKeys(1n)).toEqual([]);
 });
 
 it.each([1n, 2n])(

@@ -14,6 +14,7 @@ import type { LeaseView } from '../lease/types.ts';
 import type { KeySource } from '../mvcc/key-source.ts';
 import type { Pacer, Steps } from '../mvcc/pacer.ts';
 import { rangeSteps } from '../mvcc/range.ts';
+import type { ListStart } from '../mvcc/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { StateView } from '../storage/types.ts';
 import type { Backend, CurrentPrincipal, FoundKeys, StateReads } from './backend.ts';
@@ -37,8 +38,8 @@ export interface LocalNode extends Pick<Backend, 'linearizableRead'> {
 interface LongRead<T> {
   /** The ranges whose counts it may need. */
   ranges: readonly RangeRequest[];
-  /** Checks the permissions again, which may have changed while the read waited. */
-  check(): void;
+  /** Runs on the state that the view will show. It checks the permissions again, which may have changed meanwhile. */
+  begin(): void;
   steps(keys: KeySource): Steps<T>;
 }
 
@@ -53,6 +54,8 @@ export class LocalReads implements StateReads {
   readonly #node: LocalNode;
   readonly #scheduler: ReadScheduler;
   readonly #longReads: LongReads;
+  /** A restricted user's renewal reads the keys of its lease, and must not wait behind long lists. */
+  readonly #leaseReads: LongReads;
   readonly #writer = new RangeWriter(new HeaderWriter());
   readonly #pairs = new RangeWriter(new HeaderWriter());
 
@@ -60,6 +63,7 @@ export class LocalReads implements StateReads {
     this.#node = node;
     this.#scheduler = new ReadScheduler(clock);
     this.#longReads = new LongReads(clock);
+    this.#leaseReads = new LongReads(clock);
   }
 
   async range(
@@ -74,14 +78,16 @@ export class LocalReads implements StateReads {
     const taken = this.#scheduler.take(caller, read, costOfRange);
     // This is the hottest method, and each await has a cost.
     const short = taken instanceof Promise ? await taken : taken;
-    return (
-      short ??
-      this.#inSlices(caller, {
-        ranges: [request],
-        check: () => this.#checkRange(request, principal),
-        steps: (keys) => encodedRange(keys, request, node.header(keys.head)),
-      })
-    );
+    if (short !== undefined) return short;
+    let start: ListStart | undefined;
+    return this.#inSlices(caller, {
+      ranges: [request],
+      begin: () => {
+        this.#checkRange(request, principal);
+        start = node.state.cachedStart(request, this.#pairs);
+      },
+      steps: (keys) => encodedRange(keys, request, node.header(keys.head), start),
+    });
   }
 
   async txn(
@@ -109,7 +115,7 @@ export class LocalReads implements StateReads {
       short ??
       this.#inSlices(caller, {
         ranges: rangesIn([...request.success, ...request.failure]),
-        check,
+        begin: check,
         *steps(keys) {
           return withHeaders(yield* readTxnSteps(keys, request), node.header(keys.head));
         },
@@ -131,7 +137,7 @@ export class LocalReads implements StateReads {
       { signal },
       {
         ranges: [request],
-        check: () => this.#checkRange(request, principal),
+        begin: () => this.#checkRange(request, principal),
         *steps(keys) {
           return { kvs: (yield* rangeSteps(keys, request)).kvs, revision: keys.head };
         },
@@ -148,7 +154,7 @@ export class LocalReads implements StateReads {
     const steps = ({ store }: KeySource) => leaseKeySteps(store, id);
     return (
       state.meter.ifShort(() => state.leaseKeys(id)) ??
-      this.#inSlices({}, { ranges: [], check() {}, steps })
+      this.#inSlices({}, { ranges: [], begin() {}, steps }, this.#leaseReads)
     );
   }
 
@@ -167,12 +173,13 @@ export class LocalReads implements StateReads {
   #inSlices<T>(
     reader: LongReader & { signal?: AbortSignal | undefined },
     read: LongRead<T>,
+    queue: LongReads = this.#longReads,
   ): Promise<T> {
     const node = this.#node;
     const { signal } = reader;
-    return this.#longReads.take(reader, () => {
+    return queue.take(reader, () => {
       signal?.throwIfAborted();
-      read.check();
+      read.begin();
       const frozen = node.state.freeze(read.ranges);
       return node.withView((store) => node.pacer(signal).run(read.steps({ ...frozen, store })));
     });

@@ -22,9 +22,16 @@ import { MemberTable } from '../membership/member-table.ts';
 import { Compactor } from '../mvcc/compaction.ts';
 import { type FrozenKeys, freezeKeys } from '../mvcc/key-source.ts';
 import { KvState } from '../mvcc/kv-state.ts';
-import { listKeys, rangeKeys, walkKeys } from '../mvcc/range.ts';
+import { cachedStart, listKeys, rangeKeys, walkKeys } from '../mvcc/range.ts';
 import type { Schedule } from '../mvcc/schedule.ts';
-import type { KvOperations, Listed, PairEncoder, PairSink, Walked } from '../mvcc/types.ts';
+import type {
+  KvOperations,
+  Listed,
+  ListStart,
+  PairEncoder,
+  PairSink,
+  Walked,
+} from '../mvcc/types.ts';
 import { ReplayingWatchHub } from '../mvcc/watch-hub.ts';
 import type { WorkMeter } from '../mvcc/work-meter.ts';
 import {
@@ -223,6 +230,10 @@ class StoredStateMachine implements BatchingStateMachine {
 
   freeze(reads: readonly RangeRequest[]): FrozenKeys {
     return freezeKeys(this.#kv, reads);
+  }
+
+  cachedStart(request: RangeRequest, encoder: PairEncoder): ListStart | undefined {
+    return cachedStart(this.#kv, request, encoder);
   }
 
   range(request: RangeRequest): RangeResponse {

@@ -23,6 +23,7 @@ import type { FrozenKeys } from '../mvcc/key-source.ts';
 import type {
   KvOperations,
   Listed,
+  ListStart,
   PairEncoder,
   PairSink,
   Walked,
@@ -113,6 +114,8 @@ export interface StateMachine {
   readonly meter: WorkMeter;
   /** Captures what these reads need besides a view of the store, to run over several event-loop ticks. */
   freeze(reads: readonly RangeRequest[]): FrozenKeys;
+  /** Returns the start of a list, if that is cached and the rest is not. */
+  cachedStart(request: RangeRequest, encoder: PairEncoder): ListStart | undefined;
   range(request: RangeRequest): RangeResponse;
   /**
    * Like `range`, but streams the keys to `sink`. Returns undefined without reading unless the request lists current

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '#base/logger.ts';
-import { Pacer, type Steps } from '../mvcc/pacer.ts';
+import { Pacer } from '../mvcc/pacer.ts';
 import { type CallEnd, endCall, type MethodCount } from '../rpc/call-counts.ts';
 import { parseTimeoutMs } from '../rpc/h2/grpc-headers.ts';
 import { BufferedRequests } from '../rpc/h2/request-stream.ts';
@@ -8,8 +8,9 @@ import { handlerError } from '../rpc/handler-error.ts';
 import { joined, lengthOf, type ResponseBytes } from '../rpc/response-bytes.ts';
 import type { CallContext, MessageSink, MethodImplementation } from '../rpc/service.ts';
 import { CANCELLED, RpcError, RpcStatus } from '../rpc/status.ts';
-import { PIECE_BYTES, protoToJson, protoToJsonPieces } from './json/from-proto.ts';
+import { PIECE_BYTES, protoToJson } from './json/from-proto.ts';
 import type { Message } from './json/schema.ts';
+import { JsonLines, jsonSteps } from './json-lines.ts';
 import { respond } from './respond.ts';
 
 /** The HTTP status for each gRPC status code, as in grpc-gateway. */
@@ -43,21 +44,6 @@ function errorLine({ status, message }: RpcError): string {
   return `${JSON.stringify({ error })}\n`;
 }
 
-function* jsonSteps(type: Message, message: ResponseBytes): Steps<Buffer[]> {
-  const bytes = Buffer.allocUnsafe(lengthOf(message));
-  let at = 0;
-  for (const part of [message].flat()) {
-    at += part.copy(bytes, at);
-    yield part.length;
-  }
-  const json: Buffer[] = [];
-  for (const piece of protoToJsonPieces(type, bytes)) {
-    json.push(Buffer.from(piece));
-    yield piece.length;
-  }
-  return json;
-}
-
 export type UnaryMethod = Extract<MethodImplementation, { kind: 'unary' }>;
 type StreamMethod = Exclude<MethodImplementation, UnaryMethod>;
 
@@ -73,6 +59,7 @@ export class JsonCall implements CallContext {
   readonly #response: ServerResponse;
   /** The response, if it is streamed. */
   #stream: ServerResponse | undefined;
+  #lines: JsonLines | undefined;
   #abort: AbortController | undefined;
   #aborted = false;
   #open = true;
@@ -164,6 +151,7 @@ export class JsonCall implements CallContext {
   end(error: RpcError): void {
     if (!this.#end(error)) return;
     const stream = this.#stream;
+    this.#lines?.completeLine();
     if (stream === undefined) respondError(this.#response, error);
     else if (stream.headersSent) stream.end(errorLine(error));
     else respond(stream, HTTP_STATUS[error.status] ?? 500, errorLine(error), 'application/json');
@@ -193,7 +181,7 @@ export class JsonCall implements CallContext {
         jsonSteps(this.#method.output, message),
       );
       if (!this.#end(message)) return;
-      this.#countSent({ length: lengthOf(message) });
+      this.#countSent(message);
       respond(this.#response, 200, json, 'application/json');
     } catch (error) {
       this.#fail(error);
@@ -218,22 +206,29 @@ export class JsonCall implements CallContext {
   }
 
   #sink(response: ServerResponse): MessageSink {
-    const write = (message: Buffer): boolean => {
+    const lines = new JsonLines(response, this.#method.output, {
+      signal: this.signal,
+      fail: (error) => this.#fail(error),
+    });
+    this.#lines = lines;
+    const write = (message: ResponseBytes): boolean => {
       if (!this.#open) return true;
       this.#countSent(message);
       if (!response.headersSent) response.writeHead(200, { 'content-type': 'application/json' });
-      return response.write(`{"result":${protoToJson(this.#method.output, message)}}\n`);
+      return lines.write(message);
     };
     return {
       write,
       writeCopy: write,
+      writeParts: write,
       onDrain: (listener) => {
-        response.on('drain', listener);
+        lines.onDrain = listener;
       },
     };
   }
 
-  #countSent({ length }: { length: number }): void {
+  #countSent(message: ResponseBytes): void {
+    const length = lengthOf(message);
     this.#method.count.sent++;
     this.#method.count.sentBytes += length;
     this.#sentBytes += length;

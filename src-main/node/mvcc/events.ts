@@ -49,6 +49,11 @@ abstract class LazyChange implements WatchedChange {
     this.revision = revision;
   }
 
+  /** The size of the previous value, if a watcher has needed it. */
+  get previousBytes(): number {
+    return this.#withPrevious?.events[0].prevKv?.value.length ?? 0;
+  }
+
   batch(prevKv: boolean): LoneEvent {
     if (!prevKv) {
       this.#plain ??= this.#build(undefined);

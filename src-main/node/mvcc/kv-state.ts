@@ -87,7 +87,9 @@ export class KvState {
 
   /** Returns the full version, including the value, for a row of `current`. */
   versionOf(row: Buffer): Buffer {
-    return newestVersion(this.store, row);
+    const version = newestVersion(this.store, row);
+    this.meter.spend(version.length);
+    return version;
   }
 
   /** Writes a key. Returns the replaced row of `current` if `wantsPrevious` is set. */

@@ -106,6 +106,16 @@ export class ListCache {
     return { parts, pairs, isComplete: at >= end };
   }
 
+  /** Returns where the first gap at or after `start` begins. */
+  cachedUpTo(start: string): string {
+    let at = start;
+    for (const block of this.#blocks.slice(this.#firstEndingAfter(start))) {
+      if (block.start > at) break;
+      at = block.end;
+    }
+    return at;
+  }
+
   #firstEndingAfter(key: string): number {
     const blocks = this.#blocks;
     return firstIndex(0, blocks.length, (i) => (blocks[i] as Block).end > key);

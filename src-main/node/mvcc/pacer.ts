@@ -26,9 +26,9 @@ export class Pacer {
     return this.#signal?.aborted === true;
   }
 
-  /** Counts a row. Returns true if the slice is used up, and the caller must then await `nextSlice`. */
-  spend(bytes: number): boolean {
-    this.#rows++;
+  /** Counts rows. Returns true if the slice is used up, and the caller must then await `nextSlice`. */
+  spend(bytes: number, rows = 1): boolean {
+    this.#rows += rows;
     this.#bytes += bytes;
     return this.#rows >= SLICE_ROWS || this.#bytes >= SLICE_BYTES;
   }

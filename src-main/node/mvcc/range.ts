@@ -16,13 +16,20 @@ import {
 import { putValueAt } from '../storage/schema/revisions.ts';
 import type { RevisionReader } from '../storage/types.ts';
 import { countChange } from './history.ts';
-import { isEmptyRange, isOpenEnd, isSingleKey, keyRangeOf, userKeyBounds } from './key-range.ts';
+import {
+  isEmptyRange,
+  isOpenEnd,
+  isSingleKey,
+  keyRangeOf,
+  rangeContains,
+  userKeyBounds,
+} from './key-range.ts';
 import type { KeySource } from './key-source.ts';
 import type { KvState } from './kv-state.ts';
 import { NO_END } from './list-cache.ts';
 import type { Steps } from './pacer.ts';
 import { sortSteps } from './sort-steps.ts';
-import type { Listed, MvccRange, PairEncoder, PairSink, Walked } from './types.ts';
+import type { Listed, ListStart, MvccRange, PairEncoder, PairSink, Walked } from './types.ts';
 import {
   loadVersion,
   newestKeyValue,
@@ -168,6 +175,23 @@ export function listKeys(
   );
   const count = isComplete ? pairs : kv.counts.count(range);
   return { parts, pairs, count, more: count > pairs };
+}
+
+/** Returns the part of an unlimited list that the cache has, which includes what an abandoned `listKeys` has read. */
+export function cachedStart(
+  kv: KvState,
+  request: RangeRequest,
+  encoder: PairEncoder,
+): ListStart | undefined {
+  const gap = kv.lists.cachedUpTo(request.key.toString('latin1'));
+  const nextKey = Buffer.from(gap, 'latin1');
+  if (request.limit > 0 || gap === NO_END || nextKey.equals(request.key)) return undefined;
+  if (!rangeContains(keyRangeOf(request.key, request.rangeEnd), nextKey)) return undefined;
+  const listed = listKeys(kv, { ...request, rangeEnd: nextKey }, encoder);
+  if (listed === undefined) return undefined;
+  // The abandoned attempt has already counted this request.
+  kv.operations.range--;
+  return { parts: listed.parts, pairs: listed.pairs, nextKey };
 }
 
 /** Like `walkKeys`, in steps. */

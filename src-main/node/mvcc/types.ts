@@ -97,3 +97,10 @@ export interface Walked {
   /** All keys in the range, ignoring limit and filters. */
   count: number;
 }
+
+/** The encoded pairs of a list before `nextKey`. */
+export interface ListStart {
+  parts: Buffer[];
+  pairs: number;
+  nextKey: Buffer;
+}

@@ -13,8 +13,9 @@ const REPLAY_BYTES_PER_SLICE = 1024 * 1024;
 /** The maximum number of watchers that share a slice, as in etcd. */
 const REPLAY_WATCHERS_PER_SLICE = 512;
 
-/** A slice that is inside a large revision continues in the next event-loop tick after this many rows. */
+/** A slice that is inside a large revision continues in the next event-loop tick after this many rows or bytes. */
 const REPLAY_ROWS_PER_TICK = 2 * REPLAY_ROWS_PER_SLICE;
+const REPLAY_BYTES_PER_TICK = 4 * REPLAY_BYTES_PER_SLICE;
 
 interface ReplaySlice {
   from: number;
@@ -240,7 +241,10 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
       const full =
         resumeKey !== undefined || rows >= REPLAY_ROWS_PER_SLICE || bytes >= REPLAY_BYTES_PER_SLICE;
       if (full && main !== last) return last;
-      if (rows >= REPLAY_ROWS_PER_TICK && this.#splitsRevisions) {
+      if (
+        (rows >= REPLAY_ROWS_PER_TICK || bytes >= REPLAY_BYTES_PER_TICK) &&
+        this.#splitsRevisions
+      ) {
         slice.resumeKey = key;
         return undefined;
       }
@@ -252,6 +256,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
         if (watcher.slice !== this.#slice || watcher.nextRevision > main) return;
         if (watcher.offer(change) > 0) lastEvents.set(watcher, main);
       });
+      bytes += change.previousBytes;
     }
     return replayableTo;
   }

@@ -3,8 +3,6 @@
  * pass and one buffer. Other message shapes use the generated codec, and a test checks that both produce the same
  * bytes.
  */
-import { varintBytes, writeVarint } from '#base/varint.ts';
-import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   KVService,
   PutRequest,
@@ -19,15 +17,13 @@ import {
   HEADER_FIELD_BYTES,
   type HeaderWriter,
   NUMBER_FIELD_BYTES,
-  numberBytes,
   writeNumber,
 } from '../header-writer.ts';
+import { pairFieldBytes, writePair } from '../pair-codec.ts';
 import { EncodedRange } from './range-writer.ts';
 
 const TAG_1_BYTES = 0x0a;
 const TAG_2_BYTES = 0x12;
-const TAG_5_BYTES = 0x2a;
-const TAG_2_VARINT = 0x10;
 const TAG_3_VARINT = 0x18;
 const TAG_4_VARINT = 0x20;
 /** RangeRequest.serializable, which is encoded only when true. */
@@ -129,56 +125,15 @@ export function encodePutResponse(headers: HeaderWriter, response: PutResponse):
 export function encodeRangeResponse(headers: HeaderWriter, response: RangeResponse): Buffer {
   const { header, kvs, more, count } = response;
   if (header === undefined) return Buffer.from(RangeResponse.encode(response).finish());
-  const sizes: number[] = [];
   let most = HEADER_FIELD_BYTES + 2 + NUMBER_FIELD_BYTES;
-  for (const kv of kvs) {
-    if (kv.lease !== 0n) return Buffer.from(RangeResponse.encode(response).finish());
-    const size = pairBytes(kv);
-    sizes.push(size);
-    most += 1 + varintBytes(size) + size;
-  }
+  for (const kv of kvs) most += pairFieldBytes(kv);
   const bytes = Buffer.allocUnsafe(most);
   let at = headers.write(bytes, 0, header);
-  for (let i = 0; i < kvs.length; i++) {
-    bytes[at] = TAG_2_BYTES;
-    at = writeVarint(bytes, sizes[i] as number, at + 1);
-    at = writePair(bytes, at, kvs[i] as KeyValue);
-  }
+  for (const kv of kvs) at = writePair(bytes, TAG_2_BYTES, kv, at);
   if (more) {
     bytes[at++] = TAG_3_VARINT;
     bytes[at++] = 1;
   }
   at = writeNumber(bytes, TAG_4_VARINT, count, at);
   return bytes.subarray(0, at);
-}
-
-function pairBytes({ key, value, createRevision, modRevision, version }: KeyValue): number {
-  return (
-    bytesFieldBytes(key.length) +
-    numberBytes(createRevision) +
-    numberBytes(modRevision) +
-    numberBytes(version) +
-    bytesFieldBytes(value.length)
-  );
-}
-
-/** Protobuf omits empty fields. */
-function bytesFieldBytes(length: number): number {
-  return length === 0 ? 0 : 1 + varintBytes(length) + length;
-}
-
-function writePair(bytes: Buffer, start: number, kv: KeyValue): number {
-  let at = writeBytes(bytes, TAG_1_BYTES, kv.key, start);
-  at = writeNumber(bytes, TAG_2_VARINT, kv.createRevision, at);
-  at = writeNumber(bytes, TAG_3_VARINT, kv.modRevision, at);
-  at = writeNumber(bytes, TAG_4_VARINT, kv.version, at);
-  return writeBytes(bytes, TAG_5_BYTES, kv.value, at);
-}
-
-function writeBytes(bytes: Buffer, tag: number, content: Buffer, at: number): number {
-  if (content.length === 0) return at;
-  bytes[at] = tag;
-  const start = writeVarint(bytes, content.length, at + 1);
-  bytes.set(content, start);
-  return start + content.length;
 }

@@ -13,6 +13,7 @@ import {
 import type { KeySource } from '../../mvcc/key-source.ts';
 import type { Steps } from '../../mvcc/pacer.ts';
 import { rangeSteps, walkSteps } from '../../mvcc/range.ts';
+import type { ListStart } from '../../mvcc/types.ts';
 import { lengthOf } from '../../rpc/response-bytes.ts';
 import { HeaderWriter, NUMBER_FIELD_BYTES } from '../header-writer.ts';
 import { pairFieldBytes, writePair } from '../pair-codec.ts';
@@ -31,11 +32,13 @@ export function* encodedRange(
   keys: KeySource,
   request: RangeRequest,
   header: ResponseHeader,
+  start: ListStart = { parts: [], pairs: 0, nextKey: request.key },
 ): Steps<EncodedRange> {
   const writer = new RangeWriter(new HeaderWriter());
-  const parts: Buffer[] = [];
-  let pairs = 0;
-  const walked = yield* walkSteps(keys, request, {
+  const parts = [...start.parts];
+  let { pairs } = start;
+  const rest = { ...request, key: start.nextKey };
+  const walked = yield* walkSteps(keys, rest, {
     add(key, row, holder, valueAt) {
       writer.add(key, row, holder, valueAt);
       pairs++;
@@ -44,8 +47,10 @@ export function* encodedRange(
       writer.discard();
     },
   });
-  if (walked !== undefined)
-    return writer.around(header, { ...walked, pairs, parts: [...parts, writer.copy()] });
+  if (walked !== undefined) {
+    parts.push(writer.copy());
+    return writer.around(header, { ...walked, count: start.pairs + walked.count, pairs, parts });
+  }
   const response = yield* rangeSteps(keys, request);
   return new EncodedRange(yield* rangeParts({ ...response, header }), response.kvs.length);
 }

@@ -60,6 +60,16 @@ describe('a streamed range', () => {
     for (const one of others) expect(one).toMatchObject({ revision: 7, serializable: true });
   });
 
+  it('bounds the keys of a part, however small they are', async () => {
+    const limits: number[] = [];
+    const tiny = async ({ key, limit }: RangeRequest) =>
+      RangeResponse.create({ header, kvs: [{ key }], more: limits.push(limit) < 20 });
+    const { signal } = new AbortController();
+    const sink = { write: () => true, onDrain() {} };
+    await streamRange(RangeRequest.create(), tiny, sink, { signal, partBytes: 2_000 });
+    expect(Math.max(...limits)).toBe(5_120);
+  });
+
   it.each<DeepPartial<RangeRequest>>([
     { sortOrder: 2 },
     { sortOrder: 1, sortTarget: 1 },

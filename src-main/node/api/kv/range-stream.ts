@@ -11,6 +11,8 @@ import { StreamWriter } from '../stream-writer.ts';
 import { EncodedRange } from './range-writer.ts';
 
 const FIRST_KEYS = 10;
+/** A part is decoded and encoded in one event-loop tick, at several microseconds per key. */
+const MAX_KEYS = 5_120;
 
 type Range = (request: RangeRequest) => Promise<RangeResponse | EncodedRange>;
 
@@ -64,7 +66,7 @@ export async function streamRange(
       revision: request.revision || (header?.revision ?? 0),
       // The first part has already taken the read barrier.
       serializable: true,
-      limit: Math.min(Math.max(1, Math.floor(next.limit * factor)), wanted - sent),
+      limit: Math.min(Math.max(1, Math.floor(next.limit * factor)), wanted - sent, MAX_KEYS),
     };
   }
 }

@@ -294,6 +294,7 @@ export class TestBackend implements Backend {
       bootstrap: unexpected,
       meter: new WorkMeter(),
       freeze: unexpected,
+      cachedStart: unexpected,
       range() {
         backend.#note('range');
         return backend.rangeResponse;

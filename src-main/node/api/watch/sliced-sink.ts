@@ -4,6 +4,8 @@ import { responseParts, type SharedWatchResponse } from './watch-codec.ts';
 
 /** Only one large revision, such as the deletion of a folder, makes a response this long. */
 const LARGE_EVENTS = 2_000;
+/** Fewer events can be as large because of their previous values. */
+const LARGE_BYTES = 2 * 1024 * 1024;
 
 type Sink = ResponseSink<SharedWatchResponse>;
 
@@ -26,8 +28,8 @@ export class SlicedSink implements Sink {
   }
 
   write(response: SharedWatchResponse): boolean {
-    const isLarge = response.events.length >= LARGE_EVENTS || (response.fragment && this.#isFull);
-    if (!isLarge && this.#queue.length === 0) {
+    const isSliced = isLarge(response) || (response.fragment && this.#isFull);
+    if (!isSliced && this.#queue.length === 0) {
       this.#isFull = !this.#sink.write(response);
       return !this.#isFull;
     }
@@ -50,4 +52,11 @@ export class SlicedSink implements Sink {
     }
     if (!this.#isFull && !this.#pacer.isAborted) this.#onDrain();
   }
+}
+
+function isLarge({ events }: SharedWatchResponse): boolean {
+  if (events.length >= LARGE_EVENTS) return true;
+  let bytes = 0;
+  for (const { prevKv } of events) bytes += prevKv?.value.length ?? 0;
+  return bytes >= LARGE_BYTES;
 }

@@ -33,10 +33,11 @@ import { type Job, MEGABYTES, ONLINE_JOBS, type OnlineJob, renewalOf, timeOf } f
 const ALL = { key: Buffer.from('/'), rangeEnd: Buffer.from('0') };
 const TIMEOUT_MS = 300_000;
 const POLL_MS = 50;
-/** The CPU time and the renewals include this long after a job, in which both servers write it to disk. */
+/** After these jobs the servers still index or flush, so the CPU time and the renewals include `AFTERMATH_MS` more. */
+const JOBS_WITH_AFTERMATH: readonly Job[] = ['restart', 'delete', 'revoke', 'compact'];
 const AFTERMATH_MS = 1_500;
-/** Both servers reject a change of members unless those have been connected for five seconds. */
-const CONNECTED_MS = 5_000;
+/** Otherwise both servers reject a change of members until those have been connected for five seconds. */
+const NO_RECONFIG_CHECK = '--strict-reconfig-check=false';
 
 interface ProductionPlan extends Omit<Plan, 'generator'> {
   fail(line: string): void;
@@ -72,7 +73,7 @@ async function runRound(
     const [startedMs, cpuBefore] = [performance.now(), cpuSeconds()];
     await work();
     const value = (performance.now() - startedMs) / 1_000;
-    await sleep(AFTERMATH_MS);
+    if (JOBS_WITH_AFTERMATH.includes(job)) await sleep(AFTERMATH_MS);
     const cpu = cpuSeconds() - cpuBefore;
     plan.results.add(timeOf(job, megabytes), engine.name, { value, cpuUsPerOperation: cpu * 1e6 });
     plan.say(
@@ -81,7 +82,8 @@ async function runRound(
   };
   try {
     await timed('restore', async () => {
-      started = await Cluster.start(engine, 3, { snapshot });
+      const args = [...engine.args, NO_RECONFIG_CHECK];
+      started = await Cluster.start({ ...engine, args }, 3, { snapshot });
       await Promise.all(started.addresses.map(untilServing));
     });
     const cluster = started as Cluster;
@@ -91,7 +93,6 @@ async function runRound(
       cluster.launch();
       return Promise.all(members.map(untilServing));
     });
-    await sleep(CONNECTED_MS);
     for (const job of ONLINE_JOBS) {
       const work = jobsOn(cluster, await cluster.leader(), sizeOf(megabytes))[job];
       const { slowestRenewalMs, incidents } = await besideBystander(members, () =>

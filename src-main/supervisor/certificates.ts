@@ -1,4 +1,5 @@
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
@@ -38,6 +39,7 @@ const loadX509 = () => import('#certificates/certificate.ts');
 
 const FOLDER = 'tls';
 const PASSWORD_BYTES = 18;
+const SECURED_MARKER = 'secured';
 
 export function certificateFiles(clusterDir: string): CertificateFiles {
   const file = (name: string) => join(clusterDir, FOLDER, name);
@@ -145,6 +147,17 @@ export async function rootPassword(clusterDir: string): Promise<string> {
   const password = randomBytes(PASSWORD_BYTES).toString('base64url');
   await writeFileAtomic(file, `${password}\n`);
   return password;
+}
+
+/** Records that the cluster has authentication too, which stopped nodes cannot report. */
+export function markSecured(clusterDir: string): Promise<void> {
+  return writeFileAtomic(join(clusterDir, FOLDER, SECURED_MARKER), '');
+}
+
+/** Earlier releases left no marker, but usually a generated password. */
+export function wasSecured(clusterDir: string): boolean {
+  const marker = join(clusterDir, FOLDER, SECURED_MARKER);
+  return existsSync(marker) || existsSync(certificateFiles(clusterDir).password);
 }
 
 export function removeCertificates(clusterDir: string): Promise<void> {

@@ -8,7 +8,7 @@ import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { failure } from '../shared/errors.ts';
 import { disableAccess, enableAccess } from '../users/auth-switch.ts';
 import { prepareRoot, setPassword } from '../users/user-changes.ts';
-import { checkLogin, isEnabled, type Login } from '../users/users.ts';
+import { checkLogin, isEnabled, type Login, tryLogin } from '../users/users.ts';
 import type { Cluster } from './cluster.ts';
 import type { RemoteProfiles } from './connections/profiles.ts';
 
@@ -91,6 +91,16 @@ export class ClusterLogins {
       await removeStalePasswordFile(cluster, login);
       if (cluster.user === login.name) await this.#switchTo(id, login);
     });
+  }
+
+  /** Deletes the `root-password` file if the cluster rejects it, as after a reset to a snapshot with its own users. */
+  async checkPasswordFile(id: string): Promise<void> {
+    const file = certificateFiles(this.#secured(id).clusterDir).password;
+    const stored = await readFile(file, 'utf8').catch(() => null);
+    if (stored === null) return;
+    const login = { name: ROOT, password: stored.trim() };
+    const result = await tryLogin(this.#get(id).etcd, login).catch(() => 'unknown');
+    if (result === 'refused') await cleanUp(file);
   }
 
   #exclusively(id: string, action: (cluster: Cluster) => Promise<void>): Promise<void> {

@@ -3,7 +3,12 @@ import type { Logger } from '#base/logger.ts';
 import { isServed } from '#common/overview/served.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { clustersMessage } from '#messages/clusters.ts';
-import { isSecure, removeCertificates, rootPassword } from '#supervisor/certificates.ts';
+import {
+  isSecure,
+  markSecured,
+  removeCertificates,
+  rootPassword,
+} from '#supervisor/certificates.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { NodeDefinition } from '#supervisor/definition.ts';
 import { hasSecurePeers, peerUrl } from '#supervisor/layout.ts';
@@ -121,7 +126,8 @@ export class ClusterSecurity {
 
   /** Enables authentication. If it is already enabled the login stays; otherwise the app uses its root certificate. */
   async #enableAuth({ id, etcd }: Cluster, { clusterDir }: ClusterSupervisor): Promise<void> {
-    if (await isEnabled(etcd)) return;
+    await markSecured(clusterDir);
+    if (await isEnabled(etcd)) return this.#options.logins.checkPasswordFile(id);
     const password = await rootPassword(clusterDir);
     await prepareRoot(etcd, password);
     await this.#options.logins.forget(id);

@@ -1,9 +1,8 @@
-import { existsSync } from 'node:fs';
 import { errorMessage } from '#base/errors.ts';
 import { sizeOf } from '#base/fs/log-rotation.ts';
 import type { SeedFile } from '#contract/clusters/setup.ts';
 import { setupMessage } from '#messages/setup.ts';
-import { certificateFiles, isSecure } from '#supervisor/certificates.ts';
+import { isSecure, wasSecured } from '#supervisor/certificates.ts';
 import { type ClusterDefinition, portsOf } from '#supervisor/definition.ts';
 import { restoreWithEtcd } from '#supervisor/etcd-restore.ts';
 import { fittingQuota } from '#supervisor/limits.ts';
@@ -120,12 +119,12 @@ export class ClusterSetup {
   }
 }
 
-/** A cluster that cannot respond counts as secured if it has the password that securing generates. */
+/** A cluster that cannot respond counts as secured if Raftdeck has secured it. */
 async function hasTlsAndAuth(cluster: Cluster): Promise<boolean> {
   const { definition, clusterDir } = cluster.requireSupervisor();
   if (!isSecure(definition)) return false;
-  const hasPassword = existsSync(certificateFiles(clusterDir).password);
-  return isRunning(cluster) ? isEnabled(cluster.etcd).catch(() => hasPassword) : hasPassword;
+  const isMarked = wasSecured(clusterDir);
+  return isRunning(cluster) ? isEnabled(cluster.etcd).catch(() => isMarked) : isMarked;
 }
 
 function isRunning(cluster: Cluster): boolean {

@@ -10,6 +10,14 @@ export const setupMessage = defineMessages('setup', {
     en: 'a local cluster sets {flag} itself; choose its addresses with --port and --client-host',
     zh: '本地集群会自行设置 {flag}；请用 --port 和 --client-host 指定地址',
   },
+  flagListener: {
+    en: '{flag} cannot be used, because all nodes would get the same address; remove it, and use the client port for /metrics and /health',
+    zh: '不能使用 {flag}，因为所有节点会得到同一个地址；请移除它，并通过客户端端口访问 /metrics 和 /health',
+  },
+  relativePath: {
+    en: '{flag} has the relative path {path}, which a later start may not find; give the full path',
+    zh: '{flag} 使用了相对路径 {path}，以后启动时可能找不到；请提供完整路径',
+  },
   flagTls: {
     en: '{flag} cannot be used, because a local cluster generates its own certificates; enable them with --tls or "clusters secure"',
     zh: '不能使用 {flag}，因为本地集群自行生成证书；请用 --tls 或“clusters secure”启用',

@@ -5,11 +5,15 @@ export const DEFAULT_NODES = 3;
 const GIB = 1024 ** 3;
 /** etcd's default backend quota. */
 export const DEFAULT_QUOTA_BYTES = 2 * GIB;
-/** Small values take about twice their snapshot's size in our nodes, and the cluster needs as much again to work in. */
-const QUOTA_PER_SNAPSHOT_BYTE = 4;
+/** Small values take about twice their snapshot's size in our nodes. */
+const DATA_PER_SNAPSHOT_BYTE = 2;
 
-/** Returns `quotaBytes` if the data of a snapshot fits in it, and otherwise a larger quota. */
+/**
+ * Returns a quota with space for the data of a snapshot, and as much again to work in. A quota that the user has
+ * chosen stays as long as the data itself fits.
+ */
 export function fittingQuota(snapshotBytes: number, quotaBytes = DEFAULT_QUOTA_BYTES): number {
-  const neededBytes = QUOTA_PER_SNAPSHOT_BYTE * snapshotBytes;
-  return neededBytes <= quotaBytes ? quotaBytes : Math.ceil(neededBytes / GIB) * GIB;
+  const dataBytes = DATA_PER_SNAPSHOT_BYTE * snapshotBytes;
+  const neededBytes = quotaBytes === DEFAULT_QUOTA_BYTES ? 2 * dataBytes : dataBytes;
+  return neededBytes <= quotaBytes ? quotaBytes : Math.ceil((2 * dataBytes) / GIB) * GIB;
 }

@@ -25,6 +25,9 @@ it.each([
   ['peer-cert-file=a', '--tls'],
   ['data-dir=a', 'manages'],
   ['quota-backend-bytes=8G', 'number of bytes'],
+  ['listen-metrics-urls=http://127.0.0.1:2381', '/metrics'],
+  ['auth-token=jwt,priv-key=jwt.key,sign-method=ES256', 'relative path jwt.key,'],
+  ['client-crl-file=revoked.pem', 'relative path revoked.pem'],
   ['=1', 'not a flag'],
 ])('rejects %s with the reason', (flag, reason) => {
   expect(() => settingsOfFlags([flag])).toThrow(reason);
@@ -43,4 +46,17 @@ it('raises the quota only for a snapshot that needs it', () => {
     2 * GIB,
     9 * GIB,
   ]);
+});
+
+it('keeps a chosen quota as long as the data fits', () => {
+  expect([fittingQuota(6e6, 16e6), fittingQuota(15e6, 16e6)]).toEqual([16e6, GIB]);
+});
+
+it.each([
+  ['5000', 'revision'],
+  ['1h', 'periodic'],
+])('changes a retention of revisions to %s in the mode %s', (retention, mode) => {
+  const before = { ...dev, autoCompaction: { mode: 'revision' as const, retention: '1000' } };
+  const after = withSetup(before, { flags: [`auto-compaction-retention=${retention}`] });
+  expect(after.autoCompaction).toEqual({ mode, retention });
 });

@@ -1,7 +1,8 @@
 /** Applies a user's port, quota and flags to the definition of a cluster. */
+import { isAbsolute } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
-import { flagName, flagValue, normalizeFlag } from '#common/clusters/node-flags.ts';
+import { flagName, flagValue, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { type ClusterDefinition, checkDefinition, type NodeDefinition } from './definition.ts';
@@ -16,6 +17,7 @@ export interface SetupChange {
   flags?: readonly string[] | undefined;
 }
 
+type AutoCompaction = ClusterDefinition['autoCompaction'];
 type FlagSettings = Partial<Pick<ClusterDefinition, 'quotaBytes' | 'autoCompaction' | 'flags'>>;
 
 const QUOTA = 'quota-backend-bytes';
@@ -24,6 +26,7 @@ const RETENTION = 'auto-compaction-retention';
 
 /** The flags that the supervisor controls, by the message that explains it. */
 const RESERVED = [
+  ['flagListener', /^listen-(metrics|client-http)-urls$/],
   ['flagAddress', /^(listen|advertise|initial-advertise)-.*-urls$/],
   ['flagTls', /^(peer-)?((cert|key|trusted-ca)-file|auto-tls|client-cert-auth)$/],
   [
@@ -41,13 +44,16 @@ const RESERVED = [
  * Turns the flags that have a field in the definition into that field, so that the app shows the value that the nodes
  * use. Throws DefinitionInvalid.
  */
-export function settingsOfFlags(typed: readonly string[] | undefined): FlagSettings {
+export function settingsOfFlags(
+  typed: readonly string[] | undefined,
+  current: AutoCompaction = null,
+): FlagSettings {
   if (typed === undefined) return {};
   const all = typed.map(checkFlag);
   const byName = new Map(all.map((flag) => [flagName(flag), flag]));
   for (const name of [QUOTA, MODE, RETENTION]) byName.delete(name);
   const flags = byName.size === 0 ? undefined : [...byName.values()];
-  return { flags, ...quotaIn(all), ...autoCompactionIn(all) };
+  return { flags, ...quotaIn(all), ...autoCompactionIn(all, current) };
 }
 
 /** Throws DefinitionInvalid. */
@@ -56,7 +62,7 @@ export function withSetup(definition: ClusterDefinition, change: SetupChange): C
     ...definition,
     nodes: onPort(definition.nodes, change.port),
     quotaBytes: change.quotaBytes ?? definition.quotaBytes,
-    ...settingsOfFlags(change.flags),
+    ...settingsOfFlags(change.flags, definition.autoCompaction),
   });
   if (changed.engine.kind === 'database' && changed.quotaBytes !== definition.quotaBytes) {
     throw invalid(supervisorMessage('timingOnDatabase'));
@@ -86,7 +92,11 @@ function checkFlag(typed: string): string {
   if (!/^[a-z][\w.-]*$/i.test(name)) throw invalid(setupMessage('notAFlag', { flag: typed }));
   const [reason] = RESERVED.find(([, pattern]) => pattern.test(name)) ?? [];
   if (reason !== undefined) throw invalid(setupMessage(reason, { flag: `--${name}` }));
-  return flag;
+  // The nodes inherit the working directory of whichever process starts them.
+  return mapPaths(flag, (path) => {
+    if (isAbsolute(path)) return path;
+    throw invalid(setupMessage('relativePath', { flag: `--${name}`, path }));
+  });
 }
 
 function quotaIn(flags: readonly string[]): FlagSettings {
@@ -96,17 +106,21 @@ function quotaIn(flags: readonly string[]): FlagSettings {
   return { quotaBytes: Number(value) || DEFAULT_QUOTA_BYTES };
 }
 
-/** As in etcd, the default mode is periodic, where a bare number means hours, and 0 disables auto-compaction. */
-function autoCompactionIn(flags: readonly string[]): FlagSettings {
+/**
+ * As in etcd, the default mode is periodic, where a bare number means hours, and 0 disables auto-compaction. A bare
+ * number keeps the current mode.
+ */
+function autoCompactionIn(flags: readonly string[], current: AutoCompaction): FlagSettings {
   const [given, retention] = [flagValue(flags, MODE), flagValue(flags, RETENTION)];
   if (given === undefined && retention === undefined) return {};
   if (!retention) throw invalid(setupMessage('modeAlone'));
-  const mode = given ?? 'periodic';
+  const isNumber = /^\d+$/.test(retention);
+  const mode = given ?? (isNumber ? current?.mode : undefined) ?? 'periodic';
   if (mode !== 'periodic' && mode !== 'revision') {
     throw invalid(setupMessage('badMode', { value: mode }));
   }
   if (retention === '0') return { autoCompaction: null };
-  const isHours = mode === 'periodic' && /^\d+$/.test(retention);
+  const isHours = mode === 'periodic' && isNumber;
   return { autoCompaction: { mode, retention: isHours ? `${retention}h` : retention } };
 }
 

@@ -1,7 +1,8 @@
 /** The options that the commands share, and the settings and the reset of a saved cluster. */
 
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -42,7 +43,7 @@ it(
   'runs the recipes of the manual, and resets the data under a connected client',
   inFull,
   async () => {
-    const { dir, port, ok } = await workspace();
+    const { dir, port, ok, fails } = await workspace();
     const recipe = (title: string) =>
       readExample('docs/local-clusters.md', title).map(({ command }) =>
         command.replace('2379', `${port}`),
@@ -52,14 +53,15 @@ it(
       'Replace the etcd of a Compose file',
     );
     await ok(create);
-    await ok(set);
+    expect((await ok(set)).stdout).toContain('1h (periodic)');
+    await fails(create, 'clusters reset shop --seed keys.yaml');
     const client = new TestClient(url(port));
     onTestFinished(() => client.close());
     const put = (_: unknown, i: number) => ({
       request: { $case: 'requestPut' as const, value: { key: Buffer.from(`/${i}`) } },
     });
     await client.txn({ success: Array.from({ length: 200 }, put) });
-    await ok(reset);
+    expect((await ok(reset)).stderr).toContain('Restart the clients that watch');
     const keys = await until('the client has reconnected', () =>
       client.local('/').catch(() => undefined),
     );
@@ -165,6 +167,16 @@ it(
   },
 );
 
+it("starts in another folder than that of a flag's relative path", inFull, async () => {
+  const { dir, ok } = await workspace();
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  await writeFile(join(dir, 'jwt.key'), privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  const flag = 'auth-token=jwt,priv-key=jwt.key,sign-method=ES256';
+  await ok(`clusters create shop --nodes 1 --no-start --node-flag ${flag}`);
+  const start = raftdeck(['clusters', 'start', 'shop', '--data-dir', join(dir, 'data')]);
+  expect(await start.exit).toMatchObject({ code: 0 });
+});
+
 it('lets two clusters take turns on a port', inFull, async () => {
   const { port, ok, fails, mode } = await workspace();
   await ok(`clusters create shop --port ${port} --seed keys.json`);
@@ -189,6 +201,19 @@ it(
     expect(await readFile(join(folder, 'tls', 'ca.pem'))).toEqual(ca);
     await ok(`keys get /mode --user root --password=${password}`);
     await fails('keys get /mode --user root:wrong', 'password');
+
+    // Changing root's password in the app deletes this file.
+    await rm(join(folder, 'tls', 'root-password'));
+    await ok('clusters snapshot shop earlier.db');
+    await ok('clusters stop shop');
+    await ok('clusters reset shop --seed keys.json --yes');
+    await ok('clusters start shop');
+    await fails('keys get /mode --user root:wrong', 'password');
+
+    // The snapshot has the earlier password, so the newly generated one is wrong.
+    expect(await readdir(join(folder, 'tls'))).toContain('root-password');
+    await ok('clusters reset shop --seed earlier.db --yes');
+    expect(await readdir(join(folder, 'tls'))).not.toContain('root-password');
   },
 );
 
@@ -234,6 +259,7 @@ it('reports the options, flags and variables that cannot apply', async () => {
   await fails('clusters restore a.db shop --seed keys.json', 'the snapshot is the seed');
   const { stderr } = await ok('clusters create shop --no-start --node-flag enable-pprof', {
     ETCD_MAX_TXN_OPS: '9',
+    ETCD_HOST: 'localhost',
   });
   expect(stderr).toContain('ignore ETCD_MAX_TXN_OPS');
   expect(stderr).toContain('--enable-pprof has no effect');

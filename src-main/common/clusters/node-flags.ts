@@ -13,3 +13,10 @@ export function flagName(flag: string): string {
 export function flagValue(flags: readonly string[], name: string): string | undefined {
   return flags.findLast((flag) => flagName(flag) === name)?.replace(/^[^=]*=?/, '');
 }
+
+/** Replaces each path in the value of a normalized flag. */
+export function mapPaths(flag: string, change: (path: string) => string): string {
+  const paths =
+    flagName(flag) === 'auth-token' ? /(?<=,(?:priv|pub)-key=)[^,]+/g : /(?<=^[\w-]+-file=).+/s;
+  return flag.replace(paths, (path) => change(path));
+}

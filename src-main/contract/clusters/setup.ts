@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '../keys/file-formats.ts';
+import type { AutoCompaction } from '../storage/auto-compaction.ts';
 
 /** A snapshot, or any file of keys that can be imported. */
 export const seedFile = z.strictObject({
@@ -18,6 +19,7 @@ export interface LocalSetup {
   /** The client port of the first node. */
   port: number;
   quotaBytes: number;
+  autoCompaction: AutoCompaction | null;
   flags: string[];
   /** The file that the cluster was created or restored from. */
   seed?: SeedFile | undefined;

@@ -100,7 +100,7 @@ export class LocalClusters {
     const supervisor = await this.#supervise(definition, registry.isShared ? 'observe' : 'adopt');
     const traits = (): ClusterTraits => {
       const { name, engine, throwAway = false, securing, clientHost } = supervisor.definition;
-      const { nodes, quotaBytes, flags = [], seed, token } = supervisor.definition;
+      const { nodes, quotaBytes, autoCompaction, flags = [], seed, token } = supervisor.definition;
       const certificates = localCertificates(supervisor);
       const databaseUrl = engine.kind === 'database' ? engine.url : undefined;
       return {
@@ -113,7 +113,7 @@ export class LocalClusters {
         clientHost,
         // A summary appears in the diagnostics, which must not contain the token.
         dataId: createHash('sha256').update(token).digest('hex').slice(0, 16),
-        setup: { port: nodes[0]?.clientPort ?? 0, quotaBytes, flags, seed },
+        setup: { port: nodes[0]?.clientPort ?? 0, quotaBytes, autoCompaction, flags, seed },
         ...clientSettingsFor(certificates, profiles.localSettings(id).user?.name),
         ...preferences.of(id),
         storageId: this.#context.storageIds.of(id),

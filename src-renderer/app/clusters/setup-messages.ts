@@ -24,7 +24,7 @@ const en = {
   path: 'Snapshot or file of keys',
   pathHint: 'Enter the full path on the machine that runs Raftdeck.',
   watchers:
-    'Clients reconnect automatically. Restart those that watch keys, because the revision goes back.',
+    'Clients reconnect automatically. Restart those that watch keys, because a reset lowers the revision.',
   resetDo: 'Reset',
   resetting: 'Resetting…',
 };

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CodedError } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
-import { flagName, normalizeFlag } from '#common/clusters/node-flags.ts';
+import { flagName, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
 import type { TimingPreset } from '#contract/clusters/local.ts';
 import type { SeedFile } from '#contract/clusters/setup.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
@@ -38,8 +38,9 @@ export interface ClusterFlags extends ChangeableFlags, SeedFlags {
   clientHost?: string;
 }
 
-/** These variables are not flags of etcd. */
-const OTHER_VARIABLES = /^ETCD_((ADVERTISED_)?ENDPOINTS?|UNSUPPORTED_ARCH|VER(SION)?)$/;
+/** These variables are not flags of etcd. Most are usual settings of its clients. */
+const OTHER_VARIABLES =
+  /^ETCD_((ADVERTISED_)?ENDPOINTS?|HOSTS?|PORT|URLS?|ADDR(ESS)?|PREFIX|USER(NAME)?|PASSWORD|UNSUPPORTED_ARCH|VER(SION)?)$/;
 
 export function changeableOptions(): Option[] {
   return [
@@ -133,6 +134,11 @@ export function nodeFlagsOf(options: ChangeableFlags): string[] {
   };
   const given = Object.entries(values).filter(([, value]) => value !== undefined);
   return [...(options.nodeFlag ?? []), ...given.map(([name, value]) => `--${name}=${value}`)];
+}
+
+/** Returns the same flags with absolute paths, for a cluster that may later start in another folder. */
+export function savedFlagsOf(options: ChangeableFlags): string[] {
+  return nodeFlagsOf(options).map((flag) => mapPaths(flag, (path) => resolve(expandHome(path))));
 }
 
 /** Throws UsageError. */

@@ -161,6 +161,26 @@ export async function waitForStart(
   throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
 }
 
+/**
+ * Like `waitForStart`, but also waits for a pending change of TLS and authentication. A start resumes that in the
+ * background, where the exit of this process would abort it.
+ */
+export async function waitForSecurity(
+  client: ContractClient,
+  clusterId: string,
+  name: string,
+): Promise<ClusterOverview> {
+  const isComplete = ({ cluster }: ClusterOverview) => cluster.securing === undefined;
+  const started = await waitForStart(client, clusterId, name);
+  if (isComplete(started)) return started;
+  if (isComplete(await overviewWhere(client, clusterId, LEADER_WAIT_MS, isComplete))) {
+    return waitForStart(client, clusterId, name);
+  }
+  const message = `${name} is running, but the change of its TLS and authentication is not complete`;
+  const hint = 'run this command again to resume the change';
+  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+}
+
 function statusHint(client: ContractClient, name: string): string {
   return `${suggest(['clusters', 'status', name], dataDirFlag(client))} shows its nodes`;
 }

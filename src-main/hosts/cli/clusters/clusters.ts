@@ -19,8 +19,8 @@ import { warnIfExposed } from './client-host.ts';
 import {
   type ClusterFlags,
   engineOf,
-  nodeFlagsOf,
   noteIgnoredVariables,
+  savedFlagsOf,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
@@ -34,6 +34,7 @@ import {
   sharedNameWarning,
   statusJson,
   statusTable,
+  waitForSecurity,
   waitForStart,
 } from './cluster-state.ts';
 import { isUnused } from './unused-folder.ts';
@@ -146,7 +147,7 @@ export function startCluster(
     const { clientHost: host, otherPorts } = options;
     if (host !== undefined) await client.call('clusters.setClientHost', { clusterId, host });
     await client.call('clusters.start', { clusterId, otherPorts });
-    const overview = await waitForStart(client, clusterId, cluster);
+    const overview = await waitForSecurity(client, clusterId, cluster);
     warnIfExposed(overview.cluster, output);
     return overview;
   });
@@ -194,13 +195,23 @@ export async function createCluster(
         restoreFrom === undefined ? input : { ...input, checkedOnly: true },
       )
       .catch((error: unknown) => {
+        if (
+          error instanceof CodedError &&
+          error.code === 'PortInUse' &&
+          existing?.kind === 'local'
+        ) {
+          output.err(earlierClusterNote(`there is already a cluster ${name}`, name, options));
+        }
         const hasNoChecksum = error instanceof CodedError && error.code === 'Conflict';
         if (restoreFrom === undefined || !hasNoChecksum) throw error;
         output.err(`Warning: ${error.message}.\n`);
         return client.call('clusters.createLocal', input);
       });
     warnOfIgnoredFlags(ignoredFlags, output);
-    if (existing !== undefined) output.err(secondClusterNote(name, id, options));
+    if (existing !== undefined) {
+      const fact = `this is a new cluster, with the id ${id}. ${name} still selects the earlier one`;
+      output.err(earlierClusterNote(fact, name, options));
+    }
     const made = await (start ? waitForStart(client, id, id) : overviewOf(client, id));
     if (start && (restoreFrom ?? input.seed) !== undefined)
       await warnAboutLogin(client, id, output);
@@ -222,7 +233,7 @@ async function creationInput(
       'use --port for another client port',
     );
   }
-  const [flags, seed, engine] = [nodeFlagsOf(options), seedOf(options), await engineOf(options)];
+  const [flags, seed, engine] = [savedFlagsOf(options), seedOf(options), await engineOf(options)];
   return {
     name,
     nodes: nodes as CallInput<'clusters.createLocal'>['nodes'],
@@ -241,11 +252,11 @@ async function creationInput(
   };
 }
 
-function secondClusterNote(name: string, id: string, options: CreateOptions): string {
+function earlierClusterNote(fact: string, name: string, options: CreateOptions): string {
   const command = (...args: string[]) => suggest(['clusters', ...args], dataDirFlag(options));
   const file = options.restoreFrom ?? options.seed;
   return [
-    `Note: this is a new cluster, with the id ${id}. ${name} still selects the earlier one.`,
+    `Note: ${fact}.`,
     `hint: to start that one, run: ${command('start', name)}`,
     `hint: to replace its data, run: ${command('reset', name, ...(file ? ['--seed', file] : []))}`,
     '',

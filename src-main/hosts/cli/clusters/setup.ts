@@ -7,15 +7,19 @@ import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { isOnTerminal, requireConsent } from '../prompt.ts';
+import { warnIfExposed } from './client-host.ts';
 import {
   type ChangeableFlags,
-  nodeFlagsOf,
   type SeedFlags,
+  savedFlagsOf,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
 import { findLocal, overviewOf, runningEndpoints, waitForStart } from './cluster-state.ts';
 import { type CommonOptions, printStatus, warnAboutLogin } from './clusters.ts';
+
+const RESTART_WATCHERS =
+  'Restart the clients that watch keys, because a reset lowers the revision.';
 
 export interface SetOptions extends CommonOptions, ChangeableFlags {
   removeFlag?: string[];
@@ -30,7 +34,7 @@ export async function setCluster(
   const { port, removeFlag = [] } = options;
   if (port === 0)
     throw new UsageError('--port cannot be 0', 'give the port that clients should use');
-  const added = nodeFlagsOf(options);
+  const added = savedFlagsOf(options);
   const changesFlags = added.length + removeFlag.length > 0;
   const { id, endpoints, setup } = await withDataFolder(options, async (client) => {
     const cluster = await findLocal(client, wanted);
@@ -41,9 +45,11 @@ export async function setCluster(
     await afterRestart(client, cluster.id, wanted);
     return changed;
   });
+  const compaction = setup?.autoCompaction;
   const lines = [
     `Endpoints: ${endpoints.join()}`,
     `Quota:     ${setup?.quotaBytes} bytes`,
+    `Retention: ${compaction ? `${compaction.retention} (${compaction.mode})` : 'all history'}`,
     `Flags:     ${setup?.flags.join(' ') || 'none'}`,
     `Seed:      ${setup?.seed?.path ?? 'none'}`,
   ];
@@ -81,11 +87,7 @@ export async function resetCluster(
   const effect = `${id} deletes its keys, history, leases and users, and ${result}`;
   if (!options.yes && !isOnTerminal())
     throw new UsageError(`resetting ${effect}`, 'add --yes to confirm');
-  await requireConsent(
-    `Resetting ${effect}.\nThe revision goes back, so restart the clients that watch keys.\n`,
-    options,
-    output,
-  );
+  await requireConsent(`Resetting ${effect}.\n${RESTART_WATCHERS}\n`, options, output);
   const overview = await withDataFolder(options, async (client) => {
     await client.call('clusters.reset', { clusterId: id, from });
     const after = await afterRestart(client, id, wanted);
@@ -93,6 +95,9 @@ export async function resetCluster(
       await warnAboutLogin(client, id, output);
     return after;
   });
+  if (options.yes) output.err(`${RESTART_WATCHERS}\n`);
+  // The users that protected an open cluster have been deleted.
+  warnIfExposed(overview.cluster, output);
   printStatus(overview, options, output);
   return EXIT_OK;
 }

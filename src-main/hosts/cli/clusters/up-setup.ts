@@ -12,14 +12,14 @@ import type { Output } from '../output/output.ts';
 import {
   type ClusterFlags,
   engineOf,
-  nodeFlagsOf,
+  savedFlagsOf,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
 
 /** Checks the options, and returns the settings that cannot change later. Throws EngineUnusable, DefinitionInvalid. */
 export async function fixedSettings(options: ClusterFlags): Promise<StandaloneSettings> {
-  settingsOfFlags(nodeFlagsOf(options));
+  settingsOfFlags(savedFlagsOf(options));
   const settings: StandaloneSettings = {};
   const engine = await engineOf(options);
   if (engine?.kind === 'database') settings.engine = { ...engine, url: databaseOf(engine.url).url };
@@ -42,7 +42,7 @@ export async function prepareNew(
   const seed = seedOf(options);
   if (seed === undefined) return definition;
   const { initialData } = await import('#services/clusters/new-cluster.ts');
-  const chosen = { ...settingsOfFlags(nodeFlagsOf(options)), engine: definition.engine };
+  const chosen = { ...settingsOfFlags(savedFlagsOf(options)), engine: definition.engine };
   return { ...definition, ...(await initialData(site, { seed }, chosen)) };
 }
 
@@ -83,7 +83,7 @@ async function withOptions(
   options: ClusterFlags,
   output: Output,
 ): Promise<ClusterDefinition> {
-  const flags = nodeFlagsOf({ nodeFlag: definition.flags ?? [], ...options });
+  const flags = savedFlagsOf({ nodeFlag: definition.flags ?? [], ...options });
   const changed = withSetup(definition, { port: options.port || undefined, flags });
   if (hasSameSetup(definition, changed)) return definition;
   warnOfIgnoredFlags(await tryFlags(site, changed), output);

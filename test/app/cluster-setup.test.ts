@@ -205,10 +205,12 @@ it(
     // Changing root's password in the app deletes this file.
     await rm(join(folder, 'tls', 'root-password'));
     await ok('clusters snapshot shop earlier.db');
-    await ok('clusters stop shop');
-    await ok('clusters reset shop --seed keys.json --yes');
-    await ok('clusters start shop');
-    await fails('keys get /mode --user root:wrong', 'password');
+    for (const start of ['clusters start shop', 'nodes start shop n1']) {
+      await ok('clusters stop shop');
+      await ok('clusters reset shop --seed keys.json --yes');
+      await ok(start);
+      await fails('keys get /mode --user root:wrong', 'password');
+    }
 
     // The snapshot has the earlier password, so the newly generated one is wrong.
     expect(await readdir(join(folder, 'tls'))).toContain('root-password');

@@ -174,6 +174,14 @@ export class LocalClusters {
     void this.runTask(() => this.#security.resume(id)).catch(() => {});
   }
 
+  /** Also completes a pending securing, or a cluster that was reset while stopped would run without authentication. */
+  async runNode(id: string, node: string, action: 'startNode' | 'restartNode'): Promise<void> {
+    const supervisor = this.#supervisor(id);
+    await supervisor[action](node);
+    if (supervisor.definition.securing === 'on')
+      await this.runTask(() => this.#security.resume(id));
+  }
+
   /** Stopping a temporary cluster deletes it with its data. */
   async stop(id: string): Promise<Withdrawal> {
     if (this.#supervisor(id).definition.throwAway !== true) return this.#stopNodes(id);

@@ -66,6 +66,10 @@ export const setupMessage = defineMessages('setup', {
     en: 'Stop {id} first, or choose another port.',
     zh: '请先停止 {id}，或选择其他端口。',
   },
+  portTooHigh: {
+    en: 'the other nodes need the ports that follow; choose a port up to {port}',
+    zh: '其他节点需要使用后续端口；请选择不大于 {port} 的端口',
+  },
   ownPeerPort: {
     en: 'the nodes of this cluster use port {port} for each other; choose another port',
     zh: '此集群的节点之间使用端口 {port} 通信；请选择其他端口',

@@ -60,7 +60,8 @@ export const TIMINGS: Readonly<Record<TimingPreset, Timing>> = {
   paper: { heartbeatMs: 30, electionMs: 150 },
 };
 
-const port = z.number().int().min(1).max(65_535);
+export const MAX_PORT = 65_535;
+const port = z.number().int().min(1).max(MAX_PORT);
 
 const nodeSchema = z.strictObject({
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/),

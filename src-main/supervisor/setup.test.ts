@@ -38,6 +38,7 @@ it('changes only the client ports', () => {
   expect(nodes.map(({ clientPort }) => clientPort)).toEqual([2379, 2381, 2383]);
   expect(nodes.map(({ peerPort }) => peerPort)).toEqual([24_791, 24_793, 24_795]);
   expect(() => withSetup(dev, { port: 24_789 })).toThrow('24791');
+  expect(() => withSetup(dev, { port: 65_532 })).toThrow('up to 65531');
 });
 
 it('raises the quota only for a snapshot that needs it', () => {

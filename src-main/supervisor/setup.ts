@@ -5,7 +5,12 @@ import type { Text } from '#base/message.ts';
 import { flagName, flagValue, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
-import { type ClusterDefinition, checkDefinition, type NodeDefinition } from './definition.ts';
+import {
+  type ClusterDefinition,
+  checkDefinition,
+  MAX_PORT,
+  type NodeDefinition,
+} from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { DEFAULT_QUOTA_BYTES } from './limits.ts';
 
@@ -80,6 +85,8 @@ export function hasSameSetup(a: ClusterDefinition, b: ClusterDefinition): boolea
 /** The peer ports stay, because they are part of the members' data. */
 function onPort(nodes: NodeDefinition[], port: number | undefined): NodeDefinition[] {
   if (port === undefined || port === nodes[0]?.clientPort) return nodes;
+  const highest = MAX_PORT - 2 * (nodes.length - 1);
+  if (port > highest) throw invalid(setupMessage('portTooHigh', { port: String(highest) }));
   const moved = nodes.map((node, i) => ({ ...node, clientPort: port + 2 * i }));
   const clash = moved.find(({ clientPort }) => nodes.some((node) => node.peerPort === clientPort));
   if (clash !== undefined) throw invalid(setupMessage('ownPeerPort', { port: clash.clientPort }));

@@ -158,6 +158,11 @@ export class LocalReads implements StateReads {
     );
   }
 
+  /** Runs a long read whose caller checks the permissions itself. */
+  onView<T>(steps: LongRead<T>['steps']): Promise<T> {
+    return this.#inSlices({}, { ranges: [], begin() {}, steps });
+  }
+
   compacted(revision: number): Promise<void> {
     return this.#node.state.compactionFinished(revision);
   }

@@ -172,3 +172,25 @@ it('/stats/leader reports follower latencies on the leader, and 403 on other mem
     counts: { fail: 0, success: 3 },
   });
 });
+
+it.each(['recursive=true', 'sorted=true'])(
+  'lists one revision of a large directory with %s, and serves writes meanwhile',
+  async (query) => {
+    const paths = Array.from({ length: 6_000 }, (_, i) => `/[big]/${10_000 + i}`);
+    for (const path of paths) backend.machine.put(`/v2/keys${path}`, '');
+    const ticks: number[] = [];
+    const write = () => {
+      const revision = backend.state.revision + 1;
+      backend.machine.put(`/v2/keys${paths.at(-1)}`, String(revision));
+      ticks.push(revision);
+      writer = setImmediate(write);
+    };
+    let writer = setImmediate(write);
+    const response = await ask(`keys/[big]?${query}`).finally(() => clearImmediate(writer));
+    const index = response.headers.get('x-etcd-index');
+    const { node } = (await response.json()) as { node: { nodes: { key: string }[] } };
+    expect(node.nodes.map(({ key }) => key)).toEqual(paths);
+    expect(node.nodes.at(-1)).toMatchObject({ value: index });
+    expect(ticks.filter((revision) => revision > Number(index)).length).toBeGreaterThan(200);
+  },
+);

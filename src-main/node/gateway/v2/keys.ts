@@ -4,7 +4,7 @@ import { readBody } from '../body.ts';
 import type { CurrentPrincipal, V2Access } from './access.ts';
 import type { V2History, Waiter } from './history.ts';
 import { listWait, noteChange } from './records.ts';
-import { allows, reply } from './reply.ts';
+import { allows, reply, replyWithListing } from './reply.ts';
 import { Fields, nodePath, parseRequest, type V2Read } from './request.ts';
 import type { V2Backend, V2Store } from './store.ts';
 
@@ -60,6 +60,7 @@ export class V2Keys {
     else noteChange(backend, response, { event, index });
     this.#setIndexHeaders(response, index);
     const { action, node, prevNode } = event;
+    if (action === 'get' && node.nodes !== undefined) return replyWithListing(response, node);
     const isNew = action === 'create' || (action === 'set' && prevNode === undefined);
     const body =
       isBrief && change !== undefined && 'value' in change

@@ -3,16 +3,18 @@ import type { TxnResponse } from '#proto/etcd/rpc.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { Backend } from '../../api/backend.ts';
 import { checkTxnSize } from '../../api/checks.ts';
+import type { LocalReads } from '../../api/local-reads.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { type Plan, planChange } from './change.ts';
 import { V2Error } from './errors.ts';
 import { replacedFile, type V2Event } from './layout.ts';
 import type { V2Change, V2Read } from './request.ts';
-import { readNode } from './tree.ts';
+import { largeNodeSteps, nodeSteps } from './tree.ts';
 
 /** A node with local state, which is needed because planning a change reads several keys synchronously. */
 export interface V2Backend extends Backend {
   readonly state: StateMachine;
+  readonly reads: LocalReads;
 }
 
 /** Returns the last Unix time at which expiry was paused: now during a pause, or -Infinity if never. */
@@ -71,11 +73,16 @@ export class V2Store {
 
   read({ path, quorum, recursive, sorted }: V2Read): Promise<V2Result> {
     return this.#counted('gets', async () => {
-      const { state } = this.#backend;
+      const { state, reads } = this.#backend;
       if (quorum) await this.#backend.linearizableRead();
-      const times = { pausedAtMs: this.pausedAtMs(), nowMs: Date.now() };
-      const node = readNode(state, path, { recursive, sorted, ...times });
-      return { event: { action: 'get', node }, index: state.revision };
+      const listing = { recursive, sorted, pausedAtMs: this.pausedAtMs(), nowMs: Date.now() };
+      const short = state.meter.ifShort(() => state.meter.run(nodeSteps(state, path, listing)));
+      if (short !== undefined)
+        return { event: { action: 'get', node: short }, index: state.revision };
+      return reads.onView(function* (view) {
+        const node = yield* largeNodeSteps(view, path, listing);
+        return { event: { action: 'get', node }, index: view.head };
+      });
     });
   }
 

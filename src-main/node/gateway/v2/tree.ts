@@ -2,6 +2,11 @@ import { prefixEnd, successor } from '#base/bytes.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { RangeRequest } from '#proto/etcd/rpc.ts';
 import type { StateMachine } from '../../apply/types.ts';
+import type { KeySource } from '../../mvcc/key-source.ts';
+import type { Steps } from '../../mvcc/pacer.ts';
+import { rangeSteps } from '../../mvcc/range.ts';
+import { sortSteps } from '../../mvcc/sort-steps.ts';
+import { WorkMeter } from '../../mvcc/work-meter.ts';
 import { V2Error } from './errors.ts';
 import {
   aboutKey,
@@ -59,13 +64,27 @@ export interface Listing {
   pausedAtMs: number;
 }
 
-/** Returns the node for a GET. Throws V2Error. */
-export function readNode(state: KeyReader, path: string, listing: Listing): V2Node {
+/** Returns the node for a GET. `keys` are all keys below the path, if they have been read already. Throws V2Error. */
+export function* nodeSteps(
+  state: KeyReader,
+  path: string,
+  listing: Listing,
+  keys?: readonly KeyValue[],
+): Steps<V2Node> {
   const file = path === ROOT_DIR ? undefined : readKey(state, fileKey(path));
   if (file !== undefined) return new Lister(state, listing).node(path, file, false);
-  const dir = readDir(state, path);
+  const dir = keys === undefined ? readDir(state, path) : keys[0];
   if (dir === undefined && path !== ROOT_DIR) throw absence(state, path);
-  return new Lister(state, listing).directory(path, dir);
+  return yield* new Lister(state, listing).directory(path, dir, keys);
+}
+
+/** Like `nodeSteps`, for a directory that is too large for one event-loop tick. */
+export function* largeNodeSteps(view: KeySource, path: string, listing: Listing): Steps<V2Node> {
+  const { key, end } = rangeUnder(dirKey(path));
+  const { kvs } = yield* rangeSteps(view, RangeRequest.fromPartial({ key, rangeEnd: end }));
+  const meter = new WorkMeter();
+  const range = (request: RangeRequest) => meter.run(rangeSteps(view, request));
+  return yield* nodeSteps({ range, revision: view.head }, path, listing, kvs);
 }
 
 /** Builds the tree below a directory from its keys, which arrive in byte order. */
@@ -85,11 +104,19 @@ class Lister {
     return nodeOf(path, dir, kv, afterPause(aboutOf(about), pausedAtMs), nowMs);
   }
 
-  directory(path: string, kv: KeyValue | undefined): V2Node {
+  *directory(
+    path: string,
+    kv: KeyValue | undefined,
+    keys: Iterable<KeyValue> = this.#keys(path),
+  ): Steps<V2Node> {
     const top = this.node(path, kv, true);
     this.#dirs.set(path, top);
-    for (const child of this.#keys(path)) this.#add(path, child);
-    if (this.#listing.sorted) for (const dir of this.#dirs.values()) dir.nodes?.sort(byKey);
+    for (const child of keys) {
+      this.#add(path, child);
+      yield child.value.length;
+    }
+    if (!this.#listing.sorted) return top;
+    for (const { nodes = [] } of this.#dirs.values()) yield* sortSteps(nodes, byKey);
     return top;
   }
 

@@ -24,7 +24,9 @@ export interface HistorySource extends RangeSource {
   lists: ListCache;
 }
 
-interface ChangeQuery extends RevisionSpan, Pick<ReplayPlan, 'policy' | 'accepts' | 'meter'> {
+interface ChangeQuery
+  extends RevisionSpan,
+    Pick<ReplayPlan, 'policy' | 'accepts' | 'meter' | 'receivesPuts'> {
   filter: HistoryFilter;
   ranges: KeyRanges;
 }

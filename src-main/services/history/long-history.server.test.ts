@@ -41,5 +41,18 @@ describe.skipIf(!hasEtcd)('a long history', inFull, () => {
     for (const busy of ['', '/'])
       await expect(readOld(busy)).rejects.toMatchObject({ code: 'Expensive' });
     expect(await listDeleted('')).toEqual([expect.arrayContaining(['/config/old']), false]);
+
+    // A requested replay of old deletions ends at the next put, instead of catching up with all newer revisions.
+    const countSentEvents = async () => {
+      const metrics = await (await fetch(`${scene.etcd.at(0).clientUrl}/metrics`)).text();
+      return Number(/^etcd_debugging_mvcc_events_total (.*)/m.exec(metrics)?.[1]);
+    };
+    const before = await countSentEvents();
+    const filter = below('', { onlyDeletions: true });
+    const step = { clusterId, filter, ifExpensive: 'once', refusesLong: true, upTo: 50 } as const;
+    const { entries } = await client.call('history.page', step);
+    expect(entries.map(({ revision }) => revision)).toEqual([5, 4]);
+    await expect.poll(countSentEvents).toBeGreaterThan(before + 50);
+    expect(await countSentEvents()).toBeLessThan(before + ANY_RANGE_REVISIONS / 2);
   });
 });

@@ -34,6 +34,8 @@ interface Window extends CheapReplay {
   limit: number;
   /** The window was shortened, or is empty, because the revisions before it may be expensive. */
   isCut: boolean;
+  /** Set for an old window of a requested replay, which would otherwise repeat all newer revisions to find deletions. */
+  receivesPuts?: boolean | undefined;
 }
 
 /** Returns the window with this index, which ends where the page starts so far. Null if the page has no further window. */
@@ -51,7 +53,9 @@ export async function nextWindow(
   const oldest = Math.max(query.after, page.compactedAt, EMPTY_REVISION);
   const after = Math.max(upTo - (WINDOWS[index] ?? 0), oldest);
   if (after >= upTo || page.entries.length >= limit) return null;
-  if (!policy.refuses) return { after, limit, isCut: false };
+  const recent = newest - RECENT_REVISIONS;
+  const receivesPuts = refusesLong && upTo <= recent;
+  if (!policy.refuses) return { after, limit, isCut: false, receivesPuts };
 
   const findCheapStart = () => growth.findCheapStart(etcd, signal);
   const wanted: WantedReplay = {
@@ -62,7 +66,6 @@ export async function nextWindow(
     onlyDeletions: filter.onlyDeletions,
     findCheapStart,
   };
-  const recent = newest - RECENT_REVISIONS;
   const reachesOld = refusesLong && after < recent && (await loadsAllHistory(etcd));
   if (reachesOld && page.upTo <= recent) {
     const cheap = await planCheapReplay(etcd, { ...wanted, after: oldest }, { signal });

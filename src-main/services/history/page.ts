@@ -76,11 +76,20 @@ async function readWindows(
     if (page.entries.length > 0 && clock.nowMs() > endsAtMs) return page;
     const window = await nextWindow(source, query, page, index, signal);
     if (window === null) return page;
-    const { after, meter, limit, isCut } = window;
+    const { after, meter, limit, isCut, receivesPuts } = window;
     if (after === page.after) break;
     const found = new WindowSearch(changeFilter, limit - page.entries.length);
     const accepts = ['quiet', 'compacted', ...(meter ? (['late'] as const) : [])] as const;
-    const replayed = { filter, ranges, after, upTo: page.after, policy, meter, accepts };
+    const replayed = {
+      filter,
+      ranges,
+      after,
+      upTo: page.after,
+      policy,
+      meter,
+      accepts,
+      receivesPuts,
+    };
     const end = await replayChanges(source, replayed, found, signal);
     if (end.kind === 'late') break;
     // A window that a compaction has shortened is read again.

@@ -41,6 +41,11 @@ export interface ReplayPlan {
   only?: 'delete' | undefined;
   /** Ends the replay of a range that proves busy. It must see the puts too, so the server does not apply `only`. */
   meter?: ReplayMeter | undefined;
+  /**
+   * Applies `only` here too. The next put then proves that `last` was reached, whereas a filtered watch must catch up with
+   * the current revision first.
+   */
+  receivesPuts?: boolean | undefined;
   /** The incomplete ends that are returned instead of thrown. */
   accepts?: readonly Exclude<ReplayEnd['kind'], 'done'>[];
   policy: ReplayPolicy | undefined;
@@ -156,9 +161,14 @@ class Replay {
     }
   }
 
+  get #filtersHere(): boolean {
+    const { only, meter, receivesPuts = false } = this.#plan;
+    return only !== undefined && (receivesPuts || meter !== undefined);
+  }
+
   #watchOptions(): WatchOptions {
-    const { range, from: startRevision, last, meter, policy, pace } = this.#plan;
-    const only = meter ? undefined : this.#plan.only;
+    const { range, from: startRevision, last, policy, pace } = this.#plan;
+    const only = this.#filtersHere ? undefined : this.#plan.only;
     const { key, rangeEnd = Buffer.alloc(0) } = range;
     const check = async (from: number, reported: number): Promise<number> => {
       await this.#failIfExpensive(from, reported);
@@ -182,14 +192,14 @@ class Replay {
   }
 
   #onEvents(events: readonly Event[]): void {
-    const { last, only, meter, onEvent, pace, clock } = this.#plan;
+    const { last, meter, onEvent, pace, clock } = this.#plan;
     this.#failures = { cut: 0, unserved: 0 };
     if (pace) this.#elapsedMs = 0;
     for (const { kv, type } of events) {
       if (kv === undefined || kv.modRevision > last) continue;
       const isDeletion = type === Event_EventType.DELETE;
       meter?.add(kv);
-      if (isDeletion || !(meter && only)) onEvent(kv, isDeletion);
+      if (isDeletion || !this.#filtersHere) onEvent(kv, isDeletion);
     }
     const pauseMs = pace?.(this.position) ?? 0;
     if (pauseMs > 0) {

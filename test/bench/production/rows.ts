@@ -14,8 +14,9 @@ export const ONLINE_JOBS = [
   'revoke',
   'compact',
 ] as const;
+export const JOBS = [...OFFLINE_JOBS, ...ONLINE_JOBS] as const;
 export type OnlineJob = (typeof ONLINE_JOBS)[number];
-export type Job = OnlineJob | (typeof OFFLINE_JOBS)[number];
+export type Job = (typeof JOBS)[number];
 
 export function timeOf(job: Job, megabytes: number): Measurement {
   return { id: `${job}-${megabytes}mb`, title: `${job}, ${megabytes} MB`, unit: 's' };
@@ -28,7 +29,7 @@ export function renewalOf(job: Job, megabytes: number): Measurement {
 
 export function tabulateProduction(results: Results): PageTable {
   const rows = MEGABYTES.flatMap((megabytes) =>
-    [...OFFLINE_JOBS, ...ONLINE_JOBS].map((job, i) => {
+    JOBS.map((job, i) => {
       const { id, title } = timeOf(job, megabytes);
       const times = new Cells(results, id);
       const renewals = new Cells(results, renewalOf(job, megabytes).id);

@@ -5,6 +5,7 @@ import { developmentRows, developmentTable } from '../development.ts';
 import { IDLE_ROWS } from '../idle.ts';
 import { FIGURE_NAMES, measurementOf, QUESTIONS, tabulateIncident } from '../incident/rows.ts';
 import { BASELINE, LARGE_JOBS, memoryOf, tabulateLarge } from '../large/jobs.ts';
+import { JOBS, MEGABYTES, renewalOf, tabulateProduction, timeOf } from '../production/rows.ts';
 import { COMMAND_RUNS, tabulateCommands } from '../remote/commands.ts';
 import { select } from '../remote/selection.ts';
 import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
@@ -21,6 +22,7 @@ const MEASUREMENTS = [
   ...[1, 3].flatMap(developmentRows),
   ...LARGE_JOBS.flatMap((job) => [job, memoryOf(job)]),
   ...QUESTIONS.flatMap((question) => FIGURE_NAMES.map((figure) => measurementOf(question, figure))),
+  ...MEGABYTES.flatMap((size) => JOBS.flatMap((job) => [timeOf(job, size), renewalOf(job, size)])),
   ...IDLE_ROWS,
   ...Object.values(CONNECTION_ROWS),
   ...GROUPS.flatMap(({ workloads }) => workloads),
@@ -46,6 +48,7 @@ function tablesOf(rounds: Record<string, number[]>): PageTable[] {
     tabulateLarge(results),
     ...remoteTables(results),
     developmentTable(results),
+    tabulateProduction(results),
     sustainedTable(results),
     idleTable(results),
     tabulateConnections(results),

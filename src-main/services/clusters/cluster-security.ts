@@ -68,7 +68,7 @@ export class ClusterSecurity {
     }
   }
 
-  /** Completes a change that a crash or an error interrupted. Call it once the cluster has started. */
+  /** Completes a change that a crash or an error interrupted. Call it once the cluster has started. Throws like `set`. */
   async resume(id: string): Promise<void> {
     const securing = this.#options.get(id).supervisor?.definition.securing;
     if (securing === undefined || this.#busy.has(id)) return;
@@ -77,6 +77,7 @@ export class ClusterSecurity {
     } catch (error) {
       const fields = { cluster: id, securing, error: errorMessage(error) };
       this.#options.logger.error('cannot complete the change of TLS and authentication', fields);
+      throw error;
     }
   }
 

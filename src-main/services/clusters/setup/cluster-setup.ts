@@ -57,7 +57,7 @@ export class ClusterSetup {
       const snapshot = from === null ? undefined : await snapshotOfSeed(this.#site, engine, from);
       const snapshotBytes = snapshot === undefined ? 0 : await sizeOf(snapshot);
       await requireRemovable(this.#context, cluster.id);
-      const isSecured = await hasTlsAndAuth(cluster);
+      const isSecured = await this.#hasTlsAndAuth(cluster);
       await this.#replace(cluster, (definition) => ({
         ...withNewData(definition, snapshot),
         quotaBytes: fittingQuota(snapshotBytes, definition.quotaBytes),
@@ -68,6 +68,18 @@ export class ClusterSetup {
       if (from === null || isSecure(supervisor.definition))
         await this.#context.logins.forget(cluster.id);
     });
+  }
+
+  /**
+   * A cluster that cannot respond counts as secured if Raftdeck has secured it, or has a login for it. Enabling
+   * authentication under Users saves a login, and so does changing root's password.
+   */
+  async #hasTlsAndAuth(cluster: Cluster): Promise<boolean> {
+    const { definition, clusterDir } = cluster.requireSupervisor();
+    if (!isSecure(definition)) return false;
+    const hasLogin = this.#context.profiles.localSettings(cluster.id).user !== undefined;
+    const isRecorded = hasLogin || definition.securing === 'on' || wasSecured(clusterDir);
+    return isRunning(cluster) ? isEnabled(cluster.etcd).catch(() => isRecorded) : isRecorded;
   }
 
   async #exclusively<T>(
@@ -117,14 +129,6 @@ export class ClusterSetup {
     const { nodes } = supervisor.snapshot();
     if (nodes.every(({ state }) => state === 'running')) await supervisor.forgetSnapshot();
   }
-}
-
-/** A cluster that cannot respond counts as secured if Raftdeck has secured it. */
-async function hasTlsAndAuth(cluster: Cluster): Promise<boolean> {
-  const { definition, clusterDir } = cluster.requireSupervisor();
-  if (!isSecure(definition)) return false;
-  const isMarked = wasSecured(clusterDir);
-  return isRunning(cluster) ? isEnabled(cluster.etcd).catch(() => isMarked) : isMarked;
 }
 
 function isRunning(cluster: Cluster): boolean {

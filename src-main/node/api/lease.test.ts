@@ -69,7 +69,7 @@ describe('leases', () => {
     }));
     vi.spyOn(backend.state.access, 'isRoot').mockReturnValue(false);
     const listed = caller.unary(LeaseService.leaseLeases, {});
-    expect(await Promise.race([listed, nextTick('under way')])).toBe('under way');
+    expect(await Promise.race([listed, nextTick('in progress')])).toBe('in progress');
     expect((await listed).leases).toHaveLength(500);
   });
 

@@ -29,9 +29,11 @@ function filled(): LiveBackend {
   return backend;
 }
 
-/** Deletes and compacts all keys while the read is under way. */
+/** Deletes and compacts all keys while the read is in progress. */
 async function besideCompaction<T>({ machine }: LiveBackend, read: Promise<T>): Promise<T> {
-  expect(await Promise.race([read.then(() => 'done'), nextTick('under way')])).toBe('under way');
+  expect(await Promise.race([read.then(() => 'done'), nextTick('in progress')])).toBe(
+    'in progress',
+  );
   machine.delete('k', 'l');
   machine.compact(machine.state.revision);
   while (machine.state.compactSlice(KEYS));

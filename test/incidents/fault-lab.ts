@@ -10,6 +10,12 @@ import { TestClient } from '#services/testing/client.ts';
 import { builtNodes } from '../support/built-nodes.ts';
 import { folder } from './incidents.ts';
 
+/**
+ * The starting nodes can stall this process. The diagnosis then skips its latency checks for the minute during which it
+ * keeps those probes, so a finding gets a second minute.
+ */
+const FINDING_MS = 120_000;
+
 type NodeFaults = CallInput<'faults.set'>['nodes'][number];
 
 interface Lab {
@@ -67,7 +73,7 @@ async function expectCauses(inject: Fault): Promise<void> {
     act: (verb, node) => client.call(`nodes.${verb}`, { clusterId, node }),
   });
   await expect
-    .poll(() => causesOf(overviews.at(-1)?.diagnosis.findings ?? []), { timeout: 60_000 })
+    .poll(() => causesOf(overviews.at(-1)?.diagnosis.findings ?? []), { timeout: FINDING_MS })
     .toEqual(causes);
   expect(health()).toBe('degraded');
   await client.call('faults.heal', { clusterId });

@@ -4,13 +4,6 @@ import { systemClock } from '#base/clock.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
 import { etcdctl } from '#test/support/cluster.ts';
-import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
-import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
-import { inParallel } from '../shared/parallel.ts';
-import { text } from '../testing/client.ts';
-import { findPrefixes, type Pacer } from './find-store.ts';
-import { StoreFinder } from './store-finder.ts';
-import { fillStore, storedValue } from './testing/fill-store.ts';
 import {
   DEFINITION,
   encrypted,
@@ -20,7 +13,14 @@ import {
   truncated,
   useStore,
   WIDGET,
-} from './testing/store-scene.ts';
+} from '#test/support/kubernetes-store.ts';
+import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import { inParallel } from '../shared/parallel.ts';
+import { text } from '../testing/client.ts';
+import { findPrefixes, type Pacer } from './find-store.ts';
+import { StoreFinder } from './store-finder.ts';
+import { fillStore, storedValue } from './testing/fill-store.ts';
 
 describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
   const { servers, dir, anonymous, put, remove, keys, putObject, connect, loadKey, inventoryOf } =

@@ -7,11 +7,6 @@ import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import * as replay from '../keys/revisions/deletion-search.ts';
-import { envelope, field } from '../kubernetes-codec/testing/protobuf.ts';
-import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
-import { CountSearch } from './count-search.ts';
-import { fillStore, storedValue } from './testing/fill-store.ts';
 import {
   AES_KEY,
   DEFINITION,
@@ -26,7 +21,12 @@ import {
   truncated,
   useStore,
   WIDGET,
-} from './testing/store-scene.ts';
+} from '#test/support/kubernetes-store.ts';
+import * as replay from '../keys/revisions/deletion-search.ts';
+import { envelope, field } from '../kubernetes-codec/testing/protobuf.ts';
+import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
+import { CountSearch } from './count-search.ts';
+import { fillStore, storedValue } from './testing/fill-store.ts';
 
 describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
   const { servers, dir, put, remove, keys, putObject, connect, loadKey, reportOf } = useStore();

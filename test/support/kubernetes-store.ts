@@ -10,12 +10,12 @@ import { until } from '#base/testing/wait.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { EtcdConnection } from '#remote/connection.ts';
-import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
-import type { App } from '../../app/app.ts';
-import * as replay from '../../keys/revisions/deletion-search.ts';
-import { storedObjects } from '../../kubernetes-codec/testing/stored-objects.ts';
-import { openApp, TestClient } from '../../testing/client.ts';
-import { ClusterAccess } from '../../users/access.ts';
+import type { App } from '#services/app/app.ts';
+import * as replay from '#services/keys/revisions/deletion-search.ts';
+import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects.ts';
+import { openApp, TestClient } from '#services/testing/client.ts';
+import { ClusterAccess } from '#services/users/access.ts';
+import { removeDir, startMember, type TestMember, tempDir } from './cluster.ts';
 
 export const SECRET = '/registry/secrets/shop/db';
 export const SETTINGS = '/registry/configmaps/shop/settings';

@@ -1,15 +1,16 @@
 <!-- Offers to hide the keys and folders that change most often, together or one by one. -->
 <script lang="ts">
+import type { KeyChange } from '#contract/history/history.ts';
 import { useMessages } from '#lib/context.ts';
 import type { Hidden } from '#lib/hidden.ts';
 import Button from '../controls/Button.svelte';
 import { hideMessages } from '../lists/hide-messages.ts';
 import Menu, { type MenuItem } from '../overlays/Menu.svelte';
-import { type BusyKeys, findBusiest, type SampledChange } from './busiest-keys.ts';
+import { type BusyKeys, findBusiest } from './busiest-keys.ts';
 
 interface Props {
-  /** Returns the newest listed changes. It is called when the menu opens, so that the offers hold still. */
-  sample: () => readonly SampledChange[];
+  /** Returns the listed changes, newest first. It is called when the menu opens, so that the offers hold still. */
+  sample: () => Iterable<KeyChange>;
   testid: string;
   onhide: (added: readonly Hidden[]) => void;
 }

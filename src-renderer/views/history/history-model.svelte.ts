@@ -193,9 +193,9 @@ export class HistoryModel {
     if (this.log?.isCutShort && this.log.error === null) await this.readOlder();
   }
 
-  /** Returns the change that names each row of another client. */
+  /** Returns the listed changes of other clients, newest first. */
   sample(): KeyChange[] {
-    return serverEntries(this.rows).flatMap(({ changes }) => changes.slice(0, 1));
+    return serverEntries(this.rows).flatMap(({ changes }) => changes);
   }
 
   /** Reads the summaries that these rows lack. */

@@ -22,7 +22,7 @@ function watch(keys: readonly string[]) {
   const props = { session, client: new FakeClient().client, cluster: summary(), readable };
   const page = renderInApp(WatchPane, props);
   const listed = () => Array.from({ length: events.length }, (_, i) => events.at(i)?.modRevision);
-  return { ...page, session, write, listed };
+  return { ...page, bench, session, write, listed };
 }
 
 test('two clicks hide the busiest folders, which then do not count as new events', async () => {
@@ -41,6 +41,17 @@ test('two clicks hide the busiest folders, which then do not count as new events
   expect((await find('watch-pause')).textContent).toContain('Show 1 new event');
   await click('watch-pause');
   expect([listed(), session.events.arrived]).toEqual([[21], arrived + 1]);
+});
+
+test('the keys that one revision deleted are not offered as noise', async () => {
+  const { click, bench, listed } = watch(['/beat', '/beat', '/beat']);
+  const names = ['a', 'b', 'c'].flatMap((folder) => [1, 2, 3].map((i) => `/shop/${folder}/${i}`));
+  bench.send(batch(...names.map((name) => event(4, { name, type: 'delete' }))));
+  flushSync(() => bench.draw());
+  await click('watch-hide-busiest');
+  expect(document.querySelectorAll('[role=menuitem]')).toHaveLength(1);
+  await click('menu-key-/beat');
+  expect(listed()).toEqual(names.map(() => 4));
 });
 
 test("an event's menu hides its key or folder, and the bar shows them again", async () => {

@@ -1,5 +1,5 @@
 import type { FilterDecoder } from '#common/changes/change-filter.ts';
-import type { SampledChange } from '#components/changes/busiest-keys.ts';
+import type { KeyChange } from '#contract/history/history.ts';
 import type { Hidden } from '#lib/hidden.ts';
 import type { Schedule } from '../frame-schedule.ts';
 import type { Arrival } from '../hold.svelte.ts';
@@ -9,8 +9,6 @@ import { gapOf, isGapAt } from './gap.ts';
 
 /** The time budget of a search per frame. */
 const SEARCH_SLICE_MS = 8;
-/** The number of rows in which the busiest keys are counted. */
-const SAMPLED_ROWS = 2_000;
 
 /** A reactive, filtered view of a watch's event log. */
 export class EventList {
@@ -167,15 +165,13 @@ export class EventList {
     this.narrow(this.shownType, this.searchText);
   }
 
-  /** Returns the changes of the newest rows. */
-  sample(): SampledChange[] {
-    const { length } = this;
-    const rows = Array.from({ length: Math.min(length, SAMPLED_ROWS) }, (_, i) =>
-      this.at(length - 1 - i),
-    );
-    return rows.flatMap((event) =>
-      event && gapOf(event) === null ? { key: event.key, kind: kindOf(event) } : [],
-    );
+  /** Iterates over the changes of the rows, newest first. */
+  *sample(): Generator<KeyChange> {
+    for (let index = this.length - 1; index >= 0; index--) {
+      const event = this.at(index);
+      if (event === undefined || gapOf(event) !== null) continue;
+      yield { key: event.key, kind: kindOf(event), revision: event.modRevision };
+    }
   }
 
   /** Counts events that are held back, until the next `push` or `clear`. */

@@ -23,6 +23,8 @@ const EXPECTED = [
   'defragments',
   'leases expired',
   'leases revoked',
+  'followers frozen',
+  'learners frozen',
   'NOSPACE alarms',
   'alarms disarmed',
   'puts refused for space',

@@ -7,6 +7,7 @@ import { checkBusyCluster } from './busy-cluster.ts';
 import { Chance } from './chance.ts';
 import type { SimCluster } from './cluster.ts';
 import type { Nemesis } from './faults/nemesis.ts';
+import { checkFrozenMembers } from './frozen-member.ts';
 import { Operations } from './operations.ts';
 import { hashOf } from './run.ts';
 import { SimClient } from './sim-client.ts';
@@ -52,6 +53,7 @@ export async function checkLiveness(parts: Parts): Promise<void> {
   await checkAgedLease(cluster, operations);
   await checkBusyCluster(cluster, operations);
   await leasesEnd(cluster);
+  await checkFrozenMembers(cluster, operations);
   if (!(await comesTrue(cluster, CONVERGE_MS, () => isConverged(cluster)))) {
     recorder.violation('liveness', 'members', `not converged: ${describe(cluster)}`);
     return;

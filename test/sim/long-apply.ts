@@ -12,6 +12,11 @@ export function stallApplies(state: StateMachine, process: SimProcess): void {
   state.apply = (index, term, request) => {
     for (; process.nextApplyMs > 0; process.nextApplyMs -= STEP_MS) {
       process.work(STEP_MS);
+      const freeze = process.nextFreeze;
+      if (freeze !== undefined && process.nextApplyMs - STEP_MS <= freeze.workLeftMs) {
+        process.nextFreeze = undefined;
+        process.work(freeze.durationMs);
+      }
       state.meter.spend(0, STEP_ROWS);
     }
     return apply(index, term, request);

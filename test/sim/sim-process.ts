@@ -8,6 +8,8 @@ export class SimProcess implements Owner {
   alive = true;
   /** How long the next entry holds the thread. */
   nextApplyMs = 0;
+  /** Freezes the process inside that entry, as SIGSTOP does, once no more than `workLeftMs` of its work remains. */
+  nextFreeze: { durationMs: number; workLeftMs: number } | undefined;
   #isFrozen = false;
   /** Set while work holds the thread. The process's own time is then ahead of the world's. */
   #busyUntilMs: number | undefined;

@@ -95,9 +95,17 @@ function longApply(cluster: SimCluster, chance: Chance): () => void {
   const hit = victims(cluster, chance, 3);
   cluster.recorder.fault('longApply', hit);
   const processes = hit.map(({ process }) => process);
-  for (const process of processes) process.nextApplyMs = chance.between(50, 2_500);
+  for (const process of processes) {
+    process.nextApplyMs = chance.between(50, 2_500);
+    if (!chance.happens(0.2)) continue;
+    const workLeftMs = process.nextApplyMs * chance.share();
+    process.nextFreeze = { durationMs: chance.between(500, 8_000), workLeftMs };
+  }
   return () => {
-    for (const process of processes) process.nextApplyMs = 0;
+    for (const process of processes) {
+      process.nextApplyMs = 0;
+      process.nextFreeze = undefined;
+    }
   };
 }
 

@@ -69,7 +69,7 @@ export class RaftDriver {
   readonly reads: ReadBatcher;
   /** Receives the delay of each round of this leader's heartbeats. */
   onHeartbeatDue: (lateMs: number) => void = () => {};
-  /** Called while this member or another one is busy with a large write. */
+  /** Called while this member or another voter is busy with a large write. */
   onStall: (stalledMs: number) => void = () => {};
   readonly #o: DriverOptions;
   readonly #stall: StallGuard;
@@ -120,6 +120,7 @@ export class RaftDriver {
     this.#stall = new StallGuard({
       clock: options.clock,
       intervalMs: Math.min(PULSE_INTERVAL_MS, options.electionTimeoutMs / 4),
+      isLeader: () => options.raft.isLeader,
       report: (stalledMs) => {
         options.send(options.raft.busyMessages(stalledMs));
         this.onStall(stalledMs);
@@ -176,7 +177,7 @@ export class RaftDriver {
       this.#ticker.catchUp();
       for (const message of messages) {
         this.#o.raft.step(message);
-        if (isBusyMessage(message)) this.onStall(message.index);
+        if (isBusyMessage(message)) this.#peerStalled(message.from, message.index);
       }
     } catch (error) {
       // Do not throw to the caller, which would blame the connection and continue.
@@ -207,7 +208,12 @@ export class RaftDriver {
     if (this.#stopped) return;
     this.#ticker.catchUp();
     this.#o.raft.peerBusy(id);
-    this.onStall(stalledMs);
+    this.#peerStalled(id, stalledMs);
+  }
+
+  /** A learner serves no renewals, and no renewal waits for it. */
+  #peerStalled(id: bigint, stalledMs: number): void {
+    if (!this.#o.raft.confState.learners.includes(id)) this.onStall(stalledMs);
   }
 
   /** Call this when a member's process has exited. If it was the leader, the next election starts sooner. */

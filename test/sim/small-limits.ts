@@ -22,6 +22,8 @@ export const SMALL_LIMITS: readonly Edit[] = [
     'PER_TICK = REPLAY_ROWS_PER_SLICE;',
   ),
   limit('mvcc/work-meter.ts', 'MAX_READ_ROWS = 14_000;', 'MAX_READ_ROWS = 4;'),
+  limit('mvcc/work-meter.ts', 'SPARE_ROWS = 10_000;', 'SPARE_ROWS = 6;'),
+  limit('mvcc/list-cache.ts', 'BLOCK_BYTES = 128 * 1024;', 'BLOCK_BYTES = 100;'),
   limit('api/watch/sliced-sink.ts', 'LARGE_EVENTS = 2_000;', 'LARGE_EVENTS = 3;'),
   limit('api/watch/watch-codec.ts', 'PART_BYTES = 256 * 1024;', 'PART_BYTES = 1;'),
   limit('api/kv/kv.ts', 'LARGE_RESPONSE_BYTES = 1024 * 1024;', 'LARGE_RESPONSE_BYTES = 500;'),

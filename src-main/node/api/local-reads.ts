@@ -13,13 +13,15 @@ import { leaseKeySteps } from '../lease/lease-table.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { KeySource } from '../mvcc/key-source.ts';
 import type { Pacer, Steps } from '../mvcc/pacer.ts';
+import { PausedRead } from '../mvcc/paused-read.ts';
 import { rangeSteps } from '../mvcc/range.ts';
 import type { ListStart } from '../mvcc/types.ts';
+import { SPARE_ROWS } from '../mvcc/work-meter.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { StateView } from '../storage/types.ts';
 import type { Backend, CurrentPrincipal, FoundKeys, StateReads } from './backend.ts';
 import { HeaderWriter } from './header-writer.ts';
-import { encodedRange } from './kv/large-responses.ts';
+import { encodedRange, encodedResult } from './kv/large-responses.ts';
 import { EncodedRange, RangeWriter } from './kv/range-writer.ts';
 import { withOpHeaders } from './kv/txn-headers.ts';
 import { type LongReader, LongReads } from './long-reads.ts';
@@ -38,17 +40,28 @@ export interface LocalNode extends Pick<Backend, 'linearizableRead'> {
 interface LongRead<T> {
   /** The ranges whose counts it may need. */
   ranges: readonly RangeRequest[];
-  /** Runs on the state that the view will show. It checks the permissions again, which may have changed meanwhile. */
+  /** The rest of the first attempt, if that has paused. */
+  rest?: ((keys: KeySource) => Steps<T>) | undefined;
+  /**
+   * Runs before `steps`, on the state that the view will show. It checks the permissions again, which may have changed
+   * meanwhile.
+   */
   begin(): void;
+  /** The entire read, in case the first attempt cannot continue. */
   steps(keys: KeySource): Steps<T>;
 }
 
-/** An abandoned attempt has used up the tick. */
-const ABANDONED_COST = Number.POSITIVE_INFINITY;
+type AnyRange = RangeResponse | EncodedRange;
+
+/** The result of a first attempt. Undefined means that it was abandoned inside one long step, such as a count. */
+type Attempt<T> = T | PausedRead<T> | undefined;
+
+/** The first attempt of a long read has used up the tick. */
+const LONG_COST = Number.POSITIVE_INFINITY;
 
 /**
  * Reads from this member's own state, after a read barrier unless the request is serializable. A read that proves too
- * long for one event-loop tick starts again on a view, in slices.
+ * long for one event-loop tick continues on a view, in slices. It starts again only if it has to wait for a view.
  */
 export class LocalReads implements StateReads {
   readonly #node: LocalNode;
@@ -70,24 +83,25 @@ export class LocalReads implements StateReads {
     request: RangeRequest,
     caller: CallContext,
     principal: CurrentPrincipal,
-  ): Promise<RangeResponse | EncodedRange> {
+  ): Promise<AnyRange> {
     const node = this.#node;
     if (!request.serializable) await node.linearizableRead();
     else if (request.revision > node.state.revision) await this.#catchUp();
-    const read = () => node.state.meter.ifShort(() => this.#read(request, principal));
-    const taken = this.#scheduler.take(caller, read, costOfRange);
-    // This is the hottest method, and each await has a cost.
-    const short = taken instanceof Promise ? await taken : taken;
-    if (short !== undefined) return short;
-    let start: ListStart | undefined;
-    return this.#inSlices(caller, {
-      ranges: [request],
-      begin: () => {
-        this.#checkRange(request, principal);
-        start = node.state.cachedStart(request, this.#pairs);
-      },
-      steps: (keys) => encodedRange(keys, request, node.header(keys.head), start),
-    });
+    const read = () => {
+      const first = this.#attempt(() => this.#read(request, principal));
+      if (isComplete(first)) return first;
+      let start: ListStart | undefined;
+      return this.#inSlices(caller, {
+        ranges: [request],
+        rest: first?.resume,
+        begin: () => {
+          this.#checkRange(request, principal);
+          start = node.state.cachedStart(request, this.#pairs);
+        },
+        steps: (keys) => encodedRange(keys, request, node.header(keys.head), start),
+      });
+    };
+    return this.#scheduler.take(caller, read, costOfRange);
   }
 
   async txn(
@@ -100,26 +114,25 @@ export class LocalReads implements StateReads {
     else if (readsAfter(request, node.state.revision)) await this.#catchUp();
     const { state } = node;
     const check = () => state.checkPermissions(principal(), { $case: 'txn', value: request });
-    const withHeaders = (response: TxnResponse, header: ResponseHeader): TxnResponse => {
+    const withHeaders = (response: TxnResponse, revision: number): TxnResponse => {
       passFindings(response, caller);
-      return { ...withOpHeaders(response, header.revision), header };
+      return { ...withOpHeaders(response, revision), header: node.header(revision) };
     };
     const read = () => {
       check();
-      return state.meter.ifShort(() => withHeaders(state.readOnlyTxn(request), node.header()));
+      const { revision } = state;
+      const ranges = rangesIn([...request.success, ...request.failure]);
+      // Lookups of single keys are cheaper without steps.
+      const scans = [...request.compare, ...ranges].some(({ rangeEnd }) => rangeEnd.length > 0);
+      const first = this.#attempt(() =>
+        scans ? state.startTxn(request) : state.readOnlyTxn(request),
+      );
+      if (isComplete(first)) return withHeaders(first, revision);
+      const long = withRevision(first, (keys) => readTxnSteps(keys, request), withHeaders);
+      return this.#inSlices(caller, { ...long, ranges, begin: check });
     };
-    const short = await this.#scheduler.take(caller, read, (response) =>
-      response === undefined ? ABANDONED_COST : costOfTxn(response),
-    );
-    return (
-      short ??
-      this.#inSlices(caller, {
-        ranges: rangesIn([...request.success, ...request.failure]),
-        begin: check,
-        *steps(keys) {
-          return withHeaders(yield* readTxnSteps(keys, request), node.header(keys.head));
-        },
-      })
+    return this.#scheduler.take(caller, read, (response) =>
+      response instanceof Promise ? LONG_COST : costOfTxn(response),
     );
   }
 
@@ -129,20 +142,14 @@ export class LocalReads implements StateReads {
     signal?: AbortSignal,
   ): Promise<FoundKeys> {
     if (!request.serializable) await this.#node.linearizableRead(signal);
-    this.#checkRange(request, principal);
+    const begin = () => this.#checkRange(request, principal);
+    begin();
     const { state } = this.#node;
-    const short = state.meter.ifShort(() => state.range(request));
-    if (short !== undefined) return { kvs: short.kvs, revision: state.revision };
-    return this.#inSlices(
-      { signal },
-      {
-        ranges: [request],
-        begin: () => this.#checkRange(request, principal),
-        *steps(keys) {
-          return { kvs: (yield* rangeSteps(keys, request)).kvs, revision: keys.head };
-        },
-      },
-    );
+    const found = ({ kvs }: RangeResponse, revision: number): FoundKeys => ({ kvs, revision });
+    const first = this.#attempt(() => state.startRange(request));
+    if (isComplete(first)) return found(first, state.revision);
+    const long = withRevision(first, (keys) => rangeSteps(keys, request), found);
+    return this.#inSlices({ signal }, { ...long, ranges: [request], begin });
   }
 
   async leases(): Promise<LeaseView[]> {
@@ -150,12 +157,11 @@ export class LocalReads implements StateReads {
   }
 
   async leaseKeys(id: bigint): Promise<Buffer[]> {
-    const { state } = this.#node;
+    const first = this.#attempt(() => this.#node.state.startLeaseKeys(id));
+    if (isComplete(first)) return first;
     const steps = ({ store }: KeySource) => leaseKeySteps(store, id);
-    return (
-      state.meter.ifShort(() => state.leaseKeys(id)) ??
-      this.#inSlices({}, { ranges: [], begin() {}, steps }, this.#leaseReads)
-    );
+    const long = { ranges: [], rest: first?.resume, begin() {}, steps };
+    return this.#inSlices({}, long, this.#leaseReads);
   }
 
   /** Runs a long read whose caller checks the permissions itself. */
@@ -175,19 +181,28 @@ export class LocalReads implements StateReads {
     return this.#node.linearizableRead().catch(() => {});
   }
 
+  #attempt<T>(read: () => T | PausedRead<T>): Attempt<T> {
+    return this.#node.state.meter.ifShort(read, SPARE_ROWS);
+  }
+
+  /** Call this immediately after the first attempt, because its rest needs a view of the same state. */
   #inSlices<T>(
     reader: LongReader & { signal?: AbortSignal | undefined },
-    read: LongRead<T>,
+    { ranges, rest, begin, steps }: LongRead<T>,
     queue: LongReads = this.#longReads,
   ): Promise<T> {
     const node = this.#node;
     const { signal } = reader;
-    return queue.take(reader, () => {
+    const result = queue.take(reader, () => {
       signal?.throwIfAborted();
-      read.begin();
-      const frozen = node.state.freeze(read.ranges);
-      return node.withView((store) => node.pacer(signal).run(read.steps({ ...frozen, store })));
+      if (rest === undefined) begin();
+      const read = rest ?? steps;
+      const frozen = node.state.freeze(ranges);
+      return node.withView((store) => node.pacer(signal).run(read({ ...frozen, store })));
     });
+    // A read that waits or is repeated sees a later state. Thousands may wait, so they must not keep their results.
+    rest = undefined;
+    return result;
   }
 
   #checkRange({ key, rangeEnd }: RangeRequest, principal: CurrentPrincipal): void {
@@ -195,19 +210,54 @@ export class LocalReads implements StateReads {
     if (users.enabled) access.requireRead(principal(), key, rangeEnd);
   }
 
-  #read(request: RangeRequest, principal: CurrentPrincipal): RangeResponse | EncodedRange {
+  #read(request: RangeRequest, principal: CurrentPrincipal): AnyRange | PausedRead<AnyRange> {
     const { state } = this.#node;
     this.#checkRange(request, principal);
+    const header = this.#node.header();
     if (request.rangeEnd.length > 0) {
       const listed = state.listKeys(request, this.#pairs);
-      if (listed !== undefined) return this.#writer.around(this.#node.header(), listed);
-      this.#writer.begin(this.#node.header());
+      if (listed !== undefined) {
+        const { nextKey } = listed;
+        if (nextKey === undefined) return this.#writer.around(header, listed);
+        return pausedList(request, header, { ...listed, nextKey });
+      }
+      this.#writer.begin(header);
       const walked = state.walkKeys(request, this.#writer);
-      if (walked !== undefined) return this.#writer.finish(walked);
+      if (walked !== undefined) {
+        const { count, nextKey } = walked;
+        if (nextKey === undefined) return this.#writer.finish(walked);
+        return pausedList(request, header, { ...this.#writer.pause(), count, nextKey });
+      }
     }
-    const response = state.range(request);
-    return { ...response, header: this.#node.header() };
+    const first = state.startRange(request);
+    if (isComplete(first)) return { ...first, header };
+    return new PausedRead((keys) => encodedResult(first.resume(keys), header));
   }
+}
+
+function isComplete<T>(attempt: Attempt<T>): attempt is T {
+  return attempt !== undefined && !(attempt instanceof PausedRead);
+}
+
+function pausedList(
+  request: RangeRequest,
+  header: ResponseHeader,
+  start: ListStart,
+): PausedRead<EncodedRange> {
+  return new PausedRead((keys) => encodedRange(keys, request, header, start));
+}
+
+/** Passes the result of a long read and the revision of its view to `finish`, whether it continues or starts again. */
+function withRevision<T, Result>(
+  first: PausedRead<T> | undefined,
+  steps: LongRead<T>['steps'],
+  finish: (result: T, revision: number) => Result,
+): Pick<LongRead<Result>, 'rest' | 'steps'> {
+  const finished = (read: LongRead<T>['steps']) =>
+    function* (keys: KeySource): Steps<Result> {
+      return finish(yield* read(keys), keys.head);
+    };
+  return { rest: first && finished(first.resume), steps: finished(steps) };
 }
 
 /** Returns true if the transaction has a read at a later revision than the given one. */
@@ -217,8 +267,8 @@ function readsAfter({ success, failure }: TxnRequest, revision: number): boolean
   );
 }
 
-function costOfRange(response: RangeResponse | EncodedRange | undefined): number {
-  if (response === undefined) return ABANDONED_COST;
+function costOfRange(response: AnyRange | Promise<AnyRange>): number {
+  if (response instanceof Promise) return LONG_COST;
   return response instanceof EncodedRange ? costOfBytes(response) : costOf(response.kvs);
 }
 

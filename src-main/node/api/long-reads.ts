@@ -25,13 +25,20 @@ export class LongReads {
     this.#clock = clock;
   }
 
-  /** Repeats `read` if the store is busy, or if a snapshot replaces the state before its view is ready. */
+  /**
+   * Repeats `read` if the store is busy, or if a snapshot replaces the state before its view is ready. If the read
+   * need not wait, its first attempt starts synchronously.
+   */
   async take<T>(reader: LongReader, read: () => Promise<T>): Promise<T> {
     if (this.#waiting.size >= MAX_WAITING) throw nodeError('TooManyRequests');
-    await new Promise<void>((start) => {
-      this.#waiting.add({ reader, start });
-      this.#startNext();
-    });
+    const waiting = { reader, start() {} };
+    this.#waiting.add(waiting);
+    this.#startNext();
+    if (this.#waiting.has(waiting)) {
+      await new Promise<void>((resolve) => {
+        waiting.start = resolve;
+      });
+    }
     try {
       for (let attempt = 1; ; attempt++) {
         try {

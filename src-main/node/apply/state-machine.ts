@@ -15,14 +15,15 @@ import { Access } from '../auth/access.ts';
 import { AccessTable } from '../auth/access-table.ts';
 import type { NodeErrorCode } from '../errors.ts';
 import { isNodeError, missingPermissionOf } from '../errors.ts';
-import { LeaseTable } from '../lease/lease-table.ts';
+import { LeaseTable, leaseKeySteps } from '../lease/lease-table.ts';
 import type { LeaseEvents, LeaseView } from '../lease/types.ts';
 import { changeRefusal } from '../membership/change-check.ts';
 import { MemberTable } from '../membership/member-table.ts';
 import { Compactor } from '../mvcc/compaction.ts';
 import { type FrozenKeys, freezeKeys } from '../mvcc/key-source.ts';
 import { KvState } from '../mvcc/kv-state.ts';
-import { cachedStart, listKeys, rangeKeys, walkKeys } from '../mvcc/range.ts';
+import { type PausedRead, startRead } from '../mvcc/paused-read.ts';
+import { cachedStart, listKeys, rangeKeys, startRange, walkKeys } from '../mvcc/range.ts';
 import type { Schedule } from '../mvcc/schedule.ts';
 import type {
   KvOperations,
@@ -48,7 +49,7 @@ import type { StateStore } from '../storage/types.ts';
 import { applyRequest } from './apply-request.ts';
 import type { ApplyContext } from './context.ts';
 import { checkPermissions } from './permissions.ts';
-import { readTxn } from './txn.ts';
+import { readTxn, startReadTxn } from './txn.ts';
 import type { ApplyResult, InternalRequestBody, StateMachine } from './types.ts';
 
 /** A state machine that can apply several entries as one batch. */
@@ -240,6 +241,10 @@ class StoredStateMachine implements BatchingStateMachine {
     return rangeKeys(this.#kv, request);
   }
 
+  startRange(request: RangeRequest): RangeResponse | PausedRead<RangeResponse> {
+    return startRange(this.#kv, request);
+  }
+
   walkKeys(request: RangeRequest, sink: PairSink): Walked | undefined {
     return walkKeys(this.#kv, request, sink);
   }
@@ -250,6 +255,10 @@ class StoredStateMachine implements BatchingStateMachine {
 
   readOnlyTxn(request: TxnRequest): TxnResponse {
     return readTxn(this.#kv, request);
+  }
+
+  startTxn(request: TxnRequest): TxnResponse | PausedRead<TxnResponse> {
+    return startReadTxn(this.#kv, request);
   }
 
   checkPermissions(principal: Principal | undefined, request: InternalRequestBody): void {
@@ -266,6 +275,10 @@ class StoredStateMachine implements BatchingStateMachine {
 
   leaseKeys(id: bigint): Buffer[] {
     return this.#leases.keys(id);
+  }
+
+  startLeaseKeys(id: bigint): Buffer[] | PausedRead<Buffer[]> {
+    return startRead(this.#kv, ({ store }) => leaseKeySteps(store, id), 1);
   }
 
   alarms(): AlarmMember[] {

@@ -11,6 +11,7 @@ import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
 import type { KeySource } from '../mvcc/key-source.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
 import type { Steps } from '../mvcc/pacer.ts';
+import { type PausedRead, startRead } from '../mvcc/paused-read.ts';
 import { checkReadRevision, rangeKeys, rangeSteps } from '../mvcc/range.ts';
 import type { MvccRange } from '../mvcc/types.ts';
 import { compareSteps, counterexample } from './compare.ts';
@@ -72,6 +73,19 @@ export function readTxn(kv: KvState, request: TxnRequest): TxnResponse {
   const plan = planOf(kv, request);
   checkReads(kv, plan);
   return withFindings(plan, execute(plan, kv, undefined));
+}
+
+/** Like `readTxn`, but pauses if the meter is spent. All operations must be ranges. */
+export function startReadTxn(
+  kv: KvState,
+  request: TxnRequest,
+): TxnResponse | PausedRead<TxnResponse> {
+  return startRead(kv, function* (keys) {
+    const response = yield* readTxnSteps(keys, request);
+    kv.operations.range += response.responses.length;
+    if (response.responses.length > 1) kv.operations.txn++;
+    return response;
+  });
 }
 
 /** Like `readTxn`, in steps, for a transaction whose operations are all ranges. */

@@ -20,6 +20,7 @@ import type { AccessTable } from '../auth/access-table.ts';
 import type { MissingPermission, NodeErrorCode } from '../errors.ts';
 import type { LeaseEvents, LeaseView } from '../lease/types.ts';
 import type { FrozenKeys } from '../mvcc/key-source.ts';
+import type { PausedRead } from '../mvcc/paused-read.ts';
 import type {
   KvOperations,
   Listed,
@@ -117,6 +118,8 @@ export interface StateMachine {
   /** Returns the start of a list, if that is cached and the rest is not. */
   cachedStart(request: RangeRequest, encoder: PairEncoder): ListStart | undefined;
   range(request: RangeRequest): RangeResponse;
+  /** Like `range`, but pauses if the meter is spent. So do `walkKeys` and `listKeys`. */
+  startRange(request: RangeRequest): RangeResponse | PausedRead<RangeResponse>;
   /**
    * Like `range`, but streams the keys to `sink`. Returns undefined without reading unless the request lists current
    * keys in key order.
@@ -126,6 +129,8 @@ export interface StateMachine {
   listKeys(request: RangeRequest, encoder: PairEncoder): Listed | undefined;
   /** Runs a read-only transaction without a log entry. */
   readOnlyTxn(request: TxnRequest): TxnResponse;
+  /** Like `readOnlyTxn`, but pauses if the meter is spent. All operations must be ranges. */
+  startTxn(request: TxnRequest): TxnResponse | PausedRead<TxnResponse>;
 
   /** Throws NodeError unless the principal may make this request now. `apply` runs this check itself. */
   checkPermissions(principal: Principal | undefined, request: InternalRequestBody): void;
@@ -133,6 +138,8 @@ export interface StateMachine {
   leases(): LeaseView[];
   lease(id: bigint): LeaseView | undefined;
   leaseKeys(id: bigint): Buffer[];
+  /** Like `leaseKeys`, but pauses if the meter is spent. */
+  startLeaseKeys(id: bigint): Buffer[] | PausedRead<Buffer[]>;
   alarms(): AlarmMember[];
   members(): Member[];
   /** Increases whenever `members` may have changed, and is much cheaper to check. */

@@ -38,6 +38,8 @@ export interface CachedList {
   pairs: number;
   /** False if the limit was reached before the end of the range. */
   isComplete: boolean;
+  /** Where the list stopped because of `shouldPause`. */
+  pausedAt?: string;
 }
 
 /**
@@ -84,6 +86,7 @@ export class ListCache {
     limit: number,
     encoder: PairEncoder,
     read: ReadPairs,
+    shouldPause: () => boolean = () => false,
   ): CachedList {
     const parts: Buffer[] = [];
     let pairs = 0;
@@ -92,6 +95,7 @@ export class ListCache {
       const index = this.#firstEndingAfter(at);
       let block = this.#blocks[index];
       if (block === undefined || block.start > at) {
+        if (shouldPause()) return { parts, pairs, isComplete: false, pausedAt: at };
         const gapEnd = block === undefined || block.start > end ? end : block.start;
         block = this.#read(at, gapEnd, limit - pairs, encoder, read);
         this.#admit(index, block);

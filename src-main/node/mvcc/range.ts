@@ -14,7 +14,7 @@ import {
   keyNumbersOf,
 } from '../storage/schema/current.ts';
 import { putValueAt } from '../storage/schema/revisions.ts';
-import type { RevisionReader } from '../storage/types.ts';
+import type { RangeBounds, RevisionReader } from '../storage/types.ts';
 import { countChange } from './history.ts';
 import {
   isEmptyRange,
@@ -28,6 +28,7 @@ import type { KeySource } from './key-source.ts';
 import type { KvState } from './kv-state.ts';
 import { NO_END } from './list-cache.ts';
 import type { Steps } from './pacer.ts';
+import { type PausedRead, startRead } from './paused-read.ts';
 import { sortSteps } from './sort-steps.ts';
 import type { Listed, ListStart, MvccRange, PairEncoder, PairSink, Walked } from './types.ts';
 import {
@@ -76,6 +77,17 @@ export function rangeKeys(kv: KvState, request: RangeRequest): RangeResponse {
   const response = readOne(kv, request);
   kv.meter.spend(response.kvs[0]?.value.length ?? 0);
   return response;
+}
+
+/** Like `rangeKeys`, but pauses if the meter is spent. */
+export function startRange(
+  kv: KvState,
+  request: RangeRequest,
+): RangeResponse | PausedRead<RangeResponse> {
+  if (request.rangeEnd.length === 0) return rangeKeys(kv, request);
+  checkReadRevision(kv, request.revision);
+  kv.operations.range++;
+  return startRead(kv, (keys) => rangeSteps(keys, request));
 }
 
 /**
@@ -130,11 +142,12 @@ export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Wa
   kv.operations.range++;
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
   const accepts = filterOf(request);
-  const bounds = { ...userKeyBounds(range), reverse: request.sortOrder === Order.DESCEND };
+  const bounds = walkBounds(request, range);
   return withRevisions(kv, (revisions) => {
     let found = 0;
     let count = 0;
     for (const { key, value: row } of kv.store.lend('current', bounds)) {
+      if (kv.meter.isSpent) return { more: true, count, nextKey: Buffer.from(key) };
       count++;
       kv.meter.spend(key.length);
       if (!passes(row, accepts)) continue;
@@ -157,7 +170,7 @@ export function listKeys(
   if (!isPlain || filterOf(request) !== undefined || !isWalkable(kv, request, range))
     return undefined;
   kv.operations.range++;
-  const { parts, pairs, isComplete } = kv.lists.list(
+  const { parts, pairs, isComplete, pausedAt } = kv.lists.list(
     request.key.toString('latin1'),
     isOpenEnd(range.end) ? NO_END : request.rangeEnd.toString('latin1'),
     request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY,
@@ -172,7 +185,11 @@ export function listKeys(
         }
       });
     },
+    () => kv.meter.isSpent,
   );
+  if (pausedAt !== undefined) {
+    return { parts, pairs, count: pairs, more: true, nextKey: Buffer.from(pausedAt, 'latin1') };
+  }
   const count = isComplete ? pairs : kv.counts.count(range);
   return { parts, pairs, count, more: count > pairs };
 }
@@ -191,14 +208,15 @@ export function cachedStart(
   if (listed === undefined) return undefined;
   // The abandoned attempt has already counted this request.
   kv.operations.range--;
-  return { parts: listed.parts, pairs: listed.pairs, nextKey };
+  return { ...listed, nextKey };
 }
 
-/** Like `walkKeys`, in steps. */
+/** Like `walkKeys`, in steps. It leaves out the keys of `start`, but counts them. */
 export function* walkSteps(
   kv: KeySource,
   request: RangeRequest,
   sink: PairSink,
+  start?: ListStart,
 ): Steps<Walked | undefined> {
   const range = keyRangeOf(request.key, request.rangeEnd);
   if (!isWalkable(kv, request, range)) return undefined;
@@ -207,9 +225,9 @@ export function* walkSteps(
   const revisions: RevisionReader = { peek: read, close() {} };
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
   const accepts = filterOf(request);
-  const bounds = { ...userKeyBounds(range), reverse: request.sortOrder === Order.DESCEND };
-  let found = 0;
-  let count = 0;
+  const bounds = walkBounds(request, range, start?.nextKey);
+  let found = start?.pairs ?? 0;
+  let count = start?.count ?? 0;
   for (const { key, value: row } of store.range('current', bounds)) {
     count++;
     let bytes = key.length;
@@ -221,6 +239,14 @@ export function* walkSteps(
     yield bytes;
   }
   return { more: false, count };
+}
+
+/** Returns the bounds of a walk, or of its rest from `nextKey` on. */
+function walkBounds({ sortOrder }: RangeRequest, range: MvccRange, nextKey?: Buffer): RangeBounds {
+  const reverse = sortOrder === Order.DESCEND;
+  if (nextKey === undefined) return { ...userKeyBounds(range), reverse };
+  if (reverse) return { gte: range.key, lte: nextKey, reverse };
+  return { ...userKeyBounds(range), gte: nextKey };
 }
 
 function isWalkable(kv: KeySource, request: RangeRequest, range: MvccRange): boolean {

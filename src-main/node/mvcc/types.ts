@@ -96,11 +96,15 @@ export interface Walked {
   more: boolean;
   /** All keys in the range, ignoring limit and filters. */
   count: number;
+  /** Set if the walk paused before this key, because the meter was spent. `count` then covers the keys before it. */
+  nextKey?: Buffer;
 }
 
-/** The encoded pairs of a list before `nextKey`. */
+/** The part of a list that comes before `nextKey`. */
 export interface ListStart {
   parts: Buffer[];
   pairs: number;
+  /** All keys in this part, including filtered ones. */
+  count: number;
   nextKey: Buffer;
 }

@@ -3,9 +3,11 @@ import type { Steps } from './pacer.ts';
 /** Work is counted in rows, each a few microseconds. This many bytes cost as much as one row. */
 const ROW_BYTES = 1_024;
 /** A step builds an object, which is encoded later. */
-const STEP_ROWS = 2;
+export const STEP_ROWS = 2;
 /** The most that a read may do in one event-loop tick: about 50 ms on a slow machine. */
 const MAX_READ_ROWS = 14_000;
+/** The extra work that lets a read reach a point at which it can pause, such as the end of a cached block. */
+export const SPARE_ROWS = 10_000;
 /** Progress is reported every few milliseconds. */
 const PROGRESS_ROWS = 500;
 
@@ -16,12 +18,18 @@ export class WorkMeter {
   /** Called regularly during long work. It must not use the state. */
   onProgress: () => void = () => {};
   #leftRows = Number.POSITIVE_INFINITY;
+  #spareRows = 0;
   #unreportedRows = 0;
+
+  /** True if a read that can pause should do so. It is always false outside `ifShort`. */
+  get isSpent(): boolean {
+    return this.#leftRows < 0;
+  }
 
   spend(bytes: number, rows = 1): void {
     const cost = rows + bytes / ROW_BYTES;
     this.#leftRows -= cost;
-    if (this.#leftRows < 0) throw TOO_LONG;
+    if (this.#leftRows + this.#spareRows < 0) throw TOO_LONG;
     this.#unreportedRows += cost;
     if (this.#unreportedRows < PROGRESS_ROWS) return;
     this.#unreportedRows = 0;
@@ -42,9 +50,12 @@ export class WorkMeter {
     }
   }
 
-  /** Abandons `read` and returns undefined if it is too long for one tick. It must not write. */
-  ifShort<T>(read: () => T): T | undefined {
+  /**
+   * Abandons `read` and returns undefined if it is too long for one tick, by more than `spareRows`. It must not write.
+   */
+  ifShort<T>(read: () => T, spareRows = 0): T | undefined {
     this.#leftRows = MAX_READ_ROWS;
+    this.#spareRows = spareRows;
     try {
       return read();
     } catch (error) {

@@ -209,7 +209,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'src-main/node/api/local-reads.ts',
-        find: 'const taken = this.#scheduler.take(caller, read, costOfRange);',
+        find: 'return this.#scheduler.take(caller, read, costOfRange);',
         replace: `const first = () => ({
       ...node.state.range(request),
       header: node.header(),
@@ -222,7 +222,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     const rest = node.state.range(request);
     const middle = response.kvs.length >> 1;
     const kvs = [...response.kvs.slice(0, middle), ...rest.kvs.slice(middle)];
-    const taken = { ...response, kvs, count: kvs.length, header: node.header() };`,
+    return { ...response, kvs, count: kvs.length, header: node.header() };`,
       },
     ],
   },

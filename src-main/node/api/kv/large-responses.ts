@@ -13,7 +13,7 @@ import {
 import type { KeySource } from '../../mvcc/key-source.ts';
 import type { Steps } from '../../mvcc/pacer.ts';
 import { rangeSteps, walkSteps } from '../../mvcc/range.ts';
-import type { ListStart } from '../../mvcc/types.ts';
+import type { ListStart, PairSink } from '../../mvcc/types.ts';
 import { lengthOf } from '../../rpc/response-bytes.ts';
 import { HeaderWriter, NUMBER_FIELD_BYTES } from '../header-writer.ts';
 import { pairFieldBytes, writePair } from '../pair-codec.ts';
@@ -32,13 +32,12 @@ export function* encodedRange(
   keys: KeySource,
   request: RangeRequest,
   header: ResponseHeader,
-  start: ListStart = { parts: [], pairs: 0, nextKey: request.key },
+  start?: ListStart,
 ): Steps<EncodedRange> {
   const writer = new RangeWriter(new HeaderWriter());
-  const parts = [...start.parts];
-  let { pairs } = start;
-  const rest = { ...request, key: start.nextKey };
-  const walked = yield* walkSteps(keys, rest, {
+  const parts = [...(start?.parts ?? [])];
+  let pairs = start?.pairs ?? 0;
+  const sink: PairSink = {
     add(key, row, holder, valueAt) {
       writer.add(key, row, holder, valueAt);
       pairs++;
@@ -46,12 +45,19 @@ export function* encodedRange(
       parts.push(writer.copy());
       writer.discard();
     },
-  });
-  if (walked !== undefined) {
-    parts.push(writer.copy());
-    return writer.around(header, { ...walked, count: start.pairs + walked.count, pairs, parts });
-  }
-  const response = yield* rangeSteps(keys, request);
+  };
+  const walked = yield* walkSteps(keys, request, sink, start);
+  if (walked === undefined) return yield* encodedResult(rangeSteps(keys, request), header);
+  parts.push(writer.copy());
+  return writer.around(header, { ...walked, pairs, parts });
+}
+
+/** Runs the steps of a range, and then encodes their result. */
+export function* encodedResult(
+  steps: Steps<RangeResponse>,
+  header: ResponseHeader,
+): Steps<EncodedRange> {
+  const response = yield* steps;
   return new EncodedRange(yield* rangeParts({ ...response, header }), response.kvs.length);
 }
 

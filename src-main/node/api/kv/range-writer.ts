@@ -73,6 +73,8 @@ export class RangeWriter implements PairEncoder {
   #bytes = NOTHING;
   #at = 0;
   #pairs = 0;
+  /** The offset of the first pair, which follows the header. */
+  #pairsAt = 0;
   /** The size of the previous response, which predicts the next large one. */
   #lastBytes = 0;
 
@@ -84,6 +86,7 @@ export class RangeWriter implements PairEncoder {
   begin(header: ResponseHeader, content = FIRST_BYTES): void {
     this.#bytes = Buffer.allocUnsafe(Math.min(FIRST_BYTES, ONE_KEY_BYTES + content));
     this.#at = this.#headers.write(this.#bytes, 0, header);
+    this.#pairsAt = this.#at;
     this.#pairs = 0;
   }
 
@@ -124,6 +127,13 @@ export class RangeWriter implements PairEncoder {
     this.#bytes = NOTHING;
     this.#lastBytes = at;
     return new EncodedRange(bytes.subarray(0, at), this.#pairs);
+  }
+
+  /** Ends a response whose walk has paused, and returns its pairs so far. */
+  pause(): Pick<Listed, 'parts' | 'pairs'> {
+    const parts = [this.#bytes.subarray(this.#pairsAt, this.#at)];
+    this.#bytes = NOTHING;
+    return { parts, pairs: this.#pairs };
   }
 
   get length(): number {

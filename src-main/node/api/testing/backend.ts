@@ -299,6 +299,9 @@ export class TestBackend implements Backend {
         backend.#note('range');
         return backend.rangeResponse;
       },
+      startRange: (request) => backend.state.range(request),
+      startTxn: (request) => backend.state.readOnlyTxn(request),
+      startLeaseKeys: (id) => backend.state.leaseKeys(id),
       walkKeys: () => undefined,
       listKeys: () => undefined,
       readOnlyTxn() {

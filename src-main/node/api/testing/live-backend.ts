@@ -11,7 +11,7 @@ import type {
 } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
 import { Pacer } from '../../mvcc/pacer.ts';
-import type { StateView } from '../../storage/types.ts';
+import type { StateStore, StateView } from '../../storage/types.ts';
 import type { Backend, Caller, NodeStatus } from '../backend.ts';
 import { LocalReads } from '../local-reads.ts';
 
@@ -24,7 +24,7 @@ export class LiveBackend implements Backend {
   readonly memberId = 22n;
   readonly quotaBytes = 0;
   readonly limits = { maxTxnOps: 8, maxRequestBytes: 4096, minLeaseTtlSeconds: 2 };
-  readonly machine = new Machine(new MemoryStore());
+  readonly machine: Machine;
   /** Thrown by the next linearizable reads. */
   readFailure: Error | undefined;
   /** Called before each request is applied. */
@@ -33,6 +33,10 @@ export class LiveBackend implements Backend {
   #lastLeaseId = 4000n;
 
   readonly reads = new LocalReads(this, systemClock);
+
+  constructor(store: StateStore = new MemoryStore()) {
+    this.machine = new Machine(store);
+  }
 
   get state(): StateMachine {
     return this.machine.state;

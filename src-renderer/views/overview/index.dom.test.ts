@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import type { Finding } from '#contract/diagnosis/findings.ts';
+import type { Check, Finding } from '#contract/diagnosis/findings.ts';
 import type { MemberRow } from '#contract/members/members.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { fakeApp, renderInApp, until } from '#testing/app.ts';
 import { FakeClient, node, overview, summary } from '#testing/fake-client.ts';
 import { diagnosis, finding, planStep } from '#testing/findings.ts';
@@ -13,6 +14,23 @@ test('offers to edit the connection of a remote cluster that is unreachable', as
   const { click } = renderInApp(Overview, props, fakeApp({ cluster, editConnection }));
   await click('edit-connection');
   expect(editConnection.mock.calls).toEqual([[cluster.id]]);
+});
+
+test('does not count a check with gaps as passed', async () => {
+  const gaps = [{ member: 'n2', reason: diagnosisMessage('gap.silent') }];
+  const checks: Check[] = [
+    { id: 'no-quorum', result: 'passed', gaps: [] },
+    { id: 'quota', result: 'passed', gaps },
+  ];
+  const state = overview([node('n1')], { diagnosis: diagnosis([], checks) });
+  const props = {
+    cluster: summary(),
+    client: new FakeClient().client,
+    overview: state,
+    params: {},
+  };
+  const { find } = renderInApp(Overview, props);
+  expect((await find('checks-toggle')).textContent).toContain('1 passed, 1 passed in part');
 });
 
 /** Shows a cluster in which the data of n1 differs. Its plan removes `target`. */

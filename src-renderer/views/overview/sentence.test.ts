@@ -155,13 +155,23 @@ describe('the sentence of a remote cluster', () => {
       leader: 'm1',
       diagnosis: { ...diagnosis([]), members: { examined: 1, total: 3 } },
     });
-    expect(render({ kind: 'remote' }, o)).toBe('Healthy. 1 of 3 members examined.');
+    expect(render({ kind: 'remote' }, o)).toBe('No problem found. 1 of 3 members examined.');
     expect(render(unreachable, o)).toContain('The cluster itself may still be running.');
   });
 
   it('mentions a proxy that does not list members', () => {
     const cluster = { kind: 'remote', isMemberListKnown: false } as const;
-    expect(render(cluster, overview([far('8e9e')]))).toContain('Connected through a proxy');
+    expect(render(cluster, overview([far('8e9e')]))).toMatch(
+      /^No problem found\. Connected through a proxy/,
+    );
+  });
+
+  it('is not called healthy if the user may not read the status, which has the alarms', () => {
+    const denied = far('m1', { role: 'unknown', reach: 'refuses' });
+    expect(render({ kind: 'remote' }, overview([denied]))).toMatch(
+      /^No problem found\..* no permission to see alarms\.$/,
+    );
+    expect(render({ kind: 'remote' }, overview([denied, far('m2')]))).not.toContain('alarms');
   });
 
   it('explains why it is unreachable', () => {

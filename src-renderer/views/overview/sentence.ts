@@ -1,5 +1,6 @@
 /** The sentence in the overview's header. It words the cluster's health and findings, and decides neither. */
 
+import { areAlarmsHidden } from '#common/overview/alarms.ts';
 import { isServed } from '#common/overview/served.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -37,12 +38,27 @@ export function sentenceOf(context: SentenceContext): Sentence {
     case 'starting':
       return starting(context);
     case 'healthy':
-      return { tone: 'plain', lead: w('leadHealthy'), rest: service(context) };
+      return healthy(context);
     case 'unreachable':
       return explained(context) ?? unreachable(context);
     default:
       return explained(context) ?? unexplained(context);
   }
+}
+
+/** Calls the cluster healthy only if every member has reported its status, which has the alarms. */
+function healthy(context: SentenceContext): Sentence {
+  const { cluster, overview, w } = context;
+  const isComplete =
+    cluster.isMemberListKnown && overview.nodes.every(({ reach }) => reach === 'answers');
+  return {
+    tone: 'plain',
+    lead: w(isComplete ? 'leadHealthy' : 'leadNoProblem'),
+    rest: joinSentences(
+      service(context),
+      areAlarmsHidden(overview) ? w('summaryAlarmsHidden') : '',
+    ),
+  };
 }
 
 /** Describes the effect of the problems, and leaves their names to the findings. Returns null if there are none. */

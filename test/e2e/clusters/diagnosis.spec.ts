@@ -49,7 +49,7 @@ test('the members route shows the overview, which counts and lists its checks', 
     /^\s*Healthy\.\s+3 of 3 members examined\./,
   );
   await expect(page.getByTestId('findings')).toHaveCount(0);
-  await expect(page.getByTestId('checks-toggle')).toHaveText(/Checks\s+\d+ passed, \d+ skipped/);
+  await expect(page.getByTestId('checks-toggle')).toHaveText(/Checks\s+\d+ passed, .*\d+ skipped/);
   await expect(links(page, 'live')).toHaveCount(2);
   await page.getByTestId('checks-toggle').click();
   await expect(page.getByTestId('check-no-quorum')).toContainText('Passed');

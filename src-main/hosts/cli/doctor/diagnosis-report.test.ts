@@ -13,7 +13,11 @@ function withGaps(...members: (string | null)[]): ClusterOverview {
   return {
     cluster: { name: 'prod' },
     nodes: [{ name: 'voter' }, { name: 'learner', isLearner: true }],
-    diagnosis: { findings: [], checks: [{ id: 'diverged', result, gaps }] },
+    diagnosis: {
+      findings: [],
+      checks: [{ id: 'diverged', result, gaps }],
+      members: { examined: 2, total: 2 },
+    },
   } as unknown as ClusterOverview;
 }
 
@@ -23,6 +27,18 @@ test('calls a cluster healthy only if the data of every voter was compared', () 
   expect(verdictText(withGaps('learner'))).toContain('prod: healthy;');
   expect(verdictText(withGaps('voter'))).toContain(unknown);
   expect(verdictText(withGaps(null))).toContain(unknown);
+});
+
+test('does not call a cluster healthy if the user may not read its alarms', () => {
+  const nodes = [{ name: 'voter', reach: 'refuses' }] as ClusterOverview['nodes'];
+  expect(verdictText({ ...withGaps(), nodes })).toContain('no problem found, but alarms not read;');
+  expect(verdictText({ ...withGaps(null), nodes })).toContain('compared and alarms not read;');
+});
+
+test.each([3, null])('does not call a cluster healthy after examining 2 of %s members', (total) => {
+  const overview = withGaps();
+  overview.diagnosis.members = { examined: 2, total };
+  expect(verdictText(overview)).toContain('prod: no problem found;');
 });
 
 test('names the flag that compares the data after the time ran out', () => {

@@ -1,6 +1,7 @@
 /** Formats a diagnosis for a terminal and as JSON. */
 
 import { shownName } from '#common/escapes.ts';
+import { areAlarmsHidden } from '#common/overview/alarms.ts';
 import {
   type CheckId,
   countChecksRun,
@@ -59,9 +60,19 @@ export function checksText({ diagnosis }: ClusterOverview): string {
 
 export function verdictText(overview: ClusterOverview): string {
   const n = groupFindings(overview.diagnosis.findings.filter(isProblem)).length;
-  const sound = isDataUnknown(overview) ? 'no problem found, but data not compared' : 'healthy';
-  const verdict = n === 0 ? sound : `${n} ${n === 1 ? 'problem' : 'problems'}`;
+  const verdict = n === 0 ? noProblemText(overview) : `${n} ${n === 1 ? 'problem' : 'problems'}`;
   return `${shownName(overview.cluster.name)}: ${verdict}; ${examinedText(overview.diagnosis)}, ${checksText(overview)}\n`;
+}
+
+/** Calls the cluster healthy only if its data, its alarms and all its members were examined. */
+function noProblemText(overview: ClusterOverview): string {
+  const unknown = [
+    ...(isDataUnknown(overview) ? ['data not compared'] : []),
+    ...(areAlarmsHidden(overview) ? ['alarms not read'] : []),
+  ];
+  if (unknown.length > 0) return `no problem found, but ${unknown.join(' and ')}`;
+  const { examined = 0, total = null } = overview.diagnosis.members ?? {};
+  return examined === total ? 'healthy' : 'no problem found';
 }
 
 /** Returns whether a voter's data was not compared. etcd returns no hash for a learner. */

@@ -5,7 +5,7 @@ const en = {
   serviceLane: 'Leader',
   dbServiceLane: 'Database',
   serviceNone: 'no leader observed yet',
-  serviceWhole: 'available for {for}, no outages',
+  serviceWhole: 'available for {for}, no outages observed',
   serviceBreaks: {
     one: 'available for {for}, with one outage of {longest}',
     other: 'available for {for}, with {n} outages, the longest {longest}',
@@ -19,7 +19,7 @@ const en = {
   serviceBreak: '{at}: no leader for {for}',
   viewTimeline: 'View timeline',
   dbServiceNone: 'no response from the database yet',
-  dbServiceWhole: 'database available for {for}, no outages',
+  dbServiceWhole: 'database available for {for}, no outages observed',
   dbServiceBreaks: {
     one: 'database available for {for}, with one outage of {longest}',
     other: 'database available for {for}, with {n} outages, the longest {longest}',
@@ -30,7 +30,7 @@ const en = {
   eventsTitle: 'Events',
   latest: 'Latest at {at}: {text}',
   latestOn: 'Latest at {at}, {node}: {text}',
-  eventsNone: 'No events since Raftdeck started.',
+  eventsNone: 'No events observed yet.',
   evLeader: 'Became leader in term {term}',
   evLeaderAlready: 'Was already leader, term {term}',
   evLeaderAfter: 'Became leader in term {term}, after {for} without a leader',
@@ -68,7 +68,7 @@ const zh: Translation<typeof en> = {
   serviceLane: '领导者',
   dbServiceLane: '数据库',
   serviceNone: '尚未观察到领导者',
-  serviceWhole: '可用 {for}，无中断',
+  serviceWhole: '可用 {for}，未观察到中断',
   serviceBreaks: {
     one: '可用 {for}，中断 {n} 次：{longest}',
     other: '可用 {for}，中断 {n} 次，最长 {longest}',
@@ -79,7 +79,7 @@ const zh: Translation<typeof en> = {
   serviceBreak: '{at}：{for}没有领导者',
   viewTimeline: '查看时间线',
   dbServiceNone: '数据库尚未响应',
-  dbServiceWhole: '数据库可用 {for}，无中断',
+  dbServiceWhole: '数据库可用 {for}，未观察到中断',
   dbServiceBreaks: {
     one: '数据库可用 {for}，中断 {n} 次：{longest}',
     other: '数据库可用 {for}，中断 {n} 次，最长 {longest}',
@@ -90,7 +90,7 @@ const zh: Translation<typeof en> = {
   eventsTitle: '事件',
   latest: '最新（{at}）：{text}',
   latestOn: '最新（{at}，{node}）：{text}',
-  eventsNone: 'Raftdeck 启动以来没有发生任何事件。',
+  eventsNone: '尚未观察到任何事件。',
   evLeader: '成为领导者，任期 {term}',
   evLeaderAlready: '已是领导者，任期 {term}',
   evLeaderAfter: '成为领导者，任期 {term}；此前 {for} 无领导者',

@@ -8,6 +8,7 @@ import { useMessages } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';
 import AddMetricsButton from './AddMetricsButton.svelte';
 import CheckList from './CheckList.svelte';
+import { outcomeOf } from './check-outcome.ts';
 import type { CheckRun } from './check-run.svelte.ts';
 import { gapsNeeding } from './groups.ts';
 import { findingsMessages } from './messages.ts';
@@ -26,8 +27,8 @@ let isOpen = $state(false);
 let element = $state<HTMLElement>();
 
 const counts = $derived(
-  (['failed', 'passed', 'skipped'] as const).flatMap((result) => {
-    const n = checks.filter((check) => check.result === result).length;
+  (['failed', 'passed', 'partial', 'skipped'] as const).flatMap((result) => {
+    const n = checks.filter((check) => outcomeOf(check) === result).length;
     return n === 0 ? [] : [w(`count_${result}`, { n })];
   }),
 );

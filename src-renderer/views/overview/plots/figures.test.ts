@@ -75,7 +75,7 @@ describe('the figures from metrics', () => {
 
   it('explain a missing sync time of an idle cluster', () => {
     const figures = figuresOf([member('n1', times, { walSyncMs: null })]);
-    expect(figures.map(textOf)[1]).toBe('Log sync: unknown (No recent writes)');
+    expect(figures.map(textOf)[1]).toBe('Log sync: unknown (No recent syncs)');
   });
 
   it('show errors instead of the log for nodes on a database', () => {

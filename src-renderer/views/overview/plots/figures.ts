@@ -63,10 +63,11 @@ export function metricFigures(
   };
   const logSync = (): Figure => {
     const { spark, value, aside } = measured('walSyncMs', highest);
-    const isIdle = value === null && requests.value !== null;
+    // A hung disk completes no sync either, so this does not show that the cluster is idle.
+    const hasNoSyncs = value === null && requests.value !== null;
     return {
       ...named('logSync', w),
-      aside: isIdle ? w('noWrites') : aside,
+      aside: hasNoSyncs ? w('noSyncs') : aside,
       ...quantity(value, spark, formatLatency),
     };
   };

@@ -41,7 +41,7 @@ const en = {
   revision: 'Revision {n}',
   someMembers: '{n} of {total} members',
   measuring: 'Measuring',
-  noWrites: 'No recent writes',
+  noSyncs: 'No recent syncs',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -85,7 +85,7 @@ const zh: Translation<typeof en> = {
   revision: '修订版本 {n}',
   someMembers: '{total} 个成员中的 {n} 个',
   measuring: '正在测量',
-  noWrites: '近期无写入',
+  noSyncs: '近期无同步',
 };
 
 export const plotsMessages: Messages<typeof en> = { en, zh };

@@ -27,7 +27,7 @@ test('the five main views show a live cluster', async ({ page, etcd3 }) => {
   await test.step('Storage', async () => {
     await goTo(page, 'storage');
     // The cluster is shared, so an earlier test may have compacted it.
-    const forecasts = /being measured|has enough space|The space lasts/;
+    const forecasts = /being measured|is within its quota|The space lasts/;
     await expect(page.getByTestId('storage-say')).toHaveText(forecasts);
   });
 

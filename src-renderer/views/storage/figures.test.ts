@@ -27,7 +27,7 @@ function growing(leftMs: number, isNet = false): Partial<StorageView> {
 }
 
 test.each<[Partial<StorageView>, string, string]>([
-  [{ members: [member('a', 79)] }, 'plain', 'The database has enough space.'],
+  [{ members: [member('a', 79)] }, 'plain', 'The database is within its quota.'],
   [growing(3_600_000), 'warn', 'The database is filling up quickly.'],
   [
     { members: [member('a', 8)], forecast: { kind: 'tooEarly' } },
@@ -52,7 +52,7 @@ test.each<[Partial<StorageView>, string, string]>([
   [
     { members: [member('a', 8)], unreachable: [{ name: 'b', error: 'refused' }] },
     'plain',
-    'The members that could be checked have enough space.',
+    'The members that could be checked are within their quota.',
   ],
 ])('the sentence names the state in words: %#', (change, tone, lead) => {
   expect(sentenceOf(view(change), w)).toMatchObject({ tone, lead });
@@ -100,7 +100,7 @@ test.each([
   [294_000, 'about 5 minutes; +2.0 KiB/s over 2 minutes'],
   [37 * 60_000, 'about 35 minutes;'],
   [110 * 60_000, 'about 2 hours;'],
-  [320 * 86_400_000, 'Not soon; +2.0 KiB/s over 2 minutes'],
+  [320 * 86_400_000, 'at least 2 hours; +2.0 KiB/s over 2 minutes'],
 ])('two minutes of growth that would fill the quota in %i ms read "%s"', (leftMs, text) => {
   expect(read(2, growing(leftMs))).toContain(text);
 });
@@ -124,7 +124,7 @@ test('a time that causes a warning is shown after half a minute of measurements'
   const after = (inMs: number) =>
     read(2, { forecast: { kind: 'hits', inMs, observedMs: 30_000, isNet: false, ...BASIS } });
   expect(after(3_600_000)).toMatch(/^about 1 hour/);
-  expect(after(3_600_001)).toMatch(/^Not soon/);
+  expect(after(3_600_001)).toMatch(/^at least 1 hour/);
 });
 
 test('the time until full is unknown without a quota or enough measurements', () => {

@@ -149,7 +149,7 @@ function untilFull(view: StorageView, w: Lookup): Content {
   const note = w(trend.isNet ? 'rateNet' : 'rate', basis);
   if (supportedMs(trend) === null) {
     const time = durationText(horizonMs(trend.observedMs), w);
-    return { value: w('far'), note, title: w('farTitle', { time }) };
+    return { prefix: w('atLeast'), ...splitUnit(time), note, title: w('farTitle', { time }) };
   }
   return {
     prefix: w(trend.inMs < MINUTE_MS ? 'under' : 'about'),

@@ -91,7 +91,7 @@ const en = {
   defragText: 'Rewrites the database file to release its free pages, one member at a time.',
   defragRowEffect: 'Impact',
   defragEffect:
-    'Each member blocks all its requests for several seconds per gigabyte, while the others stay available. Do not stop a member during defragmentation.',
+    'Each member blocks all its requests for several seconds per gigabyte. The others keep serving if they have a quorum. Do not stop a member during defragmentation.',
   defragEffectSingle:
     'The cluster is unavailable until this finishes, because it has only one member. Do not stop the member during defragmentation.',
   defragEffectOutage:
@@ -253,7 +253,7 @@ const zh: Translation<typeof en> = {
   defragText: '重写数据库文件以释放空闲页，每次处理一个成员。',
   defragRowEffect: '影响',
   defragEffect:
-    '正在整理的成员会阻塞其所有请求，每 GB 约需数秒；其他成员照常工作。整理期间不要停止该成员。',
+    '正在整理的成员会阻塞其所有请求，每 GB 约需数秒；其他成员若满足法定人数，则照常工作。整理期间不要停止该成员。',
   defragEffectSingle: '只有一个成员，完成之前集群不可用。整理期间不要停止该成员。',
   defragEffectOutage:
     '每个成员会阻塞其所有请求，每 GB 约数秒，其余成员不足法定人数。整理期间不要停止成员。',

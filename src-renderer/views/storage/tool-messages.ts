@@ -85,7 +85,7 @@ const en = {
   hashesStart: 'Check',
   hashesRunning: 'Checking',
   hashesFailed: 'The check failed: {error}',
-  hashesEqual: 'All responding members are consistent up to revision {revision}.',
+  hashesEqual: 'The members with a hash have the same keys and values up to revision {revision}.',
   hashesDiffer:
     'Data corruption: members differ at revision {revision}. Do not write until you know which is correct.',
   hashesUnknown:
@@ -186,7 +186,7 @@ const zh: Translation<typeof en> = {
   hashesStart: '检查',
   hashesRunning: '正在检查',
   hashesFailed: '检查失败：{error}',
-  hashesEqual: '截至修订版本 {revision}，所有响应的成员数据一致。',
+  hashesEqual: '截至修订版本 {revision}，返回哈希的成员具有相同的键和值。',
   hashesDiffer: '数据损坏：成员在修订版本 {revision} 不一致。确认哪份正确之前不要写入。',
   hashesUnknown: '修订版本 {revision} 无可比对：存储为空，或可相互比较的成员不足两个。',
   hashesMember: '成员',

@@ -19,7 +19,7 @@ test(
       await addRemote(page, etcd.endpoints.join(','));
       await goTo(page, 'storage');
       const state = page.getByTestId('backup-state');
-      await expect(state).toContainText('No backup');
+      await expect(state).toContainText('no record of a backup');
       await runCode(page, 'backup-code', 'etcdctl', dir);
       expect(readdirSync(dir)).toEqual(['snapshot.db']);
       await page.getByTestId('backup-open-schedule').click();

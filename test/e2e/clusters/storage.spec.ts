@@ -44,9 +44,9 @@ async function showTab(page: Page, name: 'Members' | 'Revisions' | 'Prefixes'): 
 /** Uses the view's tools to measure, count, compare and save the displayed cluster. */
 async function useTools(page: Page, members: number, file: string): Promise<void> {
   await goTo(page, 'storage');
-  await expect(page.getByTestId('storage-say')).toHaveText(/being measured|has enough space/);
+  await expect(page.getByTestId('storage-say')).toHaveText(/being measured|is within its quota/);
   await expect(page.getByTestId('storage-forecast')).toContainText(
-    /Needs up to a minute|Not growing|Not soon/,
+    /Needs up to a minute|Not growing|at least/,
   );
   await expect(page.getByTestId('storage-compaction')).toContainText('Never');
   await showTab(page, 'Members');

@@ -2,7 +2,7 @@ import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 const en = {
   title: 'Backups',
-  none: 'No backup of this cluster has been made with Raftdeck.',
+  none: 'Raftdeck has no record of a backup of this cluster.',
   last: 'The last good backup is {age} old ({size}).',
   missing: 'The last good backup, made {age} ago, is no longer in its folder.',
   failed: 'The latest attempt failed {age} ago: {error}',
@@ -54,7 +54,7 @@ const en = {
 
 const zh: Translation<typeof en> = {
   title: '备份',
-  none: '尚未使用 Raftdeck 备份过此集群。',
+  none: 'Raftdeck 没有此集群的备份记录。',
   last: '最近一次成功的备份在 {age}前（{size}）。',
   missing: '最近一次成功的备份（{age}前）已不在其文件夹中。',
   failed: '最近一次备份在 {age}前失败：{error}',

@@ -8,7 +8,7 @@ const en = {
   again: 'Check again',
 
   kubernetesCompacts:
-    'The Kubernetes API server already compacts this store, and there is enough space. A further compaction would interrupt its paged lists, and delete the history that a recovery needs.',
+    'The Kubernetes API server already compacts this store, so a defragmentation is probably enough. A further compaction would interrupt its paged lists, and delete the history that a recovery needs.',
   compactAnyway: 'Compact anyway',
   lossTitle: 'History that is lost',
   keep: 'Recent revisions to keep',
@@ -48,7 +48,7 @@ const en = {
     'The members have different data, and compaction would delete the evidence. Repair that first.',
   corrupt:
     'The CORRUPT alarm is active, and compaction would delete the evidence. Compare the members first.',
-  nothing: 'There is nothing to reclaim.',
+  nothing: 'Nothing can be compacted or defragmented.',
   needsConsent: 'Accept the outage first.',
   skipped: '{name} is skipped: {reason}',
   elsewhere: 'Disarm anyway, because I have defragmented these members myself',
@@ -75,7 +75,7 @@ const zh: Translation<typeof en> = {
   again: '重新检查',
 
   kubernetesCompacts:
-    'Kubernetes API 服务器已在压缩此存储，且空间充足。再次压缩会中断其分页列表请求，并删除恢复所需的历史。',
+    'Kubernetes API 服务器已在压缩此存储，因此只做碎片整理很可能就已足够。再次压缩会中断其分页列表请求，并删除恢复所需的历史。',
   compactAnyway: '仍然压缩',
   lossTitle: '将丢失的历史',
   keep: '保留最近的修订版本数',
@@ -110,7 +110,7 @@ const zh: Translation<typeof en> = {
 
   diverged: '各成员的数据不一致，压缩会删除相关证据。请先修复数据不一致的问题。',
   corrupt: 'CORRUPT 告警尚未解除，压缩会删除相关证据。请先比对各成员。',
-  nothing: '没有可回收的空间。',
+  nothing: '没有可以执行的压缩或碎片整理。',
   needsConsent: '请先确认接受服务中断。',
   skipped: '将跳过 {name}：{reason}',
   elsewhere: '我已自行整理这些成员的碎片，仍然解除告警',

@@ -47,7 +47,7 @@ const en = {
   historyPhase: 'Reading history: {done} of {total} revisions, {size}',
   cancelled: 'The scan was cancelled.',
   failed: 'The scan failed: {error}',
-  nothing: 'There are no keys and no history.',
+  nothing: 'The scan found no keys and no history.',
 
   current: 'Current values',
   currentHint: 'The latest version of each existing key',
@@ -140,7 +140,7 @@ const zh: Translation<typeof en> = {
   historyPhase: '正在读取历史：{done} / {total} 个修订版本，{size}',
   cancelled: '扫描已取消。',
   failed: '扫描失败：{error}',
-  nothing: '没有键，也没有历史。',
+  nothing: '扫描未发现键或历史。',
 
   current: '当前值',
   currentHint: '每个现有键的最新版本',

@@ -31,7 +31,7 @@ const { keys, keysError, ended } = $derived(detail);
 const keyCount = $derived(Math.max(keys?.length ?? 0, ended?.keyCount ?? 0));
 const heading = $derived.by(() => {
   if (keys === null) return w('attached');
-  if (keys.length === 0) return w('keysNone');
+  if (keys.length === 0) return w(keysError === null ? 'keysNone' : 'attached');
   if (state === 'gone') return w('keysGone', { n: keyCount });
   if (state === 'frozen') return w('keysFrozen', { n: keys.length });
   return w(state === 'overdue' ? 'keysOverdue' : 'keysAtExpiry', { n: keys.length });

@@ -117,7 +117,7 @@ function enter(): void {
     {:else if table.filter === 'ended'}
       <EndedList bind:this={list} {model} hasHistory={can(cluster, 'history')} />
     {:else if table.items.length === 0 && unlistedId === undefined}
-      <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
+      <EmptyState title={w(table.scope === undefined ? 'emptyTitle' : 'emptyInScope')} text={w('emptyText')} testid="leases-empty">
         <SampleButton {cluster} />
       </EmptyState>
     {:else if rows.length === 0 && isSearching}

@@ -1,5 +1,6 @@
 import { type Component, flushSync } from 'svelte';
 import { expect, test, vi } from 'vitest';
+import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { EndedLease } from '#contract/leases/ended.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
@@ -198,7 +199,7 @@ test('finds a lock by its name while the other leases are still being read', asy
       ?.push({ ...all, isLoading: undefined }),
   );
   expect(lookup.closed).toBe(true);
-  expect(page.view.textContent).not.toContain('No client holds');
+  expect(page.view.textContent).not.toContain('No holder of');
 });
 
 function lockOf(part: Partial<Lock>) {
@@ -301,6 +302,40 @@ test('opens a listed lease when Enter follows its ID', async () => {
   const enter = new KeyboardEvent('keydown', { key: 'Enter', bubbles: true });
   (await page.find('leases-search')).dispatchEvent(enter);
   expect(await textOf('lease-keys')).toBe('/lock/job/a3f9b014fc3e412');
+});
+
+test('gives no all-clear for leases that this user cannot list', async () => {
+  const { fake, textOf } = open({}, { ...ROW, state: 'renewing' });
+  expect(await textOf('leases-say')).toBe('1 lease holds 1 key. It is renewing.');
+  const stream = fake.lastStream('leases.follow');
+  flushSync(() => stream.push(leaseChange({ total: 1, scope: 'readable' })));
+  expect(await textOf('leases-say')).toBe('1 lease holds 1 key.');
+  flushSync(() => stream.push(leaseChange({ removed: [ROW.id], scope: 'readable' })));
+  expect(await textOf('leases-say')).toBe('');
+  flushSync(() => stream.push({ ...leaseList([]), scope: 'readable' }));
+  expect(await textOf('leases-empty')).toContain('No leases found for this user');
+});
+
+test('stops saying that a lease has no keys once they cannot be read', async () => {
+  const { fake, page, keys, textOf } = open({}, leaseRow(ROW.id, 60));
+  keys.length = 0;
+  await page.click('lease-row');
+  await until(async () => (await textOf('lease-drawer')).includes('No keys are attached'));
+  fake.answer('leases.keys', () => {
+    throw new ContractCallError('PermissionDenied', 'denied');
+  });
+  fake.lastStream('leases.follow').push(leaseChange({ rows: [ROW], total: 1 }));
+  await until(async () => /denied/i.test(await textOf('lease-drawer')));
+  expect(await textOf('lease-drawer')).not.toContain('No keys are attached');
+});
+
+test('warns that an empty list of locks is outdated after its stream has failed', async () => {
+  const { fake, page } = open({ tab: 'locks' });
+  const stream = fake.lastStream('leases.locks');
+  stream.push({ locks: [], checked: 1, leases: 1, isPartial: false });
+  await page.find('locks-empty');
+  stream.end(new ContractCallError('PermissionDenied', 'denied'));
+  await page.find('locks-stale');
 });
 
 test('states that only readable leases are listed, and opens another by its ID', async () => {

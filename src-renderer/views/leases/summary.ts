@@ -22,8 +22,10 @@ export function keysText(count: number, w: Words): string {
 /** Returns the totals, and then what needs attention. */
 export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
   const { living, read, keysRead, keys, states } = table.counts;
+  const isEveryLease = table.scope === undefined;
   // The empty list says this itself, unless it still shows expired leases.
-  if (living === 0) return table.items.length === 0 ? [] : [{ text: w('statusNone') }];
+  if (living === 0)
+    return isEveryLease && table.items.length > 0 ? [{ text: w('statusNone') }] : [];
   const n = table.total;
   const areKeysKnown = keysRead === living && living >= n;
   const text = areKeysKnown
@@ -47,7 +49,7 @@ export function leasesSummary(table: LeaseTable, w: Words): Sentence[] {
   if (table.showsEarlier) return sentences;
   const isLoading = living - read >= (table.hasReadAll ? MIN_SHOWN_BACKLOG : 1);
   if (isLoading) sentences.push({ text: w('statusReading', { count: read, total: living }) });
-  else if (renewing + keptAlive === n && table.areStatesComplete)
+  else if (renewing + keptAlive === n && table.areStatesComplete && isEveryLease)
     sentences.push({ text: w('statusRenewing', { n }) });
   return sentences;
 }

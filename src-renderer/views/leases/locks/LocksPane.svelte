@@ -85,9 +85,9 @@ const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
       <p class="gone dim" role="status">{w('released', { name: model.chosenId })}</p>
     {/if}
   </div>
-  {#if model.problem !== null}
-    <ReadFailure text={w('stale', { error: errorText(model.problem) })} testid="locks-stale" onretry={() => model.followLocks()} />
-  {/if}
+{/if}
+{#if list !== null && model.problem !== null}
+  <ReadFailure text={w('stale', { error: errorText(model.problem) })} testid="locks-stale" onretry={() => model.followLocks()} />
 {/if}
 
 <style>

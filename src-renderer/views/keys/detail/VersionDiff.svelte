@@ -32,7 +32,7 @@ const comparedText = $derived.by(() => {
 {#if entry?.kind === 'delete'}
   <div class="lease"><DeletedLease {client} {clusterId} deletion={{ key, revision: entry.revision }} /></div>
 {/if}
-{#if entry === null && !history.loading}
+{#if history.isKnownEmpty}
   <EmptyState title={w('historyEmpty')} text={w('historyEmptyText')} testid="history-empty" />
 {:else if comparison.kind === 'failed'}
   <EmptyState title={w('diffFailed', { error: errorText(comparison.error) })} />

@@ -268,6 +268,22 @@ describe('the history of a key', () => {
   }
   const revisions = (history: KeyHistory) => history.entries.map((entry) => entry.revision);
 
+  it.each([
+    ['complete', true],
+    ['partial', false],
+    ['failed', false],
+  ])('of a missing key, after a %s search, is known to be empty: %s', async (search, isEmpty) => {
+    const store = new Store();
+    store.pages.set(undefined, { versions: [], end: 'absent', next: null });
+    store.deletions = async () => {
+      if (search === 'failed') throw new ContractCallError('Unavailable', 'away');
+      return { revisions: [], compactedAt: 0, isComplete: search === 'complete' };
+    };
+    const history = historyOf(store);
+    await history.start('text');
+    expect(history.isKnownEmpty).toBe(isEmpty);
+  });
+
   it('compares the newest version with the previous one', async () => {
     const history = historyOf(new Store());
     await history.start('text');

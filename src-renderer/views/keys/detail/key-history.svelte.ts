@@ -83,6 +83,12 @@ export class KeyHistory {
     return this.entries[this.selected] ?? null;
   }
 
+  /** Whether a complete search has found no version. A failed, refused or partial search leaves that unknown. */
+  get isKnownEmpty(): boolean {
+    const isSearched = this.end === 'nothing' || this.end === 'compacted';
+    return this.entries.length === 0 && isSearched && !this.loading && this.error === null;
+  }
+
   /** Loads the first page. For a deleted key, loads the versions before the deletion. */
   async start(view: ViewKind): Promise<void> {
     this.#view = view;

@@ -56,9 +56,9 @@ const en = {
   diagFile: 'File',
   diagSize: 'Size',
   diagRedacted: {
-    one: '{n} value was redacted. Passwords, tokens, certificates, user names, home folders and key values are never included.',
+    one: '{n} value was redacted. Raftdeck removes the passwords, tokens, certificates, user names, home folders and key values that it recognises.',
     other:
-      '{n} values were redacted. Passwords, tokens, certificates, user names, home folders and key values are never included.',
+      '{n} values were redacted. Raftdeck removes the passwords, tokens, certificates, user names, home folders and key values that it recognises.',
   },
   diagStill:
     'The file still contains cluster names and addresses, and any key names that appear in logs.',
@@ -148,7 +148,8 @@ const zh: Translation<typeof en> = {
   diagFailed: '未能收集：{error}',
   diagFile: '文件',
   diagSize: '大小',
-  diagRedacted: '已脱敏 {n} 处内容。密码、令牌、证书、用户名、主目录和键的值都不会写入。',
+  diagRedacted:
+    '已脱敏 {n} 处内容。Raftdeck 会移除它能识别的密码、令牌、证书、用户名、主目录和键的值。',
   diagStill: '其中仍有集群的名称和地址，以及日志中提到的键名。',
   diagSave: '保存 zip',
 

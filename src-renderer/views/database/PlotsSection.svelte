@@ -26,6 +26,7 @@ interface Row {
 
 const formatMs = (ms: number) => (ms === 0 ? '0' : formatLatency(ms));
 const now = $derived(ratesNow(samples, node));
+const noCommits = $derived(now === null ? '' : w('none'));
 const line = (of: Parameters<typeof rate>[0], name: string) => ({ name, figure: rate(of, node) });
 const rows = $derived<Row[]>([
   {
@@ -38,7 +39,7 @@ const rows = $derived<Row[]>([
   {
     id: 'changes',
     title: w('changes'),
-    note: now?.changes == null ? w('none') : w('changesNote', { n: formatRate(now.changes) }),
+    note: now?.changes == null ? noCommits : w('changesNote', { n: formatRate(now.changes) }),
     series: [line('changes', w('changes'))],
     formatY: formatRate,
   },
@@ -47,7 +48,7 @@ const rows = $derived<Row[]>([
     title: w('time'),
     note:
       now?.commitMs == null
-        ? w('none')
+        ? noCommits
         : w('timeNote', { time: formatMs(now.commitMs), wait: formatMs(now.waitMs ?? 0) }),
     series: [line('commitMs', w('time')), line('waitMs', w('timeWaiting'))],
     formatY: formatMs,

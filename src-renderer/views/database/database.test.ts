@@ -47,7 +47,7 @@ describe('database rates', () => {
 it.each([
   [40, 1, '40 commits per second, 1 change per commit.'],
   [1, 2.5, '1 commit per second, 2.5 changes per commit.'],
-  [0, null, 'No recent writes.'],
+  [0, null, 'No recent writes were reported.'],
 ])('describes %d commits per second with %s changes each', (commitsPerS, changes, sentence) => {
   const rates = { commitsPerS, changes, commitMs: null, waitMs: null };
   expect(describeWrites(rates, new I18n().messages(databaseMessages))).toBe(sentence);

@@ -4,7 +4,7 @@ import type { Messages } from '#lib/i18n/catalogue.ts';
 const en = {
   checking: 'Checking what cannot be copied…',
   obstacles: 'What cannot be carried over',
-  noObstacles: 'Every key can be copied as it is.',
+  noObstacles: 'No obstacle was found in the source’s keys.',
   consulHides: 'Consul hides the keys that your token may not read.',
   unreadable: { one: '{n} unreadable subtree', other: '{n} unreadable subtrees' },
   unreadableText: 'Not copied. Connect with a login or token that may read them.',
@@ -28,7 +28,7 @@ export const obstacleMessages: Messages<typeof en> = {
   zh: {
     checking: '正在检查无法复制的内容…',
     obstacles: '无法迁移的内容',
-    noObstacles: '所有键都可以原样复制。',
+    noObstacles: '未在源端的键中发现障碍。',
     consulHides: 'Consul 会隐藏你的令牌无权读取的键。',
     unreadable: '{n} 个无法读取的子树',
     unreadableText: '不会复制。请使用有读取权限的登录名或令牌连接。',

@@ -4,7 +4,7 @@ const en = {
   title: 'Raft',
   loading: 'Loading Raft status',
   summaryLeader: '{leader} is leader, term {term}.',
-  summaryFollows: 'All followers are in sync.',
+  summaryFollows: 'All members report this leader.',
   summaryBehind: 'Lagging: {names}.',
   summaryLost: 'Not following: {names}.',
   summaryNoLeader: 'No leader.',
@@ -51,7 +51,7 @@ const en = {
   installing: 'Installing snapshot',
   paused: 'Paused',
   stateLeads: 'Leading',
-  stateInStep: 'In sync',
+  stateFollows: 'Following',
   stateBehind: '{n} behind',
   stateOnline: 'Online',
   stateAlone: 'No leader',
@@ -217,7 +217,7 @@ const en = {
   healTitle: 'Repairs links and disks, resumes paused nodes, starts stopped ones',
   endsIn: '{s} s left',
   injected: 'Fault injected.',
-  healed: 'All faults are healed.',
+  healed: 'The injected faults are healed. Stopped nodes stay stopped.',
   labFailed: 'The action failed: {error}',
 } as const satisfies Catalogue;
 
@@ -225,7 +225,7 @@ const zh: Translation<typeof en> = {
   title: 'Raft',
   loading: '正在加载 Raft 状态',
   summaryLeader: '{leader} 是任期 {term} 的领导者。',
-  summaryFollows: '所有跟随者均已同步。',
+  summaryFollows: '所有成员均认可该领导者。',
   summaryBehind: '落后：{names}。',
   summaryLost: '未跟随：{names}。',
   summaryNoLeader: '没有领导者。',
@@ -269,7 +269,7 @@ const zh: Translation<typeof en> = {
   installing: '正在安装快照',
   paused: '已暂停',
   stateLeads: '领导中',
-  stateInStep: '已同步',
+  stateFollows: '跟随中',
   stateBehind: '落后 {n}',
   stateOnline: '在线',
   stateAlone: '无领导者',
@@ -428,7 +428,7 @@ const zh: Translation<typeof en> = {
   healTitle: '链路和磁盘恢复正常，暂停的节点继续，停止的节点启动',
   endsIn: '剩余 {s} 秒',
   injected: '已注入故障。',
-  healed: '所有故障均已解除。',
+  healed: '注入的故障已解除。已停止的节点保持停止。',
   labFailed: '操作失败：{error}',
 };
 

@@ -134,9 +134,9 @@ describe('the state of a member', () => {
   };
 
   test('is shown for healthy members too', () => {
-    expect(stateIn({})).toEqual({ text: 'In sync', tone: 'plain' });
+    expect(stateIn({})).toEqual({ text: 'Following', tone: 'plain' });
     expect(stateIn({ role: 'leader' })).toEqual({ text: 'Leading', tone: 'plain' });
-    expect(stateIn({ source: 'status', process: null }).text).toBe('In sync');
+    expect(stateIn({ source: 'status', process: null }).text).toBe('Following');
   });
 
   test('is Unreachable as soon as the leader reports it inactive', () => {

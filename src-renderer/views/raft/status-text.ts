@@ -113,7 +113,7 @@ export function stateOf(member: RaftMemberView, view: RaftView, w: RaftTranslate
   if (view.isLeaderUnknown && role !== 'candidate') return plain(w('stateOnline'));
   if (member.leader === null || role === 'candidate') return warn(w('stateAlone'));
   const n = lagOf(member, view);
-  return n > BEHIND_ENTRIES ? warn(w('stateBehind', { n })) : plain(w('stateInStep'));
+  return n > BEHIND_ENTRIES ? warn(w('stateBehind', { n })) : plain(w('stateFollows'));
 }
 
 export function eventText(event: RaftEventView, w: RaftTranslate, language: Language): string {

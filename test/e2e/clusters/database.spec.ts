@@ -29,7 +29,7 @@ test.describe('nodes on a database', () => {
     // Database is the seventh view, where other clusters have Raft.
     await page.keyboard.press('Control+7');
     const sentence = page.getByTestId('database-sentence');
-    await expect(sentence).toContainText('No recent writes.');
+    await expect(sentence).toContainText('No recent writes were reported.');
     let isWriting = true;
     const write = async () => {
       for (let i = 0; isWriting; i++) {

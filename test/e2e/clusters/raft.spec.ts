@@ -73,7 +73,7 @@ test(
     await page.getByTestId('fault-heal').click();
     await expect(page.getByTestId('faults-active')).toContainText('No active faults');
     await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
-    await expect(page.getByTestId('raft-sentence')).toContainText('All followers are in sync');
+    await expect(page.getByTestId('raft-sentence')).toContainText('All members report this leader');
   },
 );
 
@@ -137,7 +137,9 @@ test('stopping the leader is listed before the election, and both views report t
   await goTo(page, 'overview');
   await page.getByTestId(`start-${leader}`).click();
   await goTo(page, 'raft');
-  await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText('In sync');
+  await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
+    'Following',
+  );
   await expect(page.getByTestId(`lane-${leader}`).locator('.leader')).not.toHaveCount(0);
   await expect(page.getByTestId('raft-events')).toContainText(gap);
 });

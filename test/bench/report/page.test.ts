@@ -137,6 +137,7 @@ test('the README quotes the published ratios', () => {
   const recovery = `| ${ratio('incident', 'Bring back a deleted folder', 2)} s |`;
   expect(readFileSync('README.md', 'utf8')).toContain(recovery);
   const getSeconds = (column: number) => Number(ratio('commands', 'get one key', column));
+  const putRatio = ratio('development', 'put, 100 clients on 100 connections', 2);
   const [, scanOnDisk] =
     /disk, the scan .* took ([\d.]+) times/.exec(readFileSync(PAGE, 'utf8')) ?? [];
   expect(readFileSync('README.md', 'utf8').match(/\b[\d.]+x\b/g)).toEqual([
@@ -145,6 +146,7 @@ test('the README quotes the published ratios', () => {
     ratio('remote-jobs', 'delete 10,000 keys', 3),
     ratio('commands', 'list 100,000 keys', 5),
     `${Math.round(getSeconds(1) / getSeconds(3))}x`,
-    ratio('development', 'put, 100 clients on 100 connections', 2),
+    // The README compares times, which are the inverse of the published throughput.
+    `${(1 / Number.parseFloat(putRatio ?? '')).toFixed(2)}x`,
   ]);
 });

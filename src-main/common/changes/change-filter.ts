@@ -25,6 +25,8 @@ export interface FilterDecoder {
 export interface FilteredChange extends ChangedValues {
   key: Uint8Array;
   revision: number;
+  /** The words of the filter that the caller has already found elsewhere in the row. */
+  foundWords?: readonly string[];
 }
 
 /** A value that must be decoded, and the words that were found neither in its key nor in its bytes. */
@@ -104,12 +106,14 @@ export class ChangeFilter {
     );
   }
 
-  #searchStored({ key, before, after, revision }: FilteredChange): boolean | Undecided {
+  #searchStored(filtered: FilteredChange): boolean | Undecided {
+    const { key, before, after, revision, foundWords } = filtered;
     const byKey = this.testKey(key);
     if (byKey !== null) return byKey;
+    let words = this.#words.filter((word) => !word.isIn(key) && !foundWords?.includes(word.text));
+    if (words.length === 0) return true;
     const value = after ?? before;
     if (value === null) return false;
-    let words = this.#words.filter((word) => !word.isIn(key));
     const change =
       before && after && !isTooLarge({ before, after }) ? { key, before, after } : null;
     if (!this.#decoder?.needs(key, value)) {

@@ -2,12 +2,13 @@
 import { onMount, type Snippet, tick, untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import HiddenBar from '#components/lists/HiddenBar.svelte';
 import StreamFoot from '#components/lists/StreamFoot.svelte';
 import SampleButton from '#components/sample/SampleButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { displayBytes, utf8Encode } from '#lib/bytes.ts';
+import { displayBytes, displayShort, utf8Encode } from '#lib/bytes.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
@@ -22,7 +23,7 @@ import PaneNotices from './PaneNotices.svelte';
 import WatchAnnouncer from './WatchAnnouncer.svelte';
 import { MAX_REPLAYED_EVENTS } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
-import { isEveryKey, targetText } from './watch-target.ts';
+import { isEveryKey, targetText, type WatchTarget, withoutStar } from './watch-target.ts';
 
 interface Props {
   session: WatchSession;
@@ -30,19 +31,24 @@ interface Props {
   cluster: ClusterSummary;
   /** Lists the ranges that this user has permission to watch. */
   readable: Snippet;
+  /** Closes this watch, and shows another in its place. */
+  onreplace: (target: WatchTarget) => void;
 }
 
-const { session, client, cluster, readable }: Props = $props();
+const { session, client, cluster, readable, onreplace }: Props = $props();
 const app = useApp();
 const w = useMessages(watchMessages);
 const { events, target } = $derived(session);
 const hidden = untrack(() => new SavedHidden(app.workspace.of(cluster), cluster.id));
+
+const MAX_BUTTON_CHARS = 40;
 
 let bar: PaneBar | undefined = $state();
 let panel: HTMLElement | undefined = $state();
 let table: EventTable | undefined = $state();
 
 const name = $derived(targetText(target, w('everyKey')));
+const starless = $derived(withoutStar(target));
 /** Only a prefix has a key that is certain to be watched and unlikely to be in use. */
 const example = $derived.by(() => {
   if (cluster.readOnly || cluster.guarded || session.readableRanges) return null;
@@ -113,6 +119,12 @@ export function focusSearch(): void {
           text={events.isSearching ? '' : w('noneMatchText', { n: events.kept })}
           testid="watch-none"
         />
+      {:else if session.isOpen && starless !== null}
+        <EmptyState title={w('starTitle')} text={w('starText', { target: displayBytes(target.key) })} testid="watch-waiting">
+          <Button variant="primary" testid="watch-without-star" onclick={() => onreplace(starless)}>
+            {isEveryKey(starless) ? w('watchAll') : w('watchPrefix', { prefix: displayShort(starless.key, MAX_BUTTON_CHARS) })}
+          </Button>
+        </EmptyState>
       {:else if session.isOpen || session.status === 'lost'}
         <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
           {#if isEveryKey(target) && !session.readableRanges}<SampleButton {cluster} />{/if}

@@ -19,7 +19,13 @@ function watch(keys: readonly string[]) {
   };
   write(keys);
   const readable = createRawSnippet(() => ({ render: () => '<p></p>' }));
-  const props = { session, client: new FakeClient().client, cluster: summary(), readable };
+  const props = {
+    session,
+    client: new FakeClient().client,
+    cluster: summary(),
+    readable,
+    onreplace: () => {},
+  };
   const page = renderInApp(WatchPane, props);
   const listed = () => Array.from({ length: events.length }, (_, i) => events.at(i)?.modRevision);
   return { ...page, bench, session, write, listed };

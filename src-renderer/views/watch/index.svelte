@@ -12,6 +12,7 @@ import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { copyText } from '#lib/clipboard.ts';
+import { registerCloseTab } from '#lib/close-tab.ts';
 import type { KeyAction } from '#lib/code/actions.ts';
 import { SHELL_NAMES } from '#lib/code/command.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
@@ -26,12 +27,12 @@ import { sentenceOf } from './status.ts';
 import WatchFormBar from './WatchFormBar.svelte';
 import WatchPane from './WatchPane.svelte';
 import WatchTabs from './WatchTabs.svelte';
-import { menuItems, offeredActions, watchShortcuts } from './watch-actions.ts';
+import { closeShortcut, menuItems, offeredActions, watchShortcuts } from './watch-actions.ts';
 import { MAX_SESSIONS } from './watch-board.svelte.ts';
 import { WatchForm } from './watch-form.svelte.ts';
 import { keepWatchHost } from './watch-host.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
-import { type Scope, targetEnd, targetText } from './watch-target.ts';
+import { type Scope, targetEnd, targetText, type WatchTarget } from './watch-target.ts';
 
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
@@ -121,6 +122,7 @@ const actions = {
 
 // The shortcuts and palette actions are registered while the view is open.
 $effect(() => registerAll(app.shortcuts, watchShortcuts(board, actions, w)));
+$effect(() => registerCloseTab(app, closeShortcut(board, actions, w)));
 $effect(() => app.offer(() => offeredActions(board, actions, w)));
 
 function watchAll(): void {
@@ -151,6 +153,12 @@ function start(): void {
   board.start(target);
   // The focus goes to the new list, so that Space pauses it.
   closeForm();
+}
+
+function replace(session: WatchSession, target: WatchTarget): void {
+  board.close(session.id);
+  board.show(target);
+  focusPane();
 }
 
 function togglePause(session: WatchSession): void {
@@ -248,7 +256,7 @@ async function exportEvents(session: WatchSession): Promise<void> {
     <div class="shown">
       <!-- A keyed block, so that a pane that is being removed still refers to its own session. -->
       {#each active === null ? [] : [active] as session (session.id)}
-        <WatchPane bind:this={pane} {session} {client} {cluster} {readable} />
+        <WatchPane bind:this={pane} {session} {client} {cluster} {readable} onreplace={(target) => replace(session, target)} />
       {/each}
     </div>
   {:else if isStopped}

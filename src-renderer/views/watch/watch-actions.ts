@@ -55,8 +55,22 @@ export function watchShortcuts(
     },
     { keys: 'r', label: () => w('rulesTitle'), group, run: actions.rules },
     { keys: 's', label: () => w('stopOrContinue'), group, when: has, run: actions.stop },
-    { keys: 'shift+x', label: () => w('close'), group, when: has, run: actions.close },
+    closeShortcut(board, actions, w),
   ];
+}
+
+export function closeShortcut(
+  board: WatchBoard,
+  actions: WatchActions,
+  w: WatchMessages,
+): Shortcut {
+  return {
+    keys: 'shift+x',
+    label: () => w('close'),
+    group: () => w('title'),
+    when: () => board.active !== null,
+    run: actions.close,
+  };
 }
 
 /** Returns the items of the header's menu: those of the shown watch, then those of all watches. */

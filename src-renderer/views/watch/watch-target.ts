@@ -16,6 +16,7 @@ export interface WatchTarget {
 }
 
 const END_OF_KEYS = Uint8Array.of(0);
+const STAR = 0x2a;
 
 /** Returns etcd's `range_end` for the target, or undefined for a single key. */
 export function targetEnd({ scope, key, rangeEnd }: WatchTarget): Uint8Array | undefined {
@@ -26,6 +27,13 @@ export function targetEnd({ scope, key, rangeEnd }: WatchTarget): Uint8Array | u
 
 export function isEveryKey({ scope, key, rangeEnd }: WatchTarget): boolean {
   return scope !== 'key' && key.length === 0 && rangeEnd.length === 0;
+}
+
+/** Returns the watch on the prefix before the first star, which etcd takes literally. Returns null if there is none. */
+export function withoutStar(target: WatchTarget): WatchTarget | null {
+  const at = target.key.indexOf(STAR);
+  if (at < 0 || target.scope === 'range') return null;
+  return { ...target, scope: 'prefix', key: target.key.slice(0, at) };
 }
 
 /** Compares the keys and event types of two targets, ignoring the start revision. */

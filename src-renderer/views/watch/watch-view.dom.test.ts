@@ -1,8 +1,10 @@
 import { type Component, flushSync } from 'svelte';
 import { expect, test } from 'vitest';
 import { summaryOf } from '#common/values/summary.ts';
+import type { AppInfo } from '#contract/app/app.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
 import { setAccess } from '#lib/access.svelte.ts';
+import type { AppContext } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { secret } from '#services/values/testing/secrets.ts';
@@ -123,16 +125,53 @@ test('the pause button counts the buffered events and shows them', async () => {
   expect([textOf(button), textOf(await bar.find('watch-count'))]).toEqual(['Pause', '12 events']);
 });
 
-test('Watch all keys is not offered to a user who can read no key', async () => {
+function renderView(cluster = summary(), change: Partial<AppContext> = {}) {
   const fake = new FakeClient();
-  const cluster = summary({ user: 'app' });
   const withAccess: Component<ViewProps> = (anchor, props) => {
     setAccess(() => props);
     setViewScope({ params: {}, setRouteParams: () => {}, keep: (_, make) => make() });
     return WatchView(anchor, props);
   };
   const props = { cluster, overview: null, client: fake.client, params: {} };
-  const { view, find } = renderInApp(withAccess, props, fakeApp({ cluster }));
+  const page = renderInApp(withAccess, props, fakeApp({ cluster, ...change }));
+  const watch = async (prefix: string) => {
+    await page.click('watch-new');
+    await page.type('watch-key', prefix);
+    await page.click('watch-start');
+  };
+  const tabs = () =>
+    [...page.view.querySelectorAll('.strip li')].map((tab) => textOf(tab.querySelector('.name')));
+  return { ...page, fake, watch, tabs };
+}
+
+test.each([
+  ['/modules/*', '/modules/', 'Watch the prefix /modules/'],
+  ['/modules/*/config', '/modules/', 'Watch the prefix /modules/'],
+  ['*', '', 'Watch all keys'],
+])('a watch on %s offers the prefix "%s" in its place', async (typed, prefix, label) => {
+  const { view, fake, find, click, watch } = renderView();
+  await watch(typed);
+  expect(textOf(await find('watch-without-star'))).toBe(label);
+  await click('watch-without-star');
+  expect(fake.lastStream('watch.open').input).toMatchObject({ key: utf8(prefix) });
+  expect(view.querySelectorAll('.strip li')).toHaveLength(1);
+  expect(textOf(await find('watch-waiting'))).toContain('Waiting for the first event');
+});
+
+test.each([
+  ['electron', ['/a/*']],
+  ['browser', ['/a/*', '/b/*']],
+])('on the host %s, Ctrl+W leaves the tabs %j', async (host, left) => {
+  const { app, watch, tabs } = renderView(summary(), { info: { host } as AppInfo });
+  await watch('/a/');
+  await watch('/b/');
+  app.shortcuts.handle(new KeyboardEvent('keydown', { key: 'w', code: 'KeyW', ctrlKey: true }));
+  flushSync();
+  expect(tabs()).toEqual(left);
+});
+
+test('Watch all keys is not offered to a user who can read no key', async () => {
+  const { fake, view, find } = renderView(summary({ user: 'app' }));
   await find('watch-all');
   fake
     .lastCall('users.current')

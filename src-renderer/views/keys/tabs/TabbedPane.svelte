@@ -5,6 +5,7 @@ import TabStrip from '#components/controls/TabStrip.svelte';
 import Icon from '#components/Icon.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import UnsavedDot from '#components/UnsavedDot.svelte';
+import { registerCloseTab } from '#lib/close-tab.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
@@ -79,15 +80,17 @@ function command(
 }
 
 const keep = () => active && tabs.keep(active.key);
+const closeCommand = command('close', 'shift+x', () => tabs.close());
 const commands = [
   command('next', ']', () => tabs.step(1)),
   command('previous', '[', () => tabs.step(-1)),
-  command('close', 'shift+x', () => tabs.close()),
+  closeCommand,
   command('keep', 'k', keep),
   { ...command('menu', 'c', () => {}), run: () => (isMenuOpen = true) },
 ];
 $effect(() => keepOnOpeningDoubleClick(tabs));
 $effect(() => registerAll(app.shortcuts, commands));
+$effect(() => registerCloseTab(app, closeCommand));
 $effect(() => app.offer(() => commands.filter(({ when }) => when())));
 
 const items = $derived.by((): MenuItem[] => {

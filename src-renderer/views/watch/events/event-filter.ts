@@ -3,11 +3,11 @@ import {
   type FilterDecoder,
   type FilteredChange,
 } from '#common/changes/change-filter.ts';
-import type { EventBatch } from '#contract/watch/batch.ts';
 import { type Hidden, toHiddenKeys } from '#lib/hidden.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
-import type { EventLog } from './event-log.ts';
+import type { EventLog, Run } from './event-log.ts';
 import { isGapAt } from './gap.ts';
+import { LabelSearch } from './label-search.ts';
 
 export type ShownType = 'all' | 'put' | 'delete';
 
@@ -23,6 +23,7 @@ const DECODED_PER_CALL = 250;
 export class EventFilter {
   readonly #type: ShownType;
   readonly #changes: ChangeFilter;
+  readonly #labels: LabelSearch;
   /** The sequence numbers of the matches, ascending. Those before `#head` were evicted from the log. */
   #seqs: number[] = [];
   #head = 0;
@@ -42,10 +43,9 @@ export class EventFilter {
     hidden: readonly Hidden[] = [],
   ) {
     this.#type = type;
-    this.#changes = new ChangeFilter(
-      { words: parseSearchWords(text), ...toHiddenKeys(hidden) },
-      decoder,
-    );
+    const words = parseSearchWords(text);
+    this.#changes = new ChangeFilter({ words, ...toHiddenKeys(hidden) }, decoder);
+    this.#labels = new LabelSearch(words);
   }
 
   /** Whether the filter matches every event. */
@@ -97,8 +97,7 @@ export class EventFilter {
       for (; seq <= end; seq++) {
         const decoded = this.#decoded.get(seq);
         if (decoded === null) this.#unsearched.push(seq);
-        const isShown =
-          decoded === undefined ? this.#shows(run.batch, seq - run.baseSeq) : decoded === true;
+        const isShown = decoded === undefined ? this.#shows(run, seq) : decoded === true;
         this.isWaiting = isShown === null;
         if (this.isWaiting) break;
         if (isShown) this.#seqs.push(seq);
@@ -115,18 +114,31 @@ export class EventFilter {
     const pending = new Map<number, FilteredChange>();
     for (let seq = from; seq <= log.lastSeq && seq < from + DECODED_PER_CALL; seq++) {
       const run = log.runOf(seq);
-      if (run === undefined || this.#shows(run.batch, seq - run.baseSeq) !== null) continue;
-      pending.set(seq, changeAt(run.batch, seq - run.baseSeq));
+      if (run === undefined || this.#shows(run, seq) !== null) continue;
+      pending.set(seq, this.#changeAt(run, seq));
     }
     const results = await this.#changes.testDecoded([...pending.values()]);
     this.#decoded = new Map([...pending.keys()].map((seq, i) => [seq, results[i] ?? null]));
   }
 
   /** Returns null if the value must be decoded first. A gap always matches, because the missing events might have. */
-  #shows(batch: EventBatch, index: number): boolean | null {
+  #shows(run: Run, seq: number): boolean | null {
+    const { batch } = run;
+    const index = seq - run.baseSeq;
     if (isGapAt(batch, index)) return true;
     if (this.#type !== 'all' && (this.#type === 'delete') !== batch.isDelete(index)) return false;
-    return this.#changes.testStored(changeAt(batch, index));
+    return this.#changes.testStored(this.#changeAt(run, seq));
+  }
+
+  #changeAt({ batch, baseSeq, pastTo }: Run, seq: number): FilteredChange {
+    const index = seq - baseSeq;
+    return {
+      key: batch.key(index),
+      before: batch.previous(index),
+      after: batch.value(index),
+      revision: batch.modRevision(index),
+      foundWords: this.#labels.isOff ? [] : this.#labels.findWords(batch.event(index), pastTo),
+    };
   }
 
   #drop(firstSeq: number): void {
@@ -138,13 +150,4 @@ export class EventFilter {
     this.#seqs = this.#seqs.slice(this.#head);
     this.#head = 0;
   }
-}
-
-function changeAt(batch: EventBatch, index: number): FilteredChange {
-  return {
-    key: batch.key(index),
-    before: batch.previous(index),
-    after: batch.value(index),
-    revision: batch.modRevision(index),
-  };
 }

@@ -22,7 +22,7 @@ export function kindOf({ type, createRevision, modRevision }: WatchEventView): C
   return createRevision === modRevision ? 'created' : 'changed';
 }
 
-interface Run {
+export interface Run {
   batch: EventBatch;
   /** The sequence number of the batch's first event, even if that event is not retained. */
   baseSeq: number;

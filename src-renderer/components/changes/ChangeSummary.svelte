@@ -15,7 +15,7 @@ interface Props {
   isChanged: boolean;
   /** Shown if the summary has neither text nor sizes. */
   fallback?: string;
-  /** Names the values instead of joining them with an arrow, if neither is the older one. */
+  /** Set if neither value is the older one. The list's heading shows these names, and a row only speaks them. */
   sides?: Record<SideName, string> | undefined;
 }
 
@@ -84,8 +84,17 @@ function observeWidth(element: HTMLElement): () => void {
   {#if path !== undefined}
     <span class="mono ell path tail faint"><bdi dir="ltr"><ExactText shown={displayText(path)} /></bdi></span>
   {/if}
-  {#if side !== undefined}<span class="side faint ell">{side}</span>{/if}
-  <span class="mono ell {tone}" class:tail={differsAtEnd}><bdi dir="ltr"><ExactText shown={displayText(rest)} /></bdi></span>
+  {#if side !== undefined}<span class="sr-only">{side}</span>{/if}
+  <span class="mono ell {tone}" class:tail={differsAtEnd} title={side}><bdi dir="ltr"><ExactText shown={displayText(rest)} /></bdi></span>
+{/snippet}
+
+{#snippet ofSide(value: string | null, side: string)}
+  {#if value === null}
+    <span class="sr-only">{side}</span>
+    <span class="faint" title={side}>{w('notOnSide')}</span>
+  {:else}
+    {@render text(value, '', side)}
+  {/if}
 {/snippet}
 
 {#snippet change(from: string | null, to: string | null)}
@@ -103,9 +112,9 @@ function observeWidth(element: HTMLElement): () => void {
   {#if left === null && right === null}
     <span class="faint ell">{withoutText}</span>
   {:else if sides !== undefined && isChanged}
-    {#if left !== null}{@render text(left, '', sides.left)}{/if}
-    {#if left !== null && right !== null}<span class="faint">·</span>{/if}
-    {#if right !== null}{@render text(right, '', sides.right)}{/if}
+    {@render ofSide(left, sides.left)}
+    <span class="faint">·</span>
+    {@render ofSide(right, sides.right)}
   {:else}
     {#if summary.isEncrypted}<span class="faint">{w('encryptedPreview')}</span>{/if}
     {@render change(left, right)}
@@ -123,6 +132,7 @@ function observeWidth(element: HTMLElement): () => void {
 
 <style>
   .summary {
+    position: relative;
     display: flex;
     align-items: baseline;
     gap: 6px;
@@ -135,13 +145,11 @@ function observeWidth(element: HTMLElement): () => void {
   }
   /* The texts grow together, so a short one is never cut for the sake of a long one. The old value grows the least. */
   .mono,
-  .writer,
-  .side {
+  .writer {
     flex: 2 1 0;
     max-width: max-content;
   }
-  .mono.faint,
-  .side {
+  .mono.faint {
     flex-grow: 1;
   }
   .mono.path {

@@ -51,6 +51,7 @@ const keyPx = $derived.by(() => {
   widestCells = Math.max(widestCells, fitMost(cells));
   return namePx(widestCells + CHECKBOX_CELLS);
 });
+const summaryHead = $derived(sides ? `${sides.left} · ${sides.right}` : w('what'));
 const statusCells = $derived(Math.max(...Object.values(wording.kinds).map(cellsOf)));
 
 export function focus(): void {
@@ -137,12 +138,9 @@ function onkey(event: KeyboardEvent): void {
 }
 
 function sizesOf({ left, right }: DiffEntry): string {
-  if (sides && left && right) {
-    return `${sides.left} ${formatBytes(left.sizeBytes)} · ${sides.right} ${formatBytes(right.sizeBytes)}`;
-  }
   return [left, right]
     .flatMap((side) => (side === null ? [] : formatBytes(side.sizeBytes)))
-    .join(' → ');
+    .join(sides ? ' · ' : ' → ');
 }
 </script>
 
@@ -224,7 +222,7 @@ function sizesOf({ left, right }: DiffEntry): string {
           {w('key')}
         </span>
         <ColumnHead label={w('status')} />
-        <div class="what"><ColumnHead label={w('what')} /></div>
+        <div class="what"><ColumnHead label={summaryHead} hint={summaryHead} /></div>
       </div>
     {/snippet}
     {#snippet row(index)}
@@ -247,7 +245,7 @@ function sizesOf({ left, right }: DiffEntry): string {
     flex-direction: column;
     min-height: 0;
   }
-  /* The names of the sides share the column with the values. */
+  /* The heading names both sides. */
   .named {
     --summary-width: 40%;
   }

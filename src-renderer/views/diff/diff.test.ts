@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SnapshotInfo } from '#contract/snapshots/info.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { parseScope, scopeParams } from '#lib/scope-param.ts';
@@ -38,6 +39,17 @@ it('compares a snapshot with its source cluster by default, showing keys only in
   expect(requestOf({}, snapshot, all)).toMatchObject(request);
   expect(requestOf({}, snapshot, [snapshot]).isReady).toBe(false);
 });
+
+it.each(['stopped', 'unreachable'] as const)(
+  'does not offer a cluster that is %s as the second side',
+  (health) => {
+    const [prod, dev] = [summary({ id: 'prod' }), summary({ id: 'dev', health })];
+    const offered = (...others: ClusterSummary[]) =>
+      requestOf({}, prod, [dev, prod, ...others]).right.clusterId;
+    expect(offered()).toBe('prod');
+    expect(offered(summary({ id: 'staging', readOnly: true }))).toBe('staging');
+  },
+);
 
 it('offers another store for a copy, not a second connection to the same one', () => {
   const prod = summary({ id: 'prod', etcdClusterId: 'b' });

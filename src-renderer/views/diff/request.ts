@@ -58,17 +58,22 @@ export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewP
 
 /**
  * Returns the live cluster to offer first, preferably a running one. The same store ranks higher for a snapshot, and
- * lower for a live cluster, where it is usually a second connection.
+ * lower for a live cluster, where it is usually a second connection. If no other one runs, a live cluster offers itself.
  */
 function counterpartOf(cluster: ClusterSummary, all: readonly ClusterSummary[]): ClusterSummary {
   const sameStore = can(cluster, 'write') ? -2 : 2;
   const ownId = cluster.snapshot?.likelyClusterId ?? cluster.etcdClusterId;
-  const rank = ({ health, etcdClusterId, readOnly }: ClusterSummary) =>
-    (health === 'stopped' || health === 'unreachable' ? 0 : 4) +
-    (etcdClusterId !== undefined && etcdClusterId === ownId ? sameStore : 0) +
-    (readOnly ? 0 : 1);
+  const rank = (other: ClusterSummary) =>
+    (isRunning(other) ? 4 : 0) +
+    (other.etcdClusterId !== undefined && other.etcdClusterId === ownId ? sameStore : 0) +
+    (other.readOnly ? 0 : 1);
   const live = all.filter((other) => other.id !== cluster.id && can(other, 'write'));
-  return live.toSorted((a, b) => rank(b) - rank(a))[0] ?? cluster;
+  const offered = can(cluster, 'write') ? live.filter(isRunning) : live;
+  return offered.toSorted((a, b) => rank(b) - rank(a))[0] ?? cluster;
+}
+
+function isRunning({ health }: ClusterSummary): boolean {
+  return health !== 'stopped' && health !== 'unreachable';
 }
 
 /** Accepts digits with thousands separators, as the UI shows revisions. Returns null for other text. */

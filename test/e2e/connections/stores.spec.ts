@@ -75,7 +75,7 @@ test('reads only the expanded levels of a ZooKeeper tree', inFull, async ({ page
 
     await page.getByTestId('find-run').click();
     await expect(page.getByTestId('keys-say')).toHaveText(
-      '3,001 keys start with /wide/, and 1 other matches.',
+      '3,001 keys start with /wide/, and 1 other key matches.',
     );
     await page.getByTestId('keys-search').fill('');
     await expect(counts).toHaveText(['1', '1']);

@@ -21,7 +21,7 @@ test.describe('key search', () => {
     // Words match anywhere, in any order and case, without Enter.
     await text.fill('/0000 USERS');
     await expect(hits).toHaveCount(3);
-    await expect(page.getByTestId('keys-say')).toHaveText('3 of 5,000 match.');
+    await expect(page.getByTestId('keys-say')).toHaveText('3 of 5,000 keys match.');
     await expect(page.getByTestId('folder-row').locator('mark')).toHaveText('Users/');
     await expect(hits.first().locator('mark')).toHaveText('0000');
 

@@ -56,10 +56,10 @@ function mounted(keys: string[], search: string) {
 test('the header counts the matches as a lower bound until the search has ended, and then no footer repeats it', async () => {
   const { textOf, report } = mounted([], 'log');
   const scan = await report(['/a/log', '/b/log']);
-  await expect.poll(() => textOf('keys-say')).toBe('At least 2 of 4,064 match.');
+  await expect.poll(() => textOf('keys-say')).toBe('At least 2 of 4,064 keys match.');
   expect(textOf('find-status')).toBe('Searching…');
   scan.end(null);
-  await expect.poll(() => textOf('keys-say')).toBe('2 of 4,064 match.');
+  await expect.poll(() => textOf('keys-say')).toBe('2 of 4,064 keys match.');
   expect(textOf('find-status')).toBeUndefined();
 });
 

@@ -128,6 +128,22 @@ export const UPKEEP_STEPS = {
     en: 'Choose Auto-compaction in Storage, which restarts the nodes one at a time.',
     zh: '请在“存储”中设置自动压缩，节点会逐个重启。',
   },
+  'growth-is-history': {
+    en: 'The writes to {writtenKeys} mostly change existing keys, so they add history, which only compaction frees.',
+    zh: '对 {writtenKeys} 的写入大多是变更现有的键，因此增加的是历史，只有压缩才能释放。',
+  },
+  'if-growth-is-history': {
+    en: 'Only if the growth is history, from keys that are rewritten or deleted: limit the history with auto-compaction.',
+    zh: '仅当增长来自被改写或删除的键留下的历史时：请用自动压缩来限制历史。',
+  },
+  'limit-history': {
+    en: 'Unless a client such as kube-apiserver compacts, set or shorten --auto-compaction-retention, so that the writes of two such periods fit in the quota. Restart the members one at a time, and wait until each serves again.',
+    zh: '如果没有 kube-apiserver 等客户端负责压缩，请设置或缩短 --auto-compaction-retention，使两个保留期内的写入量不超过配额。然后逐个重启成员，每次等待该成员恢复服务。',
+  },
+  'limit-history-local': {
+    en: 'Choose Auto-compaction in Storage, with a retention short enough that the writes of two such periods fit in the quota. This restarts the nodes one at a time.',
+    zh: '请在“存储”中设置自动压缩，使两个保留期内的写入量不超过配额。节点会逐个重启。',
+  },
   'check-compaction': {
     en: 'Find out whether the members have auto-compaction in their variables or configuration file. Do not compact before that, because the history may be kept on purpose.',
     zh: '请查明成员的环境变量或配置文件中是否启用了自动压缩。在此之前请勿压缩，历史可能是有意保留的。',

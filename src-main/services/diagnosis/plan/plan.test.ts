@@ -43,6 +43,7 @@ test.each([
       expect.stringMatching(/^backup --node/),
       'storage reclaim',
       'make-space?',
+      'auto-compact?',
       'doctor',
     ],
   ],

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { GrowthEvidence } from '../rules/observations.ts';
 import { arbitraryCase, Dice, detection, soundMember } from '../testing/arbitrary-cases.ts';
 import { planFor } from './plan.ts';
@@ -11,8 +11,9 @@ const GROWTH: GrowthEvidence = {
   download: { size: '931 MiB', rate: '2.6 MiB', minutes: 5 },
 };
 
-function stepsFor(growth: GrowthEvidence | undefined, hasNoSpaceAlarm = false) {
-  const state = { version: '3.7.4', dbSizeBytes: 90, dbSizeInUseBytes: 90, quotaBytes: 100 };
+function stepsFor(growth: GrowthEvidence | undefined, hasNoSpaceAlarm = false, percent = 90) {
+  const sizes = { dbSizeBytes: percent, dbSizeInUseBytes: percent, quotaBytes: 100 };
+  const state = { version: '3.7.4', ...sizes };
   const situation = {
     ...arbitraryCase(0).situation,
     isLocal: false,
@@ -23,7 +24,9 @@ function stepsFor(growth: GrowthEvidence | undefined, hasNoSpaceAlarm = false) {
     hasNoSpaceAlarm,
     growth,
   };
-  return planFor(situation, [detection('quota', 'm0')]).steps;
+  // Below the warning, the finding is only a forecast.
+  const severity = percent < 80 ? 'info' : 'warning';
+  return planFor(situation, [{ ...detection('quota', 'm0'), severity }]).steps;
 }
 
 test('starts by stopping the known writer, and warns of a snapshot that would outlast the space', () => {
@@ -53,6 +56,31 @@ test('looks for the last writer during the alarm, before any download', () => {
 test('names the last writer before the alarm, which has no rate', () => {
   const [stop] = stepsFor({ ...GROWTH, writer: { writtenKeys: '/jobs/*', rate: null } }, true);
   expect(stop?.text.text).toMatch(/^Stop .* \/jobs\/\*, .* before the alarm/);
+});
+
+describe.each([40, 90])('a filling database at %i percent of its quota', (percent) => {
+  const autoCompaction = (writer: GrowthEvidence['writer']) =>
+    stepsFor({ writer, download: null }, false, percent).find(({ id }) => id === 'auto-compact');
+  const writer = { writtenKeys: '/status', rate: '20 KiB' };
+
+  test('gets auto-compaction as a step if the writer rewrites its keys', () => {
+    const step = autoCompaction({ ...writer, isRewriting: true });
+    expect(step?.text.text).toMatch(
+      /^The writes to \/status .* history.* --auto-compaction-retention/,
+    );
+    expect(step?.isFallback).toBeUndefined();
+  });
+
+  test.each([null, { ...writer, isRewriting: false }])(
+    'gets it as a fallback with the writer %j',
+    (other) => {
+      const step = autoCompaction(other);
+      expect(step?.text.text).toMatch(
+        /^Only if the growth is history.* --auto-compaction-retention/,
+      );
+      expect(step?.isFallback).toBe(true);
+    },
+  );
 });
 
 function stepsForFull(inUseMib: number, hasFailed: boolean, other: Partial<Situation> = {}) {

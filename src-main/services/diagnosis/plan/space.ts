@@ -74,6 +74,8 @@ export function freeSpace(draft: Draft): void {
     if (!isMeasuredFully) offerReclaim(draft, full);
   }
   preventGrowth(draft, uncompacted, history);
+  // These findings have their own advice on auto-compaction.
+  if (history.length === 0) limitHistory(draft, full.length === 0 || remedy === 'compact');
 }
 
 /** Only a member that is known to stay full is a reason for more than a defragmentation. */
@@ -284,14 +286,38 @@ function defragmentVoters(draft: Draft, serves: Findings): void {
 
 function preventGrowth(draft: Draft, uncompacted: Findings, history: Findings): void {
   if (uncompacted.length > 0) draft.requireWorking(uncompacted);
-  const text = draft.situation.isLocal
-    ? planMessage('auto-compact-local')
-    : joinMessages(planMessage('auto-compact'), ...whereToSet(draft.deployment, 'cluster'));
-  draft.add(uncompacted, 'auto-compact', text, {
-    members: namesOf(draft.members),
-    interrupts: draft.outageOf(),
-    action: draft.situation.isLocal ? 'openStorage' : null,
-  });
+  const text = planMessage(draft.situation.isLocal ? 'auto-compact-local' : 'auto-compact');
+  addAutoCompaction(draft, uncompacted, text);
   const unconfirmed = history.filter((finding) => !uncompacted.includes(finding));
   draft.add(unconfirmed, 'check-compaction', planMessage('check-compaction'));
+}
+
+/**
+ * Large values fill a quota with history long before their revisions are a finding. Without a sample that shows it,
+ * the step is a fallback, because keys that are created and deleted leave history too.
+ */
+function limitHistory(draft: Draft, mayBeHistory: boolean): void {
+  const serves = draft.find('quota');
+  if (serves.length === 0) return;
+  const { growth, isLocal } = draft.situation;
+  const how = planMessage(isLocal ? 'limit-history-local' : 'limit-history');
+  if (growth?.writer?.isRewriting) {
+    const why = planMessage('growth-is-history', { writtenKeys: growth.writer.writtenKeys });
+    draft.requireWorking(serves);
+    addAutoCompaction(draft, serves, joinMessages(why, how));
+  } else if (mayBeHistory) {
+    const text = joinMessages(planMessage('if-growth-is-history'), how);
+    addAutoCompaction(draft, serves, text, { isFallback: true });
+  }
+}
+
+function addAutoCompaction(draft: Draft, serves: Findings, text: Message, parts?: StepParts): void {
+  const { isLocal } = draft.situation;
+  const where = isLocal ? [] : whereToSet(draft.deployment, 'cluster');
+  draft.add(serves, 'auto-compact', joinMessages(text, ...where), {
+    members: namesOf(draft.members),
+    interrupts: draft.outageOf(),
+    action: isLocal ? 'openStorage' : null,
+    ...parts,
+  });
 }

@@ -73,7 +73,12 @@ export interface ClusterSnapshot {
 /** What is known about the writes that fill the database. Sizes are formatted, and rates are per second. */
 export interface GrowthEvidence {
   /** The key, or the prefix with an asterisk, that received the most bytes in a recent sample. */
-  writer: { writtenKeys: string; rate: string | null } | null;
+  writer: {
+    writtenKeys: string;
+    rate: string | null;
+    /** Most of those bytes rewrote or deleted existing keys. */
+    isRewriting?: boolean;
+  } | null;
   /** Set if a snapshot may outlast the free space: its size, the rate that it needs, and the time that is left. */
   download: { size: string; rate: string; minutes: number } | null;
 }

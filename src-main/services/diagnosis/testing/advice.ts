@@ -16,6 +16,7 @@ const KEYS_BY_CATALOGUE = {
     restore-if-single join-empty remove-force-flag was-forced end-forced-start resume-node read-log heal-faults
     stop-restarts check-route find-wait check-database reconnect end-download await-defragmentation find-stall
     renew-certificate renew-client replace-certificate free-descriptors check-compaction find-growth add-metrics
+    growth-is-history if-growth-is-history
     find-delay relieve-disk relieve-cpu measure-network find-pauses limit-reads cancel-watches read-events
     revoke-leases upgrade-with-auth check-upgrade check-download resolve-unknown repair-first prepare-removal
     remove-through feature-gates compare-flags check-v2 if-v2 verify-upgrade stop-writer find-last-writer stop-last-writer

@@ -99,6 +99,11 @@ function quorumFacts(dice: Dice): Facts {
   return { kind: 'quorum', addresses, isConfirmed: !dice.oneIn(5) };
 }
 
+const REWRITTEN_KEY: Situation['growth'] = {
+  writer: { writtenKeys: '/status', rate: '20 KiB', isRewriting: true },
+  download: null,
+};
+
 export function arbitraryCase(seed: number): { situation: Situation; findings: Detection[] } {
   const dice = new Dice(seed);
   const members = Array.from({ length: dice.pick([1, 2, 3, 3, 3, 4, 5, 5]) }, (_, i) =>
@@ -132,6 +137,7 @@ export function arbitraryCase(seed: number): { situation: Situation; findings: D
   const situation: Situation = {
     isLocal,
     isOnDatabase: false,
+    growth: seed % 2 === 0 ? undefined : REWRITTEN_KEY,
     hasMemberList: true,
     leader: hasQuorum ? dice.pick(voters.filter(({ isWorking }) => isWorking)).name : null,
     deployment: isLocal ? null : dice.pick([null, ...DEPLOYMENT_IDS]),

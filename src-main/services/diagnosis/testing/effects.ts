@@ -161,6 +161,8 @@ export const EFFECTS: Readonly<Record<string, Effects>> = {
   'plan.free-disk': { discards: 'an incomplete copy' },
   'plan.auto-compact': ROLL,
   'plan.auto-compact-local': ROLL,
+  'plan.limit-history': ROLL,
+  'plan.limit-history-local': ROLL,
   'plan.renew-authority': ROLL,
   'plan.advertise-url': ROLL,
   'plan.restart-stalled': START,

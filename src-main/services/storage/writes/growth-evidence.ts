@@ -36,7 +36,8 @@ function writerOf({ earlier, targets, gaps, beforeAlarm }: WriteSample): GrowthE
   if (top === undefined || top.kind === 'rest' || gaps.includes('restricted')) return null;
   const isPrefix = top.kind === 'prefix' || top.key.length > MAX_NAME_BYTES;
   const writtenKeys = displayBytes(top.key.subarray(0, MAX_NAME_BYTES)) + (isPrefix ? '*' : '');
-  if ('share' in top) return { writtenKeys, rate: null };
+  const isRewriting = top.createdShare <= 0.5;
+  if ('share' in top) return { writtenKeys, isRewriting, rate: null };
   if (top.bytesPerSecond < MIN_BYTES_PER_SECOND) return null;
-  return { writtenKeys, rate: formatSize(top.bytesPerSecond) };
+  return { writtenKeys, isRewriting, rate: formatSize(top.bytesPerSecond) };
 }

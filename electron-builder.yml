@@ -41,8 +41,8 @@ files:
       - '!{msgpackr-extract,@msgpackr-extract}/**/*'
       - '!node-addon-api/**/*'
 asar: true
-# The operating system loads native modules, and cannot read the archive.
-asarUnpack: ['**/*.node']
+# The operating system loads native modules and a browser opens the manual, and neither can read the archive.
+asarUnpack: ['**/*.node', dist/renderer/manual/*]
 electronLanguages: [en-US, zh-CN]
 
 electronFuses:

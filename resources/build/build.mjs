@@ -12,7 +12,7 @@ import { noticesOf, shippedPackages } from './notices.mjs';
 const root = join(import.meta.dirname, '..', '..');
 const stamp = join(root, 'dist', 'built');
 /** A build reads these folders and the files at the top level. */
-const SOURCES = ['src-main', 'src-renderer', 'resources'];
+const SOURCES = ['src-main', 'src-renderer', 'resources', 'docs'];
 
 /** Folders are checked too, because removing a file changes their mtime. */
 function isBuilt() {

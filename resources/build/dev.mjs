@@ -38,7 +38,7 @@ async function serveRenderer({ origin: target, search }) {
     configFile: 'resources/build/vite.renderer.config.ts',
     server: {
       host: '127.0.0.1',
-      proxy: { '^/\\?token=': login, '^/ws$': { target, ws: true } },
+      proxy: { '^/\\?token=': login, '^/ws$': { target, ws: true }, '^/manual/': target },
       // The data folder holds keys and passwords.
       fs: { allow: ['src-renderer', 'src-main', 'node_modules'].map((dir) => resolve(dir)) },
     },

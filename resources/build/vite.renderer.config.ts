@@ -1,5 +1,6 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
+import { manual } from './manual.ts';
 
 /**
  * These modules and their imports are one chunk. By default, every part that they share with a view would be a file of
@@ -11,7 +12,7 @@ const START_MODULES = /src-renderer[\\/](app[\\/]main\.ts|views[\\/]overview[\\/
 export default defineConfig({
   root: 'src-renderer',
   base: './',
-  plugins: [svelte({ configFile: 'svelte.config.js' })],
+  plugins: [svelte({ configFile: 'svelte.config.js' }), manual],
   build: {
     outDir: '../dist/renderer',
     emptyOutDir: true,

@@ -2,14 +2,21 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { expectManual } from '../support/expect-manual.ts';
 import { inFull } from '../support/full.ts';
+import { linksOf } from '../support/markdown-links.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { PROJECT_FILES } from './package-users.ts';
+
+interface Packed {
+  size: number;
+  files: { path: string }[];
+}
 
 const run = promisify(execFile);
 const home = tempDir();
@@ -24,15 +31,26 @@ function withNode(major: 22 | 24): NodeJS.ProcessEnv {
 }
 
 describe('the npm package', () => {
+  let packed: string[] = [];
+
   beforeAll(async () => {
     const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', home], {
       cwd: ROOT,
     });
-    const [{ size }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ size: number }];
+    const [{ size, files }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [Packed];
+    packed = files.map(({ path }) => normalize(path));
     expect(stdout).toContain('dist/THIRD-PARTY-NOTICES.txt');
-    expect(size).toBeLessThan(4_700_000);
+    expect(size).toBeLessThan(5_500_000);
   });
   afterAll(() => removeDir(home));
+
+  it.each(['README.md', 'README.zh-CN.md', 'docs/README.md'])(
+    'has every file that %s links to',
+    (page) => {
+      const linked = linksOf(page).map((link) => link.replace(/#.*/, ''));
+      expect([normalize(page), ...linked].filter((file) => !packed.includes(file))).toEqual([]);
+    },
+  );
 
   it.runIf(has('node-22'))('runs a cluster on Node 22', () => runCluster(22));
   it.runIf(has('node-24'))('runs a cluster on Node 24', inFull, () => runCluster(24));
@@ -48,6 +66,8 @@ describe('the npm package', () => {
     );
     expect(stderr).not.toContain('EBADENGINE');
     const raftdeck = join(prefix, 'bin', 'raftdeck');
+    const help = await run(raftdeck, ['--help'], { env: own });
+    expectManual(help.stdout, prefix);
     const up = spawn(raftdeck, ['up', '--json', '--nodes', '1', '--throw-away'], { env: own });
     try {
       const [line] = await once(createInterface({ input: up.stdout }), 'line');

@@ -73,6 +73,43 @@ async function followLinks(electron: ElectronApplication, page: Page): Promise<v
   expect(page.url()).toBe(before);
 }
 
+async function openManual(electron: ElectronApplication, page: Page): Promise<void> {
+  const opened = await electron.evaluateHandle(({ shell }) => {
+    const paths: string[] = [];
+    shell.openPath = async (path) => {
+      paths.push(path);
+      return '';
+    };
+    return paths;
+  });
+  await clickMenu(electron, 'About Raftdeck');
+  await page.getByTestId('about-manual').click();
+  await expect.poll(() => opened.jsonValue()).toHaveLength(1);
+  const [path = ''] = await opened.jsonValue();
+  expect(readFileSync(path, 'utf8')).toContain('<title>The Raftdeck manual');
+  await page.keyboard.press('Escape');
+}
+
+/** On macOS, the second ⌘W would close the window, and the app would keep running. */
+async function closeTab(page: Page): Promise<void> {
+  await goTo(page, 'watch');
+  await page.getByTestId('watch-all').click();
+  await expect(page.getByTestId('watch-pane')).toBeVisible();
+  await page.keyboard.press('ControlOrMeta+w');
+  await expect(page.getByTestId('watch-empty')).toBeVisible();
+  if (process.platform !== 'darwin') await page.keyboard.press('Control+w');
+  await goTo(page, 'overview');
+  await expect(page.getByTestId('node-n1')).toBeVisible();
+}
+
+async function checkDictionaries(electron: ElectronApplication): Promise<void> {
+  if (process.platform === 'darwin') return;
+  const languages = electron.evaluate(({ session }) =>
+    session.defaultSession.getSpellCheckerLanguages(),
+  );
+  expect(await languages).toEqual([]);
+}
+
 /** A second launch brings the running app to the front and shows what the launch requested. */
 async function startAgain(
   electron: ElectronApplication,
@@ -244,6 +281,9 @@ test('the window supports menus, the clipboard and external links', async ({ app
   await test.step('menus', () => useMenus(electron, page));
   await test.step('clipboard', () => copyAndPaste(page));
   await test.step('context bridge', () => sendProxy(page));
+  await test.step('no dictionary', () => checkDictionaries(electron));
+  await test.step('Ctrl+W', () => closeTab(page));
+  await test.step('manual', () => openManual(electron, page));
   await test.step('links', () => followLinks(electron, page));
 });
 

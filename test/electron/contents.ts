@@ -2,7 +2,8 @@ import type { RenderProcessGoneDetails, WebContents, WebFrameMain } from 'electr
 import type { Chromium } from './chromium.ts';
 import { ask, emitting } from './events.ts';
 import { receive } from './ipc-main.ts';
-import { PRELOAD_ERROR } from './messages.ts';
+import { pressCloseKey } from './menu.ts';
+import { CLOSE_KEY, PRELOAD_ERROR } from './messages.ts';
 import { Page, type PageListener } from './page.ts';
 import { decidePermissions } from './permissions.ts';
 import { destructible, type Members, strict } from './strict.ts';
@@ -125,8 +126,8 @@ export class Contents {
         const { channel, args, isOfUser } = message;
         if (channel === PRELOAD_ERROR) {
           api.emit('preload-error', {}, this.#options.preload, new Error(String(args[0])));
-        } else if (isOfUser)
-          ask(api, channel, {}, { ...(args[0] as object), frame: api.mainFrame });
+        } else if (channel === CLOSE_KEY) pressCloseKey();
+        else if (isOfUser) ask(api, channel, {}, { ...(args[0] as object), frame: api.mainFrame });
         else receive(api, message);
       },
       onNavigated: (url, status) => {

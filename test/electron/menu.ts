@@ -57,6 +57,12 @@ function build(template: readonly (MenuItemConstructorOptions | MenuItem)[]): Me
   return menu;
 }
 
+/** The role `close` has the accelerator CommandOrControl+W by default. The stand-in has no other accelerators. */
+export function pressCloseKey(): void {
+  const items = applicationMenu?.items.flatMap(({ submenu }) => submenu?.items ?? []);
+  items?.find(({ role }) => role === 'close')?.click();
+}
+
 export const Menu = strict('Menu', {
   buildFromTemplate: build,
   getApplicationMenu: () => applicationMenu,

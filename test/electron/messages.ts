@@ -16,6 +16,9 @@ export interface PreloadWorld {
   electronPreloadFailed(error: unknown): void;
 }
 
+/** The channel on which the preload world reports a Ctrl+W that the page has not handled. */
+export const CLOSE_KEY = 'stand-in:close-key';
+
 /** The channel on which the preload world reports that its script has thrown. */
 export const PRELOAD_ERROR = 'electron:preload-error';
 

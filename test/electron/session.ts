@@ -5,6 +5,9 @@ import { permissionHandlers } from './permissions.ts';
 import { protocols, webRequest } from './requests.ts';
 import { type Members, strict } from './strict.ts';
 
+/** docs/api/session.md, "ses.setSpellCheckerLanguages(languages)": Electron starts with the system's language. */
+let spellCheckerLanguages = ['en-US'];
+
 export const defaultSession = emitting('session', ['will-download'], {
   protocol: protocols as Session['protocol'],
   webRequest: webRequest as unknown as Session['webRequest'],
@@ -13,6 +16,10 @@ export const defaultSession = emitting('session', ['will-download'], {
   },
   setPermissionRequestHandler(handler) {
     permissionHandlers.request = handler;
+  },
+  getSpellCheckerLanguages: () => spellCheckerLanguages,
+  setSpellCheckerLanguages(languages) {
+    spellCheckerLanguages = languages;
   },
   // No test uses a device.
   setDevicePermissionHandler() {},

@@ -17,6 +17,7 @@ import { createInterface } from 'node:readline';
 import { Arch, build, Platform } from 'electron-builder';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { APP_ID } from '#hosts/desktop/app-id.ts';
+import { expectManual } from '../support/expect-manual.ts';
 import { inFull } from '../support/full.ts';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { fromLib } from './from-builder.ts';
@@ -108,9 +109,14 @@ function checkPackage(system: System, cpu: Cpu): void {
 
   it('contains only the native binary for its CPU architecture', () => {
     const unpacked = join(resources, 'app.asar.unpacked', 'node_modules', '@lmdb');
-    expect(filesIn(join(resources, 'app.asar.unpacked'))).toHaveLength(1);
+    expect(filesIn(join(resources, 'app.asar.unpacked', 'node_modules'))).toHaveLength(1);
     const binary = readFileSync(join(unpacked, layout.binary(cpu)));
     expect(layout.machine(binary)).toBe(layout.machines[cpu]);
+  });
+
+  it('has the manual outside the archive, where a browser can read it', () => {
+    const unpacked = filesIn(join(resources, 'app.asar.unpacked', 'dist', 'renderer', 'manual'));
+    expect(unpacked.sort()).toEqual(['index.html', 'manual.css']);
   });
 
   it('contains all runtime files and no development files', () => {
@@ -206,6 +212,8 @@ describe('the package for linux x64', () => {
     renameSync(`${archive}.folder`, archive);
     const env = { ...appEnv(), RAFTDECK_DATA_DIR: join(home, 'data') };
     const command = join(folder, 'resources', 'bin', 'raftdeck');
+    const help = execFileSync(command, ['--help'], { env, encoding: 'utf8' });
+    expectManual(help, `${archive}.unpacked`);
     const up = spawn(command, ['up', '--json', '--nodes', '1', '--throw-away'], { env });
     const [line] = await once(createInterface({ input: up.stdout }), 'line');
     expect(JSON.parse(line).endpoints).toHaveLength(1);

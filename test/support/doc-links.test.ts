@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { ROOT } from './cluster.ts';
+import { linksOf, textOf } from './markdown-links.ts';
 
 const manual = findFiles('docs', '.md');
 const pages = [
@@ -13,16 +14,6 @@ const pages = [
 function findFiles(folder: string, ending: string): string[] {
   const names = readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' });
   return names.filter((name) => name.endsWith(ending)).map((name) => join(folder, name));
-}
-
-const textOf = (page: string) => readFileSync(join(ROOT, page), 'utf8');
-
-/** Returns the targets of a page's links and images as file#heading, excluding external links. */
-function linksOf(page: string): string[] {
-  const links = [...textOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, to = '']) => to);
-  return links
-    .filter((to) => !/^[a-z]+:/.test(to))
-    .map((to) => (to.startsWith('#') ? page + to : normalize(join(dirname(page), to))));
 }
 
 /** Returns the heading anchors as GitHub generates them. */

@@ -10,6 +10,9 @@ export const APP_SHORTCUTS = {
   find: 'mod+f',
 } as const;
 
+/** The built manual, relative to the renderer's page. */
+export const MANUAL_PATH = 'manual/index.html';
+
 export const DEFAULT_SETTINGS: Settings = {
   theme: 'system',
   language: 'system',

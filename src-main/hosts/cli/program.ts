@@ -1,5 +1,7 @@
+import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
 import { Option } from 'commander';
+import { manualFile } from '#services/app/manual-file.ts';
 import { DEFAULT_NODES, MAX_NODES } from '#supervisor/limits.ts';
 import type { AppOptions } from './app.ts';
 import { addBackup } from './backup/program.ts';
@@ -88,7 +90,7 @@ export function buildProgram(
       writeErr: output.err,
       outputError: (text, write) => write(usageError(text, args, helpFor(program, args[0]))),
     })
-    .addHelpText('after', EXAMPLES);
+    .addHelpText('after', () => `${EXAMPLES}\n\nManual: ${pathToFileURL(manualFile())}`);
   const definitions: Record<string, typeof addKeys> = {
     app: (...parts) => addApp(...parts, isNoCommand(args[0])),
     open: addOpen,

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { AppCommand } from '#contract/app/app.ts';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import { clustersMessage } from '#messages/clusters.ts';
@@ -47,10 +47,12 @@ describe('the native menu', () => {
     'offers the commands of the UI with the same shortcuts (mac: %s)',
     (isMac) => {
       const sent: AppCommand[] = [];
+      const openManual = vi.fn();
       const menu = appMenu({
         messages: en,
         isMac,
         isPackaged: true,
+        openManual,
         openDocs: () => {},
         command: (command) => sent.push(command),
       });
@@ -74,12 +76,16 @@ describe('the native menu', () => {
       // The renderer handles these shortcuts itself.
       for (const item of items) if (item.accelerator) expect(item.registerAccelerator).toBe(false);
       expect(items.filter((item) => item.role === 'quit')).toHaveLength(1);
+      expect(openManual).toHaveBeenCalledOnce();
+      // This role closes the window on Ctrl+W, which quits except on macOS.
+      expect(items.some((item) => item.role === 'close')).toBe(isMac);
       expect(items.some((item) => item.role === 'toggleDevTools')).toBe(false);
     },
   );
 
   it('uses the language of the app', () => {
-    const options = { isMac: false, isPackaged: false, command: () => {}, openDocs: () => {} };
+    const actions = { command: () => {}, openManual: () => {}, openDocs: () => {} };
+    const options = { isMac: false, isPackaged: false, ...actions };
     const labels = flat(appMenu({ ...options, messages: zh })).map((item) => item.label ?? '');
     expect(labels).toContain('命令面板…');
     for (const label of labels) expect(label).toMatch(/^$|[\u4e00-\u9fff]/);

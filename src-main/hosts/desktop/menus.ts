@@ -49,6 +49,7 @@ export interface MenuOptions {
   isMac: boolean;
   isPackaged: boolean;
   command(command: AppCommand): void;
+  openManual(): void;
   openDocs(): void;
 }
 
@@ -76,13 +77,15 @@ export function appMenu(options: MenuOptions): MenuItem[] {
   const file = [
     command('addCluster', messages.addCluster),
     command('openSnapshot', messages.openSnapshot),
-    role('close', messages.close),
   ];
   return [
     ...(isMac ? [own] : []),
     {
       label: messages.file,
-      submenu: isMac ? file : [...file, SEPARATOR, settings, SEPARATOR, quit],
+      // The role `close` has the shortcut Ctrl+W, and outside macOS, closing the window quits and stops the clusters.
+      submenu: isMac
+        ? [...file, role('close', messages.close)]
+        : [...file, SEPARATOR, settings, SEPARATOR, quit],
     },
     {
       label: messages.edit,
@@ -113,6 +116,7 @@ export function appMenu(options: MenuOptions): MenuItem[] {
     {
       ...role('help', messages.help),
       submenu: [
+        { label: messages.manual, click: () => options.openManual() },
         command('shortcuts', messages.shortcuts),
         { label: messages.etcdDocs, click: () => options.openDocs() },
         ...[SEPARATOR, command('diagnostics', messages.diagnostics)],

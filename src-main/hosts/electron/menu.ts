@@ -2,7 +2,7 @@ import { app, Menu } from 'electron';
 import type { AppCommand } from '#contract/app/app.ts';
 import { appMenu } from '../desktop/menus.ts';
 import type { NativeMessages } from '../desktop/messages.ts';
-import { openExternal } from './window.ts';
+import { openExternal, openManual } from './window.ts';
 
 const ETCD_DOCS = 'https://etcd.io/docs/';
 
@@ -15,6 +15,7 @@ export function installMenu(
     command,
     isMac: process.platform === 'darwin',
     isPackaged: app.isPackaged,
+    openManual: () => void openManual(),
     openDocs: () => openExternal(ETCD_DOCS),
   });
   Menu.setApplicationMenu(Menu.buildFromTemplate(template));

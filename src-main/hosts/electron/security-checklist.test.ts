@@ -143,12 +143,13 @@ describe('Electron’s security checklist', () => {
 
   it('15. Do not use shell.openExternal with untrusted content', () => {
     expect(all.match(/openExternal\(allowed\)/g)).toHaveLength(1);
-    // The app only ever opens its own data folder, regardless of the caller.
+    // The app only ever opens its own data folder and manual, regardless of the caller.
     expect(all.match(/shell\.\w+\(\w+\)/g)?.sort()).toEqual([
       'shell.openExternal(allowed)',
       'shell.openPath(dataDir)',
+      'shell.openPath(manual)',
     ]);
-    expect(all.match(/shell\.\w+/g)).toHaveLength(2);
+    expect(all.match(/shell\.\w+/g)).toHaveLength(3);
     expect(externalUrl('file:///etc/passwd')).toBeNull();
     expect(externalUrl('https://evil.example/')).toBeNull();
   });

@@ -16,6 +16,8 @@ export function registerScheme(): void {
 
 /** Restricts the renderer to its own files and to the permissions in window-policy.ts. */
 export function secureSession(session: Session, files: StaticFiles): void {
+  // A session downloads a dictionary even if no page checks spelling. macOS has its own checker, and ignores this.
+  session.setSpellCheckerLanguages([]);
   session.protocol.handle(APP_SCHEME, (request) => appResponse(request, files));
   session.setPermissionRequestHandler((_contents, permission, decide, { requestingUrl }) =>
     decide(isAllowedPermission(permission, requestingUrl)),

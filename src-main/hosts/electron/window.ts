@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { BrowserWindow, nativeTheme, screen, shell } from 'electron';
+import { BrowserWindow, dialog, nativeTheme, screen, shell } from 'electron';
 import { systemClock } from '#base/clock.ts';
+import { manualFile } from '#services/app/manual-file.ts';
 import { packageRoot } from '#services/app/package-root.ts';
 import { GROUND, WindowFront } from '../desktop/window-front.ts';
 import { MIN_SIZE, placeWindow, type WindowState } from '../desktop/window-state.ts';
@@ -8,6 +9,7 @@ import {
   APP_URL,
   externalUrl,
   isAllowedNavigation,
+  MANUAL_URL,
   WEB_PREFERENCES,
 } from '../security/window-policy.ts';
 
@@ -17,6 +19,13 @@ const PRELOAD = join(packageRoot(), 'dist', 'main', 'app', 'preload.cjs');
 export function openExternal(url: string): void {
   const allowed = externalUrl(url);
   if (allowed !== null) void shell.openExternal(allowed);
+}
+
+/** Opens the manual in the user's browser. */
+export async function openManual(): Promise<void> {
+  const manual = manualFile();
+  const error = await shell.openPath(manual);
+  if (error !== '') dialog.showErrorBox('Raftdeck', `${error}\n${manual}`);
 }
 
 function ground(): string {
@@ -49,7 +58,8 @@ export function createWindow(iconPath: string, saved: WindowState | null): OpenW
   window.once('closed', () => nativeTheme.off('updated', onTheme));
   const { webContents } = window;
   webContents.setWindowOpenHandler(({ url }) => {
-    openExternal(url);
+    if (url === MANUAL_URL) void openManual();
+    else openExternal(url);
     return { action: 'deny' };
   });
   const guard = (event: { preventDefault(): void }, url: string) => {

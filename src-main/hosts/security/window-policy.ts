@@ -2,12 +2,14 @@
  * The security policy of the Electron window. It is pure: hosts/electron connects these functions to Electron's events,
  * and hosts/electron/security-checklist.test.ts checks them without Electron.
  */
+import { MANUAL_PATH } from '#contract/app/shared.ts';
 import { securityHeaders } from './policy.ts';
 import type { StaticFiles } from './static-files.ts';
 
 export const APP_SCHEME = 'app';
 export const APP_ORIGIN = `${APP_SCHEME}://raftdeck`;
 export const APP_URL = `${APP_ORIGIN}/index.html`;
+export const MANUAL_URL = `${APP_ORIGIN}/${MANUAL_PATH}`;
 
 /** The IPC channels. The preload script cannot import, so it repeats these names, and a test compares them. */
 export const CHANNELS = {
@@ -30,7 +32,7 @@ export const WEB_PREFERENCES = {
   experimentalFeatures: false,
   webviewTag: false,
   navigateOnDragDrop: false,
-  // On other systems, Chromium would download dictionaries from Google.
+  // Other systems need dictionaries from Google, whose download `secureSession` prevents.
   spellcheck: process.platform === 'darwin',
 } as const;
 

@@ -49,6 +49,7 @@ const KEYWORDS: Readonly<Record<string, string | undefined>> = {
   connect: `${TUNNEL} connect remote 连接 远程`,
   'open-snapshot': `${RESTORE} dump archive 归档`,
   'add-cluster': 'new create local 新建 本地',
+  manual: 'help manual guide docs documentation tutorial 帮助 手册 指南 文档 教程',
   settings: 'settings preferences options 设置',
   shortcuts: 'shortcuts keybindings hotkeys 快捷键',
 };

@@ -30,6 +30,10 @@ describe.each(['en', 'zh'] as const)('the palette in %s', (language) => {
     ['kube', 'connect'],
     ['ssh', 'connect'],
     ['delete', 'cluster-remove'],
+    ['help', 'manual'],
+    ['manual', 'manual'],
+    ['guide', 'manual'],
+    ['帮助', 'manual'],
   ])('lists the right item first for %s', (query, id) => {
     expect(openPalette(language).find(query)[0]?.id).toBe(id);
   });

@@ -1,5 +1,6 @@
 import type { IconName } from '#components/icons.ts';
 import { ICONS } from '#components/icons.ts';
+import { MANUAL_PATH } from '#contract/app/shared.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
@@ -247,6 +248,9 @@ function appItems(app: AppState): PaletteItem[] {
     ),
     item('density', t('palette.compactRows'), 'list', density === 'compact', () => {
       void app.settings.set({ density: density === 'compact' ? 'comfortable' : 'compact' });
+    }),
+    item('manual', t('common.manual'), 'book', false, () => {
+      window.open(MANUAL_PATH, '_blank', 'noreferrer');
     }),
     item('shortcuts', t('shortcuts.title'), 'keyboard', false, () => {
       app.dialog = 'shortcuts';

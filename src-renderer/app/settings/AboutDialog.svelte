@@ -7,6 +7,7 @@ import CopyButton from '#components/controls/CopyButton.svelte';
 import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
 import type { About } from '#contract/app/app.ts';
+import { MANUAL_PATH } from '#contract/app/shared.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
@@ -74,6 +75,7 @@ function close(): void {
     {/each}
     <dt>{w('links')}</dt>
     <dd class="links">
+      <a href={MANUAL_PATH} target="_blank" rel="noreferrer" data-testid="about-manual">{t('common.manual')}</a>
       <a href="https://etcd.io/docs/" target="_blank" rel="noreferrer">{w('etcdDocs')}</a>
       <a href="https://raft.github.io/" target="_blank" rel="noreferrer">{w('raftSite')}</a>
     </dd>

@@ -30,6 +30,7 @@ export const en = {
   'common.readable': 'This user can read:',
   'common.rootOnly': 'Only root can do this. You are logged in as {user}.',
   'common.loading': 'Loading',
+  'common.manual': 'Raftdeck manual',
   'common.diagnostics': 'Save diagnostics…',
   'common.ago': '{for} ago',
   'common.timeBy': 'by {time}',

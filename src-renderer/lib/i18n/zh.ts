@@ -28,6 +28,7 @@ export const zh: Translation<typeof en> = {
   'common.readable': '该用户可以读取：',
   'common.rootOnly': '仅 root 可以执行此操作。当前登录为 {user}。',
   'common.loading': '正在加载',
+  'common.manual': 'Raftdeck 手册（英文）',
   'common.diagnostics': '保存诊断信息…',
   'common.ago': '{for}前',
   'common.timeBy': '{time} 前',

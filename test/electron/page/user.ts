@@ -1,7 +1,11 @@
 /** Captures the user input that Electron reports to the app. */
 import type { ContextMenuParams, Input } from 'electron';
+import { CLOSE_KEY } from '../messages.ts';
 
-export type NotifyUser = (channel: 'context-menu' | 'before-input-event', details: object) => void;
+export type NotifyUser = (
+  channel: 'context-menu' | 'before-input-event' | typeof CLOSE_KEY,
+  details: object,
+) => void;
 
 export function followUser(notify: NotifyUser): void {
   // The page's own listeners come first: docs/api/web-contents.md, "Event: 'context-menu'".
@@ -23,6 +27,13 @@ export function followUser(notify: NotifyUser): void {
     },
     { capture: true },
   );
+  // The menu gets only the keys that the page leaves unhandled.
+  window.addEventListener('keydown', (event) => {
+    if (event.key !== 'w' || !(event.ctrlKey || event.metaKey)) return;
+    setTimeout(() => {
+      if (!event.defaultPrevented) notify(CLOSE_KEY, {});
+    });
+  });
 }
 
 function contextOf({ target, clientX: x, clientY: y }: MouseEvent): Partial<ContextMenuParams> {

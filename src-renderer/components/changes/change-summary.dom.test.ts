@@ -11,7 +11,7 @@ test.each([
   'a row shows %s and %s in the order of the sides, and only speaks their names',
   (left, right, shown) => {
     const sides = { left: '/shop/staging/', right: '/shop/production/' };
-    const summary = { left, right, lines: 1, isMasked: false };
+    const summary = { left, right, lines: 1 };
     const { view } = renderInApp(ChangeSummary, { summary, isChanged: true, sides });
     const spoken = [...view.querySelectorAll('.sr-only')];
     expect(spoken.map((name) => name.textContent)).toEqual([sides.left, sides.right]);

@@ -51,6 +51,7 @@ export const SERIAL = [
   'test/incidents/load.test.ts',
   'test/incidents/plans/latency.test.ts',
   'test/robustness/interruptions.test.ts',
+  'test/robustness/lease-stalls.test.ts',
 ];
 
 /** Returns the test files that may have second-tier tests. */

@@ -33,6 +33,8 @@ export interface CallLimits {
   isCheck?: boolean;
   /** Fails immediately with NoLeader if the member has no leader, instead of timing out. */
   requireLeader?: boolean;
+  /** See CallOptions. */
+  isAnonymous?: boolean | undefined;
   /** Whether other members can be tried, which shortens the wait for a hung member. */
   hasOthers?: boolean;
   /** Fails without sending the call if the cluster no longer has this ID. */

@@ -129,7 +129,8 @@ export class EndpointChannel implements Disposable {
         return this.#liveness.send({ method, request, limits: remaining, token });
       });
     // Authenticate needs no token, and may be for another user because the current one is rejected.
-    const tokens = method.path === AuthService.authenticate.path ? null : this.#tokens;
+    const isLogin = method.path === AuthService.authenticate.path;
+    const tokens = isLogin || limits.isAnonymous ? null : this.#tokens;
     if (tokens === null) return send(null);
     const signIn = () => this.#signIn(tokens, limits.hasOthers);
     const login = tokens.token(signIn, 'call');

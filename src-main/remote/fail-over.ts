@@ -36,6 +36,8 @@ export interface CallOptions {
   signal?: AbortSignal;
   /** Whether a member without a leader must reject the call. The default is true. */
   requireLeader?: boolean;
+  /** Sends the call as no user: without a token, and without the name in the client certificate. */
+  isAnonymous?: boolean;
   /** Fails without sending the call if the cluster no longer has this ID. */
   clusterId?: bigint;
   /** The endpoint to try first, unless its last call failed. By default, calls rotate through the endpoints. */
@@ -328,6 +330,7 @@ export class FailOver implements Disposable {
       const limits = {
         timeoutMs: isLast ? leftMs : Math.min(leftMs, plan.attemptTimeoutMs * this.#timeoutFactor),
         requireLeader: options.requireLeader ?? true,
+        isAnonymous: options.isAnonymous,
         hasOthers: !isLast,
         ...(options.signal === undefined ? {} : { signal: options.signal }),
         clusterId: options.clusterId,

@@ -29,6 +29,8 @@ export async function sendUnary<Request, Response>(
   const { signal, requireLeader = false } = limits;
   const metadata = leaderMetadata(requireLeader);
   if (token !== null) metadata.set(TOKEN_KEY, token);
+  // etcd ignores the client certificate of a request that has the header of its HTTP gateway.
+  if (limits.isAnonymous) metadata.set('grpcgateway-accept', '*/*');
   const message = method.requestSerialize(request);
   const progress = traffic.track(metadata, message.length);
   // A closed client throws instead of calling back, which also rejects this promise.

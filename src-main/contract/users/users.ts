@@ -27,7 +27,7 @@ const seenPermissions = z.array(permission.extend({ key: bytes(MAX_KEY_BYTES) })
 /** Every call that changes the cluster succeeds only after the change has been read back. */
 export const USER_CALLS = {
   'users.table': {
-    /** `isPoll` is as for `users.current`. etcd's metrics do not show that authentication was enabled. */
+    /** `isPoll` is as for `users.current`. A poll always notices that authentication was enabled. */
     input: inCluster({ isPoll: z.boolean().optional() }),
     output: gives<UserTable>(),
     effect: 'read',

@@ -13,6 +13,7 @@ import {
 } from '#proto/etcd/auth.ts';
 import { Permission_Type } from '#proto/etcd/authpb.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { DEFAULT_PROBE_KEY } from '#remote/probe-permissions.ts';
 import { concurrencyFor } from '../shared/distance.ts';
 import { failure } from '../shared/errors.ts';
 import { mapInParallel } from '../shared/parallel.ts';
@@ -93,6 +94,20 @@ export async function isEnabled(etcd: EtcdConnection): Promise<boolean> {
   if (names === null) return true;
   if (!names.includes(ROOT)) return false;
   return (await tryLogin(etcd, { name: '', password: '' })) !== 'off';
+}
+
+/**
+ * Returns whether a client without credentials can read. Unlike `isEnabled`, it can be polled while authentication is
+ * disabled: it then commits no Raft entry, and sends no call that fails.
+ */
+export async function allowsAnonymous(etcd: EtcdConnection): Promise<boolean> {
+  try {
+    await etcd.range({ key: DEFAULT_PROBE_KEY, countOnly: true }, { isAnonymous: true });
+    return true;
+  } catch (error) {
+    if (isRefusal(error)) return false;
+    throw error;
+  }
 }
 
 /** Returns whether the connection has root permissions, which every client has while authentication is disabled. */

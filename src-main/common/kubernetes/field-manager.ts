@@ -3,6 +3,7 @@
 interface Entry {
   manager?: unknown;
   operation?: unknown;
+  apiVersion?: unknown;
   subresource?: unknown;
   time?: unknown;
   fieldsV1?: unknown;
@@ -14,15 +15,18 @@ interface Entry {
  */
 export function findWriter(beforeJson: string, afterJson: string): string | undefined {
   const [before, after] = [readEntries(beforeJson), readEntries(afterJson)];
-  const newestMs = Math.max(0, ...before.map(timeOf));
+  const oldOf = (entry: Entry) => before.find((one) => identityOf(one) === identityOf(entry));
   const writers = after.filter((entry) => {
-    const old = before.find((one) => identityOf(one) === identityOf(entry));
+    const old = oldOf(entry);
     return !old || timeOf(entry) > timeOf(old) || hasMore(entry.fieldsV1, old.fieldsV1);
   });
   const [writer] = writers;
+  if (writer === undefined || writers.length > 1) return undefined;
   // An older time means that an earlier version was restored.
-  if (writer === undefined || writers.length > 1 || timeOf(writer) < newestMs) return undefined;
-  return typeof writer.manager === 'string' ? writer.manager : undefined;
+  const isRestored =
+    before.some((old) => isOlder(writer, old)) ||
+    after.some((entry) => isOlder(entry, oldOf(entry) ?? {}));
+  return !isRestored && typeof writer.manager === 'string' ? writer.manager : undefined;
 }
 
 function readEntries(json: string): Entry[] {
@@ -30,8 +34,14 @@ function readEntries(json: string): Entry[] {
   return Array.isArray(entries) ? entries.map(Object) : [];
 }
 
-function identityOf({ manager, operation, subresource }: Entry): string {
-  return JSON.stringify([manager, operation, subresource]);
+/** As in Kubernetes, a manager has one entry for Apply, but one per API version for Update. */
+function identityOf({ manager, operation, apiVersion, subresource }: Entry): string {
+  return JSON.stringify([manager, operation, operation === 'Apply' ? '' : apiVersion, subresource]);
+}
+
+/** An entry of the scale subresource has no time, and is not older than any other. */
+function isOlder(entry: Entry, other: Entry): boolean {
+  return timeOf(entry) > 0 && timeOf(entry) < timeOf(other);
 }
 
 function timeOf({ time }: Entry): number {

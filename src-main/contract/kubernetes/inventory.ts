@@ -36,7 +36,10 @@ export interface UndecodedObject {
 /** The objects that are encrypted with one key. Without a provider, they are the Secrets in clear text. */
 export interface EncryptionGroup {
   provider: string;
+  /** For `kms`, the name of the plugin, which a rotation does not change. */
   keyName: string;
+  /** The ID of a KMS v2 key. Null if the objects may use several keys, as with KMS v1, whose values name none. */
+  keyId?: string | null;
   count: number;
   /** How many of the objects are Secrets. */
   secrets: number;
@@ -59,6 +62,8 @@ export interface Inventory {
   encryption: EncryptionGroup[];
   /** The custom resources whose definition is gone, so that the API server does not serve their objects. */
   withoutDefinition: string[];
+  /** The namespaces that are marked for deletion. */
+  terminating: string[];
   /** The period in which `writes` happened, estimated from timestamps in the objects. Null if they do not cover it. */
   historyMs: number | null;
   revision: number;

@@ -15,6 +15,7 @@ import {
   DEFINITIONS,
   folderOfDefinition,
   isCustom,
+  NAMESPACES,
   parsePath,
 } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
@@ -56,6 +57,7 @@ export class InventoryTally implements VersionCollector {
   readonly #encryption = new EncryptionTally();
   /** The folders of the custom resources that have a definition, and the groups that another API server serves. */
   readonly #served = new Set<string>();
+  readonly #terminating: string[] = [];
 
   constructor(store: string, bounds: ScanBounds, readObject: ReadObject) {
     this.#storeBytes = Buffer.byteLength(store);
@@ -78,6 +80,7 @@ export class InventoryTally implements VersionCollector {
     this.#count(cell, version);
     this.#track(version);
     if (isCurrent) this.#rank(version);
+    if (isCurrent && value !== null) this.#encryption.add(key, value, path?.resource === 'secrets');
     if (cell.resource === '' || isDeletion || value === null) return;
     const needsKind = this.#kinds.get(cell.resource) === '';
     if (!isCurrent && !needsKind && !this.#clock.isEarly(revision)) return;
@@ -85,7 +88,11 @@ export class InventoryTally implements VersionCollector {
     if (decoded !== null) this.#clock.add(revision, decoded.object);
     if (decoded !== null && needsKind) this.#kinds.set(cell.resource, decoded.kind);
     if (!isCurrent) return;
-    this.#encryption.add(key, value, cell.resource === 'secrets');
+    if (
+      path?.resource === NAMESPACES &&
+      objectAt(decoded?.object ?? {}, 'metadata').deletionTimestamp
+    )
+      this.#terminating.push(path.name);
     if (path?.resource === DEFINITIONS) this.#served.add(folderOfDefinition(path.name));
     const spec = decoded?.kind === 'APIService' ? objectAt(decoded.object, 'spec') : {};
     if (spec.service) this.#served.add(String(spec.group));
@@ -123,6 +130,7 @@ export class InventoryTally implements VersionCollector {
       encryptedCount: this.#encryptedCount,
       encryption: this.#encryption.report(),
       withoutDefinition: [...this.#kinds.keys()].filter((one) => this.#lacksDefinition(one)),
+      terminating: this.#terminating,
       historyMs: this.#clock.spanMs(),
       revision: this.#bounds.revision,
     };

@@ -39,6 +39,7 @@ export async function takeInventory(
     encryption: encryption.report(),
     // The definitions may be among the keys that the user cannot read.
     withoutDefinition: isRestricted ? [] : parts.flatMap((part) => part.withoutDefinition),
+    terminating: parts.flatMap((part) => part.terminating),
     historyMs: parts.find((part) => part.historyMs !== null)?.historyMs ?? null,
     revision: parts.at(-1)?.revision ?? 0,
     isRestricted,

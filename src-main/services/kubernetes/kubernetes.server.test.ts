@@ -7,6 +7,8 @@ import { etcdctl } from '#test/support/cluster.ts';
 import {
   DEFINITION,
   encrypted,
+  MARK,
+  NAMESPACE,
   namesIn,
   SECRET,
   SETTINGS,
@@ -168,8 +170,11 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     await putObject(DEFINITION, 'CustomResourceDefinition');
     await putObject(WIDGET, 'Widget');
     await putObject('/registry/example.com/orphans/shop/o', 'Orphan');
+    await putObject(NAMESPACE, 'Namespace', MARK);
+    await putObject('/registry/namespaces/search', 'Namespace');
     const clusterId = await connect();
     const inventory = await inventoryOf(clusterId);
+    expect(inventory.terminating).toEqual(['shop']);
     expect(inventory.undecoded[0]?.reason).toBe('damaged');
     expect(
       inventory.encryption.map(({ keyName, secrets, keys }) => [keyName, secrets, keys.length]),

@@ -8,7 +8,7 @@ import Table from '#components/table/Table.svelte';
 import type { EncryptionGroup, Inventory } from '#contract/kubernetes/inventory.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { CLEAR_TEXT, encryptionIdOf, MAX_ROWS, routeOfKey } from './groups.ts';
+import { CLEAR_TEXT, encryptionIdOf, encryptionNameOf, MAX_ROWS, routeOfKey } from './groups.ts';
 import type { InventoryModel } from './inventory-model.svelte.ts';
 import { inventoryMessages } from './messages.ts';
 
@@ -23,18 +23,28 @@ const app = useApp();
 const w = useMessages(inventoryMessages);
 
 const { encryption: groups } = $derived(inventory);
-const find = (id: string | null) => groups.find((group) => encryptionIdOf(group) === id);
+const find = (id: string | null) =>
+  groups.filter((group) => id === encryptionIdOf(group) || id === encryptionNameOf(group));
+const countOf = (some: EncryptionGroup[]) => some.reduce((sum, { count }) => sum + count, 0);
 const label = (group: EncryptionGroup) =>
-  group.provider === '' ? w('clearText') : displayText(encryptionIdOf(group));
+  group.provider === '' ? w('clearText') : displayText(encryptionNameOf(group));
 const opened = $derived(find(model.encryptionKey));
-const listed = $derived(groups.filter((group) => model.matches(label(group))));
-const names = $derived(opened?.keys.map(displayBytes).sort() ?? []);
+const listed = $derived(groups.filter((group) => model.matches(label(group), group.keyId ?? '')));
+const names = $derived(opened.flatMap(({ keys }) => keys.map(displayBytes)).sort());
 const matching = $derived(names.filter((name) => model.matches(name)));
 const total = $derived(groups.reduce((sum, { secrets }) => sum + secrets, 0));
-const clear = $derived(find(CLEAR_TEXT)?.count ?? 0);
+const clear = $derived(countOf(find(CLEAR_TEXT)));
+const unnamed = $derived(countOf(groups.filter(({ keyId }) => keyId === null)));
 
 const columns: Columns<EncryptionGroup> = $derived([
   { label: w('encryptionKey'), kind: 'inline', width: grow(140), cell: groupCell },
+  groups.some(({ keyId }) => keyId !== undefined) && {
+    label: w('keyId'),
+    // IDs often differ only at their end, so they wrap.
+    kind: 'prose',
+    width: 'minmax(200px, 3fr)',
+    cell: keyIdCell,
+  },
   numeric(w('secrets'), (group) => group.secrets),
   numeric(w('otherObjects'), (group) => group.count - group.secrets),
 ]);
@@ -45,6 +55,11 @@ const keyColumns: Columns<string> = $derived([
 
 {#snippet groupCell(group: EncryptionGroup)}
   <button type="button" class="link ell" onclick={() => model.open(null, encryptionIdOf(group))}>{label(group)}</button>
+{/snippet}
+
+{#snippet keyIdCell({ keyId }: EncryptionGroup)}
+  {#if keyId === null}<span class="t-warn">{w('keyIdUnknown')}</span>
+  {:else}<span class="mono key-id" translate="no">{displayText(keyId ?? '')}</span>{/if}
 {/snippet}
 
 {#snippet keyCell(shown: string)}
@@ -58,19 +73,22 @@ const keyColumns: Columns<string> = $derived([
 {:else if model.encryptionKey === null}
   <Notice tone={clear > 0 ? 'warn' : 'plain'} testid="kubernetes-encryption">
     {clear > 0 ? w('someClear', { n: clear, total }) : w(inventory.isRestricted ? 'noReadableClear' : 'noneClear')}
-    {#if !inventory.isRestricted && listed.length === groups.length}{w('unlistedKeys')}{/if}
+    {#if !inventory.isRestricted && unnamed === 0 && listed.length === groups.length}
+      {w('unlistedKeys', { prefix: displayText(store) })}
+    {/if}
   </Notice>
+  {#if unnamed > 0}<Notice tone="warn" testid="kubernetes-unnamed-keys">{w('unnamedKeys', { n: unnamed })}</Notice>{/if}
   {#if listed.length === 0}
     <EmptyState title={w('noMatch')} text={w('filtersKeys')} />
   {:else}
     <Table label={w('encryption')} {columns} rows={listed} key={encryptionIdOf} />
   {/if}
 {:else}
-  {#if opened !== undefined && opened.count > names.length}
-    <Notice>{w('capped', { n: names.length, total: opened.count })}</Notice>
+  {#if countOf(opened) > names.length}
+    <Notice>{w('capped', { n: names.length, total: countOf(opened) })}</Notice>
   {/if}
   {#if matching.length === 0}
-    <EmptyState title={w(opened === undefined ? 'noneWithKey' : 'noMatch')} />
+    <EmptyState title={w(opened.length === 0 ? 'noneWithKey' : 'noMatch')} />
   {:else}
     <Table label={w('count')} columns={keyColumns} rows={matching.slice(0, MAX_ROWS)} head="sticky" />
     {#if matching.length > MAX_ROWS}<p class="more sm dim">{w('more', { n: matching.length - MAX_ROWS })}</p>{/if}
@@ -80,6 +98,9 @@ const keyColumns: Columns<string> = $derived([
 <style>
   .link {
     min-width: 0;
+  }
+  .key-id {
+    overflow-wrap: anywhere;
   }
   .more {
     padding: var(--s-2) var(--gutter);

@@ -106,7 +106,9 @@ const columns: Columns<Group> = $derived([
   {#if by === 'resource' && group.id !== group.name && group.id?.includes('.')}
     <span class="faint ell grow">{displayText(group.id.replace(/\/.*/, ''))}</span>
   {/if}
-  {#if group.count === 0}<Badge>{w('deleted')}</Badge>
+  {#if by === 'namespace' && inventory.terminating.includes(group.id ?? '')}
+    <Badge tone="warn" title={w('terminatingHint')}>{w('terminating')}</Badge>
+  {:else if group.count === 0}<Badge>{w('deleted')}</Badge>
   {:else if lacksDefinition(group.slice.resource)}<Badge tone="warn" title={w('noDefinitionHint')}>{w('noDefinition')}</Badge>{/if}
 {/snippet}
 

@@ -75,8 +75,14 @@ export function formatWrites(writes: number, historyMs: number | null): string {
   return rate.toLocaleString('en-US', { maximumFractionDigits: rate < 10 ? 1 : 0 });
 }
 
-export function encryptionIdOf({ provider, keyName }: EncryptionGroup): string {
+/** In a route, the name of a KMS plugin selects the objects of all its keys. */
+export function encryptionNameOf({ provider, keyName }: EncryptionGroup): string {
   return provider === '' ? CLEAR_TEXT : `${provider}:${keyName}`;
+}
+
+export function encryptionIdOf(group: EncryptionGroup): string {
+  const name = encryptionNameOf(group);
+  return group.keyId === undefined ? name : `${name}:${group.keyId ?? ''}`;
 }
 
 /** Returns the parameters with which Keys opens a key in its folder. */

@@ -74,7 +74,9 @@ const summary = $derived.by((): string => {
 const withinName = $derived.by((): string => {
   const { encryptionKey } = model;
   if (encryptionKey !== null)
-    return encryptionKey === CLEAR_TEXT ? w('clearText') : displayText(encryptionKey);
+    return encryptionKey === CLEAR_TEXT
+      ? w('clearText')
+      : displayText(encryptionKey.replace(/:$/, ''));
   const { resource, namespace } = within ?? {};
   if (resource !== undefined)
     return displayText(kindOf(inventory?.kinds ?? {}, resource)) || w('otherKeys');

@@ -47,6 +47,8 @@ const en = {
   otherNamespaces: 'Other namespaces',
   otherKeys: 'Other keys',
   deleted: 'Deleted',
+  terminating: 'Terminating',
+  terminatingHint: 'The namespace is being deleted, and accepts no new objects until it is gone.',
   exportRow: 'Export {name} as manifests',
   openRow: 'Show the keys of {name}',
   more: {
@@ -65,7 +67,15 @@ const en = {
   },
   noneClear: 'All Secrets are encrypted.',
   noReadableClear: 'The Secrets in the scanned prefixes are encrypted.',
-  unlistedKeys: 'No current object uses a key that is not listed, but older snapshots may.',
+  unlistedKeys:
+    'At the scanned revision, the objects below {prefix} use only the listed keys. Older snapshots may need others.',
+  keyId: 'KMS key ID',
+  keyIdUnknown: 'Unknown',
+  unnamedKeys: {
+    one: 'The key of 1 object is unknown, for example because a KMS v1 value names no key. It may still need an old key, so rewrite it before you destroy one.',
+    other:
+      'The keys of {n} objects are unknown, for example because a KMS v1 value names no key. They may still need old keys, so rewrite them before you destroy one.',
+  },
   noneWithKey: 'The scan found no such objects',
   filtersKeys:
     'This list has encryption keys. Clear the filter, and open a row to filter its objects.',
@@ -142,6 +152,8 @@ const zh: Translation<typeof en> = {
   otherNamespaces: '其他命名空间',
   otherKeys: '其他键',
   deleted: '已删除',
+  terminating: '正在终止',
+  terminatingHint: '该命名空间正在被删除，在删除完成之前不接受新对象。',
   exportRow: '将 {name} 导出为清单',
   openRow: '显示 {name} 的键',
   more: '还有 {n} 行，请使用筛选查找。',
@@ -154,7 +166,12 @@ const zh: Translation<typeof en> = {
   someClear: '{total} 个 Secret 中有 {n} 个以明文存储。',
   noneClear: '所有 Secret 均已加密。',
   noReadableClear: '已扫描前缀中的 Secret 均已加密。',
-  unlistedKeys: '当前没有对象使用未列出的密钥，但较早的快照可能仍在使用。',
+  unlistedKeys:
+    '在扫描的修订版本中，{prefix} 下的对象只使用列出的密钥。较早的快照可能还需要其他密钥。',
+  keyId: 'KMS 密钥 ID',
+  keyIdUnknown: '未知',
+  unnamedKeys:
+    '{n} 个对象的密钥未知，例如 KMS v1 的值不记录密钥。它们可能仍需要旧密钥，请在销毁密钥之前重写这些对象。',
   noneWithKey: '扫描未发现此类对象',
   filtersKeys: '此列表列出的是加密密钥。请清除筛选条件，然后打开某一行以筛选其对象。',
   none_encryption: '扫描未发现 Secret 或加密对象',

@@ -164,6 +164,18 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: "Kept spec.volumeName. Clear that volume's spec.claimRef.uid to bind it again, or remove the field to get an empty volume",
     zh: '已保留 spec.volumeName。清除该卷的 spec.claimRef.uid 即可重新绑定；删除此字段则会得到一个空卷',
   },
+  missingVolume: {
+    en: 'Claims stay Pending, because their volumes no longer exist. Recover each volume, or remove spec.volumeName to get an empty one',
+    zh: '申领将保持 Pending，因为其卷已不存在。请恢复各个卷，或删除 spec.volumeName 以获得空卷',
+  },
+  stillTerminating: {
+    en: 'Still terminating in the cluster. Wait until it is gone before you apply the file',
+    zh: '在集群中仍处于终止状态。请等待其删除完成后再应用该文件',
+  },
+  managedByHelm: {
+    en: "Helm's objects need kubectl apply --server-side --field-manager=helm, or the next helm upgrade fails",
+    zh: 'Helm 的对象需要使用 kubectl apply --server-side --field-manager=helm，否则下一次 helm upgrade 会失败',
+  },
   keptAssigned: {
     en: 'Kept addresses and nodes that the cluster may have assigned. Remove those that are no longer available',
     zh: '已保留可能由集群分配的地址和节点。请删除其中已不可用的项',
@@ -202,4 +214,18 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '已添加自定义资源定义。请删除集群中已有的定义，因为旧定义会清除所有命名空间中的新字段；如有缺失的定义，需运行两次 kubectl apply',
   },
   clearSecret: { en: 'Secrets are in clear text', zh: 'Secret 为明文' },
+
+  stepWait: {
+    en: 'To wait for the end of the deletion, which a finalizer can block, run',
+    zh: '等待删除完成（终结器可能会阻止删除）',
+  },
+  stepApply: { en: 'To apply it, run', zh: '应用该文件' },
+  stepBind: {
+    en: 'To let the claims bind to their volumes again, run',
+    zh: '让申领重新绑定到各自的卷',
+  },
+  stepDisown: {
+    en: 'To keep the next helm upgrade from resetting volumes and replicas, run',
+    zh: '防止下一次 helm upgrade 重置卷和副本数',
+  },
 });

@@ -53,7 +53,8 @@ test(
     await expect(page.getByTestId('manifests-notes')).toContainText('Skipped Secrets');
     await expectAccessible(page, 'manifests-dialog');
     await screenshots(page, 'kubernetes-export');
-    await page.getByTestId('manifests-secrets').check();
+    await page.getByTestId('manifests-dialog').locator('button.primary').click();
+    await expect(page.getByTestId('manifests-notes')).toContainText('Secrets are in clear text');
     await expect(page.getByTestId('manifests-preview')).toContainText('not in the preview');
     await expect(page.getByTestId('manifests-preview')).not.toContainText(/^kind: Secret/m);
     const saved = await savedBy(page, () => page.getByTestId('manifests-save').click());

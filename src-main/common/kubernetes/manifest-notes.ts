@@ -1,6 +1,6 @@
-/** Turns the notes of an export as manifests into text and into a kubectl command. */
+/** Turns the notes of an export as manifests into text and into kubectl commands. */
 
-import type { ManifestNote } from '#contract/kubernetes/manifests.ts';
+import type { ManifestNote, ManifestReport, RecoveryStep } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 
 /** Returns a note as one line of English text, with at most `limit` objects. */
@@ -10,10 +10,21 @@ export function describeNote({ id, count, objects }: ManifestNote, limit: number
   return `${kubernetesMessage(id)}${count === 0 ? '' : `: ${shown.join(', ')}${more}`}.`;
 }
 
-/** Returns the arguments of the command that applies an export without loss. */
-export function applyCommand(notes: readonly ManifestNote[], file: string): string[] {
-  const isServerSide = notes.some(({ id }) =>
-    ['needsServerSide', 'hasNulls', 'defaultAccount'].includes(id),
-  );
-  return ['kubectl', 'apply', ...(isServerSide ? ['--server-side'] : []), '-f', file];
+/** Returns all steps that recover the objects of an export from its file, in order. */
+export function listSteps(
+  { notes, steps = [] }: ManifestReport,
+  file: string,
+): (RecoveryStep | { id: 'stepApply'; commands: string[][] })[] {
+  return [
+    ...steps.filter(({ id }) => id === 'stepWait'),
+    { id: 'stepApply', commands: [['kubectl', 'apply', ...applyFlags(notes), '-f', file]] },
+    ...steps.filter(({ id }) => id !== 'stepWait'),
+  ];
+}
+
+/** One command applies the entire file, even if only a part is Helm's, because the order of its objects matters. */
+function applyFlags(notes: readonly ManifestNote[]): string[] {
+  const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
+  if (has('managedByHelm')) return ['--server-side', '--field-manager=helm'];
+  return has('needsServerSide', 'hasNulls', 'defaultAccount') ? ['--server-side'] : [];
 }

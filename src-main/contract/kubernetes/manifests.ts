@@ -33,6 +33,9 @@ export type ChangeNote =
   | 'removedClaimUid'
   | 'removedToken'
   | 'keptVolumeName'
+  | 'missingVolume'
+  | 'stillTerminating'
+  | 'managedByHelm'
   | 'keptAssigned'
   | 'hasNulls'
   | 'defaultAccount'
@@ -55,6 +58,13 @@ export interface ManifestNote {
   objects: string[];
 }
 
+/** Commands that a recovery needs besides `kubectl apply`. The id is that of a message, which explains them. */
+export interface RecoveryStep {
+  id: 'stepWait' | 'stepBind' | 'stepDisown';
+  /** The arguments of each command. */
+  commands: string[][];
+}
+
 export interface ManifestReport {
   objects: number;
   revision: number;
@@ -68,6 +78,8 @@ export interface ManifestReport {
   isComplete: boolean;
   /** Skipped objects first. */
   notes: ManifestNote[];
+  /** Absent if applying the file is enough. */
+  steps?: RecoveryStep[];
 }
 
 export type ManifestItem =

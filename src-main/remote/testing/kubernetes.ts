@@ -31,6 +31,7 @@ export class TestKubernetes {
   readonly #servers: readonly string[];
   readonly #etcd: TestMember | undefined;
   #process: TestServer | null = null;
+  #controllers: TestServer | null = null;
 
   private constructor(
     dir: string,
@@ -103,6 +104,20 @@ export class TestKubernetes {
     );
   }
 
+  /** Starts the controller manager, which deletes the contents of namespaces, binds volumes and creates Pods. */
+  startControllers(): void {
+    this.#controllers = new TestServer(
+      [programPath('kube-controller-manager')],
+      [
+        `--kubeconfig=${this.kubeconfig}`,
+        '--secure-port=0',
+        '--leader-elect=false',
+        '--controllers=*,-node-lifecycle-controller',
+        '--kube-api-qps=200',
+      ],
+    );
+  }
+
   /** The API server's log. */
   get log(): string {
     return this.#process?.stderr ?? '';
@@ -148,6 +163,7 @@ export class TestKubernetes {
   }
 
   async dispose(): Promise<void> {
+    await this.#controllers?.kill();
     await this.#process?.kill();
     await this.#etcd?.dispose();
     this.kubelet.close();

@@ -23,7 +23,8 @@ import {
   SERVICES,
 } from './object-keys.ts';
 import { Owners } from './owners.ts';
-import { hasCode } from './readable-ranges.ts';
+import { hasCode, only } from './readable-ranges.ts';
+import { RecoverySteps, readHelmFields } from './recovery-steps.ts';
 import type { Part, Selection } from './selection.ts';
 import type { StoreReader } from './store-reader.ts';
 
@@ -60,6 +61,7 @@ export class ManifestExport {
   readonly #options: ManifestOptions;
   readonly #owners: Owners;
   readonly #notes: ManifestNotes;
+  readonly #steps = new RecoverySteps();
   /** By resource and API version. */
   readonly #hasStatusSubresource = new Map<string, boolean>();
   /** The selection has several kinds, so the user did not ask for its events or finished Jobs in particular. */
@@ -104,6 +106,7 @@ export class ManifestExport {
     for (const text of objects > 0 ? this.#notes.comments() : [])
       yield { kind: 'chunk', text, objects };
     const notes = this.#notes.report();
+    const steps = this.#steps.report();
     const isComplete = !notes.some(({ id }) => LOSSES.includes(id));
     yield {
       kind: 'done',
@@ -115,6 +118,7 @@ export class ManifestExport {
         isComplete,
         notes,
         ...(containers.length > 0 && { containers }),
+        ...(steps.length > 0 && { steps }),
       },
     };
   }
@@ -144,18 +148,21 @@ export class ManifestExport {
     const added: Part[] = [];
     for (const part of await this.#containers()) {
       const [key] = part.keys;
+      const isNamespace = part.resource === NAMESPACES;
+      const name = key.toString().split('/').at(-1) ?? '';
+      const current = isLive ? await this.#reader.get(key, 0) : null;
+      const isTerminating = Boolean(objectAt(current?.object ?? {}, 'metadata').deletionTimestamp);
+      if (isTerminating) {
+        this.#notes.add('stillTerminating', name);
+        this.#steps.waitFor(isNamespace ? 'namespace' : 'crd', name);
+      }
       const selectedAt = this.#selection.revisionOf(key);
       if (selectedAt !== undefined && (await this.#reader.intact(key, selectedAt))) continue;
-      if (isLive && (await this.#reader.get(key, 0))) continue;
-      const isNamespace = part.resource === NAMESPACES;
+      if (current !== null && !isTerminating) continue;
       // Applying either would replace a newer one, and a snapshot cannot show whether the cluster has one.
       const isWanted = definitions || (isLive && isNamespace);
       if (isWanted && (await this.#reader.intact(key, part.revision))) added.push(part);
-      else
-        this.#notes.add(
-          isNamespace ? 'needsNamespace' : 'needsDefinition',
-          key.toString().split('/').at(-1),
-        );
+      else this.#notes.add(isNamespace ? 'needsNamespace' : 'needsDefinition', name);
     }
     return added;
   }
@@ -219,6 +226,7 @@ export class ManifestExport {
     }
     const isSecret = typeOf(object) === '/Secret' || mask(object).isMasked;
     if (isSecret && !this.#options.secrets) return skip('skippedSecret', label);
+    const helmFields = readHelmFields(object);
     const changes = cleanObject(object, {
       liveOwners: owners.alive,
       keepAssigned: this.#options.keepAssigned,
@@ -226,6 +234,17 @@ export class ManifestExport {
     });
     const yaml = toYaml(object);
     if (isSecret) changes.set('clearSecret', []);
+    if (helmFields !== null) {
+      changes.set('managedByHelm', []);
+      this.#steps.disown(object, helmFields);
+    }
+    if (changes.has('keptVolumeName')) {
+      const volume = String(objectAt(object, 'spec').volumeName);
+      if (await this.#isVolumeLost(volume, part)) {
+        changes.delete('keptVolumeName');
+        changes.set('missingVolume', [volume]);
+      } else this.#steps.bindVolume(volume);
+    }
     if (isAdded)
       changes.set(part.resource === NAMESPACES ? 'addedNamespace' : 'addedDefinition', []);
     if (isTooLargeToApply(object, yaml)) changes.set('needsServerSide', []);
@@ -239,6 +258,14 @@ export class ManifestExport {
     }
     this.#objects += 1;
     return `---\n${comments}${yaml}`;
+  }
+
+  /** Returns true only if neither the live cluster nor the file has the volume. */
+  async #isVolumeLost(name: string, { store }: Part): Promise<boolean> {
+    const key = keyOf(store, { resource: 'persistentvolumes', namespace: '', name });
+    if (!this.#options.isLive || this.#selection.revisionOf(key) !== undefined) return false;
+    if ((await this.#reader.get(key, 0)) !== null) return false;
+    return (await this.#reader.readableOutside(only(key))).length > 0;
   }
 
   async #isGenerated(object: JsonObject, part: Part): Promise<boolean> {

@@ -7,14 +7,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
-import { TestServer } from '#remote/testing/server.ts';
 import { etcdctl, startMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { findProgram, has } from '#test/support/programs/find.mjs';
 import { contentOf, listEverything } from './testing/cluster-content.ts';
 
 const KUBECTL = findProgram('kubectl') ?? '';
-const CONTROLLERS = findProgram('kube-controller-manager') ?? '';
 const SETTLED = { timeout: 90_000, interval: 500 };
 
 const SCHEMA = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties';
@@ -28,17 +26,7 @@ it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-
     const kubernetes = await TestKubernetes.start([etcd.clientUrl]);
     onTestFinished(() => kubernetes.dispose());
     const { kubeconfig, dir } = kubernetes;
-    const controllers = new TestServer(
-      [CONTROLLERS],
-      [
-        `--kubeconfig=${kubeconfig}`,
-        '--secure-port=0',
-        '--leader-elect=false',
-        '--controllers=*,-node-lifecycle-controller',
-        '--kube-api-qps=200',
-      ],
-    );
-    onTestFinished(async () => void (await controllers.kill()));
+    kubernetes.startControllers();
     const kubectl = async (...args: string[]): Promise<string> => {
       const flags = ['--kubeconfig', kubeconfig, '--cache-dir', join(dir, 'cache'), '-n', 'shop'];
       return (await promisify(execFile)(KUBECTL, [...flags, ...args], { maxBuffer: 2 ** 26 }))

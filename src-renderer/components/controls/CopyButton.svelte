@@ -15,9 +15,18 @@ interface Props {
   variant?: 'default' | 'quiet' | undefined;
   size?: 'md' | 'sm' | undefined;
   testid?: string | undefined;
+  oncopied?: (() => void) | undefined;
 }
 
-const { text, label, withLabel = false, variant = 'quiet', size = 'sm', testid }: Props = $props();
+const {
+  text,
+  label,
+  withLabel = false,
+  variant = 'quiet',
+  size = 'sm',
+  testid,
+  oncopied,
+}: Props = $props();
 const t = useT();
 
 let result = $state<'idle' | 'copied' | 'failed'>('idle');
@@ -35,6 +44,7 @@ const icon = $derived(result === 'copied' ? 'check' : result === 'failed' ? 'ale
 async function copy(): Promise<void> {
   const ok = await copyText(typeof text === 'string' ? text : text());
   result = ok ? 'copied' : 'failed';
+  if (ok) oncopied?.();
   clearTimeout(timer);
   timer = setTimeout(() => {
     result = 'idle';

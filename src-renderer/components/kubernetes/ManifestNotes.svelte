@@ -17,6 +17,13 @@ const WARNINGS: readonly ManifestNote['id'][] = [
   'uncheckedDeletion',
   'clearSecret',
   'addedDefinition',
+  'stillTerminating',
+  'missingVolume',
+];
+/** These notes start unfolded if they are short. */
+const UNFOLDED: readonly ManifestNote['id'][] = [
+  ...LOSSES.filter((id) => id !== 'skippedSecret'),
+  'stillTerminating',
 ];
 
 const isWarning = ({ id }: ManifestNote): boolean => WARNINGS.includes(id);
@@ -35,7 +42,7 @@ function textOf({ id }: ManifestNote): string {
       {#if note.count === 0}
         <span>{textOf(note)}</span>
       {:else}
-        <details open={note.id !== 'skippedSecret' && LOSSES.includes(note.id) && note.count === note.examples.length}>
+        <details open={UNFOLDED.includes(note.id) && note.count === note.examples.length}>
           <summary>{textOf(note)}</summary>
           {#each note.objects.slice(0, MAX_SHOWN) as label}<p class="mono">{label}</p>{/each}
           {#if note.count > MAX_SHOWN}<p>{w('more', { n: note.count - MAX_SHOWN })}</p>{/if}

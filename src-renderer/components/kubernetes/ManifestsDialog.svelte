@@ -3,17 +3,14 @@
 import { type Snippet, untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { errorText, isExpensive } from '#api/errors.ts';
-import { applyCommand } from '#common/kubernetes/manifest-notes.ts';
 import { isContainerKey } from '#common/kubernetes/store.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import type { ManifestNote } from '#contract/kubernetes/manifests.ts';
 import { displayBytes } from '#lib/bytes.ts';
-import { inShell } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
-import CommandLine from '../commands/CommandLine.svelte';
 import Button from '../controls/Button.svelte';
 import Checkbox from '../controls/Checkbox.svelte';
 import CopyButton from '../controls/CopyButton.svelte';
@@ -26,6 +23,7 @@ import HistoryDeadline from './HistoryDeadline.svelte';
 import { kubernetesMessages } from './kubernetes-messages.ts';
 import ManifestNotes from './ManifestNotes.svelte';
 import { ManifestsRun } from './manifests-run.svelte.ts';
+import RecoverySteps from './RecoverySteps.svelte';
 
 interface Props {
   client: ContractClient;
@@ -58,6 +56,7 @@ let revision = $derived(given);
 /** These outlast a report, so that the dialog keeps its layout while it exports again. */
 let containers = $state.raw<readonly string[]>([]);
 let wasDeleted = $state(false);
+/** The file that the steps apply, once the export has been saved or copied. */
 let savedName = $state('');
 const clusterId = $derived(cluster.id);
 const notes = $derived(run.report?.notes ?? []);
@@ -65,6 +64,8 @@ const canSave = $derived((run.report?.objects ?? 0) > 0);
 const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
 const decoder = untrack(() => decoderOf(client, cluster.id));
 const needsKeys = $derived(has('skippedEncrypted') && decoder.settings.decryptionKeys.length === 0);
+/** The primary button includes the Secrets first, because a recovery without them is incomplete. */
+const offersSecrets = $derived(!needsKeys && has('skippedSecret'));
 const isPast = $derived(
   wasDeleted ||
     deleted ||
@@ -116,9 +117,13 @@ function subject(): string[] {
   return only === undefined ? [cluster.name] : displayBytes(only.key).split('/').slice(-2);
 }
 
-function save(): void {
+function nameFile(): void {
   const words = [...subject(), has('clearSecret') ? 'with-secrets' : 'manifests'];
   savedName = fileName(words, 'yaml', app.nowMs);
+}
+
+function save(): void {
+  nameFile();
   saveBlob(savedName, run.file);
 }
 </script>
@@ -144,6 +149,7 @@ function save(): void {
         <Button size="sm" testid="manifests-earlier" onclick={() => chooseRevision(earlier)}>{w('earlier', { revision: earlier })}</Button>
       </div>
     {/if}
+    {#if savedName !== '' && run.report !== null}<RecoverySteps report={run.report} file={savedName} />{/if}
     {#if notes.length > 0}<ManifestNotes {notes} />{/if}
     <div class="options">
       {#if containers.length > 0}
@@ -168,15 +174,7 @@ function save(): void {
       {/if}
     </div>
     {#if secrets && app.info?.host === 'browser'}<p class="sm dim">{w('secretsInBrowser')}</p>{/if}
-    {#if savedName !== ''}
-      <div {@attach (element) => void element.scrollIntoView({ block: 'nearest' })}>
-        <span class="field-label">{w('apply')}</span>
-        <CommandLine
-          command={inShell({ words: applyCommand(notes, savedName) })}
-          testid="manifests-apply"
-        />
-      </div>
-    {:else if canSave}
+    {#if canSave && savedName === ''}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <pre class="mono" role="region" tabindex="0" aria-label={w('preview')} data-testid="manifests-preview"><ExactText
           lines={run.preview(w('previewSecret')) + (run.isCut ? `\n${w('previewCut')}` : '')}
@@ -186,12 +184,15 @@ function save(): void {
   {#snippet footer()}
     <Button onclick={onclose} kbd="Esc">{w('close')}</Button>
     {#if canSave && !run.isCut}
-      <CopyButton text={() => run.text} label={w('copy')} withLabel variant="default" size="md" />
+      <CopyButton text={() => run.text} label={w('copy')} withLabel variant="default" size="md" oncopied={nameFile} />
     {/if}
     {#if has('skippedEncrypted', 'skippedUnchecked')}
       <Button variant={needsKeys ? 'primary' : 'default'} haspopup="dialog" testid="manifests-decrypt" onclick={() => (isLoadingKeys = true)}>{w('decrypt')}</Button>
     {/if}
-    <Button variant={needsKeys ? 'default' : 'primary'} disabled={!canSave} testid="manifests-save" onclick={save}>{w('save')}</Button>
+    {#if offersSecrets}
+      <Button variant="primary" testid="manifests-include" onclick={() => (secrets = true)}>{w('includeSecrets')}</Button>
+    {/if}
+    <Button variant={needsKeys || offersSecrets ? 'default' : 'primary'} disabled={!canSave} testid="manifests-save" onclick={save}>{w('save')}</Button>
   {/snippet}
 </Dialog>
 {#if isLoadingKeys}

@@ -37,6 +37,7 @@ const en = {
     'By default, Kubernetes keeps it for only 5 to 10 minutes after a change. A snapshot preserves it.',
   saveSnapshot: 'Save snapshot',
   decrypt: 'Decrypt and include Secrets…',
+  includeSecrets: 'Include Secrets',
   contents: 'Include all of {names}',
   anyContents: 'Include the contents',
   openContents: 'Export with contents…',
@@ -63,7 +64,9 @@ const en = {
   save: 'Save YAML',
   copy: 'Copy',
   close: 'Close',
-  apply: 'Apply the file with:',
+  steps: 'Recovery steps',
+  step: '{text}:',
+  numberedStep: '{n}. {text}:',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -94,6 +97,7 @@ const zh: Translation<typeof en> = {
   deadlineText: '默认情况下，Kubernetes 只在更改后保留 5 到 10 分钟。快照可以将其保存下来。',
   saveSnapshot: '保存快照',
   decrypt: '解密并包含 Secret…',
+  includeSecrets: '包含 Secret',
   contents: '包含 {names} 的全部内容',
   anyContents: '包含其内容',
   openContents: '连同内容导出…',
@@ -108,7 +112,9 @@ const zh: Translation<typeof en> = {
   save: '保存 YAML',
   copy: '复制',
   close: '关闭',
-  apply: '使用以下命令应用该文件：',
+  steps: '恢复步骤',
+  step: '{text}：',
+  numberedStep: '{n}. {text}：',
 };
 
 export const kubernetesMessages = { en, zh };

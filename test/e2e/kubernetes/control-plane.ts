@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
-import { TestServer } from '#remote/testing/server.ts';
 import { programPath } from '../../support/programs/find.mjs';
 
 /** Together, these exceed the size up to which the history is replayed. */
@@ -42,17 +41,7 @@ export async function startControlPlane(
   });
   defer(() => kubernetes.dispose());
   const kubeconfig = `--kubeconfig=${kubernetes.kubeconfig}`;
-  const controllers = new TestServer(
-    [programPath('kube-controller-manager')],
-    [
-      kubeconfig,
-      '--secure-port=0',
-      '--leader-elect=false',
-      '--controllers=*,-node-lifecycle-controller',
-      '--kube-api-qps=200',
-    ],
-  );
-  defer(() => controllers.kill());
+  kubernetes.startControllers();
   const data = { text: 'x'.repeat(BALLAST.bytes) };
   for (let i = 0; i < BALLAST.objects; i++) {
     await kubernetes.ask('POST', '/api/v1/namespaces/default/configmaps', {

@@ -118,6 +118,11 @@ export const PROGRAMS = {
   gofmt: { sibling: 'go' },
   h2load: { debian: 'nghttp' },
   haproxy: { folders: ['/usr/sbin'], debian: 'haproxy', isFullOnly: true },
+  helm: {
+    conda: ['helm', 'kubernetes-helm=4'],
+    probe: { args: ['version'], prints: /"v([4-9]|\d\d)\./, needs: 'version 4 or later' },
+    isFullOnly: true,
+  },
   ip: { folders: ['/usr/sbin'], debian: 'iproute', isFullOnly: true },
   // macOS has a placeholder that fails.
   java: { probe: { args: ['-version'], needs: 'a Java runtime' }, debian: 'zookeeper' },

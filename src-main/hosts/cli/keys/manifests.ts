@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import { applyCommand, describeNote } from '#common/kubernetes/manifest-notes.ts';
+import { describeNote, listSteps } from '#common/kubernetes/manifest-notes.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import {
   LOSSES,
@@ -11,6 +11,7 @@ import {
   type ManifestReport,
   REVISION_DOUBTS,
 } from '#contract/kubernetes/manifests.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { shellQuote } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
@@ -105,9 +106,7 @@ export async function exportManifests(
     if (file === undefined) output.err(`${summaryOf(report)}\n`);
     else if (flags.json === true) output.out(jsonLine({ file, ...report }));
     else output.out(`${summaryOf(report)}, written to ${file}\n`);
-    if (file !== undefined && flags.json !== true) {
-      output.err(`To apply it, run: ${applyCommand(report.notes, shellQuote(file)).join(' ')}\n`);
-    }
+    if (flags.json !== true) output.err(stepsOf(report, file));
     if (!report.notes.some((note) => isFailure(note, flags))) return EXIT_OK;
     if (file !== undefined)
       output.err(`Before you repeat the export, delete ${file} or choose another --output.\n`);
@@ -140,6 +139,16 @@ function notesOf(
     objects === 0 ? note.count : note.examples.length;
   return notes
     .map((note) => `${describeNote(note, limitOf(note))}${steps[note.id] ?? ''}\n`)
+    .join('');
+}
+
+/** Without a file, the caller applies the output itself. */
+function stepsOf(report: ManifestReport, file: string | undefined): string {
+  return listSteps(report, file ?? '-')
+    .filter(({ id }) => file !== undefined || id !== 'stepApply')
+    .flatMap(({ id, commands }) =>
+      commands.map((words) => `${kubernetesMessage(id)}: ${words.map(shellQuote).join(' ')}\n`),
+    )
     .join('');
 }
 

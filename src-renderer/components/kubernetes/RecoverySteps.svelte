@@ -1,0 +1,42 @@
+<!-- The commands that recover the objects of a saved export, in order. -->
+<script lang="ts">
+import { localize } from '#api/errors.ts';
+import { listSteps } from '#common/kubernetes/manifest-notes.ts';
+import type { ManifestReport } from '#contract/kubernetes/manifests.ts';
+import { inShell, linesOf } from '#lib/code/command.ts';
+import { useMessages } from '#lib/context.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
+import CommandLine from '../commands/CommandLine.svelte';
+import { kubernetesMessages } from './kubernetes-messages.ts';
+
+const { report, file }: { report: ManifestReport; file: string } = $props();
+const w = useMessages(kubernetesMessages);
+
+const steps = $derived(listSteps(report, file));
+</script>
+
+<ol aria-label={w('steps')} data-testid="manifests-steps" {@attach (list) => void list.scrollIntoView({ block: 'nearest' })}>
+  {#each steps as { id, commands }, index (id)}
+    {@const { text, ref } = kubernetesMessage(id)}
+    <li>
+      <p class="med">{w(steps.length > 1 ? 'numberedStep' : 'step', { n: index + 1, text: localize(text, ref) })}</p>
+      <CommandLine
+        command={linesOf(commands.map((words) => inShell({ words })))}
+        testid={id === 'stepApply' ? 'manifests-apply' : 'manifests-command'}
+      />
+    </li>
+  {/each}
+</ol>
+
+<style>
+  ol,
+  li {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s-1);
+  }
+  ol {
+    gap: var(--s-3);
+    padding-block: var(--s-1) var(--s-2);
+  }
+</style>

@@ -44,10 +44,10 @@ export async function prompt(
  */
 export async function requireConsent(
   plan: string,
-  { yes }: { yes?: true },
+  flags: { yes?: true },
   output: Output,
 ): Promise<void> {
-  if (yes || !isOnTerminal()) return;
+  if (!needsPrompt(flags)) return;
   if (!canPrompt()) {
     output.err(plan);
     const message = 'cannot read a reply from the terminal, so nothing was changed';
@@ -57,4 +57,9 @@ export async function requireConsent(
   if (!/^y(es)?$/i.test(response?.trim() ?? '')) {
     throw new CodedError('Cancelled', 'nothing was changed');
   }
+}
+
+/** Returns whether `requireConsent` lets the user decline. */
+export function needsPrompt({ yes }: { yes?: true }): boolean {
+  return !yes && isOnTerminal();
 }

@@ -66,6 +66,11 @@ describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
       code: 0,
       stdout: expect.stringContaining('Defragmented'),
     });
+
+    const scripted = await runInProcess(['storage', 'reclaim', '--yes', ...target]);
+    expect(scripted).toMatchObject({ code: 0, stdout: expect.stringContaining('Compacted to') });
+    expect(scripted.stderr).toMatch(/^Warning: compacting as requested/m);
+    expect(scripted.stderr).toContain(`next time, use: ${suggest([])} ${args.join(' ')}\n`);
   });
 
   it('keeps the alarm while a learner is full or unreachable, until it is removed', async () => {

@@ -12,11 +12,14 @@ import { reportDenial } from '../keys/bulk/denied-plan.ts';
 import { jsonLine } from '../keys/read.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
-import { requireConsent } from '../prompt.ts';
+import { needsPrompt, requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
 
-const KUBERNETES_NOTE =
-  'Note: the Kubernetes API server already compacts this store, and there is enough space. To keep the history that it and a recovery need, run instead';
+const KUBERNETES_FACTS =
+  'the Kubernetes API server already compacts this store, and there is enough space';
+const KUBERNETES_NOTE = `Note: ${KUBERNETES_FACTS}. To keep the history that it and a recovery need, run instead`;
+/** Without a prompt the compaction follows immediately, so the advice is for the next run. */
+const KUBERNETES_WARNING = `Warning: compacting as requested, although ${KUBERNETES_FACTS}. To keep its history next time, use`;
 const FORCE_HINT = 'or add --force to accept that writes stop while a member is defragmented';
 
 export interface ReclaimFlags extends ClusterFlags {
@@ -39,7 +42,8 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
     const { compactTo, skipped } = plan;
     const code = skipped.length === 0 ? EXIT_OK : EXIT_FAILURE;
     if (compactTo !== null && needsOnlyDefragmentation(plan)) {
-      output.err(`${KUBERNETES_NOTE}: ${suggest(['storage', 'defragment'], target.again)}\n`);
+      const advice = flags.dryRun || needsPrompt(flags) ? KUBERNETES_NOTE : KUBERNETES_WARNING;
+      output.err(`${advice}: ${suggest(['storage', 'defragment'], target.again)}\n`);
     }
     if (flags.dryRun) {
       const members = plan.members.map(({ name }) => name);

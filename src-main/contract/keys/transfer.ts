@@ -197,6 +197,8 @@ export interface ImportCheck extends RoleVerdict {
   same: number;
   /** Existing keys that are skipped. */
   kept: number;
+  /** Keys that the user may not read, so that it is unknown whether they exist. They are all forbidden. */
+  unreadable?: number;
   /** Overwritten keys that lose their leases. */
   detached?: number;
   /** Keys that have a lease in the file, and that keep their lease in the cluster. */

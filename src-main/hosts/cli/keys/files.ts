@@ -232,6 +232,7 @@ const MAX_SHOWN = 20;
 
 function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): string {
   const { adds, changes, conflicts, withoutRevision = 0, same, kept, revision } = check;
+  const { unreadable = 0 } = check;
   const rows: [number, string][] = [
     [adds, 'new'],
     [changes, 'with a different value, to be overwritten'],
@@ -241,20 +242,33 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
       'of these modified after the file was exported',
     ],
     [same, 'unchanged'],
+    [unreadable, 'not compared, because this user may not read them'],
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
   const keys = check.sample.slice(0, MAX_SHOWN).map(({ key, value, what, isTruncated }) => {
     const text = formatBytes(value, escaping) + (isTruncated ? '…' : '');
     return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
   });
-  const total = adds + changes + kept + same;
-  const more = total - same > keys.length ? '  …\n' : '';
-  return `${countKeys(total)} in the file, as of revision ${revision}\n${lines.join('')}${keys.join('')}${more}`;
+  const total = adds + changes + kept + same + unreadable;
+  const more = adds + changes + kept > keys.length ? '  …\n' : '';
+  // The revision is 0 if no key was read.
+  const when = revision === 0 ? '' : `, as of revision ${revision}`;
+  return `${countKeys(total)} in the file${when}\n${lines.join('')}${keys.join('')}${more}`;
 }
 
 function planJson(check: ImportCheck) {
   const { file, adds, changes, conflicts, same, kept, revision, faultCount } = check;
-  const figures = { adds, changes, conflicts, same, kept, revision, faults: faultCount };
+  const unreadable = check.unreadable || undefined;
+  const figures = {
+    adds,
+    changes,
+    conflicts,
+    same,
+    kept,
+    unreadable,
+    revision,
+    faults: faultCount,
+  };
   const { format, omitted, warnings, leased } = file ?? {};
   return { dryRun: true, format, ...figures, omitted, warnings, leased, ...forbiddenJson(check) };
 }

@@ -80,6 +80,7 @@ export async function* checkImport(
     withoutRevision: 0,
     same: 0,
     kept: 0,
+    unreadable: 0,
     detached: 0,
     stillLeased: 0,
     terminating: 0,
@@ -107,20 +108,25 @@ export async function* checkImport(
   const pages = overlapReads(etcd, readStaged(file.path), read, ({ all }) => rowsOf(all));
   for await (const { at, all } of pages) {
     for (const [i, found] of all.entries()) {
+      const { key } = found.entry;
+      counts.looked += 1;
+      if (!role.keys.canRead(key)) {
+        counts.unreadable += 1;
+        role.noteWrite(key);
+        continue;
+      }
       const rules = rulesFor(found.entry, choice);
       if (found.entry.isLeased && found.present?.lease && rules.keepsLeases)
         counts.stillLeased += 1;
       const what =
         found.present === null ? 'add' : copyVerdict(found.entry.value, found.present, rules);
       if (what === 'change' && losesLease(found.present, rules)) counts.detached += 1;
-      counts.looked += 1;
       counts[COUNTERS[what]] += 1;
       if (what === 'add') setBit(isNew, at + i);
       const isConflict = (what === 'change' || what === 'occupied') && isUnknown(found);
       if (isConflict) counts.conflicts += 1;
       if (isConflict && found.entry.modRevision === 0) counts.withoutRevision += 1;
       if (what === 'same') continue;
-      const { key } = found.entry;
       const isInverted = excepted.size > 0 && excepted.has(nameOf(key));
       if (what === 'add' || (what === 'change') !== isInverted) {
         role.noteWrite(key);

@@ -26,7 +26,7 @@ type Choice = 'keep' | 'take';
 const MAX_NAMED_KEYS = 5;
 
 const isEmpty = $derived(check.total === 0 && check.faultCount === 0);
-const isDone = $derived(check.faultCount === 0 && check.adds + check.changes + check.kept === 0);
+const isDone = $derived(check.faultCount === 0 && check.same === check.total);
 const present = $derived(check.sample.filter((one) => one.present !== null));
 const adds = $derived(check.sample.filter((one) => one.present === null));
 const names = $derived([...present, ...adds].map(({ key }) => displayBytes(key)));

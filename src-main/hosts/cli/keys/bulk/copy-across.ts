@@ -90,14 +90,14 @@ export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): 
     const code = await withFile((file) => run({ ...file, details, onError }));
     if (flags.dryRun === true) return isPartial ? EXIT_FAILURE : code;
     // The source is read again, so that the comparison also finds what changed during the copy.
-    const { adds, changes, same } = await withFile(({ id }) =>
+    const { adds, changes, same, total } = await withFile(({ id }) =>
       compare(to, id, { overwrite: true, keepsLeases: true }, output),
     ).catch((error: unknown) => {
       throw errors[0] ?? error;
     });
     output.err(`Compared with the source: ${same} equal, ${changes} different, ${adds} missing.\n`);
     if (errors.length > 0) throw errors[0];
-    return adds + changes === 0 && !isPartial ? code : EXIT_FAILURE;
+    return same === total && !isPartial ? code : EXIT_FAILURE;
   });
 }
 
@@ -231,7 +231,8 @@ function asBulkCheck(
       target: key,
       exists: what !== 'add',
     }));
-  const counts = { looked, changes: adds + replaces, replaces, occupied, same, onLease };
+  const changes = adds + replaces + (check.unreadable ?? 0);
+  const counts = { looked, changes, replaces, occupied, same, onLease };
   return {
     ...counts,
     total: looked,

@@ -75,6 +75,16 @@ describe.runIf(hasEtcd)('a plan that the role forbids', () => {
     expect(stdout).not.toContain('modified after');
   });
 
+  it('calls no key new that the user may not read', async () => {
+    const line = 'keys import FILE --dry-run --user dropper:word';
+    expect(await raftdeck(line)).toMatchObject({
+      code: 1,
+      stdout: '2 keys in the file\n  2 not compared, because this user may not read them\n',
+    });
+    const { stdout } = await raftdeck(`${line} --json`);
+    expect(JSON.parse(stdout)).toMatchObject({ adds: 0, unreadable: 2, forbidden: { count: 2 } });
+  });
+
   it('names the read permission that a write needs', async () => {
     const { stderr } = await raftdeck('keys put /drop/new 1 --user dropper:word');
     expect(stderr).toContain('read permission on the prefix /drop/');

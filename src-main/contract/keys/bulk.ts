@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { ifExpensive } from '../history/replay.ts';
+import { MAX_TTL_SECONDS } from '../leases/lease-time.ts';
 import { acceptsDenial, type RoleVerdict } from '../users/users.ts';
 import { MAX_BULK_KEYS, MAX_BULK_RANGES } from './bulk-limits.ts';
 
@@ -44,8 +45,14 @@ const action = z.discriminatedUnion('kind', [
     .strict(),
   /** Each key keeps its lease. */
   z.object({ kind: z.literal('move'), ...renaming }).strict(),
-  /** null detaches the keys from their leases. */
-  z.object({ kind: z.literal('lease'), lease: leaseId.nullable() }).strict(),
+  /** null detaches the keys from their leases or, with `ttl`, attaches them to one new lease, which the run grants. */
+  z
+    .object({
+      kind: z.literal('lease'),
+      lease: leaseId.nullable(),
+      ttl: z.number().int().min(1).max(MAX_TTL_SECONDS).optional(),
+    })
+    .strict(),
 ]);
 
 export type BulkScope = z.output<typeof bulkScope>;

@@ -44,7 +44,13 @@ export function editKey(
   }));
 }
 
-/** The outcome of a failure is that of the put alone, because a lease without keys changes no data. */
+/** The grant does not count as a write in the outcome of a failure, because a lease without keys changes no data. */
+export async function grantLease(etcd: EtcdConnection, ttl: number): Promise<bigint> {
+  const granted = await untracked(() => etcd.leaseGrant({ TTL: ttl, ID: 0n }));
+  if (granted.error !== '') throw failure('FailedPrecondition', granted.error);
+  return granted.ID;
+}
+
 async function editWithNewLease(
   cluster: EditCluster,
   input: CallParsed<'keys.put'>,
@@ -52,17 +58,16 @@ async function editWithNewLease(
 ): Promise<CallOutput<'keys.put'>> {
   if (input.lease !== undefined) throw failure('InvalidArgument', keysMessage('ttlWithLease'));
   const { etcd } = cluster;
-  const granted = await untracked(() => etcd.leaseGrant({ TTL: ttl, ID: 0n }));
-  if (granted.error !== '') throw failure('FailedPrecondition', granted.error);
+  const lease = await grantLease(etcd, ttl);
   try {
-    return await editKey(cluster, { ...input, ttl: undefined, lease: leaseToHex(granted.ID) });
+    return await editKey(cluster, { ...input, ttl: undefined, lease: leaseToHex(lease) });
   } catch (error) {
     const isRejected =
       error instanceof RemoteError
         ? error.outcome !== 'unknown'
         : toContractError(error).code === 'Conflict';
     // After any other error the key may have been written, and revoking the lease would delete it.
-    if (isRejected) await untracked(() => etcd.leaseRevoke(granted.ID)).catch(() => {});
+    if (isRejected) await untracked(() => etcd.leaseRevoke(lease)).catch(() => {});
     throw error;
   }
 }

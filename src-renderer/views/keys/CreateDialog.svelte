@@ -8,13 +8,11 @@ import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
-import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes, hasTypedBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { type CommandTarget, createCommand } from '#lib/code/raftdeck.ts';
-import { useApp, useMessages } from '#lib/context.ts';
-import { formatTtl } from '#lib/format.ts';
+import { useMessages } from '#lib/context.ts';
 import { exactParts } from '#lib/text/exact-parts.ts';
 import type { CreateForm } from './create-form.svelte.ts';
 import { commandChoice } from './detail/command-choice.ts';
@@ -23,7 +21,7 @@ import { type Editor, MAX_DRAFTS } from './detail/drafts/editor.svelte.ts';
 import { kindLabel } from './detail/kind-label.ts';
 import { keyDetailMessages } from './detail/messages.ts';
 import { TextIssue } from './detail/text-issue.svelte.ts';
-import LeaseField from './LeaseField.svelte';
+import ExpiryFields from './ExpiryFields.svelte';
 import { keysMessages } from './messages.ts';
 import ValueInput from './ValueInput.svelte';
 
@@ -49,7 +47,6 @@ const {
   onopen,
   onclose,
 }: Props = $props();
-const app = useApp();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
 const detailText = useMessages(keyDetailMessages);
@@ -85,13 +82,7 @@ const valueError = $derived.by(() => {
   return w('tooLarge', { size: problem.bytes, max: problem.maxBytes });
 });
 const leaseError = $derived(form.problem('lease') === null ? null : w('leaseNotHex'));
-const ttlError = $derived(form.problem('ttl') && w('ttlInvalid', { max: MAX_TTL_SECONDS }));
 const hasTtl = $derived(form.ttlSeconds !== undefined);
-const ttlHint = $derived(
-  form.ttlSeconds === undefined
-    ? undefined
-    : w('ttlHint', { time: formatTtl(form.ttlSeconds, app.i18n.language) }),
-);
 /** etcdctl needs two commands for a TTL, and would leave the lease behind if the key exists. */
 const choice = $derived.by(() => {
   const { keyBytes, valueBytes, leaseHex: lease, ttlSeconds } = form;
@@ -177,29 +168,16 @@ function onkeydown(event: KeyboardEvent): void {
         </p>
       {/if}
     </div>
-    <div class="expiry">
-      <TextField
-        bind:value={form.ttl}
-        label={w('createTtl')}
-        placeholder={w(form.lease === '' ? 'ttlNone' : 'ttlOfLease')}
-        disabled={form.lease !== ''}
-        error={ttlError}
-        hint={ttlHint}
-        testid="create-ttl"
-        {onkeydown}
-      />
-      <fieldset disabled={hasTtl}>
-        <LeaseField
-          bind:value={form.lease}
-          label={w('createLease')}
-          none={w('leaseNone')}
-          error={leaseError}
-          read={() => form.readLeases()}
-          testid="create-lease"
-          {onkeydown}
-        />
-      </fieldset>
-    </div>
+    <ExpiryFields
+      bind:ttl={form.ttl}
+      bind:lease={form.lease}
+      name="create"
+      label={w('createLease')}
+      none={w('leaseNone')}
+      error={leaseError}
+      read={() => form.readLeases()}
+      {onkeydown}
+    />
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>
   {#if laterError !== null}<Notice tone="danger" testid="create-later-error">{laterError}</Notice>{/if}
@@ -244,11 +222,6 @@ function onkeydown(event: KeyboardEvent): void {
   form {
     display: flex;
     flex-direction: column;
-    gap: var(--s-3);
-  }
-  .expiry {
-    display: grid;
-    grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
     gap: var(--s-3);
   }
 </style>

@@ -3,14 +3,13 @@ import type { ContractClient } from '#api/client.ts';
 import { clientError } from '#api/errors.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
-import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { equalBytes, typedBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_KEY_BYTES } from '#lib/limits.ts';
-import { parseInteger } from '#lib/text/whole-number.ts';
 import { rendererMessage } from '#messages/renderer.ts';
 import { Draft } from './detail/drafts/draft.svelte.ts';
 import type { Editor } from './detail/drafts/editor.svelte.ts';
+import { parseTtl } from './typed-ttl.ts';
 
 export type CreateProblem =
   | { field: 'key'; kind: 'empty' }
@@ -59,10 +58,7 @@ export class CreateForm {
   readonly keyBytes = $derived(typedBytes(this.key));
   readonly valueBytes = $derived(utf8Encode(this.value));
   readonly leaseHex = $derived(parseLeaseId(this.lease) ?? '');
-  /** Undefined unless the key gets a new lease, and NaN if the text is not a number. */
-  readonly ttlSeconds = $derived(
-    this.ttl.trim() === '' || this.lease.trim() !== '' ? undefined : parseInteger(this.ttl),
-  );
+  readonly ttlSeconds = $derived(parseTtl(this.ttl, this.lease));
   readonly problems = $derived.by(() => this.#problems());
 
   /** The key that the form names, if submitting found that it already exists. */
@@ -168,8 +164,7 @@ export class CreateForm {
     if (this.lease.trim() !== '' && this.leaseHex === '') {
       list.push({ field: 'lease', kind: 'notHex' });
     }
-    const ttl = this.ttlSeconds ?? 1;
-    if (!(ttl >= 1 && ttl <= MAX_TTL_SECONDS)) list.push({ field: 'ttl', kind: 'range' });
+    if (Number.isNaN(this.ttlSeconds)) list.push({ field: 'ttl', kind: 'range' });
     return list;
   }
 }

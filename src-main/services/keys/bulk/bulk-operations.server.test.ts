@@ -180,6 +180,23 @@ describe('bulk operations', () => {
     expect((await etcd.range({ key: Buffer.from('z') })).kvs[0]?.lease).toBe(0n);
   });
 
+  it('give keys a TTL on one new lease, and keep their values', async () => {
+    const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
+    await put('t/1', 'a');
+    await put('t/2', 'b', ID);
+    const action: BulkAction = { kind: 'lease', lease: null, ttl: 90 };
+    const checked = await check(below('t/'), action);
+    expect(checked).toMatchObject({ changes: 2, same: 0 });
+    await expect(
+      run(below('t/'), { ...action, lease: leaseToHex(ID) }, checked.revision),
+    ).rejects.toMatchObject({ code: 'InvalidArgument' });
+    await run(below('t/'), action, checked.revision);
+    const [first] = (await etcd.range(ALL)).kvs;
+    const lease = await etcd.leaseTimeToLive(first?.lease ?? 0n, true);
+    expect([lease.grantedTTL, lease.keys.map(String).sort()]).toEqual([90, ['t/1', 't/2']]);
+    expect(await contents()).toEqual({ 't/1': 'a', 't/2': 'b' });
+  });
+
   it('attach keys to a lease without changing their values, and can be undone', async () => {
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     for (const key of ['l/a', 'l/b', 'l/c']) await put(key, `of ${key}`);

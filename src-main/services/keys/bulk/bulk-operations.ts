@@ -25,7 +25,7 @@ import { RoleCheck } from '../../users/role-check.ts';
 import type { BulkChange } from '../bulk-change.ts';
 import type { AppliedEdit } from '../key-edit.ts';
 import type { ReplayPolicy } from '../revisions/replay-policy.ts';
-import { bulkSteps, checkBulk, type PlanEtcd } from './bulk-plan.ts';
+import { bulkSteps, checkBulk, type PlanEtcd, withGrantedLease } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';
 import { runBulk } from './bulk-runner.ts';
 import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './import-check.ts';
@@ -132,7 +132,8 @@ export class BulkOperations implements Disposable {
     return this.#start(sink, stays, async (role, signal) => {
       await role.checkSteps(() => bulkSteps(this.#startupReader, request, signal, role.keys));
       const [first = { key: new Uint8Array() }] = placesOf(request.scope);
-      return this.#create({ kind: 'bulk', ...request }, first.key);
+      const action = await withGrantedLease(this.#etcd, request.action);
+      return this.#create({ kind: 'bulk', ...request, action }, first.key);
     });
   }
 

@@ -9,10 +9,11 @@ import { keysMessage } from '#messages/keys.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
-import { hexToLease } from '../../shared/ids.ts';
+import { hexToLease, leaseToHex } from '../../shared/ids.ts';
 import { leaseTimeOf, rejectOverdue } from '../../shared/lease-time.ts';
 import type { RoleCheck } from '../../users/role-check.ts';
 import type { BulkChange, BulkStep } from '../bulk-change.ts';
+import { grantLease } from '../key-edit.ts';
 import { KEYS_WITH_LEASES } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
@@ -219,6 +220,16 @@ function changesOf(
   return [copy, { key, expectModRevision, put: action.kind === 'move' ? null : 'stays', old }];
 }
 
+/** Replaces the TTL of an action with a new lease, so that the journal names the lease and a resume grants no other. */
+export async function withGrantedLease(
+  etcd: EtcdConnection,
+  action: BulkAction,
+): Promise<BulkAction> {
+  checkAction(action);
+  if (action.kind !== 'lease' || action.ttl === undefined) return action;
+  return { kind: 'lease', lease: leaseToHex(await grantLease(etcd, action.ttl)) };
+}
+
 /**
  * Fails early on a missing lease, because the runner would otherwise skip every key one by one, and on an overdue
  * lease, because its revocation would delete the keys at any moment.
@@ -255,7 +266,7 @@ class Planner {
     this.#targets = new KeyLookup(etcd, options);
     this.#action = action;
     this.#covers = scopeTest(scope);
-    checkRenaming(action);
+    checkAction(action);
   }
 
   async plan(
@@ -267,7 +278,8 @@ class Planner {
     if (action.kind === 'delete') return rows.map((row) => stays(row, 'change'));
     if (action.kind === 'lease') {
       const lease = action.lease === null ? 0n : hexToLease(action.lease);
-      return rows.map((row) => stays(row, row.lease === lease ? 'same' : 'change'));
+      const isNew = action.ttl !== undefined;
+      return rows.map((row) => stays(row, row.lease === lease && !isNew ? 'same' : 'change'));
     }
     const targets = rows.map((row) => destinationOf(row.key, action));
     const found = await this.#targets.find(targets, revision, { signal });
@@ -406,7 +418,9 @@ function isIn(key: Buffer, { from, until }: Piece): boolean {
   return compareBytes(from, key) <= 0 && isBefore(key, until);
 }
 
-function checkRenaming(action: BulkAction): void {
+function checkAction(action: BulkAction): void {
+  if (action.kind === 'lease' && action.lease !== null && action.ttl !== undefined)
+    throw failure('InvalidArgument', keysMessage('ttlWithLease'));
   if (action.kind !== 'copy' && action.kind !== 'move') return;
   if (Buffer.compare(action.from, action.to) !== 0) return;
   throw failure('InvalidArgument', keysMessage('samePrefix'));

@@ -12,7 +12,7 @@ import { displayBytes } from '#lib/bytes.ts';
 import { type CommandTarget, changeCommand, fitsCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import LeaseField from '../LeaseField.svelte';
+import ExpiryFields from '../ExpiryFields.svelte';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import BulkCheckTable from './BulkCheckTable.svelte';
 import type { BulkModel } from './bulk-model.svelte.ts';
@@ -74,7 +74,12 @@ const runLabel = $derived.by(() => {
 });
 /** Whether the user has edited the target name. Validation errors are hidden until then. */
 let isNamed = $state(false);
-const problem = $derived(model.problem === null ? null : w(model.problem));
+/** The TTL field shows its own error. */
+const problem = $derived(
+  model.problem === null || model.problem === 'ttlInvalid' ? null : w(model.problem),
+);
+/** `raftdeck keys lease` grants no lease. */
+const hasCommand = $derived(fitsCommand(model.scope) && model.ttlSeconds === undefined);
 
 // A deletion has no form fields, so its preview starts immediately.
 $effect(() => {
@@ -83,7 +88,7 @@ $effect(() => {
 </script>
 
 <ChangeDialog
-  command={phase === 'checked' && fitsCommand(model.scope) ? changeCommand(commandTarget, model.scope, model.action) : null}
+  command={phase === 'checked' && hasCommand ? changeCommand(commandTarget, model.scope, model.action) : null}
   run={model}
   name="bulk"
   {title}
@@ -137,13 +142,15 @@ $effect(() => {
       {/if}
     {:else if model.kind === 'lease'}
       <div data-autofocus>
-        <LeaseField
-          bind:value={model.lease}
+        <ExpiryFields
+          bind:ttl={model.ttl}
+          bind:lease={model.lease}
+          name="bulk"
+          hasSeveralKeys={model.only === undefined}
           label={w('leaseId')}
           none={w('leaseNone')}
           error={problem}
           read={() => model.client.call('leases.choices', { clusterId: model.clusterId, acceptsReadable: true })}
-          testid="bulk-lease"
           oninput={() => model.edited()}
         />
       </div>

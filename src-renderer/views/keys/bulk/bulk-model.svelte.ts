@@ -5,6 +5,7 @@ import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import type { SelectedMatches } from '../search/selected-matches.ts';
+import { parseTtl } from '../typed-ttl.ts';
 
 export type BulkKind = BulkAction['kind'];
 
@@ -23,6 +24,9 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   replace = $state(false);
   skipLeased = $state(false);
   lease = $state('');
+  /** The TTL of a new lease, as typed. */
+  ttl = $state('');
+  readonly ttlSeconds = $derived(parseTtl(this.ttl, this.lease));
 
   constructor(
     client: ContractClient,
@@ -71,10 +75,11 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   }
 
   /** The validation error of the form, or null. */
-  readonly problem: 'sameName' | 'leaseNotHex' | null = $derived.by(() => {
+  readonly problem: 'sameName' | 'leaseNotHex' | 'ttlInvalid' | null = $derived.by(() => {
     if (this.kind === 'copy' || this.kind === 'move') {
       return this.from === this.to ? 'sameName' : null;
     }
+    if (Number.isNaN(this.ttlSeconds)) return 'ttlInvalid';
     const isValid = this.lease.trim() === '' || parseLeaseId(this.lease) !== null;
     return this.kind === 'lease' && !isValid ? 'leaseNotHex' : null;
   });
@@ -83,6 +88,7 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     const { kind } = this;
     if (kind === 'delete') return { kind };
     if (kind === 'lease') {
+      if (this.ttlSeconds !== undefined) return { kind, lease: null, ttl: this.ttlSeconds };
       // Invalid text is passed on for the contract to reject, because null would detach the keys.
       const typed = this.lease.trim();
       return { kind, lease: typed === '' ? null : (parseLeaseId(typed) ?? typed) };

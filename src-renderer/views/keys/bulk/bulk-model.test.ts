@@ -84,6 +84,17 @@ describe('a bulk operation', () => {
     expect(fake.calls).toMatchObject([{ name: 'keys.bulkCancel', input: { clusterId, id: 'b1' } }]);
   });
 
+  it('requests a new lease for a TTL, and never detaches the keys for an invalid one', () => {
+    const { model, asked } = setup('lease');
+    for (const ttl of ['0', 'soon', '1.5']) {
+      model.ttl = ttl;
+      model.startCheck();
+    }
+    expect([model.problem, asked()]).toEqual(['ttlInvalid', []]);
+    model.ttl = '90';
+    expect([model.problem, model.action]).toEqual([null, { kind: 'lease', lease: null, ttl: 90 }]);
+  });
+
   it('must be checked again after the form changes', () => {
     const { fake, model, asked } = setup('move');
     expect(model.problem).toBe('sameName');

@@ -1,0 +1,64 @@
+<!-- Lets keys expire, either by the TTL of a new lease or with an existing lease. -->
+<script lang="ts">
+import type { ComponentProps } from 'svelte';
+import TextField from '#components/controls/TextField.svelte';
+import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatTtl } from '#lib/format.ts';
+import LeaseField from './LeaseField.svelte';
+import { keysMessages } from './messages.ts';
+import { parseTtl } from './typed-ttl.ts';
+
+interface Props extends Omit<ComponentProps<typeof LeaseField>, 'value' | 'testid'> {
+  ttl: string;
+  lease: string;
+  /** The start of the fields' test IDs. */
+  name: string;
+  hasSeveralKeys?: boolean;
+}
+
+let {
+  ttl = $bindable(),
+  lease = $bindable(),
+  name,
+  hasSeveralKeys = false,
+  none,
+  ...field
+}: Props = $props();
+const app = useApp();
+const w = useMessages(keysMessages);
+
+const seconds = $derived(parseTtl(ttl, lease));
+const hint = $derived(
+  seconds
+    ? w(hasSeveralKeys ? 'ttlHintSeveral' : 'ttlHint', {
+        time: formatTtl(seconds, app.i18n.language),
+      })
+    : undefined,
+);
+</script>
+
+<div class="expiry">
+  <TextField
+    bind:value={ttl}
+    label={w('createTtl')}
+    placeholder={w(lease === '' ? 'ttlNone' : 'ttlOfLease')}
+    disabled={lease !== ''}
+    error={Number.isNaN(seconds) ? w('ttlInvalid', { max: MAX_TTL_SECONDS }) : null}
+    {hint}
+    testid="{name}-ttl"
+    oninput={field.oninput}
+    onkeydown={field.onkeydown}
+  />
+  <fieldset disabled={seconds !== undefined}>
+    <LeaseField bind:value={lease} {...field} none={seconds === undefined ? none : w('leaseNew')} testid="{name}-lease" />
+  </fieldset>
+</div>
+
+<style>
+  .expiry {
+    display: grid;
+    grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
+    gap: var(--s-3);
+  }
+</style>

@@ -41,6 +41,10 @@ it('calls a cluster healthy only if every member has responded', () => {
   expect(statusText(summary({ isMemberListKnown: false }), english)).toBe('Online');
 });
 
+it('does not call a cluster healthy if its alarms are hidden from the user', () => {
+  expect(statusText(summary({ areAlarmsHidden: true }), english)).toBe('3 of 3 up');
+});
+
 it('names the findings of a degraded cluster, and counts its members only if one is down', () => {
   const degraded = summary({ health: 'degraded', findings: [full, slow] });
   expect(statusText(degraded, english)).toBe('Database full');

@@ -59,7 +59,9 @@ export function statusText(cluster: ClusterSummary, i18n: I18n): string {
     case 'degraded':
       return findingTexts(cluster, i18n)[0] ?? i18n.t('cluster.degraded');
     case 'healthy':
-      return isFullyUp(cluster) ? i18n.t('cluster.healthy') : upText(cluster, i18n);
+      return isFullyUp(cluster) && !cluster.areAlarmsHidden
+        ? i18n.t('cluster.healthy')
+        : upText(cluster, i18n);
   }
 }
 

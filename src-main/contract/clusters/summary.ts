@@ -169,6 +169,8 @@ export interface ClusterSummary extends ClusterTraits, ClientSettings {
   findings?: FindingSummary[] | undefined;
   /** Active alarms, such as NOSPACE. */
   alarms: string[];
+  /** Set if this user may not read the members' status, so that `alarms` is empty whether or not one is active. */
+  areAlarmsHidden?: true;
   /** Set from 80% of a known quota, or if the quota will be reached within an hour. */
   quotaWarning?: QuotaWarning | undefined;
   /** The user that the app logs in as, if the password is missing or was rejected. */

@@ -1,3 +1,4 @@
+import { areAlarmsHidden } from '#common/overview/alarms.ts';
 import type { ClusterSummary, ClusterTraits, QuotaWarning } from '#contract/clusters/summary.ts';
 import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -116,6 +117,7 @@ function summarize(
     ...(missing === null ? {} : { missingKey: missing }),
     ...(quotaWarning === null ? {} : { quotaWarning }),
     alarms: [...new Set(members.flatMap((m) => warningsOf(m.status)))].filter(isAlarm),
+    ...(areAlarmsHidden(members) ? { areAlarmsHidden: true as const } : {}),
   };
 }
 

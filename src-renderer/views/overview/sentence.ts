@@ -56,7 +56,7 @@ function healthy(context: SentenceContext): Sentence {
     lead: w(isComplete ? 'leadHealthy' : 'leadNoProblem'),
     rest: joinSentences(
       service(context),
-      areAlarmsHidden(overview) ? w('summaryAlarmsHidden') : '',
+      areAlarmsHidden(overview.nodes) ? w('summaryAlarmsHidden') : '',
     ),
   };
 }

@@ -68,7 +68,7 @@ export function verdictText(overview: ClusterOverview): string {
 function noProblemText(overview: ClusterOverview): string {
   const unknown = [
     ...(isDataUnknown(overview) ? ['data not compared'] : []),
-    ...(areAlarmsHidden(overview) ? ['alarms not read'] : []),
+    ...(areAlarmsHidden(overview.nodes) ? ['alarms not read'] : []),
   ];
   if (unknown.length > 0) return `no problem found, but ${unknown.join(' and ')}`;
   const { examined = 0, total = null } = overview.diagnosis.members ?? {};

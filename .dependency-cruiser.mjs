@@ -89,6 +89,7 @@ const FOLDERS = [
     [
       ...HOST,
       ...main('remote/', 'proto/', 'node/main.ts', 'node/snapshot/(check|follow-download).ts'),
+      ...main('node/config/variables.ts'),
     ],
     ['node:*', 'commander', 'cross-spawn', 'diff', '@grpc/grpc-js'],
   ],
@@ -149,7 +150,7 @@ const LAYERS = {
   ],
   'src-main/node/': [
     ['main'],
-    ['serve-database', 'snapshot', 'temporary'],
+    ['prepare', 'serve-database', 'snapshot', 'temporary'],
     ['control', 'stop-signal'],
     ['database'],
     ['client-listener'],

@@ -23,6 +23,7 @@ export interface NodeReport {
   /** The members with their roles and peer URLs, as text that is equal for equal configurations. */
   members: string;
   revision: number;
+  keys: number;
   fileBytes: number;
   /** Infinity if there is no quota. */
   quotaBytes: number;

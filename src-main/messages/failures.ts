@@ -183,16 +183,16 @@ export const failuresMessage = defineMessages('failures', {
     zh: '无法将 {path} 用作初始数据：第 {line} 行：{cause}',
   },
   seedInvalidHint: {
-    en: 'Correct the file, or name its format with --seed-format or seedFormat.',
-    zh: '请更正该文件，或用 --seed-format 或 seedFormat 指定其格式。',
+    en: 'Correct the file, or choose its format: Format in the window, --seed-format, or seedFormat.',
+    zh: '请更正该文件，或指定其格式：窗口中的“格式”、--seed-format 或 seedFormat。',
   },
   seedAmbiguous: {
     en: 'the format or encoding of {path} is ambiguous',
     zh: '{path} 的格式或编码不明确',
   },
   seedReadingsHint: {
-    en: 'Choose a reading with its option, or with seedFormat or seedEncoding:\n{readings}',
-    zh: '请用对应的选项，或用 seedFormat 或 seedEncoding 选择一种读取方式：\n{readings}',
+    en: 'Choose a reading with its option, with Format or Encoding in the window, or with seedFormat or seedEncoding:\n{readings}',
+    zh: '请用对应的选项、窗口中的“格式”或“编码”，或用 seedFormat 或 seedEncoding 选择一种读取方式：\n{readings}',
   },
   seedEncodingUnknown: {
     en: 'unknown seed encoding "{name}"; use one of {encodings}',

@@ -1,5 +1,5 @@
 /** Messages about the flags, the port, the seed and the reset of a local cluster. */
-import { defineMessages } from '#base/message.ts';
+import { defineMessages, type Text } from '#base/message.ts';
 
 export const setupMessage = defineMessages('setup', {
   notAFlag: {
@@ -26,6 +26,14 @@ export const setupMessage = defineMessages('setup', {
     en: '{flag} cannot be used, because a local cluster manages its members, data and logs itself; remove it',
     zh: '不能使用 {flag}，因为本地集群自行管理成员、数据和日志；请移除它',
   },
+  refusals: {
+    en: '{earlier}\n{last}',
+    zh: '{earlier}\n{last}',
+  },
+  flagsDropped: {
+    en: 'a local cluster manages its members, certificates and logs itself',
+    zh: '本地集群自行管理成员、证书和日志',
+  },
   badQuota: {
     en: '--quota-backend-bytes must be a number of bytes, not "{value}"',
     zh: '--quota-backend-bytes 必须是字节数，而不是“{value}”',
@@ -45,6 +53,21 @@ export const setupMessage = defineMessages('setup', {
   seedRejected: {
     en: 'cannot load {path}: {cause}',
     zh: '无法加载 {path}：{cause}',
+  },
+  seedKeys: {
+    en: { one: 'The seed has 1 key.', other: 'The seed has {n} keys.' },
+    zh: '初始数据包含 {n} 个键。',
+  },
+  seedEmpty: {
+    en: 'the file contains no keys, so the cluster is empty.',
+    zh: '文件中没有键，因此集群为空。',
+  },
+  seedLeased: {
+    en: {
+      one: '1 key had a lease and will not expire here. Remove such keys from the seed.',
+      other: '{n} keys had a lease and will not expire here. Remove such keys from the seed.',
+    },
+    zh: '有 {n} 个键原本带有租约，在这里不会过期。请从初始数据中移除这些键。',
   },
   seedAndSnapshot: {
     en: 'a restore takes its data from the snapshot, so it cannot also have a seed',
@@ -78,8 +101,17 @@ export const setupMessage = defineMessages('setup', {
     en: 'another change of this cluster is not complete; start the cluster if it is stopped, and try again shortly',
     zh: '此集群的另一项更改尚未完成；如果集群已停止请先启动，稍后重试',
   },
+  notPrepared: {
+    en: 'the cluster keeps its data and settings, because the change failed: {cause}',
+    zh: '更改失败，集群保留原有的数据和设置：{cause}',
+  },
   rolledBack: {
     en: 'the change was undone, because a node did not start: {cause}',
     zh: '有节点未能启动，更改已撤销：{cause}',
   },
 });
+
+/** Returns the reasons on separate lines, each of which can still be translated. There must be at least one. */
+export function allRefusals(reasons: readonly Text[]): Text {
+  return reasons.reduce((earlier, last) => setupMessage('refusals', { earlier, last }));
+}

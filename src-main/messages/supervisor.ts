@@ -206,8 +206,8 @@ export const supervisorMessage = defineMessages('supervisor', {
     zh: '请输入 etcd 可执行文件的路径，例如 /usr/local/bin/etcd。',
   },
   restoreFailed: {
-    en: "etcd's data could not be restored: {cause}",
-    zh: '无法恢复 etcd 的数据：{cause}',
+    en: 'the snapshot could not be restored: {cause}',
+    zh: '无法恢复快照：{cause}',
   },
   partialRestore: {
     en: 'only {nodes} received the data. Remove the cluster and create it again',

@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from '#base/clock.ts';
+import { PREPARE_MODE } from '#base/data-jobs.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { syncFolder } from '#base/fs/sync-folder.ts';
 import { NEVER_PAUSED } from '#base/lease-pause.ts';
@@ -50,6 +51,7 @@ export async function runNode(
     return runTemporary(args[1] ?? '', (flags, serving) => runNode(flags, clock, serving));
   }
   if (args[0] === SNAPSHOT_MODE) return (await import('./snapshot/main.ts')).serveSnapshot(args);
+  if (args[0] === PREPARE_MODE) return (await import('./prepare/main.ts')).prepareData();
   exitOnEarlySignal();
   let config: NodeConfig | undefined;
   let logger: Logger;

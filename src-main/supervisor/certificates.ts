@@ -1,6 +1,6 @@
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir, readFile, rm } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
@@ -141,12 +141,25 @@ async function issue(authority: string, subject: Subject): Promise<string> {
 
 /** Returns the root password, which is generated on first use. */
 export async function rootPassword(clusterDir: string): Promise<string> {
-  const file = certificateFiles(clusterDir).password;
-  const known = await readText(file);
-  if (known !== null) return known.trim();
-  const password = randomBytes(PASSWORD_BYTES).toString('base64url');
-  await writeFileAtomic(file, `${password}\n`);
+  const password = await plannedRootPassword(clusterDir);
+  await storeRootPassword(clusterDir, password);
   return password;
+}
+
+/** Returns the stored root password, or else a new one, without storing it. */
+export async function plannedRootPassword(clusterDir: string): Promise<string> {
+  const known = await readText(certificateFiles(clusterDir).password);
+  return known?.trim() ?? randomBytes(PASSWORD_BYTES).toString('base64url');
+}
+
+/** Undefined deletes the file, for a root whose password Raftdeck does not know. */
+export async function storeRootPassword(
+  clusterDir: string,
+  password: string | undefined,
+): Promise<void> {
+  const file = certificateFiles(clusterDir).password;
+  if (password === undefined) await rm(file, { force: true });
+  else await writeFileAtomic(file, `${password}\n`);
 }
 
 /** Records that the cluster has authentication too, which stopped nodes cannot report. */

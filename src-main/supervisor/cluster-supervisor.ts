@@ -19,12 +19,11 @@ import {
 } from './definition.ts';
 import { isDiskFull } from './disk-full.ts';
 import type { SupervisorErrorCode } from './errors.ts';
-import { restoreWithEtcd } from './etcd-restore.ts';
 import { BUNDLED_NODE_ENTRY, ChildProcessLauncher, type Launcher } from './launcher.ts';
 import { nodePaths } from './layout.ts';
 import { LogTail } from './logs/log-tail.ts';
 import { networkFolder } from './network-folder.ts';
-import { deleteReplacedData, discardNode, discardPartialRestore } from './node-data.ts';
+import { deleteReplacedData, discardNode } from './node-data.ts';
 import type { NodeSnapshot } from './node-state.ts';
 import { DEFAULT_STOP_DEADLINE_MS, NodeSupervisor, type OrphanPolicy } from './node-supervisor.ts';
 import { checkPorts } from './ports/ports.ts';
@@ -33,6 +32,8 @@ import {
   type RestartLimits,
   RestartPolicy,
 } from './processes/restart-policy.ts';
+import { restoreData } from './restore/restore.ts';
+import { withSetup } from './setup.ts';
 
 export interface ClusterSupervisorOptions {
   definition: ClusterDefinition;
@@ -165,7 +166,7 @@ export class ClusterSupervisor {
 
   /** The setting applies to processes that are started later. */
   setQuota(quotaBytes: number): Promise<void> {
-    return this.#write({ ...this.#definition, quotaBytes });
+    return this.#write(withSetup(this.#definition, { quotaBytes }));
   }
 
   /** The setting applies to processes that are started later. */
@@ -229,12 +230,11 @@ export class ClusterSupervisor {
     this.#changes.emit(this.snapshot());
   }
 
-  /**
-   * Removes the initial snapshot from the definition once all nodes run. They have imported it by then, so its file may
-   * be deleted.
-   */
-  async forgetSnapshot(): Promise<void> {
-    await this.waitFor(({ nodes }) => nodes.every(({ state }) => state === 'running'));
+  /** Completes a restore that has not run yet, or that a crash interrupted. Its snapshot may be deleted afterwards. */
+  async #restore(signal: AbortSignal): Promise<void> {
+    if (this.#definition.restoreFrom === undefined) return;
+    await restoreData(this.#definition, this.clusterDir, signal);
+    // The cluster may have been renamed meanwhile.
     const { restoreFrom: _, ...definition } = this.#definition;
     await this.#write(definition);
   }
@@ -423,9 +423,7 @@ export class ClusterSupervisor {
       end,
       prepare: async () => {
         await prepareCertificates(this.#definition, this.clusterDir);
-        // Resumes a restore that a crash interrupted.
-        await discardPartialRestore(this.clusterDir, this.#definition, node);
-        await restoreWithEtcd(this.#definition, this.clusterDir, end);
+        await this.#restore(end);
       },
       withPortLock: (action) => this.#portLock.take(action),
       networkFolder: options.networkFolder ?? networkFolder,

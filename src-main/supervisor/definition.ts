@@ -11,12 +11,14 @@
  *
  * The field `clientHost` is stored in client-host.json instead, as { "name": "host.docker.internal", "address":
  * "172.17.0.1" }. Earlier releases reject a definition with an unknown field; this way they run the cluster on 127.0.0.1.
- * For the same reason, `flags` and `seed` are stored in setup.json.
+ * For the same reason, `flags` and `seed` are stored in setup.json. Its `seedFromHere` is the seed's path relative to
+ * the cluster's folder, which finds the file after both have been moved together.
  */
 
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
-import { isAbsolute, join } from 'node:path';
+import { isAbsolute, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
@@ -35,6 +37,7 @@ import { writeFileAtomic } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { DEFINITION_FILE } from './file-names.ts';
 import { DEFAULT_QUOTA_BYTES, MAX_NODES } from './limits.ts';
+import { findSnapshotCopy } from './snapshot-copies.ts';
 
 export { DEFINITION_FILE };
 
@@ -115,6 +118,8 @@ const setupSchema = z.object({
   seed: seedFile.optional(),
 });
 
+const storedSetupSchema = setupSchema.extend({ seedFromHere: z.string().optional() });
+
 /** The settings that each engine does not support, with the reason. */
 const UNSUPPORTED: Readonly<Record<z.infer<typeof engineSchema>['kind'], Record<string, string>>> =
   {
@@ -159,7 +164,7 @@ export const clusterDefinitionSchema = z
      * idempotent, so the app resumes the change after a crash.
      */
     securing: z.enum(['on', 'off']).optional(),
-    /** The snapshot that the nodes import on their first start. */
+    /** The snapshot from which the nodes' data folders have yet to be created. */
     restoreFrom: z.string().refine(isAbsolute, 'must be absolute').optional(),
     ...setupSchema.shape,
     createdAt: z.iso.datetime(),
@@ -309,15 +314,27 @@ export async function readDefinition(clusterDir: string): Promise<ClusterDefinit
       { hint: supervisorMessage('upgradeHint') },
     );
   }
-  const setupFile = join(clusterDir, SETUP_FILE);
   const definition = {
     ...parseStored(file, clusterDefinitionSchema, value),
-    ...parseStored(setupFile, setupSchema, (await readJson(setupFile)) ?? {}),
+    ...(await readSetup(clusterDir)),
   };
+  if (definition.restoreFrom !== undefined) {
+    definition.restoreFrom = findSnapshotCopy(clusterDir, definition.restoreFrom);
+  }
   const hostFile = join(clusterDir, CLIENT_HOST_FILE);
   const host = await readJson(hostFile);
   if (host === undefined) return definition;
   return { ...definition, clientHost: parseStored(hostFile, clientHostSchema, host) };
+}
+
+async function readSetup(clusterDir: string): Promise<z.infer<typeof setupSchema>> {
+  const file = join(clusterDir, SETUP_FILE);
+  const stored = (await readJson(file)) ?? {};
+  const { seedFromHere, ...setup } = parseStored(file, storedSetupSchema, stored);
+  const { seed } = setup;
+  if (seed === undefined || seedFromHere === undefined || existsSync(seed.path)) return setup;
+  const path = resolve(clusterDir, seedFromHere);
+  return existsSync(path) ? { ...setup, seed: { ...seed, path } } : setup;
 }
 
 /** Returns undefined if the file does not exist. */
@@ -351,8 +368,9 @@ export async function writeDefinition(clusterDir: string, value: ClusterDefiniti
   await writeFileAtomic(join(clusterDir, DEFINITION_FILE), jsonText(definition));
   if (clientHost !== undefined) await writeFileAtomic(hostFile, jsonText(clientHost));
   const setupFile = join(clusterDir, SETUP_FILE);
+  const seedFromHere = seed && relative(clusterDir, seed.path);
   if ((flags ?? seed) === undefined) await rm(setupFile, { force: true });
-  else await writeFileAtomic(setupFile, jsonText({ flags, seed }));
+  else await writeFileAtomic(setupFile, jsonText({ flags, seed, seedFromHere }));
 }
 
 function jsonText(value: object): string {

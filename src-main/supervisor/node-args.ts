@@ -78,11 +78,6 @@ function memberArgs(
   }
   if (cluster.strictCapability === true) args.push(['--strict-capability']);
   if (cluster.v2Api === true) args.push(['--enable-v2']);
-  // A joining member gets its state from the leader.
-  const restores = cluster.restoreFrom !== undefined && node.joins !== true;
-  if (restores && cluster.engine.kind === 'bundled') {
-    args.push(['--experimental-restore-from', cluster.restoreFrom ?? '']);
-  }
   return args;
 }
 

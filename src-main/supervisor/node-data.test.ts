@@ -44,7 +44,7 @@ it('deletes or renames the folder of a removed node, idempotently', async () => 
 
 it("deletes the data that resets have replaced, but not a user's dated copy", async () => {
   const first = cluster('a', 20_000);
-  const [second, third] = [withNewData(first, undefined), withNewData(first, undefined)];
+  const [second, third] = [withNewData(first), withNewData(first)];
   const folders = [first, second, third].map(({ nodes }) => basename(nodes[0]?.dataDir ?? ''));
   for (const folder of [...folders, 'data-20270102']) {
     await mkdir(join(dir, 'nodes', 'n1', folder), { recursive: true });
@@ -76,18 +76,16 @@ it('lists the ports of stopped clusters, and skips corrupt definitions', async (
   );
 });
 
-it('starts a joining node with the cluster state "existing", and never from a snapshot', () => {
-  const definition = { ...cluster('a', 20_000), restoreFrom: '/snapshot.db' };
+it('starts a joining node with the cluster state "existing"', () => {
+  const definition = cluster('a', 20_000);
   const [n1, n2] = definition.nodes as [NodeDefinition, NodeDefinition];
   const half = { ...n2, name: 'n9', joins: true, change: 'adding' as const };
   const grown = { ...definition, nodes: [...definition.nodes, half] };
   const joining = nodeArgs(grown, half, nodePaths(dir, half));
   expect(joining[joining.indexOf('--initial-cluster-state') + 1]).toBe('existing');
   expect(joining[joining.indexOf('--initial-cluster') + 1]).toContain('n9=');
-  expect(joining).not.toContain('--experimental-restore-from');
   const old = nodeArgs(grown, n1, nodePaths(dir, n1));
   expect(old[old.indexOf('--initial-cluster') + 1]).not.toContain('n9=');
-  expect(old).toContain('--experimental-restore-from');
 });
 
 async function nodeWithData(): Promise<NodePaths & { node: NodeDefinition }> {

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { access, readdir, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
@@ -15,11 +14,10 @@ import {
 import { nodePaths } from './layout.ts';
 import { APP_BASE_PORT, findFreeBlock } from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
+import { deleteStaging } from './restore/restore.ts';
 
 /** A node's first data folder, or one that a reset has given it. A user's copy, such as data-20270102, must not match. */
 const DATA_FOLDER = /^data(-reset-[0-9a-f]{8})?$/;
-/** Our node writes this file at the end of its first start. */
-const NODE_MARKER = 'raftdeck-node.json';
 
 /**
  * Deletes the folder of a removed node, or renames it so that no later node reuses it. It is safe to repeat after a
@@ -49,23 +47,25 @@ export async function discardNode(
  * Defines the same nodes as the founders of a new cluster, in new data folders. Writing this definition switches all
  * nodes from the old data to the new data in one step.
  */
-export function withNewData(
-  definition: ClusterDefinition,
-  restoreFrom: string | undefined,
-): ClusterDefinition {
+export function withNewData(definition: ClusterDefinition): ClusterDefinition {
+  const { restoreFrom: _, securing: __, ...kept } = definition;
   const folder = `data-reset-${randomBytes(4).toString('hex')}`;
-  const nodes = definition.nodes.map(({ joins: _, change: __, ...node }) => ({
-    ...node,
-    dataDir: `nodes/${node.name}/${folder}`,
+  const nodes = definition.nodes.map(({ name, clientPort, peerPort, secure }) => ({
+    name,
+    clientPort,
+    peerPort,
+    dataDir: `nodes/${name}/${folder}`,
+    ...(secure && { secure }),
   }));
-  return { ...definition, token: newToken(definition.id), nodes, restoreFrom };
+  return { ...kept, token: newToken(definition.id), nodes };
 }
 
 /** Deletes the data folders that a reset has replaced, or that a failed reset has left. */
 export async function deleteReplacedData(
   clusterDir: string,
-  { nodes }: ClusterDefinition,
+  { nodes, restoreFrom }: ClusterDefinition,
 ): Promise<void> {
+  if (restoreFrom === undefined) await deleteStaging(clusterDir);
   for (const node of nodes) {
     const { nodeDir, dataDir } = nodePaths(clusterDir, node);
     const current = basename(dataDir);
@@ -74,20 +74,6 @@ export async function deleteReplacedData(
       if (name !== current && DATA_FOLDER.test(name)) await cleanUp(join(nodeDir, name));
     }
   }
-}
-
-/** Lets a stopped node begin its restore again, if it was killed before it had completed its first start. */
-export async function discardPartialRestore(
-  clusterDir: string,
-  { engine, restoreFrom }: ClusterDefinition,
-  node: NodeDefinition,
-): Promise<void> {
-  if (engine.kind !== 'bundled' || restoreFrom === undefined || !existsSync(restoreFrom)) return;
-  const paths = nodePaths(clusterDir, node);
-  const names = await readdir(paths.dataDir).catch(() => null);
-  if (names === null || names.includes(NODE_MARKER)) return;
-  await requireStopped(node.name, paths);
-  await discard(paths.dataDir);
 }
 
 /** Defines an additional node with an unused name, ports and folder. */

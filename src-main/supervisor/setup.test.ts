@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { composeDefinition } from './definition.ts';
 import { fittingQuota } from './limits.ts';
-import { settingsOfFlags, withSetup } from './setup.ts';
+import { droppedFlags, quotaOf, settingsOfFlags, withSetup } from './setup.ts';
 
 const GIB = 1024 ** 3;
 const dev = composeDefinition({ id: 'dev', name: 'dev', nodes: 3, basePort: 24_790 });
@@ -28,9 +28,37 @@ it.each([
   ['listen-metrics-urls=http://127.0.0.1:2381', '/metrics'],
   ['auth-token=jwt,priv-key=jwt.key,sign-method=ES256', 'relative path jwt.key,'],
   ['client-crl-file=revoked.pem', 'relative path revoked.pem'],
+  ['initial-cluster-state=existing', 'manages'],
+  ['log-outputs=stderr,/var/log/etcd.log', 'manages'],
+  ['client-cert-auth', '--tls'],
   ['=1', 'not a flag'],
 ])('rejects %s with the reason', (flag, reason) => {
   expect(() => settingsOfFlags([flag])).toThrow(reason);
+});
+
+it('names all rejected flags in one error', () => {
+  const typed = ['name=a', 'max-txn-ops=9', 'cert-file=/a', 'quota-backend-bytes=8G'];
+  expect(() => settingsOfFlags(typed)).toThrow(/--name .*\n--cert-file .*\n--quota-backend-bytes/);
+});
+
+it.each([
+  'initial-cluster-token etcd-cluster',
+  'initial-cluster-state=new',
+  'log-outputs=stderr,stdout',
+  'client-cert-auth=false',
+  'cert-file=',
+])('leaves out the harmless flag %s, and reports it', (flag) => {
+  expect(settingsOfFlags([flag, 'max-txn-ops=9']).flags).toEqual(['--max-txn-ops=9']);
+  expect(Object.keys(droppedFlags([flag, 'max-txn-ops=9']))).toEqual([
+    `--${flag.split(/[ =]/)[0]}`,
+  ]);
+});
+
+it('disables the quota with a negative value, until another quota is set', () => {
+  const unlimited = withSetup(dev, { flags: ['quota-backend-bytes=-1'] });
+  const flags = [...(unlimited.flags ?? []), 'quota-backend-bytes=7'];
+  const changes = [{ port: 2379 }, { quotaBytes: 5 }, { flags }];
+  expect(changes.map((change) => quotaOf(withSetup(unlimited, change)))).toEqual([null, 5, 7]);
 });
 
 it('changes only the client ports', () => {

@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
 import { flagName, flagValue, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
-import { setupMessage } from '#messages/setup.ts';
+import { allRefusals, setupMessage } from '#messages/setup.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import {
   type ClusterDefinition,
@@ -24,8 +24,10 @@ export interface SetupChange {
 
 type AutoCompaction = ClusterDefinition['autoCompaction'];
 type FlagSettings = Partial<Pick<ClusterDefinition, 'quotaBytes' | 'autoCompaction' | 'flags'>>;
+type Refuse = (reason: Text) => undefined;
 
 const QUOTA = 'quota-backend-bytes';
+const NO_QUOTA = /^--quota-backend-bytes=-0*[1-9]\d{0,15}$/;
 const MODE = 'auto-compaction-mode';
 const RETENTION = 'auto-compaction-retention';
 
@@ -45,31 +47,68 @@ const RESERVED = [
   ],
 ] as const;
 
+/** The reserved flags that request nothing which a local cluster lacks. Compose files usually have some of them. */
+const HARMLESS = [
+  /^--initial-cluster-token=/,
+  /^--initial-cluster-state=new$/,
+  /^--log-outputs?=((default|stdout|stderr)(,|$))+$/,
+  /^--((peer-)?(auto-tls|client-cert-auth)|force-new-cluster)=(0|f|false)$/i,
+  /^--((peer-)?(cert|key|trusted-ca)-file|listen-(metrics|client-http)-urls|discovery[\w-]*|wal-dir)=$/,
+];
+
+/** Returns the flags that `settingsOfFlags` leaves out, each with the reason. */
+export function droppedFlags(typed: readonly string[] = []): Record<string, string> {
+  const reason = String(setupMessage('flagsDropped'));
+  const dropped = typed.map(normalizeFlag).filter(isHarmless);
+  return Object.fromEntries(dropped.map((flag) => [`--${flagName(flag)}`, reason]));
+}
+
+function isHarmless(flag: string): boolean {
+  return HARMLESS.some((pattern) => pattern.test(flag));
+}
+
+/** Returns null if the user has disabled the quota. */
+export function quotaOf({ quotaBytes, flags = [] }: ClusterDefinition): number | null {
+  return flagValue(flags, QUOTA) === undefined ? quotaBytes : null;
+}
+
 /**
  * Turns the flags that have a field in the definition into that field, so that the app shows the value that the nodes
- * use. Throws DefinitionInvalid.
+ * use. Only a negative quota, which disables it, stays a flag. Throws DefinitionInvalid with all reasons.
  */
 export function settingsOfFlags(
   typed: readonly string[] | undefined,
   current: AutoCompaction = null,
 ): FlagSettings {
   if (typed === undefined) return {};
-  const all = typed.map(checkFlag);
+  const all = typed.map(normalizeFlag).filter((flag) => !isHarmless(flag));
+  const refusals: Text[] = [];
+  const refuse = (reason: Text) => void refusals.push(reason);
+  for (const flag of all) checkFlag(flag, refuse);
+  const fields = { ...quotaIn(all, refuse), ...autoCompactionIn(all, current, refuse) };
+  if (refusals.length > 0) throw invalid(allRefusals(refusals));
   const byName = new Map(all.map((flag) => [flagName(flag), flag]));
-  for (const name of [QUOTA, MODE, RETENTION]) byName.delete(name);
-  const flags = byName.size === 0 ? undefined : [...byName.values()];
-  return { flags, ...quotaIn(all), ...autoCompactionIn(all, current) };
+  for (const name of [MODE, RETENTION]) byName.delete(name);
+  if (fields.quotaBytes !== undefined) byName.delete(QUOTA);
+  return { flags: byName.size === 0 ? undefined : [...byName.values()], ...fields };
 }
 
 /** Throws DefinitionInvalid. */
 export function withSetup(definition: ClusterDefinition, change: SetupChange): ClusterDefinition {
+  const { quotaBytes } = change;
+  const flags = change.flags ?? definition.flags ?? [];
   const changed = checkDefinition({
     ...definition,
     nodes: onPort(definition.nodes, change.port),
-    quotaBytes: change.quotaBytes ?? definition.quotaBytes,
-    ...settingsOfFlags(change.flags, definition.autoCompaction),
+    quotaBytes: quotaBytes ?? definition.quotaBytes,
+    ...settingsOfFlags(
+      quotaBytes === undefined
+        ? flags
+        : flags.filter((flag) => !NO_QUOTA.test(normalizeFlag(flag))),
+      definition.autoCompaction,
+    ),
   });
-  if (changed.engine.kind === 'database' && changed.quotaBytes !== definition.quotaBytes) {
+  if (changed.engine.kind === 'database' && quotaOf(changed) !== quotaOf(definition)) {
     throw invalid(supervisorMessage('timingOnDatabase'));
   }
   return changed;
@@ -93,23 +132,22 @@ function onPort(nodes: NodeDefinition[], port: number | undefined): NodeDefiniti
   return moved;
 }
 
-function checkFlag(typed: string): string {
-  const flag = normalizeFlag(typed);
+function checkFlag(flag: string, refuse: Refuse): undefined {
   const name = flagName(flag);
-  if (!/^[a-z][\w.-]*$/i.test(name)) throw invalid(setupMessage('notAFlag', { flag: typed }));
+  if (!/^[a-z][\w.-]*$/i.test(name)) return refuse(setupMessage('notAFlag', { flag }));
   const [reason] = RESERVED.find(([, pattern]) => pattern.test(name)) ?? [];
-  if (reason !== undefined) throw invalid(setupMessage(reason, { flag: `--${name}` }));
+  if (reason !== undefined) return refuse(setupMessage(reason, { flag: `--${name}` }));
   // The nodes inherit the working directory of whichever process starts them.
-  return mapPaths(flag, (path) => {
-    if (isAbsolute(path)) return path;
-    throw invalid(setupMessage('relativePath', { flag: `--${name}`, path }));
+  mapPaths(flag, (path) => {
+    if (!isAbsolute(path)) refuse(setupMessage('relativePath', { flag: `--${name}`, path }));
+    return path;
   });
 }
 
-function quotaIn(flags: readonly string[]): FlagSettings {
+function quotaIn(flags: readonly string[], refuse: Refuse): FlagSettings | undefined {
   const value = flagValue(flags, QUOTA);
-  if (value === undefined) return {};
-  if (!/^\d{1,15}$/.test(value)) throw invalid(setupMessage('badQuota', { value }));
+  if (value === undefined || NO_QUOTA.test(`--${QUOTA}=${value}`)) return undefined;
+  if (!/^\d{1,15}$/.test(value)) return refuse(setupMessage('badQuota', { value }));
   return { quotaBytes: Number(value) || DEFAULT_QUOTA_BYTES };
 }
 
@@ -117,14 +155,18 @@ function quotaIn(flags: readonly string[]): FlagSettings {
  * As in etcd, the default mode is periodic, where a bare number means hours, and 0 disables auto-compaction. A bare
  * number keeps the current mode.
  */
-function autoCompactionIn(flags: readonly string[], current: AutoCompaction): FlagSettings {
+function autoCompactionIn(
+  flags: readonly string[],
+  current: AutoCompaction,
+  refuse: Refuse,
+): FlagSettings | undefined {
   const [given, retention] = [flagValue(flags, MODE), flagValue(flags, RETENTION)];
-  if (given === undefined && retention === undefined) return {};
-  if (!retention) throw invalid(setupMessage('modeAlone'));
+  if (given === undefined && retention === undefined) return undefined;
+  if (!retention) return refuse(setupMessage('modeAlone'));
   const isNumber = /^\d+$/.test(retention);
   const mode = given ?? (isNumber ? current?.mode : undefined) ?? 'periodic';
   if (mode !== 'periodic' && mode !== 'revision') {
-    throw invalid(setupMessage('badMode', { value: mode }));
+    return refuse(setupMessage('badMode', { value: mode }));
   }
   if (retention === '0') return { autoCompaction: null };
   const isHours = mode === 'periodic' && isNumber;

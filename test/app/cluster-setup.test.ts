@@ -12,32 +12,11 @@ import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { readExample } from '../support/manual-examples.ts';
 import { has, programPath } from '../support/programs/find.mjs';
-import { etcdctl, freeBasePort, url } from '../support/tools.ts';
-import { BIN, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { etcdctl, url } from '../support/tools.ts';
+import { BIN, nodePids, raftdeck, requireBuild } from './raftdeck.ts';
+import { workspace } from './reset/workspace.ts';
 
 beforeAll(requireBuild);
-
-/** Returns a folder with the seed keys.json, and functions that run commands there. */
-async function workspace() {
-  const dir = await tempDir();
-  await writeFile(join(dir, 'keys.json'), '{"/mode": "seeded"}');
-  const start = (line: string, env = {}) =>
-    raftdeck(line.split(' '), { RAFTDECK_DATA_DIR: join(dir, 'data'), ...env }, '', dir);
-  const ok = async (line: string, env = {}) => {
-    const exit = await start(line, env).exit;
-    expect(exit.code, `${line}: ${exit.stderr}`).toBe(0);
-    return exit;
-  };
-  const fails = async (line: string, message: string) => {
-    const { code, stderr } = await start(line).exit;
-    expect(stderr).toContain(message);
-    expect(code).not.toBe(0);
-  };
-  const mode = async (target = '--cluster shop') =>
-    (await start(`keys get /mode ${target}`).exit).stdout.trim();
-  const folder = join(dir, 'data', 'clusters', 'shop');
-  return { dir, folder, port: await freeBasePort(12), start, ok, fails, mode };
-}
 
 it(
   'runs the recipes of the manual, and resets the data under a connected client',
@@ -61,7 +40,7 @@ it(
       request: { $case: 'requestPut' as const, value: { key: Buffer.from(`/${i}`) } },
     });
     await client.txn({ success: Array.from({ length: 200 }, put) });
-    expect((await ok(reset)).stderr).toContain('Restart the clients that watch');
+    expect((await ok(reset)).stderr).toBe('The seed has 1 key. Read as YAML.\n');
     const keys = await until('the client has reconnected', () =>
       client.local('/').catch(() => undefined),
     );
@@ -120,6 +99,8 @@ for (const engine of ['bundled', 'etcd']) {
           (await readFile(join(dir, 'spoiled.db'))).subarray(0, 9_000),
         );
         await fails('clusters set shop --node-flag max-txn-ops=many', 'max-txn-ops');
+        const quiet = '--node-flag log-level=error --node-flag auto-compaction-retention=1x';
+        await fails(`clusters set shop ${quiet}`, '1x');
         await fails('clusters reset shop --seed cut.db --yes', 'cut.db');
         await fails('clusters reset shop', '--yes');
         expect(await nodePids(dir)).toEqual(pids);
@@ -127,7 +108,7 @@ for (const engine of ['bundled', 'etcd']) {
         await ok(`clusters set shop --port ${port + 6} --node-flag max-request-bytes=2000`);
         expect(await mode(`--endpoints ${url(port + 6)}`)).toBe('spoiled');
         await fails(`keys put /large ${'x'.repeat(3_000)}`, 'large');
-        await ok('clusters reset shop --yes');
+        expect((await ok('clusters reset shop --yes')).stderr).toContain('--raise-revision');
         expect(await mode()).toBe('seeded');
         await ok('clusters reset shop --empty --yes');
         expect((await ok('keys list')).stdout).not.toContain('/mode');
@@ -142,6 +123,38 @@ for (const engine of ['bundled', 'etcd']) {
         ).toHaveLength(1);
       },
     );
+
+    it('accepts writes again once a raised quota fits the data', inFull, async () => {
+      const { port, ok } = await workspace();
+      const program = engine === 'etcd' ? programPath('etcd') : engine;
+      const quota = (mib: number) => `--node-flag quota-backend-bytes=${mib * 1024 ** 2}`;
+      await ok(`clusters create shop --nodes 1 --engine ${program} --port ${port} ${quota(4)}`);
+      const client = new TestClient(url(port));
+      onTestFinished(() => client.close());
+      const put = (value: string) =>
+        until('the node responds', () =>
+          client.put('/large', value).then(
+            () => 'written',
+            (error: Error) => (/space exceeded/.test(error.message) ? 'full' : undefined),
+          ),
+        );
+      const fill = async () => {
+        while ((await put('x'.repeat(500_000))) === 'written');
+      };
+      await fill();
+      await ok(`clusters set shop ${quota(1)}`);
+      expect((await ok(`clusters set shop ${quota(2)}`)).stderr).toContain('still blocks writes');
+      expect(await put('small')).toBe('full');
+      expect((await ok(`clusters set shop ${quota(8)}`)).stderr).toContain('was disarmed');
+      expect(await put('small')).toBe('written');
+
+      await fill();
+      await ok('clusters stop shop');
+      const unlimited = await ok('clusters set shop --node-flag quota-backend-bytes=-1');
+      expect(unlimited.stdout).toContain('Quota:     none');
+      await ok('clusters start shop');
+      for (let i = 0; i < 8; i++) expect(await put('x'.repeat(500_000))).toBe('written');
+    });
   });
 }
 
@@ -175,6 +188,29 @@ it("starts in another folder than that of a flag's relative path", inFull, async
   await ok(`clusters create shop --nodes 1 --no-start --node-flag ${flag}`);
   const start = raftdeck(['clusters', 'start', 'shop', '--data-dir', join(dir, 'data')]);
   expect(await start.exit).toMatchObject({ code: 0 });
+});
+
+it('takes the flags of a Compose service, and names all that it cannot take', inFull, async () => {
+  const { ok, fails } = await workspace();
+  const flags = (...names: string[]) => names.map((name) => `--node-flag ${name}`).join(' ');
+  const usual = flags(
+    'initial-cluster-token=tkn',
+    'initial-cluster-state=new',
+    'log-outputs=stderr',
+  );
+  const refused = flags('name=s1', 'data-dir=/etcd-data', 'cert-file=/certs/server.pem');
+  for (const line of [
+    `clusters create shop ${usual} ${refused}`,
+    `run ${usual} ${refused} -- true`,
+  ]) {
+    expect(await fails(line, '--name')).toMatch(/--data-dir.*--cert-file/s);
+  }
+  const note =
+    /^Warning: --initial-cluster-token, --initial-cluster-state, --log-outputs have no effect: .*\n$/;
+  expect((await ok(`clusters create shop --nodes 1 ${usual}`)).stderr).toMatch(note);
+  const again = await ok(`clusters set shop ${usual}`);
+  expect(again.stderr).toMatch(note);
+  expect(again.stdout).toContain('Flags:     none');
 });
 
 it('lets two clusters take turns on a port', inFull, async () => {
@@ -219,28 +255,6 @@ it(
   },
 );
 
-it.each(['trial', 'switch'])(
-  'has complete data after a kill at the %s of a reset',
-  inFull,
-  async (step) => {
-    const { dir, folder, start, ok, mode } = await workspace();
-    await ok('clusters create shop --seed keys.json');
-    await ok('keys put /mode spoiled');
-    const hasSwitched = async () =>
-      (await readFile(join(folder, 'cluster.json'), 'utf8')).includes('/data-');
-    const reset = start('clusters reset shop --yes');
-    await until(
-      'the step',
-      async () => (await hasSwitched()) || (step === 'trial' && (await nodePids(dir)).length > 3),
-    );
-    reset.process.kill('SIGKILL');
-    await reset.exit;
-    await ok('clusters start shop');
-    expect(await mode()).toBe((await hasSwitched()) ? 'seeded' : 'spoiled');
-    expect(await nodePids(dir)).toHaveLength(3);
-  },
-);
-
 it('seeds the cluster of up only once, and changes its settings later', inFull, async () => {
   const { port, start, ok, mode } = await workspace();
   for (const [i, value] of ['seeded', 'changed'].entries()) {
@@ -262,8 +276,10 @@ it('reports the options, flags and variables that cannot apply', async () => {
   const { stderr } = await ok('clusters create shop --no-start --node-flag enable-pprof', {
     ETCD_MAX_TXN_OPS: '9',
     ETCD_HOST: 'localhost',
+    ETCD_BIN: '/usr/bin/etcd',
+    ETCD_TEST_URL: 'http://127.0.0.1:2379',
   });
-  expect(stderr).toContain('ignore ETCD_MAX_TXN_OPS');
+  expect(stderr).toContain('ignore ETCD_MAX_TXN_OPS. ');
   expect(stderr).toContain('--enable-pprof has no effect');
 });
 

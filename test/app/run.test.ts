@@ -36,7 +36,9 @@ describe('raftdeck run', () => {
       expect(await raftdeck(command, env, 'typed\n').exit).toMatchObject({
         code: 7,
         stdout: 'hello\ntyped\n[$HOME][a b][*][--][--help][]',
-        stderr: expect.stringMatching(/^Note: the nodes ignore ETCD_DATA_DIR, ETCD_NAME\. .*\n$/),
+        stderr: expect.stringMatching(
+          /^Note: the nodes ignore ETCD_DATA_DIR, ETCD_NAME\. .*\nThe seed has .*\n$/,
+        ),
       });
       expect(await leftIn(TMPDIR)).toEqual([]);
     },

@@ -1,2 +1,3 @@
 export function goHolder(): string[] | undefined;
+export function goInformer(): string | undefined;
 export function javaHolder(): string[] | undefined;

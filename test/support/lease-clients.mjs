@@ -1,4 +1,5 @@
-// Provides the Go and Java programs of test/app/breakpoints in the cache. Run as a command, it builds both.
+// Provides the Go and Java programs of test/app/breakpoints and test/app/reset in the cache. Run as a command, it
+// builds them.
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -40,12 +41,22 @@ const GO_HOLDER = {
   source: sourceOf('holder.go'),
   dependency: 'client/v3/concurrency',
 };
+const GO_INFORMER = {
+  ...GO_HOLDER,
+  name: `informer-${hashOf('../reset/informer.go')}`,
+  source: sourceOf('../reset/informer.go'),
+};
 const JAVA_FOLDER = inCache('jetcd', `${JETCD_VERSION}-${hashOf('Holder.java')}`);
 
 /** Returns the command of the Go program, or undefined if it has not been built. */
 export function goHolder() {
   const path = builtGoProgram(GO_HOLDER);
   return path && [path];
+}
+
+/** Returns the path of the Go program that lists and watches, or undefined if it has not been built. */
+export function goInformer() {
+  return builtGoProgram(GO_INFORMER);
 }
 
 /** Returns the command of the Java program, or undefined if it has not been built. */
@@ -75,7 +86,7 @@ async function buildJavaHolder() {
 }
 
 async function main() {
-  await ensureGoProgram(GO_HOLDER);
+  for (const program of [GO_HOLDER, GO_INFORMER]) await ensureGoProgram(program);
   if (!existsSync(JAVA_FOLDER) && has('mvn', 'javac')) await buildJavaHolder();
   const missing = (needs) => `LEFT OUT, so its tests are skipped; it needs ${needs}`;
   console.log(`Go client ${GO_CLIENT_VERSION}: ${goHolder() ?? missing('Go')}`);

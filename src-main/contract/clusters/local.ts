@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
 import { autoCompaction } from '../storage/auto-compaction.ts';
-import { seedFile } from './setup.ts';
+import { type FullAlarm, type LoadedSeed, seedFile } from './setup.ts';
 import type { ClusterSummary } from './summary.ts';
 
 /** Calls that create and configure local clusters. */
@@ -41,6 +41,9 @@ const changeable = {
 export interface ConfiguredCluster extends ClusterSummary {
   /** The given flags that have no effect on the nodes, each with the reason. */
   ignoredFlags?: Record<string, string> | undefined;
+  /** Set if the call has read a seed. */
+  loadedSeed?: LoadedSeed | undefined;
+  fullAlarm?: FullAlarm | undefined;
 }
 
 export const localClusterInput = z
@@ -130,8 +133,12 @@ export const LOCAL_CLUSTER_CALLS = {
   },
   /** Replaces all data with that of a file, or with none. The name, the addresses and the certificates stay. */
   'clusters.reset': {
-    input: inCluster({ from: seedFile.nullable() }),
-    output: gives<ClusterSummary>(),
+    input: inCluster({
+      from: seedFile.nullable(),
+      /** Continues above the old revision with a compacted history, so that watchers get an error and list again. */
+      raiseRevision: z.boolean().optional(),
+    }),
+    output: gives<ConfiguredCluster>(),
     effect: 'destroy',
     needs: 'processes',
   },

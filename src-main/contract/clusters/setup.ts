@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '../keys/file-formats.ts';
+import type { ImportedFile } from '../keys/transfer.ts';
 import type { AutoCompaction } from '../storage/auto-compaction.ts';
 
 /** A snapshot, or any file of keys that can be imported. */
@@ -14,10 +15,24 @@ export const seedFile = z.strictObject({
 
 export type SeedFile = z.infer<typeof seedFile>;
 
+export interface LoadedSeed {
+  keys: number;
+  /** How a file of keys was read, with the notes of an import. Absent for a snapshot. */
+  file?: ImportedFile | undefined;
+}
+
+/** The NOSPACE alarm after the quota has been raised. */
+export interface FullAlarm {
+  /** active: the data still does not fit. unknown: the alarm could not be checked or disarmed. */
+  state: 'disarmed' | 'active' | 'unknown';
+  cause?: string;
+}
+
 /** What `clusters.configure` and `clusters.reset` start from. */
 export interface LocalSetup {
   /** The client port of the first node. */
   port: number;
+  /** A negative --quota-backend-bytes among `flags` disables it. */
   quotaBytes: number;
   autoCompaction: AutoCompaction | null;
   flags: string[];

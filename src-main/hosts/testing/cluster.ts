@@ -14,9 +14,11 @@ import { TEST_FOLDER_PREFIX } from '#base/test-cluster-record.ts';
 import { advertisedUrl, exposureWarning } from '#common/clusters/client-host.ts';
 import { untoldWarning } from '#common/clusters/untold-warning.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
+import type { LoadedSeed } from '#contract/clusters/setup.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import type { TimedInjection } from '#services/clients/injections.ts';
 import type { Seed } from '#services/clusters/setup/seed.ts';
+import { seedWarnings } from '#services/clusters/setup/seed-notes.ts';
 import type { FailureTarget } from '#services/raft/failures.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
@@ -86,11 +88,12 @@ export class TemporaryCluster implements Api.Cluster {
     this.#recovery = new Recovery(this.#nodes, this.#owner);
   }
 
-  /** `signal` stops a cluster that is still starting. */
+  /** `signal` stops a cluster that is still starting. Without `onSeed`, the notes on a seed's file are warnings. */
   static async start(
     options: Api.ClusterOptions = {},
     signal?: AbortSignal,
     warn: Warn = emitWarning,
+    onSeed?: (seed: LoadedSeed) => void,
   ): Promise<TemporaryCluster> {
     checkOptions(options, warn);
     const { clientHost: typed } = options;
@@ -100,7 +103,7 @@ export class TemporaryCluster implements Api.Cluster {
       await cluster.#spawn();
       signal?.throwIfAborted();
       signal?.addEventListener('abort', () => void cluster.stop());
-      await cluster.#start();
+      await cluster.#start(onSeed);
       return cluster;
     } catch (error) {
       await cluster.stop();
@@ -118,7 +121,7 @@ export class TemporaryCluster implements Api.Cluster {
     }
   }
 
-  async #start(): Promise<void> {
+  async #start(onSeed: ((seed: LoadedSeed) => void) | undefined): Promise<void> {
     const options = this.#options;
     const { folder, clientHost } = this.#owner;
     await Promise.all([sweepAbandoned(tmpdir()), ...this.#nodes.map((node) => node.takePorts())]);
@@ -148,6 +151,11 @@ export class TemporaryCluster implements Api.Cluster {
     const first = this.#named('n1');
     for await (const pairs of seed.pages ?? []) await first.process.call('seed', pairs);
     await this.#recovery.saveBaseline(first);
+    if (typeof options.seed === 'string') {
+      const loaded = { keys: (await first.process.call('report')).keys, file: seed.file };
+      if (onSeed !== undefined) onSeed(loaded);
+      else for (const note of seedWarnings(loaded)) this.#warn(note.replace(/^Warning: /, ''));
+    }
     announce(this, folder, options.dataDir, clientHost);
     const needsCertificate = options.tls && this.#userFlags.isSet('client-cert-auth');
     if (clientHost !== undefined && !needsCertificate) this.#warn(`${exposureWarning(clientHost)}`);

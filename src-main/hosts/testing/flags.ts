@@ -1,8 +1,10 @@
 /** Combines the user's node flags with those that a temporary cluster sets itself. */
 import { CodedError } from '#base/errors.ts';
 import { leasePauseFile } from '#base/lease-pause.ts';
+import type { Text } from '#base/message.ts';
 import { advertisedUrl } from '#common/clusters/client-host.ts';
 import { failuresMessage } from '#messages/failures.ts';
+import { allRefusals } from '#messages/setup.ts';
 import { listenUrls, protectionFlags } from '#supervisor/client-host.ts';
 import type { ClusterOptions } from './api.d.ts';
 import type { TemporaryNode } from './node.ts';
@@ -42,16 +44,16 @@ export class NodeFlags {
       if (name === undefined) continue;
       this.#values.set(name, value ?? (SWITCHES.test(name) ? 'true' : (this.#args[i + 1] ?? '')));
     }
+    const refusals: Text[] = [];
     for (const name of this.#values.keys()) {
       const reason = this.#objection(name, options);
       if (reason === undefined) continue;
       const message = failuresMessage(reason, { flag: `--${name}` });
       // Release 0.3 passed every flag on, so a flag is rejected only if the cluster cannot start with it.
-      if (options.strictFlags || reason === 'flagOwn') {
-        throw new CodedError('InvalidArgument', message);
-      }
-      warn(`${message}`);
+      if (options.strictFlags || reason === 'flagOwn') refusals.push(message);
+      else warn(`${message}`);
     }
+    if (refusals.length > 0) throw new CodedError('InvalidArgument', allRefusals(refusals));
   }
 
   /** Returns true if the flag is given, with a value other than empty or false. */

@@ -1,17 +1,15 @@
 /** One run of a temporary node, as its owner sees it. node/temporary/main.ts is the other side. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Server, Socket } from 'node:net';
-import { fileURLToPath } from 'node:url';
 import { settlesWithin } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import type { ControlRequest, ControlResponse } from '#base/node-control.ts';
 import { type LossNotice, TEMPORARY_MODE, type TemporaryCalls } from '#base/temporary-node.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import { nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
+import { NODE_ENTRY } from '#supervisor/processes/node-entry.ts';
 import { ownerClock, within } from './deadline.ts';
 
-/** The path is the same from the sources and from the bundle. */
-const NODE_ENTRY = fileURLToPath(new URL('../../../dist/main/node/main.js', import.meta.url));
 /** A node that has not exited by then is hung or paused, and is killed. */
 const EXIT_WITHIN_MS = 3_000;
 const MAX_STDERR_CHARS = 4_000;

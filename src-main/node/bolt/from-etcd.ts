@@ -175,7 +175,9 @@ async function restoreAccess(store: StateStore, file: BoltFile): Promise<boolean
 }
 
 /** Returns the scheduled and finished compact revisions, which are 0 if there was no compaction. */
-async function readCompaction(file: BoltFile): Promise<{ scheduled: number; finished: number }> {
+export async function readCompaction(
+  file: BoltFile,
+): Promise<{ scheduled: number; finished: number }> {
   const found = new Map<string, number>();
   for await (const { key, value } of file.rows(META_BUCKET)) {
     if (value.length === ETCD_REVISION_BYTES) found.set(key.toString(), readU64(value, 0));

@@ -35,6 +35,7 @@ export class RunningNode {
       leader: server.status().leader,
       members: members.sort().join(),
       revision: server.state.revision,
+      keys: server.state.keyCount,
       fileBytes: server.size().fileBytes,
       quotaBytes: server.quotaBytes,
     };

@@ -1,7 +1,4 @@
-import { randomBytes } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { isSecure } from '#supervisor/certificates.ts';
@@ -10,8 +7,6 @@ import type { CreateCluster } from '#supervisor/registry.ts';
 import { failure } from '../shared/errors.ts';
 import { openSnapshot } from '../storage/snapshot-download.ts';
 import type { Cluster } from './cluster.ts';
-
-const COPY = /^clone-[0-9a-f]{12}\.snapshot$/;
 
 /** Returns the same settings under another name, without the ports. Throws Unsupported for a cluster on a database. */
 export function cloneOf(source: ClusterDefinition, name: string): CreateCluster {
@@ -40,21 +35,6 @@ export function cloneOf(source: ClusterDefinition, name: string): CreateCluster 
     throwAway,
     secure: isSecure(source),
   };
-}
-
-/** Returns a new path for the snapshot that holds a cluster's data until its clone has started. */
-export function newSnapshotPath(dataDir: string): string {
-  return join(dataDir, `clone-${randomBytes(6).toString('hex')}.snapshot`);
-}
-
-export async function deleteUnusedSnapshots(
-  dataDir: string,
-  needed: readonly (string | undefined)[],
-): Promise<void> {
-  for (const name of await readdir(dataDir)) {
-    const file = join(dataDir, name);
-    if (COPY.test(name) && !needed.includes(file)) await cleanUp(file);
-  }
 }
 
 /** Saves a snapshot of the cluster to a file. Throws Unavailable, and leaves no partial file. */

@@ -10,15 +10,16 @@ import type { ConfiguredCluster } from '#contract/clusters/local.ts';
 import type { ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
-import { type ClusterDefinition, portsOf } from '#supervisor/definition.ts';
-import { restoreWithEtcd } from '#supervisor/etcd-restore.ts';
+import { type ClusterDefinition, portsOf, writeDefinition } from '#supervisor/definition.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
 import type { OrphanPolicy } from '#supervisor/node-supervisor.ts';
 import { clientPortsFrom } from '#supervisor/ports/ports.ts';
 import type { CreateCluster } from '#supervisor/registry.ts';
+import { restoreData } from '#supervisor/restore/restore.ts';
+import { deleteUnusedSnapshots, newSnapshotPath } from '#supervisor/snapshot-copies.ts';
 import { localCertificates } from '../shared/local-access.ts';
 import { Cluster } from './cluster.ts';
-import { cloneOf, deleteUnusedSnapshots, newSnapshotPath, saveSnapshot } from './cluster-clone.ts';
+import { cloneOf, saveSnapshot } from './cluster-clone.ts';
 import {
   type ClusterContext,
   claimId,
@@ -33,6 +34,7 @@ import { checkLocalRename, newLocalName } from './local-names.ts';
 import { initialData, type NewClusterSettings, newCluster } from './new-cluster.ts';
 import type { RunState } from './run-state.ts';
 import { ClusterSetup } from './setup/cluster-setup.ts';
+import { disarmAfterRaise } from './setup/raised-quota.ts';
 import { deleteTrials, type TrialSite, tryFlags } from './setup/trial-node.ts';
 import { untilRestored } from './snapshot-file.ts';
 import { dropOldPorts, moveOffTakenPorts, requirePortsNotShared } from './taken-ports.ts';
@@ -140,10 +142,14 @@ export class LocalClusters {
         ...clientPortsFrom(basePort && basePort + 1, nodes),
       ];
       if (start) requirePortsNotShared(this.#context.clusters.all(), ports);
-      const ignoredFlags = input.flags && (await tryFlags(this.#trials, settings));
-      const data = await initialData(this.#trials, input, settings);
+      const ignoredFlags = input.flags && (await tryFlags(this.#trials, settings, input.flags));
+      const { loadedSeed, ...data } = await initialData(this.#trials, input, settings);
       const created = await this.#create({ ...settings, ...data, ...extra }, start);
-      return { ...created, ...(ignoredFlags && { ignoredFlags }) };
+      return {
+        ...created,
+        ...(ignoredFlags && { ignoredFlags }),
+        ...(loadedSeed && { loadedSeed }),
+      };
     });
   }
 
@@ -170,11 +176,12 @@ export class LocalClusters {
     await this.#startNodes(id);
     await cluster.members.resumeForced();
     if (hasMoved) await dropOldPorts(cluster);
+    await disarmAfterRaise(cluster);
     if (this.#supervisor(id).definition.securing === undefined) return;
     void this.runTask(() => this.#security.resume(id)).catch(() => {});
   }
 
-  /** Also completes a pending securing, or a cluster that was reset while stopped would run without authentication. */
+  /** Also completes a pending securing, which 0.9.0 left after it had reset a stopped cluster. */
   async runNode(id: string, node: string, action: 'startNode' | 'restartNode'): Promise<void> {
     const supervisor = this.#supervisor(id);
     await supervisor[action](node);
@@ -216,16 +223,15 @@ export class LocalClusters {
   }: CallParsed<'clusters.configure'>): Promise<ConfiguredCluster> {
     const { clusters } = this.#context;
     const cluster = clusters.get(id);
-    const ignoredFlags = await this.runTask(() => this.#setup.configure(cluster, change));
-    return { ...clusters.changed(cluster), ignoredFlags };
+    const outcome = await this.runTask(() => this.#setup.configure(cluster, change));
+    return { ...clusters.changed(cluster), ...outcome };
   }
 
-  reset({ clusterId: id, from }: CallParsed<'clusters.reset'>): Promise<ClusterSummary> {
-    return this.#reconfigure(id, async () => {
-      await this.#setup.reset(this.#context.clusters.get(id), from);
-      const { isRunning, definition } = this.#supervisor(id);
-      if (isRunning && definition.securing === 'on') await this.#security.set(id, true);
-    });
+  async reset(input: CallParsed<'clusters.reset'>): Promise<ConfiguredCluster> {
+    const { clusters } = this.#context;
+    const cluster = clusters.get(input.clusterId);
+    const loadedSeed = await this.runTask(() => this.#setup.reset(cluster, input));
+    return { ...clusters.changed(cluster), loadedSeed };
   }
 
   /** Enables or disables TLS and authentication. Throws NotFound, Unsupported, FailedPrecondition, Unavailable. */
@@ -296,14 +302,17 @@ export class LocalClusters {
   /** If the app crashes partway, its next start completes the creation from the saved definition. */
   async #create(settings: NewClusterSettings, shouldStart: boolean): Promise<ClusterSummary> {
     const { clusters, registry, profiles, idLock } = this.#context;
-    const definition = await idLock.take(() =>
+    let definition = await idLock.take(() =>
       registry.create({ ...settings, ...newLocalName(clusters.connections(), settings.name) }),
     );
     const { id } = definition;
     await claimId(this.#context, id);
     if (shouldStart) await this.#runState.set(id, true);
     try {
-      await restoreWithEtcd(definition, registry.clusterDir(id), this.#closing.signal);
+      if (definition.restoreFrom !== undefined) {
+        definition = await restoreData(definition, registry.clusterDir(id), this.#closing.signal);
+        await writeDefinition(registry.clusterDir(id), definition);
+      }
     } catch (error) {
       await this.#runState.set(id, false);
       await registry.delete(id, { deleteData: true });
@@ -319,7 +328,7 @@ export class LocalClusters {
     return cluster.monitor.summary();
   }
 
-  /** Removes a new cluster again if its nodes cannot load their snapshot, so that its name and ports are free. */
+  /** Removes a new cluster again if its nodes cannot start on the restored data, so that its name and ports are free. */
   async #startRestored(cluster: Cluster): Promise<void> {
     try {
       await this.start(cluster.id);
@@ -354,13 +363,9 @@ export class LocalClusters {
     const { clusters } = this.#context;
     requirePortsNotShared(clusters.all(), portsOf(supervisor.definition), clusters.get(id));
     await this.#runState.set(id, true);
+    const { restoreFrom } = supervisor.definition;
     await supervisor.start();
-    if (supervisor.definition.restoreFrom === undefined) return;
-    const forgotten = supervisor.forgetSnapshot().catch((error: unknown) => {
-      const fields = { cluster: id, error: errorMessage(error) };
-      this.#context.logger.warn('cannot remove the snapshot from the cluster definition', fields);
-    });
-    void forgotten.then(() => this.#clearCopies());
+    if (restoreFrom !== undefined) await this.#clearCopies();
   }
 
   async #stopNodes(id: string): Promise<Withdrawal> {

@@ -1,6 +1,7 @@
 import { sizeOf } from '#base/fs/log-rotation.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { EtcdBinary } from '#contract/clusters/local.ts';
+import type { LoadedSeed } from '#contract/clusters/setup.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { databaseOf, type Engine, TIMINGS } from '#supervisor/definition.ts';
@@ -58,21 +59,27 @@ type DataSource = Pick<
   'seed' | 'restoreFrom' | 'restoreEntry' | 'checkedOnly'
 >;
 
+type InitialData = Pick<CreateCluster, 'seed' | 'restoreFrom' | 'quotaBytes'> & {
+  loadedSeed?: LoadedSeed | undefined;
+};
+
 /** Prepares the snapshot that a new cluster starts from. Unless the user has chosen a quota, it gets one that fits. */
 export async function initialData(
   site: TrialSite,
   { restoreFrom: path, restoreEntry: entry, checkedOnly = false, seed: given }: DataSource,
   { engine = { kind: 'bundled' }, quotaBytes }: Pick<CreateCluster, 'engine' | 'quotaBytes'>,
-): Promise<Pick<CreateCluster, 'seed' | 'restoreFrom' | 'quotaBytes'>> {
+): Promise<InitialData> {
   if (given !== undefined && path !== undefined)
     throw failure('InvalidArgument', setupMessage('seedAndSnapshot'));
   const seed = path === undefined ? given : { path, entry };
   if (seed === undefined) return {};
-  const restoreFrom = await (path === undefined
+  const { restoreFrom, loadedSeed }: InitialData & { restoreFrom: string } = await (path ===
+  undefined
     ? snapshotOfSeed(site, engine, seed)
     : prepareRestore({ ...site, path, entry, checkedOnly }));
   if (engine.kind === 'database') return { restoreFrom };
-  return { seed, restoreFrom, quotaBytes: quotaBytes ?? fittingQuota(await sizeOf(restoreFrom)) };
+  const quota = quotaBytes ?? fittingQuota(await sizeOf(restoreFrom));
+  return { seed, restoreFrom, quotaBytes: quota, loadedSeed };
 }
 
 function splitPassword(engine: Engine): { engine: Engine; databasePassword?: string | undefined } {

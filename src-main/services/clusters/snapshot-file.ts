@@ -5,12 +5,12 @@ import { clustersMessage } from '#messages/clusters.ts';
 import { snapshotsMessage } from '#messages/snapshots.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { describeExit } from '#supervisor/node-state.ts';
+import { newSnapshotPath } from '#supervisor/snapshot-copies.ts';
 import { failure } from '../shared/errors.ts';
 import { checkPages } from '../snapshots/check.ts';
 import { verifyChecksum } from '../snapshots/checksum.ts';
 import { explainFullDisk, openFile, unusable } from '../snapshots/files.ts';
 import { isArchive, unpack } from '../snapshots/unpack.ts';
-import { newSnapshotPath } from './cluster-clone.ts';
 
 export interface RestoreRequest {
   path: string;
@@ -21,8 +21,10 @@ export interface RestoreRequest {
   signal: AbortSignal;
 }
 
-/** Returns the path of an intact snapshot for the nodes to read. With `checkedOnly`, throws Conflict if it has no checksum. */
-export async function prepareRestore(request: RestoreRequest): Promise<string> {
+/** Returns an intact snapshot and its number of keys. With `checkedOnly`, throws Conflict if it has no checksum. */
+export async function prepareRestore(
+  request: RestoreRequest,
+): Promise<{ restoreFrom: string; keys: number }> {
   const { path, checkedOnly, dataDir, signal } = request;
   const given = await openFile(path);
   let file = given;
@@ -36,9 +38,9 @@ export async function prepareRestore(request: RestoreRequest): Promise<string> {
     }
     const hasChecksum = await verifyChecksum(file, path);
     if (isDamaged && !hasChecksum) throw unusable('damaged', path);
-    await checkPages(file, path, signal);
+    const { keys } = await checkPages(file, path, signal);
     if (checkedOnly && !hasChecksum) throw noChecksum(path);
-    return restoreFrom;
+    return { restoreFrom, keys };
   } catch (error) {
     throw explainFullDisk(error, path, dataDir);
   } finally {
@@ -47,7 +49,7 @@ export async function prepareRestore(request: RestoreRequest): Promise<string> {
   }
 }
 
-/** Waits while the nodes of a new cluster load their snapshot. Throws FailedPrecondition if all of them exit. */
+/** Waits while the nodes of a restored cluster start. Throws FailedPrecondition if all of them exit. */
 export async function untilRestored(
   supervisor: ClusterSupervisor,
   closing: AbortSignal,

@@ -2,7 +2,6 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import type { FileHandle } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { cleanUpSync } from '#base/fs/clean-up.ts';
 import {
   COPY_FLAG,
@@ -19,11 +18,9 @@ import { clustersMessage } from '#messages/clusters.ts';
 import { snapshotsMessage } from '#messages/snapshots.ts';
 import type { Tunnel } from '#remote/tunnels/tunnel.ts';
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
+import { NODE_ENTRY } from '#supervisor/processes/node-entry.ts';
 import { failure } from '../shared/errors.ts';
 import { noSpace, notASnapshot } from './files.ts';
-
-/** This source file and the bundles are all three folders below the package root. */
-const NODE_ENTRY = fileURLToPath(new URL('../../../dist/main/node/main.js', import.meta.url));
 
 export interface ServerOptions {
   database: FileHandle;

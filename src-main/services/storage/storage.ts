@@ -13,6 +13,7 @@ import { featuresMessage } from '#messages/features.ts';
 import { storageMessage } from '#messages/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { quotaOf } from '#supervisor/setup.ts';
 import { CompactionProbe } from '../keys/revisions/compaction-probe.ts';
 import type { StoreCopy } from '../keys/revisions/replay-policy.ts';
 import { MemberClient } from '../members/member-client.ts';
@@ -411,7 +412,7 @@ export class StorageInspector implements Disposable {
     if (can(this.#monitor.summary(), 'database')) return null;
     const reported = this.#monitor.overview().nodes.flatMap(({ quotaBytes }) => quotaBytes ?? []);
     const smallest = reported.length === 0 ? null : Math.min(...reported);
-    return this.#supervisor?.definition.quotaBytes ?? smallest;
+    return this.#supervisor === null ? smallest : quotaOf(this.#supervisor.definition);
   }
 
   #memberOf(node: NodeView): StorageMember[] {

@@ -5,8 +5,9 @@ import { CodedError } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { flagName, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
 import type { TimingPreset } from '#contract/clusters/local.ts';
-import type { SeedFile } from '#contract/clusters/setup.ts';
+import type { FullAlarm, LoadedSeed, SeedFile } from '#contract/clusters/setup.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import { seedText } from '#services/clusters/setup/seed-notes.ts';
 import type { Engine } from '#supervisor/definition.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 import { clientHostOption, integer, nonEmpty } from '../options.ts';
@@ -37,10 +38,6 @@ export interface ClusterFlags extends ChangeableFlags, SeedFlags {
   tls?: true;
   clientHost?: string;
 }
-
-/** These variables are not flags of etcd. Most are usual settings of its clients. */
-const OTHER_VARIABLES =
-  /^ETCD_((ADVERTISED_)?ENDPOINTS?|HOSTS?|PORT|URLS?|ADDR(ESS)?|PREFIX|USER(NAME)?|PASSWORD|UNSUPPORTED_ARCH|VER(SION)?)$/;
 
 export function changeableOptions(): Option[] {
   return [
@@ -153,14 +150,18 @@ export function seedOf({
 }
 
 /** Nodes do not inherit etcd's variables, which a Compose file often sets. Their values may be secret, and are not printed. */
-export function noteIgnoredVariables(flags: readonly string[], output: Output): void {
+export async function noteIgnoredVariables(
+  flags: readonly string[],
+  output: Output,
+): Promise<void> {
+  const variables = Object.keys(process.env).filter((name) => name.startsWith('ETCD_'));
+  if (variables.length === 0) return;
+  const { flagOfVariable } = await import('#node/config/variables.ts');
   const given = flags.map(flagName);
-  const flagOf = (variable: string) =>
-    variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-');
-  const ignored = Object.keys(process.env).filter(
-    (name) =>
-      name.startsWith('ETCD_') && !OTHER_VARIABLES.test(name) && !given.includes(flagOf(name)),
-  );
+  const ignored = variables.filter((name) => {
+    const flag = flagOfVariable(name);
+    return flag !== undefined && !given.includes(flag);
+  });
   if (ignored.length === 0) return;
   output.err(
     `Note: the nodes ignore ${ignored.sort().join(', ')}. Pass etcd's flags with --node-flag, as in --node-flag max-txn-ops=1000.\n`,
@@ -171,9 +172,26 @@ export function warnOfIgnoredFlags(
   ignored: Record<string, string> | undefined,
   output: Output,
 ): void {
-  for (const [flag, reason] of Object.entries(ignored ?? {})) {
-    output.err(`Warning: ${flag} has no effect: ${reason}\n`);
+  const entries = Object.entries(ignored ?? {});
+  for (const reason of new Set(entries.map(([, why]) => why))) {
+    const flags = entries.filter(([, why]) => why === reason).map(([flag]) => flag);
+    const verb = flags.length === 1 ? 'has' : 'have';
+    output.err(`Warning: ${flags.join(', ')} ${verb} no effect: ${reason}\n`);
   }
+}
+
+export function reportSeed(seed: LoadedSeed | undefined, output: Output): void {
+  if (seed !== undefined) output.err(seedText(seed));
+}
+
+export function reportFullAlarm(alarm: FullAlarm | undefined, output: Output): void {
+  if (alarm === undefined) return;
+  const texts = {
+    disarmed: 'The data fits the new quota, so the NOSPACE alarm was disarmed.',
+    active: `Warning: the NOSPACE alarm still blocks writes: ${alarm.cause}`,
+    unknown: `Warning: cannot check or disarm a NOSPACE alarm: ${alarm.cause}`,
+  };
+  output.err(`${texts[alarm.state]}\n`);
 }
 
 /** The URL of a database still has its password. Throws EngineUnusable. */

@@ -20,6 +20,7 @@ import {
   type ClusterFlags,
   engineOf,
   noteIgnoredVariables,
+  reportSeed,
   savedFlagsOf,
   seedOf,
   warnOfIgnoredFlags,
@@ -186,10 +187,10 @@ export async function createCluster(
 ): Promise<number> {
   const { start, restoreFrom } = options;
   const input = await creationInput(name, options);
-  noteIgnoredVariables(input.flags ?? [], output);
+  await noteIgnoredVariables(input.flags ?? [], output);
   const overview = await withDataFolder(options, async (client) => {
     const existing = selectedBy(await client.call('clusters.list', {}), name.trim());
-    const { id, ignoredFlags } = await client
+    const { id, ignoredFlags, loadedSeed } = await client
       .call(
         'clusters.createLocal',
         restoreFrom === undefined ? input : { ...input, checkedOnly: true },
@@ -208,6 +209,7 @@ export async function createCluster(
         return client.call('clusters.createLocal', input);
       });
     warnOfIgnoredFlags(ignoredFlags, output);
+    reportSeed(loadedSeed, output);
     if (existing !== undefined) {
       const fact = `this is a new cluster, with the id ${id}. ${name} still selects the earlier one`;
       output.err(earlierClusterNote(fact, name, options));

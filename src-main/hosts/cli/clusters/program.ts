@@ -41,7 +41,7 @@ Examples:
   raftdeck clusters create dev --nodes 3         create and start a cluster
   raftdeck clusters create shop --port 2379 --node-flag max-txn-ops=1000 --seed keys.yaml
   raftdeck clusters set shop --port 12379        change a setting and keep the data
-  raftdeck clusters reset shop                   return to the seed
+  raftdeck clusters reset shop --raise-revision  return to the seed, and let watchers notice
   raftdeck clusters stop dev
   raftdeck clusters start dev --client-host host.docker.internal
   raftdeck clusters snapshot dev dev.db          save a snapshot that etcdutl can also read
@@ -145,6 +145,10 @@ function addSetup(clusters: Command, output: Output, report: Report): void {
   for (const option of [...seedOptions(), entryOption()]) reset.addOption(option);
   reset
     .addOption(new Option('--empty', "do not load the cluster's seed").conflicts('seed'))
+    .option(
+      '--raise-revision',
+      'continue above the old revision, so that watchers list again; a snapshot loses its history',
+    )
     .option('--yes', 'confirm without a prompt')
     .action(async (cluster: string, options: ResetOptions) => {
       report(await (await import('./setup.ts')).resetCluster(cluster, options, output));

@@ -1,5 +1,5 @@
 /** Implements `raftdeck clusters set` and `reset`. */
-import { flagName } from '#common/clusters/node-flags.ts';
+import { flagName, flagValue } from '#common/clusters/node-flags.ts';
 import type { SeedFile } from '#contract/clusters/setup.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -10,6 +10,8 @@ import { isOnTerminal, requireConsent } from '../prompt.ts';
 import { warnIfExposed } from './client-host.ts';
 import {
   type ChangeableFlags,
+  reportFullAlarm,
+  reportSeed,
   type SeedFlags,
   savedFlagsOf,
   seedOf,
@@ -19,7 +21,7 @@ import { findLocal, overviewOf, runningEndpoints, waitForStart } from './cluster
 import { type CommonOptions, printStatus, warnAboutLogin } from './clusters.ts';
 
 const RESTART_WATCHERS =
-  'Restart the clients that watch keys, because a reset lowers the revision.';
+  'Restart the clients that watch keys, because a reset lowers the revision. With --raise-revision they notice it.';
 
 export interface SetOptions extends CommonOptions, ChangeableFlags {
   removeFlag?: string[];
@@ -42,13 +44,15 @@ export async function setCluster(
     const flags = changesFlags ? [...keptFlags(cluster, removeFlag), ...added] : undefined;
     const changed = await client.call('clusters.configure', { clusterId: cluster.id, port, flags });
     warnOfIgnoredFlags(changed.ignoredFlags, output);
+    reportFullAlarm(changed.fullAlarm, output);
     await afterRestart(client, cluster.id, wanted);
     return changed;
   });
   const compaction = setup?.autoCompaction;
+  const hasQuota = flagValue(setup?.flags ?? [], 'quota-backend-bytes') === undefined;
   const lines = [
     `Endpoints: ${endpoints.join()}`,
-    `Quota:     ${setup?.quotaBytes} bytes`,
+    `Quota:     ${hasQuota ? `${setup?.quotaBytes} bytes` : 'none'}`,
     `Retention: ${compaction ? `${compaction.retention} (${compaction.mode})` : 'all history'}`,
     `Flags:     ${setup?.flags.join(' ') || 'none'}`,
     `Seed:      ${setup?.seed?.path ?? 'none'}`,
@@ -71,6 +75,7 @@ function keptFlags({ id, setup }: ClusterSummary, removed: readonly string[]): s
 export interface ResetOptions extends CommonOptions, SeedFlags {
   empty?: true;
   entry?: string;
+  raiseRevision?: true;
   yes?: true;
 }
 
@@ -87,15 +92,18 @@ export async function resetCluster(
   const effect = `${id} deletes its keys, history, leases and users, and ${result}`;
   if (!options.yes && !isOnTerminal())
     throw new UsageError(`resetting ${effect}`, 'add --yes to confirm');
-  await requireConsent(`Resetting ${effect}.\n${RESTART_WATCHERS}\n`, options, output);
+  const { raiseRevision } = options;
+  const note = raiseRevision ? '' : `${RESTART_WATCHERS}\n`;
+  await requireConsent(`Resetting ${effect}.\n${note}`, options, output);
   const overview = await withDataFolder(options, async (client) => {
-    await client.call('clusters.reset', { clusterId: id, from });
+    const input = { clusterId: id, from, ...(raiseRevision && { raiseRevision }) };
+    reportSeed((await client.call('clusters.reset', input)).loadedSeed, output);
     const after = await afterRestart(client, id, wanted);
     if (from !== null && runningEndpoints(after).length > 0)
       await warnAboutLogin(client, id, output);
     return after;
   });
-  if (options.yes) output.err(`${RESTART_WATCHERS}\n`);
+  if (options.yes) output.err(note);
   // The users that protected an open cluster have been deleted.
   warnIfExposed(overview.cluster, output);
   printStatus(overview, options, output);

@@ -1,5 +1,10 @@
 /** Applies the options of `raftdeck up` to the cluster in its folder. */
 import { CodedError } from '#base/errors.ts';
+import {
+  disarmAfterRaise,
+  isQuotaRaised,
+  recordRaisedQuota,
+} from '#services/clusters/setup/raised-quota.ts';
 import type { TrialSite } from '#services/clusters/setup/trial-node.ts';
 import { tryFlags } from '#services/clusters/setup/trial-node.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
@@ -7,11 +12,14 @@ import { type ClusterDefinition, databaseOf, portsOf, TIMINGS } from '#superviso
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 import { checkPorts } from '#supervisor/ports/ports.ts';
 import { hasSameSetup, settingsOfFlags, withSetup } from '#supervisor/setup.ts';
+import { deleteUnusedSnapshots } from '#supervisor/snapshot-copies.ts';
 import type { StandaloneSettings } from '#supervisor/standalone.ts';
 import type { Output } from '../output/output.ts';
 import {
   type ClusterFlags,
   engineOf,
+  reportFullAlarm,
+  reportSeed,
   savedFlagsOf,
   seedOf,
   warnOfIgnoredFlags,
@@ -43,7 +51,9 @@ export async function prepareNew(
   if (seed === undefined) return definition;
   const { initialData } = await import('#services/clusters/new-cluster.ts');
   const chosen = { ...settingsOfFlags(savedFlagsOf(options)), engine: definition.engine };
-  return { ...definition, ...(await initialData(site, { seed }, chosen)) };
+  const { loadedSeed, ...data } = await initialData(site, { seed }, chosen);
+  reportSeed(loadedSeed, output);
+  return { ...definition, ...data };
 }
 
 /** Changes the port, the quota and the flags of a stored cluster. Its data stays, so its seed is not loaded again. */
@@ -63,18 +73,19 @@ export async function updateStored(
   const changed = await withOptions(site, stored, options, output);
   if (changed === stored) return;
   await checkPorts(changed, changed.nodes, portsOf(stored));
+  await recordRaisedQuota(supervisor.clusterDir, stored, changed);
   await supervisor.stop();
   await supervisor.redefine(changed);
 }
 
-/** Deletes the snapshot of the seed once every node has loaded it. */
-export async function deleteLoadedSeed(supervisor: ClusterSupervisor): Promise<void> {
-  const { restoreFrom } = supervisor.definition;
-  const isLoaded = supervisor.snapshot().nodes.every(({ state }) => state === 'running');
-  if (restoreFrom === undefined || !isLoaded) return;
-  await supervisor.forgetSnapshot();
-  const { deleteUnusedSnapshots } = await import('#services/clusters/cluster-clone.ts');
-  await deleteUnusedSnapshots(supervisor.clusterDir, []);
+/** Deletes the snapshot of a loaded seed, and disarms NOSPACE after a raise of the quota. Call it once there is a leader. */
+export async function completeSetup(supervisor: ClusterSupervisor, output: Output): Promise<void> {
+  const { clusterDir, definition } = supervisor;
+  await deleteUnusedSnapshots(clusterDir, [definition.restoreFrom]);
+  if (!isQuotaRaised(clusterDir)) return;
+  const { unlistedCluster } = await import('#services/clusters/unlisted-cluster.ts');
+  const cluster = unlistedCluster(supervisor);
+  reportFullAlarm(await disarmAfterRaise(cluster).finally(() => cluster.disconnect()), output);
 }
 
 async function withOptions(
@@ -85,7 +96,7 @@ async function withOptions(
 ): Promise<ClusterDefinition> {
   const flags = savedFlagsOf({ nodeFlag: definition.flags ?? [], ...options });
   const changed = withSetup(definition, { port: options.port || undefined, flags });
-  if (hasSameSetup(definition, changed)) return definition;
-  warnOfIgnoredFlags(await tryFlags(site, changed), output);
-  return changed;
+  const isSame = hasSameSetup(definition, changed);
+  warnOfIgnoredFlags(await tryFlags(site, isSame ? undefined : changed, flags), output);
+  return isSame ? definition : changed;
 }

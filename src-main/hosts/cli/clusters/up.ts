@@ -22,7 +22,7 @@ import { clientHostJson, clientHostLines, warnIfExposed } from './client-host.ts
 import { type ClusterFlags, nodeFlagsOf, noteIgnoredVariables } from './cluster-options.ts';
 import { serveUp, UP_CLUSTER } from './up-control.ts';
 import { pauseLeaseExpiryIn, pauseNotice, warnOfUntold } from './up-pause.ts';
-import { deleteLoadedSeed, fixedSettings, prepareNew, updateStored } from './up-setup.ts';
+import { completeSetup, fixedSettings, prepareNew, updateStored } from './up-setup.ts';
 
 export interface UpOptions extends ClusterFlags {
   /** An absolute path. */
@@ -37,7 +37,7 @@ export interface UpOptions extends ClusterFlags {
 /** Runs `raftdeck up`, a cluster in the foreground, until a signal stops it. Resolves with the exit code. */
 export async function runUp(options: UpOptions, output: Output): Promise<number> {
   const settings = await fixedSettings(options);
-  noteIgnoredVariables(nodeFlagsOf(options), output);
+  await noteIgnoredVariables(nodeFlagsOf(options), output);
   const { clientHost: typed } = options;
   const clientHost = typed === undefined ? undefined : await resolveClientHost(typed);
   const shutdown = new Shutdown();
@@ -105,7 +105,7 @@ async function superviseUntilStopped(
     });
     const overview = await Promise.race([isRequested, waitForLeader(supervisor, stopping.signal)]);
     if (overview !== null) {
-      await deleteLoadedSeed(supervisor);
+      await completeSetup(supervisor, output);
       const tookMs = performance.now() - startedAtMs;
       const certificates = localCertificates(supervisor);
       const started = summary(supervisor.snapshot().nodes);

@@ -8,6 +8,7 @@ import {
   type ClusterFlags,
   nodeFlagsOf,
   noteIgnoredVariables,
+  reportSeed,
 } from '../clusters/cluster-options.ts';
 import { shellQuote } from '../environment.ts';
 import type { Output } from '../output/output.ts';
@@ -31,8 +32,10 @@ export function runCommand(
   const warn = (message: string) => output.err(`Warning: ${message}\n`);
   return withChildCommand([command, ...args], output, async (child) => {
     const options = { ...(await clusterOptionsOf(rest)), variables, record };
-    noteIgnoredVariables(options.flags ?? [], output);
-    const cluster = await TemporaryCluster.start(options, child.starting, warn);
+    await noteIgnoredVariables(options.flags ?? [], output);
+    const cluster = await TemporaryCluster.start(options, child.starting, warn, (seed) =>
+      reportSeed(seed, output),
+    );
     try {
       const control = await serveControl(cluster);
       // This process may be killed before it can report the command's pid.

@@ -6,28 +6,40 @@ import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasLeader, openApp, TestClient } from '../../testing/client.ts';
 
+async function withTlsCluster(nodes: 1 | 3) {
+  const app = await openApp(await tempDir());
+  onTestFinished(() => app.close());
+  const client = new TestClient(app);
+  const basePort = await freeBasePort(6);
+  const settings = { name: 'dev', nodes, basePort, secure: true };
+  const { id: clusterId } = await client.call('clusters.createLocal', settings);
+  await client.overviewWhere(clusterId, hasLeader, 'it has a leader');
+  return { app, client, clusterId, basePort };
+}
+
+it('keeps authentication through resets of a stopped TLS cluster', inFull, async () => {
+  const { client, clusterId } = await withTlsCluster(1);
+  await client.call('users.enable', { clusterId, password: 'secret' });
+  await client.call('clusters.stop', { clusterId });
+  await client.call('clusters.reset', { clusterId, from: null });
+  const { securing } = await client.call('clusters.reset', { clusterId, from: null });
+  expect(securing).toBeUndefined();
+  await client.call('nodes.start', { clusterId, node: 'n1' });
+  await client.overviewWhere(clusterId, hasLeader, 'it has a leader');
+  expect(await client.call('users.table', { clusterId })).toMatchObject({ enabled: true });
+});
+
 it(
-  'enables authentication after resets of a stopped TLS cluster, or reports why it cannot',
+  'completes a pending securing when a node starts, or reports why it cannot',
   inFull,
   async () => {
-    const app = await openApp(await tempDir());
-    onTestFinished(() => app.close());
-    const client = new TestClient(app);
-    const settings = {
-      name: 'dev',
-      nodes: 3,
-      basePort: await freeBasePort(6),
-      secure: true,
-    } as const;
-    const { id: clusterId, endpoints } = await client.call('clusters.createLocal', settings);
-    await client.overviewWhere(clusterId, hasLeader, 'it has a leader');
-    await client.call('users.enable', { clusterId, password: 'secret' });
+    const { app, client, clusterId, basePort } = await withTlsCluster(3);
     await client.call('clusters.stop', { clusterId });
-    await client.call('clusters.reset', { clusterId, from: null });
-    await client.call('clusters.reset', { clusterId, from: null });
+    // 0.9.0 left this after a reset of a stopped cluster.
+    await app.clusters.get(clusterId).requireSupervisor().setSecuring('on');
 
     const start = () => client.call('nodes.start', { clusterId, node: 'n1' });
-    const other = createServer().listen(Number(new URL(endpoints[2] ?? '').port), '127.0.0.1');
+    const other = createServer().listen(basePort + 4, '127.0.0.1');
     other.on('connection', (socket) => socket.destroy());
     onTestFinished(() => void other.close());
     await once(other, 'listening');

@@ -1,28 +1,48 @@
 import { errorMessage } from '#base/errors.ts';
 import { sizeOf } from '#base/fs/log-rotation.ts';
-import type { SeedFile } from '#contract/clusters/setup.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { ConfiguredCluster } from '#contract/clusters/local.ts';
+import type { LoadedSeed } from '#contract/clusters/setup.ts';
 import { setupMessage } from '#messages/setup.ts';
-import { isSecure, wasSecured } from '#supervisor/certificates.ts';
+import {
+  isSecure,
+  markSecured,
+  plannedRootPassword,
+  storeRootPassword,
+  wasSecured,
+} from '#supervisor/certificates.ts';
 import { type ClusterDefinition, portsOf } from '#supervisor/definition.ts';
-import { restoreWithEtcd } from '#supervisor/etcd-restore.ts';
+import { nodePaths } from '#supervisor/layout.ts';
 import { fittingQuota } from '#supervisor/limits.ts';
 import { deleteReplacedData, withNewData } from '#supervisor/node-data.ts';
 import { checkPorts } from '#supervisor/ports/ports.ts';
+import { runDataJob } from '#supervisor/restore/data-job.ts';
+import { restoreData } from '#supervisor/restore/restore.ts';
 import { hasSameSetup, type SetupChange, withSetup } from '#supervisor/setup.ts';
+import { newSnapshotPath } from '#supervisor/snapshot-copies.ts';
 import { failure } from '../../shared/errors.ts';
 import { isEnabled } from '../../users/users.ts';
 import type { Cluster } from '../cluster.ts';
 import { type ClusterContext, requireRemovable } from '../cluster-context.ts';
 import { requirePortsNotShared } from '../taken-ports.ts';
+import { disarmAfterRaise, recordRaisedQuota } from './raised-quota.ts';
 import { requireOwnData, snapshotOfSeed } from './seed-snapshot.ts';
 import { type TrialSite, tryFlags, untilListening } from './trial-node.ts';
 
 /** Grace period per node. etcd waits several seconds for connected clients, which are disconnected anyway. */
 const STOP_WITHIN_MS = 1_000;
 
+interface NewData {
+  /** Undefined for no keys. */
+  snapshot: string | undefined;
+  raiseRevision: boolean;
+  /** Set if the data must have authentication enabled. */
+  rootPassword: string | undefined;
+}
+
 /**
  * Changes the settings of a local cluster, or replaces its data. Everything that can be checked is checked while the
- * nodes still run, and the change itself is one write of the definition.
+ * nodes still run. New data is complete before one write of the definition makes the change.
  */
 export class ClusterSetup {
   readonly #context: ClusterContext;
@@ -34,40 +54,77 @@ export class ClusterSetup {
     this.#site = site;
   }
 
-  /** Returns the flags that have no effect. Throws InvalidArgument, PortInUse, FailedPrecondition. */
-  configure(cluster: Cluster, change: SetupChange): Promise<Record<string, string> | undefined> {
+  /** Throws InvalidArgument, PortInUse, FailedPrecondition. */
+  configure(
+    cluster: Cluster,
+    change: SetupChange,
+  ): Promise<Pick<ConfiguredCluster, 'ignoredFlags' | 'fullAlarm'>> {
     return this.#exclusively(cluster, async (before) => {
       const after = withSetup(before, change);
-      if (hasSameSetup(before, after)) return undefined;
+      if (hasSameSetup(before, after)) {
+        return { ignoredFlags: await tryFlags(this.#site, undefined, change.flags) };
+      }
       if (isRunning(cluster)) {
         requirePortsNotShared(this.#context.clusters.all(), portsOf(after), cluster);
         await checkPorts(after, after.nodes, portsOf(before));
       }
-      const ignored = change.flags && (await tryFlags(this.#site, after));
-      await this.#replace(cluster, (definition) => withSetup(definition, change));
-      return ignored;
+      const ignoredFlags = change.flags && (await tryFlags(this.#site, after, change.flags));
+      await recordRaisedQuota(cluster.requireSupervisor().clusterDir, before, after);
+      await this.#replace(cluster, async (definition) => withSetup(definition, change));
+      return { ignoredFlags, fullAlarm: await disarmAfterRaise(cluster) };
     });
   }
 
   /** Throws NotFound, InvalidArgument, FailedPrecondition. */
-  reset(cluster: Cluster, from: SeedFile | null): Promise<void> {
+  reset(
+    cluster: Cluster,
+    { from, raiseRevision = false }: CallParsed<'clusters.reset'>,
+  ): Promise<LoadedSeed | undefined> {
     return this.#exclusively(cluster, async ({ engine }) => {
       const supervisor = cluster.requireSupervisor();
+      const { clusterDir } = supervisor;
       requireOwnData(engine);
-      const snapshot = from === null ? undefined : await snapshotOfSeed(this.#site, engine, from);
-      const snapshotBytes = snapshot === undefined ? 0 : await sizeOf(snapshot);
+      const seed = from === null ? undefined : await snapshotOfSeed(this.#site, engine, from);
       await requireRemovable(this.#context, cluster.id);
       const isSecured = await this.#hasTlsAndAuth(cluster);
-      await this.#replace(cluster, (definition) => ({
-        ...withNewData(definition, snapshot),
-        quotaBytes: fittingQuota(snapshotBytes, definition.quotaBytes),
-        // Authentication is part of the data, so a secured cluster must enable it again.
-        securing: isSecured ? 'on' : undefined,
-      }));
+      if (isSecured) await markSecured(clusterDir);
+      const rootPassword = isSecured ? await plannedRootPassword(clusterDir) : undefined;
+      const data = { snapshot: seed?.restoreFrom, raiseRevision, rootPassword };
+      let acceptsPassword = false;
+      await this.#replace(cluster, async (before) => {
+        const prepared = await this.#prepare(before, clusterDir, data);
+        acceptsPassword = prepared.acceptsPassword;
+        return prepared.definition;
+      });
+      if (isSecured)
+        await storeRootPassword(clusterDir, acceptsPassword ? rootPassword : undefined);
       // A snapshot may have the same users, but the root certificate works in any case.
       if (from === null || isSecure(supervisor.definition))
         await this.#context.logins.forget(cluster.id);
+      return seed?.loadedSeed;
     });
+  }
+
+  /** Builds the new data next to that of the stopped nodes, and returns the definition that uses it. */
+  async #prepare(
+    before: ClusterDefinition,
+    clusterDir: string,
+    { snapshot, raiseRevision, rootPassword }: NewData,
+  ): Promise<{ definition: ClusterDefinition; acceptsPassword: boolean }> {
+    const { dataDir, signal } = this.#site;
+    const oldData = before.nodes.map((node) => nodePaths(clusterDir, node).dataDir);
+    const above = raiseRevision ? oldData : undefined;
+    const to = newSnapshotPath(dataDir);
+    const needsEdit = raiseRevision || rootPassword !== undefined;
+    const { acceptsPassword = false } = needsEdit
+      ? await runDataJob({ kind: 'edit', snapshot, to, above, rootPassword }, signal)
+      : {};
+    const restoreFrom = needsEdit ? to : snapshot;
+    const snapshotBytes = restoreFrom === undefined ? 0 : await sizeOf(restoreFrom);
+    const quotaBytes = fittingQuota(snapshotBytes, before.quotaBytes);
+    const planned = { ...withNewData(before), quotaBytes, restoreFrom };
+    const definition = await restoreData(planned, clusterDir, signal);
+    return { definition, acceptsPassword };
   }
 
   /**
@@ -94,40 +151,38 @@ export class ClusterSetup {
     return work(definition).finally(() => this.#busy.delete(cluster));
   }
 
-  /** Restarts a running cluster with a changed definition, or with the previous one if that fails. */
+  /**
+   * Stops the nodes, calls `change`, and restarts a running cluster with its result, or with the previous definition if
+   * anything fails.
+   */
   async #replace(
     cluster: Cluster,
-    change: (definition: ClusterDefinition) => ClusterDefinition,
+    change: (definition: ClusterDefinition) => Promise<ClusterDefinition>,
   ): Promise<void> {
     await cluster.members.idle;
     const supervisor = cluster.requireSupervisor();
     const { definition: before, clusterDir } = supervisor;
     const { signal } = this.#site;
-    const after = change(before);
     const shouldRun = isRunning(cluster);
-    const switchTo = async (definition: ClusterDefinition): Promise<void> => {
+    const switchTo = async (next: () => Promise<ClusterDefinition>): Promise<void> => {
       await supervisor.stop(STOP_WITHIN_MS);
-      await supervisor.redefine(definition);
+      // The cluster may be renamed while its data is prepared.
+      await supervisor.redefine({ ...(await next()), name: supervisor.definition.name });
       cluster.followNodes();
-      await restoreWithEtcd(definition, clusterDir, signal);
       if (shouldRun) await supervisor.start();
     };
     try {
-      await switchTo(after);
+      await switchTo(() => change(before));
       await untilListening(supervisor, signal);
     } catch (error) {
-      // After a shutdown, the next start completes the change.
+      // After a shutdown, the next start uses whichever definition has been stored.
       signal.throwIfAborted();
-      await switchTo(before);
-      throw failure(
-        'FailedPrecondition',
-        setupMessage('rolledBack', { cause: errorMessage(error) }),
-      );
+      const reason = supervisor.definition === before ? 'notPrepared' : 'rolledBack';
+      await switchTo(async () => before);
+      throw failure('FailedPrecondition', setupMessage(reason, { cause: errorMessage(error) }));
     } finally {
       await deleteReplacedData(clusterDir, supervisor.definition);
     }
-    const { nodes } = supervisor.snapshot();
-    if (nodes.every(({ state }) => state === 'running')) await supervisor.forgetSnapshot();
   }
 }
 

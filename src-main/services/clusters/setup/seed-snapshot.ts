@@ -1,17 +1,18 @@
 /** Turns any seed into a snapshot, so that the nodes have all of it before they serve their first client. */
-import { constants } from 'node:fs';
-import { chmod, copyFile, open } from 'node:fs/promises';
+import { chmod, rename } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { batches } from '#base/batches.ts';
 import { errorMessage } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { isServed } from '#common/overview/served.ts';
-import type { SeedFile } from '#contract/clusters/setup.ts';
+import type { LoadedSeed, SeedFile } from '#contract/clusters/setup.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { PutRequest, type RequestOp } from '#proto/etcd/rpc.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { Engine } from '#supervisor/definition.ts';
+import { newSnapshotPath } from '#supervisor/snapshot-copies.ts';
 import { failure } from '../../shared/errors.ts';
-import { downloadSnapshot, newSnapshotPath } from '../cluster-clone.ts';
+import { downloadSnapshot } from '../cluster-clone.ts';
 import { prepareRestore } from '../snapshot-file.ts';
 import { unlistedCluster } from '../unlisted-cluster.ts';
 import type { Seed } from './seed.ts';
@@ -28,19 +29,19 @@ const LOADING_FLAGS = [
 ];
 
 /**
- * Returns a snapshot in the data folder, whose data a node of this engine has held. `deleteUnusedSnapshots` deletes it.
+ * Returns an intact snapshot: the seed itself, or a file in the data folder that `deleteUnusedSnapshots` deletes.
  * Throws NotFound, InvalidArgument.
  */
 export async function snapshotOfSeed(
   site: TrialSite,
   engine: Engine,
   seed: SeedFile,
-): Promise<string> {
+): Promise<{ restoreFrom: string; loadedSeed: LoadedSeed }> {
   requireOwnData(engine);
   const { prepareSeed } = await import('./seed.ts');
   const { format: seedFormat, encoding: seedEncoding, entry } = seed;
   const path = expandHome(seed.path);
-  const file = newSnapshotPath(site.dataDir);
+  const copy = newSnapshotPath(site.dataDir);
   const reject = (error: unknown): never => {
     site.signal.throwIfAborted();
     throw failure(
@@ -48,25 +49,26 @@ export async function snapshotOfSeed(
       setupMessage('seedRejected', { path, cause: errorMessage(error) }),
     );
   };
-  await withTrialFolder(site, async (folder) => {
-    const { snapshot, pages } = await prepareSeed(
-      path,
-      { seedFormat, seedEncoding, entry },
-      folder,
-    );
+  return withTrialFolder(site, async (folder) => {
+    const options = { seedFormat, seedEncoding, entry };
+    const { snapshot, pages, file } = await prepareSeed(path, options, folder);
     if (snapshot === undefined) {
-      const save = (node: ClusterSupervisor) => saveKeys(node, pages, file);
-      return withTrialNode(site, { engine, flags: LOADING_FLAGS }, save).catch(reject);
+      const save = (node: ClusterSupervisor) => saveKeys(node, pages, copy);
+      const keys = await withTrialNode(site, { engine, flags: LOADING_FLAGS }, save).catch(reject);
+      return { restoreFrom: copy, loadedSeed: { keys, file } };
     }
-    await prepareRestore({ ...site, path: snapshot, entry: undefined, checkedOnly: false });
-    await copyFile(snapshot, file, constants.COPYFILE_FICLONE);
-    await chmod(file, 0o600);
-    await withTrialNode(site, { engine, restoreFrom: file }, async () => {}).catch(reject);
+    const request = { ...site, path: snapshot, entry: undefined, checkedOnly: false };
+    const { keys } = await prepareRestore(request);
+    // An etcd may reject the data of another version only when it starts. Our conversion reads all of it.
+    if (engine.kind === 'binary') {
+      await withTrialNode(site, { engine, restoreFrom: snapshot }, async () => {}).catch(reject);
+    }
+    if (snapshot === resolve(path)) return { restoreFrom: snapshot, loadedSeed: { keys } };
+    // The snapshot was unpacked into the trial's folder.
+    await chmod(snapshot, 0o600);
+    await rename(snapshot, copy);
+    return { restoreFrom: copy, loadedSeed: { keys } };
   });
-  // After a reset of a stopped cluster, this file is the only copy of its data.
-  const written = await open(file, 'r+');
-  await written.sync().finally(() => written.close());
-  return file;
 }
 
 /** Throws InvalidArgument for a cluster on a database. */
@@ -74,11 +76,12 @@ export function requireOwnData({ kind }: Engine): void {
   if (kind === 'database') throw failure('InvalidArgument', setupMessage('seedOnDatabase'));
 }
 
+/** Returns the number of keys. */
 async function saveKeys(
   supervisor: ClusterSupervisor,
   pages: Seed['pages'],
   file: string,
-): Promise<void> {
+): Promise<number> {
   const cluster = unlistedCluster(supervisor);
   try {
     if (!isServed(await cluster.monitor.until(isServed, TIMEOUT_MS))) {
@@ -97,6 +100,8 @@ async function saveKeys(
       }
     }
     await downloadSnapshot(cluster, file);
+    const all = { key: Buffer.of(0), rangeEnd: Buffer.of(0), countOnly: true };
+    return (await cluster.etcd.range(all, { timeoutMs: TIMEOUT_MS })).count;
   } finally {
     cluster.disconnect();
   }

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import { formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import type { ImportedFile } from '#contract/keys/transfer.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import { questionText } from '../../keys/files/detect/question-text.ts';
 import { readKeyFile } from '../../keys/files/read-file.ts';
@@ -17,6 +18,8 @@ export interface Seed {
   snapshot?: string;
   /** The keys to write once the nodes serve. */
   pages?: AsyncIterable<Pair[]> | Iterable<Pair[]>;
+  /** How a file of keys was read. */
+  file?: ImportedFile;
 }
 
 interface SeedOptions {
@@ -64,7 +67,8 @@ export async function prepareSeed(
 
   const staged = join(folder, 'seed.jsonl');
   const job = { from: path, to: staged, format, encoding, prefix: new Uint8Array() };
-  const { question, faults } = readKeyFile(job, () => {});
+  const { faults, faultCount: _, count: __, ...file } = readKeyFile(job, () => {});
+  const { question } = file;
   if (question !== undefined) {
     const readings = questionText(question, '--seed-');
     throw new CodedError('InvalidArgument', failuresMessage('seedAmbiguous', { path }), {
@@ -77,7 +81,7 @@ export async function prepareSeed(
       hint: failuresMessage('seedInvalidHint'),
     });
   }
-  return { pages: pagesOf(staged) };
+  return { pages: pagesOf(staged), file };
 }
 
 /** Returns the path of the snapshot that the file is or contains, or undefined for a file of keys. */

@@ -20,11 +20,14 @@ import {
 import type { Launcher } from '#supervisor/launcher.ts';
 import { describeExit } from '#supervisor/node-state.ts';
 import { APP_BASE_PORT, findFreeBlock } from '#supervisor/ports/ports.ts';
+import { droppedFlags } from '#supervisor/setup.ts';
 import { failure } from '../../shared/errors.ts';
 
 const FOLDER_PREFIX = '.trial-node-';
 /** Beyond the ports that saved clusters get by default, because an application may be waiting for one of those. */
 const FIRST_PORT = APP_BASE_PORT + 2_000;
+/** Both engines log an invalid or ignored flag as a warning. */
+const HIDES_WARNINGS = /^--log-level=(error|panic|fatal)$/;
 /** The ports of this process's trials, which may not be bound yet. */
 const chosenPorts = new Set<number>();
 const portLock = new Sequencer();
@@ -40,6 +43,8 @@ type TrialSettings = Pick<
   NewCluster,
   'engine' | 'timing' | 'flags' | 'autoCompaction' | 'restoreFrom'
 >;
+
+type FlagSettings = Omit<TrialSettings, 'restoreFrom'>;
 
 /** Runs `work` with an empty folder, which `deleteTrials` finds after a crash. */
 export async function withTrialFolder<T>(
@@ -89,15 +94,28 @@ function choosePort(): Promise<number> {
   });
 }
 
-/** Returns the flags that the node ignores, each with the reason. Throws InvalidArgument if it cannot start. */
+/**
+ * Returns the flags that have no effect, each with the reason. `typed` are the flags as the user gave them, and
+ * `settings` are their result, or undefined if that has already been tried.
+ * Throws InvalidArgument if the node cannot start.
+ */
 export async function tryFlags(
   site: TrialSite,
-  { engine, timing, flags, autoCompaction }: Omit<TrialSettings, 'restoreFrom'>,
+  settings: FlagSettings | undefined,
+  typed: readonly string[] | undefined,
+): Promise<Record<string, string> | undefined> {
+  const ignored = { ...droppedFlags(typed), ...(settings && (await startWith(site, settings))) };
+  return Object.keys(ignored).length === 0 ? undefined : ignored;
+}
+
+async function startWith(
+  site: TrialSite,
+  { engine, timing, flags, autoCompaction }: FlagSettings,
 ): Promise<Record<string, string> | undefined> {
   if (flags === undefined && !autoCompaction) return undefined;
   // A trial must not join the database, so a bundled node checks the flags of that engine.
   const settings = {
-    flags,
+    flags: flags?.filter((flag) => !HIDES_WARNINGS.test(flag)),
     autoCompaction: autoCompaction ?? null,
     ...(timing && { timing }),
     ...(engine?.kind === 'binary' && { engine }),

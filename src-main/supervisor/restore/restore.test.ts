@@ -1,9 +1,9 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { composeDefinition } from './definition.ts';
-import { restoreWithEtcd } from './etcd-restore.ts';
-import { tempDir } from './testing/fixtures.ts';
+import { composeDefinition } from '../definition.ts';
+import { tempDir } from '../testing/fixtures.ts';
+import { restoreData } from './restore.ts';
 
 async function begun() {
   const dir = await tempDir();
@@ -11,7 +11,7 @@ async function begun() {
   const engine = { kind: 'binary', path: join(dir, 'etcd') } as const;
   const shape = { id: 'x', name: 'x', nodes: 3, basePort: 20_000 };
   const definition = composeDefinition({ ...shape, engine, restoreFrom });
-  return { dir, restore: () => restoreWithEtcd(definition, dir, new AbortController().signal) };
+  return { dir, restore: () => restoreData(definition, dir, new AbortController().signal) };
 }
 
 describe('an interrupted restore', () => {

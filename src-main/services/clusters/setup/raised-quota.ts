@@ -1,0 +1,55 @@
+/** A higher quota does not end the NOSPACE alarm, which is part of the data. These functions disarm it. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { isServed } from '#common/overview/served.ts';
+import type { FullAlarm } from '#contract/clusters/setup.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { writeFileAtomic } from '#supervisor/atomic-file.ts';
+import type { ClusterDefinition } from '#supervisor/definition.ts';
+import { quotaOf } from '#supervisor/setup.ts';
+import type { Cluster } from '../cluster.ts';
+
+/** A stopped cluster keeps this file until its next start. */
+const MARKER = 'quota-raised';
+const SERVED_WITHIN_MS = 30_000;
+
+export async function recordRaisedQuota(
+  clusterDir: string,
+  before: ClusterDefinition,
+  after: ClusterDefinition,
+): Promise<void> {
+  const limit = (definition: ClusterDefinition) => quotaOf(definition) ?? Number.POSITIVE_INFINITY;
+  if (limit(after) > limit(before)) await writeFileAtomic(join(clusterDir, MARKER), '');
+}
+
+export function isQuotaRaised(clusterDir: string): boolean {
+  return existsSync(join(clusterDir, MARKER));
+}
+
+/** Returns undefined if the quota was not raised, the cluster is stopped, or it has no alarm. */
+export async function disarmAfterRaise(cluster: Cluster): Promise<FullAlarm | undefined> {
+  const { clusterDir, isRunning } = cluster.requireSupervisor();
+  if (!isRunning || !isQuotaRaised(clusterDir)) return undefined;
+  try {
+    await cluster.monitor.until(hasSettled, SERVED_WITHIN_MS);
+    const request = { clusterId: cluster.id, type: 'NOSPACE', requiresAll: true } as const;
+    const { disarmed } = await cluster.storage.disarm(request);
+    return disarmed?.length ? { state: 'disarmed' } : undefined;
+  } catch (error) {
+    const isFull = error instanceof CodedError && error.code === 'NoSpace';
+    return { state: isFull ? 'active' : 'unknown', cause: errorMessage(error) };
+  } finally {
+    await cleanUp(join(clusterDir, MARKER));
+  }
+}
+
+/** A member that demands a login will not report more later. */
+function hasSettled(overview: ClusterOverview): boolean {
+  const { nodes } = overview;
+  if (nodes.every(({ reach }) => reach === 'refuses')) return true;
+  return (
+    isServed(overview) && nodes.every(({ process, reach }) => !process?.pid || reach === 'answers')
+  );
+}

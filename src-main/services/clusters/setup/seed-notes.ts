@@ -1,0 +1,20 @@
+/** Describes a loaded seed for a terminal. */
+import type { LoadedSeed } from '#contract/clusters/setup.ts';
+import { setupMessage } from '#messages/setup.ts';
+import { describeFormat, notesOn } from '../../keys/files/notes-text.ts';
+
+/** Returns the number of keys and how the file was read, followed by `seedWarnings`. */
+export function seedText(seed: LoadedSeed): string {
+  const { keys, file } = seed;
+  const count = `${setupMessage('seedKeys', { n: keys })}`;
+  const summary = file === undefined ? count : `${count} ${describeFormat(file)}`;
+  return [summary, ...seedWarnings(seed)].map((line) => `${line}\n`).join('');
+}
+
+export function seedWarnings({ keys, file }: LoadedSeed): string[] {
+  if (file === undefined) return [];
+  return [
+    ...(keys === 0 ? [`Warning: ${setupMessage('seedEmpty')}`] : []),
+    ...notesOn(file, `Warning: ${setupMessage('seedLeased', { n: file.leased })}`),
+  ];
+}

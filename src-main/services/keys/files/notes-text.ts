@@ -1,0 +1,22 @@
+/** Describes for a terminal how a file of keys was read, and what of it is not imported. */
+import { shownName } from '#common/escapes.ts';
+import type { ImportedFile } from '#contract/keys/transfer.ts';
+import { FORMAT_NAMES } from './detect/question-text.ts';
+
+export function describeFormat({ format, encoding, isPacked }: ImportedFile): string {
+  const how = [
+    ...(isPacked ? ['compressed'] : []),
+    ...(encoding === 'utf-8' ? [] : [`in ${encoding.toUpperCase()}`]),
+  ];
+  const what = format === null ? 'a text file' : FORMAT_NAMES[format];
+  return `Read as ${[what, ...how].join(', ')}.`;
+}
+
+/** `onLeases` is the note for a file in which some keys had a lease, because its advice depends on the command. */
+export function notesOn({ omitted, warnings, leased }: ImportedFile, onLeases: string): string[] {
+  return [
+    ...(omitted.length === 0 ? [] : [`Left out: ${shownName(omitted.join(', '))}.`]),
+    ...warnings.map((warning) => `Warning: ${warning}`),
+    ...(leased === 0 ? [] : [onLeases]),
+  ];
+}

@@ -1,0 +1,179 @@
+/** What clients see of a reset: the login that it keeps, the revision that it raises, and the notes on its seed. */
+import { spawn } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { mkdir, rename, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { credentials, status } from '@grpc/grpc-js';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { until } from '#base/testing/wait.ts';
+import { PutRequest } from '#proto/etcd/rpc.ts';
+import { KVClient } from '#remote/clients.ts';
+import { builtEtcd, builtEtcdutl } from '#test/support/etcd-versions.mjs';
+import { inFull } from '#test/support/full.ts';
+import { goInformer } from '#test/support/lease-clients.mjs';
+import { findProgram } from '#test/support/programs/find.mjs';
+import { url } from '#test/support/tools.ts';
+import { nodePids, requireBuild } from '../raftdeck.ts';
+import { workspace } from './workspace.ts';
+
+beforeAll(requireBuild);
+
+const NEWEST = '3.7.4';
+const ENGINES = {
+  bundled: 'bundled',
+  etcd: findProgram('etcd'),
+  [`etcd ${NEWEST}`]: builtEtcdutl(NEWEST) && builtEtcd(NEWEST),
+};
+const PUT = PutRequest.create({ key: Buffer.from('/anonymous') });
+
+/** Keeps writing with the cluster's certificate for programs, and without a login. Returns the counts so far. */
+function writeWithoutLogin(folder: string, ports: number[]) {
+  const [ca, program] = ['ca', 'program'].map((name) =>
+    readFileSync(join(folder, 'tls', `${name}.pem`)),
+  );
+  const counts = { accepted: 0, denied: 0 };
+  const options = { 'grpc.initial_reconnect_backoff_ms': 20, 'grpc.max_reconnect_backoff_ms': 20 };
+  for (const port of ports) {
+    const tls = credentials.createSsl(ca, program, program);
+    const client = new KVClient(`127.0.0.1:${port}`, tls, {
+      ...options,
+      'grpc.ssl_target_name_override': 'localhost',
+    });
+    const timer = setInterval(() => {
+      client.put(PUT, (error) => {
+        if (error === null) counts.accepted++;
+        else if (error.code === status.INVALID_ARGUMENT) counts.denied++;
+      });
+    }, 30);
+    onTestFinished(() => {
+      clearInterval(timer);
+      client.close();
+    });
+  }
+  return counts;
+}
+
+for (const [name, engine] of Object.entries(ENGINES)) {
+  describe.skipIf(!engine)(`a reset of ${name} nodes`, () => {
+    it('serves no write without a login, whenever it is killed', {
+      ...inFull,
+      timeout: 600_000,
+    }, async () => {
+      const { dir, folder, port, start, ok, mode } = await workspace();
+      await ok(`clusters create shop --engine ${engine} --port ${port} --seed keys.json --tls`);
+      await ok('clusters secure shop --yes');
+      const counts = writeWithoutLogin(folder, [port, port + 2, port + 4]);
+      const dataDir = () =>
+        JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8')).nodes[0].dataDir;
+      const has = (parent: string, start: string) =>
+        readdirSync(parent).some((entry) => entry.startsWith(start));
+      const running = async () => (await nodePids(folder)).length;
+      const steps: Record<string, (hasSwitched: boolean) => Promise<boolean>> = {
+        'the seed is read': async () => has(join(dir, 'data'), '.trial-node-'),
+        'the nodes stop': async () => (await running()) < 3,
+        'the data is staged': async () => has(folder, 'restor'),
+        'the definition changes': async (hasSwitched) => hasSwitched,
+        'a new node runs': async (hasSwitched) => hasSwitched && (await running()) > 0,
+        'all new nodes run': async (hasSwitched) => hasSwitched && (await running()) === 3,
+      };
+      for (const [step, isReached] of Object.entries(steps)) {
+        await ok('keys put /mode spoiled');
+        const before = dataDir();
+        const reset = start('clusters reset shop --yes');
+        const hasEnded = () => reset.process.exitCode !== null;
+        await until(step, async () => hasEnded() || isReached(dataDir() !== before));
+        reset.process.kill('SIGKILL');
+        await reset.exit;
+        const { denied } = counts;
+        // Nothing repairs the cluster here, so the nodes that run must reject the writes themselves.
+        if ((await running()) === 3 && dataDir() !== before) {
+          await until('a write is denied', () => counts.denied > denied + 3);
+        }
+        await ok('clusters start shop');
+        expect(await mode(), step).toBe(dataDir() === before ? 'spoiled' : 'seeded');
+        expect(counts.accepted, step).toBe(0);
+        expect(await nodePids(dir), step).toHaveLength(3);
+        expect(has(folder, 'restor'), step).toBe(false);
+      }
+      await ok('clusters reset shop --empty --raise-revision --yes');
+      const { denied } = counts;
+      await until('a write is denied', () => counts.denied > denied + 3);
+      expect(counts.accepted).toBe(0);
+      const password = readFileSync(join(folder, 'tls', 'root-password'), 'utf8').trim();
+      await ok(`keys put /mode root --user root --password=${password}`);
+    });
+
+    it.skipIf(!goInformer())("makes etcd's Go client list again", inFull, async () => {
+      const { dir, port, ok, fails } = await workspace();
+      await writeFile(join(dir, 'config.json'), '{"/config/currency": "EUR"}');
+      await ok(
+        `clusters create shop --nodes 1 --engine ${engine} --port ${port} --seed config.json`,
+      );
+      const informer = spawn(goInformer() ?? '', [url(port)], {
+        stdio: ['ignore', 'pipe', 'ignore'],
+      });
+      onTestFinished(() => void informer.kill('SIGKILL'));
+      const lines: string[] = [];
+      createInterface(informer.stdout).on('line', (line) => lines.push(line));
+      const sees = (currency?: string) =>
+        until(
+          `the client sees ${currency}`,
+          () => lines.at(-1) === JSON.stringify({ '/config/currency': currency }),
+        );
+      const put = async (currency: string) => {
+        await ok(`keys put /config/currency ${currency}`);
+        await sees(currency);
+      };
+      const reset = (more = '') => ok(`clusters reset shop --raise-revision --yes${more}`);
+
+      await put('CHF');
+      await ok('keys put /config/deleted 1');
+      await ok('keys delete /config/deleted');
+      await ok('clusters snapshot shop history.db');
+      await put('spoiled');
+      await reset();
+      await sees('EUR');
+      await put('USD');
+      await reset(' --seed history.db');
+      await sees('CHF');
+      await fails('keys get /config/currency --rev 2', 'compacted');
+      await ok('clusters stop shop');
+      await reset();
+      await reset(' --empty');
+      await ok('clusters start shop');
+      await sees(undefined);
+      await put('JPY');
+      expect(lines.filter((line) => line === 'compacted')).toHaveLength(3);
+    });
+  });
+}
+
+it('prints the number of keys and the notes of an import for a seed', inFull, async () => {
+  const { dir, ok } = await workspace();
+  await writeFile(join(dir, 'router.yaml'), 'router:\n  rule: a\n  tls: {}\n');
+  await writeFile(join(dir, 'leader.jsonl'), '{"key":"/leader","value":"a","lease":"5a"}\n');
+  await writeFile(join(dir, 'empty.yaml'), '');
+  const notes = async (line: string) => (await ok(line)).stderr;
+  const router = /^The seed has 1 key\. Read as YAML\.\nLeft out: .*tls/;
+  expect(await notes('clusters create shop --nodes 1 --seed router.yaml')).toMatch(router);
+  expect(await notes('run --seed router.yaml -- true')).toMatch(router);
+  await ok('clusters snapshot shop one.db');
+  expect(await notes('run --seed one.db -- true')).toBe('The seed has 1 key.\n');
+  const reset = (file: string) => notes(`clusters reset shop --seed ${file} --yes`);
+  expect(await reset('one.db')).toMatch(/^The seed has 1 key\.\n/);
+  expect(await reset('leader.jsonl')).toContain('1 key had a lease and will not expire');
+  expect(await reset('empty.yaml')).toContain('Warning: the file contains no keys');
+});
+
+it('keeps its waiting data and its seed if the project is moved or linked', inFull, async () => {
+  const { dir, ok } = await workspace();
+  await mkdir(join(dir, 'one'));
+  await rename(join(dir, 'keys.json'), join(dir, 'one', 'keys.json'));
+  await ok('clusters create shop --nodes 1 --seed one/keys.json --no-start --data-dir one/data');
+  await rename(join(dir, 'one'), join(dir, 'two'));
+  await ok('clusters reset shop --yes --data-dir two/data');
+  await symlink(join(dir, 'two'), join(dir, 'link'), 'junction');
+  await ok('clusters start shop --data-dir link/data');
+  expect((await ok('keys get /mode --data-dir link/data')).stdout.trim()).toBe('seeded');
+});

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { localize } from '#api/client.ts';
 import TextArea from '#components/controls/TextArea.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -39,13 +40,17 @@ function onopen(): void {
 async function submit(): Promise<void> {
   // A pasted command line has several flags on one line.
   const flags = typed.flags.split(/\n|\s(?=--)/).map((flag) => flag.trim());
-  const { ignoredFlags } = await app.client.call('clusters.configure', {
+  const { ignoredFlags, fullAlarm } = await app.client.call('clusters.configure', {
     clusterId: cluster.id,
     ...(isChanged('port') && { port }),
     ...(quotaBytes ? { quotaBytes } : {}),
     ...(isChanged('flags') && { flags: flags.filter(Boolean) }),
   });
   if (ignoredFlags) app.toasts.done(w('ignored', { flags: Object.keys(ignoredFlags).join(', ') }));
+  if (fullAlarm?.state === 'disarmed') app.toasts.done(w('alarm_disarmed'));
+  else if (fullAlarm) {
+    app.toasts.failed(w(`alarm_${fullAlarm.state}`, { cause: localize(fullAlarm.cause ?? '') }));
+  }
 }
 </script>
 

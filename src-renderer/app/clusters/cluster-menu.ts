@@ -1,5 +1,6 @@
 import { Call, type Write } from '#api/call.svelte.ts';
 import { asCallError } from '#api/client.ts';
+import type { IconName } from '#components/icons.ts';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -16,6 +17,9 @@ import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
 import { securityMessages } from './security-messages.ts';
 import { setupMessages } from './setup-messages.ts';
+
+/** `false` stands for an item that does not apply to the cluster. */
+type Group = (MenuItem | false)[];
 
 /** Returns the title bar's menu: the cluster's actions, after an item that lists the other clusters in the palette. */
 export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
@@ -44,89 +48,61 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     return [{ id: 'close-snapshot', label, icon: 'close', run }];
   }
   const hasProcesses = can(cluster, 'processes');
-  const dialog = (name: OpenDialog) => () => {
-    app.dialog = name;
+  const isChangeable = hasProcesses && !cluster.readOnly;
+  const opens = (id: string, label: string, icon: IconName, dialog: OpenDialog): MenuItem => {
+    const run = () => {
+      app.dialog = dialog;
+    };
+    return { id, label, icon, run };
   };
-  const remove: MenuItem = {
-    id: 'remove',
-    label: i18n.t('cluster.remove'),
-    icon: 'trash',
-    danger: true,
-    separated: true,
-    run: dialog('remove'),
-  };
-  return [
-    ...(hasProcesses ? [powerItem(app, cluster)] : []),
+  const setup = i18n.messages(setupMessages);
+  const secure = i18n.messages(securityMessages)(cluster.certificates ? 'unsecure' : 'secure');
+  const clientHost = i18n.messages(clientHostMessages)('change');
+  const database = i18n.messages(localClusterMessages)('changeDatabase');
+  const use: Group = [
+    hasProcesses && powerItem(app, cluster),
     {
       id: 'copy-endpoints',
       label: i18n.t('cluster.copyEndpoints'),
       icon: 'copy',
       run: () => void copyEndpoints(app, cluster),
     },
-    ...(can(cluster, 'etcd')
-      ? [{ id: 'connect', label: w('connect'), icon: 'terminal' as const, run: dialog('connect') }]
-      : []),
+    can(cluster, 'etcd') && opens('connect', w('connect'), 'terminal', 'connect'),
     ...app.samples.menuItems(cluster),
-    ...(can(cluster, 'write') ? protectionItems(app, cluster) : []),
-    ...(can(cluster, 'leasePause') && !cluster.readOnly ? [leaseExpiryItem(app, cluster)] : []),
-    ...(hasProcesses && !cluster.readOnly
-      ? [
-          {
-            id: 'secure',
-            label: i18n.messages(securityMessages)(cluster.certificates ? 'unsecure' : 'secure'),
-            icon: 'key' as const,
-            run: dialog('secure'),
-          },
-          {
-            id: 'client-host',
-            label: i18n.messages(clientHostMessages)('change'),
-            icon: 'edit' as const,
-            run: dialog('clientHost'),
-          },
-          {
-            id: 'cluster-settings',
-            label: i18n.messages(setupMessages)('settings'),
-            icon: 'edit' as const,
-            run: dialog('clusterSettings'),
-          },
-        ]
-      : []),
-    ...(cluster.kind === 'remote'
-      ? [
-          {
-            id: 'profile',
-            label: i18n.messages(connectMessages)('edit'),
-            icon: 'edit' as const,
-            run: () => app.editConnection(cluster.id),
-          },
-        ]
-      : []),
-    { id: 'look', label: w('look'), icon: 'edit', run: dialog('look') },
-    ...(hasProcesses && can(cluster, 'database')
-      ? [
-          {
-            id: 'database',
-            label: i18n.messages(localClusterMessages)('changeDatabase'),
-            icon: 'edit' as const,
-            run: dialog('database'),
-          },
-        ]
-      : []),
-    ...(hasProcesses && can(cluster, 'raft')
-      ? [{ id: 'clone', label: w('clone'), icon: 'plus' as const, run: dialog('clone') }]
-      : []),
-    ...(hasProcesses && can(cluster, 'raft') && !cluster.readOnly
-      ? [
-          {
-            id: 'reset',
-            label: i18n.messages(setupMessages)('reset'),
-            icon: 'history' as const,
-            run: dialog('reset'),
-          },
-        ]
-      : []),
-    ...(cluster.kind === 'test' ? [] : [remove]),
+    can(cluster, 'leasePause') && !cluster.readOnly && leaseExpiryItem(app, cluster),
   ];
+  const protection: Group = [
+    ...(can(cluster, 'write') ? protectionItems(app, cluster) : []),
+    isChangeable && opens('secure', secure, 'key', 'secure'),
+  ];
+  const settings: Group = [
+    isChangeable && opens('client-host', clientHost, 'edit', 'clientHost'),
+    isChangeable && opens('cluster-settings', setup('settings'), 'edit', 'clusterSettings'),
+    cluster.kind === 'remote' && {
+      id: 'profile',
+      label: i18n.messages(connectMessages)('edit'),
+      icon: 'edit',
+      run: () => app.editConnection(cluster.id),
+    },
+    opens('look', w('look'), 'edit', 'look'),
+    hasProcesses && can(cluster, 'database') && opens('database', database, 'edit', 'database'),
+    hasProcesses && can(cluster, 'raft') && opens('clone', w('clone'), 'plus', 'clone'),
+  ];
+  const reset = opens('reset', setup('reset'), 'eraser', 'reset');
+  const remove = opens('remove', i18n.t('cluster.remove'), 'trash', 'remove');
+  const irreversible: Group = [
+    isChangeable && can(cluster, 'raft') && { ...reset, danger: true },
+    cluster.kind !== 'test' && { ...remove, danger: true },
+  ];
+  return withSeparators([use, protection, settings, irreversible]);
+}
+
+function withSeparators(groups: readonly Group[]): MenuItem[] {
+  return groups.flatMap((group, g) =>
+    group
+      .filter((item) => item !== false)
+      .map((item, i) => (g > 0 && i === 0 ? { ...item, separated: true } : item)),
+  );
 }
 
 export function toggleLeaseExpiry(app: AppState, cluster: ClusterSummary): void {

@@ -57,7 +57,7 @@ export const HELP = `npm run bench -- [options]
   --incident        answer an operator's questions in the UI, on an etcd of 1 GB behind a slow link, beside writers.
                     --only takes setting, restore, script, twice, writer or time-left
   --production      time a restore, a list, a compaction and other large jobs on three nodes, beside a client
-                    that renews leases. --only takes 50mb or 500mb
+                    that renews leases. --only takes a size or a job, as in 50mb, restore or restore-500mb
   --remote          time commands against etcdctl behind a slow link.
                     --only takes a job, or a link such as 20ms, 100ms-ssh or 300ms-20mbit-ssh;
                     --quick runs the small jobs once at 100 ms

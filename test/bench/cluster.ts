@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { StatusRequest, StatusResponse } from '#proto/etcd/rpc.ts';
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
+import { restoreBundled } from '#supervisor/restore/bundled-restore.ts';
 import { type Address, callOnce } from './client/call.ts';
 import { framed, Path } from './client/messages.ts';
 import {
@@ -163,19 +164,23 @@ export class Cluster {
     ];
   }
 
-  /** Our node reads the snapshot when it starts, whereas etcd needs etcdutl first. */
+  /** Prepares the data folders as Raftdeck's supervisor does, or with etcdutl for each member. */
   async #restore(snapshot: string): Promise<void> {
-    const etcdutl = join(dirname(this.engine.command), 'etcdutl');
-    const restores = this.addresses.map(async (_, i) => {
-      if (this.engine.name !== 'etcd')
-        this.#ownFlags.set(i, ['--experimental-restore-from', snapshot]);
-      else
-        await promisify(execFile)(etcdutl, [
-          'snapshot',
-          'restore',
-          snapshot,
-          ...this.#memberFlags(i),
-        ]);
+    const { name, command, args } = this.engine;
+    const members = this.addresses.map((_, i) => i);
+    if (name === 'raftdeck') {
+      const folders = members.map((i) => join(this.#dir, `n${i}`));
+      // The node's own flags follow its entry file.
+      const entry = args.findIndex((arg) => arg.endsWith('.js'));
+      const program = { command, args: args.slice(0, entry + 1) };
+      return restoreBundled(snapshot, folders, new AbortController().signal, program);
+    }
+    const etcdutl = join(dirname(command), 'etcdutl');
+    const restores = members.map(async (i) => {
+      const restore = ['snapshot', 'restore', snapshot, ...this.#memberFlags(i)];
+      if (name === 'etcd') await promisify(execFile)(etcdutl, restore);
+      // An earlier release converts the snapshot in each node.
+      else this.#ownFlags.set(i, ['--experimental-restore-from', snapshot]);
     });
     await Promise.all(restores);
   }

@@ -28,7 +28,15 @@ import {
   valueKey,
   writeSnapshot,
 } from './data.ts';
-import { type Job, MEGABYTES, ONLINE_JOBS, type OnlineJob, renewalOf, timeOf } from './rows.ts';
+import {
+  JOBS,
+  type Job,
+  MEGABYTES,
+  ONLINE_JOBS,
+  type OnlineJob,
+  renewalOf,
+  timeOf,
+} from './rows.ts';
 
 const ALL = { key: Buffer.from('/'), rangeEnd: Buffer.from('0') };
 const TIMEOUT_MS = 300_000;
@@ -44,8 +52,8 @@ interface ProductionPlan extends Omit<Plan, 'generator'> {
 }
 
 export async function runProduction(plan: ProductionPlan): Promise<void> {
-  const sizes = MEGABYTES.filter((megabytes) => plan.wants(`${megabytes}mb`));
-  if (sizes.length === 0) throw new Error('--only matches no size; see --help');
+  const sizes = MEGABYTES.filter((megabytes) => JOBS.some((job) => isWanted(plan, job, megabytes)));
+  if (sizes.length === 0) throw new Error('--only matches no row; see --help');
   const dir = mkdtempSync(join(tmpdir(), 'raftdeck-bench-'));
   process.once('exit', () => rmSync(dir, { recursive: true, force: true }));
   const snapshot = join(dir, 'snapshot.db');
@@ -59,6 +67,10 @@ export async function runProduction(plan: ProductionPlan): Promise<void> {
       }
     }
   }
+}
+
+function isWanted(plan: ProductionPlan, job: Job, megabytes: number): boolean {
+  return plan.wants(timeOf(job, megabytes).id);
 }
 
 async function runRound(
@@ -86,6 +98,9 @@ async function runRound(
       started = await Cluster.start({ ...engine, args }, 3, { snapshot });
       await Promise.all(started.addresses.map(untilServing));
     });
+    // Each job works on what the earlier ones have left, so only those after the last wanted one are skipped.
+    const jobs = JOBS.slice(0, JOBS.findLastIndex((job) => isWanted(plan, job, megabytes)) + 1);
+    if (!jobs.includes('restart')) return;
     const cluster = started as Cluster;
     const members = [...cluster.addresses];
     await cluster.stop();
@@ -93,7 +108,7 @@ async function runRound(
       cluster.launch();
       return Promise.all(members.map(untilServing));
     });
-    for (const job of ONLINE_JOBS) {
+    for (const job of ONLINE_JOBS.filter((one) => jobs.includes(one))) {
       const work = jobsOn(cluster, await cluster.leader(), sizeOf(megabytes))[job];
       const { slowestRenewalMs, incidents } = await besideBystander(members, () =>
         timed(job, work),

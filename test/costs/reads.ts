@@ -185,6 +185,12 @@ export const READS: Read[] = [
   call('history.operation', async (scene) => ({ filter, ...(await operation(scene)) })),
   call('history.values', edit),
   stream('history.revertCheck', (scene) => ({ filter, includesLeased: true, ...newest(scene) })),
+  call('history.revertKeys', async (scene) => {
+    const input = { clusterId: scene.clusterId, filter, includesLeased: true, ...newest(scene) };
+    const { items } = await readStream(scene, 'history.revertCheck', input);
+    const { checkedAt = 0, digest = '' } = items.at(-1) ?? {};
+    return { ...newest(scene), checkedAt, digest, offset: 0, limit: 1 };
+  }),
   call('keys.bounds', {}),
   stream('keys.bulkCheck', {
     scope,

@@ -7,6 +7,7 @@ export const THRESHOLDS: Record<string, string> = {
   'bulk: lost write in a long history': 'src-main/services/keys/bulk/bulk-lost.server.test.ts',
   'diff: large values': 'src-main/services/diff/diff.server.test.ts',
   'diff: many differences': 'src-main/services/diff/differences.test.ts',
+  'history: distant revisions': 'src-main/services/history/revert.test.ts',
   'history: few deleted among many keys': 'src-main/services/history/net/net-page.test.ts',
   'history: long list of keys': 'src-main/services/history/net/net-page.test.ts',
   'history: many deleted keys': 'src-main/services/history/net/net-page.test.ts',

@@ -12,6 +12,8 @@ const MAX_TIMES = 1_000;
 const MAX_PAGE_ENTRIES = 1_000;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
+const MAX_SELECTED_REVISIONS = 100_000;
+const MAX_ENTRY_CHANGES = 100_000;
 
 const filter = z
   .object({
@@ -33,13 +35,32 @@ const search = z
 
 /** Revision 1 is the empty store, so the first change has revision 2. */
 const changeRevision = revision.refine((r) => r > 1, 'expected a revision above 1');
+const selectedRevision = z
+  .object({
+    revision: changeRevision,
+    /** The keys that its entry names. */
+    keys: z.array(nonEmptyKey).max(MAX_CHANGES_NAMED),
+    /** The entry is exact and names all keys that pass the filter, so the revision need not be read again. */
+    hasAllKeys: z.boolean().optional(),
+  })
+  .strict();
+export type SelectedRevision = z.output<typeof selectedRevision>;
+/** Several revisions, of which `revision` is the newest. */
+const selection = z.array(selectedRevision).min(1).max(MAX_SELECTED_REVISIONS).optional();
+const preview = { checkedAt: changeRevision, digest: z.string().max(64) };
+
 const reverted = {
   filter,
   revision: changeRevision,
+  selection,
   includesLeased: z.boolean(),
+  /** With `includesLeased`, a deleted key returns with its lease if that still exists. Otherwise it never expires. */
+  attachesLeases: z.boolean().optional(),
+  /** Leaves out the keys that the user may not write, instead of refusing the revert. */
+  skipsUnwritable: z.boolean().optional(),
   /** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
   skipsTerminating: z.boolean().optional(),
-  /** The keys that pass the filter, if an exact entry names them all. They save a replay, or a list of the filter's range. */
+  /** Without a `selection`: the keys that pass the filter, if an exact entry names them all. They save a replay, or a list of the filter's range. */
   keys: z.array(nonEmptyKey).min(1).max(MAX_CHANGES_NAMED).optional(),
   /** Has no effect, because an old revision is read from two lists of keys. */
   ifExpensive,
@@ -101,22 +122,33 @@ export const HISTORY_CALLS = {
       revision: changeRevision,
       /** Returns the combined effect of all revisions after this one instead. */
       after: revision.refine((r) => r > 0, 'expected a revision above 0').optional(),
+      /** The number of changes that the entry names at most. The default is MAX_CHANGES_NAMED. */
+      maxChanges: z.number().int().min(1).max(MAX_ENTRY_CHANGES).optional(),
     }),
     output: gives<HistoryEntry>(),
     effect: 'read',
     cost: 'result',
     needs: 'history',
   },
-  /** Counts the keys that a revision changed outside the filter. Throws Compacted. */
+  /** Counts the keys that a revision or a selection changed outside the filter. Throws Compacted. */
   'history.otherKeys': {
-    input: inCluster({ filter, revision: changeRevision }),
-    output: gives<{
-      count: number;
-      /** False if there may be more, because the user cannot read all keys or there are too many to list. */
-      isComplete: boolean;
-    }>(),
+    input: inCluster({ filter, revision: changeRevision, selection }),
+    output: gives<OtherKeys>(),
     effect: 'read',
     cost: 'store',
+    needs: 'history',
+  },
+  /** Lists the keys of the last `history.revertCheck` in order. Throws FailedPrecondition for any other preview. */
+  'history.revertKeys': {
+    input: inCluster({
+      revision: changeRevision,
+      ...preview,
+      offset: z.number().int().min(0),
+      limit: z.number().int().min(1).max(MAX_SUMMARIES),
+    }),
+    output: gives<RevertedKey[]>(),
+    effect: 'read',
+    cost: 'constant',
     needs: 'history',
   },
   /** Describes each change, or returns null for one whose values were compacted. All values are read concurrently. */
@@ -178,7 +210,10 @@ export const HISTORY_CALLS = {
 } as const satisfies Calls;
 
 export const HISTORY_STREAMS = {
-  /** Previews the revert of a revision's changes that pass the filter, with the totals so far. Throws Compacted. */
+  /**
+   * Previews the revert of a revision's changes that pass the filter, with the totals so far. A selection is reverted as
+   * if each of its revisions were, newest first. Throws Compacted.
+   */
   'history.revertCheck': {
     input: inCluster({ ...reverted, acceptsDenial }),
     output: gives<RevertCheck>(),
@@ -188,7 +223,7 @@ export const HISTORY_STREAMS = {
   },
   /** Runs a previewed revert as a bulk operation, which skips keys that have changed since the preview. */
   'history.revert': {
-    input: inCluster({ ...reverted, checkedAt: changeRevision, digest: z.string().max(64), stays }),
+    input: inCluster({ ...reverted, ...preview, stays }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
     needs: 'write',
@@ -229,6 +264,8 @@ export interface HistoryEntry {
   summary: ValueSummary | null;
   /** With `omitsSummaries`, the size of the value that the first change wrote. It estimates the cost of the summary. */
   valueBytes?: number;
+  /** With `omitsSummaries`, how often the key of the first change had been written since its creation. */
+  version?: number;
   /** When the revision was first seen. */
   atMs: number | null;
   /** When the cluster was last seen without the revision. It is absent if `atMs` is null. */
@@ -270,6 +307,27 @@ export interface OperationHistory {
 /** A value is null if the key did not exist, or if an operation changed only its lease. */
 export type ChangedValues = Record<'before' | 'after', Uint8Array | null>;
 
+export interface OtherKeys {
+  count: number;
+  /** False if there may be more, because the user cannot read all keys or there are too many to list. */
+  isComplete: boolean;
+  /** Keys with the names of the deleted ones that unselected revisions created in another folder, as a move does. */
+  copies?: { folder: Uint8Array; count: number };
+}
+
+/** What a revert does to a key. Only `restore` and `delete` write it. The others are named like the counts of RevertCheck. */
+export type RevertVerdict =
+  'restore' | 'delete' | 'same' | 'skipped' | 'leased' | 'terminating' | 'unwritable';
+
+export interface RevertedKey {
+  key: Uint8Array;
+  verdict: RevertVerdict;
+  /** A restored key gets the value that it had before this revision. */
+  revision: number;
+  /** For a restored key, the change from its present value to that one. */
+  summary: ValueSummary | null;
+}
+
 export interface RevertCheck extends UndoCheck {
   /** The number of keys checked so far, out of `total`. */
   looked: number;
@@ -277,6 +335,10 @@ export interface RevertCheck extends UndoCheck {
   isDone: boolean;
   /** Keys that already have their previous value. */
   same: number;
+  /** Written keys that keep an older selected change, because a change that is not reverted followed it. */
+  partial?: number;
+  /** Keys that the user may not write. They count as restored or deleted too, unless `skipsUnwritable` is set. */
+  unwritable?: number;
   /** Keys that `skipsTerminating` leaves out. */
   terminating?: number;
   /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */

@@ -76,6 +76,8 @@ export interface KeyOperation {
   applied?: { prefix: Uint8Array; source: { name: string; prefix: Uint8Array; revision: number } };
   /** For applied differences that revert one revision: that revision. */
   reverts?: number;
+  /** The number of reverted revisions, if there are several. `reverts` is then the newest. */
+  revertCount?: number;
   /** For an undo: the operation that it reverts. */
   undoes: string | null;
   startedAtMs: number;

@@ -1,35 +1,37 @@
-/** Finds exactly the keys that a revision changed, whatever a page of the history has listed for it. */
+/** Finds exactly the keys that revisions changed, whatever a page of the history has listed for them. */
 import { compareBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import type { CallOutput, CallParsed } from '#contract/calls.ts';
+import { crosses } from '#base/threshold.ts';
+import type { CallParsed } from '#contract/calls.ts';
 import type {
   HistoryEntry,
   HistoryFilter,
   KeyChange,
   RevisionSpan,
+  SelectedRevision,
 } from '#contract/history/history.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { revisionNow } from '../keys/keys.ts';
 import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
 import { planCheapReplay } from '../keys/revisions/replay-guard.ts';
 import { addChange, emptyEntry, isCompacted, previousUnknown } from './entry.ts';
-import { type HistorySource, passes, replayChanges } from './events.ts';
+import { type HistorySource, replayChanges } from './events.ts';
 import { type KeyRanges, listedRanges, rangeOfFilter } from './listed-ranges.ts';
+import { listRevisions } from './net/listed-revisions.ts';
 
-/** The keys outside a filter are listed only up to this number, because the user has not asked for them. */
-const MAX_OTHER_KEYS = 25_000;
-const ALL_READABLE: HistoryFilter = {
-  prefix: new Uint8Array(),
-  isKey: false,
-  onlyDeletions: false,
-  acceptsReadable: true,
-};
+/** Revisions that are further apart are read separately, which is cheaper than reading the writes between them. */
+export const MAX_GROUP_GAP = 1_000;
 
-interface ChangeQuery extends RevisionSpan {
+export interface ChangeQuery extends RevisionSpan {
   filter: HistoryFilter;
   ranges: KeyRanges;
-  /** The span is one revision, whose replay is cheap. That needs no list of the range. */
+  /** The replay of the span is cheap. That needs no list of the range. */
   isReplayed: boolean;
+}
+
+/** Selected revisions that are read together, oldest first. */
+export interface RevisionGroup extends RevisionSpan {
+  members: SelectedRevision[];
 }
 
 /** Returns the changes in the order of their keys. Throws Compacted. */
@@ -40,90 +42,131 @@ export async function findChangedKeys(
   signal: AbortSignal,
 ): Promise<KeyChange[]> {
   const query = await planQuery(source, filter, { after: revision - 1, upTo: revision }, signal);
-  const changes = await readChanges(source, query, signal);
+  const changes = await readSpan(source, query, signal);
   // Some etcd versions omit the deletions of the compact revision without an error.
   if (changes.length === 0) throw previousUnknown(revision);
   return changes;
 }
 
+/** Like `findChangedKeys`, for many revisions and in no order. A revision without listed keys may have none in the filter. */
+export async function findSelectedKeys(
+  source: HistorySource,
+  filter: HistoryFilter,
+  selection: readonly SelectedRevision[],
+  signal: AbortSignal,
+): Promise<KeyChange[]> {
+  const found: KeyChange[][] = [];
+  for (const group of groupRevisions(selection)) {
+    const query = await planQuery(source, filter, group, signal);
+    found.push(await readGroup(source, query, group, signal));
+  }
+  return found.flat();
+}
+
 export async function readEntry(
   source: HistorySource,
-  { filter, revision, after }: CallParsed<'history.entry'>,
+  { filter, revision, after, maxChanges }: CallParsed<'history.entry'>,
   signal: AbortSignal,
 ): Promise<HistoryEntry> {
-  const changes =
-    after === undefined
-      ? await findChangedKeys(source, filter, revision, signal)
-      : await readChanges(
-          source,
-          await planQuery(source, filter, { after, upTo: revision }, signal),
-          signal,
-        );
+  const readNet = async (span: RevisionSpan) => {
+    const ranges = await listedRanges(source, filter);
+    return readSpan(source, { ...span, filter, ranges, isReplayed: false }, signal);
+  };
+  const changes = await (after === undefined
+    ? findChangedKeys(source, filter, revision, signal)
+    : readNet({ after, upTo: revision }));
   const entry = emptyEntry();
-  for (const change of changes) addChange(entry, change);
+  for (const change of changes) addChange(entry, change, maxChanges);
   return { ...entry, revision };
 }
 
-export async function countOtherKeys(
-  source: HistorySource,
-  { filter, revision }: CallParsed<'history.otherKeys'>,
-  signal: AbortSignal,
-): Promise<CallOutput<'history.otherKeys'>> {
-  const query = await planQuery(
-    source,
-    ALL_READABLE,
-    { after: revision - 1, upTo: revision },
-    signal,
-  );
-  const all = rangeOfFilter(ALL_READABLE);
-  const listing = new KeyListing(source.etcd, query.ranges, signal);
-  const isCheap =
-    query.isReplayed ||
-    source.lists.covers(listing, revision) ||
-    (await listing.count(all, revision)) <= MAX_OTHER_KEYS;
-  if (!isCheap) return { count: 0, isComplete: false };
-  const changes = await readChanges(source, query, signal);
-  const [{ key, end }] = query.ranges;
-  return {
-    count: changes.filter((change) => !passes(change, filter)).length,
-    isComplete: changes.length > 0 && key.equals(all.key) && end.equals(all.end),
-  };
+/** Returns the groups newest first, because a list of keys is cheap to derive from that of a later revision. */
+export function groupRevisions(selection: readonly SelectedRevision[]): RevisionGroup[] {
+  const groups: RevisionGroup[] = [];
+  for (const one of selection.toSorted((a, b) => a.revision - b.revision)) {
+    const last = groups.at(-1);
+    const isFar = (group: RevisionGroup) => one.revision - group.upTo > MAX_GROUP_GAP;
+    if (last === undefined || crosses('history: distant revisions', isFar(last))) {
+      groups.push({ after: one.revision - 1, upTo: one.revision, members: [one] });
+    } else {
+      last.members.push(one);
+      last.upTo = one.revision;
+    }
+  }
+  return groups.reverse();
 }
 
-async function planQuery(
+export async function planQuery(
   source: HistorySource,
   filter: HistoryFilter,
-  span: RevisionSpan,
+  { after, upTo }: RevisionSpan,
   signal: AbortSignal,
 ): Promise<ChangeQuery> {
   const { etcd, growth } = source;
   const ranges = await listedRanges(source, filter);
-  const query = { ...span, filter, ranges, isReplayed: false };
-  if (span.upTo - span.after !== 1) return query;
   const newest = await revisionNow(etcd, ranges[0].key, { signal });
-  if (newest < span.upTo) throw previousUnknown(span.upTo);
+  if (newest < upTo) throw previousUnknown(upTo);
   const findCheapStart = () => growth.findCheapStart(etcd, signal);
-  const wanted = { ...span, ranges, newest, onlyDeletions: filter.onlyDeletions, findCheapStart };
-  const { after } = await planCheapReplay(etcd, wanted, { signal });
-  return { ...query, isReplayed: after === span.after };
+  const { onlyDeletions } = filter;
+  const wanted = { after, upTo, ranges, newest, onlyDeletions, findCheapStart };
+  const cheap = await planCheapReplay(etcd, wanted, { signal });
+  const isReplayed = cheap.after === after && cheap.meter === undefined;
+  return { after, upTo, filter, ranges, isReplayed };
 }
 
-async function readChanges(
+/** Returns every change of a replayed span, and otherwise its net changes, in the order of their keys. */
+export async function readSpan(
   source: HistorySource,
   query: ChangeQuery,
   signal: AbortSignal,
 ): Promise<KeyChange[]> {
+  const list = () => compareLists(source, query, signal);
+  const changes = await replayOrList(source, query, list, signal);
+  return changes.sort((a, b) => compareBytes(a.key, b.key));
+}
+
+/** Returns the changes of a group's revisions. Throws Compacted. */
+export async function readGroup(
+  source: HistorySource,
+  query: ChangeQuery,
+  { members }: RevisionGroup,
+  signal: AbortSignal,
+): Promise<KeyChange[]> {
+  const listing = new KeyListing(source.etcd, query.ranges, signal);
+  const list = () =>
+    members.length === 1
+      ? compareLists(source, query, signal)
+      : listRevisions(source.lists, listing, query, members);
+  const revisions = new Set(members.map(({ revision }) => revision));
+  const changes = await replayOrList(source, query, list, signal);
+  // Some etcd versions omit the deletions of the compact revision without an error, but they reject this read.
+  const { key } = query.ranges[0];
+  await source.etcd
+    .range({ key, revision: query.after, countOnly: true }, { signal })
+    .catch((error: unknown) => rethrow(error, query));
+  return changes.filter(({ revision }) => revisions.has(revision));
+}
+
+async function replayOrList(
+  source: HistorySource,
+  query: ChangeQuery,
+  list: () => Promise<KeyChange[]>,
+  signal: AbortSignal,
+): Promise<KeyChange[]> {
   try {
-    const replayed = query.isReplayed ? await replayRevision(source, query, signal) : null;
-    const changes = replayed ?? (await compareLists(source, query, signal));
-    return changes.sort((a, b) => compareBytes(a.key, b.key));
+    const replayed = query.isReplayed ? await replaySpan(source, query, signal) : null;
+    return replayed ?? (await list());
   } catch (error) {
-    throw isCompacted(error) ? previousUnknown(query.after + 1) : error;
+    return rethrow(error, query);
   }
 }
 
+function rethrow(error: unknown, { after }: RevisionSpan): never {
+  throw isCompacted(error) ? previousUnknown(after + 1) : error;
+}
+
 /** Returns null if a proxy does not prove that the replay is complete. */
-async function replayRevision(
+async function replaySpan(
   source: HistorySource,
   { filter, ranges, after, upTo }: ChangeQuery,
   signal: AbortSignal,
@@ -132,7 +175,10 @@ async function replayRevision(
   const changes = new Map<string, KeyChange>();
   // The copy keeps a key from retaining its response, with all the values.
   const add = (change: KeyChange) =>
-    changes.set(nameOf(change.key), { ...change, key: Buffer.from(change.key) });
+    changes.set(`${change.revision} ${nameOf(change.key)}`, {
+      ...change,
+      key: Buffer.from(change.key),
+    });
   try {
     await replayChanges(
       source,

@@ -22,7 +22,11 @@ export function emptyEntry(): HistoryEntry {
   return { revision: 0, counts, changes: [], summary: null, atMs: null };
 }
 
-export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChange): void {
+export function addChange(
+  entry: HistoryEntry,
+  { key, kind, revision }: KeyChange,
+  maxNamed = MAX_CHANGES_NAMED,
+): void {
   entry.revision = revision;
   entry.counts[kind] += 1;
   const others = entry.prefix ?? entry.changes[0]?.key;
@@ -30,7 +34,7 @@ export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChang
     entry.prefix = sharedPrefix(others, key);
     entry.folder = sharedFolder(others, key);
   }
-  if (entry.changes.length < MAX_CHANGES_NAMED) {
+  if (entry.changes.length < maxNamed) {
     entry.changes.push({ key: new Uint8Array(key), kind, revision });
   }
 }
@@ -39,12 +43,12 @@ export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChang
 export function markMatch(
   entry: HistoryEntry,
   { key, kind, revision }: KeyChange,
-  valueBytes: number,
+  written: Required<Pick<HistoryEntry, 'valueBytes' | 'version'>>,
 ): void {
   const index = entry.changes.findIndex((other) => Buffer.compare(other.key, key) === 0);
   entry.changes.splice(index < 0 ? MAX_CHANGES_NAMED - 1 : index, 1);
   entry.changes.unshift({ key: new Uint8Array(key), kind, revision });
-  entry.valueBytes = valueBytes;
+  Object.assign(entry, written);
 }
 
 /** Throws Compacted if the previous value is unknown. */

@@ -5,10 +5,11 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
 import type { ClusterAccess } from '../users/access.ts';
-import { countOtherKeys, readEntry } from './changed-keys.ts';
+import { readEntry } from './changed-keys.ts';
 import { readValues } from './entry.ts';
 import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
+import { countOtherKeys } from './other-keys.ts';
 import { type PageSource, readPage } from './page.ts';
 import { PreviewedKeys } from './previewed-keys.ts';
 import { checkRevert, revertChanges } from './revert.ts';
@@ -37,6 +38,7 @@ export function historyHandlers(
         withTimes(readNetPage(cluster(input), input, signal), knownTimes(input)),
       'history.entry': (input, { signal }) => readEntry(cluster(input), input, signal),
       'history.otherKeys': (input, { signal }) => countOtherKeys(cluster(input), input, signal),
+      'history.revertKeys': (input, { signal }) => previewed.list(cluster(input), input, signal),
       'history.summaries': (input, { signal }) =>
         readSummaries(cluster(input), input.changes, input.changes.length, signal),
       'history.operation': (input, { signal }) =>
@@ -68,11 +70,13 @@ export function historyHandlers(
         mode: 'latest',
         open: (input, sink) => {
           const target = cluster(input);
-          const { revision, checkedAt, stays } = input;
+          const { revision, selection = [{ revision }], checkedAt, stays } = input;
           const { prefix } = input.filter;
-          const source = { name: target.name, prefix, revision: revision - 1 };
-          const work = { prefix, revision: checkedAt, source, reverts: revision };
-          const changes = revertChanges(target, input, previewed);
+          const oldest = selection.reduce((min, one) => Math.min(min, one.revision), revision);
+          const source = { name: target.name, prefix, revision: oldest - 1 };
+          const revertCount = selection.length > 1 ? selection.length : undefined;
+          const work = { prefix, revision: checkedAt, source, reverts: revision, revertCount };
+          const changes = revertChanges(target, input, previewed, target.access);
           return target.bulk.runChanges({ work, stays }, changes, sink);
         },
       },

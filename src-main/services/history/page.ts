@@ -38,7 +38,7 @@ export async function readPage(
   if (input.omitsSummaries) return page;
   const changes = page.entries.flatMap((entry) => entry.changes.slice(0, 1));
   const summaries = await readSummaries(source, changes, CONCURRENT_SUMMARIES, signal);
-  const entries = page.entries.map(({ valueBytes: _, ...entry }, i) => ({
+  const entries = page.entries.map(({ valueBytes: _, version: __, ...entry }, i) => ({
     ...entry,
     summary: summaries[i] ?? null,
   }));

@@ -1,6 +1,7 @@
-/** Plans the writes that revert one revision. The plan reads fixed revisions, so the run repeats the preview. */
+/** Plans the writes that revert a selection of revisions. The plan reads fixed revisions, so the run repeats the preview. */
 
 import { createHash } from 'node:crypto';
+import { compareBytes } from '#base/bytes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { RevertCheck } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
@@ -8,30 +9,26 @@ import type { StreamParsed } from '#contract/streams.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { locate } from '../diff/scan.ts';
-import { copyChange } from '../keys/bulk/copy-plan.ts';
 import { LeaseCheck } from '../keys/bulk/lease-check.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { failure } from '../shared/errors.ts';
+import { inParallel } from '../shared/parallel.ts';
 import { encodeRecord } from '../shared/record-format.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { RoleCheck } from '../users/role-check.ts';
-import { findChangedKeys } from './changed-keys.ts';
+import { findChangedKeys, findSelectedKeys } from './changed-keys.ts';
 import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
 import type { HistorySource } from './events.ts';
+import { KeyRevert, mayRestoreLease, type Versions } from './key-revert.ts';
 import { listedRanges } from './listed-ranges.ts';
-import type { ChangedKey, PreviewedKeys } from './previewed-keys.ts';
+import type { ChangedKey, PlannedKey, PreviewedKeys, RevertPlan } from './previewed-keys.ts';
 
 /** Limits the values in memory. */
 const LOOKUP_KEYS = 128;
+const CONCURRENT_REVISIONS = 64;
 
 type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
-
-/** A key before and after the reverted revision, and at the time of the preview. */
-interface Versions extends Record<'before' | 'after' | 'present', KeyValue | null> {
-  /** The revision replaced the key's lease, and the previous one can be restored. */
-  restoresLease: boolean;
-}
 
 export async function* checkRevert(
   source: HistorySource,
@@ -50,6 +47,8 @@ export async function* checkRevert(
     skipped: 0,
     same: 0,
     leased: 0,
+    partial: 0,
+    unwritable: 0,
     terminating: 0,
     maybeTerminating: 0,
     uncertain: 0,
@@ -57,40 +56,33 @@ export async function* checkRevert(
   const sample: RevertCheck['sample'] = [];
   const hash = createHash('sha256');
   const revert = { ...input, checkedAt };
-  const keys = await changedKeys(source, revert, signal);
-  let checked = 0;
-  const totals = () => ({
-    ...counts,
-    sample: [...sample],
-    checkedAt,
-    looked: checked,
-    total: keys.length,
-  });
-  for await (const versions of readVersions(source, revert, keys, signal)) {
-    if (checked % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
-    checked += 1;
-    const change = inverseOf(source, versions, revert);
-    if (typeof change === 'string') {
-      counts[change] += 1;
-      continue;
-    }
-    if (isLeased(versions)) counts.leased += 1;
-    if (isLeased(versions) && !input.includesLeased) continue;
-    role.noteWrite(change.key);
-    if (
-      input.skipsTerminating &&
-      versions.before &&
-      source.values.decrypt(versions.before) === null
-    )
+  const plan = await startPlan(source, revert, signal);
+  const keys: PlannedKey[] = [];
+  const total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
+  const totals = () => ({ ...counts, sample: [...sample], checkedAt, looked: keys.length, total });
+  for await (const reverted of revertKeys(source, revert, plan, signal)) {
+    if (keys.length % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
+    const { key, value, revision, verdict } = reverted;
+    const change = reverted.toChange(checkedAt);
+    const isUnwritable = change !== null && !role.keys.canWrite(key);
+    keys.push({ key, revision, verdict: isUnwritable ? 'unwritable' : verdict });
+    if (reverted.isLeased) counts.leased += 1;
+    if (isUnwritable) counts.unwritable += 1;
+    if (verdict === 'skipped' || verdict === 'same' || verdict === 'terminating')
+      counts[verdict] += 1;
+    if (change === null || (isUnwritable && input.skipsUnwritable)) continue;
+    role.noteWrite(key);
+    if (reverted.isPartial) counts.partial += 1;
+    if (input.skipsTerminating && value && source.values.decrypt({ key, value }) === null)
       counts.maybeTerminating += 1;
     const isDeleted = change.put === null;
     counts[isDeleted ? 'deletes' : 'restores'] += 1;
-    if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
+    if (sample.length < MAX_BULK_SAMPLE) sample.push({ key, isDeleted });
     hash.update(encodeRecord(change));
   }
   const verdict = role.verdict(input.acceptsDenial);
   const digest = hash.digest('hex');
-  previewed.keep({ ...revert, digest }, keys);
+  previewed.keep({ ...revert, digest }, { ...plan, keys });
   yield { ...totals(), isDone: true, digest, ...verdict };
 }
 
@@ -99,12 +91,14 @@ export async function* revertChanges(
   source: HistorySource,
   input: StreamParsed<'history.revert'>,
   previewed: PreviewedKeys,
+  access?: ClusterAccess,
 ): AsyncGenerator<BulkChange> {
   const hash = createHash('sha256');
-  const keys = previewed.take(input) ?? (await changedKeys(source, input));
-  for await (const versions of readVersions(source, input, keys)) {
-    const change = inverseOf(source, versions, input);
-    if (typeof change === 'string' || (isLeased(versions) && !input.includesLeased)) continue;
+  const role = await RoleCheck.begin(input.skipsUnwritable ? access : undefined);
+  const plan = previewed.take(input) ?? (await startPlan(source, input));
+  for await (const reverted of revertKeys(source, input, plan)) {
+    const change = reverted.toChange(input.checkedAt);
+    if (change === null || !role.keys.canWrite(change.key)) continue;
     hash.update(encodeRecord(change));
     yield change;
   }
@@ -113,80 +107,106 @@ export async function* revertChanges(
   }
 }
 
-/** Values are compared instead of revisions, so that the changes to a key can be reverted one after the other. */
-function inverseOf(
-  { values }: HistorySource,
-  { before, after, present, restoresLease }: Versions,
-  { checkedAt, skipsTerminating }: Revert,
-): BulkChange | 'same' | 'skipped' | 'terminating' {
-  const hasPreviousValue = isSameValue(present, before);
-  if (!hasPreviousValue && !isSameValue(present, after)) return 'skipped';
-  if (hasPreviousValue && !restoresLease) return 'same';
-  if (before !== null) {
-    if (skipsTerminating && deletionMarkOf(values.decrypt(before)) === 'marked')
-      return 'terminating';
-    if (restoresLease) return copyChange(before, present, checkedAt, { keepsLeases: false });
-    const { key, value } = before;
-    return copyChange({ key, value }, present, checkedAt, { keepsLeases: true });
-  }
-  // A key that was deleted and created again is not the one that this revision created.
-  if (present === null || present.createRevision !== after?.createRevision) return 'skipped';
-  const { key, value, lease, modRevision } = present;
-  return { key, expectModRevision: modRevision, put: null, old: { value, lease } };
-}
-
-function isSameValue(a: KeyValue | null, b: KeyValue | null): boolean {
-  return a === null || b === null ? a === b : a.value.equals(b.value);
-}
-
-function isLeased({ before, present }: Versions): boolean {
-  return Boolean(before?.lease || present?.lease);
-}
-
-async function* readVersions(
+async function startPlan(
   source: HistorySource,
-  { revision, checkedAt }: Revert,
-  keys: readonly ChangedKey[],
+  revert: Revert,
+  signal = new AbortController().signal,
+): Promise<RevertPlan> {
+  const found = await findChanges(source, revert, signal);
+  // A nested transaction can change a key twice.
+  const distinct = new Map(found.map((one) => [`${one.revision} ${nameOf(one.key)}`, one]));
+  const changes = [...distinct.values()].sort(
+    (a, b) => compareBytes(a.key, b.key) || b.revision - a.revision,
+  );
+  return { changes, leases: new LeaseCheck(source.etcd) };
+}
+
+async function findChanges(
+  source: HistorySource,
+  { filter, revision, keys, selection }: Revert,
+  signal: AbortSignal,
+): Promise<ChangedKey[]> {
+  if (selection === undefined) {
+    return (
+      keys?.map((key) => ({ key, revision })) ?? findChangedKeys(source, filter, revision, signal)
+    );
+  }
+  const known = selection.flatMap(({ revision, keys, hasAllKeys }) =>
+    hasAllKeys ? keys.map((key) => ({ key, revision })) : [],
+  );
+  const unknown = selection.filter(({ hasAllKeys }) => !hasAllKeys);
+  return [...known, ...(await findSelectedKeys(source, filter, unknown, signal))];
+}
+
+/** Yields each key once all its changes have been reverted. */
+async function* revertKeys(
+  source: HistorySource,
+  revert: Revert,
+  { changes, leases }: RevertPlan,
   signal?: AbortSignal,
-): AsyncGenerator<Versions> {
+): AsyncGenerator<KeyRevert> {
+  const isTerminating = (version: KeyValue) =>
+    revert.skipsTerminating === true && deletionMarkOf(source.values.decrypt(version)) === 'marked';
+  const rules = { ...revert, isTerminating };
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
-  const leases = new LeaseCheck(source.etcd);
-  for (let first = 0; first < keys.length; first += LOOKUP_KEYS) {
-    const changes = keys.slice(first, first + LOOKUP_KEYS);
-    const some = changes.map(({ key }) => key);
-    const areDeleted = changes.every(({ kind }) => kind === 'deleted');
-    const read = (at: number) =>
-      lookup.find(some, at, signal ? { signal } : {}).catch((error: unknown) => {
-        throw isCompacted(error) ? previousUnknown(revision) : error;
-      });
-    const [befores, afters, presents] = await Promise.all([
-      read(revision - 1),
-      areDeleted ? [] : read(revision),
-      read(checkedAt),
+  let current: KeyRevert | undefined;
+  for (let first = 0; first < changes.length; first += LOOKUP_KEYS) {
+    const some = changes.slice(first, first + LOOKUP_KEYS);
+    const [versions, presents] = await Promise.all([
+      readVersions(lookup, some, signal),
+      readAt(lookup, some, revert.checkedAt, revert.revision, signal),
     ]);
-    for (const [i, before] of befores.entries()) {
-      const after = afters[i] ?? null;
+    const restorable = versions.filter((one) => mayRestoreLease(one, revert));
+    const expired = await leases.findExpired(restorable.map(({ before }) => before?.lease ?? 0n));
+    for (const [i, { key }] of some.entries()) {
+      if (!current?.key.equals(key)) {
+        if (current !== undefined) yield current;
+        current = new KeyRevert(Buffer.from(key), presents[i] ?? null, rules);
+      }
+      const one = versions[i] as Omit<Versions, 'hasLiveLease'>;
+      const hasLiveLease = mayRestoreLease(one, revert) && !expired.has(one.before?.lease ?? 0n);
+      current?.add({ ...one, hasLiveLease });
+    }
+  }
+  if (current !== undefined) yield current;
+}
+
+/** Returns the versions of each change. The keys of one revision share their requests. */
+async function readVersions(
+  lookup: KeyLookup,
+  changes: readonly ChangedKey[],
+  signal?: AbortSignal,
+): Promise<Omit<Versions, 'hasLiveLease'>[]> {
+  const found = new Map<ChangedKey, Omit<Versions, 'hasLiveLease'>>();
+  const revisions = [...new Set(changes.map(({ revision }) => revision))];
+  await inParallel(revisions, CONCURRENT_REVISIONS, async (revision) => {
+    const some = changes.filter((change) => change.revision === revision);
+    const areDeleted = some.every(({ kind }) => kind === 'deleted');
+    const [befores, afters] = await Promise.all([
+      readAt(lookup, some, revision - 1, revision, signal),
+      areDeleted ? [] : readAt(lookup, some, revision, revision, signal),
+    ]);
+    for (const [i, change] of some.entries()) {
+      const [before, after] = [befores[i] ?? null, afters[i] ?? null];
       requirePrevious(before, after, revision);
       // The caller's keys may come from the history of a cluster that has been replaced since.
       if (after !== null && after.modRevision !== revision) throw previousUnknown(revision);
-      const present = presents[i] ?? null;
-      const isReplaced =
-        before !== null &&
-        after !== null &&
-        before.lease !== after.lease &&
-        present?.lease === after.lease;
-      const restoresLease = isReplaced && !(await leases.isExpired(before.lease));
-      yield { before, after, present, restoresLease };
+      found.set(change, { before, after, revision });
     }
-  }
+  });
+  return changes.flatMap((change) => found.get(change) ?? []);
 }
 
-async function changedKeys(
-  source: HistorySource,
-  { filter, revision, keys: known }: Revert,
-  signal = new AbortController().signal,
-): Promise<ChangedKey[]> {
-  if (known === undefined) return findChangedKeys(source, filter, revision, signal);
-  // A nested transaction can change a key twice.
-  return [...new Map(known.map((key) => [nameOf(key), { key }])).values()];
+/** The error of a compaction names the `reverted` revision. */
+function readAt(
+  lookup: KeyLookup,
+  changes: readonly ChangedKey[],
+  at: number,
+  reverted: number,
+  signal?: AbortSignal,
+): Promise<(KeyValue | null)[]> {
+  const keys = changes.map(({ key }) => key);
+  return lookup.find(keys, at, signal ? { signal } : {}).catch((error: unknown) => {
+    throw isCompacted(error) ? previousUnknown(reverted) : error;
+  });
 }

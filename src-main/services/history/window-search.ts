@@ -70,7 +70,7 @@ export class WindowSearch {
     addChange(current.entry, change);
     const passes = this.#filter.testKey(change.key);
     if (passes && !current.isMatch) {
-      markRevision(current, change, value.length);
+      markRevision(current, { ...change, version }, value.length);
       this.#matches += 1;
     }
     if (passes !== null) return;
@@ -147,8 +147,12 @@ function emptyRevision(): Revision {
   return { entry: emptyEntry(), isMatch: false, isPartial: false, candidates: [], bytes: 0 };
 }
 
-function markRevision(matched: Revision, change: KeyChange, valueBytes: number): void {
-  markMatch(matched.entry, change, valueBytes);
+function markRevision(
+  matched: Revision,
+  change: KeyChange & { version: number },
+  valueBytes: number,
+): void {
+  markMatch(matched.entry, change, { valueBytes, version: change.version });
   matched.isMatch = true;
 }
 

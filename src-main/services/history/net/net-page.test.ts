@@ -1,18 +1,15 @@
 /** Compares the net changes with the log of random histories, which the node's state machine serves from memory. */
 import { describe, expect, it } from 'vitest';
 
-import { FakeClock } from '#base/testing/fake-clock.ts';
 import { expectToCross } from '#base/testing/thresholds.ts';
-import { ChangeFilter, type ChangeSearch } from '#common/changes/change-filter.ts';
 import type { HistoryFilter, HistoryPage } from '#contract/history/history.ts';
 import { deleteOp, Machine, putOp, txnRequest } from '#node/apply/testing/machine.ts';
 import { MemoryStore } from '#node/apply/testing/memory-store.ts';
-import { RangeRequest } from '#proto/etcd/rpc.ts';
-import type { EtcdConnection } from '#remote/connection.ts';
-import { remoteError } from '../../testing/remote-error.ts';
-import { countOtherKeys, findChangedKeys } from '../changed-keys.ts';
+import { findChangedKeys } from '../changed-keys.ts';
+import { countOtherKeys } from '../other-keys.ts';
+import { type Deleted, MemoryHistory } from '../testing/memory-history.ts';
 import { MAX_RARE_WRITES } from './earlier-versions.ts';
-import { ListCache, MIN_KEPT_KEYS } from './list-cache.ts';
+import { MIN_KEPT_KEYS } from './list-cache.ts';
 import { NET_PAGE_DELETIONS, NET_PAGE_WRITES, readNetPage } from './net-page.ts';
 import { MAX_SEARCHED_CHANGES } from './net-search.ts';
 
@@ -25,76 +22,7 @@ const filterOf = (prefix = '', more = {}) => ({
   ...more,
 });
 
-interface Deleted {
-  key: string;
-  created: number;
-  revision: number;
-}
-
-class Store {
-  machine = new Machine(new MemoryStore());
-  deleted: Deleted[] = [];
-  requests: Partial<RangeRequest>[] = [];
-  listedRows = 0;
-  onRequest = () => {};
-  /** It is too large for a replay. */
-  dbSize = 200 * 1024 ** 2;
-
-  etcd = {
-    range: async (request: Partial<RangeRequest>) => {
-      this.requests.push(request);
-      this.onRequest();
-      try {
-        const response = this.machine.state.range({ ...RangeRequest.create(), ...request });
-        this.listedRows += response.kvs.length;
-        return { ...response, header: { clusterId: 1n, revision: this.revision } };
-      } catch (error) {
-        throw (error as { code?: string }).code === 'Compacted' ? remoteError('Compacted') : error;
-      }
-    },
-    mayBe: async () => true,
-    read: async () => ({ header: { revision: this.revision }, dbSize: this.dbSize }),
-  } as unknown as EtcdConnection;
-
-  get revision() {
-    return this.machine.state.revision;
-  }
-
-  put(key: string, value = 'v') {
-    this.machine.put(key, value);
-    return this.revision;
-  }
-
-  fill(folder: string, count: number) {
-    for (let i = 0; i < count; i++) this.put(`${folder}${String(i).padStart(5, '0')}`);
-  }
-
-  delete(key: string, end = '') {
-    for (const kv of this.machine.delete(key, end, true).prevKvs) {
-      this.deleted.push({ key: text(kv.key), created: kv.createRevision, revision: this.revision });
-    }
-    return this.revision;
-  }
-
-  beat(count: number) {
-    for (let i = 0; i < count; i++) this.put(`/beat/${i % 7}`);
-  }
-
-  compact(revision = this.revision) {
-    this.machine.compact(revision);
-    this.machine.compactAll();
-    return revision;
-  }
-
-  source = {
-    etcd: this.etcd,
-    access: { current: async () => ({ kind: 'open' }) },
-    values: { createFilter: async (search: ChangeSearch) => new ChangeFilter(search) },
-    times: { clock: new FakeClock() },
-    growth: { findCheapStart: async () => Number.POSITIVE_INFINITY },
-    lists: new ListCache(),
-  } as never;
-
+class Store extends MemoryHistory {
   async changedKeys(revision: number, filter: HistoryFilter = filterOf()) {
     const keys = await findChangedKeys(this.source, filter, revision, signal);
     return keys.map(({ key, kind }) => `${kind} ${text(key)}`);

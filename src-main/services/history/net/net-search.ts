@@ -101,6 +101,9 @@ function toEntry(one: NetRevision, match: Candidate): HistoryEntry {
   const entry: HistoryEntry = { ...emptyEntry(), isNet: true };
   for (const change of changesOf(one)) addChange(entry, toChange(change));
   entry.counts.deleted = one.deletedCount;
-  markMatch(entry, toChange(match), ASSUMED_VALUE_BYTES);
+  markMatch(entry, toChange(match), {
+    valueBytes: ASSUMED_VALUE_BYTES,
+    version: match.key.version,
+  });
   return entry;
 }

@@ -53,6 +53,7 @@ type StoredWork =
       revision: number;
       source: { name: string; prefix: Uint8Array; revision: number };
       reverts?: number | undefined;
+      revertCount?: number | undefined;
     }
   | {
       kind: 'import';
@@ -402,9 +403,9 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
       return { kind, scope: copyScope(scope), action: copyAction(action), revision };
     }
     case 'apply': {
-      const { kind, count, prefix, revision, source: from, reverts } = work;
+      const { kind, count, prefix, revision, source: from, reverts, revertCount } = work;
       const source = { name: from.name, prefix: from.prefix, revision: from.revision };
-      return { kind, count, prefix, revision, source, reverts };
+      return { kind, count, prefix, revision, source, reverts, revertCount };
     }
     case 'import': {
       const { kind, format, count, isNew, overwrite, keepsLeases, except, revision } = work;

@@ -14,6 +14,8 @@ export interface ApplyWork {
   source: { name: string; prefix: Uint8Array; revision: number };
   /** The revision that is reverted, if the changes come from the history instead of a comparison. */
   reverts?: number | undefined;
+  /** The number of reverted revisions, if there are several. `reverts` is then the newest. */
+  revertCount?: number | undefined;
   count: number;
 }
 

@@ -58,6 +58,7 @@ export function toView(operation: Operation): KeyOperation {
     ...(operation.isRedo ? { isRedo: true } : {}),
     ...(work.kind === 'apply' ? { applied: { prefix: work.prefix, source: work.source } } : {}),
     ...(work.kind === 'apply' && work.reverts ? { reverts: work.reverts } : {}),
+    ...(work.kind === 'apply' && work.revertCount ? { revertCount: work.revertCount } : {}),
     undoes: isUndo ? work.of : null,
     startedAtMs,
     looked: isUndo ? progress.processed : progress.total - progress.unread,

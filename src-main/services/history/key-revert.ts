@@ -1,0 +1,117 @@
+/** Decides what reverting some changes of one key, newest first, makes of that key. */
+import type { RevertVerdict } from '#contract/history/history.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { copyChange } from '../keys/bulk/copy-plan.ts';
+import type { BulkChange } from '../keys/bulk-change.ts';
+
+type KeyState = Pick<KeyValue, 'value' | 'lease' | 'createRevision'>;
+
+export interface RevertRules {
+  includesLeased: boolean;
+  attachesLeases?: boolean | undefined;
+  /** Returns whether a version must not be written again, because it is marked for deletion. */
+  isTerminating(version: KeyValue): boolean;
+}
+
+/** A key before and after one reverted revision. */
+export interface Versions extends Record<'before' | 'after', KeyValue | null> {
+  revision: number;
+  /** The lease of `before` still exists, or there was none. It is known only if `mayRestoreLease`. */
+  hasLiveLease: boolean;
+}
+
+export function mayRestoreLease(
+  { before, after }: Pick<Versions, 'before' | 'after'>,
+  { includesLeased, attachesLeases }: Omit<RevertRules, 'isTerminating'>,
+): boolean {
+  if (before === null) return false;
+  return after === null ? includesLeased && attachesLeases === true : before.lease !== after.lease;
+}
+
+export class KeyRevert {
+  readonly key: Buffer;
+  /** Some of its changes concern a lease, and are reverted only with `includesLeased`. */
+  isLeased = false;
+  /** The oldest change that is reverted. The key gets its value from before that revision. */
+  revision = 0;
+  readonly #present: KeyValue | null;
+  readonly #rules: RevertRules;
+  /** The key as it would be after the reverts so far. */
+  #state: KeyState | null;
+  /** Why the changes since the last reverted one are not reverted. */
+  #obstacle: 'skipped' | 'terminating' | 'leased' | null = null;
+
+  constructor(key: Buffer, present: KeyValue | null, rules: RevertRules) {
+    this.key = key;
+    this.#present = present;
+    this.#state = present;
+    this.#rules = rules;
+  }
+
+  /** Reverts the next older change. Values are compared instead of revisions, so that the reverts can follow each other. */
+  add({ before, after, revision, hasLiveLease }: Versions): void {
+    const state = this.#state;
+    const isReplaced = after !== null && before?.lease !== after.lease;
+    const restoresLease = hasLiveLease && isReplaced && state?.lease === after.lease;
+    const hasPreviousValue = isSameValue(state, before);
+    // A key that was deleted and created again is not the one that this revision created.
+    const isOtherKey = before === null && state?.createRevision !== after?.createRevision;
+    if (hasPreviousValue && !restoresLease) this.#obstacle = null;
+    else if (isOtherKey || !(hasPreviousValue || isSameValue(state, after)))
+      this.#obstacle ??= 'skipped';
+    else if (before !== null && this.#rules.isTerminating(before)) this.#obstacle ??= 'terminating';
+    else this.#revert(before, revision, state === null ? hasLiveLease : restoresLease);
+  }
+
+  get verdict(): RevertVerdict {
+    const [state, present] = [this.#state, this.#present];
+    if (isSameValue(state, present) && state?.lease === present?.lease) {
+      return this.#obstacle ?? 'same';
+    }
+    return state === null ? 'delete' : 'restore';
+  }
+
+  /** An older change remains, although the key is written. */
+  get isPartial(): boolean {
+    return this.#obstacle !== null;
+  }
+
+  get value(): Buffer | null {
+    return this.#state?.value ?? null;
+  }
+
+  /** Returns the write, on the condition that the key is as it was at `checkedAt`. Null if there is nothing to write. */
+  toChange(checkedAt: number): BulkChange | null {
+    const [{ key, verdict }, state, present] = [this, this.#state, this.#present];
+    if (verdict === 'restore' && state !== null) {
+      const { value, lease } = state;
+      const keepsLeases = lease === present?.lease;
+      return copyChange({ key, value, lease }, present, checkedAt, { keepsLeases });
+    }
+    if (verdict !== 'delete' || present === null) return null;
+    const { value, lease, modRevision } = present;
+    return { key, expectModRevision: modRevision, put: null, old: { value, lease } };
+  }
+
+  #revert(before: KeyValue | null, revision: number, restoresLease: boolean): void {
+    const state = this.#state;
+    const isLeased = Boolean(before?.lease || state?.lease);
+    this.isLeased ||= isLeased;
+    if (isLeased && !this.#rules.includesLeased) {
+      this.#obstacle ??= 'leased';
+      return;
+    }
+    this.#state = before && {
+      value: before.value,
+      lease: restoresLease ? before.lease : (state?.lease ?? 0n),
+      // A restored key counts as the deleted one, so that its creation can be reverted too.
+      createRevision: (state ?? before).createRevision,
+    };
+    this.revision = revision;
+    this.#obstacle = null;
+  }
+}
+
+function isSameValue(a: KeyState | null, b: KeyState | null): boolean {
+  return a === null || b === null ? a === b : a.value.equals(b.value);
+}

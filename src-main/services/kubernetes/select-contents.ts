@@ -30,7 +30,9 @@ export async function selectContents(
     'keys' in part ? part.keys.map((key) => ({ ...part, key })) : [],
   );
   // A container that is itself selected comes last, and so replaces its mention by an object.
-  const candidates = [...objects.flatMap(containersOf), ...objects.filter(isContainer)];
+  // Of several mentions the latest counts, because only that one may follow the container's mark.
+  const mentioned = objects.flatMap(containersOf).sort((a, b) => a.revision - b.revision);
+  const candidates = [...mentioned, ...objects.filter(isContainer)];
   const selection = new Selection(0, listed.notes);
   for (const container of new Map(candidates.map((one) => [one.key.toString(), one])).values()) {
     const isListed = listed.revisionOf(container.key) !== undefined;
@@ -40,10 +42,24 @@ export async function selectContents(
     if (revision !== null) await addContents(reader, selection, { ...container, revision });
   }
   if (selection.containers.length === 0) return listed;
-  for (const one of objects)
-    if (selection.revisionOf(one.key) === undefined) selection.addKey(one, one.key);
+  for (const one of objects) {
+    const revision = selection.revisionOf(one.key);
+    if (revision === undefined || (await wasDeletedBy(reader, one, revision)))
+      selection.addKey(one, one.key);
+  }
   selection.isBeforeDeletion = isLive;
   return selection;
+}
+
+/** An object that was deleted before its container is not among the container's contents. */
+async function wasDeletedBy(
+  reader: StoreReader,
+  one: Selected,
+  revision: number,
+): Promise<boolean> {
+  if (one.revision >= revision) return false;
+  const [row] = await reader.find([one.key], revision, true);
+  return row === null;
 }
 
 function isContainer({ resource }: Folder): boolean {

@@ -176,7 +176,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     report: 'Reverting the changes in dev',
     submit(fake) {
       const filter = { prefix: key, isKey: false, onlyDeletions: false };
-      const target = { revision: 5, filter };
+      const target = { revision: 5, filter, verb: 'revert' } as const;
       const dialog = renderInApp(RevertDialog, { ...common, client: fake.client, cluster, target });
       const counts = { restores: 1, deletes: 0, skipped: 0, uncertain: 0, leased: 0 };
       preview(fake, 'history.revertCheck', { ...counts, checkedAt: 9, digest: '' });

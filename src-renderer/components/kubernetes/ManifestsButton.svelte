@@ -16,8 +16,8 @@ interface Props {
   cluster?: ClusterSummary | undefined;
   target: KeyOrPrefix;
   revision: number;
-  /** Returns the keys to export if they are only a part of `place`, or null if there are too many to list. */
-  keys?: (() => Promise<Uint8Array[] | null>) | undefined;
+  /** Returns the keys to export if they are only a part of `place`, or null if there are too many to list. A key can have its own revision. */
+  keys?: (() => Promise<(Uint8Array | { key: Uint8Array; revision: number })[] | null>) | undefined;
   /** The version is the last one of a deleted key. */
   isDeleted?: boolean;
   size?: 'md' | 'sm' | undefined;
@@ -43,7 +43,12 @@ async function open(): Promise<void> {
     opened =
       listed === undefined
         ? { scope: { kind: 'prefix', prefix: target.key }, revision }
-        : { scope: { kind: 'keys', keys: listed.map((key) => ({ key, revision })) } };
+        : {
+            scope: {
+              kind: 'keys',
+              keys: listed.map((key) => ('key' in key ? key : { key, revision })),
+            },
+          };
   } catch (error) {
     app.toasts.failed(errorText(error));
   }

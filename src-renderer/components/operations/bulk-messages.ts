@@ -1,7 +1,8 @@
 import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** What an operation did to its keys. */
-export type OutcomeVerb = 'delete' | 'copy' | 'move' | 'write' | 'change' | 'undo' | 'redo';
+export type OutcomeVerb =
+  'delete' | 'copy' | 'move' | 'write' | 'change' | 'revert' | 'restore' | 'undo' | 'redo';
 
 /** Messages for bulk operations. */
 const en = {
@@ -84,6 +85,8 @@ const en = {
   done_move: { one: '{n} key moved', other: '{n} keys moved' },
   done_write: { one: '{n} key written', other: '{n} keys written' },
   done_change: { one: '{n} key changed', other: '{n} keys changed' },
+  done_revert: { one: '{n} key reverted', other: '{n} keys reverted' },
+  done_restore: { one: '{n} key restored', other: '{n} keys restored' },
   done_redo: { one: 'Redone for {n} key.', other: 'Redone for {n} keys.' },
   leaseDropped: 'Its lease had expired, so the key has no lease now.',
   undoneSince: { one: '{n} was undone later.', other: '{n} were undone later.' },
@@ -203,6 +206,8 @@ const zh: Translation<typeof en> = {
   done_move: '已移动 {n} 个键',
   done_write: '已写入 {n} 个键',
   done_change: '已更改 {n} 个键',
+  done_revert: '已还原 {n} 个键',
+  done_restore: '已恢复 {n} 个键',
   done_redo: '已对 {n} 个键重做。',
   leaseDropped: '其租约已过期，因此该键现在没有租约。',
   undoneSince: '其中 {n} 个键的更改之后已被撤销。',

@@ -24,6 +24,7 @@ export function operationTitle(
     const what = w(`edit_${verb}`, { key: keys });
     return kind === 'edit' ? what : w(operation.isRedo ? 'redoOf' : 'undoOf', { what });
   }
+  if (operation.revertCount !== undefined) return w('revertedMany', { n: operation.revertCount });
   if (operation.reverts !== undefined) return w('reverted', { revision: operation.reverts });
   if (operation.file !== undefined) return w('importFile', { file: operation.file });
   if (action === null) {

@@ -66,7 +66,7 @@ const refusal = $derived.by(() => {
     .flatMap((kind) => preview[kind].sample)
     .filter(({ isLeased }) => includesLeased || !isLeased)
     .some(({ name }) => direction?.canWrite?.(result.keyOf(to, name)) === false);
-  return isDenied ? w('notAllowed', { name: displayText(target?.name ?? '') }) : null;
+  return isDenied ? w('someNotAllowed', { name: displayText(target?.name ?? '') }) : null;
 });
 const intro = $derived.by(() => {
   if (result === null) return undefined;

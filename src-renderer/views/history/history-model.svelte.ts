@@ -15,6 +15,7 @@ import { equalBytes } from '#lib/bytes.ts';
 import { toHiddenKeys } from '#lib/hidden.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
 import { EventLog, type NetPart, type PageReader } from './list/event-log.svelte.ts';
+import { type FolderQuery, readFolderPages } from './list/folder-changes.ts';
 import {
   type HistoryRow,
   keyCount,
@@ -268,6 +269,22 @@ export class HistoryModel {
     await this.log?.readOlder(this.#longOwnSpans);
   }
 
+  /** Returns whether the list now reaches further back. */
+  async readFurther(): Promise<boolean> {
+    return (await this.log?.readFurther(this.#longOwnSpans)) ?? false;
+  }
+
+  /** Reads a span of the net changes again for one folder, and lists the changes that were missing. */
+  async rereadNet(folder: Uint8Array, span: RevisionSpan, signal: AbortSignal): Promise<void> {
+    const { client, clusterId, log } = this;
+    const filter = { ...this.filter, prefix: new Uint8Array(folder) };
+    const netSpan = { ...span, upTo: Math.min(span.upTo, log?.net?.upTo ?? 0) };
+    const query = { clusterId, filter, search: this.#search };
+    for await (const page of readFolderPages(client, query, netSpan, signal)) {
+      log?.addMissed(page.entries);
+    }
+  }
+
   async replayAll(): Promise<void> {
     this.isAskingToReplay = false;
     await this.log?.replayAll(this.#longOwnSpans);
@@ -275,6 +292,10 @@ export class HistoryModel {
 
   dispose(): void {
     this.#abort.abort();
+  }
+
+  get #search(): FolderQuery['search'] {
+    return { words: this.words, ...toHiddenKeys(this.query.hidden) };
   }
 
   get #longOwnSpans(): RevisionSpan[] {
@@ -300,8 +321,7 @@ export class HistoryModel {
   #createReader(): PageReader {
     const { client, clusterId, filter } = this;
     const { signal } = this.#abort;
-    const search = { words: this.words, ...toHiddenKeys(this.query.hidden) };
-    const input = { clusterId, filter, search };
+    const input = { clusterId, filter, search: this.#search };
     return {
       replay: (span, isAgreed, stop) => {
         const ifExpensive = isAgreed ? 'once' : 'refuse';

@@ -8,6 +8,7 @@ import { useKept, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { HistoryModel } from './history-model.svelte.ts';
 import type { HistoryRow } from './list/rows.ts';
 import type { HistoryQuery } from './query.ts';
+import { Selection } from './selection/selection.svelte.ts';
 import type { Visits } from './visits.ts';
 
 /** The functions are read reactively. */
@@ -27,6 +28,7 @@ interface SessionInputs {
 export class HistorySession {
   model = $state.raw<HistoryModel | null>(null);
   readonly scroll = useScroll('list');
+  readonly selection = useKept('selection', () => new Selection());
   readonly #inputs: SessionInputs;
   /** What was listed last. `span` is set while the user holds the list. */
   readonly #kept = useKept('list', () => ({ source: '', span: null as RevisionSpan | null }));
@@ -48,7 +50,11 @@ export class HistorySession {
       untrack(() => this.#open());
     });
     $effect.pre(() => {
-      if (this.model?.isOutdated) untrack(() => this.showNewest());
+      if (!this.model?.isOutdated) return;
+      untrack(() => {
+        this.selection.clear();
+        this.showNewest();
+      });
     });
     // The history and the saved times become available when the cluster responds.
     $effect.pre(() => {
@@ -91,7 +97,7 @@ export class HistorySession {
   }
 
   get #isInUse(): boolean {
-    return this.#inputs.selectedId() !== '' || this.scroll.topPx > 0;
+    return this.#inputs.selectedId() !== '' || this.scroll.topPx > 0 || !this.selection.isEmpty;
   }
 
   /** Only a return to the same list keeps its place. A new search starts at the newest revision. */
@@ -108,6 +114,7 @@ export class HistorySession {
     const query = this.#inputs.query();
     if (query === null) return;
     if (span === null) this.scroll.topPx = 0;
+    this.selection.follow(this.#source);
     this.#kept.source = this.#source;
     this.#kept.span = span;
     const net = span === null ? null : (this.model?.log?.net ?? null);

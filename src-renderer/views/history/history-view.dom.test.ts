@@ -80,13 +80,6 @@ test('a period whose start is unknown lists the known part, and names its start'
   expect((await page.find('history-partial')).textContent).toMatch(/since .*\d\d:\d\d/);
 });
 
-test('a script that was run twice points from its second run to the first', async () => {
-  const script = Array.from({ length: 20 }, (_, i) => `/app/dns/${i}`);
-  const page = setup([...script, ...script]).open();
-  await page.click('history-entry');
-  expect((await page.find('history-run-earlier')).textContent).toContain('further down');
-});
-
 test('an empty list of net changes offers the replay, which finds the change', async () => {
   const { fake, open } = setup([]);
   const empty = { newest: 900, compactedAt: 0, isConfirmed: true, after: 1, entries: [] };

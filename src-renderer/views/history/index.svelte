@@ -32,6 +32,7 @@ import type { RevertTarget } from './revert/revert-run.svelte.ts';
 import { FoldedRows } from './runs/folded-rows.svelte.ts';
 import RunDetail from './runs/RunDetail.svelte';
 import { wordsOf } from './search.ts';
+import SelectionBar from './selection/SelectionBar.svelte';
 import { Visits } from './visits.ts';
 
 const { cluster, overview, client }: ViewProps = $props();
@@ -91,19 +92,11 @@ const session = new HistorySession({
   selectedId: () => selectedId,
   nowMs: () => app.nowMs,
 });
-const { model } = $derived(session);
+const { model, selection } = $derived(session);
 const words = $derived(typedWords(query.words.toLowerCase()));
 const expanded = useKept('expanded', () => new SvelteSet<string>());
-const folded = $derived(
-  model &&
-    new FoldedRows(
-      model,
-      access,
-      expanded,
-      () => selectedId,
-      () => cluster.kubernetes !== undefined,
-    ),
-);
+const scope = { access, kubernetes: () => cluster.kubernetes };
+const folded = $derived(model && new FoldedRows(model, scope, expanded, () => selectedId));
 const selected = $derived(folded?.rows.find(({ id }) => id === selectedId));
 const headline = $derived.by(() => {
   const since = model?.since ?? null;
@@ -131,13 +124,16 @@ $effect(() =>
     { id: 'history.compare', label: () => compareLabel, icon: 'diff', run: compare },
   ]),
 );
-// A revision becomes part of an operation's row once that journal has been read, and the selection follows it.
+// A revision becomes part of an operation's row once that journal has been read, and a run can grow. The open row follows.
 $effect(() => {
   if (selected !== undefined) return;
-  const revision = Number(selectedId);
-  const row = model?.rows.find(({ spans }) =>
-    spans.some(({ after, upTo }) => after < revision && revision <= upTo),
-  );
+  if (!/^\d+(-run)?$/.test(selectedId)) return;
+  const revision = Number.parseInt(selectedId, 10);
+  const row =
+    folded?.rowWith(revision) ??
+    model?.rows.find(({ spans }) =>
+      spans.some(({ after, upTo }) => after < revision && revision <= upTo),
+    );
   if (row !== undefined) selectedId = row.id;
 });
 $effect(() => {
@@ -190,9 +186,15 @@ function showOlder(upTo: number): void {
   session.showOlder(upTo);
 }
 
+function onrevert(target: RevertTarget): void {
+  reverted = target;
+}
+
 function closeRevert(operationId: string | null): void {
   reverted = null;
-  if (operationId !== null) showNewest(operationId);
+  if (operationId === null) return;
+  selection.clear();
+  showNewest(operationId);
 }
 </script>
 
@@ -221,20 +223,21 @@ function closeRevert(operationId: string | null): void {
       <ListState {model} {cluster} onchoose={choose} onretry={() => session.retry()} />
       {#if !model.isLoading}
         <ListWithDetail isOpen={selected !== undefined} listShare={0.5} onshrunk={() => list?.revealSelected()}>
-          <EntryList bind:this={list} {folded} {words} scroll={session.scroll} bind:selectedId onhold={(span) => session.hold(span)} onhide={(one) => hide([one])} />
+          <EntryList bind:this={list} {folded} {selection} {words} scroll={session.scroll} bind:selectedId onhold={(span) => session.hold(span)} onhide={(one) => hide([one])} />
           {#snippet detail()}
-            {#if model !== null && selected !== undefined}
+            {#if folded !== null && selected !== undefined}
               {#key selected.id}
                 {#if selected.run}
-                  <RunDetail {folded} {cluster} row={selected} run={selected.run} onclose={() => (selectedId = '')} />
+                  <RunDetail {folded} {cluster} {selection} row={selected} run={selected.run} {onrevert} onclose={() => (selectedId = '')} />
                 {:else}
-                  <EntryDetail {model} {cluster} row={selected} {words} onrevert={(target) => (reverted = target)} onclose={() => (selectedId = '')} />
+                  <EntryDetail {folded} {cluster} row={selected} {words} hasActions={selection.isEmpty} {onrevert} onclose={() => (selectedId = '')} />
                 {/if}
               {/key}
             {/if}
           {/snippet}
         </ListWithDetail>
       {/if}
+      {#if !selection.isEmpty}<SelectionBar {folded} {cluster} {selection} {onrevert} />{/if}
       <ListFoot {model} onolder={showOlder} />
     {/key}
   {/if}

@@ -5,13 +5,14 @@ import { type Results, withUnit } from '../report/table.ts';
 import type { Measurement } from '../workloads.ts';
 
 export interface Question {
-  id: 'setting' | 'restore' | 'script' | 'twice' | 'writer' | 'time-left';
+  id: 'setting' | 'restore' | 'script' | 'twice' | 'three' | 'writer' | 'time-left';
   title: string;
 }
 
 export const QUESTIONS: readonly Question[] = [
   { id: 'setting', title: 'Which setting changed?' },
   { id: 'twice', title: 'Revert a setting that was written twice' },
+  { id: 'three', title: 'Revert three overwritten configurations' },
   { id: 'restore', title: 'Bring back a deleted folder' },
   { id: 'script', title: 'Bring back 500 keys that were deleted one by one' },
   { id: 'writer', title: 'Who is filling the database?' },

@@ -18,6 +18,7 @@ import {
   deletedFolder,
   FILLED_FOLDER,
   FOLDER_KEYS,
+  pushedConfigs,
   retriedSetting,
   SCRIPTED_FOLDER,
   SETTING,
@@ -45,7 +46,7 @@ interface Operator {
   etcd: EtcdConnection;
   /** Counts the runs of all builds. */
   round: number;
-  click(control: Locator): Promise<void>;
+  click(control: Locator, options?: { modifiers: 'Shift'[] }): Promise<void>;
 }
 
 interface Job {
@@ -91,10 +92,9 @@ const JOBS: Record<Question['id'], Job> = {
       await click(
         page.getByTestId('history-entry').filter({ has: page.getByTestId('history-run') }),
       );
-      await click(page.getByTestId('history-restore-folder'));
-      await click(page.getByTestId('diff-apply-right'));
-      await click(page.getByTestId('apply-run'));
-      await page.getByTestId('apply-outcome').waitFor();
+      await click(page.getByTestId('history-revert'));
+      await click(page.getByTestId('revert-run'));
+      await page.getByTestId('bulk-outcome').waitFor();
       // The next round restores the same keys.
       const { deleted } = await etcd.deleteRange(rangeOf(SCRIPTED_FOLDER));
       if (deleted !== SCRIPTED_FOLDER.count) throw new Error(`${deleted} keys were restored`);
@@ -115,6 +115,28 @@ const JOBS: Record<Question['id'], Job> = {
       await page.getByTestId('bulk-outcome').waitFor();
       const value = String((await etcd.range({ key: Buffer.from(key) })).kvs[0]?.value);
       if (value !== from) throw new Error(`the setting is ${value}`);
+    },
+  },
+  three: {
+    view: 'history',
+    fills: false,
+    async answer({ page, etcd, round, click }) {
+      const entries = page.getByTestId('history-entry');
+      const overwritten = entries
+        .filter({ hasText: `-${round}/config` })
+        .filter({ hasText: 'Changed' });
+      await entries.first().waitFor();
+      await click(page.getByTestId('history-hide-busiest'));
+      await click(page.getByRole('menuitem').first());
+      await click(overwritten.first());
+      await click(overwritten.nth(2), { modifiers: ['Shift'] });
+      await click(page.getByTestId('history-revert'));
+      await click(page.getByTestId('revert-run'));
+      await page.getByTestId('bulk-outcome').waitFor();
+      for (const { key, from } of pushedConfigs(round)) {
+        const value = String((await etcd.range({ key: Buffer.from(key) })).kvs[0]?.value);
+        if (value !== from) throw new Error(`${key} is ${value}`);
+      }
     },
   },
   writer: {
@@ -197,9 +219,9 @@ async function measure(
     await page.waitForURL(({ search }) => search === '', { waitUntil: 'commit' });
     await page.evaluate(`location.hash = '#/c/${id}/${job.view}'`);
     let steps = 0;
-    const click = (control: Locator): Promise<void> => {
+    const click: Operator['click'] = (control, options) => {
       steps += 1;
-      return control.click();
+      return control.click(options);
     };
     await job.answer({ page, etcd, round, click });
     const seconds = (performance.now() - startedAtMs) / 1_000;

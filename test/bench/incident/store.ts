@@ -31,6 +31,15 @@ export function retriedSetting(round: number): typeof SETTING {
   return { key: `/platform/config/timeout-${round}`, from: '2500', to: '25' };
 }
 
+/** A push overwrites these keys one by one. */
+export function pushedConfigs(round: number): (typeof SETTING)[] {
+  return ['billing', 'orders', 'search'].map((name) => ({
+    key: `/service/${name}-${round}/config`,
+    from: `{"ttl":30,"scope":"${name}"}`,
+    to: '{}',
+  }));
+}
+
 /** Fills the store, changes the settings, deletes the folders, and then adds the heartbeats. Nothing is compacted. */
 export async function stageIncidents(
   etcd: EtcdConnection,
@@ -41,9 +50,10 @@ export async function stageIncidents(
     etcd.put({ key: Buffer.from(key), value: Buffer.from(value) });
   const deleted = Array.from({ length: folders }, (_, round) => deletedFolder(round));
   const retried = deleted.map((_, round) => retriedSetting(round));
+  const pushed = deleted.flatMap((_, round) => pushedConfigs(round));
   const leases = Math.ceil(keys / KEYS_PER_LEASE);
   await put(SETTING.key, SETTING.from);
-  for (const { key, from } of retried) await put(key, from);
+  for (const { key, from } of [...retried, ...pushed]) await put(key, from);
   await putKeys(etcd, ...deleted, SCRIPTED_FOLDER);
   await putPairs(etcd, HEARTBEAT_KEYS, (i) => [heartbeatKey(i), '0']);
   await putKeys(etcd, { prefix: '/objects/', count: keys - leases, valueBytes: VALUE_BYTES });
@@ -53,7 +63,7 @@ export async function stageIncidents(
     await etcd.deleteRange({ key });
     await put(heartbeatKey(i), String(Date.now()));
   }
-  for (const { key, to } of [...retried, ...retried]) await put(key, to);
+  for (const { key, to } of [...pushed, ...retried, ...retried]) await put(key, to);
   await put(SETTING.key, SETTING.to);
   for (const folder of deleted) await etcd.deleteRange(rangeOf(folder));
   const beats = Array.from({ length: PAST_HEARTBEATS }, (_, i) => i);

@@ -25,7 +25,7 @@ test('History follows changes with their previous values, and reverts an edit', 
   await expect(id('history-newer')).toBeVisible();
   await expect(rows).toHaveCount(4);
   await id('history-revert').click();
-  await expect(id('revert-run')).toHaveText('Restore 1 key');
+  await expect(id('revert-run')).toHaveText('Revert 1 key');
   await expectAccessible(page, 'revert-dialog');
   await screenshots(page, 'history-revert');
   await id('revert-run').click();
@@ -51,7 +51,7 @@ test('History follows changes with their previous values, and reverts an edit', 
   await expect(id('value-pane')).toContainText('typo');
 });
 
-test('History folds a script into one row, and restores its folder after another comparison', async ({
+test('History folds a script into one row, and reverts all but one of its changes or restores its folder', async ({
   page,
   target: { client },
 }) => {
@@ -75,10 +75,23 @@ test('History folds a script into one row, and restores its folder after another
   await page.keyboard.press('ArrowRight');
   await expect(rows.nth(2)).toContainText('canary');
   await screenshots(page, 'history-run');
+  await id('history-expand').click();
+  await id('history-tick').nth(3).uncheck();
+  await expect(id('history-selected')).toHaveText('119 changes selected');
+  await expectAccessible(page, 'history-view');
+  await id('history-revert').click();
+  await expect(id('revert-key').first()).toHaveText(/canary.*replicas:\s*0\s*→\s*2/s);
+  await expect(id('revert-neighbours')).toContainText('In between');
+  await screenshots(page, 'history-revert-selection');
+  await id('revert-run').click();
+  await expect(id('bulk-outcome')).toContainText('119 keys reverted');
+  await id('revert-close').click();
+
+  await rows.filter({ has: id('history-run') }).click();
   await id('history-restore-folder').click();
   await id('diff-apply-right').click();
   await id('apply-run').click();
-  await expect(id('apply-outcome')).toContainText('120 keys');
+  await expect(id('apply-outcome')).toContainText('1 key');
   expect(await client.local('/shops/')).toEqual(stored.set('/shops/settings/currency', 'EUR'));
 });
 
@@ -168,7 +181,7 @@ test(
     await page.reload();
     await expect(id('history-keys')).toBeVisible();
     await id('history-revert').click();
-    await expect(id('revert-run')).toHaveText('Delete 53 keys');
+    await expect(id('revert-run')).toHaveText('Revert 53 keys (delete 53)');
     await page.keyboard.press('Escape');
     await id('history-newer').click();
     await expect(id('history-entry').first()).toContainText('/later');

@@ -28,6 +28,8 @@ interface Props {
   before: Uint8Array | null | undefined;
   /** The server still has the previous value. */
   isInHistory: boolean;
+  /** False while a selection offers its own export. */
+  hasExport: boolean;
   size?: 'md' | 'sm';
 }
 
@@ -38,6 +40,7 @@ const {
   operation = null,
   before,
   isInHistory,
+  hasExport,
   size = 'md',
 }: Props = $props();
 const app = useApp();
@@ -46,7 +49,7 @@ const w = useMessages(historyMessages);
 const { key, kind, revision } = $derived(change);
 </script>
 
-{#if kind !== 'created' && isInHistory}
+{#if hasExport && kind !== 'created' && isInHistory}
   <ManifestsButton {client} target={{ key, isPrefix: false }} revision={revision - 1} isDeleted={kind === 'deleted'} {size} />
 {/if}
 <!-- The command contains the stored bytes. -->

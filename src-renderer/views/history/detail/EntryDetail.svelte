@@ -1,6 +1,7 @@
 <script lang="ts">
 import { getAbortSignal, untrack } from 'svelte';
 import { asCallError, errorText } from '#api/client.ts';
+import { touchedPrefix } from '#common/kubernetes/store.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ChangeAuthor from '#components/clients/ChangeAuthor.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -16,48 +17,52 @@ import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle, outcomeVerb } from '#components/operations/operation-title.ts';
 import Drawer from '#components/overlays/Drawer.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
-import { writeMessages } from '#components/overlays/write-messages.ts';
 import { Latest } from '#components/values/latest.svelte.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyChange } from '#contract/history/history.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
-import { useApp, useMessages, useT } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
 import { groupAt, groupByFolder } from '#lib/text/key-folders.ts';
 import { describeRange } from '#lib/time-range.ts';
 import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { bytesOf, foldersOfEntry } from '../folders.ts';
-import type { HistoryModel } from '../history-model.svelte.ts';
 import ChangeCounts from '../list/ChangeCounts.svelte';
 import { labelOf, TITLE_CHARS } from '../list/row-label.ts';
-import { type HistoryRow, keyCount, revisionOf, timeRangeOf } from '../list/rows.ts';
+import { type HistoryRow, keyCount, namedKeys, revisionOf, timeRangeOf } from '../list/rows.ts';
 import { historyMessages } from '../messages.ts';
 import { compareParams, prefixParams, queryOf } from '../query.ts';
 import type { RevertTarget } from '../revert/revert-run.svelte.ts';
+import type { FoldedRows } from '../runs/folded-rows.svelte.ts';
+import RevertButton from '../selection/RevertButton.svelte';
+import { useRefusal } from '../selection/refusal.ts';
 import ChangeActions from './ChangeActions.svelte';
 import ChangeValues from './ChangeValues.svelte';
+import FolderLine from './FolderLine.svelte';
 import OperationStatus from './OperationStatus.svelte';
 
 interface Props {
-  model: HistoryModel;
+  folded: FoldedRows;
   cluster: ClusterSummary;
   row: HistoryRow;
   /** The words of the search, which choose the key that is shown first. */
   words: readonly string[];
+  /** False while rows are selected, because the primary action is then that of the selection. */
+  hasActions: boolean;
   onrevert: (target: RevertTarget) => void;
   onclose: () => void;
 }
 
-const { model, cluster, row, words, onrevert, onclose }: Props = $props();
+const { folded, cluster, row, words, hasActions, onrevert, onclose }: Props = $props();
 const app = useApp();
-const t = useT();
 const w = useMessages(historyMessages);
 const operationText = useMessages(keysOperationsMessages);
-const writeText = useMessages(writeMessages);
 const access = useAccess();
+const refusalFor = useRefusal(() => cluster);
 
+const { model } = $derived(folded);
 const { client } = $derived(model);
 const { entry, operation } = $derived(row);
 const all = $derived(model.operations.all ?? []);
@@ -85,7 +90,7 @@ const time = $derived.by(() => {
   const range = timeRangeOf({ entry, operation: null });
   return range === null ? '' : describeRange(app.i18n, range, formatDateTime);
 });
-const refusal = $derived(refusalFor(changes));
+const refusal = $derived(refusalFor([row], 'all'));
 
 // These stay equal when the list is read again, so the values are requested once.
 const clusterId = $derived(cluster.id);
@@ -111,6 +116,7 @@ const oldest = $derived.by(() => {
 const isInHistory = $derived(before >= oldest);
 const isDeletion = $derived(count > 0 && entry?.counts.deleted === count);
 const hasKubernetes = $derived(cluster.kubernetes !== undefined);
+const isExported = $derived(touchedPrefix(cluster, { keys: namedKeys([row]) }) !== null);
 const mark = new Latest(async () => {
   const value = values.value?.before;
   if (!hasKubernetes || !value || changedKey === undefined) return undefined;
@@ -119,31 +125,18 @@ const mark = new Latest(async () => {
 /** Kubernetes would delete the previous version again, so only the export is offered. */
 const isTerminating = $derived(mark.value === 'marked');
 const folder = $derived.by(() => {
-  const name = entry && foldersOfEntry(entry, { filter: model.filter, access }).at(-1);
+  const name = entry && foldersOfEntry(entry, folded.scope).at(-1);
   return name ? displayBytes(bytesOf(name)) : null;
 });
-
-function refusalFor(written: readonly KeyChange[]): string | null {
-  if (cluster.readOnly) return t('cluster.readOnlyWhy');
-  if (written.every(({ key }) => access.canWrite(key))) return null;
-  return writeText('notAllowed', { user: access.user?.name ?? '' });
-}
 
 function pick(at: number): void {
   picked.rowId = row.id;
   picked.index = at;
 }
 
-function revert(): void {
-  // The service has read an exact entry from its revision. Any other entry says nothing about the keys to revert.
-  const hasAllKeys = !isNet && model.log?.shown?.isConfirmed && count === changes.length;
-  const keys = hasAllKeys ? changes.map(({ key }) => new Uint8Array(key)) : undefined;
-  onrevert({ revision, filter: model.filter, keys });
-}
-
 function revertKey({ key, revision }: KeyChange): void {
   const filter = { prefix: new Uint8Array(key), isKey: true, onlyDeletions: false };
-  onrevert({ revision, filter, keys: [filter.prefix] });
+  onrevert({ revision, filter, keys: [filter.prefix], verb: 'revert' });
 }
 
 function browse(): void {
@@ -203,7 +196,7 @@ function menuItems(): MenuItem[] {
           <ChangeKind kind={change.kind} /> · {(operation === null ? [time, title] : [label.title]).filter(Boolean).join(' · ')}
         {/snippet}
       </DetailTitle>
-      <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} />
+      <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} hasExport={hasActions} />
     {:else}
       <DetailTitle>
         <span class="strong">{title}</span>
@@ -213,23 +206,17 @@ function menuItems(): MenuItem[] {
       </DetailTitle>
     {/if}
     {#if operation?.progress.canUndo && !operation.isRunning}
-      <Button disabled={refusal !== null} title={refusal ?? undefined} testid="operation-undo" onclick={() => onrevert({ operation, title })}>
+      <Button variant={hasActions && !isExported ? 'primary' : 'default'} disabled={refusal !== null} title={refusal ?? undefined} testid="operation-undo" onclick={() => onrevert({ operation, title })}>
         {w(outcomeVerb(operation) === 'undo' ? 'redo' : 'undo')}
       </Button>
-    {:else if operation === null && can(cluster, 'write') && (hasKeyList || !isTerminating)}
-      <Button disabled={refusal !== null || !isInHistory} title={isInHistory ? (refusal ?? undefined) : w('compacted')} testid="history-revert" onclick={revert}>
-        {w(isDeletion ? 'restore' : 'revert')}
-      </Button>
+    {:else if hasActions && operation === null && can(cluster, 'write') && (hasKeyList || !isTerminating)}
+      <RevertButton {folded} {cluster} rows={[row]} {oldest} {onrevert} />
     {/if}
     {#if revision >= oldest}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
   {/snippet}
   <div class="entry">
     {#if operation === null && isInHistory && folder !== null && !isTerminating && can(cluster, 'write')}
-      <div class="line folder">
-        <span class="dim sm">{w('folder')}</span>
-        <span class="grow"><KeyName shown={folder} /></span>
-        <Button size="sm" disabled={isNet && exact.error === undefined} testid="history-restore-folder" onclick={() => compareWithNow(folder)}>{w('restoreFolder')}</Button>
-      </div>
+      <FolderLine {cluster} {folder} revision={before} disabled={isNet === true && exact.error === undefined} />
     {/if}
     {#if exact.error !== undefined && isInHistory}<Notice tone="warn">{w('inexact', { error: errorText(exact.error) })}</Notice>{/if}
     <div class="parts">
@@ -256,8 +243,8 @@ function menuItems(): MenuItem[] {
           {#if hasKeyList}
             <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
             <div class="line">
-              <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} size="sm" />
-              {#if isInHistory && !isTerminating && can(cluster, 'write') && refusalFor([change]) === null}
+              <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} hasExport={hasActions} size="sm" />
+              {#if isInHistory && !isTerminating && can(cluster, 'write') && !cluster.readOnly && access.canWrite(change.key)}
                 <Button size="sm" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
               {/if}
             </div>
@@ -280,10 +267,6 @@ function menuItems(): MenuItem[] {
     display: flex;
     flex-direction: column;
     height: 100%;
-  }
-  .line.folder {
-    flex-wrap: nowrap;
-    border-top: 1px solid var(--line-1);
   }
   .parts {
     display: flex;

@@ -63,7 +63,11 @@ const deletion = $derived.by(() => {
     <Icon name="user" size={12} />
     <span class="ell" class:verb={label.key !== ''}>{label.title}</span>
   {/if}
-  {#if label.key !== ''}<KeyName shown={label.key} marks={wordSpans(label.key, words, 0)} />{/if}
+  {#if label.key !== ''}
+    <KeyName shown={label.key} marks={wordSpans(label.key, words, 0)} />
+  {:else if operation === null}
+    <span class="dim ell">{w('severalKeys')}</span>
+  {/if}
 </span>
 <span role="gridcell">
   {#if state !== 'done'}

@@ -1,6 +1,7 @@
 <!-- The list of entries. It holds back new ones while the user has selected, scrolled or is pointing. -->
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import HideMenu from '#components/lists/HideMenu.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
@@ -14,13 +15,15 @@ import { isFocusLost } from '#lib/lost-focus.ts';
 import { cellsOf, fitMost, namePx } from '#lib/text/key-width.ts';
 import { isUpperBound } from '#lib/time-range.ts';
 import { historyMessages } from '../messages.ts';
-import type { FoldedRows } from '../runs/folded-rows.svelte.ts';
+import type { FoldedRow, FoldedRows } from '../runs/folded-rows.svelte.ts';
+import { isSelectable, type Selection } from '../selection/selection.svelte.ts';
 import EntryCells from './EntryCells.svelte';
 import { labelOf, type RowLabel } from './row-label.ts';
-import { kindOf, timeRangeOf } from './rows.ts';
+import { kindOf, revisionOf, timeRangeOf } from './rows.ts';
 
 interface Props {
   folded: FoldedRows;
+  selection: Selection;
   words: readonly string[];
   scroll: { topPx: number };
   selectedId: string;
@@ -29,7 +32,15 @@ interface Props {
   onhide: (one: Hidden) => void;
 }
 
-let { folded, words, scroll, selectedId = $bindable(), onhold, onhide }: Props = $props();
+let {
+  folded,
+  selection,
+  words,
+  scroll,
+  selectedId = $bindable(),
+  onhold,
+  onhide,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(historyMessages);
 const operationText = useMessages(keysOperationsMessages);
@@ -65,8 +76,10 @@ let menu = $state.raw<{ offers: readonly Hidden[]; anchor: Anchor } | null>(null
 let pointedAtMs = $state(0);
 /** The number of rows at the last automatic read. A page that adds none is not followed by another. */
 let readAtRows = 0;
+/** The row whose checkbox was clicked last, and whether Shift was held. */
+let ticked = { id: '', isRange: false };
 /** A list that starts in the past stays there until the user asks for newer entries. */
-const isHeld = $derived(selected >= 0 || isScrolled || model.isPast);
+const isHeld = $derived(selected >= 0 || isScrolled || model.isPast || !selection.isEmpty);
 /** Times of other days need a wider column. */
 const hasDates = $derived.by(() => {
   const atMs = rows.reduce((min, row) => Math.min(min, timeRangeOf(row)?.atMs ?? min), app.nowMs);
@@ -130,8 +143,25 @@ function select(index: number): void {
   selectedId = rows[index]?.id ?? '';
 }
 
+function mark(index: number): void {
+  const row = rows[index];
+  if (row === undefined) return;
+  const from = rows.findIndex(({ id }) => id === (ticked.id || selectedId));
+  const marked = ticked.isRange && from >= 0 ? rowsBetween(from, index) : [];
+  selection.set(folded, [...marked, row], selection.stateOf(row) !== 'all');
+  ticked = { id: row.id, isRange: false };
+  active = index;
+}
+
+/** A range that passes through an expanded run has only the changes that it covers. */
+function rowsBetween(from: number, to: number): FoldedRow[] {
+  const covered = rows.slice(Math.min(from, to), Math.max(from, to) + 1);
+  return covered.filter(({ isExpanded }) => !isExpanded);
+}
+
 function onkey({ key }: KeyboardEvent, index: number): void {
-  if (key === 'Escape') select(-1);
+  if (key === 'Escape' && !selection.isEmpty) selection.clear();
+  else if (key === 'Escape') select(-1);
   else if (key === 'ArrowRight' || key === 'ArrowLeft') expand(index, key === 'ArrowRight');
 }
 
@@ -156,12 +186,15 @@ function onrange(from: number, to: number): void {
 {#if rows.length > 0}
   <div
     class="place"
+    class:selecting={!selection.isEmpty}
     style:--time-width="{(hasDates ? 8.5 : 3.5) + (hasBounds ? 1.125 : 0)}rem"
     style:--key-width="{keyPx}px"
     style:--change-width={hasDeletions ? 'max(28%, min(32.5%, 17rem))' : '28%'}
     style:--revision-width="{revisionCells}ch"
     role="presentation"
     onpointermove={() => (pointedAtMs = app.nowMs)}
+    onclickcapture={({ shiftKey }) => (ticked.isRange = shiftKey)}
+    onkeydowncapture={() => (ticked.isRange = false)}
   >
     <VirtualList
       bind:this={list}
@@ -172,6 +205,9 @@ function onrange(from: number, to: number): void {
       {scroll}
       lined={false}
       keyOf={(index) => rows[index]?.id ?? index}
+      isMarked={(index) => rows[index] !== undefined && selection.stateOf(rows[index]) === 'all'}
+      onmark={mark}
+      onmarkrange={(from, to, isNew) => selection.setRange(folded, rowsBetween(from, to), isNew)}
       onopen={select}
       onactive={(index) => selected >= 0 && select(index)}
       {onkey}
@@ -181,6 +217,7 @@ function onrange(from: number, to: number): void {
     >
       {#snippet heads()}
         <div class="cells heads" role="row">
+          <div class="select" role="columnheader"><span class="sr-only">{w('select')}</span></div>
           <div class="time"><ColumnHead label={w('time')} /></div>
           <div class="kind"><ColumnHead label={w('event')} /></div>
           <ColumnHead label={w('key')} />
@@ -193,6 +230,12 @@ function onrange(from: number, to: number): void {
         {@const label = labels[index]}
         {#if shown !== undefined && label !== undefined}
           <div class="cells" data-testid="history-entry" data-state={shown.operation?.state}>
+            <span role="gridcell" class="select">
+              {#if isSelectable(shown, folded)}
+                {@const state = selection.stateOf(shown)}
+                <Checkbox checked={state === 'all'} indeterminate={state === 'some'} tabindex={-1} label={w('selectRow', { revision: revisionOf(shown) })} testid="history-tick" onchange={() => mark(index)} />
+              {/if}
+            </span>
             <EntryCells row={shown} {label} {words} operations={model.operations} client={model.client} clusterId={model.clusterId} ontoggle={() => expand(index, !shown.isExpanded)} />
           </div>
         {/if}
@@ -217,6 +260,22 @@ function onrange(from: number, to: number): void {
     height: 100%;
     padding: 0 var(--gutter);
     white-space: nowrap;
+  }
+  .cells > .select {
+    position: absolute;
+    inset-block: 0;
+    left: 0;
+    display: flex;
+    opacity: 0;
+  }
+  .select :global(label) {
+    justify-content: center;
+    width: var(--gutter);
+  }
+  .selecting .select,
+  .cells:hover > .select,
+  .place :global(:focus-visible .active .select) {
+    opacity: 1;
   }
   .heads {
     height: 26px;

@@ -1,7 +1,10 @@
 import { isExpensive } from '#api/errors.ts';
-import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
+import type { HistoryEntry, HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 
 export const MAX_ENTRIES = 1_000;
+/** The list grows to this size for the changes of a run, which take one row. */
+export const MAX_RUN_ENTRIES = 20_000;
+export const MAX_PAGE_ENTRIES = 1_000;
 /** A replayed page with fewer entries does not fill the view, so the net changes before it are read immediately. */
 const SCREEN_ENTRIES = 40;
 /** A full replay reads this many revisions with each request, so that little is lost if it fails or is stopped. */
@@ -18,7 +21,7 @@ interface PageSpan {
 export interface PageReader {
   /** Throws Expensive, unless `isAgreed`. */
   replay(
-    span: PageSpan & { mayEndEarly: boolean },
+    span: PageSpan & { mayEndEarly: boolean; limit?: number | undefined },
     isAgreed: boolean,
     signal?: AbortSignal,
   ): Promise<HistoryPage>;
@@ -51,6 +54,7 @@ export class EventLog {
   #net = $state.raw<NetPart | null>(null);
   #errors = $state.raw<{ older: unknown; newer: unknown }>({ older: null, newer: null });
   readonly #reader: PageReader;
+  #olderRead = Promise.resolve();
 
   /** `net` continues the net changes of a previous list. */
   constructor(reader: PageReader, since: number, net: NetPart | null = null) {
@@ -112,6 +116,32 @@ export class EventLog {
     });
   }
 
+  /** Like `readOlder`, but also for a full list and after a read in progress. Returns whether the list reaches further back. */
+  async readFurther(known: readonly RevisionSpan[]): Promise<boolean> {
+    const before = this.shown?.after ?? 0;
+    if (this.isReadingOlder) await this.#olderRead;
+    const canGrow = this.end === 'unread' && this.#count < MAX_RUN_ENTRIES;
+    if (canGrow && this.shown?.after === before) {
+      const limit = Math.min(MAX_PAGE_ENTRIES, Math.max(REPLAY_ENTRIES, this.#count));
+      await this.#readOlder(async () => void (await this.#append(known, limit)));
+    }
+    return (this.shown?.after ?? 0) < before;
+  }
+
+  /** Adds the changes that the net changes have missed. They count as net changes, because they may lack keys. */
+  addMissed(entries: readonly HistoryEntry[]): void {
+    const { shown, net } = this;
+    if (shown === null || net === null) return;
+    const listed = new Set(shown.entries.map(({ revision }) => revision));
+    const missed = entries
+      .filter(({ revision }) => shown.after < revision && revision <= net.upTo)
+      .filter(({ revision }) => !listed.has(revision))
+      .map((entry) => ({ ...entry, isNet: true as const }));
+    if (missed.length === 0) return;
+    const all = [...shown.entries, ...missed].sort((a, b) => b.revision - a.revision);
+    this.shown = { ...shown, entries: all };
+  }
+
   /** Replaces the newest net changes with every change, until it has found a page of entries or is stopped. */
   replayAll(known: readonly RevisionSpan[]): Promise<void> {
     return this.#readOlder(async () => {
@@ -165,6 +195,11 @@ export class EventLog {
 
   async #readOlder(read: () => Promise<void>): Promise<void> {
     if (this.isReadingOlder) return;
+    this.#olderRead = this.#track(read);
+    await this.#olderRead;
+  }
+
+  async #track(read: () => Promise<void>): Promise<void> {
     this.isReadingOlder = true;
     this.#errors = { ...this.#errors, older: null };
     try {
@@ -205,15 +240,15 @@ export class EventLog {
     return page.entries.length;
   }
 
-  async #append(known: readonly RevisionSpan[]): Promise<HistoryPage> {
+  async #append(known: readonly RevisionSpan[], limit?: number): Promise<HistoryPage> {
     const shown = this.shown as HistoryPage;
-    const page = await this.#readPage(skipKnown(shown.after, known));
-    if (this.#isSameHistory(page, shown)) this.shown = concatenate(shown, page);
+    const page = await this.#readPage(skipKnown(shown.after, known), limit);
+    if (this.#isSameHistory(page, shown)) this.shown = concatenate(this.shown ?? shown, page);
     return page;
   }
 
-  async #readPage(upTo: number | undefined): Promise<HistoryPage> {
-    const span = { ...this.#spanAfter(this.since), upTo, mayEndEarly: true };
+  async #readPage(upTo: number | undefined, limit?: number): Promise<HistoryPage> {
+    const span = { ...this.#spanAfter(this.since), upTo, limit, mayEndEarly: true };
     if (upTo === undefined) return this.#reader.replay(span, false);
     if (this.#net === null || this.#net.upTo < upTo) {
       try {

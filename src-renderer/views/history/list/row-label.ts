@@ -13,7 +13,7 @@ export const TITLE_CHARS = 60;
 export interface RowLabel {
   /** The operation, or '' for the write of another client. */
   title: string;
-  /** The key after the title, or '' if the title names the written keys. */
+  /** The key after the title, or '' if the title names the written keys or they share no folder. */
   key: string;
 }
 
@@ -33,10 +33,9 @@ export function labelOf(
   const found = keys[counts.indexOf(Math.max(...counts))];
   const key = displayBytes(found ?? operation?.edit?.key ?? new Uint8Array());
   if (operation === null) {
-    const folder =
-      kindOf(row) === 'deleted' ? (entry?.folder ?? new Uint8Array()) : new Uint8Array();
-    // The root is not informative, and the folder must not hide why a search has found the row.
-    const namesFolder = folder.length > 1 && matchCount(folder) >= Math.max(...counts);
+    const folder = kindOf(row) === 'deleted' ? entry?.folder : undefined;
+    // The folder must not hide why a search has found the row.
+    const namesFolder = folder !== undefined && matchCount(folder) >= Math.max(...counts);
     return { title: '', key: namesFolder ? displayBytes(folder) : key };
   }
   if (operation.edit !== undefined) {

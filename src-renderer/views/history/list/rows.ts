@@ -48,6 +48,11 @@ export function serverEntries(rows: readonly HistoryRow[]): HistoryEntry[] {
   return rows.flatMap(({ entry, operation }) => (operation === null && entry) || []);
 }
 
+/** Returns the keys that the rows name, which may be only the first ones of each. */
+export function namedKeys(rows: readonly HistoryRow[]): Uint8Array[] {
+  return rows.flatMap(({ entry }) => entry?.changes.map(({ key }) => key) ?? []);
+}
+
 export function revisionOf({ spans }: HistoryRow): number {
   return spans.at(-1)?.upTo ?? 0;
 }

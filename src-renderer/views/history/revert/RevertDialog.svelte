@@ -12,7 +12,9 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { historyMessages } from '../messages.ts';
+import Neighbours from './Neighbours.svelte';
 import OtherKeys from './OtherKeys.svelte';
+import RevertedKeys from './RevertedKeys.svelte';
 import { RevertRun, type RevertTarget, UndoRun } from './revert-run.svelte.ts';
 
 interface Props {
@@ -51,7 +53,17 @@ const places = $derived.by(() => {
   }
   return check?.sample.map(({ key }) => ({ key, isPrefix: false })) ?? [];
 });
+const title = $derived.by(() => {
+  if ('operation' in target) return w(`${undoVerb}Title`);
+  const { verb, revision, selection: { length: n } = [revision] } = target;
+  return w(n > 1 ? `${verb}ManyTitle` : `${verb}Title`, { revision, n });
+});
 const runLabel = $derived.by(() => {
+  if ('verb' in target && target.verb === 'revert')
+    return w(check?.deletes ? 'runRevertDeleting' : 'runRevert', {
+      n: count,
+      deletes: check?.deletes ?? 0,
+    });
   if (!check?.deletes) return w('runRestore', { n: count });
   return check.restores === 0
     ? w('runDelete', { n: count })
@@ -67,29 +79,31 @@ const progressText = $derived.by(() => {
 <ChangeDialog
   {run}
   name="revert"
-  title={'operation' in target ? w(`${undoVerb}Title`) : w('revertTitle', { revision: target.revision })}
+  {title}
   intro={'operation' in target ? target.title : w('revertIntro')}
   {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
   commandTarget={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}
   {places}
-  verb={'operation' in target ? undoVerb : 'change'}
+  verb={'operation' in target ? undoVerb : target.verb}
   onclose={() => onclose(run.progress?.id ?? null)}
 >
-  {#if 'filter' in target && run.phase !== 'undone'}<OtherKeys {client} {clusterId} revision={target.revision} filter={target.filter} />{/if}
   {#if run.phase === 'checked' && check !== null}
-    {#if count > 0}
+    {#if revert?.check && 'filter' in target}
+      {#if revert.check.total > 0}<RevertedKeys {client} {clusterId} revision={target.revision} check={revert.check} />{/if}
+    {:else if count > 0}
       <ul class="sample sm" data-testid="revert-sample">
         {#each check.sample as { key, isDeleted }, i (i)}
           <li title={names[i]}>
             <span class="grow"><KeyName shown={displayBytes(key)} /></span>
-            <span class={isDeleted ? 't-danger' : 'dim'}>{w(isDeleted ? 'willDelete' : 'willRestore')}</span>
+            <span class={isDeleted ? 't-danger' : 'dim'}>{w(isDeleted ? 'verdict_delete' : 'verdict_restore')}</span>
           </li>
         {/each}
         {#if count > names.length}<li class="faint">{w('andMore', { n: count - names.length })}</li>{/if}
       </ul>
     {/if}
     {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('operation' in target ? 'undoSkipped' : 'skipped', { n: check.skipped })}</p>{/if}
+    {#if revert?.check?.partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: revert.check.partial })}</p>{/if}
     {#if revert?.check?.terminating}<p class="t-warn">{kubernetesText('skipsTerminating', { n: revert.check.terminating })}</p>{/if}
     {#if revert?.check?.maybeTerminating}<p class="t-warn">{kubernetesText('maybeTerminating', { n: revert.check.maybeTerminating })}</p>{/if}
     {#if revert?.check?.same}<p>{w('same', { n: revert.check.same })}</p>{/if}
@@ -100,12 +114,23 @@ const progressText = $derived.by(() => {
       </Checkbox>
       <p class="sm faint">{w('leaseHint')}</p>
     {/if}
-    {#if run.canRun}<p class="sm dim">{w('safety')}</p>{/if}
+    {#if revert?.check?.unwritable && (revert.skipsUnwritable || count > revert.check.unwritable)}
+      <Checkbox checked={revert.skipsUnwritable} testid="revert-unwritable" onchange={(isOn) => revert.skipUnwritable(isOn)}>
+        {w('skipUnwritable', { n: revert.check.unwritable })}
+      </Checkbox>
+    {/if}
   {:else if run.phase === 'ended' && revert?.check}
-    {@const { skipped, leased } = revert.check}
+    {@const { skipped, partial, leased, unwritable } = revert.check}
     {#if skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('skipped', { n: skipped })}</p>{/if}
+    {#if partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: partial })}</p>{/if}
+    {#if unwritable}<p class="t-warn" data-testid="revert-left-unwritable">{w('leftUnwritable', { n: unwritable })}</p>{/if}
     {#if leased > 0 && !revert.includesLeased}<p class="t-warn" data-testid="revert-left-leased">{w('leftLeased', { n: leased })}</p>{/if}
   {/if}
+  {#if 'filter' in target && run.phase !== 'undone'}
+    <OtherKeys {client} {clusterId} {target} />
+    <Neighbours {client} {clusterId} {target} />
+  {/if}
+  {#if run.canRun}<p class="sm dim">{w('safety')}</p>{/if}
   {#snippet actions()}
     {#if 'operation' in target && run.error !== null}<RevertEditButton operation={target.operation} />{/if}
     <Button variant={check?.deletes ? 'dangerFill' : 'primary'} disabled={!run.canRun} testid="revert-run" onclick={() => run.run()}>{runLabel}</Button>

@@ -7,7 +7,7 @@ import RevertDialog from './RevertDialog.svelte';
 
 test('shows "Reading" until the first transaction is written', async () => {
   const fake = new FakeClient();
-  const target = { revision: 5, filter: filterOf(queryOf({})) };
+  const target = { revision: 5, filter: filterOf(queryOf({})), verb: 'revert' as const };
   const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
   const dialog = renderInApp(RevertDialog, props);
   const preview = fake.lastStream('history.revertCheck');

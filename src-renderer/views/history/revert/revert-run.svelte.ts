@@ -5,22 +5,34 @@ import {
   ChangeRun,
   type Handlers,
 } from '#components/operations/change-run.svelte.ts';
-import type { HistoryFilter, RevertCheck } from '#contract/history/history.ts';
+import type { HistoryFilter, RevertCheck, SelectedRevision } from '#contract/history/history.ts';
 import type { BulkProgress, UndoCheck } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
-interface RevisionTarget {
+export interface RevisionTarget {
+  /** The newest revision. */
   revision: number;
   filter: HistoryFilter;
-  /** Set if an exact entry names all its keys. */
-  keys?: HistoryFilter['prefix'][] | undefined;
+  /** The verb of the button that opened the dialog. */
+  verb: 'revert' | 'restore';
+  /** Set instead of `selection` to revert only these keys of the revision. */
+  keys?: HistoryFilter['prefix'][];
+  /** Newest first. */
+  selection?: SelectedRevision[];
+  /** The folders in which unselected changes are reported. */
+  folders?: Partial<Record<'before' | 'among' | 'after', string | undefined>>;
+  /** The selection comes from net changes, which may have missed similar ones. */
+  isNet?: boolean;
+  /** The compact revision, if similar changes may have preceded it. */
+  cutAt?: number;
 }
 
 export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: string };
 
-/** Reverts a revision from the server's history. */
+/** Reverts revisions from the server's history. */
 export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   includesLeased = $state(false);
+  skipsUnwritable = $state(false);
   skipsTerminating: true | undefined;
   protected override readonly writeAction = 'history.revert';
   readonly #target: RevisionTarget;
@@ -32,6 +44,11 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
 
   includeLeased(isOn: boolean): void {
     this.includesLeased = isOn;
+    this.startCheck();
+  }
+
+  skipUnwritable(isOn: boolean): void {
+    this.skipsUnwritable = isOn;
     this.startCheck();
   }
 
@@ -54,9 +71,10 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   get #input() {
-    const { clusterId, includesLeased, skipsTerminating } = this;
-    const { revision, filter, keys } = this.#target;
-    return { revision, filter, keys, clusterId, includesLeased, skipsTerminating };
+    const { clusterId, includesLeased, skipsUnwritable, skipsTerminating } = this;
+    const { revision, filter, keys, selection } = this.#target;
+    const rules = { includesLeased, attachesLeases: true, skipsUnwritable, skipsTerminating };
+    return { clusterId, revision, filter, keys, selection, ...rules };
   }
 }
 

@@ -6,7 +6,11 @@ import { RevertRun } from './revert-run.svelte.ts';
 
 function previewUpTo(checked: number) {
   const fake = new FakeClient();
-  const run = new RevertRun(fake.client, 'c1', { revision: 2, filter: filterOf(queryOf({})) });
+  const run = new RevertRun(fake.client, 'c1', {
+    revision: 2,
+    filter: filterOf(queryOf({})),
+    verb: 'revert',
+  });
   const counts = { restores: checked, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
   const progress = { looked: checked, total: 400, isDone: checked === 400 };
   const check: RevertCheck = { ...counts, ...progress, sample: [], checkedAt: 3, digest: '' };

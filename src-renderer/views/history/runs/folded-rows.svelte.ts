@@ -1,15 +1,20 @@
-import { SvelteMap, type SvelteSet } from 'svelte/reactivity';
-import { isContainerKey } from '#common/kubernetes/store.ts';
+import { SvelteSet } from 'svelte/reactivity';
+import { touchedPrefix } from '#common/kubernetes/store.ts';
 import type { HistoryEntry } from '#contract/history/history.ts';
 import { bytesOf, type FolderScope } from '../folders.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
-import { type HistoryRow, serverEntries } from '../list/rows.ts';
-import { type RunExtent, readRunExtent } from './run-extent.ts';
-import { countKeys, findRuns, MAX_GAP_REVISIONS, type Run } from './runs.ts';
+import { type HistoryRow, keyCount, revisionOf, serverEntries } from '../list/rows.ts';
+import { isCutByCompaction, reachOf } from './pace.ts';
+import { findRuns, type Run } from './runs.ts';
+
+/** Net changes are read again at least this far before a run, because they are most thorough in a short span. */
+const MIN_REREAD_REVISIONS = 1_000;
 
 export interface FoldedRow extends HistoryRow {
   /** The run that the row stands for. Its entry then sums up the run. */
   run?: Run;
+  /** The rows of the run's changes, newest first. */
+  members?: HistoryRow[];
   isExpanded?: boolean | undefined;
   /** The row is a change of the expanded run above it. */
   isNested?: true;
@@ -19,37 +24,36 @@ export interface FoldedRow extends HistoryRow {
 export class FoldedRows {
   readonly model: HistoryModel;
   readonly scope: FolderScope;
-  readonly #hasKubernetes: () => boolean;
   readonly #selectedId: () => string;
   readonly #expanded: SvelteSet<string>;
-  readonly #extents = new SvelteMap<string, RunExtent>();
+  /** The runs whose net changes have been read again. */
+  readonly #reread = new SvelteSet<string>();
 
-  /** `expanded` has the IDs of the rows that the user has expanded. A run is also expanded while one of its changes is selected. */
+  /** `expanded` has the IDs of the rows that the user has expanded. A run is also expanded while one of its changes is open. */
   constructor(
     model: HistoryModel,
-    access: FolderScope['access'],
+    scope: Omit<FolderScope, 'filter'>,
     expanded: SvelteSet<string>,
     selectedId: () => string,
-    hasKubernetes: () => boolean,
   ) {
-    this.#hasKubernetes = hasKubernetes;
     this.model = model;
-    this.scope = { filter: model.filter, access };
+    this.scope = { ...scope, filter: model.filter };
     this.#expanded = expanded;
     this.#selectedId = selectedId;
   }
 
-  readonly #runs: Run[] = $derived.by(() =>
-    findRuns(
-      serverEntries(this.model.rows).filter(
-        (entry) => !(this.#hasKubernetes() && deletesContainer(entry)),
-      ),
-      this.scope,
-    ),
-  );
+  /** Kubernetes deletes objects all the time, and each of their rows leads to the right export. */
+  readonly #runs: Run[] = $derived.by(() => {
+    const store = { kubernetes: this.scope.kubernetes() };
+    const deletesObject = ({ counts, changes }: HistoryEntry) =>
+      counts.deleted > 0 && touchedPrefix(store, { keys: changes.map(({ key }) => key) }) !== null;
+    const entries = serverEntries(this.model.rows).filter((entry) => !deletesObject(entry));
+    return findRuns(entries, this.scope);
+  });
 
   readonly rows: FoldedRow[] = $derived.by(() => {
     const all = this.model.rows;
+    const rowOf = new Map(all.map((row) => [row.entry, row]));
     const runOf = new Map<HistoryEntry | null, Run>(
       this.#runs.flatMap((run) => run.entries.map((entry) => [entry, run] as const)),
     );
@@ -57,12 +61,12 @@ export class FoldedRows {
       const run = runOf.get(row.entry);
       if (run === undefined) return [row];
       if (run.entries[0] !== row.entry) return [];
-      const members = all.filter(({ entry }) => runOf.get(entry) === run);
+      const members = run.entries.flatMap((entry) => rowOf.get(entry) ?? []);
       const folded = this.#rowOf(run);
       const isExpanded =
         this.#expanded.has(folded.id) || members.some(({ id }) => id === this.#selectedId());
       const nested = isExpanded ? members.map((one) => ({ ...one, isNested: true as const })) : [];
-      return [{ ...folded, isExpanded }, ...nested];
+      return [{ ...folded, members, isExpanded }, ...nested];
     });
   });
 
@@ -71,52 +75,70 @@ export class FoldedRows {
     else this.#expanded.delete(id);
   }
 
-  /** Reads where a run starts, which also makes the count of its row exact. */
-  async readExtent(run: Run, signal: AbortSignal): Promise<RunExtent> {
-    const extent = await readRunExtent(this.model, this.scope, run, signal);
-    this.#extents.set(identityOf(run), extent);
-    return extent;
+  /** Returns the folded row that has a revision among its changes. */
+  rowWith(revision: number): FoldedRow | undefined {
+    return this.rows.find(({ members }) => members?.some((one) => revisionOf(one) === revision));
+  }
+
+  /** Extends the list until it has all changes of the run with this revision, or can grow no further. */
+  async complete(revision: number, signal: AbortSignal): Promise<void> {
+    for (let run = this.rowWith(revision)?.run; run && !signal.aborted; ) {
+      if (this.#mayContinue(run)) {
+        if (!(await this.model.readFurther())) return;
+      } else if (this.#needsReread(run)) {
+        await this.#rereadAround(run, signal);
+        this.#reread.add(identityOf(run));
+      } else return;
+      run = this.rowWith(revision)?.run;
+    }
+  }
+
+  async #rereadAround({ folder, entries }: Run, signal: AbortSignal): Promise<void> {
+    const [before, last] = [beforeOf(entries), entries[0]?.revision ?? 0];
+    const distance = Math.max(MIN_REREAD_REVISIONS, reachOf(entries));
+    const spans = [
+      { after: before - distance, upTo: before },
+      { after: before, upTo: last + distance },
+    ];
+    await Promise.all(spans.map((span) => this.model.rereadNet(bytesOf(folder), span, signal)));
+  }
+
+  #mayContinue({ entries }: Run): boolean {
+    const { log } = this.model;
+    return log?.end === 'unread' && beforeOf(entries) - reachOf(entries) < (log.shown?.after ?? 0);
+  }
+
+  #needsReread(run: Run): boolean {
+    const netUpTo = this.model.log?.net?.upTo ?? Number.NEGATIVE_INFINITY;
+    const start = beforeOf(run.entries) - reachOf(run.entries);
+    return start < netUpTo && !this.#reread.has(identityOf(run));
   }
 
   #rowOf(run: Run): FoldedRow {
-    const [last, listedFirst] = [run.entries[0], run.entries.at(-1)] as [
-      HistoryEntry,
-      HistoryEntry,
-    ];
-    const extent = this.#extents.get(identityOf(run));
-    const after = (extent?.first ?? listedFirst).revision - 1;
-    const counts = {
-      created: 0,
-      changed: 0,
-      deleted: 0,
-      [run.kind]: extent?.count ?? countKeys(run.entries),
-    };
+    const { entries, kind, folder } = run;
+    const last = entries[0] as HistoryEntry;
+    const count = entries.reduce((sum, entry) => sum + keyCount(entry), 0);
+    const counts = { created: 0, changed: 0, deleted: 0, [kind]: count };
+    const { log, compactedAt } = this.model;
     return {
       id: `${last.revision}-run`,
-      entry: { ...last, counts, folder: bytesOf((extent ?? run).folder), summary: null },
+      entry: { ...last, counts, folder: bytesOf(folder), summary: null },
       operation: null,
-      spans: [{ after, upTo: extent?.upTo ?? last.revision }],
+      spans: [{ after: beforeOf(entries), upTo: last.revision }],
       isMinimum:
-        extent === undefined
-          ? !this.#listsAllSince(after - MAX_GAP_REVISIONS)
-          : extent.start !== 'found',
+        !log?.shown?.isConfirmed ||
+        this.#mayContinue(run) ||
+        this.#needsReread(run) ||
+        isCutByCompaction(entries, compactedAt),
       run,
     };
   }
-
-  #listsAllSince(revision: number): boolean {
-    const { log, isSearch } = this.model;
-    if (!log?.shown?.isConfirmed || isSearch) return false;
-    return (log.net?.upTo ?? log.shown.after) <= Math.max(1, revision);
-  }
 }
 
-/** The deletion of a namespace or a definition keeps its own row, because that leads to the export of its contents. */
-function deletesContainer({ changes }: HistoryEntry): boolean {
-  return changes.some(({ kind, key }) => kind === 'deleted' && isContainerKey(key));
+function beforeOf(entries: readonly HistoryEntry[]): number {
+  return (entries.at(-1)?.revision ?? 1) - 1;
 }
 
-/** Older pages add changes to a run, but it stays the same run unless they widen its folder. */
-export function identityOf({ entries, folder }: Run): string {
-  return `${entries[0]?.revision} ${folder}`;
+function identityOf({ entries, folder }: Run): string {
+  return `${beforeOf(entries)} ${entries[0]?.revision} ${folder}`;
 }

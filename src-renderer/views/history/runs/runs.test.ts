@@ -2,10 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { bytesOf, nameOf } from '../folders.ts';
 import { filterOf, queryOf } from '../query.ts';
-import { followRun, MAX_RUN_PAGES } from './run-extent.ts';
-import { findRuns, MAX_GAP_REVISIONS, MIN_RUN_ENTRIES, type Run } from './runs.ts';
+import { PACE_FACTOR } from './pace.ts';
+import { BUSY_KEY_ENTRIES, findRuns, HEARTBEAT, MIN_RUN_ENTRIES, type Run } from './runs.ts';
 
-const scope = { filter: filterOf(queryOf({})), access: { canReadPrefix: () => true } };
+const scope = {
+  filter: filterOf(queryOf({})),
+  access: { canReadPrefix: () => true },
+  kubernetes: () => undefined,
+};
 const keys = (folder: string, length: number) => Array.from({ length }, (_, i) => `${folder}${i}`);
 
 /** Returns the entries newest first. The first key has revision 2, and a number is a pause in revisions. */
@@ -37,16 +41,43 @@ describe('runs', () => {
     ['heartbeats', [...script, ...script, ...script, ...script], []],
     ['a script that was run twice', [...script, ...script], ['/app/dns/ 32-61', '/app/dns/ 2-31']],
     ['a script after an edit of one of its keys', ['/app/dns/7', ...script], ['/app/dns/ 3-32']],
-    ['a script whose first key was corrected', [...script, '/app/dns/0'], ['/app/dns/ 2-32']],
-    ['a script whose middle key was corrected', [...script, '/app/dns/9'], ['/app/dns/ 2-32']],
+    ['a script whose first key was corrected', [...script, '/app/dns/0'], ['/app/dns/ 2-31']],
+    ['a script whose middle key was corrected', [...script, '/app/dns/9'], ['/app/dns/ 2-31']],
     ['a script long after another change', ['/app/dns/x', 500, ...script], ['/app/dns/ 503-532']],
     ['a script before a change next to its folder', [...script, '/app/mail/x'], ['/app/dns/ 2-31']],
     ['a script over two folders', [...script, ...keys('/app/mail/', 20)], ['/app/ 2-51']],
     ['a folder for each key', script.map((key) => `${key}/address`), ['/app/dns/ 2-31']],
+    ['a short pause', [...script, PACE_FACTOR - 1, ...keys('/app/dns/x', 20)], ['/app/dns/ 2-54']],
     [
-      'a long pause',
-      [...script, MAX_GAP_REVISIONS, ...keys('/app/dns/x', 20)],
-      ['/app/dns/ 1032-1051', '/app/dns/ 2-31'],
+      'a sharp pause',
+      [...script, PACE_FACTOR, ...keys('/app/dns/x', 20)],
+      ['/app/dns/ 36-55', '/app/dns/ 2-31'],
+    ],
+    [
+      'a script after one change and some others',
+      ['/app/dns/x', 15, ...script],
+      ['/app/dns/ 18-47'],
+    ],
+    [
+      'a script after routine changes',
+      [...keys('/app/dns/x', 12).flatMap((key) => [key, 59]), ...script],
+      ['/app/dns/ 722-751'],
+    ],
+    [
+      'a script before routine changes',
+      [...script, ...keys('/app/dns/x', 12).flatMap((key) => [59, key])],
+      ['/app/dns/ 2-31'],
+    ],
+    ['a slow script', script.flatMap((key) => [key, 4_999]), ['/app/dns/ 2-145002']],
+    [
+      'a script after three edits of one of its keys',
+      ['/app/dns/7', '/app/dns/7', '/app/dns/7', ...script],
+      ['/app/dns/ 5-34'],
+    ],
+    [
+      'a script beside a heartbeat in its folder',
+      script.flatMap((key, i) => (i < BUSY_KEY_ENTRIES ? [key, '/app/dns/alive'] : key)),
+      ['/app/dns/ 2-39'],
     ],
     [
       'two clients at the same time',
@@ -55,6 +86,32 @@ describe('runs', () => {
     ],
   ])('are told apart in %s', (_, steps, expected) => {
     expect(findRuns(historyOf(steps), scope).map(describeRun)).toEqual(expected);
+  });
+
+  it('end at a long time without a change, even if no revision lies between', () => {
+    const entries = historyOf(['/app/dns/x', ...script]).map((entry) => {
+      const atMs = entry.revision === 2 ? 1_000 : 3_600_000;
+      return { ...entry, afterMs: atMs - 1_000, atMs };
+    });
+    expect(findRuns(entries, scope).map(describeRun)).toEqual(['/app/dns/ 3-32']);
+  });
+
+  it('are not made of the last writes of heartbeats', () => {
+    const runsAt = (version: number) =>
+      findRuns(
+        historyOf(script).map((entry) => ({ ...entry, version })),
+        scope,
+      );
+    expect(runsAt(HEARTBEAT.version - 1)).toHaveLength(1);
+    expect(runsAt(HEARTBEAT.version)).toEqual([]);
+  });
+
+  it('never stand for an entire Kubernetes store', () => {
+    const kubernetes = () => ({ prefixes: ['/registry/'] });
+    const steps = [...keys('/registry/pods/a/', 20), ...keys('/registry/jobs/a/', 20)];
+    expect(
+      findRuns(historyOf(steps), { ...scope, kubernetes }).map(({ folder }) => folder),
+    ).toEqual(['/registry/jobs/a/', '/registry/pods/a/']);
   });
 
   it('do not hide a deleted folder among single deletions', () => {
@@ -74,62 +131,5 @@ describe('runs', () => {
     const access = { canReadPrefix: (key: Uint8Array) => nameOf(key) !== '/app/' };
     const runs = findRuns(historyOf([...script, ...keys('/app/mail/', 20)]), { ...scope, access });
     expect(runs.map(({ folder }) => folder)).toEqual(['/app/mail/', '/app/dns/']);
-  });
-});
-
-describe('a run of which only the end is listed', () => {
-  async function follow(all: HistoryEntry[], compactedAt = 0, limit = 1_000) {
-    const [listed] = findRuns(all.slice(0, 20), scope) as [Run];
-    const followed = await followRun(
-      listed,
-      scope,
-      false,
-      async (folder, { after: wanted, upTo }) => {
-        const oldest = Math.max(wanted, compactedAt);
-        const found = all.filter(
-          ({ revision, changes }) =>
-            revision > oldest &&
-            revision <= upTo &&
-            changes.some(({ key }) => nameOf(key).startsWith(folder)),
-        );
-        const after = found[limit]?.revision ?? oldest;
-        return {
-          entries: found.slice(0, limit),
-          after,
-          upTo,
-          compactedAt,
-          newest: upTo,
-          isConfirmed: true,
-        };
-      },
-    );
-    return `${describeRun(followed)} ${followed.start}`;
-  }
-
-  it('is followed across pages and subfolders', async () => {
-    const steps = ['a', 'b', 'c'].flatMap((zone) => keys(`/app/dns/${zone}/`, 1_200));
-    expect(await follow(historyOf(['/app/mail/x', ...steps]))).toBe('/app/dns/ 3-3602 found');
-  });
-
-  it('reports a compaction only if that may have cut it', async () => {
-    const all = historyOf([100, ...script]);
-    expect(await follow(all, 105)).toBe('/app/dns/ 106-131 compacted');
-    expect(await follow(all, 50)).toBe('/app/dns/ 102-131 found');
-  });
-
-  it('starts with the deletion if a script deletes each key before it writes it', async () => {
-    const deletions = historyOf(
-      script.flatMap((key) => [key, 1]),
-      'deleted',
-    );
-    const creations = historyOf(
-      script.flatMap((key) => [1, key]),
-      'created',
-    );
-    expect(await follow([...creations, ...deletions])).toBe('/app/dns/ 2-61 found');
-  });
-
-  it('has an unknown start if it is too long', async () => {
-    expect(await follow(historyOf(keys('/a/', 2 * MAX_RUN_PAGES)), 0, 1)).toMatch(/unknown$/);
   });
 });

@@ -1,20 +1,18 @@
 /**
  * Finds runs: many similar changes that follow each other in one folder, such as the requests of a script. etcd does not
- * record who wrote a key, so a run only suggests a folder and a revision. Compare determines what is written.
+ * record who wrote a key, so a run only shortens the list and suggests a selection. In doubt, a change stays outside.
  */
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { type FolderScope, foldersOfEntry, nameOf } from '../folders.ts';
 import { keyCount, kindOf } from '../list/rows.ts';
+import { gapsOf, largestOf, PACE_FACTOR, splitAtChangeOfPace } from './pace.ts';
 
 /** Fewer changes fit on the screen. */
 export const MIN_RUN_ENTRIES = 15;
-/** A run ends at a longer pause. */
-export const MAX_GAP_REVISIONS = 1_000;
-const MAX_GAP_MS = 5 * 60_000;
-/** A change at either end is unrelated if its distance exceeds this, and is this many times the run's longest pause. */
-const STRAY = { revisions: 50, factor: 10 };
-/** A key that is listed this often is a heartbeat, which belongs to no run. */
-const BUSY_KEY_ENTRIES = 4;
+/** A key that is listed this often belongs to no run, and does not interrupt one. */
+export const BUSY_KEY_ENTRIES = 8;
+/** Changes are heartbeats if most of their keys are listed this often, or have been written this often. */
+export const HEARTBEAT = { entries: 4, version: 50 };
 /** A change with this many times the usual number of keys is an event of its own. */
 const SIZE_FACTOR = 8;
 /** Changes that alternate between fewer subfolders come from separate clients. Leases expire in any order. */
@@ -35,9 +33,9 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
     [...groupBy(some, (entry) => folders.get(entry)?.[depth])].flatMap(([folder, inside]) => {
       if (folder === undefined || inside.length < MIN_RUN_ENTRIES) return [];
       const childOf = (entry: HistoryEntry) => folders.get(entry)?.[depth + 1] ?? entry;
-      const chains = splitIntoChains(inside).filter(
-        (chain) => chain.length >= MIN_RUN_ENTRIES && isSpread(kind, chain, chain.map(childOf)),
-      );
+      const chains = splitAtChangeOfPace(inside)
+        .flatMap((chain) => splitAtRepeats(withoutLarge(chain)))
+        .filter((chain) => isSpread(kind, chain, chain.map(childOf)));
       const taken = new Set(chains.flat());
       const rest = inside.filter((entry) => !taken.has(entry));
       return [
@@ -45,74 +43,41 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
         ...findBelow(kind, rest, depth + 1),
       ];
     });
-  return (['deleted', 'changed', 'created'] as const).flatMap((kind) =>
-    findBelow(kind, candidatesOf(entries, kind), 0),
-  );
+  return (['deleted', 'changed', 'created'] as const).flatMap((kind) => {
+    const similar = entries.filter((entry) => kindOf({ entry }) === kind);
+    const byKey = groupBy(similar, firstKeyOf);
+    const timesListed = (entry: HistoryEntry) => byKey.get(firstKeyOf(entry))?.length ?? 0;
+    const isHeartbeat = (entry: HistoryEntry) =>
+      timesListed(entry) >= HEARTBEAT.entries ||
+      (kind === 'changed' && (entry.version ?? 0) >= HEARTBEAT.version);
+    const candidates = similar.filter((entry) => timesListed(entry) < BUSY_KEY_ENTRIES);
+    return findBelow(kind, candidates, 0).filter(
+      (run) => run.entries.filter(isHeartbeat).length <= run.entries.length / 2,
+    );
+  });
 }
 
-/** Returns the entries that may belong to a run of this kind. */
-export function candidatesOf(entries: readonly HistoryEntry[], kind: ChangeKind): HistoryEntry[] {
-  const similar = entries.filter((entry) => kindOf({ entry }) === kind);
-  const byKey = groupBy(similar, firstKeyOf);
-  return similar.filter((entry) => (byKey.get(firstKeyOf(entry))?.length ?? 0) < BUSY_KEY_ENTRIES);
+function withoutLarge(chain: readonly HistoryEntry[]): HistoryEntry[] {
+  const usual = chain.map(keyCount).sort((a, b) => a - b)[chain.length >> 1] ?? 1;
+  return chain.filter((entry) => keyCount(entry) < SIZE_FACTOR * usual);
 }
 
-/** Divides the candidates of one folder where they pause or start over. Unrelated changes are in no chain. */
-export function splitIntoChains(entries: readonly HistoryEntry[]): HistoryEntry[][] {
-  const chains: HistoryEntry[][] = [];
-  for (let first = 0; first < entries.length; ) {
-    const chain = takeChain(entries.slice(first));
-    first += chain.length;
-    const usual = chain.map(keyCount).sort((a, b) => a - b)[chain.length >> 1] ?? 1;
-    chains.push(withoutStrays(chain.filter((entry) => keyCount(entry) < SIZE_FACTOR * usual)));
-  }
-  return chains;
-}
-
-/** Returns the number of keys, in which a repeated change counts once. */
-export function countKeys(entries: readonly HistoryEntry[]): number {
-  const counts = new Map(entries.map((entry) => [firstKeyOf(entry), keyCount(entry)]));
-  return [...counts.values()].reduce((sum, count) => sum + count, 0);
-}
-
-/** Returns the distances between neighbouring entries, in revisions. */
-export function gapsOf(entries: readonly HistoryEntry[]): number[] {
-  return entries.slice(1).map(({ revision }, i) => (entries[i]?.revision ?? revision) - revision);
-}
-
-/** A few repeated keys were corrected after the script. Many in a row are an earlier execution, which is another chain. */
-function takeChain(entries: readonly HistoryEntry[]): HistoryEntry[] {
+/**
+ * Returns the long parts in which no key repeats, because a script writes each key once. Of two equally long parts, the
+ * older one is taken, so that a correction after the script stays outside.
+ */
+function splitAtRepeats(chain: readonly HistoryEntry[]): HistoryEntry[][] {
+  if (chain.length < MIN_RUN_ENTRIES) return [];
   const positions = new Map<string, number>();
-  /** The positions of the newer changes that the entries after `length` repeat. */
-  let repeated: number[] = [];
-  let length = 0;
-  for (const [i, entry] of entries.entries()) {
-    if (isPause(entries[i - 1], entry)) break;
-    const position = positions.get(firstKeyOf(entry));
-    if (position === undefined) {
-      positions.set(firstKeyOf(entry), i);
-      [length, repeated] = [i + 1, []];
-      continue;
-    }
-    repeated.push(position);
-    if (repeated.length > length / 2) return entries.slice(0, length);
+  let [start, from, to] = [0, 0, 0];
+  for (const [i, entry] of chain.entries()) {
+    start = Math.max(start, (positions.get(firstKeyOf(entry)) ?? -1) + 1);
+    positions.set(firstKeyOf(entry), i);
+    if (i + 1 - start >= to - from) [from, to] = [start, i + 1];
   }
-  const wereCorrected = repeated.every((position) => position < repeated.length);
-  return entries.slice(0, wereCorrected ? length + repeated.length : length);
-}
-
-function isPause(newer: HistoryEntry | undefined, older: HistoryEntry): boolean {
-  if (newer === undefined) return false;
-  const gapMs = newer.atMs && older.atMs ? newer.atMs - older.atMs : 0;
-  return newer.revision - older.revision > MAX_GAP_REVISIONS || gapMs > MAX_GAP_MS;
-}
-
-function withoutStrays(chain: HistoryEntry[]): HistoryEntry[] {
-  if (chain.length < MIN_RUN_ENTRIES) return chain;
-  const gaps = gapsOf(chain);
-  const longest = largestOf(gaps.slice(1, -1));
-  const isStray = (gap = 0) => gap > Math.max(STRAY.revisions, STRAY.factor * longest);
-  return chain.slice(isStray(gaps[0]) ? 1 : 0, isStray(gaps.at(-1)) ? -1 : undefined);
+  if (to - from < MIN_RUN_ENTRIES) return [];
+  const [newer, older] = [chain.slice(0, from), chain.slice(to)];
+  return [...splitAtRepeats(newer), chain.slice(from, to), ...splitAtRepeats(older)];
 }
 
 /** Returns whether a chain concerns its folder as a whole. `children` has the key or the subfolder of each change. */
@@ -129,15 +94,10 @@ function isSpread(
   const gaps = gapsOf(chain);
   const between = gaps.filter((_, i) => children[i] !== children[i + 1]);
   const longest = largestOf(gaps.filter((_, i) => children[i] === children[i + 1]));
-  return between.length < 2 * sizes.length && between.every((gap) => gap <= STRAY.factor * longest);
+  return between.length < 2 * sizes.length && between.every((gap) => gap <= PACE_FACTOR * longest);
 }
 
-/** Returns at least 1. A run can have more numbers than `Math.max` takes. */
-export function largestOf(numbers: readonly number[]): number {
-  return numbers.reduce((a, b) => Math.max(a, b), 1);
-}
-
-export function firstKeyOf({ changes: [first] }: HistoryEntry): string {
+function firstKeyOf({ changes: [first] }: HistoryEntry): string {
   return first === undefined ? '' : nameOf(first.key);
 }
 

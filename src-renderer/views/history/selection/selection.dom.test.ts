@@ -1,0 +1,164 @@
+/** Selects rows in the view, and checks which revisions reach the preview or the export. */
+import type { Component } from 'svelte';
+import { expect, test } from 'vitest';
+import { ContractCallError } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ChangeKind, HistoryEntry, SelectedRevision } from '#contract/history/history.ts';
+import type { ViewParams, ViewProps } from '#lib/view.ts';
+import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
+import { fakeApp, renderInApp, until } from '#testing/app.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
+import { bytesOf, nameOf } from '../folders.ts';
+import HistoryView from '../index.svelte';
+
+type Step = [ChangeKind, string];
+
+const steps = (kind: ChangeKind, folder: string, length: number): Step[] =>
+  Array.from({ length }, (_, i) => [kind, `${folder}${i}`]);
+const range = (first: number, last: number) =>
+  Array.from({ length: last - first + 1 }, (_, i) => last - i);
+
+interface Options {
+  params?: ViewParams;
+  cluster?: Partial<ClusterSummary>;
+  /** The revisions up to this one are too expensive to replay for all keys, and their net changes lack `missed`. */
+  net?: { upTo: number; missed: number[] };
+}
+
+/** The cluster has one revision for each step, from revision 2 on. A page has 100 entries unless it asks for more. */
+function open(history: Step[], { params = {}, cluster, net }: Options = {}) {
+  const fake = new FakeClient();
+  const newest = history.length + 1;
+  const all = history.map(([kind, key], i): HistoryEntry => {
+    const counts = { created: 0, changed: 0, deleted: 0, [kind]: 1 };
+    const changes = [{ key: bytesOf(key), kind, revision: i + 2 }];
+    return { revision: i + 2, counts, changes, summary: null, atMs: null };
+  });
+  const read = (prefix: Uint8Array, onlyDeletions: boolean, after: number, upTo: number) =>
+    all
+      .filter(({ revision }) => after < revision && revision <= upTo)
+      .filter(({ counts }) => !onlyDeletions || counts.deleted > 0)
+      .filter(({ changes }) => changes.some(({ key }) => nameOf(key).startsWith(nameOf(prefix))))
+      .reverse();
+  const bounds = { newest, compactedAt: 0, isConfirmed: true };
+  fake.answer('history.page', ({ filter, after: wanted = 0, upTo = newest, limit = 100 }) => {
+    const cheap = filter.prefix.length === 0 ? (net?.upTo ?? 0) : 0;
+    if (upTo <= cheap) throw new ContractCallError('Expensive', 'too much');
+    const found = read(filter.prefix, filter.onlyDeletions, Math.max(wanted, cheap), upTo);
+    const after = found[limit]?.revision ?? Math.max(1, wanted, cheap);
+    const isBeforeExpensive = after === cheap || undefined;
+    return { ...bounds, after, upTo, entries: found.slice(0, limit), isBeforeExpensive };
+  });
+  fake.answer('history.netPage', ({ filter, upTo }) => {
+    const entries = read(filter.prefix, filter.onlyDeletions, 1, upTo)
+      .filter(({ revision }) => !net?.missed.includes(revision))
+      .map((entry) => ({ ...entry, isNet: true as const }));
+    return { ...bounds, after: 1, upTo, entries };
+  });
+  const scoped: Component<ViewProps> = (anchor, props) => {
+    setViewScope({ params, setRouteParams: () => {}, keep: (_, make) => make() });
+    return HistoryView(anchor, props);
+  };
+  const props = { cluster: summary(cluster), overview: null, client: fake.client, params };
+  const app = fakeApp();
+  Object.defineProperty(app, 'cluster', { value: props.cluster });
+  const page = renderInApp(scoped, props, app);
+  const allOf = (id: string) => [...page.view.querySelectorAll<HTMLElement>(`[data-testid=${id}]`)];
+  const click = async (id: string, index: number, shiftKey = false) => {
+    await until(() => allOf(id).length > index, id);
+    allOf(id)[index]?.dispatchEvent(new MouseEvent('click', { bubbles: true, shiftKey }));
+  };
+  const revert = async () => {
+    await until(() => allOf('history-revert').some((one) => !one.matches(DISABLED)), 'the button');
+    expect(page.view.querySelectorAll('button.primary')).toHaveLength(1);
+    await page.click('history-revert');
+    const { selection } = fake.lastStream('history.revertCheck').input as {
+      selection: SelectedRevision[];
+    };
+    return selection.map(({ revision }) => revision);
+  };
+  return { ...page, fake, allOf, clickAt: click, revert };
+}
+
+const DISABLED = '[disabled], [aria-disabled=true]';
+
+test('a folded row reverts its own changes, and names the unselected ones next to it', async () => {
+  const page = open(
+    [
+      ['deleted', '/routes/retired'],
+      ...steps('changed', '/routes/', 10),
+      ...steps('created', '/routes/new', 5),
+      ...steps('deleted', '/routes/', 30),
+      ['changed', '/routes/40'],
+    ],
+    { params: { only: 'deletions' } },
+  );
+  await page.clickAt('history-entry', 0);
+  expect(await page.revert()).toEqual(range(18, 47));
+  expect((await page.find('revert-dialog')).textContent).toContain('Restore the keys that 30');
+  expect((await page.find('revert-neighbours')).textContent).toMatch(
+    /Before.*Created.*new4.*After.*Changed.*routes\/40/s,
+  );
+});
+
+test('a folded row stands for all its changes, although only the newest were listed', async () => {
+  const page = open(steps('changed', '/app/dns/', 1_500));
+  await page.clickAt('history-tick', 0);
+  expect(await page.revert()).toEqual(range(2, 1_501));
+  await until(() => page.allOf('revert-counting').length === 0, 'the neighbours');
+  expect(page.allOf('revert-neighbours')).toEqual([]);
+});
+
+test('a folded row gets the changes that the net changes missed, and the dialog warns', async () => {
+  const history = [...steps('deleted', '/app/dns/', 30), ...steps('changed', '/beat', 3)];
+  const page = open(history, {
+    params: { only: 'deletions' },
+    net: { upTo: 32, missed: [2, 3, 12, 31] },
+  });
+  await page.clickAt('history-entry', 0);
+  expect(await page.revert()).toEqual(range(2, 31));
+  await page.find('revert-net');
+});
+
+test('changes can be left out of an expanded row', async () => {
+  const page = open(steps('changed', '/app/dns/', 20));
+  await page.clickAt('history-entry', 0);
+  await page.click('history-expand');
+  await page.clickAt('history-tick', 2);
+  expect(await page.revert()).toEqual(range(2, 21).toSpliced(1, 1));
+  expect((await page.find('revert-neighbours')).textContent).toMatch(/In between.*dns\/18/s);
+});
+
+test.each(['history-entry', 'history-tick'])('Shift on %s selects a range', async (id) => {
+  const page = open(steps('changed', '/config/', 5));
+  await page.clickAt(id, 1);
+  await page.clickAt(id, 3, true);
+  expect(await page.revert()).toEqual([5, 4, 3]);
+});
+
+test('another filter clears the selection', async () => {
+  const page = open(steps('changed', '/config/', 5));
+  await page.clickAt('history-tick', 1);
+  await page.find('history-selection');
+  await page.type('history-prefix', 'config');
+  await until(() => page.allOf('history-tick').length > 0, 'the new list');
+  expect(page.allOf('history-selection')).toEqual([]);
+});
+
+test('deleted Kubernetes objects have their own rows, and each is exported from before its deletion', async () => {
+  const folder = '/registry/configmaps/shop/';
+  const page = open([['changed', `${folder}19`], ...steps('deleted', folder, 20)], {
+    cluster: { kubernetes: { prefixes: ['/registry/'] } },
+  });
+  await page.clickAt('history-entry', 0);
+  expect(page.allOf('history-run')).toEqual([]);
+  await page.clickAt('history-entry', 2, true);
+  await page.find('history-selection');
+  expect(page.view.querySelectorAll('button.primary')).toHaveLength(1);
+  await page.click('manifests-open');
+  await page.find('manifests-dialog');
+  const keys = [19, 18, 17].map((i) => ({ key: bytesOf(`${folder}${i}`), revision: i + 2 }));
+  expect(page.fake.lastStream('kubernetesStore.manifests').input).toMatchObject({
+    scope: { keys },
+  });
+});

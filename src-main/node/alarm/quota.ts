@@ -9,6 +9,11 @@ export function effectiveQuotaBytes(quotaBytes: number): number {
   return quotaBytes < 0 ? Number.POSITIVE_INFINITY : quotaBytes;
 }
 
+/** Status and the metrics report a disabled quota as a negative number, as etcd does. */
+export function reportedQuotaBytes(quotaBytes: number): number {
+  return Number.isFinite(quotaBytes) ? quotaBytes : -1;
+}
+
 /**
  * Returns true if `extraBytes` more would reach the quota. Only the proposer may call this, because file sizes differ
  * between members. Apply checks the replicated NOSPACE alarm instead.

@@ -13,6 +13,7 @@ import {
   type MoveLeaderResponse,
   type StatusResponse,
 } from '#proto/etcd/rpc.ts';
+import { reportedQuotaBytes } from '../alarm/quota.ts';
 import {
   type CallContext,
   type ServiceImplementation,
@@ -110,7 +111,7 @@ class MaintenanceApi {
       errors: status.errors,
       isLearner: status.isLearner,
       storageVersion: this.#clusterVersion,
-      dbSizeQuota: BigInt(this.#backend.quotaBytes),
+      dbSizeQuota: BigInt(reportedQuotaBytes(this.#backend.quotaBytes)),
       downgradeInfo: { enabled: false, targetVersion: '' },
     };
   }

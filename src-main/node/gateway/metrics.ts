@@ -1,5 +1,6 @@
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import { GRPC_STATUS_NAMES } from '#base/grpc-status.ts';
+import { reportedQuotaBytes } from '../alarm/quota.ts';
 import type { Backend } from '../api/backend.ts';
 import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
@@ -125,7 +126,7 @@ function addNodeMetrics(text: MetricsText, node: NodeMetrics): void {
   const gauge = (name: string, help: string, value: number) =>
     text.add(`etcd_server_${name}`, 'gauge', help, value);
   gauge('proposals_pending', 'Proposals waiting to be committed.', proposals.pending);
-  gauge('quota_backend_bytes', 'Backend quota.', quotaBytes);
+  gauge('quota_backend_bytes', 'Backend quota.', reportedQuotaBytes(quotaBytes));
   const disk = (name: string, help: string, times: LatencyHistogram) =>
     text.addTimes(`etcd_disk_${name}_duration_seconds`, help, [[{}, times]]);
   disk('wal_fsync', 'Syncs of the write-ahead log.', counters.walSync);

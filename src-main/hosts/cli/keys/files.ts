@@ -2,7 +2,6 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { temporaryFile } from '#base/fs/temporary-file.ts';
-import { shownName } from '#common/escapes.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import {
   type ImportCheck,
@@ -11,7 +10,8 @@ import {
   MAX_IMPORT_CHUNK_BYTES,
 } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
-import { FORMAT_NAMES, questionText } from '#services/keys/files/detect/question-text.ts';
+import { questionText } from '#services/keys/files/detect/question-text.ts';
+import { describeFormat, notesOn } from '#services/keys/files/notes-text.ts';
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
@@ -101,8 +101,10 @@ async function importStaged(
   const isEmpty = check.total === 0 && !check.file?.leased;
   if (isEmpty && check.faultCount > 0) throw noValidKeys(check);
   if (isEmpty) output.err('Warning: the input contains no keys.\n');
-  else if (check.file !== null)
-    output.err(`${[describeFormat(check.file), ...notesOn(check.file, flags)].join('\n')}\n`);
+  else if (check.file !== null) {
+    const notes = notesOn(check.file, leaseNote(check.file, flags));
+    output.err(`${[describeFormat(check.file), ...notes].join('\n')}\n`);
+  }
   if (check.faultCount > 0) {
     if (!skipFaults) throw invalidFile(check);
     output.err(`Skipped: ${errorsOf(check)}\n`);
@@ -170,27 +172,10 @@ function ask(question: ImportQuestion, output: Output): UsageError {
   );
 }
 
-function describeFormat({ format, encoding, isPacked }: ImportedFile): string {
-  const how = [
-    ...(isPacked ? ['compressed'] : []),
-    ...(encoding === 'utf-8' ? [] : [`in ${encoding.toUpperCase()}`]),
-  ];
-  const what = format === null ? 'a text file' : FORMAT_NAMES[format];
-  return `Read as ${[what, ...how].join(', ')}.`;
-}
-
-function notesOn(
-  { omitted, warnings, leased }: ImportedFile,
-  { skipLeased }: ImportFlags,
-): string[] {
-  const leases = skipLeased
+function leaseNote({ leased }: ImportedFile, { skipLeased }: ImportFlags): string {
+  return skipLeased
     ? `Skipped ${countKeys(leased)} that had a lease.`
     : `Warning: ${countKeys(leased)} had a lease and will not expire here. Add --skip-leased to leave such keys out.`;
-  return [
-    ...(omitted.length === 0 ? [] : [`Left out: ${shownName(omitted.join(', '))}.`]),
-    ...warnings.map((warning) => `Warning: ${warning}`),
-    ...(leased === 0 ? [] : [leases]),
-  ];
 }
 
 async function checked(

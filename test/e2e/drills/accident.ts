@@ -1,4 +1,4 @@
-/** Generates a drill from a seed: a team's keys, an accident, later writes, and how the operator searches. */
+/** Generates a drill from a seed: a team's keys, an accident amid routine changes to its folder, and how the operator searches. */
 import { FastRandom } from '../../bench/measure/random.ts';
 
 /** A null value deletes the key, or with `isPrefix` all keys that start with it. */
@@ -19,6 +19,8 @@ export const KINDS = [
   'overwriting script',
   'repeated deploy',
   'repeated put',
+  'deleting and overwriting script',
+  'three changes',
 ] as const;
 
 /** Old keys precede the compaction. Recent ones are created some time before the accident, and new ones just before. */
@@ -30,13 +32,16 @@ export interface Drill {
   /** All keys of the drill contain this word. */
   team: string;
   keys: Record<Age, Write[]>;
+  past: Request[];
   accident: Request[];
   /** The number of other clients' writes between two requests of the accident. */
   pause: number;
-  afterwards: Request[];
+  future: Request[];
+  /** Like `pause`, around each routine change. It is 0 on a quiet store. */
+  routinePause: number;
   search: { prefix: string; words: string; onlyDeletions: boolean; hidden: string[] };
-  /** The operator restores the folder even if one row has the complete accident. */
-  prefersFolder: boolean;
+  /** The operator reverts the first row of the accident, selects all its rows, or selects rows at random. */
+  method: 'row' | 'rows' | 'random';
   /** The operator first looks at **Compare with now**, and returns. */
   comparesFirst: boolean;
 }
@@ -54,7 +59,7 @@ export function generateDrill(seed: number): Drill {
     (separator === '/' ? '/' : '') + [team, ...names, ''].join(separator);
   const isScript = kind.endsWith('script');
   // A transaction has at most 128 operations.
-  const size = isScript || kind === 'deleted folder' ? pick(16, 30, 170) : pick(2, 7, 20);
+  const size = isScript || kind === 'deleted folder' ? pick(24, 40, 170) : pick(4, 7, 20);
   const bystander = `${folderOf('billing')}currency`;
   const keys: Drill['keys'] = { old: [{ key: bystander, value: 'EUR' }], recent: [], new: [] };
   const ages = pick<Age[]>(['old'], ['recent'], ['new'], ['old', 'recent', 'new']);
@@ -67,18 +72,44 @@ export function generateDrill(seed: number): Drill {
     keys[pick(...ages)].push(...added);
     return added;
   });
-  const setAll = (value: string | null): Write[] => records.map(({ key }) => ({ key, value }));
-  const victim = pick(...records.filter(({ key }) => key.includes('eu-zone'))).key;
+  const routine = (name: string, others: readonly Write[]): Request[] => {
+    const some = (most: number) =>
+      Array.from({ length: random.below(most + 1) }, () => pick(...others).key);
+    const added = some(5).map((key, i) => ({ key: `${key}${name}${i}`, value: name }));
+    const edited = some(10).map((key, i) => ({ key, value: `${name} ${i}` }));
+    const retired = some(2).map((key) => ({ key, value: null }));
+    const groups = pick(
+      [retired, edited, added],
+      [added, edited, retired],
+      [edited, retired, added],
+    );
+    return groups.flat().map((write) => [write]);
+  };
+  const past = routine('earlier', records);
+  const present = [...applyAll(records, past)].map(([key, value]) => ({ key, value }));
+  // Only the deletion of a folder takes all its keys. Any other accident leaves some, which can change later.
+  const spared = kind === 'deleted folder' ? [] : present.filter((_, i) => i % 8 === 3);
+  const victims = present.filter((one) => !spared.includes(one));
+  const setAll = (value: string | null, some = victims): Write[] =>
+    some.map(({ key }) => ({ key, value }));
+  const oneByOne = (writes: Write[]): Request[] => writes.map((write) => [write]);
+  const victim = pick(...victims.filter(({ key }) => key.includes('eu-zone')), ...victims).key;
   const retried = pick('broken', 'broken again');
-  const moved = records.map(({ key, value }) => ({ key: key.replace('-zone', '-zone2'), value }));
+  const moved = victims.map(({ key, value }) => ({ key: key.replace('-zone', '-zone2'), value }));
+  const deletedFirst = pick(3, 8, victims.length >> 1);
   const accidents: Record<Drill['kind'], Request[]> = {
     'deleted folder': [[{ key: folderOf('dns'), value: null, isPrefix: true }]],
     transaction: [setAll('broken')],
     move: [[...setAll(null), ...moved]],
-    'deleting script': setAll(null).map((write) => [write]),
-    'overwriting script': setAll('broken').map((write) => [write]),
+    'deleting script': oneByOne(setAll(null)),
+    'overwriting script': oneByOne(setAll('broken')),
     'repeated deploy': [setAll('broken'), setAll(retried)],
     'repeated put': ['broken', retried].map((value) => [{ key: victim, value }]),
+    'deleting and overwriting script': oneByOne([
+      ...setAll(null, victims.slice(0, deletedFirst)),
+      ...setAll('broken', victims.slice(deletedFirst)),
+    ]),
+    'three changes': oneByOne(setAll(pick('broken', 'broken', null), victims.slice(-3))),
   };
   const accident = accidents[kind];
   const again = pick<Request[]>(
@@ -86,20 +117,49 @@ export function generateDrill(seed: number): Drill {
     [[{ key: victim, value: 'broken' }]],
     [[{ key: victim, value: 'by hand' }]],
   );
+  const later = routine('later', spared.length > 0 ? spared : victims.slice(0, 2));
   const prefix = pick('', '', folderOf(), folderOf('dns'), folderOf('dns', 'eu-zone'));
   const onlyDeletions = accident.flat().some(({ value }) => value === null) && pick(true, false);
   const hidden = pick([], [HEARTBEATS], [HEARTBEATS, folderOf('dns', 'us-zone')]);
   const isQuiet = prefix !== '' || onlyDeletions;
+  const words = pick(isQuiet ? '' : team, `${team} eu-zone`);
+  const narrow = { prefix, onlyDeletions, hidden, words };
+  const isListed = accident.flat().some((write) => isShown(write, narrow));
   return {
     seed,
     kind,
     team,
     keys,
+    past,
     accident,
-    pause: isScript ? pick(0, 1, 3) : 300,
-    afterwards: [...again, [{ key: bystander, value: 'USD' }]],
-    search: { prefix, onlyDeletions, hidden, words: pick(isQuiet ? '' : team, `${team} eu-zone`) },
-    prefersFolder: pick(true, false, false),
-    comparesFirst: pick(true, false, false, false),
+    pause: isScript ? pick(0, 1, 3) : pick(0, 300),
+    future: [...again, ...later, [{ key: bystander, value: 'USD' }]],
+    routinePause: pick(0, 0, 60),
+    search: isListed ? narrow : { prefix: '', onlyDeletions, hidden: [], words: team },
+    method: pick('row', 'row', 'rows', 'rows', 'random'),
+    comparesFirst: pick(true, false, false, false, false, false),
   };
+}
+
+/** Returns whether a write passes the operator's filter, which also limits a revert. */
+export function passesFilter({ key, value }: Write, search: Drill['search']): boolean {
+  return key.startsWith(search.prefix) && (value === null || !search.onlyDeletions);
+}
+
+/** Returns whether a write makes its revision appear in the operator's list. */
+export function isShown(write: Write, search: Drill['search']): boolean {
+  return (
+    passesFilter(write, search) &&
+    search.words.split(' ').every((word) => write.key.includes(word)) &&
+    !search.hidden.some((prefix) => write.key.startsWith(prefix))
+  );
+}
+
+function applyAll(keys: readonly Write[], requests: readonly Request[]): Map<string, string> {
+  const values = new Map<string, string>();
+  for (const { key, value } of [...keys, ...requests.flat()]) {
+    if (value === null) values.delete(key);
+    else values.set(key, value);
+  }
+  return values;
 }

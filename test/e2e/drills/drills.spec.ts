@@ -13,8 +13,9 @@ import { inFull } from '../../support/full.ts';
 import { trials } from '../../support/trials.ts';
 import { addRemote, expect, goTo, healthy, test } from '../fixtures.ts';
 import { openInBrowser, serve } from '../hosts.ts';
-import { type Drill, generateDrill, KINDS } from './accident.ts';
-import { type Report, recover } from './operator.ts';
+import { generateDrill, KINDS } from './accident.ts';
+import { judge } from './judge.ts';
+import { recover } from './operator.ts';
 import { readStore, STORES, type Store, stage } from './store.ts';
 
 const FIRST_SEED = Number(process.env.SEED ?? 1);
@@ -22,47 +23,6 @@ const SEEDS = trials(KINDS.length * STORES.length);
 /** Drills share a store, because its history takes longer to write than a recovery. */
 const SEEDS_PER_STORE = Math.min(25, Math.ceil(SEEDS / STORES.length));
 const CHECKOUT = process.env.DRILL_CHECKOUT;
-
-type Keys = ReadonlyMap<string, string>;
-
-/** Returns what is wrong with the store after a recovery. */
-function judge(drill: Drill, store: Store, report: Report, before: Keys, after: Keys): string[] {
-  const { prefix, onlyDeletions } = drill.search;
-  const truth = new Map(
-    Object.values(drill.keys).flatMap((keys) =>
-      keys.map(({ key, value }) => [key, value] as const),
-    ),
-  );
-  const harmed = new Set(
-    drill.accident
-      .flat()
-      .flatMap(({ key, isPrefix }) =>
-        isPrefix ? [...truth.keys()].filter((one) => one.startsWith(key)) : key,
-      ),
-  );
-  const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
-    (key) => before.get(key) !== after.get(key),
-  );
-  const spoiled = changed.filter((key) => !harmed.has(key) || after.get(key) !== truth.get(key));
-  // Compare shows the folder that it restores, which is never wider than the operator's prefix.
-  const wrong = [...harmed].filter(
-    (key) => after.get(key) !== truth.get(key) && (!report.usedFolder || key.startsWith(prefix)),
-  );
-  // A revert may leave out only what the operator's filter excludes, and what has another value by now.
-  const written = new Map(drill.accident[0]?.map(({ key, value }) => [key, value ?? undefined]));
-  const isExcused = (key: string) =>
-    !key.startsWith(prefix) ||
-    (onlyDeletions && written.get(key) !== undefined) ||
-    before.get(key) !== written.get(key);
-  const unexcused = wrong.filter((key) => report.usedFolder || !isExcused(key));
-  const isCheap = store.ballastMib === 0 && prefix !== '';
-  return [
-    spoiled.length > 0 && `${spoiled.length} keys were spoiled, such as ${spoiled[0]}`,
-    (unexcused.length > 0 || wrong.length !== report.missing) &&
-      `${wrong.length} of ${harmed.size} keys are wrong, and the outcome counts ${report.missing}`,
-    isCheap && report.hadNetChanges && 'a quiet prefix of a small database had net changes',
-  ].filter((problem) => problem !== false);
-}
 
 async function hideKeys(dataDir: string, clusterId: string, prefixes: string[]): Promise<void> {
   const client = await connectToApp(dataDir);
@@ -89,7 +49,7 @@ for (let batch = 0; batch * SEEDS_PER_STORE < SEEDS; batch++) {
       test.setTimeout(240_000 + drills.length * 60_000);
       const etcd = await startMember('etcd');
       const client = new TestClient(etcd.clientUrl);
-      const spans = await stage(client, store, drills);
+      const logs = await stage(client, store, drills);
       const dataDir = tempDir();
       const app = await openInBrowser(
         await serve(dataDir, CHECKOUT && resolve(CHECKOUT, 'bin/raftdeck')),
@@ -102,12 +62,13 @@ for (let batch = 0; batch * SEEDS_PER_STORE < SEEDS; batch++) {
         await addRemote(page, etcd.address);
         const clusterId = /#\/c\/([^/]+)/.exec(page.url())?.[1] ?? '';
         const problems: string[] = [];
-        for (const [drill, span] of spans) {
+        for (const [drill, log] of logs) {
           await goTo(page, 'users');
           await hideKeys(dataDir, clusterId, drill.search.hidden);
           const before = await readStore(client);
-          const found = await recover(page, clusterId, drill, span).then(
-            async (report) => judge(drill, store, report, before, await readStore(client)),
+          const found = await recover(page, clusterId, drill, log).then(
+            async (report) =>
+              judge({ drill, store, log, report, before, after: await readStore(client) }),
             async (error: Error) => {
               await page.screenshot({ path: test.info().outputPath(`${drill.seed}.png`) });
               await page.reload();
@@ -116,7 +77,8 @@ for (let batch = 0; batch * SEEDS_PER_STORE < SEEDS; batch++) {
           );
           problems.push(
             ...found.map(
-              (one) => `seed ${drill.seed}, ${drill.kind}, ${JSON.stringify(drill.search)}: ${one}`,
+              (one) =>
+                `seed ${drill.seed}, ${drill.kind}, ${drill.method}, ${JSON.stringify(drill.search)}: ${one}`,
             ),
           );
         }

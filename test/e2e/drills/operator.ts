@@ -1,16 +1,30 @@
 /** Takes the steps that History offers for an accident. */
 import { expect, type Locator, type Page } from '@playwright/test';
+import { FastRandom } from '../../bench/measure/random.ts';
 import type { Drill } from './accident.ts';
-import type { Span } from './store.ts';
+import type { TeamLog } from './model.ts';
 
-/** What the screens have told the operator. */
+/** The revisions of a row, as its detail states them. A folded row has only the changes of its kind and folder. */
+export interface ChosenRow {
+  first: number;
+  last: number;
+  run?: { kind: string; folder: string };
+}
+
+/** What the operator has chosen, and what the screens have said. */
 export interface Report {
+  rows: ChosenRow[];
   /** The keys that the outcome counts as not restored. */
   missing: number;
+  /** The screen has named unselected changes in the folder. */
+  hadNeighbours: boolean;
   /** The list had net changes. */
   hadNetChanges: boolean;
-  /** The folder was restored in Compare. */
-  usedFolder: boolean;
+}
+
+interface ListedRow {
+  revision: number;
+  isRun: boolean;
 }
 
 const MAX_STEPS = 60;
@@ -19,7 +33,7 @@ export async function recover(
   page: Page,
   clusterId: string,
   drill: Drill,
-  span: Span,
+  log: TeamLog,
 ): Promise<Report> {
   const id = (name: string) => page.getByTestId(name);
   const { prefix, words, onlyDeletions } = drill.search;
@@ -29,110 +43,197 @@ export async function recover(
     only: onlyDeletions ? 'deletions' : '',
   });
   await page.evaluate(`location.hash = ${JSON.stringify(`#/c/${clusterId}/history?${params}`)}`);
-  const { row, hadNetChanges } = await findAccident(page, drill, span);
-  await row.click();
-  await id('history-detail').waitFor();
-  await expect(page.locator('[aria-current] > [data-testid=history-entry]')).not.toContainText(
-    'at least',
-  );
+  const list = new List(page, drill, log);
+  const { row, hadNetChanges } = await list.findAccident();
+  const opened = await list.open(row);
   if (drill.comparesFirst && (await id('history-more').isVisible())) {
     await id('history-more').click();
     await id('menu-compare-since').click();
     await expect(id('diff-row').first(), 'Compare lists the accident').toBeVisible();
-    return recover(page, clusterId, { ...drill, comparesFirst: false }, span);
+    return recover(page, clusterId, { ...drill, comparesFirst: false }, log);
   }
-  const hasRevert = await id('history-revert').isVisible();
-  const hasFolder = await id('history-restore-folder').isVisible();
-  const isScript = drill.kind.endsWith('script');
-  if (hasRevert && !(hasFolder && (isScript || (drill.prefersFolder && !onlyDeletions)))) {
-    return { hadNetChanges, usedFolder: false, missing: await revert(page) };
+  // Releases before 0.10.0 have no selection, and only restore the folder of a folded row.
+  const method = (await id('history-tick').count()) > 0 ? drill.method : 'row';
+  if (!(await id('history-revert').isVisible())) {
+    return { rows: [opened], hadNetChanges, ...(await restoreFolder(page)) };
   }
-  await id('history-restore-folder').click();
-  await id('diff-apply-right').click();
-  await id('apply-sample').waitFor();
-  if (await id('apply-delete').isVisible()) await id('apply-delete').click();
-  await id('apply-run').click();
-  await id('apply-outcome').waitFor();
-  const missing = await sumOf(id('apply-omitted').or(id('apply-skipped')));
-  await id('apply-close').click();
-  return { hadNetChanges, usedFolder: true, missing };
+  const select = {
+    row: async () => [opened],
+    rows: () => list.selectAccident(),
+    random: () => list.selectAtRandom(opened),
+  };
+  return { rows: await select[method](), hadNetChanges, ...(await revert(page)) };
 }
 
-/** Returns the number of keys that the dialog counts as not reverted. */
-async function revert(page: Page): Promise<number> {
+async function revert(page: Page): Promise<Pick<Report, 'missing' | 'hadNeighbours'>> {
   const id = (name: string) => page.getByTestId(name);
   await id('history-revert').click();
   await expect(id('revert-form')).toHaveAttribute('data-phase', 'checked');
   await expect(id('revert-counting')).toHaveCount(0);
-  await expect(id('revert-others-unknown')).toHaveCount(0);
+  await expect(id('revert-neighbours-unknown')).toHaveCount(0);
   if (await id('revert-run').isEnabled()) {
     await id('revert-run').click();
     await id('bulk-outcome').waitFor();
   }
-  const missing = await sumOf(id('revert-skipped').or(id('revert-others')));
+  const missing = await sumOf(id('revert-skipped').or(id('revert-partial')));
+  const hadNeighbours = await id('revert-neighbours').isVisible();
   await page.keyboard.press('Escape');
-  return missing;
+  return { missing, hadNeighbours };
+}
+
+async function restoreFolder(page: Page): Promise<Pick<Report, 'missing' | 'hadNeighbours'>> {
+  const id = (name: string) => page.getByTestId(name);
+  const hadNeighbours = await id('history-run-earlier').isVisible();
+  await id('history-restore-folder').click();
+  await id('diff-apply-right').click();
+  await id('apply-sample').waitFor();
+  await id('apply-run').click();
+  await id('apply-outcome').waitFor();
+  const missing = await sumOf(id('apply-skipped'));
+  await id('apply-close').click();
+  return { missing, hadNeighbours };
 }
 
 async function sumOf(notices: Locator): Promise<number> {
-  const texts = await notices.allTextContents();
-  return texts.reduce((sum, text) => sum + Number(/\d+/.exec(text.replaceAll(',', ''))), 0);
+  return (await notices.allTextContents()).reduce((sum, text) => sum + numberIn(text), 0);
 }
 
-/**
- * Returns the oldest listed row of the accident. The operator scrolls, reads older changes, and replays if no row is
- * found. A row is recognised by its revision, where a person would recognise its keys and values.
- */
-async function findAccident(
-  page: Page,
-  { team }: Drill,
-  [first, last]: Span,
-): Promise<{ row: Locator; hadNetChanges: boolean }> {
-  const id = (name: string) => page.getByTestId(name);
-  const rows = id('history-entry').filter({ hasText: team });
-  let hadNetChanges = false;
-  for (let step = 0; step < MAX_STEPS; step++) {
-    await id('history-reach').waitFor();
-    await id('view-updating').waitFor({ state: 'detached' });
-    await expect(
-      page.locator('[data-testid=history-older][aria-busy=true], [data-testid=history-stop]'),
-    ).toHaveCount(0, { timeout: 120_000 });
-    await expect(id('history-failed')).toHaveCount(0);
-    hadNetChanges ||= await id('history-net').isVisible();
-    const listed = await rows.evaluateAll((all) =>
+function numberIn(text = ''): number {
+  return Number(/\d+/.exec(text.replaceAll(',', '')) ?? Number.NaN);
+}
+
+/** The team's rows in History. A row is recognised by its revision, where a person would recognise its keys and values. */
+class List {
+  readonly #page: Page;
+  readonly #drill: Drill;
+  readonly #log: TeamLog;
+  readonly #rows: Locator;
+
+  constructor(page: Page, drill: Drill, log: TeamLog) {
+    this.#page = page;
+    this.#drill = drill;
+    this.#log = log;
+    this.#rows = page.getByTestId('history-entry').filter({ hasText: drill.team });
+  }
+
+  /** Returns the accident's folded row, or else its oldest one. The operator scrolls, reads older changes, and at last replays. */
+  async findAccident(): Promise<{ row: ListedRow; hadNetChanges: boolean }> {
+    const page = this.#page;
+    const id = (name: string) => page.getByTestId(name);
+    let hadNetChanges = false;
+    for (let step = 0; step < MAX_STEPS; step++) {
+      await id('history-reach').waitFor();
+      await id('view-updating').waitFor({ state: 'detached' });
+      await expect(
+        page.locator('[data-testid=history-older][aria-busy=true], [data-testid=history-stop]'),
+      ).toHaveCount(0, { timeout: 120_000 });
+      await expect(id('history-failed')).toHaveCount(0);
+      hadNetChanges ||= await id('history-net').isVisible();
+      const reach = /Revision ([\d,]+) and earlier have not/.exec(
+        await id('history-reach').innerText(),
+      );
+      const isUnread = numberIn(reach?.[1]) >= this.#log.firstOfAccident;
+      const rows = (await this.#listed()).filter((row) => this.#isOfAccident(row));
+      const row = rows.find(({ isRun }) => isRun) ?? (isUnread ? undefined : rows.at(-1));
+      if (row !== undefined) return { row, hadNetChanges };
+      if (await scrollBy(page, 600)) continue;
+      // The list may have begun to read the next page without a click.
+      if (isUnread)
+        await id('history-older').evaluateAll(([button]) =>
+          button?.dispatchEvent(new MouseEvent('click', { bubbles: true })),
+        );
+      else if (await id('history-net').isVisible()) {
+        await id('history-none-replay').or(id('history-replay')).first().click();
+        await id('replay-confirm').click();
+        await scrollBy(page, -1e6);
+      }
+    }
+    throw new Error('History does not list the accident');
+  }
+
+  async open(row: ListedRow): Promise<ChosenRow> {
+    const detail = this.#page.getByTestId('history-detail');
+    await this.#locate(row).locator('.kind').click();
+    await detail.waitFor();
+    const current = this.#page.locator('[aria-current] > [data-testid=history-entry]');
+    await expect(current).not.toContainText('at least');
+    if ((await current.getByTestId('history-run').count()) === 0) {
+      return { first: row.revision, last: row.revision };
+    }
+    await detail.getByTestId('history-run-first').waitFor();
+    const [, first, last] = /Revisions ([\d,]+) to ([\d,]+)/.exec(await detail.innerText()) ?? [];
+    const kind = (await current.locator('.kind').innerText()).toLowerCase();
+    const folder =
+      (await current.locator('[role=gridcell]:has(button)').getAttribute('title')) ?? '';
+    return { first: numberIn(first), last: numberIn(last), run: { kind, folder: folder.trim() } };
+  }
+
+  /** Ticks every row of the accident, from the top of the list on. */
+  async selectAccident(): Promise<ChosenRow[]> {
+    const chosen: ChosenRow[] = [];
+    await this.#page.getByTestId('history-entries').evaluate((list) => list.scrollTo(0, 0));
+    await scrollBy(this.#page, 0);
+    for (;;) {
+      const listed = await this.#listed();
+      const next = listed.find(
+        (row) => this.#isOfAccident(row) && !chosen.some(({ last }) => last === row.revision),
+      );
+      if (next !== undefined) {
+        const one = { first: next.revision, last: next.revision };
+        const row = next.isRun ? await this.open(next) : one;
+        await this.#tick({ revision: row.last, isRun: 'run' in row });
+        chosen.push(row);
+        continue;
+      }
+      const isPast = listed.some(({ revision }) => revision < this.#log.firstOfAccident);
+      if (isPast || !(await scrollBy(this.#page, 300))) return chosen;
+    }
+  }
+
+  /** Expands the open row, and ticks some of the changes in view, whether or not they belong to the accident. */
+  async selectAtRandom({ run }: ChosenRow): Promise<ChosenRow[]> {
+    const random = new FastRandom(this.#drill.seed);
+    if (run) await this.#page.keyboard.press('ArrowRight');
+    await this.#page.getByTestId('history-detail').getByRole('button', { name: 'Close' }).click();
+    const chosen: ChosenRow[] = [];
+    for (let tries = 2 + random.below(8); tries > 0; tries--) {
+      const rows = (await this.#listed()).filter(
+        ({ revision, isRun }) => !isRun && !chosen.some(({ last }) => last === revision),
+      );
+      const row = rows[random.below(rows.length || 1)];
+      if (row === undefined) break;
+      await this.#tick(row);
+      chosen.push({ first: row.revision, last: row.revision });
+    }
+    return chosen;
+  }
+
+  /** A run has the revision of its newest change, which can be a routine change that followed the accident. */
+  #isOfAccident({ revision, isRun }: ListedRow): boolean {
+    return isRun ? revision >= this.#log.firstOfAccident : this.#log.isAccident(revision);
+  }
+
+  #tick(row: ListedRow): Promise<void> {
+    return this.#locate(row).getByTestId('history-tick').check();
+  }
+
+  #locate({ revision, isRun }: ListedRow): Locator {
+    const page = this.#page;
+    const run = page.getByTestId('history-run');
+    const text = new RegExp(`^${revision.toLocaleString('en')}$`);
+    const rows = this.#rows.filter({ has: page.locator('.revision', { hasText: text }) });
+    return rows.filter(isRun ? { has: run } : { hasNot: run });
+  }
+
+  async #listed(): Promise<ListedRow[]> {
+    const rows = await this.#rows.evaluateAll((all) =>
       all.map((row) => ({
         text: row.querySelector('.revision')?.textContent ?? '',
         isRun: row.querySelector('[data-testid=history-run]') !== null,
       })),
     );
-    // A run has the revision of its newest change, which can be a correction that followed the accident.
-    const found = listed.findLast(({ text, isRun }) => {
-      const revision = Number(text.replaceAll(',', ''));
-      return first <= revision && revision <= last + Number(isRun);
-    });
-    const reach = /Revision ([\d,]+) and earlier have not/.exec(
-      await id('history-reach').innerText(),
-    );
-    const isUnread = Number(reach?.[1]?.replaceAll(',', '')) >= first;
-    if (found && (found.isRun || !isUnread)) {
-      return {
-        row: rows.filter({ has: page.getByText(found.text, { exact: true }) }),
-        hadNetChanges,
-      };
-    }
-    if (await scrollBy(page, 600)) continue;
-    // The list may have begun to read the next page without a click.
-    if (isUnread)
-      await id('history-older').evaluateAll(([button]) =>
-        button?.dispatchEvent(new MouseEvent('click', { bubbles: true })),
-      );
-    else if (await id('history-net').isVisible()) {
-      await id('history-none-replay').or(id('history-replay')).first().click();
-      await id('replay-confirm').click();
-      await scrollBy(page, -1e6);
-    }
+    return rows.map(({ text, isRun }) => ({ revision: numberIn(text), isRun }));
   }
-  throw new Error('History does not list the accident');
 }
 
 /** Returns whether the list has moved. */

@@ -4,6 +4,7 @@ import { RequestOp } from '#proto/etcd/rpc.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import type { TestClient } from '../../support/client.ts';
 import { type Drill, HEARTBEATS, type Request, type Write } from './accident.ts';
+import { TeamLog } from './model.ts';
 
 export interface Store {
   name: string;
@@ -20,9 +21,6 @@ export const STORES: readonly Store[] = [
   { name: 'busy history', revisions: 72_000, ballastMib: 0 },
 ];
 
-/** The first and the last revision of an accident. */
-export type Span = [number, number];
-
 const KEYS_PER_REQUEST = 100;
 const PUTS_IN_FLIGHT = 128;
 
@@ -30,37 +28,51 @@ export async function stage(
   client: TestClient,
   store: Store,
   drills: readonly Drill[],
-): Promise<Map<Drill, Span>> {
+): Promise<Map<Drill, TeamLog>> {
   const beat = (count: number) =>
     inParallel([...Array(count).keys()], PUTS_IN_FLIGHT, async (i) => {
       await client.put(`${HEARTBEATS}${i % 20}`, String(i));
     });
-  const create = async (keys: Write[]) => {
-    for (let i = 0; i < keys.length; i += KEYS_PER_REQUEST)
-      await send(client, keys.slice(i, i + KEYS_PER_REQUEST));
+  const logs = new Map(drills.map((drill) => [drill, new TeamLog()]));
+  const write = async (drill: Drill, request: Request, isAccident = false) =>
+    logs.get(drill)?.add(await send(client, request), request, isAccident);
+  const create = async (drill: Drill, age: keyof Drill['keys']) => {
+    for (const request of batchesOf(drill.keys[age])) await write(drill, request);
   };
   for (let i = 0; i < store.ballastMib; i++) await client.put(`~ballast/${i}`, 'x'.repeat(2 ** 20));
-  await create(
-    Array.from({ length: 2_000 }, (_, i) => ({ key: `/catalogue/${i}`, value: 'item' })),
-  );
-  await create(drills.flatMap(({ keys }) => keys.old));
+  const catalogue = Array.from({ length: 2_000 }, (_, i) => ({
+    key: `/catalogue/${i}`,
+    value: 'item',
+  }));
+  for (const request of batchesOf(catalogue)) await send(client, request);
+  for (const drill of drills) await create(drill, 'old');
   await client.compact(await send(client, []));
   await beat(1_500);
-  for (const { keys } of drills) await create(keys.recent);
+  for (const drill of drills) await create(drill, 'recent');
   await beat(1_000);
-  const spans = new Map<Drill, Span>();
   for (const drill of drills) {
-    await create(drill.keys.new);
-    const revisions: number[] = [];
-    for (const request of drill.accident) {
-      if (revisions.length > 0) await beat(drill.pause);
-      revisions.push(await send(client, request));
+    await create(drill, 'new');
+    for (const request of drill.past) {
+      await write(drill, request);
+      await beat(drill.routinePause);
     }
-    spans.set(drill, [Math.min(...revisions), Math.max(...revisions)]);
-    for (const request of drill.afterwards) await send(client, request);
+    for (const [i, request] of drill.accident.entries()) {
+      if (i > 0) await beat(drill.pause);
+      await write(drill, request, true);
+    }
+    for (const request of drill.future) {
+      await beat(drill.routinePause);
+      await write(drill, request);
+    }
   }
   await beat(store.revisions);
-  return spans;
+  return logs;
+}
+
+function batchesOf(writes: readonly Write[]): Request[] {
+  return Array.from({ length: Math.ceil(writes.length / KEYS_PER_REQUEST) }, (_, i) =>
+    writes.slice(i * KEYS_PER_REQUEST, (i + 1) * KEYS_PER_REQUEST),
+  );
 }
 
 /** Returns all keys with their values. The ballast has its revision instead. */

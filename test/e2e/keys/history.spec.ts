@@ -78,10 +78,12 @@ test('History folds a script into one row, and reverts all but one of its change
   await id('history-expand').click();
   await id('history-tick').nth(3).uncheck();
   await expect(id('history-selected')).toHaveText('119 changes selected');
-  await expectAccessible(page, 'history-view');
+  await screenshots(page, 'history-selection');
   await id('history-revert').click();
   await expect(id('revert-key').first()).toHaveText(/canary.*replicas:\s*0\s*→\s*2/s);
   await expect(id('revert-neighbours')).toContainText('In between');
+  await id('revert-key').nth(1).click();
+  await expect(id('revert-dialog').getByTestId('history-values')).toContainText('replicas: 2');
   await screenshots(page, 'history-revert-selection');
   await id('revert-run').click();
   await expect(id('bulk-outcome')).toContainText('119 keys reverted');

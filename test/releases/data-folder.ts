@@ -10,7 +10,7 @@ import { join } from 'node:path';
 const HOME = '/home/user/raftdeck';
 const PROGRAM = '/opt/raftdeck';
 /** Node data, snapshots and the files of operations hold no paths, and a replacement would corrupt them. */
-const OPAQUE = /[\\/]member[\\/]|\.(db|journal|import)$/;
+const OPAQUE = /[\\/]member[\\/]|\.(db|snapshot|journal|import)$/;
 
 export interface LocalPaths {
   home: string;

@@ -1,12 +1,20 @@
 /** Opens the data of every release with the current build, and checks that nothing is lost. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ownOrigin } from '#base/fs/liveness.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
@@ -39,6 +47,7 @@ import {
   SECURED_QUERIES,
   tlsFolder,
 } from './secured.ts';
+import { SEED_KEYS, SETUP_PORTS, setupCommand, setupFolder } from './setup-data.ts';
 import { RELEASES } from './transcripts/recordings.ts';
 
 const HERE = import.meta.dirname;
@@ -223,6 +232,50 @@ function describeData(release: string): void {
       const [oldest] = readdirSync(queueBackupFolder(home)).sort();
       const { deleted } = await command(ROOT, queueBackupCommand(home));
       expect(deleted.map((path: string) => basename(path))).toEqual([oldest]);
+    });
+  });
+
+  describe.runIf(Number(release) >= 9)('flags, seeds and resets', () => {
+    // The definitions name their snapshots by absolute paths, which a move makes stale.
+    const moved = join(home, 'moved');
+    beforeAll(() => {
+      mkdirSync(moved);
+      renameSync(setupFolder(home), setupFolder(moved));
+    });
+    const run = (...args: string[]) => setupCommand(ROOT, moved, ...args);
+    const read = async (key: string, id: string) =>
+      (await run('keys', 'get', key, '--cluster', id)).value;
+    const start = async (id: string) => {
+      onTestFinished(() => run('clusters', 'stop', id));
+      await until(() => run('clusters', 'start', id));
+    };
+
+    it('keeps the flags, the data since a reset, and the seed with its encoding', async () => {
+      await start('flagged');
+      expect((await run('clusters', 'set', 'flagged')).flags).toEqual(['--max-txn-ops=200']);
+      expect(await read('/config/currency', 'flagged')).toBe('USD');
+      await run('clusters', 'reset', 'flagged', '--yes');
+      for (const [key, value] of Object.entries(SEED_KEYS)) {
+        expect(await read(key, 'flagged')).toBe(value);
+      }
+    });
+
+    it('loads the seed of a cluster that has never started', async () => {
+      await start('waiting');
+      expect(await read('/config/city', 'waiting')).toBe('Köln');
+    });
+
+    it('completes the securing that a reset has left pending', async () => {
+      await start('securing');
+      expect(await read('/config/city', 'securing')).toBe('Köln');
+      const tls = join(setupFolder(moved), 'clusters/securing/tls');
+      const [ca, program] = [join(tls, 'ca.pem'), join(tls, 'program.pem')];
+      const address = ['--endpoints', `https://127.0.0.1:${SETUP_PORTS.securing}`];
+      const anonymous = [...address, '--cacert', ca, '--cert', program, '--key', program];
+      const elsewhere = ['--data-dir', join(home, 'cli')];
+      await expect(
+        command(ROOT, ['keys', 'put', '/open', 'yes', ...anonymous, ...elsewhere]),
+      ).rejects.toThrow(/log ?in|user name/i);
     });
   });
 

@@ -13,6 +13,7 @@ import { AppProgram, command, type Reply, startUp } from './program.ts';
 import { writeProgressData } from './progress-data.ts';
 import { until } from './queries.ts';
 import { PASSPHRASE, PROXY_PORT } from './secured.ts';
+import { writeSetups } from './setup-data.ts';
 import { writeSecured } from './write-secured.ts';
 
 /** Local nodes keep their ports wherever the data is opened, so these are outside the ranges that tests use. */
@@ -30,6 +31,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   const files = join(home, 'files');
   await mkdir(files, { recursive: true });
   await writeLossyJournals(checkout, home);
+  await writeSetups(checkout, home);
   const inApp = (...args: string[]) => command(checkout, [...args, '--data-dir', dataDir]);
   await inApp('clusters', 'create', 'Orders', '--base-port', String(PORTS.orders));
   const app = await AppProgram.start(checkout, dataDir);

@@ -10,6 +10,13 @@ import { parseStep, stepsOf } from './script.ts';
 import { SCRIPTS } from './scripts/index.ts';
 
 const EXIT_USAGE = 2;
+/** A command declares these flags only to explain why it rejects them. */
+const REJECTED = [
+  ...['--seed', '--seed-format', '--seed-encoding', '--database-url'].map(
+    (flag) => `raftdeck clusters restore ${flag}`,
+  ),
+  ...['--base-port', '--database-url'].map((flag) => `raftdeck run ${flag}`),
+];
 
 describe.each(RELEASES)('the transcripts of release %s', (release) => {
   const offered: PublicInterfaces = JSON.parse(
@@ -46,7 +53,7 @@ describe.each(RELEASES)('the transcripts of release %s', (release) => {
   it('use every command with each of its flags', () => {
     const missing = Object.entries(offered.commands).flatMap(([command, takes]) => {
       const flags = Object.keys(takes).flatMap((name) => /^--[\w-]+/.exec(name) ?? []);
-      return unused(command, ['', ...flags]);
+      return unused(command, ['', ...flags]).filter((one) => !REJECTED.includes(one));
     });
     expect([...missing, ...unused('raftdeck node', Object.keys(offered.nodeFlags))]).toEqual([]);
   });

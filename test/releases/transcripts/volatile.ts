@@ -3,7 +3,7 @@ import type { Outcome } from './outcome.ts';
 
 /** Fields that depend on the time, the ports or the machine. Only their type is recorded. */
 const TYPE_ONLY = [
-  /Ms$|^(pid|token|expiration|startTime|uptime|ttl|TTL|\w+RequestCnt)$/,
+  /Ms$|^(pid|port|token|expiration|startTime|uptime|ttl|TTL|\w+RequestCnt)$/,
   /^(cluster_id|member_id|ID|memberId|clusterIdHex|etcdClusterId)$/,
   /^(raft_term|raftTerm|term|(raft|raftApplied|commit|applied|last|survivor)Index)$/,
   /^(bytes|(max|total|free|overhead|before|after)Bytes|dbSize\w*|blob|remaining_bytes|hash|sha256)$/,

@@ -6,6 +6,7 @@ import { FILES } from './files.ts';
 import { KEYS } from './keys.ts';
 import { KUBERNETES } from './kubernetes.ts';
 import { NODE_FLAGS } from './node-flags.ts';
+import { SETUP } from './setup.ts';
 import { TESTING } from './testing.ts';
 import { URLS } from './urls.ts';
 
@@ -16,6 +17,7 @@ export const SCRIPTS: Record<string, Script> = {
   ...CONNECTIONS,
   ...KUBERNETES,
   ...CLUSTERS,
+  ...SETUP,
   ...TESTING,
   ...NODE_FLAGS,
   ...URLS,

@@ -155,7 +155,7 @@ test('a conflict in a background tab shows in the tab, the bar and the review wh
   await find('[data-testid=tab-conflict]');
   expect((await find('[data-testid=changes-bar]')).textContent).toContain('1 conflict');
   press('mod+s');
-  expect((await find('[data-testid=change-diff]')).textContent).toMatch(/warn.*debug/s);
+  expect((await find('[data-testid=change-item]')).textContent).toMatch(/warn.*debug/s);
   expect((await find('[data-testid=changes-save]')).getAttribute('aria-disabled')).toBe('true');
 
   stream.end(new ContractCallError('Unavailable', 'no'));

@@ -67,7 +67,8 @@ const en = {
   conflictText: 'Another client wrote revision {revision}. These values cannot be merged by lines.',
   conflictGoneText:
     'This key no longer exists. If you keep your edit, a save recreates the key without a lease.',
-  keepMine: 'Keep my edit',
+  overwrite: 'Overwrite their changes',
+  recreate: 'Recreate the key',
   keepEditing: 'Back to my edit',
   theirs: 'Current value, revision {revision}',
   yours: 'Your edit',
@@ -196,7 +197,8 @@ const zh: Translation<typeof en> = {
 
   conflictText: '其他客户端写入了修订版本 {revision}。这两个值无法按行合并。',
   conflictGoneText: '此键已不存在。如果保留你的编辑，保存时将重新创建此键，且不带租约。',
-  keepMine: '保留我的编辑',
+  overwrite: '覆盖对方的更改',
+  recreate: '重新创建该键',
   keepEditing: '返回我的编辑',
   theirs: '当前值，修订版本 {revision}',
   yours: '你的编辑',

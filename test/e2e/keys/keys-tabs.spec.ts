@@ -329,7 +329,7 @@ test('an edit of a busy key is merged, saved and reverted', async ({ page, etcd3
   await client.put('/busy').value(value(1, 100));
   const save = page.getByTestId('changes-save');
   await expect(save).toContainText('Merge and save');
-  await expect(diff).toContainText('t1');
+  await expect(page.getByTestId('their-fields')).toContainText('t1');
   await screenshots(page, 'tabs-merge-and-save');
   await client.put('/busy').value(value(2, 100));
   await save.click();

@@ -3,8 +3,10 @@ import { errorText } from '#api/client.ts';
 import { plainPreview } from '#common/values/preview.ts';
 import Badge from '#components/Badge.svelte';
 import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import DiffView from '#components/DiffView.svelte';
 import KeyName from '#components/KeyName.svelte';
+import Notice from '#components/Notice.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import { valueMessages } from '#components/values/messages.ts';
 import PreviewText from '#components/values/PreviewText.svelte';
@@ -16,13 +18,16 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { diffLines, diffRows, splitLines } from '#lib/text/line-diff.ts';
-import type { Draft } from '../detail/drafts/draft.svelte.ts';
+import type { Confirmation, Draft } from '../detail/drafts/draft.svelte.ts';
 import { kindLabel } from '../detail/kind-label.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
 import { TextIssue } from '../detail/text-issue.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { canSaveMerged } from './change-review.svelte.ts';
+import { type HeldVersion, holdVersion } from './held-version.ts';
 import { keyChangesMessages } from './messages.ts';
+import { describeChanges, maskOtherLines } from './shown-changes.ts';
+import TheirChanges from './TheirChanges.svelte';
 
 interface Props {
   draft: Draft;
@@ -40,6 +45,7 @@ interface Props {
   ondiscard: () => void;
   /** Resolves the draft's conflict in its favour. */
   onrebase: () => void;
+  onconfirm: (confirmation: Confirmation | null) => void;
 }
 
 const {
@@ -53,6 +59,7 @@ const {
   onopen,
   ondiscard,
   onrebase,
+  onconfirm,
 }: Props = $props();
 const w = useMessages(keyChangesMessages);
 const viewMessages = useMessages(keysMessages);
@@ -66,19 +73,36 @@ const MAX_INLINE_ROWS = 16;
 const TONES = { edit: 'plain', create: 'ok', delete: 'danger' } as const;
 
 const { save, bytes, latest } = $derived(draft);
-const mergesCleanly = $derived(draft.merged !== null);
-const hasEdit = $derived(draft.merged?.isChanged === false && save.kind !== 'saving');
-const conflict = $derived(mergesCleanly ? null : draft.conflict);
+let lastHeld: HeldVersion | null = null;
+const held = $derived.by(() => {
+  lastHeld = holdVersion(draft, lastHeld);
+  return lastHeld;
+});
+const proposal = $derived(held?.proposal ?? null);
+const isDoubtful = $derived(held?.isDoubtful === true);
+const theirChanges = $derived(held === null ? [] : describeChanges(draft.key, held));
+const conflict = $derived(draft.needsDecision ? draft.conflict : null);
 const kind = $derived(draft.change ?? 'edit');
 const name = $derived(displayBytes(draft.key));
 const isSaving = $derived(save.kind === 'saving');
-const canReveal = $derived(draft.hasSecrets && kind !== 'delete');
+const isSecret = $derived(draft.hasSecrets && kind !== 'delete');
+const hasCredentials = $derived(theirChanges.some(({ maskedName }) => maskedName !== null));
+/** The draft's own write is not covered by its confirmation. */
+const isConfirmed = $derived(draft.isConfirmed || isSaving);
+const status = $derived.by(() => {
+  if (conflict !== null) return 'conflict';
+  return isDoubtful && !isConfirmed ? 'unconfirmed' : save.kind;
+});
+const overwriteLabel = $derived.by(() => {
+  if (conflict?.theirs === null) return viewMessages('recreate');
+  return kind === 'delete' ? w('deleteTheirs') : viewMessages('overwrite');
+});
 const canMerge = $derived(conflict?.theirs != null && kind !== 'delete');
 const checked = new TextIssue(() => ({ language: draft.checkedAs, text: draft.text }));
 
-/** The value that the save replaces, apart from changes that a merge keeps. A collected deletion holds only a revision. */
+/** The value that the diff starts from, unless there is a merge. A collected deletion holds only a revision. */
 const replaced = $derived.by(() => {
-  if (latest !== null && !isSaving && !mergesCleanly) return latest.theirs?.value ?? null;
+  if (latest !== null && !isSaving && held === null) return latest.theirs?.value ?? null;
   return kind === 'edit' ? draft.baseValue : null;
 });
 /** A deletion shows no diff, even in a conflict, because the user may never have opened the value. */
@@ -89,7 +113,7 @@ const removed = $derived.by(() => {
 const rows = $derived.by(() => {
   if (kind === 'delete') return [];
   // The lines around an edit show which item it changes, so they come from the version that will be written.
-  const merged = draft.merged?.isChanged ? draft.merged : null;
+  const merged = proposal?.isChanged ? proposal : null;
   const before = merged?.baseValue ?? replaced;
   const text = before && draft.shownAs(before);
   const from = text === null ? [] : splitLines(text);
@@ -97,25 +121,44 @@ const rows = $derived.by(() => {
     (merged?.bytes.ok ? draft.shownAs(merged.bytes.bytes) : null) ?? draft.text,
   );
   const hunks = diffLines(from, to);
-  return hunks.length === 0 ? [] : diffRows(from, to, hunks);
+  const all = hunks.length === 0 ? [] : diffRows(from, to, hunks);
+  if (held === null || !hasCredentials || isRevealed) return all;
+  return maskOtherLines(
+    all,
+    [held.baseText, draft.text],
+    theirChanges,
+    `(${valueText('maskedPreview')})`,
+  );
 });
+
+$effect(() => {
+  if (!isDoubtful || isSaving) return;
+  draft.doubtedText = draft.text;
+  // A confirmation that a write has ended does not return if that write is undone.
+  if (!draft.isConfirmed) draft.confirmation = null;
+});
+
+function confirm(isOn: boolean): void {
+  onconfirm(isOn && held !== null ? { text: draft.text, seen: held.seen } : null);
+}
 </script>
 
-<li data-testid="change-item" data-state={conflict === null ? save.kind : 'conflict'}>
+<li data-testid="change-item" data-state={status}>
   <div class="line">
     <Badge tone={TONES[kind]}>{w(`kind_${kind}`)}</Badge>
     <h3 class="mono grow"><KeyName shown={name} wrap /></h3>
     {#if draft.mayBeSaved}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
-    {#if mergesCleanly}<span class="dim" data-testid="change-merges">{w(hasEdit ? 'hasEdit' : 'mergesCleanly')}</span>{/if}
-    {#if canReveal}<RevealButton {isRevealed} onchange={onreveal} />{/if}
+    {#if proposal?.isChanged === false}<span class="dim" data-testid="change-merges">{w('hasEdit')}</span>
+    {:else if proposal !== null && !isDoubtful}<span class="dim" data-testid="change-merges">{w('noOverlap')}</span>{/if}
+    {#if isSecret || hasCredentials}<RevealButton {isRevealed} onchange={onreveal} />{/if}
     {#if !canMerge}
       <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>
-        {w(mergesCleanly ? 'merge' : 'open')}
+        {w(proposal !== null ? 'merge' : 'open')}
       </Button>
     {/if}
     {#if !isOnly && conflict === null}
       <Button size="sm" variant="quiet" disabled={isDisabled || !canSaveMerged(draft)} testid="change-save" onclick={onsave}>
-        {w(kind === 'delete' ? 'deleteOnly' : mergesCleanly ? 'mergeOnly' : 'saveOnly')}
+        {w(kind === 'delete' ? 'deleteOnly' : proposal !== null ? 'mergeOnly' : 'saveOnly')}
       </Button>
     {/if}
     <Button size="sm" variant="quiet" disabled={isSaving} testid="change-discard" onclick={ondiscard}>
@@ -129,23 +172,38 @@ const rows = $derived.by(() => {
   {#if conflict !== null}
     <div class="line">
       <p class="t-warn grow">
-        {conflict.theirs === null ? w('removed') : w('modified', { revision: conflict.theirs.modRevision })}
+        {#if conflict.theirs === null}{w('removed')}
+        {:else if held !== null}{w('notMerged')}
+        {:else}{w('modified', { revision: conflict.theirs.modRevision })}{/if}
         {#if conflict.theirs === null && kind === 'edit'}{w('recreates')}{/if}
       </p>
       {#if canMerge}<Button size="sm" testid="change-open" onclick={onopen}>{w('merge')}</Button>{/if}
-      <Button size="sm" testid="change-rebase" onclick={onrebase}>{w('useMine')}</Button>
+      <Button size="sm" variant="danger" testid="change-rebase" onclick={onrebase}>{overwriteLabel}</Button>
     </div>
   {:else if save.kind === 'invalid'}
     <p class="t-danger" role="alert" data-testid="change-invalid">{errorText(save.error)}</p>
   {:else if !bytes.ok && kind !== 'delete'}
     <p class="t-danger">{w('invalid')}</p>
   {/if}
+  {#if isDoubtful}
+    <Notice tone="warn" testid="change-doubtful">
+      {w('checkItem')}
+      {#snippet action()}
+        <Checkbox checked={isConfirmed} disabled={isSaving} testid="change-confirm" onchange={confirm}>{w('confirmItem')}</Checkbox>
+      {/snippet}
+    </Notice>
+  {/if}
+  {#if held !== null && (isRevealed || !isSecret)}
+    {@const isOutdated = held.revision !== latest?.theirs?.modRevision && !isSaving}
+    <TheirChanges {held} changes={theirChanges} {isOutdated} isMasked={hasCredentials && !isRevealed} />
+    <h4 class="med">{w(proposal?.isChanged ? 'yourChangeMerged' : 'yourChange')}</h4>
+  {/if}
   {#if draft.changesLineEndings && kind === 'edit'}
     <p class="t-warn" data-testid="change-endings">
       {detailMessages('endingsUnified', { ending: draft.lineEnding.toUpperCase() })}
     </p>
   {/if}
-  {#if canReveal && !isRevealed}
+  {#if isSecret && !isRevealed}
     <p class="dim">{valueText('masked')}</p>
   {:else if rows.length > 0}
     {#if checked.found !== null && draft.message === null}
@@ -187,6 +245,14 @@ const rows = $derived.by(() => {
   h3 {
     font-size: inherit;
     overflow-wrap: anywhere;
+  }
+  h4 {
+    margin: var(--s-1) 0 0;
+    font-size: inherit;
+  }
+  /* Sets an item with its own headings apart from the next one. */
+  li:has(h4):not(:last-child) {
+    padding-bottom: var(--s-6);
   }
   /* The buttons below must not move when the value arrives. */
   .deleted {

@@ -75,6 +75,8 @@ function save(): void {
 async function saveImmediately(): Promise<void> {
   const context = { app, model, cluster, review: new ChangeReview(client, cluster.id, editor) };
   await saveAndReport(context, editor.changed);
+  // Another client wrote just before the save.
+  if (context.review.stop?.kind === 'conflict') model.reviewChanges();
   await tick();
   // The focused element may have been removed with the editor.
   if (isFocusLost()) onback();

@@ -23,6 +23,7 @@ import { keysMessages } from '../messages.ts';
 import ChangeItem from './ChangeItem.svelte';
 import {
   type ChangeReview,
+  canSave,
   MAX_MERGE_ATTEMPTS,
   MAX_SAVE_BYTES,
   transactionOf,
@@ -56,7 +57,11 @@ let discarded = $state.raw<readonly DraftRecord[]>([]);
 /** The drafts whose unfinished merge was discarded here, each with its earlier state. */
 let unmerged = $state.raw<readonly { draft: Draft; before: DraftRecord }[]>([]);
 const restorableMerges = $derived(unmerged.filter(({ draft }) => changed.includes(draft)));
-const refusal = $derived(props.refusal ?? (review.isBlocked ? w('blocked') : null));
+/** Whether a draft needs more than a confirmation. */
+const hasProblem = $derived(changed.some((draft) => !canSave(draft) && draft.proposal === null));
+const refusal = $derived(
+  props.refusal ?? (review.isBlocked ? w(hasProblem ? 'blocked' : 'unconfirmed') : null),
+);
 const isDisabled = $derived(refusal !== null || stop?.kind === 'overLimit');
 const hasDeletions = $derived(changed.some(({ change }) => change === 'delete'));
 /** A command contains the new values, and only the main process can encode a protobuf message. */
@@ -91,7 +96,8 @@ function confirmByShortcut(inside: HTMLElement): () => void {
   return on(inside.closest('dialog') ?? inside, 'keydown', (event) => {
     if (event.repeat || app.shortcuts.find(event)?.keys !== 'mod+s') return;
     event.preventDefault();
-    if (!isDisabled && !hasDeletions) void save(changed);
+    if (isDisabled) showFirstBlocked(inside);
+    else if (!hasDeletions) void save(changed);
   });
 }
 
@@ -102,9 +108,10 @@ function ignoreDoubleClicks(list: HTMLElement): () => void {
 }
 
 /** Waits a frame, because the dialog has no layout until it has opened. */
-function showFirstConflict(list: HTMLElement): void {
+function showFirstBlocked(list: HTMLElement): void {
   requestAnimationFrame(() => {
-    list.querySelector('[data-state=conflict]')?.scrollIntoView({ block: 'nearest' });
+    const blocked = list.querySelector('[data-state=conflict], [data-state=unconfirmed]');
+    blocked?.scrollIntoView({ block: 'nearest' });
   });
 }
 
@@ -154,7 +161,7 @@ function resolve(action: () => void): void {
   open
   places={changed.map(({ key }) => ({ key, isPrefix: false }))}
   title={w('unsaved', { n: changed.length })}
-  intro={needsMerge && !review.isBlocked ? w('introMerge') : w('intro', { n: changed.length })}
+  intro={needsMerge && !hasProblem ? w('introMerge') : w('intro', { n: changed.length })}
   width="760px"
   locked={review.call.isRunning}
   testid="changes-dialog"
@@ -197,7 +204,7 @@ function resolve(action: () => void): void {
   {#if deleted.error !== undefined}
     <Notice tone="warn">{w('previewFailed', { error: errorText(deleted.error) })}</Notice>
   {/if}
-  <ul {@attach review.call.shown} {@attach confirmByShortcut} {@attach ignoreDoubleClicks} {@attach showFirstConflict}>
+  <ul {@attach review.call.shown} {@attach confirmByShortcut} {@attach ignoreDoubleClicks} {@attach showFirstBlocked}>
     {#each changed as draft (draft)}
       <ChangeItem
         {draft}
@@ -210,6 +217,7 @@ function resolve(action: () => void): void {
         onopen={() => open(draft)}
         ondiscard={() => discard(draft)}
         onrebase={() => keepMine(draft)}
+        onconfirm={(confirmation) => resolve(() => (draft.confirmation = confirmation))}
       />
     {/each}
   </ul>

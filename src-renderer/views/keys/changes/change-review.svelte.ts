@@ -56,14 +56,14 @@ export class ChangeReview {
     this.editor = editor;
   }
 
-  /** Whether a draft is invalid, or has a conflict that needs a decision. */
+  /** Whether a draft is invalid, has a conflict, or waits for a confirmation. */
   get isBlocked(): boolean {
     return !this.editor.changed.every(canSaveMerged);
   }
 
   /** Whether saving needs a merge with another client's changes. */
   get needsMerge(): boolean {
-    return this.editor.changed.some(({ merged }) => merged !== null);
+    return this.editor.changed.some(({ proposal }) => proposal !== null);
   }
 
   get error(): ContractCallError | null {
@@ -205,7 +205,7 @@ export class ChangeReview {
   }
 }
 
-/** Like `canSave`, but also accepts a draft that merges cleanly with the newest version. */
+/** Like `canSave`, but also accepts a draft whose merge with the newest version is proven or confirmed. */
 export function canSaveMerged(draft: Draft): boolean {
   return canSave(draft) || draft.merged !== null;
 }

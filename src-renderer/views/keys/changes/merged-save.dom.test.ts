@@ -224,7 +224,7 @@ describe('a save that merges', () => {
 });
 
 describe('the review of a busy key', () => {
-  async function reviewed() {
+  async function reviewed(value = json(0, 100), opensReview = true) {
     const served = new MemoryCluster();
     served.answer('values.settings', () => ({ assignments: [], decryptionKeys: [] }));
     const app = fakeApp();
@@ -233,9 +233,9 @@ describe('the review of a busy key', () => {
     const rendered = renderInApp(KeysView, props, app);
     const model: KeysModel = kept.mock.results[0]?.value.model;
     const { editor } = model.browser;
-    served.put('/a', json(0, 100));
+    served.put('/a', value);
     await edit(served, editor, '/a');
-    flushSync(() => model.reviewChanges());
+    flushSync(() => opensReview && model.reviewChanges());
     const rewrite = async (value: string) => {
       served.put('/a', value);
       await Promise.all(editor.changed.map((draft) => editor.refresh(draft)));
@@ -249,19 +249,120 @@ describe('the review of a busy key', () => {
       await until(() => app.toasts.current?.action?.label === label, label);
       app.toasts.current?.action?.run();
     };
-    return { ...rendered, model, served, rewrite, changedLines, act };
+    const theirFields = () =>
+      [...rendered.view.querySelectorAll('[data-testid=their-field]')].map((field) =>
+        field.textContent.replace(/\s+/g, ' ').trim(),
+      );
+    const stateOf = async () => (await rendered.find('change-item')).dataset.state;
+    return { ...rendered, model, served, rewrite, changedLines, theirFields, stateOf, act };
   }
 
-  test('shows only the edit, among the lines of the newest version', async () => {
-    const { find, rewrite, changedLines } = await reviewed();
+  const node = (check: string, limit = 100, host = 'a') =>
+    `- host: ${host}\n  limit: ${limit}\n  check: ${check}\n`;
+
+  test('saves beside a health checker after one confirmation, which Ctrl S does not give', async () => {
+    const { model, served, find, click, rewrite, stateOf } = await reviewed(node('12 ms'));
+    const keys = { key: 's', code: 'KeyS', ctrlKey: true, bubbles: true };
+    const pressSave = async () =>
+      (await find('changes-save')).dispatchEvent(new KeyboardEvent('keydown', keys));
+    // The request stays while the field has its old value.
+    for (const check of ['19 ms', '12 ms', 'timed out']) {
+      await rewrite(node(check));
+      await pressSave();
+      (await find('changes-save')).click();
+      expect([await stateOf(), served.stored('/a')?.value]).toEqual(['unconfirmed', node(check)]);
+    }
+    await click('change-confirm');
+    await rewrite(node('1.2 GiB'));
+    served.put('/a', node('5/100'));
+    await pressSave();
+    await until(() => model.dialog === null);
+    expect(served.stored('/a')?.value).toBe(node('5/100', 200));
+  });
+
+  test.each([
+    ['changes another field', node('7 ms', 100, 'b'), '1 host a → b'],
+    ['adds a field', `${node('7 ms')}  zone: x\n`, '4 zone added x'],
+  ])('asks again if a write %s during the save', async (_, value, field) => {
+    const { served, click, find, rewrite, stateOf, theirFields } = await reviewed(node('12 ms'));
+    await rewrite(node('19 ms'));
+    await click('change-confirm');
+    served.cluster.onWrite = async (apply) => {
+      served.put('/a', value);
+      served.cluster.onWrite = async (next) => next();
+      return apply();
+    };
+    await click('changes-save');
+    await find('changes-conflict');
+    expect(await stateOf()).toBe('unconfirmed');
+    expect(theirFields().map((one) => one.replace('[0].', ''))).toContain(field);
+    expect(served.stored('/a')?.value).toBe(value);
+  });
+
+  test('opens although it is turned off, if another client writes just before the save', async () => {
+    const { model, served, click, find, stateOf } = await reviewed(node('12 ms'));
+    await click('review-first');
+    flushSync(() => Object.assign(model, { dialog: null }));
+    model.tabs.keep(bytes('/a'));
+    const button = await find('changes-review');
+    await until(() => !button.textContent.includes('Review'));
+    served.cluster.onWrite = async (apply) => {
+      served.put('/a', node('19 ms'));
+      return apply();
+    };
+    await click('changes-review');
+    expect([await stateOf(), served.stored('/a')?.value]).toEqual(['unconfirmed', node('19 ms')]);
+  });
+
+  test('a finished merge covers later writes to the same fields, until the user edits again', async () => {
+    const { model, rewrite } = await reviewed(node('12 ms'), false);
+    const draft = model.browser.editor.changed[0] as Draft;
+    await rewrite(node('19 ms'));
+    draft.startMerge();
+    draft.finishMerge();
+    await rewrite(node('23 ms'));
+    expect(draft.merged?.text).toBe(node('23 ms', 200));
+    draft.type(draft.text.replace('200', '300'));
+    expect(draft.merged).toBeNull();
+  });
+
+  test('masks the credentials that another client has written until they are revealed', async () => {
+    const env = (secret: string, mode: string) =>
+      `LIMIT=100\nDB_PASSWORD=${secret}\nMODE=${mode}\n`;
+    const { find, click, rewrite, theirFields } = await reviewed(env('old', 'a'));
+    await rewrite(env('hunter2', 'b'));
+    expect(theirFields()).toEqual(['2 DB_PASSWORD masked', '3 MODE a → b']);
+    expect((await find('change-diff')).textContent).toMatch(/\(masked\).*MODE=b/s);
+    await click('their-toggle');
+    const item = await find('change-item');
+    expect(item.textContent).not.toContain('hunter2');
+    await click('value-reveal');
+    expect((await find('their-diff')).textContent).toContain('hunter2');
+  });
+
+  test('shows no change to a Kubernetes Secret until it is revealed', async () => {
+    const secret = (entry: string) => `{"kind":"Secret","limit":100,"data":{"a":"${entry}"}}`;
+    const { find, click, rewrite, theirFields } = await reviewed(secret('b2xk'));
+    await rewrite(secret('bmV3'));
+    expect((await find('change-item')).textContent).not.toMatch(/b2xk|bmV3/);
+    await click('value-reveal');
+    expect(theirFields()).toEqual(['data.a "b2xk" → "bmV3"']);
+  });
+
+  test('shows both changes, and holds still until another field changes', async () => {
+    const { find, rewrite, changedLines, theirFields } = await reviewed();
     const diff = await find('change-diff');
     await rewrite(json(1, 100));
     expect(changedLines()).toEqual(['"limit": 100', '"limit": 200']);
     expect((await find('changes-save')).textContent).toContain('Merge and save');
     await rewrite(json(2, 100));
     expect(changedLines()).toEqual(['"limit": 100', '"limit": 200']);
-    expect([diff.textContent.includes('"t2"'), diff.isConnected]).toEqual([true, true]);
+    expect([diff.textContent.includes('"t1"'), diff.isConnected]).toEqual([true, true]);
+    expect(theirFields()).toEqual(['seen "t0" → "t1"']);
+    expect((await find('their-outdated')).textContent).toContain('since');
     await rewrite(json(3, 150));
+    expect(theirFields()).toEqual(['limit 100 → 150', 'seen "t0" → "t3"']);
+    expect((await find('change-rebase')).textContent).toContain('Overwrite their changes');
     expect((await find('change-item')).dataset.state).toBe('conflict');
     expect((await find('changes-save')).matches('[disabled], [aria-disabled=true]')).toBe(true);
   });
@@ -300,7 +401,7 @@ describe('the review of a busy key', () => {
   });
 
   test('after another write, Undo writes nothing and offers to revert only the edit', async () => {
-    const { app, served, click, find, rewrite, changedLines, act } = await reviewed();
+    const { app, served, click, find, rewrite, changedLines, theirFields, act } = await reviewed();
     await rewrite(json(1, 100));
     await click('changes-save');
     await until(() => app.toasts.current);
@@ -310,6 +411,7 @@ describe('the review of a busy key', () => {
     await find('change-merges');
     expect(served.stored('/a')?.value).toBe(json(2, 200));
     expect(changedLines()).toEqual(['"limit": 200', '"limit": 100']);
+    expect(theirFields()).toEqual(['seen "t1" → "t2"']);
     await click('changes-save');
     await expect.poll(() => served.stored('/a')?.value).toBe(json(2, 100));
   });

@@ -39,7 +39,9 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
       : viewMessages('conflictText', { revision: theirs.modRevision })}
   >
     <Button size="sm" variant="quiet" testid="conflict-discard" onclick={ondiscard}>{viewMessages('takeTheirs')}</Button>
-    <Button size="sm" testid="conflict-overwrite" onclick={onfinish}>{viewMessages('keepMine')}</Button>
+    <Button size="sm" variant="danger" testid="conflict-overwrite" onclick={onfinish}>
+      {viewMessages(theirs === null ? 'recreate' : 'overwrite')}
+    </Button>
     <!-- It comes last, where a double click on the button that opened this pane ends. -->
     <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>
   </ConflictHead>

@@ -11,7 +11,7 @@ it.each([
   ['an insertion after a changed line', 'aBcd', 'abxcd', 'aBxcd'],
   ['a deletion before a changed line', 'abCd', 'acd', 'aCd'],
   ['a change that one side has in addition', 'aBCd', 'abCd', 'aBCd'],
-  ['their insertion before a changed line', 'axbcd', 'aBcd', null],
+  ['their insertion before a changed line', 'axbcd', 'aBcd', 'axBcd'],
   ['different changes of one line', 'aBCd', 'abXd', null],
   ['a change of a deleted line', 'aBcd', 'acd', null],
   ['insertions at one position', 'abxcd', 'abycd', null],
@@ -29,7 +29,9 @@ it('loses no line of any side', () => {
   for (let round = 0; round < 600; round++) {
     const base = Array.from({ length: next(9) }, () => 'abcde'[next(5)] ?? '');
     const sides = { base, theirs: edited(base, next), mine: edited(base, next) };
-    const chunks = merge3(base, sides.theirs, sides.mine).flatMap(splitAdjacentEdits);
+    const chunks = merge3(base, sides.theirs, sides.mine).flatMap((chunk) =>
+      splitAdjacentEdits(chunk, round % 2 === 0),
+    );
     for (const side of ['base', 'theirs', 'mine'] as const) {
       expect(chunks.flatMap((chunk) => chunk[side])).toEqual(sides[side]);
     }

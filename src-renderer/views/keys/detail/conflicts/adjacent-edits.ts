@@ -20,11 +20,12 @@ interface Region {
 }
 
 /**
- * Splits a conflict in which no line was edited in two ways. Edits may touch only if the other client's lines stay in
- * place, because otherwise their order, or the block that an inserted line belongs to, would be a guess.
+ * Splits a conflict in which no line was edited in two ways. Edits may touch only if one of them changes its lines in
+ * place, because otherwise their order would be a guess. Unless `isByPosition`, that must be the other client's edit,
+ * because the block that its inserted line belongs to is a guess too.
  */
-export function splitAdjacentEdits(chunk: Chunk): Chunk[] {
-  const regions = chunk.kind === 'conflict' ? regionsOf(chunk) : null;
+export function splitAdjacentEdits(chunk: Chunk, isByPosition: boolean): Chunk[] {
+  const regions = chunk.kind === 'conflict' ? regionsOf(chunk, isByPosition) : null;
   if (regions === null) return [chunk];
   const chunks: Chunk[] = [];
   let [baseAt, mineFrom] = [0, chunk.mineFrom];
@@ -43,7 +44,7 @@ export function splitAdjacentEdits(chunk: Chunk): Chunk[] {
 }
 
 /** Returns the edits of both sides in order, or null if they overlap or their order is ambiguous. */
-function regionsOf(chunk: Chunk): Region[] | null {
+function regionsOf(chunk: Chunk, isByPosition: boolean): Region[] | null {
   const [theirs, mine] = [editsOf(chunk, 'theirs'), editsOf(chunk, 'mine')];
   const insertsInto = (edits: LineEdit[], others: LineEdit[]): boolean =>
     edits.some(({ from, to }) => from === to && others.some((e) => e.from < from && from < e.to));
@@ -59,8 +60,9 @@ function regionsOf(chunk: Chunk): Region[] | null {
       Object.assign(last, region);
       continue;
     }
-    const isTouching =
-      last?.to === region.from && [last, region].some((one) => one.theirs && !one.isInPlace);
+    const shifting = [last, region].filter((one) => one?.isInPlace === false);
+    const isGuess = isByPosition ? shifting.length === 2 : shifting.some((one) => one?.theirs);
+    const isTouching = last?.to === region.from && isGuess;
     if (isTouching || region.from < (last?.to ?? 0)) return null;
     regions.push(region);
   }

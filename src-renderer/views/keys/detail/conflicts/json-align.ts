@@ -1,14 +1,10 @@
 /** Finds the members of three versions of a JSON object or array that correspond to each other. */
 import { matchItems } from './item-identity.ts';
+import { splitRun } from './json-positions.ts';
 import type { JsonMember, JsonNode } from './json-tree.ts';
 import { merge3 } from './merge3.ts';
 import { outlineJson } from './outline.ts';
-
-export interface Sides<T> {
-  base: T;
-  theirs: T;
-  mine: T;
-}
+import { mapSides, type Sides } from './sides.ts';
 
 /** The members that each version has in one place: at most one in an object, and any number in an array. */
 export interface Slot extends Sides<readonly JsonMember[]> {
@@ -16,14 +12,10 @@ export interface Slot extends Sides<readonly JsonMember[]> {
   step: string;
 }
 
-export function mapSides<T, U>({ base, theirs, mine }: Sides<T>, map: (side: T) => U): Sides<U> {
-  return { base: map(base), theirs: map(theirs), mine: map(mine) };
-}
-
-/** Returns the slots in the order of the result. */
-export function alignMembers(nodes: Sides<JsonNode>): Slot[] {
+/** Returns the slots in the order of the result. Array elements are matched by their content, or `isByPosition`. */
+export function alignMembers(nodes: Sides<JsonNode>, isByPosition: boolean): Slot[] {
   const members = mapSides(nodes, (node) => node.members);
-  return nodes.base.kind === '{' ? alignObjects(members) : alignArrays(members);
+  return nodes.base.kind === '{' ? alignObjects(members) : alignArrays(members, isByPosition);
 }
 
 /** The result has their order, unless only the user has reordered the members. */
@@ -73,11 +65,11 @@ function weave(order: readonly string[], other: readonly string[]): string[] {
 }
 
 /** An element that all versions have in the same place gets its own slot. Any other run is merged as a unit. */
-function alignArrays(elements: Sides<readonly JsonMember[]>): Slot[] {
+function alignArrays(elements: Sides<readonly JsonMember[]>, isByPosition: boolean): Slot[] {
   const outlines = mapSides(elements, (side) => side.map(({ value }) => outlineJson(value)));
   const texts = mapSides(elements, (side) => side.map(({ value }) => value.tokens));
   // An edited element is aligned under the text of its original.
-  for (const side of ['theirs', 'mine'] as const) {
+  for (const side of isByPosition ? [] : (['theirs', 'mine'] as const)) {
     for (const [i, match] of matchItems(outlines.base, outlines[side]).entries()) {
       if (match !== undefined) texts[side][match.at] = texts.base[i] ?? '';
     }
@@ -89,6 +81,7 @@ function alignArrays(elements: Sides<readonly JsonMember[]>): Slot[] {
       return elements[side].slice(ends[side] - chunk[side].length, ends[side]);
     };
     const run = { base: take('base'), theirs: take('theirs'), mine: take('mine') };
+    if (isByPosition) return splitRun(run);
     if (chunk.kind !== 'equal') return [run];
     return run.base.map((_, i) => mapSides(run, (side) => side.slice(i, i + 1)));
   });

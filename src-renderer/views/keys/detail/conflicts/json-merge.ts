@@ -2,7 +2,7 @@
  * Three-way merge of JSON by its structure. The result is assembled from pieces of the three texts and is never printed
  * from parsed values, so numbers, escapes, duplicate names and whitespace stay as they were written.
  */
-import { alignMembers, mapSides, type Sides, type Slot } from './json-align.ts';
+import { alignMembers, type Slot } from './json-align.ts';
 import {
   detectLayout,
   isSameLayout,
@@ -13,6 +13,7 @@ import {
   printJson,
 } from './json-tree.ts';
 import { type ChunkKind, kindOf } from './merge3.ts';
+import { mapSides, type Sides } from './sides.ts';
 
 /** Members in which the versions differ. Each side has their text, which is empty if it lacks them. */
 export interface JsonDifference extends Sides<string> {
@@ -33,8 +34,13 @@ export interface JsonSeparator {
 
 export type JsonPiece = string | JsonSeparator | JsonDifference;
 
+interface MergeOptions {
+  layout: JsonLayout;
+  isByPosition: boolean;
+}
+
 /** Returns the pieces of the result in order, or null unless the texts are all valid objects or all valid arrays. */
-export function mergeJson(texts: Sides<string>): JsonPiece[] | null {
+export function mergeJson(texts: Sides<string>, isByPosition: boolean): JsonPiece[] | null {
   const { base, theirs, mine } = mapSides(texts, parseJsonTree);
   if (!base || theirs?.kind !== base.kind || mine?.kind !== base.kind) return null;
   // If a side has reformatted the value, the others adopt its layout first. The stored layout takes precedence.
@@ -49,7 +55,7 @@ export function mergeJson(texts: Sides<string>): JsonPiece[] | null {
   );
   const leading = mapSides(texts, (text) => text.slice(0, text.length - text.trimStart().length));
   const trailing = mapSides(texts, (text) => text.slice(text.trimEnd().length));
-  return [pick(leading), ...mergeContainers(roots, '', layout), pick(trailing)];
+  return [pick(leading), ...mergeContainers(roots, '', { layout, isByPosition }), pick(trailing)];
 }
 
 /** Merges whitespace or the spelling of a name, for which a conflict is not worth a question. */
@@ -57,8 +63,9 @@ function pick({ base, theirs, mine }: Sides<string | undefined>): string {
   return (theirs === base ? (mine ?? theirs) : (theirs ?? mine)) ?? base ?? '';
 }
 
-function mergeContainers(nodes: Sides<JsonNode>, path: string, layout: JsonLayout): JsonPiece[] {
-  const slots = alignMembers(nodes);
+function mergeContainers(nodes: Sides<JsonNode>, path: string, options: MergeOptions): JsonPiece[] {
+  const { layout, isByPosition } = options;
+  const slots = alignMembers(nodes, isByPosition);
   // An empty container is no example of the whitespace around members.
   const padding = (end: 0 | 1) =>
     pick(mapSides(nodes, (node) => (node.members.length > 0 ? node.padding[end] : undefined)));
@@ -68,12 +75,17 @@ function mergeContainers(nodes: Sides<JsonNode>, path: string, layout: JsonLayou
     (open.includes('\n') ? `,${open}` : (layout.comma ?? layout.colon?.replace(':', ',') ?? ', '));
   const members = slots.flatMap((slot) => {
     const separator = pick(mapSides(slot, (side) => side[0]?.separator)) || usual;
-    return mergeSlot(slot, separator, path + slot.step, layout);
+    return mergeSlot(slot, separator, path + slot.step, options);
   });
   return [nodes.base.kind + open, ...members, padding(1) + nodes.base.tokens.slice(-1)];
 }
 
-function mergeSlot(slot: Slot, separator: string, path: string, layout: JsonLayout): JsonPiece[] {
+function mergeSlot(
+  slot: Slot,
+  separator: string,
+  path: string,
+  options: MergeOptions,
+): JsonPiece[] {
   const kind = kindOf(mapSides(slot, (side) => side.map(({ value }) => value.tokens)));
   const texts = mapSides(slot, printMembers);
   const isField = slot.step.startsWith('.');
@@ -92,7 +104,7 @@ function mergeSlot(slot: Slot, separator: string, path: string, layout: JsonLayo
   // Emptying a container is one change, unless the other side has changed it too.
   const isEmptied = [theirs, mine].some(({ value }) => value.members.length === 0);
   if (isSameContainer && (kind === 'conflict' || !isEmptied))
-    return [lead, head, ...mergeContainers(values, path, layout)];
+    return [lead, head, ...mergeContainers(values, path, options)];
   return [difference];
 }
 

@@ -1,157 +1,119 @@
 import { describe, expect, test } from 'vitest';
-import { stringify } from 'yaml';
-import { type Random, seededRandom } from '#base/prng.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
+import { inFull } from '#test/support/full.ts';
+import { holdVersion } from '../../changes/held-version.ts';
+import { describeChanges } from '../../changes/shown-changes.ts';
+import {
+  edit,
+  FORMATS,
+  type Format,
+  generateCase,
+  type Item,
+  SEEDS,
+  SETTINGS,
+} from '../../testing/merge-cases.ts';
+import { RELEASED_MERGES } from '../../testing/released-merges.ts';
 import { Draft } from '../drafts/draft.svelte.ts';
 
-/** Returns what Merge and save would write, or null if it stops. */
-function mergeUnseen(base: string, theirs: string, mine: string): string | null {
-  const detail = (text: string, modRevision: number) =>
-    ({ key: utf8Encode('/k'), value: utf8Encode(text), modRevision }) as KeyDetail;
+/** The fields that the review shows without scrolling. */
+const VISIBLE_FIELDS = 7;
+const GATE_SEEDS = 42;
+
+const detail = (text: string, modRevision: number) =>
+  ({ key: utf8Encode('/k'), value: utf8Encode(text), modRevision }) as KeyDetail;
+
+function draftOf(base: string, theirs: string, mine: string): Draft {
   const draft = new Draft(detail(base, 1));
   draft.type(mine);
   draft.latest = { theirs: detail(theirs, 2) };
-  const bytes = draft.merged?.bytes;
-  return bytes?.ok ? utf8Decode(bytes.bytes) : null;
+  return draft;
 }
 
-/** The merge is not told which field shows `identity`. */
-interface Item {
-  identity: number;
-  weight: number;
-  mode: number;
-  load: number;
-  seen: number;
-}
-type Row = Record<string, string | number>;
-type Setting = Exclude<keyof Item, 'identity'>;
-
-const SETTINGS: Setting[] = ['weight', 'mode', 'load', 'seen'];
-const SEEDS = 150;
-
-function settingsOf({ weight, mode, load, seen }: Item): Row {
-  return { seen: `2026-01-01T10:00:0${seen}Z`, mode: 'abcdef'.charAt(mode), weight, load };
+function textOf(draft: Draft | null): string | null {
+  return draft?.bytes.ok ? utf8Decode(draft.bytes.bytes) : null;
 }
 
-const SHAPES: ((item: Item) => Row)[] = [
-  (item) => ({ host: `10.0.0.${item.identity}`, port: 80, ...settingsOf(item) }),
-  (item) => ({ ...settingsOf(item), name: `n${item.identity}` }),
-  (item) => ({ id: item.identity, ...settingsOf(item) }),
-  (item) => ({ host: 'localhost', port: 8_000 + item.identity, ...settingsOf(item) }),
-  (item) => ({ queue: `q${item.identity}`, ...settingsOf(item) }),
-];
-
-const lines = (row: Row, print: (name: string, value: unknown) => string) =>
-  Object.entries(row)
-    .map(([name, value]) => `${print(name, value)}\n`)
-    .join('');
-const pairs = (row: Row, lead = '') => lines(row, (name, value) => `${lead}${name}=${value}`);
-const each = (print: (row: Row, i: number) => string) => (rows: Row[]) => rows.map(print).join('');
-const titleOf = (row: Row) => [row.host, row.port, row.name, row.id, row.queue].join('');
-
-const FORMATS: Record<string, (rows: Row[]) => string> = {
-  'compact JSON': (nodes) => JSON.stringify({ nodes }),
-  'indented JSON': (nodes) => JSON.stringify(nodes, null, 4),
-  'a YAML list': (nodes) => stringify({ nodes }, { indentSeq: false }),
-  'YAML sections': each((row) => stringify({ [`s${titleOf(row)}`]: row })),
-  'YAML documents': each((row) => `---\n${stringify(row)}`),
-  'INI sections': each((row) => `[${titleOf(row)}]\n${pairs(row)}\n`),
-  'TOML tables': each((row) => `[[nodes]]\n${pairs(row)}`),
-  'blocks in braces': each(
-    (row) => `node {\n${lines(row, (name, value) => `  ${name} ${value};`)}}\n`,
-  ),
-  XML: each(
-    (row) => `<node>\n${lines(row, (name, value) => `  <${name}>${value}</${name}>`)}</node>\n`,
-  ),
-  'numbered properties': each((row, i) => pairs(row, `nodes[${i}].`)),
-  'variables that end with a number': each((row, i) =>
-    lines(row, (name, value) => `${name}_${i}=${value}`),
-  ),
-  'records without headings': each((row) => `${pairs(row)}\n`),
-};
-
-const newItem = (identity: number): Item => ({ identity, weight: 1, mode: 0, load: 0, seen: 0 });
-
-function edit(items: Item[], at: number, setting: Setting, value: number): Item[] {
-  return items.map((item, i) => (i === at ? { ...item, [setting]: value } : item));
+/** Returns what Merge and save would write without a confirmation, or null if it stops. */
+function mergeUnseen(base: string, theirs: string, mine: string): string | null {
+  return textOf(draftOf(base, theirs, mine).merged);
 }
 
-/** Edits, inserts, removes, replaces and reorders items. */
-function mutate(random: Random, base: Item[], side: 2 | 3): Item[] {
-  let items = base;
-  for (let step = random.below(2); step < 2; step++) {
-    const [at, to] = [random.below(items.length), random.below(items.length)];
-    // Nothing could distinguish the user's copy of an item, including its time, from an edit of its name.
-    const added = { ...newItem(side * 10 + step), seen: side === 3 ? 9 : 0 };
-    const restructured = [
-      items.toSpliced(at + random.below(2), 0, added),
-      items.toSpliced(at, 1),
-      items.with(at, added),
-      items.toSpliced(at, 1).toSpliced(to, 0, items[at] as Item),
-      items.toReversed(),
-    ];
-    items =
-      restructured[random.below(10)] ?? edit(items, at, SETTINGS[random.below(4)] as Setting, side);
-  }
-  return items;
+for (const [name, format] of Object.entries(FORMATS)) {
+  describe(`a merge of ${name}`, () => checkMerges(name, format, 0, GATE_SEEDS));
+  describe(`a merge of ${name}, with more seeds,`, inFull, () =>
+    checkMerges(name, format, GATE_SEEDS, SEEDS),
+  );
 }
 
-/** Merges by the hidden identities, in no particular order. Returns null if the changes contradict each other. */
-function mergeByIdentity(base: Item[], theirs: Item[], mine: Item[]): Item[] | null {
-  const merged = [...theirs, ...mine].filter(({ identity }) => identity >= base.length);
-  for (const old of base) {
-    const kept = [...theirs, ...mine].filter(({ identity }) => identity === old.identity);
-    const item = { ...old };
-    for (const setting of SETTINGS) {
-      const changed = kept.filter((one) => one[setting] !== old[setting]);
-      if (changed.length > 0 && changed.length === kept.length) return null;
-      item[setting] = (changed[0] ?? old)[setting];
+function checkMerges(name: string, format: Format, firstSeed: number, endSeed: number): void {
+  const seeds = Array.from({ length: endSeed - firstSeed }, (_, i) => firstSeed + i);
+  const generate = () =>
+    seeds.map((seed) => {
+      const one = generateCase(format, seed);
+      const draft = draftOf(one.print(one.base), one.print(one.theirs), one.print(one.mine));
+      return { ...one, seed, draft, released: RELEASED_MERGES[name]?.[seed] ?? '' };
+    });
+  let generated: ReturnType<typeof generate> | undefined;
+  const listCases = () => (generated ??= generate());
+  const seedsOf = (cases: { seed: number }[]) => cases.map(({ seed }) => seed);
+
+  test('needs a confirmation, or leaves every change on the item that it was made on', () => {
+    const unseen = listCases().filter(
+      ({ draft, isNamed }) => isNamed && !draft.isDoubtful && draft.merged,
+    );
+    const wrong = unseen.filter(
+      ({ draft, theirs, isCorrect }) => !isCorrect(textOf(draft.merged), theirs),
+    );
+    expect(seedsOf(wrong)).toEqual([]);
+    expect(unseen.length).toBeGreaterThan(seeds.length / 40);
+  });
+
+  test('needs a confirmation or a decision wherever 0.9.0 stopped', () => {
+    const stopped = listCases().filter(({ released }) => 'rs'.includes(released));
+    const isUnseen = ({ draft }: { draft: Draft }) => draft.proposal !== null && !draft.isDoubtful;
+    expect(seedsOf(stopped.filter(isUnseen))).toEqual([]);
+  });
+
+  test('shows the name of the item if an edit would land on another one', () => {
+    for (const { seed, draft, base, theirs, mine, labelOf, isCorrect } of listCases()) {
+      if (draft.proposal === null || isCorrect(textOf(draft.proposal), theirs)) continue;
+      // The user's own move or replacement of an item is visible in the user's change.
+      if (mine.some(({ identity }, i) => identity !== base[i]?.identity)) continue;
+      const displaced = base.filter(
+        (item, i) => item !== mine[i] && item.identity !== theirs[i]?.identity,
+      );
+      const held = holdVersion(draft, null);
+      const shown = (held ? describeChanges(draft.key, held) : [])
+        .slice(0, VISIBLE_FIELDS)
+        .flatMap(({ name, from, to }) => [name.split('.')[0]?.replace(/^s/, ''), from, to])
+        .map((text) => text?.replace(/^["[]|["\]]$/g, ''));
+      const labels = displaced
+        .flatMap((item) => [item, theirs[base.indexOf(item)] ?? item])
+        .map(labelOf);
+      const isRevealed = labels.some((label) => shown.includes(label));
+      expect(isRevealed || displaced.length === 0, `seed ${seed}: ${shown}`).toBe(true);
     }
-    if (kept.length === 2) merged.push(item);
-  }
-  return merged;
-}
+  });
 
-describe.each(Object.entries(FORMATS))('an unseen merge of %s', (_, format) => {
-  function generate(seed: number) {
-    const random = seededRandom(seed);
-    const shape = SHAPES[seed % SHAPES.length] as (item: Item) => Row;
-    const base = Array.from({ length: 3 + random.below(3) }, (_, i) => newItem(i));
-    return { random, base, print: (items: Item[]) => format(items.map(shape)) };
-  }
-
-  /** Orders the items as `text` does, by repeatedly taking the one that continues it furthest. */
-  function orderLike(text: string, items: Item[], print: (items: Item[]) => string): Item[] {
-    const ordered: Item[] = [];
-    const measure = (item: Item) =>
-      [...print([...ordered, item]), ''].findIndex((char, i) => char !== text[i]);
-    for (const rest = [...items]; rest.length > 0; ) {
-      const lengths = rest.map(measure);
-      ordered.push(...rest.splice(lengths.indexOf(Math.max(...lengths)), 1));
-    }
-    return ordered;
-  }
-
-  test('stops, or leaves every change on the item that it was made on', () => {
-    const wrongSeeds: number[] = [];
-    let merges = 0;
-    for (let seed = 0; seed < SEEDS; seed++) {
-      const { random, base, print } = generate(seed);
-      const [theirs, mine] = [mutate(random, base, 2), mutate(random, base, 3)];
-      const merged = mergeUnseen(print(base), print(theirs), print(mine));
-      if (merged === null) continue;
-      merges++;
-      const expected = mergeByIdentity(base, theirs, mine);
-      if (!expected || merged !== print(orderLike(merged, expected, print))) wrongSeeds.push(seed);
-    }
-    expect(wrongSeeds).toEqual([]);
-    expect(merges).toBeGreaterThan(SEEDS / 20);
+  test('saves whatever 0.8.0 merged correctly after one confirmation, while its writer continues', () => {
+    const failed = listCases().filter(({ base, theirs, mine, print, isCorrect, released }) => {
+      if (!'rb'.includes(released)) return false;
+      const draft = draftOf(print(base), print(theirs), print(mine));
+      const held = holdVersion(draft, null);
+      if (held?.isDoubtful) draft.confirmation = { text: draft.text, seen: held.seen };
+      if (!draft.isApplied && !isCorrect(textOf(draft.merged), theirs)) return true;
+      const later = theirs.map((item) => rewrite(item, base[item.identity]));
+      draft.latest = { theirs: detail(print(later), 3) };
+      return !draft.isApplied && !isCorrect(textOf(draft.merged), later);
+    });
+    expect(seedsOf(failed)).toEqual([]);
   });
 
   test('keeps an edit beside counters and timestamps that change in place', () => {
-    for (let seed = 0; seed < 30; seed++) {
-      const { random, base, print } = generate(seed);
+    for (const seed of seeds.slice(0, 30)) {
+      const { random, base, print, isNamed } = generateCase(format, seed);
+      if (!isNamed) continue;
       const theirs = base.map((item) => ({
         ...item,
         load: random.below(9),
@@ -162,7 +124,13 @@ describe.each(Object.entries(FORMATS))('an unseen merge of %s', (_, format) => {
       expect(merged, `seed ${seed}`).toBe(print(edit(theirs, ...change)));
     }
   });
-});
+}
+
+/** Gives new values to the settings that the other client has changed before. */
+function rewrite(item: Item, old: Item | undefined): Item {
+  const changed = SETTINGS.filter((setting) => old !== undefined && item[setting] !== old[setting]);
+  return { ...item, ...Object.fromEntries(changed.map((setting) => [setting, 5])) };
+}
 
 test.each([
   [
@@ -225,6 +193,12 @@ test.each([
   ['a parallel YAML list changes', 'h:\n- a\nw:\n- 1', 'h:\n- b\nw:\n- 1', 'h:\n- a\nw:\n- 0'],
   ['a prefix passes to another host', 'p.host=a\np.w=1', 'p.host=b\np.w=1', 'p.host=a\np.w=0'],
   ['a tuple is replaced', '[["a",1],["b",1]]', '[["a",1],["c",1]]', '[["a",1],["b",0]]'],
+  [
+    'a failover swaps nested hosts',
+    '{"a":{"conn":{"host":"x"},"w":1},"b":{"conn":{"host":"y"},"w":1}}',
+    '{"a":{"conn":{"host":"y"},"w":1},"b":{"conn":{"host":"x"},"w":1}}',
+    '{"a":{"conn":{"host":"x"},"w":1},"b":{"conn":{"host":"y"},"w":0}}',
+  ],
   [
     'a nested name changes',
     '[{"w":1,"m":{"n":"a"}}]',

@@ -1,6 +1,7 @@
 /**
- * Checks a merge that nobody will see. It merges the outlines of the texts by the names and identities of their items,
- * and requires the merged text to have exactly that content. It can stop a merge, but never decides what is written.
+ * Decides whether a merge can be saved without a confirmation. It merges the outlines of the texts by the names and
+ * identities of their items, and requires the merged text to have exactly that content. It never decides what is written.
+ * Add no rule here: the review shows the other client's changes, and the user recognises an item better than a rule.
  */
 import {
   differsOnlyInClocks,
@@ -13,9 +14,9 @@ import {
   matchItems,
   printFields,
 } from './item-identity.ts';
-import { mapSides, type Sides } from './json-align.ts';
 import { parseJsonTree } from './json-tree.ts';
 import { type Outline, outlineJson, outlineText } from './outline.ts';
+import { mapSides, type Sides } from './sides.ts';
 
 /** Null if there is no proof. */
 type Merged = Outline[] | null;
@@ -90,7 +91,7 @@ function mergeSiblings(sides: Sides<Outline[]>): Merged {
   );
 }
 
-/** Lists of scalars with one length, such as `hosts` and `weights`, may describe the same items by their positions. */
+/** Lists of scalars, such as `hosts` and `weights`, may describe the same items by their positions. */
 function changesParallelLists(groups: Sides<Map<string, Outline[]>>): boolean {
   const lists = [...groups.base.keys()]
     .map((name) => mapSides(groups, (side) => side.get(name)?.[0]?.children ?? []))
@@ -99,7 +100,7 @@ function changesParallelLists(groups: Sides<Map<string, Outline[]>>): boolean {
   const edited = lists.filter(({ base, mine }) => printFields(base) !== printFields(mine));
   return lists
     .filter(({ base, theirs }) => !differsOnlyInNumbers(base, theirs))
-    .some((moved) => edited.some((one) => one !== moved && one.base.length === moved.base.length));
+    .some((moved) => edited.some((one) => one !== moved));
 }
 
 function isScalarItem(item: Outline): boolean {
@@ -165,14 +166,13 @@ function mergeGroup(name: string, sides: Sides<Outline[]>): Merged {
   return base.children.length === 0 || isSameSection(nodes) ? mergeNode(nodes) : null;
 }
 
-/** A name such as `server` or `primary` can pass to another item, so the other client must have kept the label too. */
+/** A name such as `server` or `primary` can pass to another item, so a section is checked like the item of a list. */
 function isSameSection({ base, theirs, mine }: Sides<Outline>): boolean {
-  if (differsOnlyInClocks(listFields(base), listFields(theirs))) return true;
-  const isKept = ({ name, value }: Field) =>
-    [theirs, ...theirs.children].some((one) => one.name === name && one.value === value);
-  return (
-    mine.value === base.value && findLabel([base, ...base.children.filter(isText)]).every(isKept)
-  );
+  const labelOf = (node: Outline) =>
+    printFields(findLabel([node, ...node.children.filter(isText)]));
+  const isMatched = mine.value === base.value && labelOf(theirs) === labelOf(base);
+  const isSameItem = isMatched ? differsOnlyInNumbers : differsOnlyInClocks;
+  return isSameItem(listFields(base), listFields(theirs));
 }
 
 function mergeNode(nodes: Sides<Outline>): Merged {

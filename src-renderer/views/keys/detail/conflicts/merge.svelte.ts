@@ -4,6 +4,7 @@ import { splitAdjacentEdits } from './adjacent-edits.ts';
 import { type JsonDifference, type JsonPiece, mergeJson } from './json-merge.ts';
 import { keepsEditsInTheirItems } from './merge-proof.ts';
 import { type Chunk, type ChunkKind, merge3 } from './merge3.ts';
+import { mapSides, type Sides } from './sides.ts';
 
 export type Choice = 'theirs' | 'mine' | 'both' | 'base';
 
@@ -29,17 +30,31 @@ export class MergeModel {
   decisions = $state.raw<readonly Decision[]>([]);
   /** Whether the user has chosen a side or edited the result. */
   hasWork = false;
-  /** Whether the first result may be saved unseen: it has no conflict, and every change provably stays in its item. */
+  /** Whether the first result needs no confirmation: it has no conflict, and every change stays in its item. */
   readonly isProven: boolean;
   /** Whether the result has zero lines. As a string, that is indistinguishable from one empty line. */
   #isEmpty = false;
 
   constructor(base: string, theirs: string, mine: string) {
-    const pieces = mergeJson({ base, theirs, mine });
+    const texts = { base, theirs, mine };
+    this.#start(texts, false);
+    this.isProven = this.conflicts === 0 && keepsEditsInTheirItems(texts, this.text);
+    if (this.conflicts === 0) return;
+    // Changes whose items cannot be matched need not overlap. Positions then give a result for the user to check.
+    const { text, decisions } = this;
+    const isEmpty = this.#isEmpty;
+    this.#start(texts, true);
+    if (this.conflicts > 0) [this.text, this.decisions, this.#isEmpty] = [text, decisions, isEmpty];
+  }
+
+  #start(texts: Sides<string>, isByPosition: boolean): void {
+    const pieces = mergeJson(texts, isByPosition);
     if (pieces !== null) this.#startWithJson(pieces);
-    else this.#startWithLines(merge3(splitLines(base), splitLines(theirs), splitLines(mine)));
-    this.isProven =
-      this.conflicts === 0 && keepsEditsInTheirItems({ base, theirs, mine }, this.text);
+    else {
+      const { base, theirs, mine } = mapSides(texts, splitLines);
+      const chunks = merge3(base, theirs, mine);
+      this.#startWithLines(chunks.flatMap((chunk) => splitAdjacentEdits(chunk, isByPosition)));
+    }
   }
 
   #startWithJson(pieces: readonly JsonPiece[]): void {
@@ -65,7 +80,7 @@ export class MergeModel {
   #startWithLines(chunks: readonly Chunk[]): void {
     const decisions: Decision[] = [];
     let text = '';
-    for (const chunk of chunks.flatMap(splitAdjacentEdits)) {
+    for (const chunk of chunks) {
       const from = text.length;
       const choice = firstChoice(chunk.kind);
       text += block(linesOf(chunk, choice ?? 'mine'));

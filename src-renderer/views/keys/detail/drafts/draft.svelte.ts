@@ -6,7 +6,9 @@ import { parseHexText, toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson } from '#lib/text/json-text.ts';
 import type { EditorMemory } from '../code-editor/code-editor.ts';
 import { formatJsonDraft, type Language } from '../code-editor/languages.ts';
+import { isCovered, listChanges, markSeen, type SeenFields } from '../conflicts/field-changes.ts';
 import { MergeModel } from '../conflicts/merge.svelte.ts';
+import { readFields, type ValueField } from '../conflicts/value-fields.ts';
 import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
 import { COMPACT, detectLineLayout, joinJson, type LineLayout } from './one-line.ts';
 
@@ -41,6 +43,12 @@ export interface Merge {
   model: MergeModel | null;
   /** The draft is minified on save, but their JSON has another layout, which the result keeps. */
   hasTheirLayout?: boolean;
+}
+
+/** The user has checked the draft's `text` against another client's changes. */
+export interface Confirmation {
+  text: string;
+  seen: SeenFields;
 }
 
 export type DraftBytes = { ok: true; bytes: Uint8Array } | { ok: false; problem: DraftProblem };
@@ -91,6 +99,10 @@ export class Draft {
   latest = $state.raw<Version | null>(null);
   /** The merge that the user has opened. It stays with its version even if the key changes again. */
   merge = $state.raw<Merge | null>(null);
+  /** Is given in the review, or by taking the result of a merge. It is not stored. */
+  confirmation = $state.raw<Confirmation | null>(null);
+  /** The text for which the review has asked for a confirmation. A later write does not withdraw that request. */
+  doubtedText = $state<string | null>(null);
   /** Whether the merge takes the focus as soon as it is shown. */
   isMergeFocusDue = $state(false);
   /** Null unless a protobuf message is edited as JSON. */
@@ -212,11 +224,7 @@ export class Draft {
     if (latest === null || this.isApplied || this.save.kind === 'saving') return null;
     return deleteAt !== undefined && deleteAt === latest.theirs?.modRevision ? null : latest;
   });
-  /**
-   * A copy of the draft that is merged with the newest version, and based on it. Null if there is no newer version, or
-   * if merging needs a decision.
-   */
-  readonly merged: Draft | null = $derived.by(() => {
+  readonly #automaticMerge: { copy: Draft; isProven: boolean } | null = $derived.by(() => {
     const { latest, baseModRevision } = this;
     const theirs = latest?.theirs;
     if (!theirs || this.change !== 'edit' || !this.bytes.ok || this.isApplied) return null;
@@ -225,18 +233,40 @@ export class Draft {
       return null;
     if (this.merge?.model?.hasWork) return null;
     const copy = Draft.restore(this.record());
-    if (equalBytes(theirs.value, this.baseValue)) copy.rebase(latest);
-    else {
-      // Rows of bytes are not independent, as lines and fields are.
-      const merge = isLanguage(this.mode) ? this.#mergeOf(latest) : null;
-      if (!merge?.model?.isProven) return null;
-      copy.merge = merge;
-      copy.finishMerge();
-    }
-    return copy.bytes.ok ? copy : null;
+    const isSameValue = equalBytes(theirs.value, this.baseValue);
+    // Rows of bytes are not independent, as lines and fields are.
+    const merge = !isSameValue && isLanguage(this.mode) ? this.#mergeOf(latest) : null;
+    if (isSameValue) copy.rebase(latest);
+    else if (merge?.model?.conflicts === 0) copy.#takeResult(merge);
+    else return null;
+    return copy.bytes.ok ? { copy, isProven: merge?.model?.isProven ?? true } : null;
   });
-  /** Whether another client's version prevents a save, and does not merge cleanly. */
-  readonly needsDecision: boolean = $derived(this.conflict !== null && this.merged === null);
+  /**
+   * A copy of the draft that is merged with the newest version, and based on it. Null if there is no newer version, or
+   * if the changes overlap.
+   */
+  readonly proposal: Draft | null = $derived(this.#automaticMerge?.copy ?? null);
+  /** Whether the proposal needs a confirmation, because it may have the edit on another item. */
+  readonly isDoubtful: boolean = $derived(
+    this.#automaticMerge !== null &&
+      (!this.#automaticMerge.isProven || this.doubtedText === this.text),
+  );
+  /** The fields of the newest version, or null if there is none that the draft's notation can represent. */
+  readonly latestFields: ValueField[] | null = $derived.by(() =>
+    this.#readFields(this.latest?.theirs?.value),
+  );
+  /** Whether the confirmation is for this text, and covers the newest version. */
+  readonly isConfirmed: boolean = $derived.by(() => {
+    const { confirmation } = this;
+    if (confirmation?.text !== this.text || this.latestFields === null) return false;
+    return isCovered(confirmation.seen, this.latestFields);
+  });
+  /** The proposal, if it may be saved. */
+  readonly merged: Draft | null = $derived(
+    this.isDoubtful && !this.isConfirmed ? null : this.proposal,
+  );
+  /** Whether another client's version prevents a save, and cannot be merged automatically. */
+  readonly needsDecision: boolean = $derived(this.conflict !== null && this.proposal === null);
   /** Whether the draft exposes a Kubernetes Secret or a Helm release. Such a draft is never stored. */
   readonly hasSecrets: boolean = $derived.by(() => {
     const { key, baseValue, bytes, latest, merge } = this;
@@ -280,6 +310,11 @@ export class Draft {
     return decode(bytes, this.mode, this.oneLine);
   }
 
+  #readFields(bytes: Uint8Array | undefined): ValueField[] | null {
+    const text = bytes === undefined ? null : this.shownAs(bytes);
+    return text === null ? null : readFields(text);
+  }
+
   /** Returns whether the draft is based on this version. After a restore, another value can have the same revision. */
   isBasedOn(current: KeyDetail | null): boolean {
     if ((current?.modRevision ?? 0) !== this.baseModRevision) return false;
@@ -316,10 +351,18 @@ export class Draft {
     );
   }
 
-  /** Takes the result of the open merge. If the key has changed again meanwhile, that is the next conflict. */
+  /** Takes the result of the open merge, which confirms it for later writes to the same fields. */
   finishMerge(): void {
     const { merge } = this;
     if (merge === null) return;
+    const before = this.#readFields(this.baseValue);
+    this.#takeResult(merge);
+    const after = this.#readFields(this.baseValue);
+    if (merge.model === null || before === null || after === null) return;
+    this.confirmation = { text: this.text, seen: markSeen(after, listChanges(before, after)) };
+  }
+
+  #takeResult(merge: Merge): void {
     this.text = merge.model?.text ?? this.text;
     if (merge.model !== null && merge.hasTheirLayout) this.oneLine = false;
     this.rebase(merge.version);
@@ -356,6 +399,8 @@ export class Draft {
     if (version === null) return;
     const { theirs, stored = new Uint8Array() } = version;
     this.merge = null;
+    this.confirmation = null;
+    this.doubtedText = null;
     if (this.deleteAt !== undefined) {
       this.deleteAt = theirs?.modRevision ?? 0;
       return;

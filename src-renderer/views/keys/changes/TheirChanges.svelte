@@ -1,0 +1,140 @@
+<!-- Lists the fields that another client has changed since the user began to edit. -->
+<script lang="ts">
+import Button from '#components/controls/Button.svelte';
+import DiffView from '#components/DiffView.svelte';
+import { valueMessages } from '#components/values/messages.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { diffLines, diffRows, splitLines } from '#lib/text/line-diff.ts';
+import type { HeldVersion } from './held-version.ts';
+import { keyChangesMessages } from './messages.ts';
+import type { ShownChange } from './shown-changes.ts';
+
+interface Props {
+  held: HeldVersion;
+  changes: readonly ShownChange[];
+  /** Whether the other client has changed the same fields again since. */
+  isOutdated: boolean;
+  /** Whether some of the changes may be credentials that the user has not revealed. */
+  isMasked: boolean;
+}
+
+const { held, changes, isOutdated, isMasked }: Props = $props();
+const t = useT();
+const w = useMessages(keyChangesMessages);
+const valueText = useMessages(valueMessages);
+
+/** The maximum number of rendered fields. */
+const MAX_FIELDS = 500;
+
+let isComplete = $state(false);
+const hasLines = $derived(changes.some(({ line }) => line !== null));
+const hasNames = $derived(changes.some(({ name }) => name !== ''));
+const title = $derived.by(() => {
+  const { revision, baseText, text } = held;
+  if (changes.length > 0) return w('theirFields', { n: changes.length, revision });
+  return w(baseText === text ? 'theirSameValue' : 'theirLayout', { revision });
+});
+const rows = $derived.by(() => {
+  const [from, to] = [splitLines(held.baseText), splitLines(held.text)];
+  return diffRows(from, to, diffLines(from, to));
+});
+</script>
+
+<div class="head">
+  <h4 class="med">{title}</h4>
+  <span class="faint grow ell" data-testid="their-outdated">{isOutdated ? w('theirAgain') : ''}</span>
+  {#if held.baseText !== held.text}
+    <Button size="sm" variant="quiet" testid="their-toggle" onclick={() => (isComplete = !isComplete)}>
+      {w(isComplete ? 'showFields' : 'showDifference')}
+    </Button>
+  {/if}
+</div>
+{#if isComplete && isMasked}
+  <p class="dim">{valueText('maskedCredential')}</p>
+{:else if isComplete}
+  <div class="complete"><DiffView {rows} label={title} testid="their-diff" /></div>
+{:else if changes.length > 0}
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls takes the focus for its keys) -->
+  <div class="fields mono" class:has-lines={hasLines} role="region" tabindex="0" aria-label={title} data-testid="their-fields">
+    {#each changes.slice(0, MAX_FIELDS) as { name, maskedName, line, from, to, isMoved }, i (i)}
+      {@const isHidden = isMasked && maskedName !== null}
+      <div class="field" data-testid="their-field">
+        <span class="line faint">{line}</span>
+        <span class:name={hasNames}>{displayText(isHidden ? maskedName : name)}</span>
+        <span class="values">
+          {#if isHidden}<span class="note faint">{valueText('maskedPreview')}</span>
+          {:else if isMoved}{displayText(to ?? '')} <span class="note faint">{w('fieldMoved')}</span>
+          {:else}
+            {#if from === null}<span class="note faint">{w('fieldAdded')}</span>
+            {:else}<span class="from">{displayText(from) || '""'}</span>{/if}
+            {#if from !== null && to !== null}<span class="faint">→</span>{/if}
+            {#if to === null}<span class="note faint">{w('fieldRemoved')}</span>
+            {:else}<span class="to">{displayText(to) || '""'}</span>{/if}
+          {/if}
+        </span>
+      </div>
+    {/each}
+    {#if changes.length > MAX_FIELDS}
+      <p class="note more faint">{t('common.moreRows', { n: changes.length - MAX_FIELDS })}</p>
+    {/if}
+  </div>
+{/if}
+
+<style>
+  .head {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+    min-height: var(--h-control-sm);
+  }
+  h4 {
+    margin: 0;
+    font-size: inherit;
+  }
+  .fields,
+  .complete {
+    border-block: 1px solid var(--line-1);
+  }
+  .fields {
+    display: grid;
+    grid-template-columns: auto fit-content(45%) minmax(0, 1fr);
+    /* Half a row shows that the list scrolls. */
+    max-height: calc(7.5 * 22px);
+    overflow-y: auto;
+    line-height: 22px;
+    overflow-wrap: anywhere;
+  }
+  .fields:focus-visible {
+    outline-offset: -2px;
+  }
+  .field {
+    display: contents;
+  }
+  .has-lines .line {
+    width: 70px;
+    padding-right: 28px;
+    text-align: right;
+  }
+  .name {
+    padding-right: var(--s-4);
+    color: var(--fg-2);
+  }
+  .from {
+    background: var(--delete-soft);
+  }
+  .to {
+    background: var(--put-soft);
+  }
+  .note {
+    font-family: var(--font-ui);
+  }
+  .more {
+    grid-column: 1 / -1;
+  }
+  .complete {
+    display: flex;
+    flex-direction: column;
+    max-height: 240px;
+  }
+</style>

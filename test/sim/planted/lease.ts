@@ -101,6 +101,30 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'frozen-follower-delays-expiry',
+    breaks: 'The time for which a follower was frozen counts as work, and delays lease expiry',
+    violates: ['lease: late', 'lease: eventually'],
+    edits: [
+      {
+        file: 'src-main/node/server/group/stall-guard.ts',
+        find: 'const MAX_GAP_MS = 1_000;',
+        replace: 'const MAX_GAP_MS = Infinity;',
+      },
+    ],
+  },
+  {
+    name: 'learner-delays-expiry',
+    breaks: 'A long apply on a learner delays lease expiry',
+    violates: ['lease: late'],
+    edits: [
+      {
+        file: 'src-main/node/server/group/driver.ts',
+        find: 'if (!this.#o.raft.confState.learners.includes(id)) ',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'key-stays-with-its-old-lease',
     breaks: 'A key that moved to another lease is still deleted with the first one',
     violates: [

@@ -36,6 +36,18 @@ for (const kind of STORE_KINDS) {
       expect(machine.state.compactRevision).toBe(3);
     });
 
+    it('ends a slice after a few large rows, also if they are on disk', async () => {
+      const puts = 8;
+      for (let i = 0; i < puts; i++) machine.put('large', `${i}`.padEnd(1024 * 1024));
+      await machine.store.flush();
+      machine.compact(machine.state.revision);
+      machine.state.compactSlice(1_000);
+      expect(rows('revisions')).toBe(5);
+      machine.compactAll();
+      expect(rows('revisions')).toBe(1);
+      expect(machine.read('large').map((pair) => pair.trimEnd())).toEqual([`large=${puts - 1}`]);
+    });
+
     it('keeps the newest versions, and drops tombstones except at the compact revision', () => {
       machine.put('kept', '1');
       machine.put('kept', '2');

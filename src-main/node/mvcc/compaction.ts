@@ -17,10 +17,10 @@ import {
   revisionSub,
   revisionUserKey,
 } from '../storage/schema/revisions.ts';
-import type { Row, StateStore } from '../storage/types.ts';
+import type { Row, RowStart, StateStore } from '../storage/types.ts';
 import type { KvState } from './kv-state.ts';
 
-/** The byte limit of one slice, in addition to the row limit, because rows include their values. */
+/** The byte limit of one slice, in addition to the row limit, because LMDB reads entire rows. */
 const SLICE_BYTES = 4 * 1024 * 1024;
 
 /** The state before the first compaction. It is below 0, because etcd lets a client compact to 0 once. */
@@ -127,9 +127,11 @@ export class Compactor {
           { gte: revisionKey(finished, 0), lt: revisionKey(target + 1, 0) };
     const rows: Row[] = [];
     let bytes = 0;
-    for (const row of this.#store.range('revisions', bounds)) {
+    const store = this.#store;
+    for (const row of store.revisionHeaders?.(bounds) ?? store.range('revisions', bounds)) {
       rows.push(row);
-      bytes += row.value.length;
+      const value: RowStart = row.value;
+      bytes += value.rowBytes ?? value.length;
       if (rows.length >= maxRows || bytes >= SLICE_BYTES) return { rows, end: false };
     }
     return { rows, end: true };

@@ -10,15 +10,16 @@ import { findLongRow, LongKeyWriter } from './long-keys.ts';
 import type { Overlay } from './overlay.ts';
 import { CHUNK_BYTES } from './physical-keys.ts';
 import { RevisionCursor } from './revision-cursor.ts';
-import { ROW_ENCODER } from './row-copies.ts';
+import { copyStart, ROW_ENCODER } from './row-copies.ts';
 import { TOMBSTONE } from './row-memory.ts';
+import { revisionHeaderBytes } from './schema/revisions.ts';
 import {
   type BinaryDatabase,
   type LentTable,
   type ReadTransaction,
   TableCursor,
 } from './table-cursor.ts';
-import { type RangeBounds, TABLES, type TableName } from './types.ts';
+import { type RangeBounds, type RowStart, TABLES, type TableName } from './types.ts';
 
 export type TableOverlays = Record<TableName, Overlay>;
 
@@ -106,6 +107,7 @@ export class LmdbEnvironment {
   /** The most frequently scanned table, opened so that scans borrow rows instead of copying them. */
   readonly #lentCurrent: LentTable;
   readonly #lentRevisions: BinaryDatabase;
+  readonly #revisionHeaders: BinaryDatabase;
 
   constructor(path: string, flushing?: Flushing) {
     this.path = path;
@@ -119,10 +121,18 @@ export class LmdbEnvironment {
     const rows = new LentRows();
     const lent = { name: 'current', encoding: 'binary', ...rows.options } as const;
     this.#lentCurrent = { database: this.#root.openDB<Buffer, Buffer>(lent), rows, isLent: false };
-    const decode = ({ buffer, byteOffset, length }: Buffer) =>
-      Buffer.from(buffer, byteOffset, length);
-    const viewed = { name: 'revisions', ...BINARY, encoder: { ...ROW_ENCODER, decode } };
-    this.#lentRevisions = this.#root.openDB<Buffer, Buffer>(viewed);
+    const openRevisions = (decode: (shared: Buffer) => Buffer) => {
+      const options = { name: 'revisions', ...BINARY, encoder: { ...ROW_ENCODER, decode } };
+      return this.#root.openDB<Buffer, Buffer>(options);
+    };
+    this.#lentRevisions = openRevisions((row) =>
+      Buffer.from(row.buffer, row.byteOffset, row.length),
+    );
+    this.#revisionHeaders = openRevisions((row) => {
+      const header: RowStart = copyStart(row, revisionHeaderBytes(row));
+      header.rowBytes = row.length;
+      return header;
+    });
     this.revisionCursor = new RevisionCursor((options) =>
       this.#root.openDB<Buffer, Buffer>({ name: 'revisions', encoding: 'binary', ...options }),
     );
@@ -168,6 +178,11 @@ export class LmdbEnvironment {
   /** Scans all of `revisions` without copying the values, each of which is valid only until the next read. */
   lendRevisions(transaction: ReadTransaction): TableCursor {
     return new TableCursor(this.#lentRevisions, {}, { values: true, transaction });
+  }
+
+  /** Scans `revisions`, and copies only the header of each row. */
+  scanRevisionHeaders(bounds: RangeBounds): TableCursor {
+    return new TableCursor(this.#revisionHeaders, bounds, { values: true });
   }
 
   scan(

@@ -203,6 +203,11 @@ export class LmdbStateStore implements StateStore {
     };
   }
 
+  revisionHeaders(bounds: RangeBounds): Iterable<Row> {
+    this.#assertOpen();
+    return this.#merged('revisions', bounds, this.#environment.scanRevisionHeaders(bounds));
+  }
+
   *keys(table: TableName, bounds: RangeBounds): Iterable<Buffer> {
     for (const row of this.#scan(table, bounds, false)) yield row.key;
   }

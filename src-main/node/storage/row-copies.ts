@@ -15,14 +15,16 @@ const { slice } = Uint8Array.prototype as unknown as {
  */
 export const ROW_ENCODER = {
   encode: (value: Uint8Array): Uint8Array => value,
-  decode(shared: Buffer): Buffer {
-    const bytes = shared.length;
-    if (bytes <= HEAP_BYTES) return slice.call(shared, 0, bytes);
-    const row = Buffer.allocUnsafe(bytes);
-    row.set(new Uint8Array(shared.buffer, shared.byteOffset, bytes));
-    return row;
-  },
+  decode: (shared: Buffer): Buffer => copyStart(shared, shared.length),
 };
+
+/** Copies the first bytes of a row out of lmdb's shared buffer. */
+export function copyStart(shared: Buffer, bytes: number): Buffer {
+  if (bytes <= HEAP_BYTES) return slice.call(shared, 0, bytes);
+  const row = Buffer.allocUnsafe(bytes);
+  row.set(new Uint8Array(shared.buffer, shared.byteOffset, bytes));
+  return row;
+}
 
 /** Returns a key from lmdb without its first `bytes` bytes. */
 export function keySuffix(key: Buffer, bytes: number): Buffer {

@@ -16,6 +16,9 @@ export interface Row {
   value: Buffer;
 }
 
+/** A value that may have been cut short. `rowBytes` is then its stored length. */
+export type RowStart = Buffer & { rowBytes?: number };
+
 /** Half-open unless `gt`/`lte` are given. Missing bounds are open. */
 export interface RangeBounds {
   gte?: Uint8Array;
@@ -80,6 +83,8 @@ export interface StateStore {
   range(table: TableName, bounds: RangeBounds): Iterable<Row>;
   /** Like `range`, but each row may be overwritten when the next one is read. */
   lend(table: TableName, bounds: RangeBounds): Iterable<Row>;
+  /** Like `range` over `revisions`, but each value is a RowStart that may end after the user key. Iterate it once. */
+  revisionHeaders?(bounds: RangeBounds): Iterable<Row>;
   /** Like `range`, for keys only. */
   keys(table: TableName, bounds: RangeBounds): Iterable<Buffer>;
   /** Ends an atomic batch of writes. May start a background flush. */

@@ -87,6 +87,11 @@ export function revisionUserKey(row: Buffer): Buffer {
   return row.subarray(KEY, KEY + row.readUInt32BE(KEY_LENGTH));
 }
 
+/** Returns the size of a row's header: its kind, its link to the previous version and its key. */
+export function revisionHeaderBytes(row: Buffer): number {
+  return Math.min(row.length, KEY + row.readUInt32BE(KEY_LENGTH));
+}
+
 /** Returns a view of a put's metadata and value, in the layout of `current.ts`. */
 export function versionOf(row: Buffer): Buffer {
   return row.subarray(KEY + row.readUInt32BE(KEY_LENGTH));

@@ -43,7 +43,7 @@ export function judge({ drill, store, log, report, before, after }: Recovery): s
   );
   const adjacent = left.filter((one) => report.rows.some((row) => isNextTo(row, one)));
   const unlisted =
-    drill.method === 'rows' ? left.filter(({ revision }) => shown.has(revision)) : [];
+    report.method === 'rows' ? left.filter(({ revision }) => shown.has(revision)) : [];
   const isCheap = store.ballastMib === 0 && search.prefix !== '';
   return [
     outside.length > 0 && `${outside.length} keys outside the rows changed, such as ${outside[0]}`,

@@ -13,6 +13,7 @@ export interface ChosenRow {
 
 /** What the operator has chosen, and what the screens have said. */
 export interface Report {
+  method: Drill['method'];
   rows: ChosenRow[];
   /** The keys that the outcome counts as not restored. */
   missing: number;
@@ -55,14 +56,14 @@ export async function recover(
   // Releases before 0.10.0 have no selection, and only restore the folder of a folded row.
   const method = (await id('history-tick').count()) > 0 ? drill.method : 'row';
   if (!(await id('history-revert').isVisible())) {
-    return { rows: [opened], hadNetChanges, ...(await restoreFolder(page)) };
+    return { method, rows: [opened], hadNetChanges, ...(await restoreFolder(page)) };
   }
   const select = {
     row: async () => [opened],
     rows: () => list.selectAccident(),
     random: () => list.selectAtRandom(opened),
   };
-  return { rows: await select[method](), hadNetChanges, ...(await revert(page)) };
+  return { method, rows: await select[method](), hadNetChanges, ...(await revert(page)) };
 }
 
 async function revert(page: Page): Promise<Pick<Report, 'missing' | 'hadNeighbours'>> {

@@ -134,6 +134,25 @@ describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
     expect(report).toMatchObject({ objects: 3, isComplete: true });
   });
 
+  it('exports selected objects from before their own deletion, or before their namespace was marked', async () => {
+    await put(NODE.key, NODE.value);
+    await putObject(NAMESPACE, 'Namespace');
+    await putObject(DEFINITION, 'CustomResourceDefinition');
+    const early = await putObject(`${WIDGET}1`, 'Widget');
+    await remove(`${WIDGET}1`);
+    await putObject(`${WIDGET}2`, 'Widget');
+    const intact = await putObject(`${WIDGET}3`, 'Widget');
+    const marked = await putObject(NAMESPACE, 'Namespace', MARK);
+    for (const key of [`${WIDGET}2`, `${WIDGET}3`]) await remove(key);
+    const keys = [
+      { key: Buffer.from(`${WIDGET}2`), revision: marked },
+      { key: Buffer.from(`${WIDGET}1`), revision: early },
+    ];
+    const scope = { kind: 'keys' as const, keys };
+    const report = await reportOf({ clusterId: await connect(), scope, withContents: true });
+    expect(report).toMatchObject({ objects: 4, revision: intact, isComplete: true });
+  });
+
   it('warns of an export amid a deletion only if it lacks objects, and keeps the exit code', async () => {
     await put(NODE.key, NODE.value);
     await putObject(NAMESPACE, 'Namespace');

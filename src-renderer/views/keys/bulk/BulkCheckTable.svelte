@@ -13,9 +13,11 @@ interface Props {
   check: BulkCheck;
   kind: BulkKind;
   skipsLeased: boolean;
+  /** The keys get a lease, which deletes them when it expires. */
+  getsLease: boolean;
 }
 
-const { check, kind, skipsLeased }: Props = $props();
+const { check, kind, skipsLeased, getsLease }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
 const does = $derived.by(() => {
@@ -82,7 +84,7 @@ const columns: Columns<BulkSample> = $derived([
       </dd>
     {/if}
     <dt>{w('rowUndo')}</dt>
-    <dd>{w('undoText')}</dd>
+    <dd>{w(getsLease ? 'undoUntilExpiry' : 'undoText')}</dd>
   </dl>
   {#if sample.length > 0}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard must be able to scroll it) -->

@@ -160,7 +160,12 @@ $effect(() => {
     {#if 'to' in model.action}
       <JoinNotice join={model.action} results={check.sample.map(({ key, target }) => target ?? key)} />
     {/if}
-    <BulkCheckTable {check} kind={model.kind} skipsLeased={model.kind === 'copy' && model.skipLeased} />
+    <BulkCheckTable
+      {check}
+      kind={model.kind}
+      skipsLeased={model.kind === 'copy' && model.skipLeased}
+      getsLease={model.kind === 'lease' && (model.lease.trim() !== '' || model.ttlSeconds !== undefined)}
+    />
   {/if}
   {#snippet actions()}
     {#if phase === 'checked'}

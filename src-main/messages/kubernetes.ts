@@ -219,7 +219,7 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'To wait for the end of the deletion, which a finalizer can block, run',
     zh: '等待删除完成（终结器可能会阻止删除）',
   },
-  stepApply: { en: 'To apply it, run', zh: '应用该文件' },
+  stepApply: { en: 'To apply the file, run', zh: '应用该文件' },
   stepBind: {
     en: 'To let the claims bind to their volumes again, run',
     zh: '让申领重新绑定到各自的卷',

@@ -36,7 +36,7 @@ export class RecoverySteps {
   }
 
   /**
-   * Applying the file as Helm gives it all fields, so this takes back the assigned ones that `owned` lacks. Helm's entry
+   * Applying the file as Helm gives it all fields, so this releases the assigned ones that `owned` lacks. Helm's entry
    * is the first, because the API server sorts those of Apply first, by age.
    */
   disown(object: JsonObject, owned: JsonObject): void {

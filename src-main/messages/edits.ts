@@ -22,6 +22,10 @@ export const editsMessage = defineMessages('edits', {
     en: 'Undo the later change first, or restore a version from the history of the key.',
     zh: '请先撤销之后的更改，或从该键的历史中恢复某个版本。',
   },
+  revertOwnEdit: {
+    en: 'To keep the later change and revert only your edit, choose “Revert my edit…” in the app’s History.',
+    zh: '如需保留之后的更改并仅还原你的编辑，请在应用的“历史”中选择“还原我的编辑…”。',
+  },
   lockExpired: {
     en: 'the key is named after a lease that has ended, as in a lock or a service registry, so nothing would ever delete it again',
     zh: '该键以一个已结束的租约命名（如锁或服务注册的键），恢复后将永远不会被删除',

@@ -14,6 +14,8 @@ export interface RecordedEdit {
   revision: number;
   /** The value that was written, or null if the key was deleted. */
   written: Buffer | null;
+  /** Whether the user edited an existing value, which the app can also revert after a later write. */
+  isValueEdit?: boolean;
   /** The key's lease before the change, or 0. */
   formerLease: bigint;
   /** The revision at which any edit of this key was last undone or redone, or 0. */
@@ -33,7 +35,7 @@ export interface UndoPlan {
  */
 export async function planUndo(
   etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
-  { key, revision, written, formerLease, lastUndoRevision }: RecordedEdit,
+  { key, revision, written, isValueEdit, formerLease, lastUndoRevision }: RecordedEdit,
 ): Promise<UndoPlan> {
   const plan: UndoPlan = lastUndoRevision > revision ? { restoredAt: lastUndoRevision } : {};
   const current = (await etcd.range({ key }, {})).kvs[0];
@@ -43,7 +45,8 @@ export async function planUndo(
   } else {
     const isOwn = [revision, plan.restoredAt].includes(current.modRevision);
     if (!isOwn || !written?.equals(current.value)) {
-      throw failure('Conflict', editsMessage('changedLater'), hint);
+      const nextStep = isValueEdit ? editsMessage('revertOwnEdit') : hint;
+      throw failure('Conflict', editsMessage('changedLater'), nextStep);
     }
   }
   if (formerLease === 0n) return plan;
@@ -67,7 +70,7 @@ export async function planUndoOfAll(
       plans.push({ key: edit.key, ...(await planUndo(etcd, edit)) });
     } catch (error) {
       if (!(error instanceof CodedError) || error.code !== 'Conflict') throw error;
-      throw blockedBy(edit.key, error.text);
+      throw blockedBy(edit.key, error.text, error.hintText);
     }
   }
   return plans;
@@ -77,7 +80,8 @@ export async function planUndoOfAll(
 export function blockedBy(
   key: Uint8Array,
   cause: CodedError['text'] = editsMessage('keyOrLeaseChanged'),
+  hint: CodedError['text'] = editsMessage('seeHistory'),
 ): Error {
   const message = editsMessage('blockedBy', { key: Buffer.from(key).toString(), cause });
-  return failure('Conflict', message, editsMessage('seeHistory'));
+  return failure('Conflict', message, hint);
 }

@@ -95,6 +95,7 @@ describe('undoing a change to one key', () => {
   });
 
   it('keeps a later change by another client, even one to the same value', async () => {
+    await putByOther('a', 'old');
     const [saved, same] = [await save('a', 'mine'), await save('b', 'mine')];
     await putByOther('c', 'old');
     const deleted = await remove('c');
@@ -102,7 +103,9 @@ describe('undoing a change to one key', () => {
     await putByOther('b', 'mine');
     await putByOther('c', 'theirs');
     for (const id of [saved, same, deleted]) {
-      await expect(undo(id)).rejects.toMatchObject({ code: 'Conflict' });
+      // Only an edit of an existing value can be merged with a later write.
+      const hint = expect.stringContaining(id === saved ? 'Revert my edit' : 'restore a version');
+      await expect(undo(id)).rejects.toMatchObject({ code: 'Conflict', hint });
     }
     expect(await Promise.all(['a', 'b', 'c'].map(textOf))).toEqual(['theirs', 'mine', 'theirs']);
     // The other client's deletion is a later change too.

@@ -213,9 +213,14 @@ export class OperationFolder {
         }
       }
     }
+    const isSave = undone.header.work.kind === 'edit';
     return edits
       .filter(({ key }) => !lastOwn.get(nameOf(key))?.isReverted)
-      .map((edit) => ({ ...edit, lastUndoRevision: undoneAt.get(nameOf(edit.key)) ?? 0 }));
+      .map((edit) => ({
+        ...edit,
+        isValueEdit: isSave && edit.isValueEdit === true,
+        lastUndoRevision: undoneAt.get(nameOf(edit.key)) ?? 0,
+      }));
   }
 
   #writesOf(id: string): Promise<Omit<RecordedEdit, 'lastUndoRevision'>[]> {
@@ -225,7 +230,7 @@ export class OperationFolder {
         for (const { key, put, old } of steps.flatMap(({ changes }) => changes)) {
           if (put === 'stays') continue;
           const [written, formerLease] = [put?.value ?? null, old?.lease ?? 0n];
-          writes.push({ key, revision, written, formerLease });
+          writes.push({ key, revision, written, formerLease, isValueEdit: Boolean(put && old) });
         }
       }
       return writes;

@@ -91,7 +91,7 @@ const FOLDERS = [
       ...main('remote/', 'proto/', 'node/main.ts', 'node/snapshot/(check|follow-download).ts'),
       ...main('node/config/variables.ts'),
     ],
-    ['node:*', 'commander', 'cross-spawn', 'diff', '@grpc/grpc-js'],
+    ['node:*', 'commander', 'cross-spawn', 'diff', 'get-east-asian-width', '@grpc/grpc-js'],
   ],
 
   [

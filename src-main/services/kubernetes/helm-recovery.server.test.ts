@@ -22,7 +22,7 @@ it.skipIf(!hasKubernetes || !has('bash', 'etcd', 'helm', 'kubectl', 'kube-contro
     onTestFinished(() => kubernetes.dispose());
     kubernetes.startControllers();
     const { dir, kubeconfig } = kubernetes;
-    const folders = ['helm', 'kubectl'].map((name) => dirname(programPath(name)));
+    const folders = [programPath('helm'), programPath('kubectl')].map((path) => dirname(path));
     const env = { PATH: folders.join(delimiter), HOME: dir, KUBECONFIG: kubeconfig, CHART };
     const run = async (line: string): Promise<string> =>
       (await promisify(execFile)(programPath('bash'), ['-c', line], { env })).stdout;

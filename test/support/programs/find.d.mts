@@ -10,6 +10,7 @@ export type ProgramName =
   | 'gofmt'
   | 'h2load'
   | 'haproxy'
+  | 'helm'
   | 'ip'
   | 'java'
   | 'kube-apiserver'

@@ -115,7 +115,7 @@ function notesOn({ encoding, omitted, warnings, leased }: ImportedFile): string[
         <Select bind:value={encoding} label={transfer('encoding')} options={[detect, ...ENCODINGS]} width="100%" />
       </div>
     {/if}
-    <div>
+    <div class="raise">
       <Checkbox bind:checked={raiseRevision} testid="reset-raise">{w('raise')}</Checkbox>
       <p class="sm dim">{w(raiseRevision ? 'raised' : 'watchers')}</p>
     </div>
@@ -131,6 +131,10 @@ function notesOn({ encoding, omitted, warnings, leased }: ImportedFile): string[
     display: grid;
     grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
     gap: var(--s-3);
+  }
+  .raise {
+    display: grid;
+    gap: var(--s-1);
   }
   .path {
     overflow-wrap: anywhere;

@@ -34,7 +34,7 @@ const en = {
     'The revision goes back, so watchers silently miss changes. Restart the applications that watch keys.',
   done: { one: 'Reset {name}. The seed has 1 key.', other: 'Reset {name}. The seed has {n} keys.' },
   doneEmpty: 'Reset {name}.',
-  readAs: 'Format: {format}.',
+  readAs: 'Read as {format}.',
   encoded: 'Encoding: {encoding}.',
   leftOut: 'Left out: {names}.',
   leased: {
@@ -76,7 +76,7 @@ const zh: Translation<typeof en> = {
   watchers: '修订版本会回退，监听方会在不知情的情况下错过变更。请重启正在监听键的应用。',
   done: '已重置 {name}。初始数据包含 {n} 个键。',
   doneEmpty: '已重置 {name}。',
-  readAs: '格式：{format}。',
+  readAs: '已按 {format} 读取。',
   encoded: '编码：{encoding}。',
   leftOut: '未导入的内容：{names}。',
   leased: '有 {n} 个键原本带有租约，在这里不会过期。',

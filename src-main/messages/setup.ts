@@ -27,8 +27,8 @@ export const setupMessage = defineMessages('setup', {
     zh: '不能使用 {flag}，因为本地集群自行管理成员、数据和日志；请移除它',
   },
   refusals: {
-    en: '{earlier}\n{last}',
-    zh: '{earlier}\n{last}',
+    en: '{earlier}. {last}',
+    zh: '{earlier}。{last}',
   },
   flagsDropped: {
     en: 'a local cluster manages its members, certificates and logs itself',
@@ -111,7 +111,7 @@ export const setupMessage = defineMessages('setup', {
   },
 });
 
-/** Returns the reasons on separate lines, each of which can still be translated. There must be at least one. */
+/** Returns the reasons as sentences, each of which can still be translated. There must be at least one. */
 export function allRefusals(reasons: readonly Text[]): Text {
   return reasons.reduce((earlier, last) => setupMessage('refusals', { earlier, last }));
 }

@@ -38,7 +38,7 @@ it.each([
 
 it('names all rejected flags in one error', () => {
   const typed = ['name=a', 'max-txn-ops=9', 'cert-file=/a', 'quota-backend-bytes=8G'];
-  expect(() => settingsOfFlags(typed)).toThrow(/--name .*\n--cert-file .*\n--quota-backend-bytes/);
+  expect(() => settingsOfFlags(typed)).toThrow(/--name .*\. --cert-file .*\. --quota-backend-bytes/);
 });
 
 it.each([

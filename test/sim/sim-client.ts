@@ -93,7 +93,10 @@ export class SimClient {
                 complete({ ok: true, output: method.responseDeserialize(bytes) });
               },
               (error: unknown) => {
-                if (process.alive) complete(this.#refusal(member, method.path, error));
+                // A long read throws the reason of its cancellation. The real transport has closed the call by then.
+                const isCancelled = abort.signal.aborted && error === abort.signal.reason;
+                if (process.alive && !isCancelled)
+                  complete(this.#refusal(member, method.path, error));
               },
             );
         };

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
+import type { ImportedFile } from '../keys/transfer.ts';
 import { autoCompaction } from '../storage/auto-compaction.ts';
-import { type FullAlarm, type LoadedSeed, seedFile } from './setup.ts';
+import { type FullAlarm, seedFile } from './setup.ts';
 import type { ClusterSummary } from './summary.ts';
 
 /** Calls that create and configure local clusters. */
@@ -37,6 +38,12 @@ const changeable = {
   /** etcd's flags for every node, each as NAME or NAME=VALUE. */
   flags: z.array(z.string().min(1).max(4_096)).max(128).optional(),
 };
+
+export interface LoadedSeed {
+  keys: number;
+  /** How a file of keys was read, with the notes of an import. Absent for a snapshot. */
+  file?: ImportedFile | undefined;
+}
 
 export interface ConfiguredCluster extends ClusterSummary {
   /** The given flags that have no effect on the nodes, each with the reason. */

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '../keys/file-formats.ts';
-import type { ImportedFile } from '../keys/transfer.ts';
 import type { AutoCompaction } from '../storage/auto-compaction.ts';
 
 /** A snapshot, or any file of keys that can be imported. */
@@ -14,12 +13,6 @@ export const seedFile = z.strictObject({
 });
 
 export type SeedFile = z.infer<typeof seedFile>;
-
-export interface LoadedSeed {
-  keys: number;
-  /** How a file of keys was read, with the notes of an import. Absent for a snapshot. */
-  file?: ImportedFile | undefined;
-}
 
 /** The NOSPACE alarm after the quota has been raised. */
 export interface FullAlarm {

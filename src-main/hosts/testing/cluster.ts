@@ -14,7 +14,7 @@ import { TEST_FOLDER_PREFIX } from '#base/test-cluster-record.ts';
 import { advertisedUrl, exposureWarning } from '#common/clusters/client-host.ts';
 import { untoldWarning } from '#common/clusters/untold-warning.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
-import type { LoadedSeed } from '#contract/clusters/setup.ts';
+import type { LoadedSeed } from '#contract/clusters/local.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import type { TimedInjection } from '#services/clients/injections.ts';
 import type { Seed } from '#services/clusters/setup/seed.ts';

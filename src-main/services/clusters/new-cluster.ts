@@ -1,7 +1,6 @@
 import { sizeOf } from '#base/fs/log-rotation.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import type { EtcdBinary } from '#contract/clusters/local.ts';
-import type { LoadedSeed } from '#contract/clusters/setup.ts';
+import type { EtcdBinary, LoadedSeed } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { databaseOf, type Engine, TIMINGS } from '#supervisor/definition.ts';

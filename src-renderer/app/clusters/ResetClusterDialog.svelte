@@ -4,7 +4,7 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import type { LoadedSeed } from '#contract/clusters/setup.ts';
+import type { LoadedSeed } from '#contract/clusters/local.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import {
   IMPORT_ENCODINGS,

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import type { LoadedSeed } from '#contract/clusters/setup.ts';
+import type { LoadedSeed } from '#contract/clusters/local.ts';
 import { renderInApp } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { AppState } from '../app-state.svelte.ts';

@@ -1,8 +1,7 @@
 import { errorMessage } from '#base/errors.ts';
 import { sizeOf } from '#base/fs/log-rotation.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import type { ConfiguredCluster } from '#contract/clusters/local.ts';
-import type { LoadedSeed } from '#contract/clusters/setup.ts';
+import type { ConfiguredCluster, LoadedSeed } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';
 import {
   isSecure,

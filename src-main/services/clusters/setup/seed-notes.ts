@@ -1,5 +1,5 @@
 /** Describes a loaded seed for a terminal. */
-import type { LoadedSeed } from '#contract/clusters/setup.ts';
+import type { LoadedSeed } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { describeFormat, notesOn } from '../../keys/files/notes-text.ts';
 

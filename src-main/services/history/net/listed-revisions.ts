@@ -1,7 +1,7 @@
 /** Finds the changes of many nearby revisions from lists of keys, at about the cost of one comparison of two lists. */
 import { type KeyRange, startsWith } from '#base/bytes.ts';
 import { firstIndex } from '#base/first-index.ts';
-import { sharedFolder } from '#common/keys/folders.ts';
+import { foldersOfName, sharedPrefix } from '#common/keys/folders.ts';
 import type {
   HistoryFilter,
   KeyChange,
@@ -122,6 +122,7 @@ function commonFolder(
 ): HistoryFilter['prefix'] {
   if (selection.some(({ keys }) => keys.length === 0)) return prefix;
   const keys: Uint8Array[] = selection.flatMap((one) => one.keys);
-  const folder = keys.reduce((a, b) => sharedFolder(a, b));
-  return startsWith(folder, prefix) ? Uint8Array.from(folder) : prefix;
+  const shared = nameOf(keys.reduce((a, b) => sharedPrefix(a, b)));
+  const folder = keyOf(foldersOfName(shared).at(-1) ?? '');
+  return startsWith(folder, prefix) ? folder : prefix;
 }

@@ -1,9 +1,12 @@
 /** Names the rows of the list. */
+import { foldersOfName } from '#common/keys/folders.ts';
 import type { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle } from '#components/operations/operation-title.ts';
+import type { HistoryEntry } from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import { bytesOf, nameOf } from '../folders.ts';
 import type { FoldedRow } from '../runs/folded-rows.svelte.ts';
 import { keyCount, kindOf } from './rows.ts';
 
@@ -33,7 +36,7 @@ export function labelOf(
   const found = keys[counts.indexOf(Math.max(...counts))];
   const key = displayBytes(found ?? operation?.edit?.key ?? new Uint8Array());
   if (operation === null) {
-    const folder = kindOf(row) === 'deleted' ? entry?.folder : undefined;
+    const folder = entry && kindOf(row) === 'deleted' ? folderOf(entry) : undefined;
     // The folder must not hide why a search has found the row.
     const namesFolder = folder !== undefined && matchCount(folder) >= Math.max(...counts);
     return { title: '', key: namesFolder ? displayBytes(folder) : key };
@@ -47,4 +50,10 @@ export function labelOf(
     operation.action !== null ||
     (operation.kind === 'undo' && entry !== null && keyCount(entry) > 1);
   return { title: operationTitle(w, operation, all, TITLE_CHARS), key: isNamedByTitle ? '' : key };
+}
+
+/** Returns the deepest folder of several keys, whichever separator they use. It is undefined for a single key. */
+function folderOf({ prefix, folder }: HistoryEntry): Uint8Array | undefined {
+  if (prefix === undefined || folder?.length) return folder;
+  return bytesOf(foldersOfName(nameOf(prefix)).at(-1) ?? '');
 }

@@ -25,6 +25,8 @@ const ENGINES = {
   etcd: findProgram('etcd'),
   [`etcd ${NEWEST}`]: builtEtcdutl(NEWEST) && builtEtcd(NEWEST),
 };
+/** etcd takes a certificate without a name for an unknown user, and our node for a missing login. */
+const DENIED = [status.PERMISSION_DENIED, status.INVALID_ARGUMENT];
 const PUT = PutRequest.create({ key: Buffer.from('/anonymous') });
 
 /** Keeps writing with the cluster's certificate for programs, and without a login. Returns the counts so far. */
@@ -43,7 +45,7 @@ function writeWithoutLogin(folder: string, ports: number[]) {
     const timer = setInterval(() => {
       client.put(PUT, (error) => {
         if (error === null) counts.accepted++;
-        else if (error.code === status.INVALID_ARGUMENT) counts.denied++;
+        else if (DENIED.includes(error.code)) counts.denied++;
       });
     }, 30);
     onTestFinished(() => {

@@ -54,6 +54,32 @@ test('holds still beside a writer that changes its fields in turn, or their orde
   expect(review('{"a":1,"b":1,"w":77}', ...turns).revision).toBe(3);
 });
 
+test.each([
+  ['YAML', 'n:\n- check: CHECK\n  w: 77\n'],
+  ['XML', '<n>\n <check>CHECK</check>\n <w>77</w>\n</n>'],
+])('holds still beside a text in %s that contains assignments', (_, text) => {
+  const checks = ['ok', 'failed code=503', 'slow p50=1s p99=3s', 'up'];
+  const [base = '', ...later] = checks.map((check) => text.replace('CHECK', check));
+  expect(review(base, ...later).revision).toBe(2);
+});
+
+test('ends a confirmation if the items change places again, but not if their checks do', () => {
+  const list = (hosts: string, checks: string) =>
+    JSON.stringify(
+      [...hosts].map((host, i) => ({ host, w: 77, check: `state ${checks.charAt(i)}` })),
+    );
+  const draft = new Draft(detail(list('acb', 'ppp'), 1));
+  draft.type(draft.text.replace('77', '0'));
+  const write = (hosts: string, checks: string) => {
+    draft.latest = { theirs: detail(list(hosts, checks), 2) };
+    return draft.isConfirmed;
+  };
+  write('bac', 'xyy');
+  const held = holdVersion(draft, null);
+  draft.confirmation = held && { text: draft.text, seen: held.seen };
+  expect([write('bac', 'yxy'), write('bca', 'xyy')]).toEqual([true, false]);
+});
+
 test('lists the edited item first, then the fields of its parent, then the other items', () => {
   const file = (text: string, zone: string) =>
     JSON.stringify({

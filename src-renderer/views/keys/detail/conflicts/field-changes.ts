@@ -125,8 +125,30 @@ export function markSeen(
 export function isCovered(seen: SeenFields, later: Fields): boolean {
   return (
     hasSameFields(seen, later) &&
-    later.every(({ id, value }) => seen.changing.has(id) || seen.values.get(id) === value)
+    later.every(({ id, value }) => seen.changing.has(id) || seen.values.get(id) === value) &&
+    !reordersItems(seen, later)
   );
+}
+
+/**
+ * Returns whether fields of one name have exchanged values that no other such field has, as the hosts of a sorted list
+ * do. Their items have then changed places, and an edit may be on another item than the one that was shown.
+ */
+function reordersItems({ values }: SeenFields, later: Fields): boolean {
+  const columns = new Map<string, ValueField[]>();
+  for (const field of later) {
+    const name = field.path.at(-1)?.replace(/\d+/g, '') ?? '';
+    const column = columns.get(name) ?? [];
+    columns.set(name, column);
+    column.push(field);
+  }
+  return [...columns.values()].some((column) => {
+    const changed = column.filter(({ id, value }) => values.get(id) !== value);
+    const former = new Set(changed.map(({ id }) => values.get(id)));
+    const holders = column.filter(({ value }) => former.has(value));
+    const moved = new Set(changed.map(({ value }) => value).filter((value) => former.has(value)));
+    return moved.size > 0 && moved.size === changed.length && holders.length === changed.length;
+  });
 }
 
 function hasSameFields({ values }: SeenFields, fields: Fields): boolean {

@@ -15,7 +15,10 @@ export interface ValueField {
   source: string;
 }
 
-type Member = Pick<ValueField, 'path' | 'value'>;
+interface Member extends Pick<ValueField, 'path' | 'value'> {
+  /** The syntax shows that the value is one text, even if it contains something like `code=503`. */
+  isScalar?: boolean;
+}
 
 const JSON_NAME = /^"(?:[^"\\]|\\.)*": /;
 const YAML_NAME = /^"?[^":]+"?:\s*/;
@@ -68,17 +71,20 @@ function readMember({ text, path, isNamed }: Line): Member {
   if (section !== undefined) return { path: [section], value: '' };
   // A colon also occurs in the values of other formats, and in prose.
   const isYaml = isNamed && !/[\s=<{]/.test(path.at(-1) ?? '');
-  if (isYaml) return { path, value: source.replace(YAML_NAME, '') };
+  if (isYaml) {
+    const value = source.replace(YAML_NAME, '');
+    return { path, value, isScalar: !/^[{[]/.test(value) };
+  }
   const parent = isNamed ? path.slice(0, -1) : path;
   const [, name, value = ''] =
     SETTING.exec(source) ?? DIRECTIVE.exec(source) ?? ELEMENT.exec(source) ?? [];
   if (name === undefined || BASE64.test(source)) return { path: parent, value: source };
-  return { path: [...parent, ...name.split('.')], value };
+  return { path: [...parent, ...name.split('.')], value, isScalar: ELEMENT.test(source) };
 }
 
 /** Returns the rest of the line, and then its inline fields. A quoted value has none. */
-function splitInline({ path, value }: Member): Member[] {
-  if (/^["']/.test(value) || value.length > MAX_INLINE_CHARS) return [{ path, value }];
+function splitInline({ path, value, isScalar }: Member): Member[] {
+  if (isScalar || /^["']/.test(value) || value.length > MAX_INLINE_CHARS) return [{ path, value }];
   const inline: Member[] = [];
   const rest = value.replace(INLINE_FIELD, (_, name: string, text: string) => {
     inline.push({ path: [...path, name], value: text });

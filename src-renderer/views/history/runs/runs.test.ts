@@ -41,7 +41,17 @@ describe('runs', () => {
     ['heartbeats', [...script, ...script, ...script, ...script], []],
     ['a script that was run twice', [...script, ...script], ['/app/dns/ 32-61', '/app/dns/ 2-31']],
     ['a script after an edit of one of its keys', ['/app/dns/7', ...script], ['/app/dns/ 3-32']],
-    ['a script whose first key was corrected', [...script, '/app/dns/0'], ['/app/dns/ 2-31']],
+    ['a script whose first key was corrected', [...script, '/app/dns/0'], ['/app/dns/ 3-31']],
+    [
+      'a script before a correction and further edits',
+      [...script, '/app/dns/1', ...keys('/app/dns/x', 10)],
+      ['/app/dns/ 4-31'],
+    ],
+    [
+      'a script after edits of several of its keys',
+      ['/app/dns/28', '/app/dns/3', '/app/dns/25', '/app/dns/9', ...script],
+      ['/app/dns/ 6-35'],
+    ],
     ['a script whose middle key was corrected', [...script, '/app/dns/9'], ['/app/dns/ 2-31']],
     ['a script long after another change', ['/app/dns/x', 500, ...script], ['/app/dns/ 503-532']],
     ['a script before a change next to its folder', [...script, '/app/mail/x'], ['/app/dns/ 2-31']],

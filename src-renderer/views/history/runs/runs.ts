@@ -15,6 +15,11 @@ export const BUSY_KEY_ENTRIES = 8;
 export const HEARTBEAT = { entries: 4, version: 50 };
 /** A change with this many times the usual number of keys is an event of its own. */
 const SIZE_FACTOR = 8;
+/**
+ * A part that is at most this much shorter than the longest one could be the script too. An older one gets more credit,
+ * because reverting a later correction would write the script's wrong value again.
+ */
+const RIVAL_MARGIN = { older: MIN_RUN_ENTRIES - 1, newer: 2 };
 /** Changes that alternate between fewer subfolders come from separate clients. Leases expire in any order. */
 const MANY_SUBFOLDERS: Record<ChangeKind, number> = { created: 10, changed: 10, deleted: 4 };
 
@@ -63,21 +68,41 @@ function withoutLarge(chain: readonly HistoryEntry[]): HistoryEntry[] {
 }
 
 /**
- * Returns the long parts in which no key repeats, because a script writes each key once. Of two equally long parts, the
- * older one is taken, so that a correction after the script stays outside.
+ * Returns the long parts in which no key repeats, because a script writes each key once. A key that repeats near both ends
+ * may have been edited before the script or corrected after it, so a part has only what holds in either case.
  */
 function splitAtRepeats(chain: readonly HistoryEntry[]): HistoryEntry[][] {
   if (chain.length < MIN_RUN_ENTRIES) return [];
-  const positions = new Map<string, number>();
-  let [start, from, to] = [0, 0, 0];
-  for (const [i, entry] of chain.entries()) {
-    start = Math.max(start, (positions.get(firstKeyOf(entry)) ?? -1) + 1);
-    positions.set(firstKeyOf(entry), i);
-    if (i + 1 - start >= to - from) [from, to] = [start, i + 1];
+  const parts = partsWithoutRepeats(chain);
+  const longest = parts.reduce((a, b) => (b.to - b.from >= a.to - a.from ? b : a));
+  const length = longest.to - longest.from;
+  if (length < MIN_RUN_ENTRIES) return [];
+  let { from, to } = longest;
+  for (const part of parts) {
+    const margin = part.from > longest.from ? RIVAL_MARGIN.older : RIVAL_MARGIN.newer;
+    if (part.to - part.from < length - margin) continue;
+    [from, to] = [Math.max(from, part.from), Math.min(to, part.to)];
   }
-  if (to - from < MIN_RUN_ENTRIES) return [];
-  const [newer, older] = [chain.slice(0, from), chain.slice(to)];
-  return [...splitAtRepeats(newer), chain.slice(from, to), ...splitAtRepeats(older)];
+  // A script that was run again repeats all of its keys.
+  if (to - from < length / 2) ({ from, to } = longest);
+  const middle = to - from < MIN_RUN_ENTRIES ? [] : [chain.slice(from, to)];
+  return [...splitAtRepeats(chain.slice(0, from)), ...middle, ...splitAtRepeats(chain.slice(to))];
+}
+
+/** Returns each range of indices that cannot be extended without repeating a key. */
+function partsWithoutRepeats(chain: readonly HistoryEntry[]): { from: number; to: number }[] {
+  const positions = new Map<string, number>();
+  const parts: { from: number; to: number }[] = [];
+  let from = 0;
+  for (const [i, entry] of chain.entries()) {
+    const repeated = positions.get(firstKeyOf(entry)) ?? -1;
+    if (repeated >= from) {
+      parts.push({ from, to: i });
+      from = repeated + 1;
+    }
+    positions.set(firstKeyOf(entry), i);
+  }
+  return [...parts, { from, to: chain.length }];
 }
 
 /** Returns whether a chain concerns its folder as a whole. `children` has the key or the subfolder of each change. */

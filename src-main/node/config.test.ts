@@ -3,6 +3,7 @@ import { FLAGS } from './config/flags.ts';
 import { helpText } from './config/help.ts';
 import { readSettings } from './config/settings.ts';
 import { duration, parseRetention, parseUrl } from './config/values.ts';
+import { flagOfVariable } from './config/variables.ts';
 import { ConfigError, type NodeConfig, parseNodeFlags } from './config.ts';
 
 function parse(...args: string[]): NodeConfig {
@@ -262,6 +263,12 @@ describe('environment variables', () => {
   test('of other applications are ignored', () => {
     const env = { ETCDCTL_API: '3', ETCDCTL_NONSENSE: 'x', MY_ETCD_NAME: 'x' };
     expect(parseWith({ ...env, ETCD_UNSUPPORTED_ARCH: 'arm64' })).toEqual(parse());
+  });
+
+  test('include ETCD_UNSUPPORTED_ARCH, which is ignored as a flag too', () => {
+    const { idle } = readSettings(['--unsupported-arch=arm64'], {}, []) as { idle: object };
+    expect(Object.keys(idle)).toEqual(['--unsupported-arch']);
+    expect(flagOfVariable('ETCD_UNSUPPORTED_ARCH')).toBeUndefined();
   });
 
   test('with unknown names are reported without their values, and ignored', () => {

@@ -36,6 +36,7 @@ const IGNORED: ByReason = {
     ' discovery-password',
   'the Raft log stays in the data folder': 'wal-dir',
   'use --log-level': 'debug log-package-levels',
+  'a node does not check the processor architecture': 'unsupported-arch',
   'etcd ignores it too':
     'cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer' +
     ' max-retry-attempts peer-heartbeat-interval peer-election-timeout retry-interval snapshot v vv' +

@@ -135,6 +135,7 @@ describe('flags', () => {
 
   test.each([
     [['--no-such-flag'], /unknown flag --no-such-flag/],
+    [['--nam=a', '--name=b', '--root-password=c'], /^unknown flags --nam, --root-password$/],
     [['--listen-client-urls', '127.0.0.1:2379'], /not a URL of the form http:\/\/host:port/],
     [['--listen-client-urls', 'https://127.0.0.1:2379'], /but no certificate is configured/],
     [['--listen-peer-urls', 'https://127.0.0.1:2380'], /but no certificate is configured/],

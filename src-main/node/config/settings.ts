@@ -12,7 +12,7 @@ import {
   VARIABLE_PREFIX,
   variableOf,
 } from './flags.ts';
-import { isNoSetting, type Unrecognized, unknownFlag, unrecognized } from './unknown.ts';
+import { isNoSetting, type Unrecognized, unknownFlags, unrecognized } from './unknown.ts';
 
 export type CommandLine =
   | { wants: 'help' | 'version' }
@@ -86,7 +86,7 @@ function readFlags(args: string[]): Map<string, Given> | 'help' | 'version' {
     if (name === 'help' || name === 'h') return 'help';
     if (name === 'version') return 'version';
     const isSwitch = takesNoValue(name);
-    if (isSwitch === undefined) throw unknownFlag(name);
+    if (isSwitch === undefined) throw unknownFlags([name, ...unknownNames(args.slice(i + 1))]);
     const next = value ?? (isSwitch ? 'true' : args[++i]);
     if (next === undefined) throw new ConfigError(`--${name} needs a value`);
     if (value === undefined && isFlag(next)) {
@@ -98,6 +98,12 @@ function readFlags(args: string[]): Map<string, Given> | 'help' | 'version' {
     given.set(name, { text: next, where: `--${name}` });
   }
   return given;
+}
+
+/** Counts only --name=value, because the meaning of other arguments is uncertain after an unknown flag. */
+function unknownNames(args: string[]): string[] {
+  const names = args.flatMap((arg) => /^--([a-z][\w.-]*)=/i.exec(arg)?.[1] ?? []);
+  return names.filter((name) => takesNoValue(name) === undefined);
 }
 
 /** With one dash only a known name counts, because a value such as a token may start with a dash. */

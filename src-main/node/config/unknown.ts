@@ -8,10 +8,12 @@ const NO_SETTINGS = new Set([variableOf('unsupported-arch')]);
 /** The largest edit distance that counts as a typo. */
 const MAX_DISTANCE = 3;
 
-export function unknownFlag(name: string): ConfigError {
+export function unknownFlags(names: readonly string[]): ConfigError {
+  const spell = (name: string) => `--${name}`;
+  const hints = new Set(names.map((name) => hint(name, spell)));
   return new ConfigError(
-    `unknown flag --${name}`,
-    hint(name, (known) => `--${known}`),
+    `unknown ${names.length === 1 ? 'flag' : 'flags'} ${names.map(spell).join(', ')}`,
+    [...hints].join(' '),
   );
 }
 

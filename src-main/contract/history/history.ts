@@ -54,7 +54,7 @@ const reverted = {
   revision: changeRevision,
   selection,
   includesLeased: z.boolean(),
-  /** With `includesLeased`, a deleted key returns with its lease if that still exists. Otherwise it never expires. */
+  /** With `includesLeased`, a deleted key returns with its lease if that can be attached. Otherwise it never expires. */
   attachesLeases: z.boolean().optional(),
   /** Leaves out the keys that the user may not write, instead of refusing the revert. */
   skipsUnwritable: z.boolean().optional(),
@@ -324,6 +324,8 @@ export interface RevertedKey {
   verdict: RevertVerdict;
   /** A restored key gets the value that it had before this revision. */
   revision: number;
+  /** It had a lease then, and is restored without one. */
+  losesLease: boolean;
   /** For a restored key, the change from its present value to that one. */
   summary: ValueSummary | null;
 }
@@ -337,6 +339,8 @@ export interface RevertCheck extends UndoCheck {
   same: number;
   /** Written keys that keep an older selected change, because a change that is not reverted followed it. */
   partial?: number;
+  /** Restored keys that will never expire, because their lease is gone or the user may not attach a key to it. */
+  permanent?: number;
   /** Keys that the user may not write. They count as restored or deleted too, unless `skipsUnwritable` is set. */
   unwritable?: number;
   /** Keys that `skipsTerminating` leaves out. */

@@ -16,7 +16,7 @@ export interface RevertRules {
 /** A key before and after one reverted revision. */
 export interface Versions extends Record<'before' | 'after', KeyValue | null> {
   revision: number;
-  /** The lease of `before` still exists, or there was none. It is known only if `mayRestoreLease`. */
+  /** The lease of `before` can be attached, or there was none. It is known only if `mayRestoreLease`. */
   hasLiveLease: boolean;
 }
 
@@ -32,6 +32,8 @@ export class KeyRevert {
   readonly key: Buffer;
   /** Some of its changes concern a lease, and are reverted only with `includesLeased`. */
   isLeased = false;
+  /** It had a lease, and is restored without one. */
+  losesLease = false;
   /** The oldest change that is reverted. The key gets its value from before that revision. */
   revision = 0;
   readonly #present: KeyValue | null;
@@ -107,6 +109,7 @@ export class KeyRevert {
       // A restored key counts as the deleted one, so that its creation can be reverted too.
       createRevision: (state ?? before).createRevision,
     };
+    this.losesLease = Boolean(before?.lease) && this.#state?.lease === 0n;
     this.revision = revision;
     this.#obstacle = null;
   }

@@ -44,7 +44,7 @@ export async function countOtherKeys(
     const [{ key, end }] = query.ranges;
     isComplete &&= changes.length > 0 && key.equals(ALL.key) && end.equals(ALL.end);
     const deleted = changes.filter((change) => change.kind === 'deleted' && passes(change, filter));
-    if (group.members.length > 1 && deleted.length > 1) {
+    if (deleted.length > 1) {
       const names = deleted.map((change) => nameOf(change.key));
       copies ??= await findCopies(source, query, group, names, signal);
     }
@@ -65,7 +65,7 @@ async function isCheap(
 
 /**
  * Finds the copies that a move by script has left: keys with the names of the deleted ones in another folder. A script
- * creates them between its deletions, or in as many revisions before or after them.
+ * creates them between its deletions, or in about as many revisions before or after them.
  */
 async function findCopies(
   source: HistorySource,
@@ -75,12 +75,13 @@ async function findCopies(
   signal: AbortSignal,
 ): Promise<OtherKeys['copies']> {
   const newest = await revisionNow(source.etcd, ranges[0].key, { signal });
+  const margin = Math.max(upTo - after, deleted.length);
   const read = async (start: number) => {
-    const span = { after: Math.max(1, start), upTo: Math.min(newest, 2 * upTo - after) };
+    const span = { after: Math.max(1, start), upTo: Math.min(newest, upTo + margin) };
     const query = await planQuery(source, ALL_READABLE, span, signal);
     return (await isCheap(source, query, signal)) ? readSpan(source, query, signal) : [];
   };
-  const changes = await read(2 * after - upTo).catch((error: unknown) => {
+  const changes = await read(after - margin).catch((error: unknown) => {
     if (!isCompacted(error)) throw error;
     return read(after);
   });

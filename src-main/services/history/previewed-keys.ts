@@ -2,10 +2,10 @@ import { summaryOf } from '#common/values/summary.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { KeyChange, RevertedKey } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
-import type { LeaseCheck } from '../keys/bulk/lease-check.ts';
 import { failure } from '../shared/errors.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import type { HistorySource } from './events.ts';
+import type { UsableLeases } from './usable-leases.ts';
 
 /** Frees the keys of a preview that is never run. A later run reads the history again. */
 const KEEP_MS = 30 * 60_000;
@@ -18,7 +18,7 @@ export interface RevertPlan {
   /** In the order of their keys. The changes of one key are newest first. */
   changes: readonly ChangedKey[];
   /** Remembers which leases existed, so that an expiry after the preview skips one key instead of failing the run. */
-  leases: LeaseCheck;
+  leases: UsableLeases;
 }
 
 type FinishedPlan = RevertPlan & { keys: readonly PlannedKey[] };

@@ -85,7 +85,9 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     }
     scene.ctl('lease', 'revoke', leases.gone ?? '');
     expect((await preview(revisions)).check).toMatchObject({ restores: 0, leased: 3 });
-    const { run } = await preview(revisions, { includesLeased: true, attachesLeases: true });
+    const rules = { includesLeased: true, attachesLeases: true };
+    const { check, run } = await preview(revisions, rules);
+    expect(check).toMatchObject({ restores: 3, permanent: 1 });
     scene.ctl('lease', 'revoke', leases.late ?? '');
     expect(await run()).toMatchObject({ changed: 2, leaseEnded: 1 });
     const leaseOf = async (name: string) => (await etcd.get(`/services/${name}`)).kvs[0]?.lease;
@@ -99,8 +101,11 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
   it('writes only the permitted keys of a restricted user, on request', async () => {
     const { scene, etcd, revisionOf, preview } = await open();
     const revisions: number[] = [];
+    // The user may not attach a key to this lease, because it has another team's key too.
+    const lease = `--lease=${/lease (\w+)/.exec(scene.ctl('lease', 'grant', '600'))?.[1]}`;
+    scene.ctl('put', lease, '/other/held', 'v');
     for (const key of ['/calico/ipam/1', '/calico/ipam/2', '/calico/policy']) {
-      await etcd.put(key, 'v');
+      scene.ctl('put', ...(key.endsWith('1') ? [lease] : []), key, 'v');
       revisions.push(await revisionOf(etcd.delete(key)));
     }
     for (const command of [
@@ -116,11 +121,12 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       scene.ctl(...command.split(' '));
     await scene.connect({ user: { name: 'net', password: 'word' } });
     const filter = { ...below(''), acceptsReadable: true };
-    const denied = await preview(revisions, { filter, acceptsDenial: true });
+    const rules = { filter, includesLeased: true, attachesLeases: true };
+    const denied = await preview(revisions, { ...rules, acceptsDenial: true });
     expect(denied.check).toMatchObject({ restores: 3, unwritable: 1, forbidden: { count: 1 } });
     await expect(denied.run()).rejects.toMatchObject({ code: 'PermissionDenied' });
-    const { check, run } = await preview(revisions, { filter, skipsUnwritable: true });
-    expect(check).toMatchObject({ restores: 2, unwritable: 1 });
+    const { check, run } = await preview(revisions, { ...rules, skipsUnwritable: true });
+    expect(check).toMatchObject({ restores: 2, unwritable: 1, permanent: 1 });
     await run();
     const keys = scene.ctl('--user=net:word', 'get', '--prefix', '--keys-only', '/calico/');
     expect(keys.split(/\s+/).filter(Boolean)).toEqual(['/calico/ipam/1', '/calico/ipam/2']);

@@ -9,7 +9,6 @@ import type { StreamParsed } from '#contract/streams.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { locate } from '../diff/scan.ts';
-import { LeaseCheck } from '../keys/bulk/lease-check.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { failure } from '../shared/errors.ts';
@@ -23,6 +22,7 @@ import type { HistorySource } from './events.ts';
 import { KeyRevert, mayRestoreLease, type Versions } from './key-revert.ts';
 import { listedRanges } from './listed-ranges.ts';
 import type { ChangedKey, PlannedKey, PreviewedKeys, RevertPlan } from './previewed-keys.ts';
+import { UsableLeases } from './usable-leases.ts';
 
 /** Limits the values in memory. */
 const LOOKUP_KEYS = 128;
@@ -48,6 +48,7 @@ export async function* checkRevert(
     same: 0,
     leased: 0,
     partial: 0,
+    permanent: 0,
     unwritable: 0,
     terminating: 0,
     maybeTerminating: 0,
@@ -56,22 +57,23 @@ export async function* checkRevert(
   const sample: RevertCheck['sample'] = [];
   const hash = createHash('sha256');
   const revert = { ...input, checkedAt };
-  const plan = await startPlan(source, revert, signal);
+  const plan = await startPlan(source, revert, role, signal);
   const keys: PlannedKey[] = [];
   const total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
   const totals = () => ({ ...counts, sample: [...sample], checkedAt, looked: keys.length, total });
   for await (const reverted of revertKeys(source, revert, plan, signal)) {
     if (keys.length % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
-    const { key, value, revision, verdict } = reverted;
+    const { key, value, revision, verdict, losesLease } = reverted;
     const change = reverted.toChange(checkedAt);
     const isUnwritable = change !== null && !role.keys.canWrite(key);
-    keys.push({ key, revision, verdict: isUnwritable ? 'unwritable' : verdict });
+    keys.push({ key, revision, losesLease, verdict: isUnwritable ? 'unwritable' : verdict });
     if (reverted.isLeased) counts.leased += 1;
     if (isUnwritable) counts.unwritable += 1;
     if (verdict === 'skipped' || verdict === 'same' || verdict === 'terminating')
       counts[verdict] += 1;
     if (change === null || (isUnwritable && input.skipsUnwritable)) continue;
     role.noteWrite(key);
+    if (losesLease) counts.permanent += 1;
     if (reverted.isPartial) counts.partial += 1;
     if (input.skipsTerminating && value && source.values.decrypt({ key, value }) === null)
       counts.maybeTerminating += 1;
@@ -94,11 +96,11 @@ export async function* revertChanges(
   access?: ClusterAccess,
 ): AsyncGenerator<BulkChange> {
   const hash = createHash('sha256');
-  const role = await RoleCheck.begin(input.skipsUnwritable ? access : undefined);
-  const plan = previewed.take(input) ?? (await startPlan(source, input));
+  const role = await RoleCheck.begin(access);
+  const plan = previewed.take(input) ?? (await startPlan(source, input, role));
   for await (const reverted of revertKeys(source, input, plan)) {
     const change = reverted.toChange(input.checkedAt);
-    if (change === null || !role.keys.canWrite(change.key)) continue;
+    if (change === null || (input.skipsUnwritable && !role.keys.canWrite(change.key))) continue;
     hash.update(encodeRecord(change));
     yield change;
   }
@@ -110,6 +112,7 @@ export async function* revertChanges(
 async function startPlan(
   source: HistorySource,
   revert: Revert,
+  role: RoleCheck,
   signal = new AbortController().signal,
 ): Promise<RevertPlan> {
   const found = await findChanges(source, revert, signal);
@@ -118,7 +121,7 @@ async function startPlan(
   const changes = [...distinct.values()].sort(
     (a, b) => compareBytes(a.key, b.key) || b.revision - a.revision,
   );
-  return { changes, leases: new LeaseCheck(source.etcd) };
+  return { changes, leases: new UsableLeases(source.etcd, role.keys) };
 }
 
 async function findChanges(
@@ -157,14 +160,14 @@ async function* revertKeys(
       readAt(lookup, some, revert.checkedAt, revert.revision, signal),
     ]);
     const restorable = versions.filter((one) => mayRestoreLease(one, revert));
-    const expired = await leases.findExpired(restorable.map(({ before }) => before?.lease ?? 0n));
+    await leases.read(restorable.map(({ before }) => before?.lease ?? 0n));
     for (const [i, { key }] of some.entries()) {
       if (!current?.key.equals(key)) {
         if (current !== undefined) yield current;
         current = new KeyRevert(Buffer.from(key), presents[i] ?? null, rules);
       }
       const one = versions[i] as Omit<Versions, 'hasLiveLease'>;
-      const hasLiveLease = mayRestoreLease(one, revert) && !expired.has(one.before?.lease ?? 0n);
+      const hasLiveLease = mayRestoreLease(one, revert) && leases.has(one.before?.lease ?? 0n);
       current?.add({ ...one, hasLiveLease });
     }
   }

@@ -154,16 +154,16 @@ const en = {
   neighboursReading: 'Checking for unselected changes in the folder…',
   neighboursUnknown: 'Cannot check for unselected changes in the folder: {error}',
   neighbours:
-    'The folder has unselected changes next to the selection. If they are wrong too, revert them as well. These are the nearest:',
+    'There are unselected changes next to the selection. If they are wrong too, revert them as well. These are the nearest:',
   neighbour_before: 'Before',
   neighbour_among: 'In between',
   neighbour_after: 'After',
   mayLackNet:
     'The selection comes from net changes, which can miss short-lived keys and earlier versions of busy keys. To be sure, choose “List every change…” first.',
   othersUnknown:
-    'Raftdeck cannot tell whether {subject} changed other keys. To include all keys, clear the prefix and choose All.',
+    'Raftdeck cannot determine whether {subject} changed other keys. To include all keys, clear the prefix and choose All.',
   othersUnreadable:
-    'Raftdeck cannot tell whether {subject} changed other keys, because your role can read only some keys.',
+    'Raftdeck cannot determine whether {subject} changed other keys, because your role can read only some keys.',
   leftLeased: {
     one: '{n} key with a lease was not reverted.',
     other: '{n} keys with a lease were not reverted.',
@@ -210,8 +210,13 @@ const en = {
     other: '{n} more keys may have been written, and are checked first.',
   },
   includeLeased: { one: 'Include {n} key with a lease', other: 'Include {n} keys with a lease' },
-  leaseHint:
-    'A key gets its previous lease back if that still exists. Otherwise a deleted key is restored without a lease, and never expires.',
+  leaseHint: 'A key gets its previous lease back if that still exists.',
+  neverExpires: 'never expires',
+  permanent: {
+    one: '{n} key will never expire, because its lease is gone or your role may not use it.',
+    other:
+      '{n} keys will never expire, because their leases are gone or your role may not use them.',
+  },
   safety: 'Keys that change after this preview are skipped. You can undo this afterwards.',
   runRevert: { one: 'Revert {n} key', other: 'Revert {n} keys' },
   runRevertDeleting: {
@@ -357,8 +362,7 @@ const zh: Translation<typeof en> = {
     '{folder} 下创建了 {n} 个与被删除的键同名的键，它们会保留。如果这是移动留下的副本，请同时还原其创建。',
   neighboursReading: '正在检查文件夹中未选择的变更…',
   neighboursUnknown: '无法检查文件夹中未选择的变更：{error}',
-  neighbours:
-    '文件夹中有紧邻所选内容但未被选择的变更。如果它们也有误，请一并还原。最近的变更如下：',
+  neighbours: '有紧邻所选内容但未被选择的变更。如果它们也有误，请一并还原。最近的变更如下：',
   neighbour_before: '之前',
   neighbour_among: '其间',
   neighbour_after: '之后',
@@ -387,7 +391,9 @@ const zh: Translation<typeof en> = {
   same: '{n} 个键已是之前的值。',
   uncertain: '另有 {n} 个键可能已被写入，将先行检查。',
   includeLeased: '包括 {n} 个带租约的键',
-  leaseHint: '如果原租约仍然存在，键会重新绑定该租约。否则已删除的键恢复后没有租约，不会过期。',
+  leaseHint: '如果原租约仍然存在，键会重新绑定该租约。',
+  neverExpires: '永不过期',
+  permanent: '{n} 个键将永不过期，因为其租约已不存在，或你的角色无权使用该租约。',
   safety: '预览之后发生变更的键将被跳过。完成后可以撤销。',
   runRevert: '还原 {n} 个键',
   runRevertDeleting: '还原 {n} 个键（删除 {deletes} 个）',

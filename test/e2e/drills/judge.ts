@@ -16,7 +16,7 @@ interface Recovery extends Record<'before' | 'after', Keys> {
 /** A script's requests are at most this many revisions apart. */
 const SCRIPT_PACE = 4;
 
-/** Returns what is wrong with the store, or with what the screens have said about it. */
+/** Returns what is wrong with the store, or with what the screens have reported about it. */
 export function judge({ drill, store, log, report, before, after }: Recovery): string[] {
   const { search } = drill;
   const shown = new Set(log.changes.flatMap((one) => (isShown(one, search) ? one.revision : [])));
@@ -54,7 +54,7 @@ export function judge({ drill, store, log, report, before, after }: Recovery): s
     report.rows.length === 1 &&
       adjacent.length > 0 &&
       !report.hadNeighbours &&
-      `the accident continues at revision ${adjacent[0]?.revision}, and no notice says so`,
+      `the accident continues at revision ${adjacent[0]?.revision}, and no notice reports that`,
     unlisted.length > 0 &&
       !(report.hadNetChanges && report.hadNeighbours) &&
       `no row has revision ${unlisted[0]?.revision} of the accident`,

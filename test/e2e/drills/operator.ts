@@ -11,7 +11,7 @@ export interface ChosenRow {
   run?: { kind: string; folder: string };
 }
 
-/** What the operator has chosen, and what the screens have said. */
+/** What the operator has chosen, and what the screens have reported. */
 export interface Report {
   method: Drill['method'];
   rows: ChosenRow[];

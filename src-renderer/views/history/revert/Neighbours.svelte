@@ -7,7 +7,6 @@ import KeyName from '#components/KeyName.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
-import { keyCount } from '../list/rows.ts';
 import { historyMessages } from '../messages.ts';
 import { findNeighbours } from './neighbours.ts';
 import type { RevisionTarget } from './revert-run.svelte.ts';
@@ -34,14 +33,14 @@ const neighbours = new Latest(() => findNeighbours(client, clusterId, target, ge
   <section data-testid="revert-neighbours">
     <p>{w('neighbours')}</p>
     <ul class="sm">
-      {#each neighbours.value as { side, entry } (side)}
+      {#each neighbours.value as { side, entry, count } (side)}
         {@const [first] = entry.changes}
         {@const name = displayBytes(first?.key ?? new Uint8Array())}
         <li data-side={side}>
           <span class="dim">{w(`neighbour_${side}`)}</span>
           <span>{#if first}<ChangeKind kind={first.kind} />{/if}</span>
           <span title={name}><KeyName shown={name} /></span>
-          <span class="faint">{keyCount(entry) > 1 ? `${w('andMore', { n: keyCount(entry) - 1 })} · ` : ''}{w('atRevision', { revision: entry.revision })}</span>
+          <span class="faint">{count > 1 ? `${w('andMore', { n: count - 1 })} · ` : ''}{w('atRevision', { revision: entry.revision })}</span>
         </li>
       {/each}
     </ul>

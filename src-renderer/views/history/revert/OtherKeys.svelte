@@ -26,7 +26,7 @@ const isSeveral = $derived((selection?.length ?? 1) > 1);
 const subject = $derived(w(isSeveral ? 'theseRevisions' : 'thisRevision'));
 const others = new Latest(async (): Promise<OtherKeys> => {
   const isFiltered = filter.prefix.length > 0 || filter.onlyDeletions;
-  const mayBeMove = isSeveral && target.verb === 'restore';
+  const mayBeMove = target.verb === 'restore' && (isSeveral || selection?.[0]?.keys.length !== 1);
   const none = { count: 0, isComplete: readsAll };
   if (!isFiltered && !mayBeMove) return none;
   const input = { clusterId, filter, revision, selection };

@@ -113,6 +113,7 @@ const progressText = $derived.by(() => {
         {w('includeLeased', { n: revert.check.leased })}
       </Checkbox>
       <p class="sm faint">{w('leaseHint')}</p>
+      {#if revert.check.permanent}<p class="t-warn" data-testid="revert-permanent">{w('permanent', { n: revert.check.permanent })}</p>{/if}
     {/if}
     {#if revert?.check?.unwritable && (revert.skipsUnwritable || count > revert.check.unwritable)}
       <Checkbox checked={revert.skipsUnwritable} testid="revert-unwritable" onchange={(isOn) => revert.skipUnwritable(isOn)}>
@@ -120,9 +121,10 @@ const progressText = $derived.by(() => {
       </Checkbox>
     {/if}
   {:else if run.phase === 'ended' && revert?.check}
-    {@const { skipped, partial, leased, unwritable } = revert.check}
+    {@const { skipped, partial, permanent, leased, unwritable } = revert.check}
     {#if skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('skipped', { n: skipped })}</p>{/if}
     {#if partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: partial })}</p>{/if}
+    {#if permanent}<p class="t-warn" data-testid="revert-permanent">{w('permanent', { n: permanent })}</p>{/if}
     {#if unwritable}<p class="t-warn" data-testid="revert-left-unwritable">{w('leftUnwritable', { n: unwritable })}</p>{/if}
     {#if leased > 0 && !revert.includesLeased}<p class="t-warn" data-testid="revert-left-leased">{w('leftLeased', { n: leased })}</p>{/if}
   {/if}

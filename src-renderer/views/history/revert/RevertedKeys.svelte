@@ -92,7 +92,10 @@ async function read(from: number, to: number): Promise<void> {
         {:else}
           <span title={name}><KeyName shown={name} above={nameAt(index - 1)} below={nameAt(index + 1)} /></span>
           {#if one.summary !== null}
-            <ChangeSummary summary={one.summary} isChanged={one.summary.sizesBytes.length > 1} />
+            <span class="change">
+              <ChangeSummary summary={one.summary} isChanged={one.summary.sizesBytes.length > 1} />
+              {#if one.losesLease}<span class="t-warn nowrap">{w('neverExpires')}</span>{/if}
+            </span>
           {:else}
             <span class="ell" class:t-danger={one.verdict === 'delete'} class:dim={one.verdict !== 'delete'}>{w(`verdict_${one.verdict}`)}</span>
           {/if}
@@ -116,6 +119,12 @@ async function read(from: number, to: number): Promise<void> {
   }
   .value {
     height: 140px;
+  }
+  .change {
+    display: flex;
+    justify-content: space-between;
+    gap: var(--s-2);
+    min-width: 0;
   }
   .row {
     display: grid;

@@ -5,7 +5,12 @@ import {
   ChangeRun,
   type Handlers,
 } from '#components/operations/change-run.svelte.ts';
-import type { HistoryFilter, RevertCheck, SelectedRevision } from '#contract/history/history.ts';
+import type {
+  ChangeKind,
+  HistoryFilter,
+  RevertCheck,
+  SelectedRevision,
+} from '#contract/history/history.ts';
 import type { BulkProgress, UndoCheck } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
@@ -19,8 +24,10 @@ export interface RevisionTarget {
   keys?: HistoryFilter['prefix'][];
   /** Newest first. */
   selection?: SelectedRevision[];
-  /** The folders in which unselected changes are reported. */
-  folders?: Partial<Record<'before' | 'among' | 'after', string | undefined>>;
+  /** The folders in which unselected changes are reported. In the parent folder, only those of the same `kind` are. */
+  folders?: Partial<Record<'before' | 'among' | 'after' | 'parent', string | undefined>>;
+  /** What all changes did, if there are several. */
+  kind?: ChangeKind | undefined;
   /** The selection comes from net changes, which may have missed similar ones. */
   isNet?: boolean;
   /** The compact revision, if similar changes may have preceded it. */

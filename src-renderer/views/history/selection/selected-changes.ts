@@ -26,6 +26,8 @@ export function targetOf(
   const folders = rows.map(({ entry }) => (entry === null ? [] : foldersOfEntry(entry, scope)));
   const shared = folders[0]?.findLast((folder) => folders.every((all) => all.includes(folder)));
   const isSeveral = selection.length > 1;
+  const [onlyKind, ...otherKinds] = new Set(rows.map(kindOf));
+  const kind = (isSeveral && otherKinds.length === 0 && onlyKind) || undefined;
   const start = (selection.at(-1)?.revision ?? 0) - reachOf(selection);
   return {
     revision: selection[0]?.revision ?? 0,
@@ -36,7 +38,9 @@ export function targetOf(
       before: shared ?? folders.at(-1)?.at(-1),
       among: isSeveral ? shared : undefined,
       after: shared ?? folders[0]?.at(-1),
+      parent: kind && folders[0]?.findLast(({ length }) => length < (shared?.length ?? 0)),
     },
+    kind,
     isNet:
       isSeveral &&
       (rows.some(({ entry }) => entry?.isNet) || start < (model.log?.net?.upTo ?? start)),

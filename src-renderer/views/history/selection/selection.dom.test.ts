@@ -10,6 +10,7 @@ import { fakeApp, renderInApp, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { bytesOf, nameOf } from '../folders.ts';
 import HistoryView from '../index.svelte';
+import { REACH } from '../revert/neighbours.ts';
 
 type Step = [ChangeKind, string];
 
@@ -97,8 +98,32 @@ test('a folded row reverts its own changes, and names the unselected ones next t
   expect(await page.revert()).toEqual(range(18, 47));
   expect((await page.find('revert-dialog')).textContent).toContain('Restore the keys that 30');
   expect((await page.find('revert-neighbours')).textContent).toMatch(
-    /Before.*Created.*new4.*After.*Changed.*routes\/40/s,
+    /Before.*Created.*new4.*and 4 more.*After.*Changed.*routes\/40/s,
   );
+});
+
+test.each<[string, Step[], RegExp | null]>([
+  [
+    'the half of a script before its pause',
+    [...steps('deleted', '/app/db/a', 30), ...steps('changed', 'elsewhere', REACH.min + 10)],
+    /Before.*Deleted.*a29.*and 29 more/s,
+  ],
+  ['the same script in the next folder', steps('deleted', '/app/mail/', 8), /mail\/7.*and 7 more/s],
+  ['no other kind of change in the next folder', steps('changed', '/app/mail/', 8), null],
+  [
+    'no distant change of another kind',
+    [['changed', '/app/db/a'], ...steps('changed', 'elsewhere', REACH.min)],
+    null,
+  ],
+])('the dialog names %s', async (_, earlier, expected) => {
+  const history = [...earlier, ...steps('deleted', '/app/db/b', 30)];
+  const page = open(history, { params: { only: 'deletions' } });
+  await page.clickAt('history-entry', 0);
+  expect(await page.revert()).toHaveLength(30);
+  page.fake.lastCall('history.otherKeys').resolve({ count: 0, isComplete: true });
+  await until(() => page.allOf('revert-counting').length === 0, 'the neighbours');
+  const texts = page.allOf('revert-neighbours').map(({ textContent }) => textContent);
+  expect(texts).toEqual(expected === null ? [] : [expect.stringMatching(expected)]);
 });
 
 test('a folded row stands for all its changes, although only the newest were listed', async () => {

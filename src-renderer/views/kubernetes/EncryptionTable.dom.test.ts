@@ -27,3 +27,7 @@ it('opens the objects of one key by its ID, and those of all keys by the name of
   expect(textOf(['a', 'b'], 'kms:vault:b').match(/secret\d/g)).toEqual(['secret1']);
   expect(textOf(['a', 'b'], 'kms:vault').match(/secret\d/g)).toEqual(['secret0', 'secret1']);
 });
+
+it('limits its statement about clear text to the scan, which may be old', () => {
+  expect(textOf(['a'])).toContain('The scan found no Secret in clear text.');
+});

@@ -65,7 +65,7 @@ const en = {
     one: '1 of {total} Secrets is stored in clear text.',
     other: '{n} of {total} Secrets are stored in clear text.',
   },
-  noneClear: 'All Secrets are encrypted.',
+  noneClear: 'The scan found no Secret in clear text.',
   noReadableClear: 'The Secrets in the scanned prefixes are encrypted.',
   unlistedKeys:
     'At the scanned revision, the objects below {prefix} use only the listed keys. Older snapshots may need others.',
@@ -164,7 +164,7 @@ const zh: Translation<typeof en> = {
   otherObjects: '其他对象',
   clearText: '明文 Secret',
   someClear: '{total} 个 Secret 中有 {n} 个以明文存储。',
-  noneClear: '所有 Secret 均已加密。',
+  noneClear: '扫描未发现明文存储的 Secret。',
   noReadableClear: '已扫描前缀中的 Secret 均已加密。',
   unlistedKeys:
     '在扫描的修订版本中，{prefix} 下的对象只使用列出的密钥。较早的快照可能还需要其他密钥。',

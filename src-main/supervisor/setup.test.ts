@@ -38,7 +38,9 @@ it.each([
 
 it('names all rejected flags in one error', () => {
   const typed = ['name=a', 'max-txn-ops=9', 'cert-file=/a', 'quota-backend-bytes=8G'];
-  expect(() => settingsOfFlags(typed)).toThrow(/--name .*\. --cert-file .*\. --quota-backend-bytes/);
+  expect(() => settingsOfFlags(typed)).toThrow(
+    /--name .*\. --cert-file .*\. --quota-backend-bytes/,
+  );
 });
 
 it.each([

@@ -30,7 +30,8 @@ beforeAll(async () => {
   home = await (STORE_KINDS.find(({ name }) => name === 'LMDB') ?? expect.unreachable()).home();
   backend = new LiveBackend(await home.open());
   backend.machine.grant(LEASE);
-  for (let i = 0; i < KEYS; i++) backend.machine.put(keyOf(i), `${i}`.padEnd(100), { lease: LEASE });
+  for (let i = 0; i < KEYS; i++)
+    backend.machine.put(keyOf(i), `${i}`.padEnd(100), { lease: LEASE });
   backend.machine.tasks.drain();
   const { range } = ReadView.prototype;
   vi.spyOn(ReadView.prototype, 'range').mockImplementation(function* (this: ReadView, ...args) {

@@ -220,3 +220,12 @@ test('Users opens a dialog only with the current table, and drops the earlier on
   expect(denied.text()).not.toContain('deployer');
   expect((await visit()).text()).not.toContain('deployer');
 });
+
+test('Raft replaces its summary with the error once its updates have failed', async () => {
+  const { fake, visit } = visitor(RaftViewComponent);
+  const page = await visit();
+  CASES.find(({ name }) => name === 'Raft')?.respond(fake, 1);
+  fake.lastStream('raft.follow').end(new ContractCallError('PermissionDenied', 'denied'));
+  await settled();
+  expect((await page.find('raft-sentence')).textContent).toContain('Could not load the Raft');
+});

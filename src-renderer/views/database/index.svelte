@@ -46,6 +46,7 @@ const sentence = $derived.by(() => {
   if (cluster.health === 'stopped') return { lead: w('statusStopped'), rest: '' };
   if (cluster.needsLogin) return { lead: t('login.required'), rest: '' };
   if (cluster.health === 'unreachable') return { lead: '', rest: '' };
+  if (model.problem !== null) return { lead: w('failed'), rest: errorText(model.problem) };
   if (downWorkers > 0)
     return { lead: w('statusWorkers', { n: downWorkers }), rest: w('statusWorkersRest') };
   if (isSilent) return { lead: w('statusSilent'), rest: w('statusSilentRest') };

@@ -64,6 +64,8 @@ const sentence = $derived.by((): ReturnType<typeof sentenceOf> | null => {
   if (view === null) return null;
   // A deliberately stopped cluster is not an error.
   if (cluster.health === 'stopped') return { lead: w('summaryStopped'), rest: '', tone: 'plain' };
+  if (model.problem !== null)
+    return { lead: w('failed', { error: errorText(model.problem) }), rest: '', tone: 'warn' };
   return sentenceOf(view, w, cluster.isMemberListKnown);
 });
 const faultedNodes = $derived(

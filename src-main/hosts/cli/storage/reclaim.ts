@@ -16,7 +16,7 @@ import { needsPrompt, requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
 
 const KUBERNETES_FACTS =
-  'the Kubernetes API server already compacts this store, and there is enough space';
+  'the Kubernetes API server already compacts this store, and a defragmentation is probably enough';
 const KUBERNETES_NOTE = `Note: ${KUBERNETES_FACTS}. To keep the history that it and a recovery need, run instead`;
 /** Without a prompt the compaction follows immediately, so the advice is for the next run. */
 const KUBERNETES_WARNING = `Warning: compacting as requested, although ${KUBERNETES_FACTS}. To keep its history next time, use`;

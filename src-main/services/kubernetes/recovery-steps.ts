@@ -8,6 +8,7 @@ const MAX_TARGETS = 25;
 /** Names come from the store, and kubectl must not read one as a flag. */
 const TARGET = /^[a-z][\w.-]*\/[\w.:-]+$/i;
 const UNBIND = { spec: { claimRef: { uid: null, resourceVersion: null } } };
+const IS_HELMS = { op: 'test', path: '/metadata/managedFields/0/manager', value: 'helm' };
 /**
  * Fields of a spec that a chart may leave to the cluster or to an autoscaler. An upgrade removes every field that Helm
  * owns and the chart lacks, which fails for a bound claim, and scales a workload to one replica.
@@ -37,7 +38,7 @@ export class RecoverySteps {
 
   /**
    * Applying the file as Helm gives it all fields, so this releases the assigned ones that `owned` lacks. Helm's entry
-   * is the first, because the API server sorts those of Apply first, by age.
+   * is the first, because the API server sorts those of Apply first, by age. Otherwise the patch fails without a change.
    */
   disown(object: JsonObject, owned: JsonObject): void {
     const spec = objectAt(object, 'spec');
@@ -57,7 +58,7 @@ export class RecoverySteps {
       ...scope,
       '--type=json',
       '-p',
-      JSON.stringify(patch),
+      JSON.stringify([IS_HELMS, ...patch]),
     ]);
   }
 

@@ -55,7 +55,7 @@ export const HELP = `npm run bench -- [options]
   --large           time scans, a backup and lists of leases on an etcd of 1 GB, each against its baseline.
                     --only takes scan-live, scan-file, backup, leases-all or leases-prefix
   --incident        answer an operator's questions in the UI, on an etcd of 1 GB behind a slow link, beside writers.
-                    --only takes setting, restore, script, twice, writer or time-left
+                    --only takes setting, restore, script, twice, three, writer or time-left
   --production      time a restore, a list, a compaction and other large jobs on three nodes, beside a client
                     that renews leases. --only takes a size or a job, as in 50mb, restore or restore-500mb
   --remote          time commands against etcdctl behind a slow link.

@@ -28,7 +28,7 @@ export const setupMessage = defineMessages('setup', {
   },
   refusals: {
     en: '{earlier}. {last}',
-    zh: '{earlier}。{last}',
+    zh: '{earlier}. {last}',
   },
   flagsDropped: {
     en: 'a local cluster manages its members, certificates and logs itself',
@@ -55,7 +55,7 @@ export const setupMessage = defineMessages('setup', {
     zh: '无法加载 {path}：{cause}',
   },
   seedKeys: {
-    en: { one: 'The seed has 1 key.', other: 'The seed has {n} keys.' },
+    en: { one: 'The seed has {n} key.', other: 'The seed has {n} keys.' },
     zh: '初始数据包含 {n} 个键。',
   },
   seedEmpty: {
@@ -64,7 +64,7 @@ export const setupMessage = defineMessages('setup', {
   },
   seedLeased: {
     en: {
-      one: '1 key had a lease and will not expire here. Remove such keys from the seed.',
+      one: '{n} key had a lease and will not expire here. Remove such keys from the seed.',
       other: '{n} keys had a lease and will not expire here. Remove such keys from the seed.',
     },
     zh: '有 {n} 个键原本带有租约，在这里不会过期。请从初始数据中移除这些键。',

@@ -101,8 +101,10 @@ export class Cluster {
       range: async (request: Partial<RangeRequest>) =>
         this.#read(() => this.#machine.state.range({ ...RangeRequest.create(), ...request })),
       txn: (request: Partial<TxnRequest>) => this.#txn({ ...TxnRequest.create(), ...request }),
-      leaseTimeToLive: async (id: bigint) =>
-        this.hasLease(id) ? { TTL: 60, grantedTTL: 60 } : { TTL: -1, grantedTTL: 0 },
+      leaseTimeToLive: async (id: bigint) => ({
+        ...(this.hasLease(id) ? { TTL: 60, grantedTTL: 60 } : { TTL: -1, grantedTTL: 0 }),
+        keys: [],
+      }),
       mayBe: async (fact: string) => fact === 'replayLoadsAllHistory',
       memberList: async () => this.#withHeader({ members: [] }),
       read: async () => this.#withHeader({ dbSize: this.#settings.databaseBytes }),

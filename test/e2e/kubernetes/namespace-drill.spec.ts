@@ -1,6 +1,7 @@
 /** A namespace is deleted before the app starts. An operator takes the primary action of each screen, and runs the printed command. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { hasKubernetes } from '#remote/testing/kubernetes.ts';
 import type { Listed } from '#services/kubernetes/testing/cluster-content.ts';
 import { inFull } from '../../support/full.ts';
@@ -46,8 +47,27 @@ test('a deleted namespace is recovered from History in six steps', inFull, async
       .filter(({ metadata }) => !metadata.ownerReferences)
       .map(({ kind, metadata, data }) => `${kind} ${metadata.name} ${JSON.stringify(data)}`);
   };
+  // A cluster deletes objects all the time, and the API server compacts it every few minutes.
+  const churn = async (count: number) => {
+    for (let i = 0; i < count; i++) {
+      const metadata = { name: `job-${i}` };
+      await kubernetes.ask('POST', '/api/v1/namespaces/default/configmaps', { metadata });
+      await kubernetes.ask('DELETE', `/api/v1/namespaces/default/configmaps/${metadata.name}`);
+    }
+  };
+  await kubectl('create', 'configmap', 'ledger', '-n', 'shop', '--from-literal=mode=old');
+  await churn(5);
+  const { cert, key } = etcd.client;
+  const access = [`--endpoints=${etcd.url}`, `--cacert=${etcd.authority.ca}`];
+  access.push(`--cert=${cert}`, `--key=${key}`);
+  const { revision } = JSON.parse(etcdctl(...access, 'get', '-w', 'json', '/')).header;
+  etcdctl(...access, 'compaction', `${revision}`);
+  await churn(20);
+  await kubectl('patch', 'configmap', 'ledger', '-n', 'shop', '-p', '{"data":{"mode":"newest"}}');
+  await kubectl('create', 'configmap', 'added-late', '-n', 'shop', '--from-literal=a=b');
   const before = await listObjects();
-  await kubectl('delete', 'namespace', 'shop');
+  await Promise.all([kubectl('delete', 'namespace', 'shop'), churn(10)]);
+  await churn(5);
 
   const app = await openInBrowser(await serve(join(etcd.dir, 'app')));
   stops.push(() => app.close());
@@ -57,10 +77,7 @@ test('a deleted namespace is recovered from History in six steps', inFull, async
   await healthy(page);
   await id('add-cluster').click();
   await id('remote-connect').click();
-  const { cert, key } = etcd.client;
-  await id('connect-paste').fill(
-    `etcdctl --endpoints=${etcd.url} --cacert=${etcd.authority.ca} --cert=${cert} --key=${key}`,
-  );
+  await id('connect-paste').fill(`etcdctl ${access.join(' ')}`);
   await expect(id('connect-page')).toContainText('Found:');
   await id('connect-save').click();
   await id('nav-kubernetes').waitFor();
@@ -74,6 +91,7 @@ test('a deleted namespace is recovered from History in six steps', inFull, async
     .filter({ hasText: 'namespaces/shop' })
     .filter({ hasText: 'Deleted' })
     .click();
+  await expect(id('history-run')).toHaveCount(0);
   await takePrimary('history-detail');
   await expect(id('manifests-deadline')).toBeVisible();
   await takePrimary('manifests-dialog');

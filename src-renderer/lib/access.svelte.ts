@@ -2,6 +2,7 @@ import { getContext, setContext, untrack } from 'svelte';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { CurrentUser } from '#contract/users/users.ts';
+import { poll } from './poll.ts';
 import type { ViewProps } from './view.ts';
 
 /** An administrator can change a role at any time. The main process responds to these polls from its cache. */
@@ -86,10 +87,10 @@ export function followAccess(source: Source): UserAccess {
     };
     // Each read of a role adds Raft entries, so only the first one for a login bypasses the cache.
     void load(untrack(() => access.isLoaded) ? { isPoll: true, maxAgeMs: 0 } : {});
-    const timer = setInterval(() => document.hidden || void load({ isPoll: true }), REFRESH_MS);
+    const stop = poll(() => load({ isPoll: true }), REFRESH_MS, REFRESH_MS);
     return () => {
       abort.abort();
-      clearInterval(timer);
+      stop();
     };
   });
   return access;

@@ -1,4 +1,4 @@
-import { whenVisible } from './visibility.ts';
+import { poll } from './poll.ts';
 
 /**
  * The latest result of a call that is repeated while its component exists and the window is visible. It starts again, without a value, when the
@@ -12,11 +12,10 @@ export class Polled<Input, Value> {
     const current = $derived.by(input);
     $effect(() => {
       const of = current;
-      let timer: ReturnType<typeof setTimeout> | undefined;
       let isActive = true;
-      const poll = async () => {
-        await whenVisible();
-        if (!isActive) return;
+      this.value = null;
+      this.error = null;
+      const stop = poll(async () => {
         const [value, error] = await read(of).then(
           (result) => [result, null] as const,
           (failure: unknown) => [null, failure] as const,
@@ -24,14 +23,10 @@ export class Polled<Input, Value> {
         if (!isActive) return;
         this.value = value;
         this.error = error;
-        timer = setTimeout(poll, intervalMs);
-      };
-      this.value = null;
-      this.error = null;
-      timer = setTimeout(poll);
+      }, intervalMs);
       return () => {
         isActive = false;
-        clearTimeout(timer);
+        stop();
       };
     });
   }

@@ -4,7 +4,7 @@ import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
 import { leaseIdReadings } from '#contract/leases/lease-id.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_REFRESHED_LEASES } from '#lib/limits.ts';
-import { whenVisible } from '#lib/visibility.ts';
+import { poll } from '#lib/poll.ts';
 import { EndedModel } from './ended/ended-model.svelte.ts';
 import { LeaseDetail } from './lease-detail.svelte.ts';
 import { LeaseTable } from './lease-table.svelte.ts';
@@ -37,7 +37,7 @@ export class LeasesModel {
   readonly clusterId: string;
   readonly #nowMs: () => number;
   #task = new Task();
-  #pollTimer: ReturnType<typeof setTimeout> | undefined;
+  #stopPolling = (): void => {};
   #shown = { from: 0, to: 0 };
   #disposed = false;
   /** The text passed to `openNamed`, until the list has loaded and shows which lease it means. */
@@ -186,7 +186,7 @@ export class LeasesModel {
 
   dispose(): void {
     this.#disposed = true;
-    clearTimeout(this.#pollTimer);
+    this.#stopPolling();
     this.#task.cancel();
     this.check.cancel();
     this.ended.call.reset();
@@ -209,28 +209,25 @@ export class LeasesModel {
   }
 
   #pollAfter(ms: number): void {
-    clearTimeout(this.#pollTimer);
-    if (!this.#disposed) this.#pollTimer = setTimeout(() => void this.#poll(), ms);
+    this.#stopPolling();
+    if (!this.#disposed) this.#stopPolling = poll(() => this.#readShown(), POLL_INTERVAL_MS, ms);
   }
 
-  /** Asks the main process to read the visible leases, then schedules the next poll. */
-  async #poll(): Promise<void> {
+  /** Asks the main process to read the visible leases. */
+  async #readShown(): Promise<void> {
     const { table } = this;
-    if (table.loaded && this.problem === null) {
-      const ids = this.#idsToPoll();
-      try {
-        if (ids.length > 0)
-          await this.#client.call('leases.look', { clusterId: this.clusterId, ids });
-        table.clock.heard(this.#nowMs());
-        this.#refreshDetail();
-        void this.ended.refresh();
-      } catch {
-        // The stream reports the error if it persists.
-        table.clock.failed();
-      }
+    if (!table.loaded || this.problem !== null) return;
+    const ids = this.#idsToPoll();
+    try {
+      if (ids.length > 0)
+        await this.#client.call('leases.look', { clusterId: this.clusterId, ids });
+      table.clock.heard(this.#nowMs());
+      this.#refreshDetail();
+      void this.ended.refresh();
+    } catch {
+      // The stream reports the error if it persists.
+      table.clock.failed();
     }
-    await whenVisible();
-    this.#pollAfter(POLL_INTERVAL_MS);
   }
 
   /** Returns the open and the visible leases. Without any, another lease shows whether the cluster responds. */

@@ -169,20 +169,20 @@ test('polls only the visible leases, one request at a time, until disposed', asy
   model.show(0, 3);
   vi.advanceTimersByTime(SETTLE_MS - 1);
   model.show(1, 2);
-  vi.advanceTimersByTime(SETTLE_MS);
+  await vi.advanceTimersByTimeAsync(SETTLE_MS);
   const polls = () => fake.calls.filter(({ name }) => name === 'leases.look');
   expect(polls().map((call) => call.input)).toEqual([{ clusterId: 'c1', ids: ['b'] }]);
   // The next poll waits for this one to succeed or fail.
-  vi.advanceTimersByTime(5 * POLL_INTERVAL_MS);
+  await vi.advanceTimersByTimeAsync(5 * POLL_INTERVAL_MS);
   expect(polls()).toHaveLength(1);
   fake.lastCall('leases.look').reject(new ContractCallError('Unavailable', 'no leader'));
   await settle();
-  vi.advanceTimersByTime(POLL_INTERVAL_MS);
+  await vi.advanceTimersByTimeAsync(POLL_INTERVAL_MS);
   expect(polls()).toHaveLength(2);
   fake.lastCall('leases.look').resolve({ read: 1 });
   model.dispose();
   await settle();
-  vi.advanceTimersByTime(5 * POLL_INTERVAL_MS);
+  await vi.advanceTimersByTimeAsync(5 * POLL_INTERVAL_MS);
   expect(polls()).toHaveLength(2);
 });
 

@@ -3,7 +3,7 @@ import type { ContractCallError, ContractClient } from '#api/client.ts';
 import type { CallInput } from '#contract/calls.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { UserTable } from '#contract/users/users.ts';
-import { whenVisible } from '#lib/visibility.ts';
+import { poll } from '#lib/poll.ts';
 
 /** etcd has no watch for users and roles, so the table is polled. The main process reads it only after a change. */
 export const POLL_MS = 5_000;
@@ -49,7 +49,7 @@ export class UsersModel {
   readonly #reading = new Call();
   /** A fingerprint of the cluster state at the last read. */
   #state = '';
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #stopPolling = (): void => {};
   #isDisposed = false;
 
   constructor(client: ContractClient, clusterId: string) {
@@ -79,7 +79,7 @@ export class UsersModel {
   }
 
   async read(options: { isPoll?: true } = {}): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#stopPolling();
     const { clusterId } = this;
     const result = await this.#reading.read(() =>
       this.#client.call('users.table', { clusterId, ...options }),
@@ -89,25 +89,28 @@ export class UsersModel {
   }
 
   /** Reads again, unless the cluster is stopped or has refused the login. */
-  refresh(options: { isPoll?: true } = {}): void {
-    if (!this.isStopped && !this.needsLogin && !this.#isDisposed) void this.read(options);
+  refresh(): void {
+    if (this.#canRefresh) void this.read();
   }
 
   dispose(): void {
     this.#isDisposed = true;
-    clearTimeout(this.#timer);
+    this.#stopPolling();
+  }
+
+  get #canRefresh(): boolean {
+    return !this.isStopped && !this.needsLogin && !this.#isDisposed;
   }
 
   #show(table: UserTable | null, problem: ContractCallError | null): void {
     this.table = table;
     this.problem = problem;
     this.hasResponded = true;
+    this.#stopPolling();
+    if (!this.#canRefresh) return;
     const rows = table === null ? 0 : table.users.length + table.roles.length;
-    const isDue = () => timer === this.#timer && !this.#reading.isRunning;
-    const poll = () => whenVisible().then(() => isDue() && this.refresh({ isPoll: true }));
-    clearTimeout(this.#timer);
-    const timer = setTimeout(poll, Math.max(POLL_MS, rows * POLL_MS_PER_ROW));
-    this.#timer = timer;
+    const pauseMs = Math.max(POLL_MS, rows * POLL_MS_PER_ROW);
+    this.#stopPolling = poll(() => this.read({ isPoll: true }), pauseMs, pauseMs);
   }
 
   /** Applies a change and reloads even if it fails, because it may be partly applied. The caller displays any error. */

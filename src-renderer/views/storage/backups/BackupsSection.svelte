@@ -14,6 +14,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration } from '#lib/format.ts';
+import { poll } from '#lib/poll.ts';
 import { useKept, useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { isAbsoluteOn } from './commands.ts';
 import { backupMessages } from './messages.ts';
@@ -95,11 +96,7 @@ function openSchedule(): void {
   opened = 'schedule';
 }
 
-onMount(() => {
-  void load();
-  const timer = setInterval(() => document.hidden || call.isRunning || void load(), POLL_MS);
-  return () => clearInterval(timer);
-});
+onMount(() => poll(load, POLL_MS));
 
 $effect(() =>
   app.offer(() => {

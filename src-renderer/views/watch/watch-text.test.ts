@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LookUpLeases } from '#common/leases/deleted-leases.ts';
-import { exportJsonLines, exportName, jsonLine } from './events/event-export.ts';
+import { exportJsonLines, jsonLine } from './events/event-export.ts';
 import { RATE_SECONDS, RateHistory } from './rate-history.svelte.ts';
 import { event, target, utf8 } from './testing/bench.ts';
 import { covers, isEveryKey, targetEnd, targetText } from './watch-target.ts';
@@ -40,8 +40,6 @@ test('an export contains all events in order, and yields to the UI between chunk
   const lines = (await blob.text()).trimEnd().split('\n');
   expect([count, lines.length, breaths]).toEqual([1_200, 1_200, 2]);
   expect(JSON.parse(lines[1_199] ?? '').modRevision).toBe(1_200);
-  expect(exportName('/config/*', 0)).toBe('watch-config-1970-01-01T00-00-00.jsonl');
-  expect(exportName('', 0)).toBe('watch-all-1970-01-01T00-00-00.jsonl');
 });
 
 test('an export names the lease of a deleted key, even if its state cannot be read', async () => {

@@ -9,10 +9,13 @@ import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import type { DecodedValue } from '#contract/values/decoded.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
 import { toBase64, utf8Decode } from '#lib/bytes.ts';
+import { fileName, saveBlob } from '#lib/save-file.ts';
 import { gapOf } from './gap.ts';
 
 /** The number of events to serialize before yielding to the event loop. */
 const SLICE = 500;
+/** A key may be longer than a file name. */
+const MAX_TARGET_CHARS = 60;
 
 type Bytes = { [name: string]: string };
 type Events = Iterable<WatchEventView> | AsyncIterable<WatchEventView>;
@@ -101,13 +104,6 @@ async function jsonLines(
     .join('');
 }
 
-/** Builds a file name from the watch target, using only letters, digits, dots and dashes. */
-export function exportName(target: string, nowMs: number): string {
-  const name = target.replace(/[^A-Za-z0-9.-]+/g, '-').replace(/^-+|-+$/g, '');
-  const time = new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '-');
-  return `watch-${name === '' ? 'all' : name.slice(0, 60)}-${time}.jsonl`;
-}
-
 /** Downloads the events as a JSON Lines file. */
 export async function saveEvents(
   events: Events,
@@ -116,19 +112,13 @@ export async function saveEvents(
   target: string,
   nowMs: number,
 ): Promise<{ name: string; count: number }> {
-  const name = exportName(target, nowMs);
+  const name = fileName(['watch', target.slice(0, MAX_TARGET_CHARS) || 'all'], 'jsonl', nowMs);
   const { blob, count } = await exportJsonLines(
     events,
     decoder,
     lookUp,
     () => new Promise((resolve) => setTimeout(resolve)),
   );
-  const url = URL.createObjectURL(blob);
-  const link = document.createElement('a');
-  link.href = url;
-  link.download = name;
-  link.click();
-  // The browser reads the Blob asynchronously, so the URL must stay valid for a while.
-  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+  saveBlob(name, blob);
   return { name, count };
 }

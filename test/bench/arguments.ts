@@ -16,6 +16,7 @@ export interface BenchArguments {
   commands: boolean;
   large: boolean;
   incident: boolean;
+  window: boolean;
   production: boolean;
   idle: boolean;
   connections: boolean;
@@ -48,7 +49,7 @@ export const HELP = `npm run bench -- [options]
                     etcd's Go client, whose durations are fixed
   --rounds N        number of rounds per workload and server
   --seconds S       measured duration of each run
-  --keys N          number of keys for the restart, large cluster or incident benchmark
+  --keys N          number of keys for the restart, large cluster, incident or window benchmark
   --json FILE       write the results and a description of the machine to FILE
   --commands        time get, list, export and backup on loopback, against etcdctl and an empty Node.
                     --only takes get, list, export or backup-nearby
@@ -56,6 +57,9 @@ export const HELP = `npm run bench -- [options]
                     --only takes scan-live, scan-file, backup, leases-all or leases-prefix
   --incident        answer an operator's questions in the UI, on an etcd of 1 GB behind a slow link, beside writers.
                     --only takes setting, restore, script, twice, three, writer or time-left
+  --window          time clicks, keystrokes and the start in Chromium, against a plain page, with 50,000 keys and a million.
+                    --only takes loopback, 100ms, start, key-first, key-click, key-arrow, edit, prefix, visit, return,
+                    or one view, as in visit-leases or return-keys
   --production      time a restore, a list, a compaction and other large jobs on three nodes, beside a client
                     that renews leases. --only takes a size or a job, as in 50mb, restore or restore-500mb
   --remote          time commands against etcdctl behind a slow link.
@@ -65,7 +69,7 @@ export const HELP = `npm run bench -- [options]
   --idle            measure the CPU time, wake-ups and memory of an idle cluster
   --connections     measure the app's CPU time with 1 and with 25 saved connections, of which 15 are unreachable
   --before DIR      compare with another built checkout: its node, or with --commands, --large or --remote its commands,
-                    or with --connections its app
+                    or with --connections or --window its app
   --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH
   --node N          use this major version of Node if it can be installed; the default is ${APP_NODE}, as in the desktop app
   --no-etcd         skip etcd and measure only the node
@@ -109,6 +113,7 @@ export function parseArguments(args: string[]): BenchArguments {
       all: { type: 'boolean', default: false },
       commands: { type: 'boolean', default: false },
       large: { type: 'boolean', default: false },
+      window: { type: 'boolean', default: false },
       incident: { type: 'boolean', default: false },
       production: { type: 'boolean', default: false },
       remote: { type: 'boolean', default: false },
@@ -127,7 +132,7 @@ export function parseArguments(args: string[]): BenchArguments {
     },
   });
   const [full, quick] =
-    values.remote || values.large || values.incident || values.production
+    values.remote || values.large || values.incident || values.window || values.production
       ? [REMOTE, QUICK_REMOTE]
       : [FULL, QUICK];
   const base = values.quick ? quick : full;
@@ -149,6 +154,7 @@ export function parseArguments(args: string[]): BenchArguments {
     commands: values.commands,
     large: values.large,
     incident: values.incident,
+    window: values.window,
     production: values.production,
     idle: values.idle,
     connections: values.connections,

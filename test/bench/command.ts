@@ -1,7 +1,7 @@
 /** Runs and times one command of Raftdeck or etcdctl. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -67,4 +67,11 @@ export async function runCommand(
     process.off('exit', stop);
     closeSync(output);
   }
+}
+
+/** Saves a connection in the data folder of `dir` with a build's `bin/raftdeck`, and returns its id. */
+export async function addConnection(command: string, url: string, dir: string): Promise<string> {
+  const args = ['connections', 'add', 'bench', '--endpoints', url, '--no-test', '--json'];
+  await runCommand([process.execPath, command], { args }, dir);
+  return (JSON.parse(readFileSync(join(dir, STDOUT_FILE), 'utf8')) as { id: string }).id;
 }

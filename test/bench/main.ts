@@ -45,6 +45,7 @@ async function main(args: string[]): Promise<void> {
     !wanted.commands &&
       !wanted.remote &&
       !wanted.incident &&
+      !wanted.window &&
       !wanted.connections &&
       !wanted.production,
   );

@@ -15,6 +15,7 @@ import { idleTable, sustainedTable } from './report/node-tables.ts';
 import type { PageTable } from './report/publish.ts';
 import { compact, markdown, markdownTable } from './report/table.ts';
 import { type Plan, runPlan } from './run.ts';
+import { selectWindow, tabulateWindow } from './window/rows.ts';
 
 const LARGE_KEYS = 500_000;
 const INCIDENT_KEYS = 220_000;
@@ -56,6 +57,11 @@ export async function runMode(
     const questions = QUESTIONS.filter(({ id }) => plan.wants(id));
     await runIncident({ ...plan, etcd, builds, keys, rounds: plan.scale.rounds, fail }, questions);
     return { tables: [tabulateIncident(plan.results)] };
+  }
+  if (wanted.window) {
+    if (etcd === undefined) throw new Error('--window needs etcd');
+    if (wanted.tls) throw new Error('--window cannot be combined with --tls');
+    return runWindow(wanted, plan, etcd);
   }
   if (wanted.connections) {
     if (etcd === undefined) throw new Error('--connections needs etcd');
@@ -125,6 +131,18 @@ async function runRemote(wanted: BenchArguments, plan: BasePlan, etcd: Engine): 
   await runJobs({ ...plan, etcd, builds, rounds: plan.scale.rounds, fail }, runs);
   plan.say(`\n${remoteDetails(plan.results, runs, [...builds.keys()])}`);
   return { tables: remoteTables(plan.results) };
+}
+
+async function runWindow(wanted: BenchArguments, plan: BasePlan, etcd: Engine): Promise<Outcome> {
+  const selection = selectWindow(wanted.only, wanted.keys);
+  const builds = await listBuilds(wanted);
+  const { runStores } = await import('./window/run.ts');
+  await runStores({ ...plan, ...selection, etcd, builds, rounds: plan.scale.rounds, fail });
+  if (builds.has('before')) {
+    const { head, rows } = tabulateWindow(plan.results, selection, 'before');
+    plan.say(`\nBefore:\n\n${markdown(head, rows)}\n\nNow:`);
+  }
+  return { tables: [tabulateWindow(plan.results, selection)] };
 }
 
 async function runWithLoad(

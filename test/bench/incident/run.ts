@@ -1,5 +1,4 @@
 /** Answers each question of `--incident` in Chromium, with a newly started app, behind a slow link and beside writers. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
 import { errorMessage } from '#base/errors.ts';
@@ -9,7 +8,7 @@ import { closeChromium, openChromium, openInBrowser, serve } from '../../e2e/hos
 import { removeDir, tempDir } from '../../support/tools.ts';
 import { authority } from '../client/call.ts';
 import { Cluster } from '../cluster.ts';
-import { runCommand, STDOUT_FILE } from '../command.ts';
+import { addConnection } from '../command.ts';
 import { Relays } from '../relays.ts';
 import { rangeOf } from '../remote/data.ts';
 import type { RemotePlan } from '../remote/run.ts';
@@ -32,7 +31,6 @@ const QUOTA_BYTES = 2 * 1024 ** 3;
 const TIMEOUT_MS = 120_000;
 /** The timeout of etcdctl's commands. */
 const WRITE_TIMEOUT_MS = 5_000;
-const CONNECTION = 'incident';
 
 interface Scene {
   /** Reaches etcd without the link. */
@@ -205,9 +203,7 @@ async function measure(
   round: number,
 ): Promise<Record<Figure, number>> {
   const dir = tempDir();
-  const args = ['connections', 'add', CONNECTION, '--endpoints', url, '--no-test', '--json'];
-  await runCommand([process.execPath, command], { args }, dir);
-  const { id } = JSON.parse(readFileSync(join(dir, STDOUT_FILE), 'utf8')) as { id: string };
+  const id = await addConnection(command, url, dir);
   const { dbSize } = await etcd.read(MaintenanceService.status, {}, {});
   const stopWriters = startWriters(etcd, job.fills);
   const [startedAtMs, bytesBefore] = [performance.now(), relays.deliveredBytes];

@@ -6,7 +6,7 @@ import { type Pair, putPairs } from '../put-pairs.ts';
 
 /** Ends the marked values. It cannot occur in the other values, which consist of hexadecimal words. */
 export const MARK = 'needle';
-const KEYS_PER_FOLDER = 500;
+export const KEYS_PER_FOLDER = 500;
 const LEASE_TTL_SECONDS = 86_400;
 const GRANTS_IN_FLIGHT = 32;
 /** A prime, so that neighbouring values start at unrelated positions of the text. */

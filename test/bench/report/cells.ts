@@ -40,6 +40,13 @@ export class Cells {
     return this.#ratio(engine, other, ratioOfMedians);
   }
 
+  /** Divides an engine's median by our median of another workload. */
+  ratioTo(baseline: Cells, engine: string): Cell {
+    return this.format(engine, (ours) =>
+      baseline.format('raftdeck', (theirs) => formatRatio(ratioOfMedians(ours, theirs))),
+    );
+  }
+
   /** Returns the median of each round's ratio to etcd. It is only for rows that do not show etcd's result. */
   pairedRatio(): Cell {
     return this.#ratio('raftdeck', 'etcd', pairedRatio);
@@ -58,10 +65,11 @@ export class Cells {
 
   #ratio(engine: string, other: string, divide: (a: number[], b: number[]) => number): Cell {
     return this.format(engine, (ours) =>
-      this.format(other, (theirs) => {
-        const ratio = divide(ours, theirs);
-        return Number.isFinite(ratio) ? `${ratio.toFixed(ratio < 10 ? 2 : 1)}x` : undefined;
-      }),
+      this.format(other, (theirs) => formatRatio(divide(ours, theirs))),
     );
   }
+}
+
+function formatRatio(ratio: number): Cell {
+  return Number.isFinite(ratio) ? `${ratio.toFixed(ratio < 10 ? 2 : 1)}x` : undefined;
 }

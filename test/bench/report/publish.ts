@@ -29,8 +29,9 @@ export function checkOptions(wanted: BenchArguments): void {
     '--tls': wanted.tls,
     '--idle': wanted.idle,
     '--connections': wanted.connections,
-    '--before': wanted.before !== undefined,
+    '--before': wanted.before !== undefined && !wanted.window,
     '--large and --keys': wanted.large && wanted.keys !== undefined,
+    '--window and --keys': wanted.window && wanted.keys !== undefined,
     '--incident and --keys': wanted.incident && wanted.keys !== undefined,
   };
   for (const [option, isUsed] of Object.entries(rejected)) {
@@ -56,6 +57,7 @@ export function checkIdle(busyCores: number): void {
 /** Returns the line below a table. It omits local paths. */
 export function captionOf(args: readonly string[], machine: Machine): string {
   const placeholders: Record<string, string> = {
+    '--before': 'DIR',
     '--etcd': 'FILE',
     '--json': 'FILE',
   };

@@ -13,6 +13,7 @@ import { setVia, useMessages, useT } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
+import { MAIN_VIEWS, preload } from './preload-views.ts';
 import { aboutAppMessages } from './settings/messages.ts';
 import { viewEntry } from './view-registry.ts';
 
@@ -91,24 +92,12 @@ const load = $derived.by(() => {
   return loader().then((module) => (loaded = module as { default: ViewComponent }));
 });
 
-/** The most used views are preloaded, once that no longer competes with this view or the start of its cluster. */
-const LIKELY_NEXT = ['keys', 'watch'] as const;
+/** Preloading must not compete with this view's code, or with the start of its cluster. */
 const isSettled = $derived(
   loaded !== undefined && overview !== null && overview.cluster.health !== 'starting',
 );
 
-$effect(() => {
-  if (!isSettled) return undefined;
-  const fetchAll = () => {
-    // A load error is shown when the view is opened.
-    for (const next of LIKELY_NEXT)
-      viewEntry(next)
-        .load()
-        .catch(() => {});
-  };
-  const id = requestIdleCallback(fetchAll);
-  return () => cancelIdleCallback(id);
-});
+$effect(() => (isSettled ? preload(MAIN_VIEWS.map(viewEntry)) : undefined));
 </script>
 
 {#await loaded ?? load}

@@ -11,9 +11,25 @@ const entries = import.meta.glob<ViewEntry>('../views/*/view.ts', {
   import: 'default',
 });
 
+/** Shares one import, because even that of a loaded module resolves only after a frame. A failed import is repeated. */
+function loadOnce(load: ViewEntry['load']): ViewEntry['load'] {
+  let loading: ReturnType<ViewEntry['load']> | undefined;
+  return () => {
+    loading ??= load().catch((error: unknown) => {
+      loading = undefined;
+      throw error;
+    });
+    return loading;
+  };
+}
+
 /** All views, in the order of the sidebar and the palette. */
 export const VIEWS: readonly RegisteredView[] = Object.entries(entries)
-  .map(([path, entry]) => ({ ...entry, name: path.replace(/^.*\/(.+)\/view\.ts$/, '$1') }))
+  .map(([path, entry]) => ({
+    ...entry,
+    name: path.replace(/^.*\/(.+)\/view\.ts$/, '$1'),
+    load: loadOnce(entry.load),
+  }))
   .sort((a, b) => VIEW_GROUPS.indexOf(a.group) - VIEW_GROUPS.indexOf(b.group) || a.order - b.order);
 
 export const VIEW_NAMES: readonly string[] = VIEWS.map(({ name }) => name);

@@ -13,7 +13,7 @@ export const THRESHOLDS: Record<string, string> = {
   'history: many deleted keys': 'src-main/services/history/net/net-page.test.ts',
   'leases: burst of queries': 'src-main/services/leases/lease-list.server.test.ts',
   'leases: many followed leases': 'src-main/services/leases/many-leases.test.ts',
-  'leases: many repeated readings': 'src-main/services/leases/many-leases.test.ts',
+  'leases: many readings': 'src-main/services/leases/many-leases.test.ts',
   'leases: scan instead of queries': 'src-main/services/leases/lease-search.test.ts',
   'live rows: flood of events': 'src-main/services/keys/live/key-follower.server.test.ts',
   'reads: distant cluster': 'src-main/services/keys/key-previews.test.ts',

@@ -19,6 +19,11 @@ const RETRY_SPACING_MS = 10_000;
 /** Ended leases are never read again, so their denials are forgotten together with all others at this number. */
 const MAX_DENIALS = 100_000;
 
+export interface LeaseResponse {
+  response: LeaseTimeToLiveResponse;
+  hasKeys: boolean;
+}
+
 export function isDenied(error: unknown): boolean {
   return error instanceof RemoteError && error.code === 'PermissionDenied';
 }
@@ -79,14 +84,11 @@ export class LeaseReader {
     this.#createDenial = createDenial;
   }
 
-  async read(id: bigint, keys: boolean) {
+  async read(id: bigint, keys: boolean): Promise<LeaseResponse> {
     const startedMs = this.#clock.nowMs();
     if (keys && startedMs >= (this.#dueAtMs.get(id) ?? 0) && !this.#denials.get(id)?.isActive) {
       try {
-        const response = await this.#withKeys(id);
-        if (response.keys.length >= MANY_KEYS) this.#throttle(id, startedMs);
-        else this.#dueAtMs.delete(id);
-        return { response, hasKeys: true };
+        return this.accept(id, await this.#withKeys(id), startedMs);
       } catch (error) {
         // After a permission error or a timeout, fall back to reading only the TTL.
         const code = error instanceof RemoteError ? error.code : null;
@@ -99,14 +101,18 @@ export class LeaseReader {
     return { response: await this.#etcd.leaseTimeToLive(id, false), hasKeys: false };
   }
 
+  /** Sorts the keys of a response, and postpones the next read of a long list. */
+  accept(id: bigint, response: LeaseTimeToLiveResponse, sentAtMs: number): LeaseResponse {
+    if (response.keys.length >= MANY_KEYS) this.#throttle(id, sentAtMs);
+    else this.#dueAtMs.delete(id);
+    return { response: inOrder(response), hasKeys: true };
+  }
+
   /** Concurrent calls for the same lease share one request. */
   #withKeys(id: bigint): Promise<LeaseTimeToLiveResponse> {
     const reading =
       this.#inFlight.get(id) ??
-      this.#etcd
-        .leaseTimeToLive(id, true)
-        .then(inOrder)
-        .finally(() => this.#inFlight.delete(id));
+      this.#etcd.leaseTimeToLive(id, true).finally(() => this.#inFlight.delete(id));
     this.#inFlight.set(id, reading);
     return reading;
   }

@@ -1,7 +1,6 @@
 import type { Clock } from '#base/clock.ts';
 import type { LeaseScope } from '#contract/leases/lease-scope.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
-import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { concurrencyFor } from '../shared/distance.ts';
 import { leaseToHex } from '../shared/ids.ts';
@@ -20,7 +19,7 @@ import {
 } from './cached-lease.ts';
 import { LeaseLister } from './lease-lister.ts';
 import { LeaseObserver } from './lease-observer.ts';
-import { inOrder, type LeaseReader, oldestKey } from './lease-reader.ts';
+import { type LeaseReader, type LeaseResponse, oldestKey } from './lease-reader.ts';
 
 /** Concurrent LeaseTimeToLive calls to a nearby cluster. */
 const CONCURRENCY = 32;
@@ -48,16 +47,11 @@ export interface LeaseKeys {
 /** `never` acts as `due` while there are few leases. */
 export type WithKeys = 'always' | 'due' | 'never';
 
-interface LeaseResponse {
-  response: LeaseTimeToLiveResponse;
-  hasKeys: boolean;
-}
-
-interface ReadContext {
+interface Reading extends LeaseResponse {
+  id: bigint;
   readAtMs: number;
   /** The keys were wanted, even if the response lacks them. */
   keysWanted: boolean;
-  labelKey: Uint8Array | null;
 }
 
 export interface RegisterChange {
@@ -139,6 +133,10 @@ export class LeaseRegister {
   /** Returns whether the lease is unknown or no longer exists. An overdue lease exists. */
   isGone(id: bigint): boolean {
     return this.#known.get(id)?.isGone ?? true;
+  }
+
+  isUnread(id: bigint): boolean {
+    return this.#unread.has(id);
   }
 
   keyCount(id: bigint): number | null {
@@ -293,34 +291,30 @@ export class LeaseRegister {
     return this.read(ids.filter(isFirst), keys);
   }
 
-  /** Reads hundreds of leases and their keys with one request each, and without the ages of those keys. */
-  async readInBurst(ids: readonly bigint[]): Promise<void> {
+  /** Reads many leases and their keys with one request each. `withAges` also finds the oldest key of a new lease. */
+  async readInBurst(ids: readonly bigint[], withAges: boolean): Promise<void> {
     const wantsKeys = (id: bigint): boolean => {
       const { keyCount, keysReadAtMs } = this.#known.get(id) ?? UNREAD;
       return keyCount === null ? keysReadAtMs === UNREAD.keysReadAtMs : keyCount <= MAX_BURST_KEYS;
     };
-    const take = (id: bigint, read: LeaseResponse, sentAtMs: number, keysWanted: boolean): void => {
-      if (!this.#known.has(id)) return;
-      const { response, hasKeys } = read;
-      this.#observer.record(id, response, sentAtMs, hasKeys);
-      const labelKey = this.#steadyKeyAmong(id, response.keys) ?? firstPlainKey(id, response.keys);
-      this.#take(id, read, { readAtMs: this.#clock.nowMs(), keysWanted, labelKey });
-    };
-    const remaining = new Set(ids);
-    const sent = [...remaining].filter(wantsKeys);
+    const wantsAges = (id: bigint): boolean => withAges && this.#unread.has(id);
+    const sent = ids.filter(wantsKeys);
     const burstAtMs = this.#clock.nowMs();
     const { signal } = new AbortController();
     const responses = await this.#etcd.leaseBurst(sent, this.#concurrency, signal);
+    const remaining = new Set(ids);
+    const received: Reading[] = [];
     for (const [index, id] of sent.entries()) {
       const response = responses[index];
       if (response === undefined) continue;
-      take(id, { response: inOrder(response), hasKeys: true }, burstAtMs, true);
+      const read = this.reader.accept(id, response, burstAtMs);
+      received.push(this.#record(id, read, burstAtMs, true));
       remaining.delete(id);
     }
-    await inParallel([...remaining], this.#concurrency, async (id) => {
-      const [sentAtMs, keysWanted] = [this.#clock.nowMs(), wantsKeys(id)];
-      take(id, await this.reader.read(id, keysWanted), sentAtMs, keysWanted);
-    });
+    await inParallel(received, this.#concurrency, (one) => this.#label(one, wantsAges(one.id)));
+    await inParallel([...remaining], this.#concurrency, (id) =>
+      this.#readOne(id, wantsKeys(id), wantsAges(id)),
+    );
   }
 
   row(id: bigint): LeaseRow | null {
@@ -382,24 +376,32 @@ export class LeaseRegister {
     if (this.#unread.has(id) && !this.#observer.hasSeen(id)) this.#observer.ended.unlisted += 1;
   }
 
-  async #readOne(id: bigint, wantsKeys: boolean): Promise<void> {
+  async #readOne(id: bigint, wantsKeys: boolean, withAges = true): Promise<void> {
     if (!this.#known.has(id)) return;
     const sentAtMs = this.#clock.nowMs();
     const read = await this.reader.read(id, wantsKeys);
-    const { response, hasKeys } = read;
-    const readAtMs = this.#clock.nowMs();
-    if (this.#known.has(id)) this.#observer.record(id, response, sentAtMs, hasKeys);
-    const labelKey = hasKeys
-      ? (this.#steadyKeyAmong(id, response.keys) ?? (await oldestKey(this.#etcd, response.keys)))
-      : null;
-    this.#take(id, read, { readAtMs, keysWanted: wantsKeys, labelKey });
+    await this.#label(this.#record(id, read, sentAtMs, wantsKeys), withAges);
   }
 
-  /** Caches a response that the observer has recorded. */
+  /** Passes a response that has just arrived to the observer. */
+  #record(id: bigint, read: LeaseResponse, sentAtMs: number, keysWanted: boolean): Reading {
+    if (this.#known.has(id)) this.#observer.record(id, read.response, sentAtMs, read.hasKeys);
+    return { id, ...read, readAtMs: this.#clock.nowMs(), keysWanted };
+  }
+
+  /** Finds the key that labels a lease, and caches the reading. */
+  async #label(reading: Reading, withAges: boolean): Promise<void> {
+    const { id, response } = reading;
+    if (!this.#known.has(id)) return;
+    const labelKey =
+      this.#steadyKeyAmong(id, response.keys) ??
+      (withAges ? await oldestKey(this.#etcd, response.keys) : firstPlainKey(id, response.keys));
+    this.#take(reading, labelKey);
+  }
+
   #take(
-    id: bigint,
-    { response, hasKeys }: LeaseResponse,
-    { readAtMs, keysWanted, labelKey }: ReadContext,
+    { id, response, hasKeys, readAtMs, keysWanted }: Reading,
+    labelKey: Uint8Array | null,
   ): void {
     // The lease may have been removed or read again during the requests.
     const known = this.#known.get(id);

@@ -20,6 +20,11 @@ const RESERVED_FOR_DUE = 125;
 const BACKGROUND_READS = 32;
 /** Up to this many readings in a round are sent as ordinary calls. */
 const FEW_READS = 100;
+/**
+ * The first burst of a list has only enough leases to fill a tall window, so that they do not wait for the others. It
+ * must exceed MAX_FORWARDED, or it is sent as ordinary calls.
+ */
+export const FIRST_SCREEN = 80;
 
 export class LeaseRounds {
   readonly #register: LeaseRegister;
@@ -50,7 +55,7 @@ export class LeaseRounds {
     const ids = this.#choose(withKeys);
     this.#nextAtMs = startedMs + (1_000 * ids.length) / READS_PER_SECOND;
     const burst = new Set(withKeys ? this.#chooseBurst(ids) : []);
-    if (burst.size > 0) await this.#register.readInBurst([...burst]);
+    if (burst.size > 0) await this.#readInBurst([...burst]);
     const others = ids.filter((id) => !burst.has(id));
     await this.read(others, withKeys ? 'due' : 'never');
     this.#hasMore = ids.length === READS_PER_ROUND;
@@ -75,11 +80,24 @@ export class LeaseRounds {
     return first + read;
   }
 
-  /** A burst costs the app less CPU time, but cannot label a new lease with its oldest key. */
+  async #readInBurst(ids: readonly bigint[]): Promise<void> {
+    const register = this.#register;
+    // The age of a key costs a request, which is too much for thousands of leases.
+    const withAges = !crosses('leases: many followed leases', register.size > MANY_LEASES);
+    const firstCount = register.unreadCount === register.size ? FIRST_SCREEN : 0;
+    if (firstCount > 0) {
+      await register.readInBurst(ids.slice(0, firstCount), withAges);
+      this.#publish();
+    }
+    await register.readInBurst(ids.slice(firstCount), withAges);
+  }
+
+  /** A burst costs the app less CPU time, but does not retry the keys that it could not read. */
   #chooseBurst(ids: readonly bigint[]): readonly bigint[] {
-    if (crosses('leases: many followed leases', this.#register.size > MANY_LEASES)) return ids;
-    const named = ids.filter((id) => this.#register.keyCount(id) !== null);
-    return crosses('leases: many repeated readings', named.length > FEW_READS) ? named : [];
+    const register = this.#register;
+    if (register.size > MANY_LEASES) return ids;
+    const usual = ids.filter((id) => register.isUnread(id) || register.keyCount(id) !== null);
+    return crosses('leases: many readings', usual.length > FEW_READS) ? usual : [];
   }
 
   #choose(withKeys: boolean): bigint[] {

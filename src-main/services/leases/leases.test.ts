@@ -90,6 +90,41 @@ it('LeaseInspector reports TTLs without waiting for the keys, and requests the k
   leases.dispose();
 });
 
+it('LeaseInspector labels the leases of a burst by their oldest key, and does not repeat a long list of keys', async () => {
+  const ids = Array.from({ length: 300 }, (_, i) => BigInt(i + 1));
+  const keysOf = (id: bigint) =>
+    id === 1n ? Array.from({ length: 1_000 }, (_, i) => `/${i}`) : ['/new', '/old'];
+  const repeated: bigint[] = [];
+  const respond = (id: bigint, withKeys: boolean) => {
+    const keys = withKeys ? keysOf(id).map((key) => Buffer.from(key)) : [];
+    return { TTL: 600, grantedTTL: 600, keys };
+  };
+  const etcd = {
+    leases: async () => ({ leases: ids.map((ID) => ({ ID })) }),
+    leaseBurst: async (sent: bigint[]) => sent.map((id) => respond(id, true)),
+    leaseTimeToLive: async (id: bigint, withKeys: boolean) => {
+      if (withKeys) repeated.push(id);
+      return respond(id, withKeys);
+    },
+    range: async ({ key }: { key: Buffer }) => ({
+      kvs: [{ createRevision: `${key}` === '/old' ? 2 : 3 }],
+    }),
+  } as unknown as EtcdConnection;
+  const clock = new FakeClock();
+  const leases = new LeaseInspector(etcd, clock);
+  onTestFinished(() => leases.dispose());
+  const changes: LeaseChange[] = [];
+  const sink = { push: (change: LeaseChange) => void changes.push(change), end: () => {} };
+  leases.follow(sink, { read: 'seen', withKeys: true });
+  const labels = () =>
+    ['2', '12c'].map((id) => `${followedLeases(changes).leases.get(id)?.steadyKey}`);
+  await expect.poll(labels).toEqual(['/old', '/old']);
+  expect(repeated).toEqual([]);
+  clock.advance(6_000);
+  await leases.refreshLeases({ clusterId: 'c', ids: ['1', '2'] });
+  expect([repeated.includes(1n), repeated.includes(2n)]).toEqual([false, true]);
+});
+
 it("LeaseInspector does not report an earlier request's failure to a new subscriber", async () => {
   let refuse = () => {};
   const answers = [

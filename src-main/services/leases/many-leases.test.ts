@@ -5,7 +5,7 @@ import { MAX_ENDED_LEASES } from '#contract/leases/ended.ts';
 import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
 import { inFull } from '#test/support/full.ts';
 import { expiryOf, type FleetClient, LeaseFleet } from '../testing/lease-fleet.ts';
-import { READS_PER_SECOND } from './lease-rounds.ts';
+import { FIRST_SCREEN, READS_PER_SECOND } from './lease-rounds.ts';
 import { LeaseInspector } from './leases.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -109,8 +109,22 @@ it.each([
   expect(scene.listedAtMs.size).toBe(60);
 });
 
+it.each([150, 2_000])(
+  'names a screen of %i leases after two round trips, and reads each once',
+  async (count) => {
+    const { fleet, rows } = open([{ count, ttl: 3_600, renewEvery: 1_200 }]);
+    const named = () => [...rows.values()].filter(({ firstKey }) => firstKey !== null).length;
+    await fleet.runUntil(200);
+    expect(named()).toBe(FIRST_SCREEN);
+    for (let ms = 250; ms < 2_000 && named() < count; ms += 50) await fleet.runUntil(ms);
+    expect(named()).toBe(count);
+    // The other requests list the IDs, and start the next round.
+    expect(fleet.requests.reduce((sum, n) => sum + n)).toBeLessThan(count + 50);
+  },
+);
+
 it('reads a thousand leases with a short TTL again in bursts', async () => {
-  expectToCross('leases: many repeated readings');
+  expectToCross('leases: many readings');
   const kind = { ttl: 10, renewEvery: 3 };
   const scene = open([
     { ...kind, count: 1_000 },

@@ -5,6 +5,7 @@ import { leaseIdReadings } from '#contract/leases/lease-id.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_REFRESHED_LEASES } from '#lib/limits.ts';
 import { poll } from '#lib/poll.ts';
+import { Scheduler } from '#lib/scheduler.ts';
 import { EndedModel } from './ended/ended-model.svelte.ts';
 import { LeaseDetail } from './lease-detail.svelte.ts';
 import { LeaseTable } from './lease-table.svelte.ts';
@@ -39,6 +40,7 @@ export class LeasesModel {
   #task = new Task();
   #stopPolling = (): void => {};
   #shown = { from: 0, to: 0 };
+  #hasReadShown = false;
   #disposed = false;
   /** The text passed to `openNamed`, until the list has loaded and shows which lease it means. */
   #namedBeforeLoad: string | null = null;
@@ -89,7 +91,8 @@ export class LeasesModel {
   /** Sets the visible rows, which are polled from now on. */
   show(from: number, to: number): void {
     this.#shown = { from, to };
-    this.#pollAfter(SETTLE_MS);
+    // In a large cluster, only this poll gives the first rows their names.
+    this.#pollAfter(this.table.isPart && !this.#hasReadShown ? 0 : SETTLE_MS);
   }
 
   /** Call it when the list is removed, which sends no event for the pointer or the focus. */
@@ -101,9 +104,10 @@ export class LeasesModel {
 
   /** Searches all keys for the words, until the returned function is called. */
   search(words: readonly string[]): () => void {
-    const timer = setTimeout(() => this.#startSearch(words), SEARCH_DELAY_MS);
+    const start = new Scheduler(() => this.#startSearch(words), SEARCH_DELAY_MS);
+    start.schedule();
     return () => {
-      clearTimeout(timer);
+      start.cancel();
       this.searching.reset();
       this.table.found = new Map();
     };
@@ -218,6 +222,7 @@ export class LeasesModel {
     const { table } = this;
     if (!table.loaded || this.problem !== null) return;
     const ids = this.#idsToPoll();
+    this.#hasReadShown ||= this.#shown.to > 0;
     try {
       if (ids.length > 0)
         await this.#client.call('leases.look', { clusterId: this.clusterId, ids });

@@ -2,11 +2,12 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import { REOPEN_MS } from '#api/task.svelte.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
+import { MANY_LEASES } from '#lib/limits.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { SILENT_MS } from './lease-clock.svelte.ts';
 import { MANY_KEYS } from './lease-detail.svelte.ts';
 import { LeasesModel, POLL_INTERVAL_MS, SETTLE_MS } from './leases-model.svelte.ts';
-import { leaseList, leaseRow } from './testing/rows.ts';
+import { leaseChange, leaseList, leaseRow } from './testing/rows.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ now: 1_000 });
@@ -184,6 +185,29 @@ test('polls only the visible leases, one request at a time, until disposed', asy
   await settle();
   await vi.advanceTimersByTimeAsync(5 * POLL_INTERVAL_MS);
   expect(polls()).toHaveLength(2);
+});
+
+test('reads the first rows of many leases immediately, and later rows once scrolling has stopped', async () => {
+  const { fake, model } = following();
+  fake.answer('leases.look', () => ({ read: 1 }));
+  const ids = Array.from({ length: MANY_LEASES + 1 }, (_, i) => (i + 1).toString(16));
+  fake
+    .lastStream('leases.follow')
+    .push(leaseChange({ reset: true, added: ids.join(' '), total: ids.length }));
+  const polled = () =>
+    fake.calls.filter(({ name }) => name === 'leases.look').map(({ input }) => input);
+  // The list reports its rows again once it knows its height.
+  model.show(0, 1);
+  model.show(0, 2);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(polled()).toMatchObject([{ ids: ['1', '2'] }]);
+  for (let from = 1; from < 9; from++) {
+    model.show(from, from + 1);
+    await vi.advanceTimersByTimeAsync(SETTLE_MS - 1);
+  }
+  await vi.advanceTimersByTimeAsync(1);
+  expect(polled()).toMatchObject([{ ids: ['1', '2'] }, { ids: ['9'] }]);
+  model.dispose();
 });
 
 test('scans for leases without keys until the scan finishes, fails or is stopped', () => {

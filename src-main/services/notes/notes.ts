@@ -68,18 +68,18 @@ export async function loadNotes(folder: string, logger: Logger): Promise<NoteTop
       return null;
     }
   };
-  const sources = await read(SOURCES_FILE, (value) => noteSourcesSchema.parse(value));
+  const [sources, results] = await Promise.all([
+    read(SOURCES_FILE, (value) => noteSourcesSchema.parse(value)),
+    names.includes(RESULTS_FILE)
+      ? read(RESULTS_FILE, (value) => testResultsSchema.parse(value))
+      : null,
+  ]);
   if (sources === null) return [];
-  const topics: NoteTopic[] = [];
-  const results = names.includes(RESULTS_FILE)
-    ? await read(RESULTS_FILE, (value) => testResultsSchema.parse(value))
-    : null;
   const tests = results === null ? new Map<string, NoteTest>() : testsByRow(results);
-  for (const name of names.filter(isTopicFile).sort()) {
-    const topic = await read(name, (value) => topicOf(noteFileSchema.parse(value), sources, tests));
-    if (topic !== null) topics.push(topic);
-  }
-  return topics;
+  const parseTopic = (value: unknown) => topicOf(noteFileSchema.parse(value), sources, tests);
+  const files = names.filter(isTopicFile).sort();
+  const topics = await Promise.all(files.map((name) => read(name, parseTopic)));
+  return topics.filter((topic) => topic !== null);
 }
 
 export const isTopicFile = (name: string): boolean => /^\d.*\.json$/.test(name);

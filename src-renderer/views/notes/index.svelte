@@ -61,7 +61,7 @@ const systemItems: MenuItem[] = $derived(
 );
 
 onMount(() => {
-  void model.load();
+  if (!model.loaded) void model.load();
   own.follow();
   return () => {
     own.close();
@@ -69,6 +69,8 @@ onMount(() => {
   };
 });
 
+// The topics are part of the app, so one read is enough.
+keepFields('topics', model, ['topics', 'loaded']);
 keepFields('runner', runner, ['chosenId']);
 useRouteParams({
   read: () => model.routeState(),

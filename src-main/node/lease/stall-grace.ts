@@ -29,3 +29,29 @@ export class StallGrace {
     return Math.max(expiresMs, Math.min(this.#untilMs, expiresMs + delayMs));
   }
 }
+
+/** Postpones a lease only for the stalls that can have held up its renewal. */
+export class MemberStalls {
+  readonly #ofCluster = new StallGrace();
+  readonly #ofAnyMember = new StallGrace();
+  readonly #byMember = new Map<number, StallGrace>();
+
+  /** Without a `member`, the stall holds up the clients of all members. */
+  note(nowMs: number, stalledMs: number, member: number | undefined): void {
+    this.#ofAnyMember.note(nowMs, stalledMs);
+    const grace = member === undefined ? this.#ofCluster : this.#graceOf(member);
+    grace.note(nowMs, stalledMs);
+  }
+
+  /** `member` is the one that the lease's client uses, or undefined if that may be any. */
+  endOf(expiresMs: number, member: number | undefined): number {
+    const own = member === undefined ? this.#ofAnyMember : this.#byMember.get(member);
+    return Math.max(this.#ofCluster.endOf(expiresMs), own?.endOf(expiresMs) ?? expiresMs);
+  }
+
+  #graceOf(member: number): StallGrace {
+    const grace = this.#byMember.get(member) ?? new StallGrace();
+    this.#byMember.set(member, grace);
+    return grace;
+  }
+}

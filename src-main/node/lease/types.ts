@@ -22,7 +22,7 @@ export type OnExpired = (
 
 /** Notifies the leader's lease clock of applied changes. */
 export interface LeaseEvents {
-  granted(lease: LeaseView): void;
+  granted(lease: LeaseView, requestId: bigint): void;
   revoked(id: bigint): void;
   checkpointed(lease: LeaseView): void;
 }

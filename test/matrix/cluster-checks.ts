@@ -40,6 +40,11 @@ const reachesOf = ({ nodes }: ClusterOverview) =>
     .sort()
     .join(' ');
 
+/** A cluster is also degraded without a finding, while a member makes no progress. */
+function evidenceOf({ cluster, nodes }: ClusterOverview): string {
+  return JSON.stringify({ findings: cluster.findings, nodes });
+}
+
 async function reportsHealth(scene: Scene): Promise<void> {
   const [health, { reach, spare }] = [healthOf(scene), scene.topology];
   await overviewOf(scene);
@@ -55,7 +60,10 @@ async function reportsHealth(scene: Scene): Promise<void> {
     stream.items.length >= OVERVIEWS ? stream.items : undefined,
   ).finally(stream.close);
   for (const overview of overviews) {
-    expect(overview).toMatchObject({ cluster: { health }, noLeaderSinceMs: null });
+    expect(overview, evidenceOf(overview)).toMatchObject({
+      cluster: { health },
+      noLeaderSinceMs: null,
+    });
     expect(reachesOf(overview)).toMatch(reach);
     expect(new Set(overview.nodes.map(({ name }) => name)).size).toBe(overview.nodes.length);
     expect(overview.nodes.filter(({ role }) => role === 'leader').length).toBeLessThanOrEqual(1);

@@ -192,6 +192,23 @@ describe('diagnose with conditions that only resemble an incident', () => {
     },
   );
 
+  it.each([
+    { slow: [0], isFound: false },
+    { slow: [0, 2], isFound: false },
+    { slow: [0, 2, 3], isFound: true },
+  ])('judges a link of Raftdeck nodes that was slow in the scrapes $slow', ({ slow, isFound }) => {
+    const seen = changed('sound and idle');
+    const [from, to] = seen.members.filter(({ name }) => name !== seen.leader);
+    const scrapes = from?.scrapes.slice(-4) ?? [];
+    for (const [at, scrape] of scrapes.entries()) {
+      const totalMs = 4 * 900 * slow.filter((one) => one <= at).length;
+      scrape.roundTrips = { [to?.id as string]: { count: 4 * (at + 1), totalMs } };
+      scrape.isRaftdeckNode = true;
+    }
+    Object.assign(from ?? {}, { scrapes: slow.length === 1 ? scrapes.slice(0, 1) : scrapes });
+    expect(causes(seen)).toEqual(isFound ? [`slow-peer ${to?.name}`] : []);
+  });
+
   it('ignores an old round trip once reads through that link are fast', () => {
     const seen = changed('sound and idle', (now) =>
       changeScrapes(now, () => ({

@@ -11,7 +11,7 @@ import {
 } from './alternative-causes.ts';
 import { namesOf } from './availability.ts';
 import { covering, isRunning, leaderOf, scrapesOf, spanMs, votersOf } from './members.ts';
-import type { MemberObservations, Observations, Scrape } from './observations.ts';
+import type { Durations, MemberObservations, Observations, Scrape } from './observations.ts';
 import { isWorking } from './progress.ts';
 import { slowMember } from './slow-member.ts';
 import {
@@ -24,7 +24,15 @@ import {
   statusDelaysMs,
   unusableTimings,
 } from './timings.ts';
-import { failed, formatCount, PASSED, type Rule, skipped, type Verdict } from './verdict.ts';
+import {
+  failed,
+  formatCount,
+  PASSED,
+  type Rule,
+  skipped,
+  suspect,
+  type Verdict,
+} from './verdict.ts';
 
 type Member = MemberObservations;
 
@@ -32,6 +40,10 @@ const LIMIT_MS = 150;
 /** The mean covers the first period that has a sample. etcd adds one within the second. */
 const PERIODS_MS = [10_000, 40_000] as const;
 const SETTLE_MS = 3_000;
+/** A Raftdeck node measures its links for every scrape, so one pause of either end, as at its start, proves nothing. */
+const MIN_SLOW_SCRAPES = 3;
+/** After a slow sample, the rule waits this long for another. A lost request takes two seconds. */
+const CONFIRM_WITHIN_MS = 3_000;
 const NO_SAMPLES = { count: 0, totalMs: 0 };
 /** Lost packets delay only some of the reads. The smaller share counts only if another member has none of them. */
 const SHARE = 0.25;
@@ -51,13 +63,44 @@ interface SlowLink {
 export const slowPeer: Rule = (seen) => {
   if (seen.isOnDatabase || (seen.hasMemberList && seen.members.length < 2)) return [];
   const links = isAppOverloaded(seen) ? [] : slowLinks(seen);
+  const pending = links.filter((link) => !isConfirmed(link) && wasJustSlow(link));
+  const suspects = new Set(pending.map(({ to }) => to.name));
+  return [...verdictsOf(seen, links.filter(isConfirmed)), ...[...suspects].map(suspect)];
+};
+
+function verdictsOf(seen: Observations, links: readonly SlowLink[]): Verdict[] {
   if (links.length > 0) return [ofLinks(seen, preferUnexplained(seen, links))];
   const verdicts = new Map(seen.members.map((member) => [member, ofReads(seen, member)]));
   const leader = leaderOf(seen);
   const ofLeader = leader && verdicts.get(leader);
   // Every read passes through the leader, so its slow links explain those of the followers.
   return ofLeader?.finding === undefined ? [...verdicts.values()] : [ofLeader];
-};
+}
+
+/** etcd's samples are too rare to wait for more. */
+function isConfirmed(link: SlowLink): boolean {
+  if (!scrapesOf(link.from).at(-1)?.isRaftdeckNode) return true;
+  return slowScrapes(link, PERIODS_MS[1]).length >= MIN_SLOW_SCRAPES;
+}
+
+function wasJustSlow(link: SlowLink): boolean {
+  return slowScrapes(link, CONFIRM_WITHIN_MS).length > 0;
+}
+
+/** Returns the recent scrapes whose new samples of the link were slow. In the first scrape, all samples are new. */
+function slowScrapes({ from, to }: SlowLink, periodMs: number): Scrape[] {
+  const scrapes = scrapesOf(from);
+  const sinceMs = (scrapes.at(-1)?.atMs ?? 0) - periodMs;
+  return scrapes.filter((scrape, i) => {
+    const [before, after] = [roundTripsTo(to, scrapes[i - 1]), roundTripsTo(to, scrape)];
+    const count = after.count - before.count;
+    return scrape.atMs >= sinceMs && count > 0 && after.totalMs - before.totalMs > count * LIMIT_MS;
+  });
+}
+
+function roundTripsTo({ id }: Member, scrape: Scrape | undefined): Durations {
+  return scrape?.roundTrips[id ?? ''] ?? NO_SAMPLES;
+}
 
 function slowLinks(seen: Observations): SlowLink[] {
   const mayWork = (member: Member) => isWorking(seen, member) !== false;
@@ -98,9 +141,8 @@ function roundTripMs(from: Member, to: Member): number | null {
   const scrapes = scrapesOf(from).filter(
     ({ atMs }) => changedAtMs === 0 || atMs > changedAtMs + SETTLE_MS,
   );
-  const totalsIn = (scrape: Scrape | undefined) => scrape?.roundTrips[to.id ?? ''] ?? NO_SAMPLES;
-  const newest = totalsIn(scrapes.at(-1));
-  const starts = PERIODS_MS.map((periodMs) => totalsIn(covering(scrapes, periodMs)[0]));
+  const newest = roundTripsTo(to, scrapes.at(-1));
+  const starts = PERIODS_MS.map((periodMs) => roundTripsTo(to, covering(scrapes, periodMs)[0]));
   if (changedAtMs === 0 && spanMs(scrapes) < PERIODS_MS[1]) starts.push(NO_SAMPLES);
   const start = starts.find(({ count }) => count < newest.count);
   return start ? (newest.totalMs - start.totalMs) / (newest.count - start.count) : null;
@@ -138,8 +180,8 @@ function ofReads(seen: Observations, member: Member): Verdict {
   const slowMs = slowReadsMs(member);
   const share = isBusy(member) || !hasSteadyPeer(seen) ? SHARE : RARE_SHARE;
   if (slowMs.length < Math.max(MIN_SLOW_READS, share * delaysMs.length)) {
-    const wasJustSlow = delaysMs.slice(-MIN_PROBES).some((ms) => ms > LIMIT_MS);
-    return wasJustSlow ? { waits: 'suspect' } : PASSED;
+    const hasSlowRead = delaysMs.slice(-MIN_PROBES).some((ms) => ms > LIMIT_MS);
+    return hasSlowRead ? { waits: 'suspect' } : PASSED;
   }
   const statusShare = slowMs.length > MOST_SHARE * delaysMs.length ? SHARE : share;
   if (reachedBy(statusShare, statusDelaysMs(member)) > LIMIT_MS / 2) {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { systemClock } from '#base/clock.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import type { ClusterTraits } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -69,6 +70,26 @@ test("reports the revision of the app's own write without waiting for a poll", a
   for (let revision = 9; revision < 50; revision++) monitor.noteRevision(revision);
   clock.advance(100);
   expect(reported.slice(before)).toEqual([49]);
+  monitor.dispose();
+});
+
+test('reports a paused node without waiting for its first request to time out', async () => {
+  const [clock, url] = [new FakeClock(), `http://${await closedEndpoint()}`];
+  const process = { ...STOPPED, state: 'running', pid: 7, paused: true, clientUrl: url } as const;
+  const node = { ...remoteMember('n1', url), peerUrl: 'http://n1:2380', process };
+  const monitor = new ClusterMonitor({
+    id: 'dev',
+    kind: 'local',
+    traits: () => TRAITS,
+    endpoints: () => [url],
+    members: { current: () => [node], refresh: async () => {}, reset: () => {} },
+    access: new Access(),
+    clock,
+    wallClockMs: () => 1_000,
+  });
+  monitor.follow(() => {});
+  clock.advance(100);
+  expect(monitor.overview().cluster.health).toBe('noQuorum');
   monitor.dispose();
 });
 

@@ -74,9 +74,11 @@ export class MemberSampler implements Disposable {
     return members.some(({ memberId, process }) => memberId !== null || process !== null);
   }
 
-  /** Every request has completed or failed at least once since polling started. */
+  /** Every request has completed or failed at least once since polling started. A paused node is not waited for. */
   get isFresh(): boolean {
-    return (!this.isProbed || this.probe.hasCompleted) && this.#statuses.isFresh();
+    const local = this.hasProcesses ? this.#options.members.current() : [];
+    const paused = local.flatMap(({ process, urls }) => (process?.paused ? urls : []));
+    return (!this.isProbed || this.probe.hasCompleted) && this.#statuses.isFresh(paused);
   }
 
   /** The members are known, and those that respond promptly have responded. */

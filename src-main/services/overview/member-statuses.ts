@@ -126,9 +126,11 @@ export class MemberStatuses {
     this.#age += 1;
   }
 
-  /** Returns whether every known address has responded or failed since polling started. */
-  isFresh(): boolean {
-    return this.#given().every((url) => this.#addresses.get(url)?.age === this.#age);
+  /** Returns whether every known address, except those in `skipped`, has responded or failed since polling started. */
+  isFresh(skipped: readonly string[] = []): boolean {
+    return this.#given().every(
+      (url) => skipped.includes(url) || this.#addresses.get(url)?.age === this.#age,
+    );
   }
 
   /** Returns whether the first request to some address has just been sent. */

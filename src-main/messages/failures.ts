@@ -133,20 +133,34 @@ export const failuresMessage = defineMessages('failures', {
     zh: '不能使用 {flag}，因为测试集群自行管理节点、数据和对等连接',
   },
   flagManaged: {
-    en: '{flag} conflicts with the way a test cluster starts, fails and resets its nodes; remove it',
+    en: {
+      one: '{flag} conflicts with the way a test cluster starts, fails and resets its nodes; remove it',
+      other:
+        '{flag} conflict with the way a test cluster starts, fails and resets its nodes; remove them',
+    },
     zh: '{flag} 与测试集群启动节点、注入故障和重置的方式冲突；请移除它',
   },
   flagTls: {
-    en: '{flag} has no effect without TLS; add --tls or the option "tls"',
+    en: {
+      one: '{flag} has no effect without TLS; add --tls or the option "tls"',
+      other: '{flag} have no effect without TLS; add --tls or the option "tls"',
+    },
     zh: '未启用 TLS 时 {flag} 无效；请添加 --tls 或选项“tls”',
   },
   flagPeerTls: {
-    en: '{flag} has no effect, because the peers of a test cluster do not use TLS',
+    en: {
+      one: '{flag} has no effect, because the peers of a test cluster do not use TLS',
+      other: '{flag} have no effect, because the peers of a test cluster do not use TLS',
+    },
     zh: '{flag} 无效，因为测试集群的对等连接不使用 TLS',
   },
   flagShared: {
     en: '{flag} would give every node the same address; use it with one node only',
     zh: '{flag} 会让所有节点使用同一地址；只能用于单节点',
+  },
+  flagUnknown: {
+    en: 'the nodes do not know {flag}; see raftdeck node --help',
+    zh: '节点无法识别 {flag}；请查看 raftdeck node --help',
   },
   flagSeed: { en: '{flag} cannot be combined with a seed', zh: '{flag} 不能与初始数据同时使用' },
   flagIgnored: { en: '{flag} has no effect: {reason}', zh: '{flag} 无效：{reason}' },

@@ -11,8 +11,8 @@ export const setupMessage = defineMessages('setup', {
     zh: '本地集群会自行设置 {flag}；请用 --port 和 --client-host 指定地址',
   },
   flagListener: {
-    en: '{flag} cannot be used, because all nodes would get the same address; remove it, and use the client port for /metrics and /health',
-    zh: '不能使用 {flag}，因为所有节点会得到同一个地址；请移除它，并通过客户端端口访问 /metrics 和 /health',
+    en: '{flag} cannot be used, because all nodes would get the same address; use the client port for /metrics and /health',
+    zh: '不能使用 {flag}，因为所有节点会得到同一个地址；请通过客户端端口访问 /metrics 和 /health',
   },
   relativePath: {
     en: '{flag} has the relative path {path}, which a later start may not find; give the full path',
@@ -23,8 +23,12 @@ export const setupMessage = defineMessages('setup', {
     zh: '不能使用 {flag}，因为本地集群自行生成证书；请用 --tls 或“clusters secure”启用',
   },
   flagManaged: {
-    en: '{flag} cannot be used, because a local cluster manages its members, data and logs itself; remove it',
-    zh: '不能使用 {flag}，因为本地集群自行管理成员、数据和日志；请移除它',
+    en: {
+      one: '{flag} cannot be used, because a local cluster manages its members, data and logs itself; remove it',
+      other:
+        '{flag} cannot be used, because a local cluster manages its members, data and logs itself; remove them',
+    },
+    zh: '不能使用 {flag}，因为本地集群自行管理成员、数据和日志；请移除此类参数',
   },
   refusals: {
     en: '{earlier}. {last}',
@@ -114,4 +118,15 @@ export const setupMessage = defineMessages('setup', {
 /** Returns the reasons as sentences, each of which can still be translated. There must be at least one. */
 export function allRefusals(reasons: readonly Text[]): Text {
   return reasons.reduce((earlier, last) => setupMessage('refusals', { earlier, last }));
+}
+
+/** Returns each reason once, with all the flags that it applies to as one list. */
+export function flagsByReason<Reason>(
+  flags: readonly (readonly [name: string, reason: Reason])[],
+): { reason: Reason; flag: string; n: number }[] {
+  return [...new Set(flags.map(([, reason]) => reason))].map((reason) => {
+    const names = flags.filter(([, own]) => own === reason).map(([name]) => `--${name}`);
+    const distinct = [...new Set(names)];
+    return { reason, flag: distinct.join(', '), n: distinct.length };
+  });
 }

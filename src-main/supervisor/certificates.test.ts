@@ -3,11 +3,12 @@ import { readFile, rm, stat } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { makeUnreadable } from '#base/testing/unreadable.ts';
-import { certificateFiles, prepareCertificates, rootPassword } from './certificates.ts';
+import { certificateFiles, prepareCertificates } from './certificates.ts';
 import { ClusterSupervisor } from './cluster-supervisor.ts';
 import { composeDefinition } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { nodeArgs } from './node-args.ts';
+import { rootPassword } from './root-password.ts';
 import { tempDir } from './testing/fixtures.ts';
 
 const definition = composeDefinition({

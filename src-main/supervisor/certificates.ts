@@ -1,6 +1,6 @@
-import { createHash, randomBytes, X509Certificate } from 'node:crypto';
+import { createHash, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
@@ -38,7 +38,6 @@ type Subject = Pick<CertificateOptions, 'commonName' | 'hosts'>;
 const loadX509 = () => import('#certificates/certificate.ts');
 
 const FOLDER = 'tls';
-const PASSWORD_BYTES = 18;
 const SECURED_MARKER = 'secured';
 
 export function certificateFiles(clusterDir: string): CertificateFiles {
@@ -139,29 +138,6 @@ async function issue(authority: string, subject: Subject): Promise<string> {
   return certPem + keyPem;
 }
 
-/** Returns the root password, which is generated on first use. */
-export async function rootPassword(clusterDir: string): Promise<string> {
-  const password = await plannedRootPassword(clusterDir);
-  await storeRootPassword(clusterDir, password);
-  return password;
-}
-
-/** Returns the stored root password, or else a new one, without storing it. */
-export async function plannedRootPassword(clusterDir: string): Promise<string> {
-  const known = await readText(certificateFiles(clusterDir).password);
-  return known?.trim() ?? randomBytes(PASSWORD_BYTES).toString('base64url');
-}
-
-/** Undefined deletes the file, for a root whose password Raftdeck does not know. */
-export async function storeRootPassword(
-  clusterDir: string,
-  password: string | undefined,
-): Promise<void> {
-  const file = certificateFiles(clusterDir).password;
-  if (password === undefined) await rm(file, { force: true });
-  else await writeFileAtomic(file, `${password}\n`);
-}
-
 /** Records that the cluster has authentication too, which stopped nodes cannot report. */
 export function markSecured(clusterDir: string): Promise<void> {
   return writeFileAtomic(join(clusterDir, FOLDER, SECURED_MARKER), '');
@@ -193,7 +169,7 @@ async function isUsable(
   return leftMs > RENEWED_BEFORE_MS && namesAuthorityKey && certificate.checkIssued(authority);
 }
 
-async function readText(file: string): Promise<string | null> {
+export async function readText(file: string): Promise<string | null> {
   try {
     return await readFile(file, 'utf8');
   } catch (error) {

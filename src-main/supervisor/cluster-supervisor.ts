@@ -33,6 +33,7 @@ import {
   RestartPolicy,
 } from './processes/restart-policy.ts';
 import { restoreData } from './restore/restore.ts';
+import { settleRootPassword } from './root-password.ts';
 import { withSetup } from './setup.ts';
 
 export interface ClusterSupervisorOptions {
@@ -109,7 +110,10 @@ export class ClusterSupervisor {
     const policy = options.orphans ?? 'adopt';
     try {
       await supervisor.#each((node) => node.recover(policy));
-      if (policy !== 'observe') await deleteReplacedData(options.clusterDir, options.definition);
+      if (policy !== 'observe') {
+        await settleRootPassword(options.clusterDir, options.definition);
+        await deleteReplacedData(options.clusterDir, options.definition);
+      }
     } catch (error) {
       supervisor.dispose();
       throw error;
@@ -214,6 +218,7 @@ export class ClusterSupervisor {
   async redefine(definition: ClusterDefinition): Promise<void> {
     this.#requireStopped();
     await this.#writeWithNodes(definition);
+    await settleRootPassword(this.clusterDir, definition);
   }
 
   #requireStopped(): void {

@@ -12,7 +12,7 @@ import {
   readDefinition,
 } from './definition.ts';
 import { nodePaths } from './layout.ts';
-import { APP_BASE_PORT, findFreeBlock } from './ports/ports.ts';
+import { appBasePort, findFreeBlock } from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
 import { deleteStaging } from './restore/restore.ts';
 
@@ -83,7 +83,7 @@ export async function nextNode(
 ): Promise<NodeDefinition> {
   const { nodes } = definition;
   const name = await freeNodeName(clusterDir, nodes);
-  const last = Math.max(APP_BASE_PORT, ...nodes.map((n) => Math.max(n.clientPort, n.peerPort)));
+  const last = Math.max(appBasePort(), ...nodes.map((n) => Math.max(n.clientPort, n.peerPort)));
   const clientPort = await findFreeBlock(1, last + 1, await portsOfSiblings(clusterDir));
   return {
     name,

@@ -22,7 +22,7 @@ import { CLUSTERS_FOLDER } from './file-names.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { nodePaths } from './layout.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { APP_BASE_PORT, checkPorts, clientPortsFrom, findFreeBlock } from './ports/ports.ts';
+import { appBasePort, checkPorts, clientPortsFrom, findFreeBlock } from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
 
 /** The definition's name after a cluster was removed without its data. */
@@ -122,8 +122,8 @@ export class ClusterRegistry {
     const taken = new Set([...saved, ...clientPortsFrom(options.port, options.nodes)]);
     const id = freeId(options.name, new Set([...folders, ...(options.reservedIds ?? [])]));
     // Validate the other settings before probing any port.
-    composeDefinition({ ...options, id, basePort: APP_BASE_PORT, port: undefined });
-    const basePort = options.basePort ?? (await findFreeBlock(options.nodes, APP_BASE_PORT, taken));
+    composeDefinition({ ...options, id, basePort: appBasePort(), port: undefined });
+    const basePort = options.basePort ?? (await findFreeBlock(options.nodes, appBasePort(), taken));
     const definition = composeDefinition({ ...options, id, basePort });
     // Saved clusters may take turns on a port, so only a start checks those.
     await checkPorts(definition, definition.nodes, saved);

@@ -43,6 +43,13 @@ it('names all rejected flags in one error', () => {
   );
 });
 
+it('gives each reason once, for all of its flags', () => {
+  const typed = ['cert-file=/a', 'name=a', 'key-file=/b', 'peer-cert-file=/c', 'key-file=/d'];
+  expect(() => settingsOfFlags(typed)).toThrow(
+    /^--cert-file, --key-file, --peer-cert-file cannot [^.]*\. --name cannot [^.]*$/,
+  );
+});
+
 it.each([
   'initial-cluster-token etcd-cluster',
   'initial-cluster-state=new',

@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
 import { flagName, flagValue, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
-import { allRefusals, setupMessage } from '#messages/setup.ts';
+import { allRefusals, flagsByReason, setupMessage } from '#messages/setup.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import {
   type ClusterDefinition,
@@ -72,25 +72,35 @@ export function quotaOf({ quotaBytes, flags = [] }: ClusterDefinition): number |
   return flagValue(flags, QUOTA) === undefined ? quotaBytes : null;
 }
 
-/**
- * Turns the flags that have a field in the definition into that field, so that the app shows the value that the nodes
- * use. Only a negative quota, which disables it, stays a flag. Throws DefinitionInvalid with all reasons.
- */
+/** Like `readFlags`, but throws DefinitionInvalid with all reasons. */
 export function settingsOfFlags(
   typed: readonly string[] | undefined,
   current: AutoCompaction = null,
 ): FlagSettings {
   if (typed === undefined) return {};
-  const all = typed.map(normalizeFlag).filter((flag) => !isHarmless(flag));
-  const refusals: Text[] = [];
-  const refuse = (reason: Text) => void refusals.push(reason);
-  for (const flag of all) checkFlag(flag, refuse);
-  const fields = { ...quotaIn(all, refuse), ...autoCompactionIn(all, current, refuse) };
+  const { settings, refusals } = readFlags(typed, current);
   if (refusals.length > 0) throw invalid(allRefusals(refusals));
-  const byName = new Map(all.map((flag) => [flagName(flag), flag]));
+  return settings;
+}
+
+/**
+ * Turns the flags that have a field in the definition into that field, so that the app shows the value that the nodes
+ * use. Only a negative quota, which disables it, stays a flag. The settings leave out the flags that are refused.
+ */
+export function readFlags(
+  typed: readonly string[],
+  current: AutoCompaction,
+): { settings: FlagSettings; refusals: Text[] } {
+  const all = typed.map(normalizeFlag).filter((flag) => !isHarmless(flag));
+  const refusals = reservedAmong(all);
+  const refuse = (reason: Text) => void refusals.push(reason);
+  const usable = all.filter((flag) => reservedFor(flag) === undefined && checkFlag(flag, refuse));
+  const fields = { ...quotaIn(usable, refuse), ...autoCompactionIn(usable, current, refuse) };
+  const byName = new Map(usable.map((flag) => [flagName(flag), flag]));
   for (const name of [MODE, RETENTION]) byName.delete(name);
-  if (fields.quotaBytes !== undefined) byName.delete(QUOTA);
-  return { flags: byName.size === 0 ? undefined : [...byName.values()], ...fields };
+  if (!NO_QUOTA.test(byName.get(QUOTA) ?? '')) byName.delete(QUOTA);
+  const flags = byName.size === 0 ? undefined : [...byName.values()];
+  return { settings: { flags, ...fields }, refusals };
 }
 
 /** Throws DefinitionInvalid. */
@@ -132,16 +142,29 @@ function onPort(nodes: NodeDefinition[], port: number | undefined): NodeDefiniti
   return moved;
 }
 
-function checkFlag(flag: string, refuse: Refuse): undefined {
+function reservedFor(flag: string): (typeof RESERVED)[number][0] | undefined {
+  return RESERVED.find(([, pattern]) => pattern.test(flagName(flag)))?.[0];
+}
+
+function reservedAmong(flags: readonly string[]): Text[] {
+  const reserved = flags.flatMap((flag) => {
+    const reason = reservedFor(flag);
+    return reason === undefined ? [] : [[flagName(flag), reason] as const];
+  });
+  return flagsByReason(reserved).map(({ reason, ...names }) => setupMessage(reason, names));
+}
+
+/** Returns false after refusing the flag. */
+function checkFlag(flag: string, refuse: Refuse): boolean {
   const name = flagName(flag);
-  if (!/^[a-z][\w.-]*$/i.test(name)) return refuse(setupMessage('notAFlag', { flag }));
-  const [reason] = RESERVED.find(([, pattern]) => pattern.test(name)) ?? [];
-  if (reason !== undefined) return refuse(setupMessage(reason, { flag: `--${name}` }));
+  const reasons: Text[] = /^[a-z][\w.-]*$/i.test(name) ? [] : [setupMessage('notAFlag', { flag })];
   // The nodes inherit the working directory of whichever process starts them.
   mapPaths(flag, (path) => {
-    if (!isAbsolute(path)) refuse(setupMessage('relativePath', { flag: `--${name}`, path }));
+    if (!isAbsolute(path)) reasons.push(setupMessage('relativePath', { flag: `--${name}`, path }));
     return path;
   });
+  for (const reason of reasons) refuse(reason);
+  return reasons.length === 0;
 }
 
 function quotaIn(flags: readonly string[], refuse: Refuse): FlagSettings | undefined {

@@ -11,7 +11,7 @@ import { until } from '#base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { readExample } from '../support/manual-examples.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { findProgram, has, programPath } from '../support/programs/find.mjs';
 import { etcdctl, url } from '../support/tools.ts';
 import { BIN, nodePids, raftdeck, requireBuild } from './raftdeck.ts';
 import { workspace } from './reset/workspace.ts';
@@ -212,6 +212,34 @@ it('takes the flags of a Compose service, and names all that it cannot take', in
   expect(again.stderr).toMatch(note);
   expect(again.stdout).toContain('Flags:     none');
 });
+
+for (const [name, engine] of Object.entries({ bundled: 'bundled', etcd: findProgram('etcd') })) {
+  it.skipIf(!engine)(
+    `names our refusals and those of ${name} nodes in one attempt`,
+    inFull,
+    async () => {
+      const { ok, fails } = await workspace();
+      const unknown = ['root-password=x', 'max-txn-ops=9', 'no-such-switch', 'snapshot-count=many'];
+      const flags = (...names: string[]) => names.map((one) => `--node-flag ${one}`).join(' ');
+      const all = flags('name=a', 'cert-file=/a', 'key-file=/b', ...unknown);
+      await ok(`clusters create shop --nodes 1 --no-start --engine ${engine}`);
+      for (const line of [
+        `clusters create other --engine ${engine} ${all}`,
+        `clusters set shop ${all}`,
+        `up --throw-away --engine ${engine} ${all}`,
+      ]) {
+        const message = await fails(line, '--cert-file, --key-file cannot');
+        expect(message).toMatch(/--name.*-root-password.*-no-such-switch.*-snapshot-count/s);
+        expect(message).not.toContain('max-txn-ops');
+      }
+      const engineOnly = await fails(`clusters set shop ${flags(...unknown)}`, 'cannot start');
+      expect(engineOnly).toMatch(/-root-password.*-no-such-switch.*-snapshot-count/s);
+      if (name !== 'bundled') return;
+      const ofRun = await fails(`run ${all} -- true`, '--cert-file, --key-file have no effect');
+      expect(ofRun).toMatch(/--name.*know --root-password, --no-such-switch;/s);
+    },
+  );
+}
 
 it('lets two clusters take turns on a port', inFull, async () => {
   const { port, ok, fails, mode } = await workspace();

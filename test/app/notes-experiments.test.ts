@@ -16,7 +16,7 @@ import { EXPERIMENT_IDS, experimentOf } from '#services/notes/experiments/experi
 import { MAX_EXPERIMENTS } from '#services/notes/experiments/service.ts';
 import { bytes, TestClient } from '#services/testing/client.ts';
 import { ChildProcessLauncher, type Launcher } from '#supervisor/launcher.ts';
-import { APP_BASE_PORT } from '#supervisor/ports/ports.ts';
+import { appBasePort } from '#supervisor/ports/ports.ts';
 import { builtNodes } from '../support/built-nodes.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
@@ -116,8 +116,8 @@ describe('experiments on the bundled node', () => {
     expect(await names()).toEqual(['dev', 'notes-experiment']);
     // Like any cluster, it gets the first free and unclaimed ports.
     const port = app.clusters.get('notes-experiment').supervisor?.definition.nodes[0]?.clientPort;
-    expect(port).toBeGreaterThanOrEqual(APP_BASE_PORT);
-    expect(port).toBeLessThan(APP_BASE_PORT + 200);
+    expect(port).toBeGreaterThanOrEqual(appBasePort());
+    expect(port).toBeLessThan(appBasePort() + 200);
     stream.close();
     await until(
       'the cluster of the experiment is deleted',

@@ -6,6 +6,7 @@ import { clusterId, inCluster, leaseId, nodeName, none } from '../fields.ts';
 import type { LeaseHolder, Withdrawal } from './lease-holders.ts';
 import { clusterName, requiresFreeName } from './local.ts';
 import { REMOVAL_CALLS } from './removal.ts';
+import type { Started } from './setup.ts';
 import type { ClusterSummary, ProtectedCluster } from './summary.ts';
 
 export const MAX_DISTINCT_FROM = 200;
@@ -104,7 +105,7 @@ export const CLUSTER_CALLS = {
   'clusters.start': {
     /** `otherPorts` moves nodes whose ports are in use to free ones. */
     input: inCluster({ otherPorts: z.boolean().optional() }),
-    output: gives<Record<string, never>>(),
+    output: gives<Started>(),
     // Allowed on a read-only cluster, because the app also starts clusters automatically when it opens.
     effect: 'app',
     needs: 'processes',
@@ -120,7 +121,7 @@ export const CLUSTER_CALLS = {
 export const NODE_CALLS = {
   'nodes.start': {
     input: inCluster({ node: nodeName }),
-    output: gives<Record<string, never>>(),
+    output: gives<Started>(),
     effect: 'app',
     needs: 'processes',
   },
@@ -138,7 +139,7 @@ export const NODE_CALLS = {
   },
   'nodes.restart': {
     input: inCluster({ node: nodeName }),
-    output: gives<Record<string, never>>(),
+    output: gives<Started>(),
     effect: 'destroy',
     needs: 'processes',
   },

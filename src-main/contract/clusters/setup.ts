@@ -21,6 +21,12 @@ export interface FullAlarm {
   cause?: string;
 }
 
+/** The result of starting a cluster or a node. */
+export interface Started {
+  /** Set if the quota was raised while the cluster was stopped, and there is an alarm or that is unknown. */
+  fullAlarm?: FullAlarm;
+}
+
 /** What `clusters.configure` and `clusters.reset` start from. */
 export interface LocalSetup {
   /** The client port of the first node. */

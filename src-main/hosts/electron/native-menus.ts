@@ -22,7 +22,7 @@ export function followMenus(
     window.show();
     raftdeck.command(next);
   };
-  const power = (work: Promise<void>) =>
+  const power = (work: Promise<unknown>) =>
     work.catch((error: unknown) => dialog.showErrorBox('Raftdeck', errorMessage(error)));
   // Electron removes the tray icon if this reference is garbage-collected.
   const tray = createTray(iconPath, window.show);

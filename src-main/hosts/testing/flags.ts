@@ -1,15 +1,15 @@
 /** Combines the user's node flags with those that a temporary cluster sets itself. */
 import { CodedError } from '#base/errors.ts';
 import { leasePauseFile } from '#base/lease-pause.ts';
-import type { Text } from '#base/message.ts';
 import { advertisedUrl } from '#common/clusters/client-host.ts';
 import { failuresMessage } from '#messages/failures.ts';
-import { allRefusals } from '#messages/setup.ts';
+import { allRefusals, flagsByReason } from '#messages/setup.ts';
 import { listenUrls, protectionFlags } from '#supervisor/client-host.ts';
 import type { ClusterOptions } from './api.d.ts';
 import type { TemporaryNode } from './node.ts';
 
-type Reason = `flag${'Port' | 'Own' | 'Tls' | 'PeerTls' | 'Shared' | 'Seed' | 'Managed'}`;
+type Reason =
+  `flag${'Port' | 'Own' | 'Tls' | 'PeerTls' | 'Shared' | 'Seed' | 'Managed' | 'Unknown'}`;
 
 /** No cluster can start with these flags. */
 const OWN = /^(experimental-(lease-pause-file|control-dir)|help|h|version)$/;
@@ -36,24 +36,37 @@ export class NodeFlags {
   /** As in the node, the last occurrence wins. */
   readonly #values = new Map<string, string>();
 
-  /** Throws InvalidArgument for a flag that cannot work in this cluster. */
-  constructor(options: ClusterOptions, warn: (message: string) => void) {
+  /**
+   * Throws InvalidArgument for the flags that cannot work in this cluster. No node starts then, so the error also names
+   * those that are not `isKnown`.
+   */
+  constructor(
+    options: ClusterOptions,
+    warn: (message: string) => void,
+    isKnown: (name: string) => boolean = () => true,
+  ) {
     this.#args = options.flags ?? [];
     for (const [i, arg] of this.#args.entries()) {
       const [, name, value] = /^--?([a-z][a-z\d-]*)(?:=(.*))?$/s.exec(arg) ?? [];
       if (name === undefined) continue;
       this.#values.set(name, value ?? (SWITCHES.test(name) ? 'true' : (this.#args[i + 1] ?? '')));
     }
-    const refusals: Text[] = [];
+    const refused = new Map<string, Reason>();
     for (const name of this.#values.keys()) {
       const reason = this.#objection(name, options);
       if (reason === undefined) continue;
-      const message = failuresMessage(reason, { flag: `--${name}` });
       // Release 0.3 passed every flag on, so a flag is rejected only if the cluster cannot start with it.
-      if (options.strictFlags || reason === 'flagOwn') refusals.push(message);
-      else warn(`${message}`);
+      if (options.strictFlags || reason === 'flagOwn') refused.set(name, reason);
+      else warn(`${failuresMessage(reason, { flag: `--${name}`, n: 1 })}`);
     }
-    if (refusals.length > 0) throw new CodedError('InvalidArgument', allRefusals(refusals));
+    if (refused.size === 0) return;
+    for (const name of this.#values.keys()) {
+      if (!refused.has(name) && !isKnown(name)) refused.set(name, 'flagUnknown');
+    }
+    const refusals = flagsByReason([...refused]).map(({ reason, ...flags }) =>
+      failuresMessage(reason, flags),
+    );
+    throw new CodedError('InvalidArgument', allRefusals(refusals));
   }
 
   /** Returns true if the flag is given, with a value other than empty or false. */

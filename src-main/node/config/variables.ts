@@ -1,4 +1,4 @@
-/** Lets the command line recognise etcd's variables among others with the same prefix, such as ETCD_BIN. */
+/** Lets the command line recognise etcd's flags, and its variables among others with the same prefix, such as ETCD_BIN. */
 import { etcdFlag } from './etcd-flags.ts';
 import { flagNamed, nameOf } from './flags.ts';
 import { isNoSetting } from './unknown.ts';
@@ -7,5 +7,9 @@ import { isNoSetting } from './unknown.ts';
 export function flagOfVariable(variable: string): string | undefined {
   if (isNoSetting(variable)) return undefined;
   const name = nameOf(variable);
-  return (flagNamed(name) ?? etcdFlag(name)) === undefined ? undefined : name;
+  return isNodeFlag(name) ? name : undefined;
+}
+
+export function isNodeFlag(name: string): boolean {
+  return (flagNamed(name) ?? etcdFlag(name)) !== undefined;
 }

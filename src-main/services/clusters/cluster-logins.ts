@@ -27,7 +27,7 @@ export class ClusterLogins {
   /** Switches to this user. Throws Unauthenticated, and then keeps the previous login. */
   async logIn(id: string, login: Login): Promise<void> {
     await checkLogin(this.#get(id).etcd, login);
-    await this.#switchTo(id, login);
+    await this.switchTo(id, login);
   }
 
   /** Drops the login and uses the root certificate instead. Throws FailedPrecondition if the cluster has none. */
@@ -89,7 +89,7 @@ export class ClusterLogins {
     return this.#exclusively(id, async (cluster) => {
       await setPassword(cluster.etcd, login);
       await removeStalePasswordFile(cluster, login);
-      if (cluster.user === login.name) await this.#switchTo(id, login);
+      if (cluster.user === login.name) await this.switchTo(id, login);
     });
   }
 
@@ -113,10 +113,11 @@ export class ClusterLogins {
   /** Copies the saved login to a local cluster that has the same users. */
   async copy(from: string, to: string): Promise<void> {
     const { user } = this.#profiles.localSettings(from);
-    if (user !== undefined) await this.#switchTo(to, user);
+    if (user !== undefined) await this.switchTo(to, user);
   }
 
-  async #switchTo(id: string, login: Login): Promise<void> {
+  /** Like `logIn`, for a login that is known to work. */
+  async switchTo(id: string, login: Login): Promise<void> {
     await this.#profiles.logIn(id, login);
     this.reconnect(id);
   }

@@ -3,15 +3,11 @@ import type { Logger } from '#base/logger.ts';
 import { isServed } from '#common/overview/served.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { clustersMessage } from '#messages/clusters.ts';
-import {
-  isSecure,
-  markSecured,
-  removeCertificates,
-  rootPassword,
-} from '#supervisor/certificates.ts';
+import { isSecure, markSecured, removeCertificates } from '#supervisor/certificates.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { NodeDefinition } from '#supervisor/definition.ts';
 import { hasSecurePeers, peerUrl } from '#supervisor/layout.ts';
+import { rootPassword } from '#supervisor/root-password.ts';
 import { failure } from '../shared/errors.ts';
 import { disableAccess, enableAccess } from '../users/auth-switch.ts';
 import { prepareRoot } from '../users/user-changes.ts';

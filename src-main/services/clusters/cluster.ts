@@ -349,7 +349,7 @@ export class Cluster implements Disposable {
 
   /** The user that the client certificate names. Throws if the certificate cannot be read. */
   get certificateUser(): string | null {
-    return this.#access.tls().commonName ?? null;
+    return this.#access.certificateUser;
   }
 
   connectionSettings(): ConnectionSettings {

@@ -3,6 +3,7 @@ import { Sequencer } from '#base/sequencer.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { Removal } from '#contract/clusters/clusters.ts';
 import type { LeaseHolder, Withdrawal } from '#contract/clusters/lease-holders.ts';
+import type { Started } from '#contract/clusters/setup.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import { Ssh } from '#remote/ssh/ssh.ts';
@@ -178,7 +179,7 @@ export class ClustersService {
     return this.local.create(input, extra);
   }
 
-  start(id: string, otherPorts?: boolean): Promise<void> {
+  start(id: string, otherPorts?: boolean): Promise<Started> {
     return this.local.start(id, otherPorts);
   }
 

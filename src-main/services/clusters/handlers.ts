@@ -83,9 +83,9 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'profiles.export': () => remote.export(),
       'profiles.import': (input) => remote.import(input),
       'profiles.edit': (input) => remote.edit(input),
-      'clusters.start': (input) => done(clusters.start(input.clusterId, input.otherPorts)),
+      'clusters.start': (input) => clusters.start(input.clusterId, input.otherPorts),
       'clusters.stop': (input) => clusters.stop(input.clusterId),
-      'nodes.start': (input) => done(local.runNode(input.clusterId, input.node, 'startNode')),
+      'nodes.start': (input) => local.runNode(input.clusterId, input.node, 'startNode'),
       'nodes.stop': async (input) => {
         const supervisor = nodes(input);
         // On Windows, etcd can only be killed. If the hand-over fails, the others hold an election.
@@ -96,7 +96,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
         return done(supervisor.stopNode(input.node));
       },
       'nodes.kill': (input) => done(nodes(input).killNode(input.node)),
-      'nodes.restart': (input) => done(local.runNode(input.clusterId, input.node, 'restartNode')),
+      'nodes.restart': (input) => local.runNode(input.clusterId, input.node, 'restartNode'),
       'nodes.pause': async (input) => {
         await nodes(input).pauseNode(input.node);
         return {};

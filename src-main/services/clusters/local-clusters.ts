@@ -7,6 +7,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { Removal } from '#contract/clusters/clusters.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
 import type { ConfiguredCluster } from '#contract/clusters/local.ts';
+import type { Started } from '#contract/clusters/setup.ts';
 import type { ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import { resolveClientHost } from '#supervisor/client-host.ts';
 import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
@@ -34,8 +35,9 @@ import { checkLocalRename, newLocalName } from './local-names.ts';
 import { initialData, type NewClusterSettings, newCluster } from './new-cluster.ts';
 import type { RunState } from './run-state.ts';
 import { ClusterSetup } from './setup/cluster-setup.ts';
+import { tryFlags } from './setup/flag-trial.ts';
 import { disarmAfterRaise } from './setup/raised-quota.ts';
-import { deleteTrials, type TrialSite, tryFlags } from './setup/trial-node.ts';
+import { deleteTrials, type TrialSite } from './setup/trial-node.ts';
 import { untilRestored } from './snapshot-file.ts';
 import { dropOldPorts, moveOffTakenPorts, requirePortsNotShared } from './taken-ports.ts';
 
@@ -135,7 +137,7 @@ export class LocalClusters {
     return this.runTask(async () => {
       // Rejects a taken name before a large file is read.
       newLocalName(this.#context.clusters.connections(), input.name);
-      const settings = await newCluster(input, this.#context.engine);
+      const settings = await newCluster(this.#trials, input, this.#context.engine);
       const { port, basePort, nodes, start } = input;
       const ports = [
         ...clientPortsFrom(port ?? basePort, nodes),
@@ -170,23 +172,28 @@ export class LocalClusters {
   }
 
   /** `otherPorts` moves nodes whose ports are in use to free ones. */
-  async start(id: string, otherPorts = false): Promise<void> {
+  async start(id: string, otherPorts = false): Promise<Started> {
     const cluster = this.#context.clusters.get(id);
     const hasMoved = otherPorts && (await moveOffTakenPorts(cluster));
     await this.#startNodes(id);
     await cluster.members.resumeForced();
     if (hasMoved) await dropOldPorts(cluster);
-    await disarmAfterRaise(cluster);
-    if (this.#supervisor(id).definition.securing === undefined) return;
-    void this.runTask(() => this.#security.resume(id)).catch(() => {});
+    const fullAlarm = await disarmAfterRaise(cluster);
+    if (this.#supervisor(id).definition.securing !== undefined)
+      void this.runTask(() => this.#security.resume(id)).catch(() => {});
+    return { ...(fullAlarm && { fullAlarm }) };
   }
 
   /** Also completes a pending securing, which 0.9.0 left after it had reset a stopped cluster. */
-  async runNode(id: string, node: string, action: 'startNode' | 'restartNode'): Promise<void> {
+  async runNode(id: string, node: string, action: 'startNode' | 'restartNode'): Promise<Started> {
     const supervisor = this.#supervisor(id);
     await supervisor[action](node);
     if (supervisor.definition.securing === 'on')
       await this.runTask(() => this.#security.resume(id));
+    // Disarming needs the size of every member, so it is left to the start of the last node.
+    if (supervisor.snapshot().nodes.some(({ pid, paused }) => pid === null || paused)) return {};
+    const fullAlarm = await disarmAfterRaise(this.#context.clusters.get(id));
+    return { ...(fullAlarm && { fullAlarm }) };
   }
 
   /** Stopping a temporary cluster deletes it with its data. */

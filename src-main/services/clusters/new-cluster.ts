@@ -9,6 +9,7 @@ import { fittingQuota } from '#supervisor/limits.ts';
 import type { CreateCluster } from '#supervisor/registry.ts';
 import { settingsOfFlags } from '#supervisor/setup.ts';
 import { failure } from '../shared/errors.ts';
+import { requireAllowedFlags } from './setup/flag-trial.ts';
 import { snapshotOfSeed } from './setup/seed-snapshot.ts';
 import type { TrialSite } from './setup/trial-node.ts';
 import { prepareRestore } from './snapshot-file.ts';
@@ -23,6 +24,7 @@ export interface NewClusterSettings extends CreateCluster {
  * started with. Throws InvalidArgument, NotFound.
  */
 export async function newCluster(
+  site: TrialSite,
   input: CallParsed<'clusters.createLocal'>,
   defaultEngine: Engine | undefined,
 ): Promise<NewClusterSettings> {
@@ -32,6 +34,8 @@ export async function newCluster(
     input.engine ?? defaultEngine ?? { kind: 'bundled' },
   );
   if (engine.kind === 'binary') await inspectEtcd(engine.path);
+  const timed = timing === undefined ? {} : { timing: TIMINGS[timing] };
+  await requireAllowedFlags(site, { engine, ...timed }, input.flags);
   return {
     name,
     nodes,
@@ -44,7 +48,7 @@ export async function newCluster(
     ...(input.clientHost === undefined
       ? {}
       : { clientHost: await resolveClientHost(input.clientHost) }),
-    ...(timing === undefined ? {} : { timing: TIMINGS[timing] }),
+    ...timed,
     ...(input.basePort === undefined ? {} : { basePort: input.basePort }),
     ...(input.quotaBytes === undefined ? {} : { quotaBytes: input.quotaBytes }),
     ...(input.autoCompaction === undefined ? {} : { autoCompaction: input.autoCompaction }),

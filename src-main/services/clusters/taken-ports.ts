@@ -7,12 +7,7 @@ import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { type NodeDefinition, portsOf } from '#supervisor/definition.ts';
 import { nodePaths, peerUrl } from '#supervisor/layout.ts';
 import { portsOfSiblings } from '#supervisor/node-data.ts';
-import {
-  APP_BASE_PORT,
-  findFreeBlock,
-  probeClientPort,
-  probePort,
-} from '#supervisor/ports/ports.ts';
+import { appBasePort, findFreeBlock, probeClientPort, probePort } from '#supervisor/ports/ports.ts';
 import { failure } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -65,7 +60,7 @@ export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {
     throw failure('PortInUse', message, clustersMessage('portsTakenHint'));
   }
   const avoid = await portsOfSiblings(supervisor.clusterDir);
-  const base = await findFreeBlock(taken.length, APP_BASE_PORT, avoid);
+  const base = await findFreeBlock(taken.length, appBasePort(), avoid);
   const moved = new Map(
     taken.map((node, i) => {
       const clientPort = base + 2 * i;

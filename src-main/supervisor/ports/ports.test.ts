@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { composeDefinition } from '../definition.ts';
 import { findPortOwner } from './port-owner.ts';
-import { basePortOf, checkPorts, findFreeBlock, probePort } from './ports.ts';
+import { appBasePort, checkPorts, findFreeBlock, probePort } from './ports.ts';
 
 async function occupy(port = 0): Promise<number> {
   const server: Server = createServer();
@@ -54,9 +54,9 @@ describe('port allocation', () => {
 });
 
 it('uses RAFTDECK_BASE_PORT as the base port only if it is valid', () => {
-  expect(basePortOf({})).toBe(24_790);
-  expect(basePortOf({ RAFTDECK_BASE_PORT: '31000' })).toBe(31_000);
+  expect(appBasePort({})).toBe(24_790);
+  expect(appBasePort({ RAFTDECK_BASE_PORT: '31000' })).toBe(31_000);
   for (const wrong of ['', '80', '70000', '2.5e3x', '1024.5']) {
-    expect(basePortOf({ RAFTDECK_BASE_PORT: wrong })).toBe(24_790);
+    expect(appBasePort({ RAFTDECK_BASE_PORT: wrong })).toBe(24_790);
   }
 });

@@ -8,16 +8,17 @@ import { LOOPBACK } from '../layout.ts';
 import { claimPorts } from './port-claims.ts';
 import { findPortOwner } from './port-owner.ts';
 
-/** The default first ports of `raftdeck up` and of the app's clusters. They differ so that both can run together. */
+/** The default first port of `raftdeck up`. It differs from that of the app's clusters, so that both can run together. */
 export const UP_BASE_PORT = 23_790;
-export const APP_BASE_PORT: number = basePortOf(process.env);
 /** The distance between candidate base ports. Larger clusters use a multiple of it. */
 const BLOCK_STEP = 10;
 const MAX_BLOCKS_TRIED = 200;
 const SECOND_PROBE_AFTER_MS = 30;
 
-/** RAFTDECK_BASE_PORT overrides the default, for users who need those ports for something else. */
-export function basePortOf({ RAFTDECK_BASE_PORT: wanted }: NodeJS.ProcessEnv): number {
+/** Returns the default first port of the app's clusters. RAFTDECK_BASE_PORT overrides it, for users who need those ports. */
+export function appBasePort(
+  { RAFTDECK_BASE_PORT: wanted }: NodeJS.ProcessEnv = process.env,
+): number {
   const port = Number(wanted);
   return Number.isInteger(port) && port >= 1_024 && port <= 60_000 ? port : 24_790;
 }

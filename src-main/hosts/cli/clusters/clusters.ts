@@ -20,6 +20,7 @@ import {
   type ClusterFlags,
   engineOf,
   noteIgnoredVariables,
+  reportFullAlarm,
   reportSeed,
   savedFlagsOf,
   seedOf,
@@ -147,7 +148,8 @@ export function startCluster(
   return onCluster(cluster, options, output, async (client, clusterId) => {
     const { clientHost: host, otherPorts } = options;
     if (host !== undefined) await client.call('clusters.setClientHost', { clusterId, host });
-    await client.call('clusters.start', { clusterId, otherPorts });
+    const { fullAlarm } = await client.call('clusters.start', { clusterId, otherPorts });
+    reportFullAlarm(fullAlarm, output);
     const overview = await waitForSecurity(client, clusterId, cluster);
     warnIfExposed(overview.cluster, output);
     return overview;
@@ -371,7 +373,8 @@ export function actOnNode(
   output: Output,
 ): Promise<number> {
   return onCluster(cluster, options, output, async (client, clusterId) => {
-    await client.call(`nodes.${verb}`, { clusterId, node });
+    const result = await client.call(`nodes.${verb}`, { clusterId, node });
+    if ('fullAlarm' in result) reportFullAlarm(result.fullAlarm, output);
     return overviewOf(client, clusterId);
   });
 }

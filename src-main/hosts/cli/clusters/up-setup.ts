@@ -1,12 +1,12 @@
 /** Applies the options of `raftdeck up` to the cluster in its folder. */
 import { CodedError } from '#base/errors.ts';
+import { requireAllowedFlags, tryFlags } from '#services/clusters/setup/flag-trial.ts';
 import {
   disarmAfterRaise,
   isQuotaRaised,
   recordRaisedQuota,
 } from '#services/clusters/setup/raised-quota.ts';
 import type { TrialSite } from '#services/clusters/setup/trial-node.ts';
-import { tryFlags } from '#services/clusters/setup/trial-node.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { type ClusterDefinition, databaseOf, portsOf, TIMINGS } from '#supervisor/definition.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
@@ -25,9 +25,8 @@ import {
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
 
-/** Checks the options, and returns the settings that cannot change later. Throws EngineUnusable, DefinitionInvalid. */
+/** Returns the settings that cannot change later. Throws EngineUnusable, DefinitionInvalid. */
 export async function fixedSettings(options: ClusterFlags): Promise<StandaloneSettings> {
-  settingsOfFlags(savedFlagsOf(options));
   const settings: StandaloneSettings = {};
   const engine = await engineOf(options);
   if (engine?.kind === 'database') settings.engine = { ...engine, url: databaseOf(engine.url).url };
@@ -95,6 +94,7 @@ async function withOptions(
   output: Output,
 ): Promise<ClusterDefinition> {
   const flags = savedFlagsOf({ nodeFlag: definition.flags ?? [], ...options });
+  await requireAllowedFlags(site, definition, flags);
   const changed = withSetup(definition, { port: options.port || undefined, flags });
   const isSame = hasSameSetup(definition, changed);
   warnOfIgnoredFlags(await tryFlags(site, isSame ? undefined : changed, flags), output);

@@ -3,6 +3,7 @@
 import { errorMessage } from '#base/errors.ts';
 import type { ClusterOptions, Kept } from '../../testing/api.d.ts';
 import { TemporaryCluster } from '../../testing/cluster.ts';
+import { NodeFlags } from '../../testing/flags.ts';
 import { DEFAULT_VARIABLES } from '../../testing/variables.ts';
 import {
   type ClusterFlags,
@@ -33,6 +34,7 @@ export function runCommand(
   return withChildCommand([command, ...args], output, async (child) => {
     const options = { ...(await clusterOptionsOf(rest)), variables, record };
     await noteIgnoredVariables(options.flags ?? [], output);
+    await checkFlags(options, warn);
     const cluster = await TemporaryCluster.start(options, child.starting, warn, (seed) =>
       reportSeed(seed, output),
     );
@@ -64,6 +66,13 @@ export function runCommand(
       await cluster.stop();
     }
   });
+}
+
+/** The library does not load the node's list of flags, so its own check would leave out the unknown ones. */
+async function checkFlags(options: ClusterOptions, warn: (message: string) => void): Promise<void> {
+  if (!options.flags?.length) return;
+  const { isNodeFlag } = await import('#node/config/variables.ts');
+  new NodeFlags(options, warn, isNodeFlag);
 }
 
 async function clusterOptionsOf(options: RunOptions): Promise<ClusterOptions> {

@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '#base/testing/free-ports.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
+import { storedRootPassword } from '#supervisor/root-password.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasLeader, openApp, TestClient } from '../../testing/client.ts';
@@ -50,3 +52,50 @@ it(
     expect(await client.call('users.table', { clusterId })).toMatchObject({ enabled: true });
   },
 );
+
+it('has stored the credentials of the new data before its first node starts', inFull, async () => {
+  const { app, client, clusterId } = await withTlsCluster(1);
+  await client.call('users.enable', { clusterId, password: 'secret' });
+  const supervisor = app.clusters.get(clusterId).requireSupervisor();
+  const { clusterDir } = supervisor;
+  const stored = async () => ({
+    user: app.clusters.secrets.of(clusterId).user,
+    password: await storedRootPassword(clusterDir),
+  });
+  const before = await stored();
+  expect(before).toEqual({ user: 'root', password: undefined });
+
+  let atStart = before;
+  vi.spyOn(supervisor, 'start').mockImplementationOnce(async () => {
+    atStart = await stored();
+    throw new Error('the disk is full');
+  });
+  await expect(client.call('clusters.reset', { clusterId, from: null })).rejects.toThrow('undone');
+  expect(atStart.password).toBeDefined();
+  expect(atStart.user).toBeUndefined();
+  expect(await stored()).toEqual(before);
+});
+
+it('disarms NOSPACE at a later start if the first one cannot check it', inFull, async () => {
+  const { app, client, clusterId } = await withTlsCluster(3);
+  const cluster = app.clusters.get(clusterId);
+  const { header } = await cluster.etcd.memberList();
+  await cluster.etcd.alarm({
+    action: AlarmRequest_AlarmAction.ACTIVATE,
+    alarm: AlarmType.NOSPACE,
+    memberID: header?.memberId ?? 0n,
+  });
+  await client.call('clusters.stop', { clusterId });
+  await client.call('clusters.configure', { clusterId, quotaBytes: 4 * 1024 ** 3 });
+
+  vi.spyOn(cluster.storage, 'disarm').mockRejectedValueOnce(new Error('timed out'));
+  expect(await client.call('clusters.start', { clusterId })).toEqual({
+    fullAlarm: { state: 'unknown', cause: 'timed out' },
+  });
+  await client.call('clusters.stop', { clusterId });
+  const start = (node: string) => client.call('nodes.start', { clusterId, node });
+  expect([await start('n1'), await start('n2')]).toEqual([{}, {}]);
+  expect(await start('n3')).toEqual({ fullAlarm: { state: 'disarmed' } });
+  await cluster.etcd.put({ key: Buffer.from('/a') });
+  expect(await start('n3')).toEqual({});
+});

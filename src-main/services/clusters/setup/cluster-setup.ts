@@ -3,13 +3,7 @@ import { sizeOf } from '#base/fs/log-rotation.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { ConfiguredCluster, LoadedSeed } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';
-import {
-  isSecure,
-  markSecured,
-  plannedRootPassword,
-  storeRootPassword,
-  wasSecured,
-} from '#supervisor/certificates.ts';
+import { isSecure, markSecured, wasSecured } from '#supervisor/certificates.ts';
 import { type ClusterDefinition, portsOf } from '#supervisor/definition.ts';
 import { nodePaths } from '#supervisor/layout.ts';
 import { fittingQuota } from '#supervisor/limits.ts';
@@ -17,6 +11,11 @@ import { deleteReplacedData, withNewData } from '#supervisor/node-data.ts';
 import { checkPorts } from '#supervisor/ports/ports.ts';
 import { runDataJob } from '#supervisor/restore/data-job.ts';
 import { restoreData } from '#supervisor/restore/restore.ts';
+import {
+  newRootPassword,
+  stageRootPassword,
+  storedRootPassword,
+} from '#supervisor/root-password.ts';
 import { hasSameSetup, type SetupChange, withSetup } from '#supervisor/setup.ts';
 import { newSnapshotPath } from '#supervisor/snapshot-copies.ts';
 import { failure } from '../../shared/errors.ts';
@@ -24,9 +23,10 @@ import { isEnabled } from '../../users/users.ts';
 import type { Cluster } from '../cluster.ts';
 import { type ClusterContext, requireRemovable } from '../cluster-context.ts';
 import { requirePortsNotShared } from '../taken-ports.ts';
+import { requireAllowedFlags, tryFlags } from './flag-trial.ts';
 import { disarmAfterRaise, recordRaisedQuota } from './raised-quota.ts';
 import { requireOwnData, snapshotOfSeed } from './seed-snapshot.ts';
-import { type TrialSite, tryFlags, untilListening } from './trial-node.ts';
+import { type TrialSite, untilListening } from './trial-node.ts';
 
 /** Grace period per node. etcd waits several seconds for connected clients, which are disconnected anyway. */
 const STOP_WITHIN_MS = 1_000;
@@ -59,6 +59,7 @@ export class ClusterSetup {
     change: SetupChange,
   ): Promise<Pick<ConfiguredCluster, 'ignoredFlags' | 'fullAlarm'>> {
     return this.#exclusively(cluster, async (before) => {
+      await requireAllowedFlags(this.#site, before, change.flags);
       const after = withSetup(before, change);
       if (hasSameSetup(before, after)) {
         return { ignoredFlags: await tryFlags(this.#site, undefined, change.flags) };
@@ -80,27 +81,39 @@ export class ClusterSetup {
     { from, raiseRevision = false }: CallParsed<'clusters.reset'>,
   ): Promise<LoadedSeed | undefined> {
     return this.#exclusively(cluster, async ({ engine }) => {
-      const supervisor = cluster.requireSupervisor();
-      const { clusterDir } = supervisor;
       requireOwnData(engine);
       const seed = from === null ? undefined : await snapshotOfSeed(this.#site, engine, from);
       await requireRemovable(this.#context, cluster.id);
-      const isSecured = await this.#hasTlsAndAuth(cluster);
-      if (isSecured) await markSecured(clusterDir);
-      const rootPassword = isSecured ? await plannedRootPassword(clusterDir) : undefined;
-      const data = { snapshot: seed?.restoreFrom, raiseRevision, rootPassword };
-      let acceptsPassword = false;
-      await this.#replace(cluster, async (before) => {
-        const prepared = await this.#prepare(before, clusterDir, data);
-        acceptsPassword = prepared.acceptsPassword;
-        return prepared.definition;
+      await this.#replaceData(cluster, { snapshot: seed?.restoreFrom, raiseRevision });
+      // Without a certificate, the old data needed the login until now. A snapshot may have the same users.
+      if (from === null) await this.#context.logins.forget(cluster.id);
+      return seed?.loadedSeed;
+    });
+  }
+
+  /** After a kill at any point, the stored password and login open whichever data the definition names. */
+  async #replaceData(cluster: Cluster, data: Omit<NewData, 'rootPassword'>): Promise<void> {
+    const { logins, profiles } = this.#context;
+    const { clusterDir, definition: before } = cluster.requireSupervisor();
+    const isSecured = await this.#hasTlsAndAuth(cluster);
+    if (isSecured) await markSecured(clusterDir);
+    const oldPassword = await storedRootPassword(clusterDir);
+    const oldLogin = isSecure(before) ? profiles.localSettings(cluster.id).user : undefined;
+    const rootPassword = isSecured ? (oldPassword ?? newRootPassword()) : undefined;
+    const change = async (current: ClusterDefinition) => {
+      const { definition, acceptsPassword } = await this.#prepare(current, clusterDir, {
+        ...data,
+        rootPassword,
       });
       if (isSecured)
-        await storeRootPassword(clusterDir, acceptsPassword ? rootPassword : undefined);
-      // A snapshot may have the same users, but the root certificate works in any case.
-      if (from === null || isSecure(supervisor.definition))
-        await this.#context.logins.forget(cluster.id);
-      return seed?.loadedSeed;
+        await stageRootPassword(clusterDir, definition, acceptsPassword ? rootPassword : undefined);
+      // The root certificate opens both the old and the new data.
+      if (isSecure(before)) await logins.forget(cluster.id);
+      return definition;
+    };
+    await this.#replace(cluster, change, async () => {
+      if (isSecured) await stageRootPassword(clusterDir, before, oldPassword);
+      if (oldLogin !== undefined) await logins.switchTo(cluster.id, oldLogin);
     });
   }
 
@@ -151,12 +164,13 @@ export class ClusterSetup {
   }
 
   /**
-   * Stops the nodes, calls `change`, and restarts a running cluster with its result, or with the previous definition if
-   * anything fails.
+   * Stops the nodes, calls `change`, and restarts a running cluster with its result, or after `undo` with the previous
+   * definition if anything fails.
    */
   async #replace(
     cluster: Cluster,
     change: (definition: ClusterDefinition) => Promise<ClusterDefinition>,
+    undo?: () => Promise<void>,
   ): Promise<void> {
     await cluster.members.idle;
     const supervisor = cluster.requireSupervisor();
@@ -177,7 +191,10 @@ export class ClusterSetup {
       // After a shutdown, the next start uses whichever definition has been stored.
       signal.throwIfAborted();
       const reason = supervisor.definition === before ? 'notPrepared' : 'rolledBack';
-      await switchTo(async () => before);
+      await switchTo(async () => {
+        await undo?.();
+        return before;
+      });
       throw failure('FailedPrecondition', setupMessage(reason, { cause: errorMessage(error) }));
     } finally {
       await deleteReplacedData(clusterDir, supervisor.definition);

@@ -11,7 +11,7 @@ import type { ClusterDefinition } from '#supervisor/definition.ts';
 import { quotaOf } from '#supervisor/setup.ts';
 import type { Cluster } from '../cluster.ts';
 
-/** A stopped cluster keeps this file until its next start. */
+/** A cluster keeps this file until a start has checked the alarm. */
 const MARKER = 'quota-raised';
 const SERVED_WITHIN_MS = 30_000;
 
@@ -28,10 +28,19 @@ export function isQuotaRaised(clusterDir: string): boolean {
   return existsSync(join(clusterDir, MARKER));
 }
 
-/** Returns undefined if the quota was not raised, the cluster is stopped, or it has no alarm. */
+/**
+ * Returns undefined if the quota was not raised, the cluster is stopped, or it has no alarm.
+ * After an unknown result, the next start tries again.
+ */
 export async function disarmAfterRaise(cluster: Cluster): Promise<FullAlarm | undefined> {
   const { clusterDir, isRunning } = cluster.requireSupervisor();
   if (!isRunning || !isQuotaRaised(clusterDir)) return undefined;
+  const alarm = await disarm(cluster);
+  if (alarm?.state !== 'unknown') await cleanUp(join(clusterDir, MARKER));
+  return alarm;
+}
+
+async function disarm(cluster: Cluster): Promise<FullAlarm | undefined> {
   try {
     await cluster.monitor.until(hasSettled, SERVED_WITHIN_MS);
     const request = { clusterId: cluster.id, type: 'NOSPACE', requiresAll: true } as const;
@@ -40,8 +49,6 @@ export async function disarmAfterRaise(cluster: Cluster): Promise<FullAlarm | un
   } catch (error) {
     const isFull = error instanceof CodedError && error.code === 'NoSpace';
     return { state: isFull ? 'active' : 'unknown', cause: errorMessage(error) };
-  } finally {
-    await cleanUp(join(clusterDir, MARKER));
   }
 }
 

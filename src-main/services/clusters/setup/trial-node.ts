@@ -6,10 +6,8 @@
 import { once } from 'node:events';
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage } from '#base/errors.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
-import { setupMessage } from '#messages/setup.ts';
 import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import {
   composeDefinition,
@@ -19,15 +17,12 @@ import {
 } from '#supervisor/definition.ts';
 import type { Launcher } from '#supervisor/launcher.ts';
 import { describeExit } from '#supervisor/node-state.ts';
-import { APP_BASE_PORT, findFreeBlock } from '#supervisor/ports/ports.ts';
-import { droppedFlags } from '#supervisor/setup.ts';
+import { appBasePort, findFreeBlock } from '#supervisor/ports/ports.ts';
 import { failure } from '../../shared/errors.ts';
 
 const FOLDER_PREFIX = '.trial-node-';
 /** Beyond the ports that saved clusters get by default, because an application may be waiting for one of those. */
-const FIRST_PORT = APP_BASE_PORT + 2_000;
-/** Both engines log an invalid or ignored flag as a warning. */
-const HIDES_WARNINGS = /^--log-level=(error|panic|fatal)$/;
+const PORT_OFFSET = 2_000;
 /** The ports of this process's trials, which may not be bound yet. */
 const chosenPorts = new Set<number>();
 const portLock = new Sequencer();
@@ -39,12 +34,10 @@ export interface TrialSite {
   signal: AbortSignal;
 }
 
-type TrialSettings = Pick<
+export type TrialSettings = Pick<
   NewCluster,
   'engine' | 'timing' | 'flags' | 'autoCompaction' | 'restoreFrom'
 >;
-
-type FlagSettings = Omit<TrialSettings, 'restoreFrom'>;
 
 /** Runs `work` with an empty folder, which `deleteTrials` finds after a crash. */
 export async function withTrialFolder<T>(
@@ -88,54 +81,10 @@ export function withTrialNode<T>(
 
 function choosePort(): Promise<number> {
   return portLock.take(async () => {
-    const port = await findFreeBlock(1, FIRST_PORT, chosenPorts);
+    const port = await findFreeBlock(1, appBasePort() + PORT_OFFSET, chosenPorts);
     chosenPorts.add(port);
     return port;
   });
-}
-
-/**
- * Returns the flags that have no effect, each with the reason. `typed` are the flags as the user gave them, and
- * `settings` are their result, or undefined if that has already been tried.
- * Throws InvalidArgument if the node cannot start.
- */
-export async function tryFlags(
-  site: TrialSite,
-  settings: FlagSettings | undefined,
-  typed: readonly string[] | undefined,
-): Promise<Record<string, string> | undefined> {
-  const ignored = { ...droppedFlags(typed), ...(settings && (await startWith(site, settings))) };
-  return Object.keys(ignored).length === 0 ? undefined : ignored;
-}
-
-async function startWith(
-  site: TrialSite,
-  { engine, timing, flags, autoCompaction }: FlagSettings,
-): Promise<Record<string, string> | undefined> {
-  if (flags === undefined && !autoCompaction) return undefined;
-  // A trial must not join the database, so a bundled node checks the flags of that engine.
-  const settings = {
-    flags: flags?.filter((flag) => !HIDES_WARNINGS.test(flag)),
-    autoCompaction: autoCompaction ?? null,
-    ...(timing && { timing }),
-    ...(engine?.kind === 'binary' && { engine }),
-  };
-  try {
-    return await withTrialNode(site, settings, ignoredFlags);
-  } catch (error) {
-    site.signal.throwIfAborted();
-    throw failure('InvalidArgument', setupMessage('flagsRejected', { cause: errorMessage(error) }));
-  }
-}
-
-async function ignoredFlags(
-  supervisor: ClusterSupervisor,
-): Promise<Record<string, string> | undefined> {
-  const log = supervisor.logs('n1');
-  await log.poll();
-  const warnings = log.query().filter(({ message }) => message === 'this flag has no effect');
-  if (warnings.length === 0) return undefined;
-  return Object.fromEntries(warnings.map(({ fields }) => [fields.flag, String(fields.reason)]));
 }
 
 /** Waits for nodes that have just been started. Throws FailedPrecondition with the reason if one of them exits. */

@@ -1,7 +1,7 @@
 /** What clients see of a reset: the login that it keeps, the revision that it raises, and the notes on its seed. */
 import { spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-import { mkdir, rename, symlink, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { credentials, status } from '@grpc/grpc-js';
@@ -70,6 +70,11 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8')).nodes[0].dataDir;
       const has = (parent: string, start: string) =>
         readdirSync(parent).some((entry) => entry.startsWith(start));
+      const passwordFile = join(folder, 'tls', 'root-password');
+      const putAsRoot = () =>
+        ok(
+          `keys put /mode root --user root --password=${readFileSync(passwordFile, 'utf8').trim()}`,
+        );
       const running = async () => (await nodePids(folder)).length;
       const steps: Record<string, (hasSwitched: boolean) => Promise<boolean>> = {
         'the seed is read': async () => has(join(dir, 'data'), '.trial-node-'),
@@ -81,6 +86,8 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       };
       for (const [step, isReached] of Object.entries(steps)) {
         await ok('keys put /mode spoiled');
+        // As after a change of root's password, so that the reset generates another.
+        await rm(passwordFile, { force: true });
         const before = dataDir();
         const reset = start('clusters reset shop --yes');
         const hasEnded = () => reset.process.exitCode !== null;
@@ -94,6 +101,8 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         }
         await ok('clusters start shop');
         expect(await mode(), step).toBe(dataDir() === before ? 'spoiled' : 'seeded');
+        expect(existsSync(passwordFile), step).toBe(dataDir() !== before);
+        if (dataDir() !== before) await putAsRoot();
         expect(counts.accepted, step).toBe(0);
         expect(await nodePids(dir), step).toHaveLength(3);
         expect(has(folder, 'restor'), step).toBe(false);
@@ -102,8 +111,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       const { denied } = counts;
       await until('a write is denied', () => counts.denied > denied + 3);
       expect(counts.accepted).toBe(0);
-      const password = readFileSync(join(folder, 'tls', 'root-password'), 'utf8').trim();
-      await ok(`keys put /mode root --user root --password=${password}`);
+      await putAsRoot();
     });
 
     it.skipIf(!goInformer())("makes etcd's Go client list again", inFull, async () => {
@@ -150,6 +158,30 @@ for (const [name, engine] of Object.entries(ENGINES)) {
     });
   });
 }
+
+it.skipIf(process.platform === 'win32')(
+  'tells which data an interrupted reset has left',
+  inFull,
+  async () => {
+    const { dir, folder, start, ok, mode } = await workspace();
+    await ok('clusters create shop --nodes 1 --seed keys.json');
+    await ok('keys put /mode spoiled');
+    for (const [parent, name] of [
+      [join(dir, 'data'), '.trial-node-'],
+      [folder, 'restor'],
+    ] as const) {
+      const reset = start('clusters reset shop --yes');
+      await until(name, () => readdirSync(parent).some((entry) => entry.startsWith(name)));
+      reset.process.kill('SIGTERM');
+      const { code, stderr } = await reset.exit;
+      expect(stderr).toMatch(/^The reset was interrupted\. /);
+      expect(code).toBe(143);
+      await ok(/run: \S*raftdeck (.*)/.exec(stderr)?.[1] ?? '');
+      expect(await mode()).toBe(stderr.includes('keeps its old data') ? 'spoiled' : 'seeded');
+      expect(await nodePids(dir)).toHaveLength(1);
+    }
+  },
+);
 
 it('prints the number of keys and the notes of an import for a seed', inFull, async () => {
   const { dir, ok } = await workspace();

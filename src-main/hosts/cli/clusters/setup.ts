@@ -1,12 +1,15 @@
 /** Implements `raftdeck clusters set` and `reset`. */
+import { constants } from 'node:os';
 import { flagName, flagValue } from '#common/clusters/node-flags.ts';
 import type { SeedFile } from '#contract/clusters/setup.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder, withSharedFolder } from '../data-folder.ts';
-import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { isOnTerminal, requireConsent } from '../prompt.ts';
+import { Shutdown } from '../shutdown.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { warnIfExposed } from './client-host.ts';
 import {
   type ChangeableFlags,
@@ -95,19 +98,61 @@ export async function resetCluster(
   const { raiseRevision } = options;
   const note = raiseRevision ? '' : `${RESTART_WATCHERS}\n`;
   await requireConsent(`Resetting ${effect}.\n${note}`, options, output);
-  const overview = await withDataFolder(options, async (client) => {
+  const reset = async (client: ContractClient) => {
     const input = { clusterId: id, from, ...(raiseRevision && { raiseRevision }) };
     reportSeed((await client.call('clusters.reset', input)).loadedSeed, output);
     const after = await afterRestart(client, id, wanted);
     if (from !== null && runningEndpoints(after).length > 0)
       await warnAboutLogin(client, id, output);
     return after;
-  });
+  };
+  const overview = await withDataFolderUntilSignal(options, reset);
+  if ('signal' in overview) return reportInterruption(cluster, overview, options, output);
   if (options.yes) output.err(note);
   // The users that protected an open cluster have been deleted.
   warnIfExposed(overview.cluster, output);
   printStatus(overview, options, output);
   return EXIT_OK;
+}
+
+interface Interruption {
+  signal: NodeJS.Signals;
+  /** False if the work continues in the open app. */
+  hasEnded: boolean;
+}
+
+/** After a signal, the folder is closed in order, which also stops a trial node. A second signal exits immediately. */
+async function withDataFolderUntilSignal<T>(
+  options: CommonOptions,
+  work: (client: ContractClient) => Promise<T>,
+): Promise<T | Interruption> {
+  const shutdown = new Shutdown();
+  void shutdown.forced.then(() => process.exit(EXIT_FAILURE));
+  return withDataFolder(options, async (client, isOwn) => {
+    if (shutdown.isRequested) return { signal: await shutdown.requested, hasEnded: true };
+    const interrupted = shutdown.requested.then((signal) => ({ signal, hasEnded: isOwn }));
+    return Promise.race([work(client), interrupted]);
+  }).finally(() => shutdown.dispose());
+}
+
+/** Tells the user which data the cluster has now, and returns the exit code that a shell reports for the signal. */
+async function reportInterruption(
+  { id, dataId }: ClusterSummary,
+  { signal, hasEnded }: Interruption,
+  options: CommonOptions,
+  output: Output,
+): Promise<number> {
+  const command = (verb: string) => suggest(['clusters', verb, id], dataDirFlag(options));
+  if (hasEnded) {
+    const now = await withSharedFolder(options, (client) => findLocal(client, id));
+    const data = now.dataId === dataId ? 'keeps its old data' : 'already has the new data';
+    output.err(`The reset was interrupted. ${id} ${data}, and its nodes may be stopped.\n`);
+    output.err(`hint: to start them, run: ${command('start')}\n`);
+  } else {
+    output.err(`The command was interrupted, but the open app continues to reset ${id}.\n`);
+    output.err(`hint: to see the result, run: ${command('status')}\n`);
+  }
+  return 128 + constants.signals[signal];
 }
 
 function sourceOf({ setup }: ClusterSummary, options: ResetOptions): SeedFile | null {

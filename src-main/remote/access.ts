@@ -190,6 +190,14 @@ export class Access implements Disposable {
     return lost.every(({ isLocked }) => isLocked()) ? 'locked' : 'lost';
   }
 
+  /**
+   * The user that the client certificate names. Throws if the certificate cannot be read. Without one it skips `tls`,
+   * which reads all CAs of the system.
+   */
+  get certificateUser(): string | null {
+    return this.#settings.tls?.cert === undefined ? null : (this.tls().commonName ?? null);
+  }
+
   /** Returns the TLS material, reloading it if its files have changed. Throws FailedPrecondition. */
   tls(): TlsMaterial {
     const stamp = this.tlsStamp;

@@ -1,4 +1,5 @@
 import { untrack } from 'svelte';
+import { SvelteMap } from 'svelte/reactivity';
 import { asCallError, type ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import { mergeEntry } from '#common/workspace/merge.ts';
@@ -39,7 +40,7 @@ export class WorkspaceStore {
   /** The browser's local storage with reactive reads, for entries that do not belong in the data folder. */
   readonly browser: TextStorage = {
     getItem: (name) => {
-      void this.#version;
+      this.#track(name);
       return this.#browser.getItem(name);
     },
     setItem: (name, value) => this.#setInBrowser(name, value),
@@ -52,8 +53,10 @@ export class WorkspaceStore {
   #stored = new Map<string, string>();
   /** Changes that the main process has not confirmed, oldest first. They are sent again after a lost connection. */
   readonly #unsaved = new Set<Change>();
-  /** Every read depends on this counter. */
+  /** Every read depends on this counter, and on that of its entry's name. */
   #version = $state(0);
+  /** A view derives most of its state from entries, so a write must not invalidate the readers of the others. */
+  readonly #versions = new SvelteMap<string, number>();
   #isInterrupted = false;
   #hasFailed = false;
 
@@ -102,11 +105,25 @@ export class WorkspaceStore {
   }
 
   #take(entries: readonly WorkspaceEntry[]): void {
+    const before = this.#stored;
     this.#stored = new Map(entries.map((entry) => [storedId(entry), entry.value]));
+    for (const entry of entries) {
+      if (before.get(storedId(entry)) !== entry.value) this.#invalidateName(entry.name);
+    }
+    const hasLostEntry = [...before.keys()].some((id) => !this.#stored.has(id));
+    if (hasLostEntry || !this.isLoaded) this.invalidate();
     this.isLoaded = true;
-    this.invalidate();
     if (this.#isInterrupted) for (const change of this.#unsaved) void this.#save(change);
     this.#isInterrupted = false;
+  }
+
+  #track(name: string): void {
+    void this.#version;
+    void this.#versions.get(name);
+  }
+
+  #invalidateName(name: string): void {
+    untrack(() => this.#versions.set(name, (this.#versions.get(name) ?? 0) + 1));
   }
 
   #changesOf({ storageId, name }: Entry): Change[] {
@@ -116,7 +133,7 @@ export class WorkspaceStore {
   }
 
   #peek(entry: Entry): string | null {
-    void this.#version;
+    this.#track(entry.name);
     return this.#changesOf(entry).reduce(applyChange, this.#stored.get(storedId(entry)) ?? null);
   }
 
@@ -134,7 +151,7 @@ export class WorkspaceStore {
     const base = untrack(() => this.#peek(entry));
     if (value === base) return;
     this.#enqueue(entry, base, value);
-    this.invalidate();
+    this.#invalidateName(entry.name);
   }
 
   #enqueue(entry: Entry, base: string | null, value: string | null): void {
@@ -168,8 +185,10 @@ export class WorkspaceStore {
   #onFailed(change: Change, error: unknown): void {
     const { code, outcome } = asCallError(error);
     change.isSending = false;
-    if (code === 'NotFound') this.#unsaved.delete(change);
-    else if (code === 'Unavailable') change.mayBeSaved ||= outcome !== 'notApplied';
+    if (code === 'NotFound') {
+      this.#unsaved.delete(change);
+      this.#invalidateName(change.entry.name);
+    } else if (code === 'Unavailable') change.mayBeSaved ||= outcome !== 'notApplied';
     else {
       // Opening a key is a change too, so a full disk is reported only once.
       if (!this.#hasFailed) this.#onError(error);
@@ -184,6 +203,6 @@ export class WorkspaceStore {
     } catch {
       // The local storage is full, which must not fail the action that is being remembered.
     }
-    this.invalidate();
+    this.#invalidateName(name);
   }
 }

@@ -14,6 +14,7 @@ import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { cacheKeys } from './cached-keys.svelte.ts';
 import ChangesBar from './changes/ChangesBar.svelte';
 import { revertLinkedEdit } from './changes/revert-edit.ts';
+import { preloadEditor } from './detail/code-editor/load-editor.ts';
 import KeyPane from './detail/KeyPane.svelte';
 import { Preferences } from './detail/preferences.svelte.ts';
 import KeysDialogs from './KeysDialogs.svelte';
@@ -100,6 +101,8 @@ $effect(() => {
 });
 $effect(() => model.retryLater());
 onDestroy(() => model.deactivateView());
+// The first key must not wait for the editor's code.
+$effect(() => (pages.loaded ? preloadEditor() : undefined));
 
 const actions: KeysActions = {
   focusSearch: () => {

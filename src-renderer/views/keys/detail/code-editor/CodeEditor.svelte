@@ -18,6 +18,7 @@ import type {
 } from './code-editor.ts';
 import { editorPhrases } from './editor-phrases.ts';
 import type { Language } from './languages.ts';
+import { type EditorModule, loadEditor } from './load-editor.ts';
 import type { TypeAhead } from './type-ahead.svelte.ts';
 
 interface Props {
@@ -106,20 +107,21 @@ const settings: EditorSettings = $derived({
 onMount(() => {
   let isGone = false;
   const replaced = viewerMemory;
-  void import('./code-editor.ts')
-    .then(({ CodeEditorView: View, continueFrom }) => {
-      if (isGone || host === undefined) return;
-      const root = host.attachShadow({ mode: 'open', delegatesFocus: true });
-      const events: EditorEvents = {
-        onedit: (next, edits) => onedit?.(next, edits),
-        onescape: () => onescape?.(),
-      };
-      const isOwn = memory?.left !== undefined && !memory.left.isFromEditor;
-      const start = isOwn ? memory : continueFrom(replaced ?? memory ?? {}, text, language);
-      view = new View(root, text, settings, events, start);
-      if (startAt !== undefined) view.reveal(startAt);
-      if (memory) memory.left = undefined;
-    })
+  const create = ({ CodeEditorView: View, continueFrom }: EditorModule): void => {
+    if (isGone || host === undefined) return;
+    const events: EditorEvents = {
+      onedit: (next, edits) => onedit?.(next, edits),
+      onescape: () => onescape?.(),
+    };
+    const isOwn = memory?.left !== undefined && !memory.left.isFromEditor;
+    const start = isOwn ? memory : continueFrom(replaced ?? memory ?? {}, text, language);
+    view = new View(host, text, settings, events, start);
+    if (startAt !== undefined) view.reveal(startAt);
+    if (memory) memory.left = undefined;
+  };
+  // The editor that this one replaces leaves its memory first.
+  loadEditor()
+    .then(create)
     .catch(() => {
       failed = true;
       if (!isGone) typeAhead?.cancel();
@@ -198,7 +200,7 @@ export function reveal(at: number): void {
 }
 
 /**
- * Stops typed characters from triggering shortcuts. Outside the shadow root the event target is this div, which does
+ * Stops typed characters from triggering shortcuts. Outside the shadow root the event target is its host, which does
  * not look like a text field. In a viewer's text, E still starts an edit.
  */
 function onkeydown(event: KeyboardEvent): void {
@@ -215,11 +217,13 @@ function onkeydowncapture(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions (the nested editor handles the keyboard) -->
-<div class="code" bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} data-ready={view !== null}></div>
+<div class="editor" bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture}></div>
 {#if failed}<p class="failed t-danger" role="alert">{w('editorFailed')}</p>{/if}
 
 <style>
-  .code {
+  .editor {
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     flex: 1;
     min-width: 0;
     min-height: 0;

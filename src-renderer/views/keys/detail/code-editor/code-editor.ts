@@ -1,8 +1,4 @@
-/**
- * The CodeMirror editor for values. It is loaded lazily to keep it out of the first paint. It lives in a shadow root
- * because the content security policy forbids inline style elements, and inside a shadow root CodeMirror uses
- * constructed style sheets instead.
- */
+/** The CodeMirror editor for values. It is loaded lazily to keep it out of the first paint. */
 import {
   defaultKeymap,
   history,
@@ -21,7 +17,7 @@ import {
   indentOnInput,
   indentUnit,
 } from '@codemirror/language';
-import { linter, setDiagnostics } from '@codemirror/lint';
+import { diagnosticCount, linter, setDiagnostics } from '@codemirror/lint';
 import {
   highlightSelectionMatches,
   openSearchPanel,
@@ -48,6 +44,7 @@ import type { Issue } from '../issue.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import { colouredYaml } from './code-yaml.ts';
+import { acquireHost, type EditorHost, releaseHost } from './editor-host.ts';
 import { findStatus } from './find-status.ts';
 import type { Language } from './languages.ts';
 import { changedLines, type Mark, marks, setBaseline, setMarksEffect } from './line-highlights.ts';
@@ -111,17 +108,19 @@ export interface EditorEvents {
 const KEPT_FIELDS = { history: historyField };
 
 export class CodeEditorView {
+  readonly #host: EditorHost;
   readonly #view: EditorView;
   readonly #settings = new Compartment();
   readonly #history = new Compartment();
   #isOurs = false;
+  #hasMarks = false;
   #current: EditorSettings;
   /** Recorded while scrolling, because the position is lost once the editor has left the document. */
   #scroll: StateEffect<unknown> | undefined;
   #sight = { topPx: 0, heightPx: Number.POSITIVE_INFINITY };
 
   constructor(
-    parent: ShadowRoot,
+    parent: HTMLElement,
     text: string,
     settings: EditorSettings,
     events: EditorEvents,
@@ -186,17 +185,14 @@ export class CodeEditorView {
       left?.undo?.notation === settings.notation
         ? EditorState.fromJSON(left.undo.state, { extensions }, KEPT_FIELDS)
         : EditorState.create({ doc: text, selection, extensions });
-    const scroll = left?.scroll && { scrollTo: left.scroll };
-    this.#view = new EditorView({ parent, root: parent, state, ...scroll });
-    // A dialog returns the focus to the shadow host, which passes it to the scroller instead of the text.
-    // Moving it during `focus` would suppress `focusin`, which `keepFocus` needs to follow the focus.
-    this.#view.scrollDOM.addEventListener('focusin', ({ target, currentTarget }) => {
-      if (target === currentTarget) this.focus();
-    });
+    this.#host = acquireHost(parent, state);
+    this.#view = this.#host.view;
+    if (left?.scroll) this.#view.dispatch({ effects: left.scroll });
     // A merge may have changed the text since the previous editor was closed.
     if (left?.undo) this.setText(text);
-    this.#view.dispatch({ effects: setBaseline.of(settings.baseline) });
-    if (settings.tabLeaves) this.#view.setTabFocusMode(true);
+    if (settings.baseline !== null)
+      this.#view.dispatch({ effects: setBaseline.of(settings.baseline) });
+    this.#view.setTabFocusMode(settings.tabLeaves);
   }
 
   /** Replaces only the parts that differ, and does not report that as an edit. */
@@ -222,6 +218,7 @@ export class CodeEditorView {
   }
 
   setIssue(issue: Issue | null): void {
+    if (issue === null && diagnosticCount(this.#view.state) === 0) return;
     const { doc } = this.#view.state;
     const at = Math.min(issue?.at ?? 0, doc.length);
     const line = doc.lineAt(at);
@@ -240,6 +237,9 @@ export class CodeEditorView {
   }
 
   setMarks(list: readonly Mark[]): void {
+    // Every transaction forces a layout.
+    if (list.length === 0 && !this.#hasMarks) return;
+    this.#hasMarks = list.length > 0;
     this.#view.dispatch({ effects: setMarksEffect.of(list) });
   }
 
@@ -315,7 +315,7 @@ export class CodeEditorView {
   }
 
   dispose(): void {
-    this.#view.destroy();
+    releaseHost(this.#host);
   }
 }
 

@@ -4,6 +4,8 @@ import type { ContractClient } from '#api/client.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatTtl } from '#lib/format.ts';
+import { poll } from '#lib/poll.ts';
+import { Scheduler } from '#lib/scheduler.ts';
 import { keysMessages } from '../messages.ts';
 import { LeaseClock, READ_EVERY_MS } from './lease-clock.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
@@ -41,22 +43,23 @@ $effect(() => {
   const next = new LeaseClock(client, clusterId, lease);
   clock = next;
   void next.read();
-  const timer = setInterval(refresh, READ_EVERY_MS);
+  const stop = poll(refresh, READ_EVERY_MS, READ_EVERY_MS);
   return () => {
-    clearInterval(timer);
+    stop();
     next.dispose();
   };
 });
 $effect(() => {
   if (!isOver) return;
-  const timer = setTimeout(refresh, GRACE_MS);
-  return () => clearTimeout(timer);
+  const rereading = new Scheduler(() => void refresh(), GRACE_MS);
+  rereading.schedule();
+  return () => rereading.cancel();
 });
 
 /** Reads the lease again, and also the key once the countdown is over. The lease may be renewed, overdue or gone. */
-function refresh(): void {
-  void clock?.read();
+async function refresh(): Promise<void> {
   if (isOver) onexpired();
+  await clock?.read();
 }
 
 const leftText = $derived.by(() => {

@@ -127,7 +127,7 @@ const isFollowed = $derived(
 $effect(() => {
   const followed = isFollowed && !opened.isDenied ? key : null;
   if (followed === null) return undefined;
-  return untrack(() => live.followKey(followed, () => opened.update()));
+  return untrack(() => live.followKey(followed, () => opened.update(), opened.revisionOfRead));
 });
 
 /** The open key, if it was last shown with a lease. Only then is its deletion worth a search of the history. */

@@ -1,12 +1,16 @@
 import type { ContractClient } from '#api/client.ts';
 import { REOPEN_MS, Task } from '#api/task.svelte.ts';
+import { Scheduler } from '#lib/scheduler.ts';
 
 /** The shortest time between two reads of a key that keeps changing. */
 export const REREAD_MS = 250;
+/** After a slower read, the watch starts at the latest revision, because etcd would have to replay too many writes. */
+export const MAX_READ_MS = 1_000;
 
 /**
- * Watches one key, and has it read again after every change. The watch is closed at its first event and reopened after a
- * pause, so that a busy key costs a few reads per second. Each read follows an opening, so no change is missed.
+ * Watches one key, and has it read again after every change. The first watch continues the read that opens the key. A
+ * watch is closed at its first event and reopened after a pause, so that a busy key costs a few reads per second. A read
+ * follows each such opening, so no change is missed.
  */
 export class LiveKey {
   /** The watch has failed or is interrupted, so the value that is shown may be outdated. */
@@ -21,51 +25,63 @@ export class LiveKey {
     this.#clusterId = clusterId;
   }
 
-  /** Follows the key until the returned function is called. */
-  followKey(key: Uint8Array, reread: () => Promise<void>): () => void {
+  /** Follows the key until the returned function is called. `firstRead` resolves to the revision of a read in progress. */
+  followKey(
+    key: Uint8Array,
+    reread: () => Promise<void>,
+    firstRead: Promise<number | null> | null = null,
+  ): () => void {
     const watch = new Task<'watch.open'>();
-    let timer: ReturnType<typeof setTimeout> | undefined;
     let reading = Promise.resolve();
     let isStopped = false;
     let failures = 0;
+    // A slow read must finish, or the next one would cancel it.
+    const reopen = () => void reading.then(() => isStopped || open());
+    const reopening = new Scheduler(reopen, this.#rereadMs);
     const reopenAfter = (delayMs: number): void => {
       watch.cancel();
-      clearTimeout(timer);
-      // A slow read must finish, or the next one would cancel it.
-      timer = setTimeout(() => void reading.then(() => isStopped || open()), delayMs);
+      reopening.schedule(delayMs);
     };
     const onFailure = (): void => {
       failures++;
       this.isOutdated = true;
       reopenAfter(REOPEN_MS);
     };
-    const open = (): void => {
+    const open = (startRevision?: number): void => {
       const input = {
         clusterId: this.#clusterId,
         key,
+        startRevision,
         prevValue: false,
         skipsBaseline: true,
         skipsBacklog: true,
       };
       watch.run(this.#client, 'watch.open', input, {
         onItems: (items) => {
-          if (items[0]?.kind === 'opened') {
+          if (items[0]?.kind === 'opened' && startRevision === undefined) {
             const before = failures;
             reading = reread().then(() => {
               if (failures === before && !isStopped) this.isOutdated = false;
             });
           }
-          if (items.some(({ kind }) => kind !== 'opened' && kind !== 'events')) onFailure();
-          else if (items.some(({ kind }) => kind === 'events')) reopenAfter(this.#rereadMs);
+          const kinds = items.map(({ kind }) => kind).filter((kind) => kind !== 'opened');
+          // A compaction since the read is no outage, but may hide a change.
+          if (kinds.some((kind) => kind !== 'events' && kind !== 'compacted')) onFailure();
+          else if (kinds.length > 0) reopenAfter(this.#rereadMs);
         },
         onEnd: onFailure,
       });
     };
-    open();
+    const startMs = Date.now();
+    if (firstRead === null) open();
+    void firstRead?.then((revision) => {
+      const isRecent = Date.now() - startMs <= MAX_READ_MS;
+      if (!isStopped) open(revision && isRecent ? revision + 1 : undefined);
+    });
     return () => {
       isStopped = true;
       this.isOutdated = false;
-      clearTimeout(timer);
+      reopening.cancel();
       watch.cancel();
     };
   }

@@ -28,7 +28,7 @@ export class OpenKey {
   readonly #clusterId: string;
   #abort: AbortController | null = null;
   /** The last read by `open` or `reload`, which an update must not cancel. */
-  #reading = Promise.resolve();
+  #reading: Promise<void> = Promise.resolve();
 
   constructor(client: ContractClient, clusterId: string, seen: SeenKeys = new SeenKeys()) {
     this.seen = seen;
@@ -49,6 +49,17 @@ export class OpenKey {
     this.changes = 0;
     this.#reading = this.#read(key);
     return this.#reading;
+  }
+
+  /** Returns whether this key is being opened. */
+  isLoading(key: Uint8Array): boolean {
+    return this.state.kind === 'loading' && this.key !== null && equalBytes(this.key, key);
+  }
+
+  /** The store's revision at the read in progress, or null if no read is. It resolves to null unless the key is found. */
+  get revisionOfRead(): Promise<number | null> | null {
+    if (!this.reloading) return null;
+    return this.#reading.then(() => (this.reloading ? null : (this.detail?.revision ?? null)));
   }
 
   /** Reads the key again, and keeps showing the old data until the response arrives. */

@@ -33,7 +33,7 @@ export class FollowedKey {
     });
     $effect(() => {
       if (key === null || !isLive || opened.isDenied) return undefined;
-      return untrack(() => this.live.followKey(key, () => opened.update()));
+      return untrack(() => this.live.followKey(key, () => opened.update(), opened.revisionOfRead));
     });
   }
 }

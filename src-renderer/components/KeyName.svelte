@@ -2,7 +2,6 @@
 import {
   endingOf,
   foldersOf,
-  type KeyRun,
   lastSegmentStart,
   layoutKey,
   omittedLength,
@@ -57,12 +56,6 @@ const isPlain = $derived(!/[\\ \u3000]/.test(shown));
 $effect(() => (visible === undefined && !wrap ? addName(name) : undefined));
 </script>
 
-{#snippet text({ from, to }: KeyRun)}{#if isPlain}{name.slice(from, to)}{:else}<ExactText
-      shown={name}
-      {from}
-      {to}
-    />{/if}{/snippet}
-
 {#if wrap}
   {@const last = lastSegmentStart(shown)}
   <bdi class="mono wrap" dir="ltr" data-key-name
@@ -75,16 +68,19 @@ $effect(() => (visible === undefined && !wrap ? addName(name) : undefined));
 {:else}
   <span class="mono name" style:grid-template-columns="minmax(0, calc({cellsOf(name)}ch + 1px))" data-key-name
     ><bdi dir="ltr"
-      >{#if omitted > 0}<span class="omitted" data-omitted><ExactText {shown} to={omitted} /></span
+      >{#if omitted > 0}<span class="omitted" data-omitted
+          >{#if isPlain}{shown.slice(0, omitted)}{:else}<ExactText {shown} to={omitted} />{/if}</span
         >{/if}{#each runs as run, index (index)}{#if run.gapCells !== null}<span
             class="gap"
             style:--from={run.gapCells}
             style:--until={run.minCells}
             data-gap
           ></span>{/if}{#if run.style === 'marked'}<mark class="run" style:--from={run.minCells}
-            >{@render text(run)}</mark
+            ><ExactText shown={name} from={run.from} to={run.to} /></mark
+          >{:else if isPlain}<span class="run" class:dimmed={run.style === 'dimmed'} style:--from={run.minCells}
+            >{name.slice(run.from, run.to)}</span
           >{:else}<span class="run" class:dimmed={run.style === 'dimmed'} style:--from={run.minCells}
-            >{@render text(run)}</span
+            ><ExactText shown={name} from={run.from} to={run.to} /></span
           >{/if}{/each}</bdi
     ></span
   >

@@ -242,6 +242,8 @@ function move(to: number, isRange = false): void {
 }
 
 function markTo(index: number): void {
+  // The owner removes the cursor when it replaces the rows.
+  if (active < 0) rangeFrom = null;
   const isNew = rangeFrom === null;
   rangeFrom ??= Math.max(0, active);
   active = index;

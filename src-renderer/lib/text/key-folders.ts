@@ -28,7 +28,9 @@ export function groupByFolder(
   const shared = keys.map((key, index) => sharedFolder(key, keys[index + 1] ?? '', separator));
   const lengths = keys.map(() => 0);
   for (let first = 0; first + minRows <= keys.length; first++) {
-    const length = Math.min(...shared.slice(first, first + minRows - 1));
+    let length = Number.POSITIVE_INFINITY;
+    for (let row = first; row < first + minRows - 1; row++)
+      length = Math.min(length, shared[row] ?? 0);
     for (let row = first; row < first + minRows; row++) {
       lengths[row] = Math.max(lengths[row] ?? 0, length);
     }

@@ -12,6 +12,7 @@ import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { afterLastRow } from '#lib/last-row.svelte.ts';
 import { focusPart, isFocusLost } from '#lib/lost-focus.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import type { BulkKind } from './bulk/bulk-model.svelte.ts';
 import type { KeysModel } from './keys-model.svelte.ts';
 import FlatList from './list/FlatList.svelte';
@@ -52,15 +53,13 @@ const { pages, results } = $derived(browser);
 const { scan } = $derived(results);
 
 let root: HTMLElement | undefined = $state();
-/** Zero until the view is displayed. */
-let widthPx = $state(0);
-let splitPx = $state(0);
+/** Zero until the view is first displayed. A return starts with the last widths, so that it lays out the rows once. */
+const widths = useKeptState('widths', { listPx: 0, splitPx: 0 });
 let toolbar: ListToolbar | undefined = $state();
 let list: FlatList | TreeList | undefined = $state();
 /** Set when the focus is to move from the search box to the list, which it does once the rows have loaded. */
 let entering = $state.raw<{ text: string; field: Element | null; maySearch: boolean } | null>(null);
 let menu = $state.raw<{ target: RowTarget; anchor: Anchor } | null>(null);
-let viewport = $state.raw<Viewport>({ from: 0, to: 0 });
 let visibility = $state<DocumentVisibilityState>('visible');
 
 const isOpen = $derived(browser.opened.key !== null);
@@ -71,6 +70,12 @@ const isTree = $derived(
     results.order === null &&
     scan.hits.length === 0,
 );
+const scroll = $derived(isTree ? browser.treeScroll : browser.flatScroll);
+/** Each list reports its own. */
+let viewport: Viewport = $derived.by(() => {
+  void scroll;
+  return { from: 0, to: 0 };
+});
 const block = $derived(Math.floor(viewport.from / BLOCK_ROWS));
 const nearby = $derived(
   isTree ? nearbyTreeRows(tree.rows, block) : nearbyFlatRows(results, block, mode.separator),
@@ -105,8 +110,10 @@ const wishes = $derived<ColumnWishes>({
   ],
   isTree,
 });
-const { columns, template } = $derived(layoutColumns(widthPx || Number.POSITIVE_INFINITY, wishes));
-const neededShare = $derived(listShare(splitPx, wishes));
+const { columns, template } = $derived(
+  layoutColumns(widths.listPx || Number.POSITIVE_INFINITY, wishes),
+);
+const neededShare = $derived(listShare(widths.splitPx, wishes));
 const share = $derived(mode.share ?? neededShare);
 const isCompacted = $derived(
   pages.problem !== null && asCallError(pages.problem).code === 'Compacted',
@@ -229,8 +236,8 @@ const commands: RowCommands = {
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />
   {/if}
-  <div bind:clientWidth={splitPx} class="split" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
-    <section bind:this={root} bind:clientWidth={widthPx} class="pane" class:selecting={browser.markedCount > 0} style:--key-columns={template} aria-label={w('listLabel')}>
+  <div bind:clientWidth={widths.splitPx} class="split" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
+    <section bind:this={root} bind:clientWidth={widths.listPx} class="pane" class:selecting={browser.markedCount > 0} style:--key-columns={template} aria-label={w('listLabel')}>
       {#if pages.problem !== null && pages.loaded && !isCompacted}
         {@const error = errorText(pages.problem)}
         <ReadFailure
@@ -248,10 +255,14 @@ const commands: RowCommands = {
       {/if}
       {#if results.count === 0}
         <ListEmpty {model} {cluster} {refusal} />
-      {:else if isTree}
-        <TreeList bind:this={list} {heads} {model} {columns} {commands} {onviewport} />
       {:else}
-        <FlatList bind:this={list} {heads} {model} {columns} groups={nearby.groups} {commands} {onviewport} />
+        {#key scroll}
+          {#if isTree}
+            <TreeList bind:this={list} {heads} {model} {columns} {commands} {onviewport} />
+          {:else}
+            <FlatList bind:this={list} {heads} {model} {columns} groups={nearby.groups} {commands} {onviewport} />
+          {/if}
+        {/key}
       {/if}
       {#if scan.plan !== null}<ScanStatus {results} plan={scan.plan} />{/if}
       {#if browser.markedCount > 0}<SelectionBar {model} {cluster} {refusal} />{/if}

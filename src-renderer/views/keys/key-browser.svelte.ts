@@ -5,6 +5,7 @@ import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder } from '#contract/keys/search.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { equalBytes, toHex } from '#lib/bytes.ts';
+import { Scheduler } from '#lib/scheduler.ts';
 import { Editor } from './detail/drafts/editor.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';
 import type { KeyPages } from './key-pages.svelte.ts';
@@ -13,12 +14,12 @@ import type { Listed } from './list/listed.ts';
 import { LiveRows } from './list/live/live-rows.svelte.ts';
 import { isWithin, MarkedFolders } from './list/marked-folders.svelte.ts';
 import { KeyResults } from './search/key-results.svelte.ts';
-import { parseQuery, type QueryOptions } from './search/query.ts';
+import { parseQuery, type Query, type QueryOptions } from './search/query.ts';
 import { type SelectedMatches, selectedMatches } from './search/selected-matches.ts';
 
-/** The debounce delay before the typed text is listed. */
+/** Letters that follow each other within this time share one listing. The previous rows stay for at most as long. */
 export const SEARCH_DELAY_MS = 50;
-/** The debounce delay before the key under the cursor is read, so that fast scrolling sends no requests. */
+/** Moves of the cursor that follow each other within this time read only the first and the last key. */
 export const OPEN_DELAY_MS = 70;
 
 interface BrowserHost {
@@ -45,7 +46,7 @@ export class KeyBrowser {
   readonly users: () => Promise<UserTable>;
   text = $state('');
   options = $state.raw<QueryOptions>({ isRegex: false, inValues: false });
-  /** True during the debounce delay, when the rows still belong to the previous text. */
+  /** True while the rows still belong to the previous text. */
   isTyping = $state(false);
   /** The past revision being shown, or null for the latest. */
   past = $state<number | null>(null);
@@ -57,14 +58,16 @@ export class KeyBrowser {
   /** The selected folders and their exclusions. Keys inside these folders are not in `marked`. */
   readonly folders = new MarkedFolders();
 
-  /** The scroll positions, which outlast the list components until the next search. */
-  readonly scroll = { flat: { topPx: 0 }, tree: { topPx: 0 } };
+  /** The scroll positions, which outlast the list components. A search replaces a position to mount its list again. */
+  flatScroll = $state.raw({ topPx: 0 });
+  treeScroll = $state.raw({ topPx: 0 });
 
   readonly #host: BrowserHost;
-  #searchTimer: ReturnType<typeof setTimeout> | undefined;
-  /** Undefined when no key is waiting to be opened. */
-  #openTimer: ReturnType<typeof setTimeout> | undefined;
-  /** The callback of `#openTimer`. */
+  readonly #searching = new Scheduler(() => this.flushSearch(), SEARCH_DELAY_MS);
+  /** Requests the rows for a single input early. In a burst, `#searching` has applied the text by its last run. */
+  readonly #prefetching = new Scheduler(() => void this.#prefetch(), SEARCH_DELAY_MS);
+  readonly #opening = new Scheduler(() => this.#open(), OPEN_DELAY_MS);
+  /** Opens the key that the cursor moved to last. */
   #open: () => void = () => {};
   /** The selection from before the current range selection started. */
   #beforeRange: ReadonlyMap<string, KeyRow> = new Map();
@@ -87,15 +90,23 @@ export class KeyBrowser {
     await this.#search(isRequested);
   }
 
-  /** Sets the typed text, and shows its keys after the debounce delay. */
+  /** Sets the typed text, and shows its keys as soon as they arrive, or after the debounce delay. */
   type(text: string): void {
     if (text === this.text) return;
     this.text = text;
     this.isTyping = true;
     this.results.abandon();
     this.clearMarks();
-    clearTimeout(this.#searchTimer);
-    this.#searchTimer = setTimeout(() => this.flushSearch(), SEARCH_DELAY_MS);
+    this.#searching.schedule();
+    this.#prefetching.runOrDebounce();
+  }
+
+  /** The previous rows stay meanwhile, so a nearby cluster replaces them without an empty list in between. */
+  async #prefetch(): Promise<void> {
+    if (!this.isTyping) return;
+    const { text } = this;
+    await this.results.prefetch(this.#parseText());
+    if (text === this.text) this.flushSearch();
   }
 
   /** Applies the typed text now instead of after the debounce delay. */
@@ -121,7 +132,7 @@ export class KeyBrowser {
     return this.results;
   }
 
-  /** Moves the cursor to a row and opens its key, debounced unless `openNow` is set. */
+  /** Moves the cursor to a row and opens its key. A burst of moves is debounced unless `openNow` is set. */
   moveTo(index: number, openNow = false): void {
     const last = this.results.count - 1;
     if (last < 0) return;
@@ -132,23 +143,21 @@ export class KeyBrowser {
     const row = this.results.row(this.cursor);
     this.#wantsOpen = row === undefined;
     const open = () => (row === undefined ? this.openCursor() : this.#openRow(row));
-    if (openNow) {
-      if (row !== undefined) this.#host.onchosen?.(row.key);
-      clearTimeout(this.#openTimer);
-      open();
-    } else this.#openAfterPause(open);
+    this.#openUnlessInBurst(open);
+    if (!openNow) return;
+    this.flushOpen();
+    if (row !== undefined) this.#host.onchosen?.(row.key);
   }
 
-  #openAfterPause(open: () => void): void {
-    clearTimeout(this.#openTimer);
+  #openUnlessInBurst(open: () => void): void {
     this.#open = open;
-    this.#openTimer = setTimeout(open, OPEN_DELAY_MS);
+    this.#opening.runOrDebounce();
   }
 
   /** Opens the key that is waiting for the debounce delay, if there is one. */
   flushOpen(): void {
-    if (this.#openTimer === undefined) return;
-    clearTimeout(this.#openTimer);
+    if (!this.#opening.isPending) return;
+    this.#opening.cancel();
     this.#open();
   }
 
@@ -164,19 +173,17 @@ export class KeyBrowser {
 
   /** Opens the row under the cursor if the cursor reached it before it had loaded. */
   rowsArrived(): void {
-    if (this.#wantsOpen && this.#openTimer === undefined) this.openCursor();
+    if (this.#wantsOpen && !this.#opening.isPending) this.openCursor();
   }
 
   /** Opens the key under the cursor, now or as soon as its row has loaded. */
   openCursor(): void {
-    this.#openTimer = undefined;
     const row = this.results.row(this.cursor);
     this.#wantsOpen = row === undefined;
     if (row !== undefined) this.#openRow(row);
   }
 
   #openRow(row: KeyRow): void {
-    this.#openTimer = undefined;
     this.#follow(row.key);
     const { key, seen } = this.opened;
     seen.add(row.key);
@@ -184,21 +191,21 @@ export class KeyBrowser {
     this.#host.onopened?.(row.key);
   }
 
-  /** Opens a key after the debounce delay. */
+  /** Opens the key that the cursor of the tree has moved to. A burst of moves is debounced. */
   openSoon(key: Uint8Array): void {
     this.#wantsOpen = false;
-    this.#openAfterPause(() => this.#show(key));
+    this.#openUnlessInBurst(() => this.#show(key));
   }
 
   /** Opens a key that need not be in the list, such as a newly created key. */
   openKey(key: Uint8Array): void {
-    this.#host.onchosen?.(key);
+    this.#opening.cancel();
     this.#show(key);
+    this.#host.onchosen?.(key);
   }
 
   closeKey(): void {
-    clearTimeout(this.#openTimer);
-    this.#openTimer = undefined;
+    this.#opening.cancel();
     this.#wantsOpen = false;
     const { key } = this.opened;
     this.opened.close();
@@ -206,11 +213,9 @@ export class KeyBrowser {
   }
 
   #show(key: Uint8Array): void {
-    clearTimeout(this.#openTimer);
-    this.#openTimer = undefined;
     this.#wantsOpen = false;
     this.cursor = this.#indexOf(key);
-    void this.opened.open(key);
+    if (!this.opened.isLoading(key)) void this.opened.open(key);
     this.#host.onopened?.(key);
   }
 
@@ -359,34 +364,34 @@ export class KeyBrowser {
   }
 
   clearMarks(): void {
-    this.marked = new Map();
+    if (this.marked.size > 0) this.marked = new Map();
     this.folders.clear();
   }
 
   dispose(): void {
-    clearTimeout(this.#searchTimer);
-    clearTimeout(this.#openTimer);
+    for (const scheduler of [this.#searching, this.#prefetching, this.#opening]) scheduler.cancel();
     this.results.dispose();
     this.opened.close();
   }
 
   async #search(isRequested: boolean): Promise<void> {
-    clearTimeout(this.#searchTimer);
+    this.#searching.cancel();
     this.isTyping = false;
     // Open a row that was clicked during the debounce delay, even though the rows are about to be replaced.
     this.flushOpen();
     this.#wantsOpen = false;
     this.cursor = -1;
-    this.scroll.flat.topPx = 0;
-    this.scroll.tree.topPx = 0;
+    // A flat list at its top stays, and reuses its rows.
+    if (this.flatScroll.topPx > 0) this.flatScroll = { topPx: 0 };
+    this.treeScroll = { topPx: 0 };
     // Clear the selection, so that the user cannot delete keys that are no longer visible.
     this.clearMarks();
-    const query = parseQuery(
-      this.text,
-      this.options,
-      this.#host.separator?.() ?? DEFAULT_SEPARATOR,
-    );
+    const query = this.#parseText();
     await this.results.show(query, isRequested && !query.isFolder);
+  }
+
+  #parseText(): Query {
+    return parseQuery(this.text, this.options, this.#host.separator?.() ?? DEFAULT_SEPARATOR);
   }
 
   #indexOf(key: Uint8Array): number {

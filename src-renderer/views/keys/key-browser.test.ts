@@ -68,27 +68,98 @@ class Bench {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test('typing searches once, after a pause', async () => {
+test('a single input is listed without a delay, with one request for its first rows', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
-  for (const text of ['a', 'ab', 'abc']) bench.browser.type(text);
-  expect(bench.searches.at(-1)).toBe('');
+  const { browser } = bench;
+  await browser.start('');
+  browser.type('k1');
+  await bench.settled();
+  expect([browser.isTyping, plain(browser.pages.prefix), browser.results.count]).toEqual([
+    false,
+    'k1',
+    2_000,
+  ]);
   await bench.pause();
-  expect(bench.searches.filter((text) => text !== '')).toEqual(['abc']);
+  expect(bench.searches).toEqual(['', 'k1']);
 });
 
-test('a row clicked during the search debounce is opened, although the list is then replaced', async () => {
+test('fast typing lists only the first and the last text', async () => {
   const bench = new Bench();
   await bench.browser.start('');
+  for (const text of ['a', 'ab', 'abc', 'abcd']) {
+    bench.browser.type(text);
+    await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS - 1);
+  }
+  await bench.pause();
+  expect(bench.searches).toEqual(['', 'a', 'abcd']);
+  expect(plain(bench.browser.pages.prefix)).toBe('abcd');
+});
+
+test('a slow listing removes the previous rows after the delay, and is not requested again', async () => {
+  const bench = new Bench();
+  const { browser } = bench;
+  await browser.start('');
+  let resolve = () => {};
+  bench.answered = new Promise((answer) => {
+    resolve = answer;
+  });
+  browser.type('k1');
+  await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS - 1);
+  expect(browser.results.count).toBe(2_000);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(browser.results.count).toBe(0);
+  resolve();
+  await bench.settled();
+  expect([browser.results.count, bench.searches]).toEqual([2_000, ['', 'k1']]);
+});
+
+test('rows that were requested for the latest revision are not shown as those of a past one', async () => {
+  const bench = new Bench();
+  const { browser } = bench;
+  await browser.start('');
+  browser.type('k1');
+  browser.pages.pinned = 7;
+  await bench.pause();
+  expect(bench.searches).toEqual(['', 'k1', 'k1']);
+});
+
+test('the error of a typed prefix is shown', async () => {
+  const bench = new Bench();
+  await bench.browser.start('');
+  const error = new ContractCallError('Unavailable', 'down');
+  bench.answered = Promise.reject(error);
+  bench.browser.type('k1');
+  await bench.pause();
+  expect([bench.browser.pages.problem, bench.searches]).toEqual([error, ['', 'k1']]);
+});
+
+test('a row clicked while the previous rows are shown is opened, although the list is then replaced', async () => {
+  const bench = new Bench();
+  await bench.browser.start('');
+  bench.answered = new Promise(() => {});
   bench.browser.type('k1');
   await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS - 1);
-  bench.browser.moveTo(17);
+  for (const row of [16, 17]) bench.browser.moveTo(row);
   await vi.advanceTimersByTimeAsync(1);
   await bench.settled();
-  expect(bench.reads).toEqual(['k17']);
+  expect(bench.reads).toEqual(['k16', 'k17']);
   expect(bench.browser.cursor).toBe(-1);
   await bench.pause();
-  expect(bench.reads).toEqual(['k17']);
+  expect(bench.reads).toEqual(['k16', 'k17']);
+});
+
+test('a click reads its key once and immediately, in the list and in the tree', async () => {
+  const bench = new Bench();
+  const { browser } = bench;
+  await browser.start('');
+  browser.moveTo(3);
+  browser.moveTo(3, true);
+  expect(bench.reads).toEqual(['k3']);
+  await bench.pause();
+  browser.openSoon(utf8('k4'));
+  browser.openKey(utf8('k4'));
+  await bench.pause();
+  expect(bench.reads).toEqual(['k3', 'k4']);
 });
 
 test('the rows of the previous text cannot be opened while the new ones load', async () => {
@@ -103,12 +174,15 @@ test('the rows of the previous text cannot be opened while the new ones load', a
   expect([browser.results.count, bench.reads, browser.cursor]).toEqual([0, [], -1]);
 });
 
-test('moving the cursor reads only the row where it stops, and stays within the list', async () => {
+test('moving the cursor reads only the first row and the one where it stops, and stays within the list', async () => {
   const bench = new Bench();
   await bench.browser.start('');
-  for (let i = 0; i < 10; i++) bench.browser.moveTo(i);
+  for (let i = 0; i < 10; i++) {
+    bench.browser.moveTo(i);
+    await vi.advanceTimersByTimeAsync(OPEN_DELAY_MS - 1);
+  }
   await bench.pause();
-  expect(bench.reads).toEqual(['k9']);
+  expect(bench.reads).toEqual(['k0', 'k9']);
   bench.browser.moveTo(99_999);
   expect(bench.browser.cursor).toBe(1_999);
   bench.browser.moveTo(-5, true);

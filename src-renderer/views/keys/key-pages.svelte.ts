@@ -1,7 +1,8 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
+import type { CallInput } from '#contract/calls.ts';
 import type { KeyPage, KeyRow } from '#contract/keys/rows.ts';
 import { prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
-import { EVERY_KEY, type Listed } from './list/listed.ts';
+import { EVERY_KEY, type Listed, sameListed } from './list/listed.ts';
 
 /**
  * How often a listing of the latest revision restarts if that revision is compacted before the first page is complete.
@@ -13,6 +14,17 @@ export const PAGE_ROWS = 500;
 export const FIRST_ROWS = 60;
 /** The page cache size. The pages farthest from the viewport are evicted first. */
 export const MAX_CACHED_PAGES = 120;
+
+type PageRequest = Omit<CallInput<'keys.list'>, 'clusterId' | keyof Listed>;
+
+/** The first request of a listing that is about to be opened. */
+interface Prefetched {
+  listed: Listed;
+  pinned: number | null;
+  abort: AbortController;
+  reading: Promise<KeyPage>;
+  response?: KeyPage;
+}
 
 /**
  * The keys under a prefix at one revision, as a random-access list. Page start keys are remembered even after their
@@ -59,6 +71,7 @@ export class KeyPages {
   #first = 0;
   #last = 0;
   #abort: AbortController | null = null;
+  #prefetched: Prefetched | null = null;
   /** Whether the listing must restart from its first page, at the pinned or latest revision. */
   #wantsNewest = true;
 
@@ -92,6 +105,19 @@ export class KeyPages {
     return -1;
   }
 
+  /** Sends the first request of a listing, and leaves the current one unchanged. The next `open` takes or cancels it. */
+  async prefetch(listed: Listed): Promise<void> {
+    this.#prefetched?.abort.abort();
+    const { pinned } = this;
+    const abort = new AbortController();
+    const first = { limit: FIRST_ROWS, skip: 0, revision: pinned ?? 0, mayCountLater: true };
+    const reading = this.#list(listed, first, abort.signal);
+    const prefetched: Prefetched = { listed, pinned, abort, reading };
+    this.#prefetched = prefetched;
+    // The listing that takes the request reports its error.
+    await reading.then((response) => (prefetched.response = response)).catch(() => {});
+  }
+
   /** Lists another prefix or range from its first row, and cancels requests in flight. */
   open(listed: Listed): Promise<void> {
     this.#listed = listed;
@@ -99,7 +125,11 @@ export class KeyPages {
     this.#last = 0;
     this.problem = null;
     this.loaded = false;
-    return this.#restart();
+    const prefetched = this.#prefetched;
+    const isWanted = prefetched?.pinned === this.pinned && sameListed(prefetched.listed, listed);
+    this.#prefetched = null;
+    if (!isWanted) prefetched?.abort.abort();
+    return this.#restart(RESTARTS, isWanted ? prefetched : undefined);
   }
 
   /** Reloads the listing at the pinned or latest revision. The old rows stay until the new rows arrive. */
@@ -168,23 +198,25 @@ export class KeyPages {
   }
 
   dispose(): void {
+    this.#prefetched?.abort.abort();
+    this.#prefetched = null;
     this.#abort?.abort();
     this.#abort = null;
   }
 
-  #restart(restarts = RESTARTS): Promise<void> {
+  #restart(restarts = RESTARTS, prefetched?: Prefetched): Promise<void> {
     this.#abort?.abort();
-    this.#abort = new AbortController();
+    this.#abort = prefetched?.abort ?? new AbortController();
     for (const [page, rows] of this.#pages) this.#stale.set(page, rows);
     this.#pages = new Map();
     this.#starts = new Map();
     this.#wantsNewest = true;
     this.loading = false;
-    return this.#pump(restarts);
+    return this.#pump(restarts, prefetched);
   }
 
   /** Loads missing pages one at a time, choosing each from the current viewport. */
-  async #pump(restarts = 0): Promise<void> {
+  async #pump(restarts = 0, prefetched?: Prefetched): Promise<void> {
     const abort = this.#abort;
     if (abort === null || this.loading) return;
     this.loading = true;
@@ -192,7 +224,7 @@ export class KeyPages {
       for (let page = this.#missing(); page !== null; page = this.#missing()) {
         const loading = this.isUnlisted
           ? this.#probe(abort.signal)
-          : this.#load(page, abort.signal);
+          : this.#load(page, abort.signal, this.#wantsNewest ? prefetched : undefined);
         this.#reading = loading.catch(() => {});
         await loading;
         if (abort.signal.aborted) return;
@@ -235,7 +267,12 @@ export class KeyPages {
     this.#showFirst([], revision);
   }
 
-  async #load(page: number, signal: AbortSignal): Promise<void> {
+  #list(listed: Listed, page: PageRequest, signal: AbortSignal): Promise<KeyPage> {
+    const input = { clusterId: this.#clusterId, ...listed, ...page };
+    return this.#client.call('keys.list', input, { signal });
+  }
+
+  async #load(page: number, signal: AbortSignal, prefetched?: Prefetched): Promise<void> {
     const start = this.#starts.get(page);
     const isFar = page > 0 && start === undefined;
     if (isFar) this.seekingTo = page * PAGE_ROWS;
@@ -246,19 +283,17 @@ export class KeyPages {
     const hasFirst = this.loaded || page > 0;
     // A response can be cut short by its size limit, so repeat until the page is full or the listing ends.
     while (!ended && rows.length < PAGE_ROWS) {
-      const response: KeyPage = await this.#client.call(
-        'keys.list',
-        {
-          clusterId: this.#clusterId,
-          ...this.#listed,
-          limit: hasFirst || rows.length > 0 ? PAGE_ROWS - rows.length : FIRST_ROWS,
-          after,
-          skip: isFar && rows.length === 0 ? page * PAGE_ROWS : 0,
-          revision,
-          mayCountLater: page === 0,
-        },
-        { signal },
-      );
+      const request = {
+        limit: hasFirst || rows.length > 0 ? PAGE_ROWS - rows.length : FIRST_ROWS,
+        after,
+        skip: isFar && rows.length === 0 ? page * PAGE_ROWS : 0,
+        revision,
+        mayCountLater: page === 0,
+      };
+      // A response that has arrived is taken synchronously, so that no empty list is rendered.
+      const early = rows.length === 0 ? prefetched : undefined;
+      const response: KeyPage =
+        early?.response ?? (await (early?.reading ?? this.#list(this.#listed, request, signal)));
       if (signal.aborted) return;
       // Only the first response of a listing contains the total.
       if (page === 0 && rows.length === 0) this.#takeCount(response, signal);

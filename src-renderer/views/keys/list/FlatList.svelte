@@ -56,11 +56,14 @@ $effect(() => {
   if (jumpedTo !== null) untrack(() => list?.reveal(jumpedTo));
 });
 
-const visibleKeys = $derived(
+/** No key in display form has a line break. As one string, the keys compare equal when another page arrives. */
+const visibleText = $derived(
   Array.from({ length: visible.to - visible.from }, (_, i) => results.row(visible.from + i) ?? [])
     .flat()
-    .map(textOf),
+    .map(textOf)
+    .join('\n'),
 );
+const visibleKeys = $derived(visibleText.split('\n'));
 
 function marksAt(index: number, shown: string): Span[] {
   const { plan } = results.scan;
@@ -138,7 +141,7 @@ function onkey(event: KeyboardEvent, index: number): void {
     const item = results.row(index);
     return item === undefined ? index : textOf(item);
   }}
-  scroll={browser.scroll.flat}
+  scroll={browser.flatScroll}
   testid="keys-list"
   onactive={(index) => browser.moveTo(index)}
   onopen={(index) => browser.moveTo(index, true)}

@@ -163,7 +163,7 @@ const outage = useOutage();
   {heads}
   kind="treegrid"
   lined={false}
-  scroll={browser.scroll.tree}
+  scroll={browser.treeScroll}
   active={tree.cursor}
   count={tree.rows.length}
   label={viewMessages('listLabel')}

@@ -16,9 +16,9 @@ export class KeyBookmarks {
   }
 
   /** In key order. */
-  get starred(): readonly string[] {
-    return textsOf(this.#entry.fields.starred).sort();
-  }
+  readonly starred: readonly string[] = $derived.by(() =>
+    textsOf(this.#entry.fields.starred).sort(),
+  );
 
   /** Newest first. */
   get recent(): readonly string[] {

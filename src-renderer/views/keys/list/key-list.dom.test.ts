@@ -53,6 +53,40 @@ function mounted(keys: string[], search: string) {
   return { ...rendered, model, textOf, report };
 }
 
+test('a typed prefix reuses the list, and a range selection does not continue from the previous rows', async () => {
+  const { view, model } = mounted(['/a/1', '/a/2', '/a/3', '/b/1', '/b/2', '/b/3'], '/a/');
+  const list = await until(() => view.querySelector<HTMLElement>('[data-testid=keys-list]'));
+  const shiftClick = (index: number) =>
+    flushSync(() => {
+      const row = list.querySelectorAll('[data-testid=key-row]')[index];
+      row?.dispatchEvent(new MouseEvent('click', { shiftKey: true, bubbles: true }));
+    });
+  const marked = () => model.browser.markedRows.map(({ key }) => displayBytes(key));
+  flushSync(() => (model.browser.cursor = 2));
+  model.browser.toggleMark(0);
+  shiftClick(1);
+  expect(marked().sort()).toEqual(['/a/1', '/a/2', '/a/3']);
+
+  model.browser.type('/b/');
+  await until(() => list.querySelector('[title="/b/1"]'));
+  expect(list.isConnected).toBe(true);
+  shiftClick(1);
+  expect(marked()).toEqual(['/b/1', '/b/2']);
+});
+
+test('a list that has scrolled starts at its top for another prefix', async () => {
+  const keys = ['/a/', '/b/'].flatMap((folder) =>
+    Array.from({ length: 50 }, (_, i) => folder + (10 + i)),
+  );
+  const { view, model } = mounted(keys, '/a/');
+  const list = await until(() => view.querySelector<HTMLElement>('[data-testid=keys-list]'));
+  list.scrollTop = 800;
+  flushSync(() => list.dispatchEvent(new Event('scroll')));
+  expect(view.querySelector('[title="/a/10"]')).toBeNull();
+  model.browser.type('/b/');
+  await until(() => view.querySelector('[title="/b/10"]'));
+});
+
 test('the header counts the matches as a lower bound until the search has ended, and then no footer repeats it', async () => {
   const { textOf, report } = mounted([], 'log');
   const scan = await report(['/a/log', '/b/log']);

@@ -1,11 +1,13 @@
+import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import type { ContractClient } from '#api/client.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { toHex } from '#lib/bytes.ts';
+import { Scheduler } from '#lib/scheduler.ts';
 
-/** The pause after scrolling, so that rows that only pass by are not read. */
-const DELAY_MS = 60;
+/** Rows that replace others within this time wait for a pause, so that scrolling or typing past them reads none. */
+export const DELAY_MS = 100;
 /** The number of keys per call. */
 export const BATCH_KEYS = 40;
 const MAX_CACHED = 2_000;
@@ -29,7 +31,7 @@ export class KeyPreviews {
   /** The rows for the next read, or null if `load` was not called since the last one started. */
   #wanted: readonly KeyRow[] | null = null;
   #revision: number | null = null;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #reading = new Scheduler(() => void this.#read(), DELAY_MS);
   /** Set during a read. */
   #abort: AbortController | undefined;
   #nextAtMs = 0;
@@ -70,7 +72,7 @@ export class KeyPreviews {
     }
     this.#revision = revision;
     this.#wanted = rows;
-    this.#schedule();
+    untrack(() => this.#schedule());
   }
 
   /** Has every preview read again, but keeps showing it until then. */
@@ -89,23 +91,23 @@ export class KeyPreviews {
   }
 
   dispose(): void {
-    clearTimeout(this.#timer);
+    this.#reading.cancel();
     this.#abort?.abort();
     this.#abort = undefined;
   }
 
   /** A read in progress finishes first. If it were cancelled, keys that keep changing would never get a value. */
-  #schedule(): void {
-    const rows = this.#wanted;
-    if (rows === null || this.#abort !== undefined) return;
-    clearTimeout(this.#timer);
-    const delayMs = Math.max(DELAY_MS, this.#nextAtMs - performance.now());
-    this.#timer = setTimeout(() => void this.#read(rows), delayMs);
+  #schedule(minWaitMs = 0): void {
+    if (this.#abort !== undefined || !this.#wanted?.some((row) => !this.isCurrent(row))) return;
+    const waitMs = Math.max(minWaitMs, this.#nextAtMs - performance.now());
+    if (waitMs > 0) this.#reading.schedule(Math.max(DELAY_MS, waitMs));
+    else this.#reading.runOrDebounce();
   }
 
-  async #read(rows: readonly KeyRow[]): Promise<void> {
+  async #read(): Promise<void> {
     this.#abort = new AbortController();
     const { signal } = this.#abort;
+    const rows = this.#wanted ?? [];
     this.#wanted = null;
     this.#nextAtMs = performance.now();
     if (this.#cache.size > MAX_CACHED) this.#cache.clear();
@@ -118,7 +120,8 @@ export class KeyPreviews {
       else this.#skip([...unread, ...missing.splice(0)]);
     }
     this.#abort = undefined;
-    this.#schedule();
+    // The rows that were wanted meanwhile may only be passing by.
+    this.#schedule(DELAY_MS);
   }
 
   #skip(rows: readonly KeyRow[]): void {

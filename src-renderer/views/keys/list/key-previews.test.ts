@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { BATCH_KEYS, KeyPreviews } from './key-previews.svelte.ts';
+import { BATCH_KEYS, DELAY_MS, KeyPreviews } from './key-previews.svelte.ts';
 
 const PREVIEW = { valueBytes: 1, preview: { kind: 'text', label: '', text: 'v' } } as const;
 const ROWS = Array.from(
@@ -29,3 +29,26 @@ test('the rows after a stop are skipped until the user requests them', async () 
   expect(await show()).toBe(ROWS.length);
   expect(ROWS.some((row) => previews.isSkipped(row))).toBe(false);
 });
+
+test.each([0, 3 * DELAY_MS])(
+  'new rows are read immediately, and rows that scroll past are not, if a read takes %i ms',
+  async (readMs) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const fake = new FakeClient();
+    const read: number[] = [];
+    fake.answer('keys.previews', async ({ keys }) => {
+      read.push(...keys.flatMap((key) => [...key]));
+      await new Promise((resolve) => setTimeout(resolve, readMs));
+      return { previews: keys.map(() => PREVIEW) };
+    });
+    const previews = new KeyPreviews(fake.client, 'c1');
+    for (let row = 0; row < 20; row++) {
+      previews.load(ROWS.slice(row, row + 1), null);
+      expect(read).toEqual([0]);
+      await vi.advanceTimersByTimeAsync(DELAY_MS - 1);
+    }
+    await vi.runAllTimersAsync();
+    expect(read).toEqual([0, 19]);
+  },
+);

@@ -65,7 +65,7 @@ export class MarkedFolders {
   }
 
   clear(): void {
-    this.#marks = [];
+    if (this.#marks.length > 0) this.#marks = [];
   }
 
   #set(others: readonly Mark[], mark: Mark): boolean {

@@ -87,7 +87,7 @@ export function fitKeyColumn(
 ): number {
   const ordinaryPx = marginPx + namePx(ORDINARY_CELLS);
   const end = Math.max(to, from + MIN_VISIBLE_ROWS);
-  const visible = [...namesPx].flatMap(([row, px]) => (row >= from && row < end ? px : []));
+  const visible = Array.from({ length: end - from }, (_, i) => namesPx.get(from + i) ?? []).flat();
   const ordinary = [...namesPx.values()].filter((px) => px <= ordinaryPx);
   return Math.max(fitMost(visible, ordinaryPx), fitMost(ordinary, 0));
 }

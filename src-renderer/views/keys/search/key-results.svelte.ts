@@ -58,12 +58,12 @@ export class KeyResults {
   }
 
   /** The number of leading rows that come from the listing. */
-  get listedCount(): number {
+  readonly listedCount: number = $derived.by(() => {
     const { plan, state } = this.scan;
     return plan?.order != null && state !== 'waiting' && state !== 'cancelled'
       ? 0
       : this.prefixCount;
-  }
+  });
 
   get count(): number {
     return this.listedCount + this.scan.hits.length;
@@ -124,6 +124,15 @@ export class KeyResults {
     this.scan.reset();
   }
 
+  /** Requests the first rows of a query that is about to be shown. Resolves once `show` need not wait for them. */
+  prefetch(query: Query): Promise<void> {
+    return this.#isUnlisted(query) ? Promise.resolve() : this.pages.prefetch(query.listed);
+  }
+
+  #isUnlisted(query: Query): boolean {
+    return this.#readsLevels() && isPath(query) && this.order === null;
+  }
+
   /** Lists the keys of a query, then plans its scan. With `isRequested`, the scan starts regardless of its size. */
   async show(query: Query, isRequested = false): Promise<void> {
     this.abandon();
@@ -133,7 +142,7 @@ export class KeyResults {
     this.query = query;
     this.folder = '';
     this.isPlanning = true;
-    pages.isUnlisted = this.#readsLevels() && isPath(query) && this.order === null && !isRequested;
+    pages.isUnlisted = this.#isUnlisted(query) && !isRequested;
     await pages.open(listed);
     const isPrefix = listed.prefix.length > 0 && listed.rangeEnd === undefined;
     if (generation === this.#generation && isDenied(pages.problem) && isPrefix) {

@@ -20,10 +20,13 @@ export interface ScanPlan extends QueryOptions {
   order: KeyOrder | null;
 }
 
+/** The same array each time, so that clearing an empty result does not render the rows again. */
+const NO_HITS: readonly SearchHit[] = [];
+
 /** The results of one scan of the cluster. Setting another plan discards them. */
 export class KeyScan {
   plan = $state.raw<ScanPlan | null>(null);
-  hits = $state.raw<readonly SearchHit[]>([]);
+  hits = $state.raw(NO_HITS);
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #task = new Task<'keys.search' | 'keys.sort'>();
@@ -65,7 +68,7 @@ export class KeyScan {
     this.#task.reset();
     this.#ended();
     this.plan = plan;
-    this.hits = [];
+    this.hits = NO_HITS;
   }
 
   /** Runs the plan until it ends or is stopped. With `keepsHits`, the old results stay until the new ones are complete. */

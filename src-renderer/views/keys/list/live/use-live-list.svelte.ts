@@ -48,11 +48,12 @@ export function useLiveList(model: KeysModel, list: List): void {
 
   // While nothing is watched, the cluster can be restored or re-created, and then has other values at the same revisions.
   const isWatching = $derived(isFollowing && live.state !== 'lost');
-  $effect(() => {
+  $effect.pre(() => {
     if (isWatching) untrack(() => previews.expire());
   });
 
-  $effect(() => {
+  // The values are requested before the rows are rendered, so that the cluster works meanwhile.
+  $effect.pre(() => {
     if (!list.showsValues()) return;
     // Values that could not be read during an outage are requested again after it.
     void live.state;

@@ -4,6 +4,7 @@ import type { WriteOutcome } from '#contract/errors.ts';
 import { inFull } from '#test/support/full.ts';
 import { settled, until } from '#testing/app.ts';
 import { FakeClient } from '#testing/fake-client.ts';
+import { readSources } from '#testing/sources.ts';
 import type { WriteDialogCase } from './testing/dialog-case.ts';
 import { WRITE_DIALOGS } from './testing/write-dialogs.ts';
 
@@ -90,16 +91,11 @@ describe.each(WRITE_DIALOGS)('$report', (dialogCase) => {
 });
 
 test('every dialog is in the table, or is known not to write', () => {
-  const sources = import.meta.glob<string>('../**/*.svelte', {
-    query: '?raw',
-    import: 'default',
-    eager: true,
-  });
-  const dialogs = Object.entries(sources)
-    .filter(([, text]) =>
+  const dialogs = readSources('src-renderer', /\.svelte$/)
+    .filter(({ text }) =>
       /<(Dialog|WriteDialog|ChangeDialog|ChangeForm|ClusterFormDialog)\b/.test(text),
     )
-    .map(([path]) => path.replace(/^\.\//, 'app/').replace(/^\.\.\//, ''));
+    .map(({ path }) => path);
   const listed = new Set([...WRITE_DIALOGS.map(({ file }) => file), ...FRAMES, ...WITHOUT_WRITE]);
   expect(dialogs.sort()).toEqual([...listed].sort());
 });

@@ -1,3 +1,4 @@
+/** Runs with the component tests, because only Svelte's browser build caches the merge that a draft derives. */
 import { describe, expect, test } from 'vitest';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';

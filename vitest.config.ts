@@ -19,12 +19,8 @@ const shared = {
   setupFiles: ['test/support/pending-imports.ts'],
 };
 
-/** Each worker loads most of the sources, so a worker without a core of its own only repeats that work. */
-const inProcess = {
-  ...shared,
-  execArgv: ['--max-semi-space-size=64'],
-  maxWorkers: Math.min(3, Math.max(2, availableParallelism())),
-};
+/** The workers keep every core busy, so collecting garbage in parallel only adds work. */
+const inProcess = { ...shared, execArgv: ['--single-threaded-gc', '--max-semi-space-size=64'] };
 
 /** Colocated tests that start etcd or a Raftdeck node. */
 const SERVER_TESTS = 'src-*/**/*.server.test.ts';
@@ -62,6 +58,9 @@ const plugins = () => [
 
 export default defineConfig({
   test: {
+    // Each worker loads most of the sources, so a worker without a core of its own only repeats that work.
+    // In a project, this setting would override --maxWorkers.
+    maxWorkers: Math.min(3, Math.max(2, availableParallelism())),
     sequence: { sequencer: LongestFirst },
     // The suites run one after another and share most of their sources.
     experimental: { fsModuleCache: true },
@@ -72,10 +71,11 @@ export default defineConfig({
         test: {
           ...inProcess,
           name: 'unit',
-          exclude: [COMPONENT_TESTS, SERVER_TESTS],
+          // A project with its own `exclude` would ignore --exclude, which the gate uses.
           include: [
-            '{src-main,resources}/**/*.test.ts',
-            'src-renderer/**/*.test.ts',
+            'src-main/**/!(*.server).test.ts',
+            'src-renderer/**/!(*.server|*.dom).test.ts',
+            'resources/**/*.test.ts',
             'test/support/**/*.test.ts',
             'test/sim/**/*.test.ts',
             'test/chains/*.test.ts',

@@ -1,1 +1,2 @@
+export const SLOW_PROPERTIES: string[];
 export function mayNeedPrograms(source: string): boolean;

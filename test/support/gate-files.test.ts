@@ -1,5 +1,12 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { mayNeedPrograms } from './gate-files.mjs';
+import { root } from './commands.mjs';
+import { mayNeedPrograms, SLOW_PROPERTIES } from './gate-files.mjs';
+
+test('every file that npm test leaves to test:integration exists', () => {
+  expect(SLOW_PROPERTIES.filter((file) => !existsSync(join(root, file)))).toEqual([]);
+});
 
 test.each([
   "describe.skipIf(!has('zsh'))('zsh', () => {});",

@@ -34,6 +34,8 @@ const LONGEST = [
   '/test/robustness/scenarios.test.ts',
   '/test/robustness/quota.test.ts',
   '/test/robustness/many-keys.test.ts',
+  '/test/sim/sim.test.ts',
+  '/test/chains/chains.test.ts',
 ];
 
 /** Starts the slowest files first, and keeps Vitest's order for the others. */

@@ -1,11 +1,11 @@
-// Implements `npm run test:integration`: the gate's tests that need servers, a browser or other programs, which it
-// downloads. It takes prepare.mjs's options --no-download and --require-programs. Any other arguments go to Vitest,
-// which then runs both tiers of the tests with servers that they select.
+// Implements `npm run test:integration`: the gate's slow property tests, and its tests that need servers, a browser or
+// other programs, which it downloads. It takes prepare.mjs's options --no-download and --require-programs. Any other
+// arguments go to Vitest, which then runs both tiers of the tests with servers that they select.
 import '../../bin/needs-node.js';
 import { once } from 'node:events';
 import { spawnTool } from './commands.mjs';
 import { BUILT_VERSIONS } from './etcd-versions.mjs';
-import { findFilesWithPrograms, SMOKE } from './gate-files.mjs';
+import { findFilesWithPrograms, SLOW_PROPERTIES, SMOKE } from './gate-files.mjs';
 import { GATE_PROGRAMS, PREPARE_OPTIONS } from './prepare.mjs';
 import { combine } from './reports.mjs';
 import { excludeSecondTier } from './second-tier-files.mjs';
@@ -29,11 +29,12 @@ async function runSelected() {
 }
 
 async function runGate() {
-  const units = ['--project=unit', '--project=component', ...findFilesWithPrograms()];
+  const files = [...SLOW_PROPERTIES, ...findFilesWithPrograms()];
+  const units = ['--project=unit', '--project=component', ...files];
   const servers = ['--project=integration', '--project=matrix', `--exclude=${SMOKE.servers}`];
   const excluded = excludeSecondTier();
   return combine([
-    await vitest('unit tests with other programs', [...units, ...excluded], tier),
+    await vitest('remaining unit tests', [...units, ...excluded], tier),
     await newestEtcd,
     await vitest('server tests', [...servers, ...excluded], tier),
     await playwright('browser tests', [], tier),

@@ -3,13 +3,13 @@
 import '../../bin/needs-node.js';
 import { parseArgs } from 'node:util';
 import { spawnScript } from './commands.mjs';
-import { SMOKE } from './gate-files.mjs';
+import { SLOW_PROPERTIES, SMOKE } from './gate-files.mjs';
 import { PREPARE_OPTIONS } from './prepare.mjs';
 import { inCache } from './programs/paths.mjs';
 import { PROGRAMS } from './programs/registry.mjs';
 import { combine } from './reports.mjs';
 import { excludeSecondTier } from './second-tier-files.mjs';
-import { check, finish, playwright, provide, script, vitest } from './steps.mjs';
+import { check, finish, playwright, provide, vitest } from './steps.mjs';
 import { surroundings } from './surroundings.mjs';
 
 /** The scripts of each list run in turn, starting with the one that finds most mistakes. */
@@ -20,13 +20,20 @@ const { values: flags } = parseArgs({ options: PREPARE_OPTIONS });
 const env = surroundings({ inMemory: true });
 const tier = { tags: '!full', env };
 
+const toolEnv = {
+  ...process.env,
+  // Biome creates a folder in the user's cache.
+  XDG_CACHE_HOME: inCache(),
+  // Fewer garbage collections make the tools about a fifth faster. The type checker is a Go program.
+  GOGC: env.GOGC,
+  NODE_OPTIONS: `--max-semi-space-size=64 ${process.env.NODE_OPTIONS ?? ''}`,
+};
+
+const checkWith = (name) => check(name, (given) => spawnScript(name, { ...given, env: toolEnv }));
+
 async function checkStatically(scripts) {
-  // Biome creates a folder in the user's cache. The type checker is a Go program, which GOGC makes a fifth faster.
-  const options = { env: { ...process.env, XDG_CACHE_HOME: inCache(), GOGC: env.GOGC } };
   const results = [];
-  for (const name of scripts) {
-    results.push(await check(name, (given) => spawnScript(name, { ...given, ...options })));
-  }
+  for (const name of scripts) results.push(await checkWith(name));
   return combine(results);
 }
 
@@ -42,7 +49,8 @@ async function provideBrowser() {
 async function runSuites(build) {
   const browser = await provideBrowser();
   if (browser.failed > 0) return browser;
-  const projects = ['--project=unit', '--project=component', ...excludeSecondTier()];
+  const slow = SLOW_PROPERTIES.map((file) => `--exclude=${file}`);
+  const projects = ['--project=unit', '--project=component', ...slow, ...excludeSecondTier()];
   const results = [browser, await vitest('unit and component tests', projects, tier)];
   if ((await build).failed > 0) return combine([...results, { notRun: ['the smoke tests'] }]);
   const smoke = [vitest('smoke tests', ['--project=integration', SMOKE.servers], tier)];
@@ -51,11 +59,11 @@ async function runSuites(build) {
   return combine([...results, ...(await Promise.all(smoke))]);
 }
 
-const build = check('build', script('build'));
+const build = checkWith('build');
 const result = combine(
   await Promise.all([build, checkStatically(LINT), checkStatically(TYPES), runSuites(build)]),
 );
 finish(
   result,
-  `To run the tests that need other programs, and those with real servers: npm run test:integration\n`,
+  `To run the slow property tests, and the tests with other programs or real servers: npm run test:integration\n`,
 );

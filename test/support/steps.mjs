@@ -60,8 +60,6 @@ async function run(title, start) {
   return status === 0;
 }
 
-export const script = (name) => (options) => spawnScript(name, options);
-
 /** Runs a step at low CPU priority. */
 const inSpareTime = (start) => (options) => {
   const child = start(options);
@@ -79,7 +77,8 @@ export async function check(title, start) {
   return failedCheck(`${title}\n${errors}`);
 }
 
-export const buildIfNeeded = () => check('build', script('build -- --if-needed'));
+export const buildIfNeeded = () =>
+  check('build', (options) => spawnScript('build -- --if-needed', options));
 
 /** Builds these versions of etcd, or all of them, unless the cache has them. */
 export async function buildEtcds(flags, ...versions) {

@@ -54,10 +54,7 @@ export async function checkLiveness(parts: Parts): Promise<void> {
   await checkBusyCluster(cluster, operations);
   await leasesEnd(cluster);
   await checkFrozenMembers(cluster, operations);
-  if (!(await comesTrue(cluster, CONVERGE_MS, () => isConverged(cluster)))) {
-    recorder.violation('liveness', 'members', `not converged: ${describe(cluster)}`);
-    return;
-  }
+  if (!(await converges(cluster))) return;
   const isReady = () => cluster.running().every(({ node }) => node?.catchUp.isDone);
   if (!(await comesTrue(cluster, RESPONSE_MS, isReady))) {
     recorder.violation('liveness', 'members', `not all serve clients: ${describe(cluster)}`);
@@ -135,6 +132,12 @@ async function leasesEnd(cluster: SimCluster): Promise<void> {
   cluster.recorder.violation('liveness', 'leases', text);
 }
 
+async function converges(cluster: SimCluster): Promise<boolean> {
+  if (await comesTrue(cluster, CONVERGE_MS, () => isConverged(cluster))) return true;
+  cluster.recorder.violation('liveness', 'members', `not converged: ${describe(cluster)}`);
+  return false;
+}
+
 function isConverged(cluster: SimCluster): boolean {
   const running = cluster.running();
   const statuses = running.map(({ node }) => node?.raftStatus());
@@ -179,8 +182,13 @@ async function finish(cluster: SimCluster): Promise<void> {
   const members = cluster.running();
   const node = cluster.leader()?.node;
   if (node === undefined) return;
-  const { revision } = node.state;
+  const { revision, compactRevision: compactedBefore } = node.state;
   const sums = await Promise.all(members.map((member) => hashOf(cluster, member, revision)));
+  // A hash that waited for an earlier one may have seen an automatic compaction, and then differs from the others.
+  if (node.state.compactRevision !== compactedBefore) {
+    if (await converges(cluster)) await finish(cluster);
+    return;
+  }
   const hashes = sums.filter((sum) => sum !== undefined);
   const different = new Set(
     hashes.map(({ hash, compactRevision }) => `${hash}/${compactRevision}`),

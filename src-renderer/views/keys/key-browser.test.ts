@@ -4,6 +4,7 @@ import { MAX_BULK_KEYS } from '#contract/keys/bulk-limits.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { KeyBrowser, OPEN_DELAY_MS, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
+import { FIRST_ROWS } from './key-pages.svelte.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 const plain = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
@@ -81,6 +82,24 @@ test('a single input is listed without a delay, with one request for its first r
   ]);
   await bench.pause();
   expect(bench.searches).toEqual(['', 'k1']);
+});
+
+test('a typed prefix is counted only after its first page has arrived', async () => {
+  const bench = new Bench();
+  const { browser } = bench;
+  await browser.start('');
+  let showRest = () => {};
+  browser.pages.whenFirstShown = () =>
+    new Promise((resolve) => {
+      showRest = resolve;
+    });
+  bench.count = Promise.resolve(bench.size);
+  browser.type('k1');
+  await bench.pause();
+  expect([browser.pages.count, browser.pages.isCounting]).toEqual([FIRST_ROWS, true]);
+  showRest();
+  await bench.settled();
+  expect([browser.pages.count, browser.pages.isCounting]).toEqual([2_000, false]);
 });
 
 test('fast typing lists only the first and the last text', async () => {

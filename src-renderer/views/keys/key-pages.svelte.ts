@@ -55,6 +55,9 @@ export class KeyPages {
    */
   isUnlisted = $state(false);
 
+  /** The rows after the first screen wait for this, so that they do not delay the values of that screen. */
+  whenFirstShown: () => Promise<void> = () => Promise.resolve();
+
   /** Resolves when `count` is the full total. */
   counted: Promise<void> = Promise.resolve();
 
@@ -301,7 +304,10 @@ export class KeyPages {
       revision = response.revision;
       ended = response.next === null || response.rows.length === 0;
       after = response.next ?? undefined;
-      if (!hasFirst) this.#showFirst(rows, revision);
+      if (hasFirst) continue;
+      this.#showFirst(rows, revision);
+      if (!ended && rows.length <= FIRST_ROWS) await this.whenFirstShown();
+      if (signal.aborted) return;
     }
     // At the end of the listing, the rows read override any earlier count.
     if (ended) {
@@ -339,7 +345,9 @@ export class KeyPages {
     const range = { clusterId: this.#clusterId, key: prefix, rangeEnd, revision };
     const countRest = () => this.#client.call('keys.count', range, { signal });
     // Counting many keys is expensive for the cluster, so load the rows first.
-    this.counted = this.#reading.then(countRest).then(
+    // A prefetched response gets here before `#reading` is set.
+    const rowsRead = Promise.resolve().then(() => this.#reading);
+    this.counted = rowsRead.then(countRest).then(
       (counted) => {
         if (signal.aborted) return;
         this.count = counted.count;

@@ -6,6 +6,7 @@ import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import { displayBytes, equalBytes, prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
+import { Scheduler } from '#lib/scheduler.ts';
 import { memoryStorage, type TextStorage } from '#lib/text-storage.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
@@ -107,6 +108,7 @@ export class KeysModel {
       onopened: (key) => this.tabs.opened(key),
       onclosed: (key) => this.tabs.closed(key),
     });
+    this.browser.pages.whenFirstShown = () => this.previews.whenRead();
     this.tabs = new KeyTabs(this.browser, workspace, id);
     this.tree = new KeyTree(client, id);
     this.mode = new ListMode(workspace, id, can(cluster(), 'etcd') ? 'flat' : 'tree');
@@ -344,8 +346,9 @@ export class KeysModel {
     const failed = opened.state.kind === 'failed' ? opened.state.error : null;
     if (this.outage === 'stopped' || !(isTransient(pages.problem) || isTransient(failed)))
       return undefined;
-    const timer = setTimeout(() => void this.browser.refresh(), RETRY_MS);
-    return () => clearTimeout(timer);
+    const retry = new Scheduler(() => void this.browser.refresh(), RETRY_MS);
+    retry.schedule();
+    return () => retry.cancel();
   }
 
   /** Opens the New key dialog, optionally with a lease preselected. */

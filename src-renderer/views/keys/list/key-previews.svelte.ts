@@ -1,4 +1,4 @@
-import { untrack } from 'svelte';
+import { tick, untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import type { ContractClient } from '#api/client.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
@@ -31,7 +31,10 @@ export class KeyPreviews {
   /** The rows for the next read, or null if `load` was not called since the last one started. */
   #wanted: readonly KeyRow[] | null = null;
   #revision: number | null = null;
-  readonly #reading = new Scheduler(() => void this.#read(), DELAY_MS);
+  readonly #reading = new Scheduler(() => {
+    this.#lastRead = this.#read();
+  }, DELAY_MS);
+  #lastRead: Promise<void> = Promise.resolve();
   /** Set during a read. */
   #abort: AbortController | undefined;
   #nextAtMs = 0;
@@ -73,6 +76,16 @@ export class KeyPreviews {
     this.#revision = revision;
     this.#wanted = rows;
     untrack(() => this.#schedule());
+  }
+
+  /** Resolves when the values of the rows that are being rendered have arrived, but waits for at most `DELAY_MS`. */
+  async whenRead(): Promise<void> {
+    await tick();
+    await new Promise<void>((resolve) => {
+      const giveUp = new Scheduler(resolve, DELAY_MS);
+      giveUp.schedule();
+      void this.#lastRead.then(resolve).then(() => giveUp.cancel());
+    });
   }
 
   /** Has every preview read again, but keeps showing it until then. */

@@ -52,3 +52,24 @@ test.each([0, 3 * DELAY_MS])(
     expect(read).toEqual([0, 19]);
   },
 );
+
+test.each([
+  [10, 10],
+  [10 * DELAY_MS, DELAY_MS],
+])('a read of %i ms holds back the rest of a listing for %i ms', async (readMs, heldMs) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const fake = new FakeClient();
+  fake.answer('keys.previews', async () => {
+    await new Promise((resolve) => setTimeout(resolve, readMs));
+    return { previews: [PREVIEW] };
+  });
+  const previews = new KeyPreviews(fake.client, 'c1');
+  const resume = vi.fn();
+  previews.load(ROWS.slice(0, 1), null);
+  void previews.whenRead().then(resume);
+  await vi.advanceTimersByTimeAsync(heldMs - 1);
+  expect(resume).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(resume).toHaveBeenCalled();
+});

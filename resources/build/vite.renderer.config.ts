@@ -2,11 +2,19 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 import { manual } from './manual.ts';
 
+/** The shell and its usual first view. */
+const START_MODULES =
+  /src-renderer[\\/](app[\\/]mount-app\.ts|views[\\/]overview[\\/]index\.svelte)$/;
+
 /**
- * These modules and their imports are one chunk. By default, every part that they share with a view would be a file of
- * its own, and the window would wait for about 60 requests.
+ * Each group is one chunk, and takes what the groups before it have left. By default, every module that two views share
+ * would be a file of its own, and the window would wait for about 60 requests.
  */
-const START_MODULES = /src-renderer[\\/](app[\\/]main\.ts|views[\\/]overview[\\/]index\.svelte)$/;
+const CHUNKS = [
+  { name: 'entry', tags: ['$initial' as const], priority: 3 },
+  { name: 'start', test: START_MODULES, priority: 2 },
+  { name: 'shared', test: /src-(renderer|main)[\\/]/, minShareCount: 2, priority: 1 },
+];
 
 // Relative base: the same bundle is served by the browser host and loaded by Electron's own protocol.
 export default defineConfig({
@@ -25,7 +33,7 @@ export default defineConfig({
     chunkSizeWarningLimit: 1_200,
     rolldownOptions: {
       checks: { pluginTimings: false },
-      output: { codeSplitting: { groups: [{ name: 'start', test: START_MODULES }] } },
+      output: { codeSplitting: { groups: CHUNKS } },
     },
   },
 });

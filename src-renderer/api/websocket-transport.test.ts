@@ -2,15 +2,13 @@ import { decode, encode } from '@msgpack/msgpack';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { MAX_FRAME_BYTES, type ServerFrame } from '#contract/wire.ts';
 import { ContractClient } from './client.ts';
-import {
-  FIRST_RETRY_MS,
-  MAX_RETRY_MS,
-  socketUrl,
-  WebSocketTransport,
-} from './websocket-transport.ts';
+import { socketUrl } from './socket-url.ts';
+import { FIRST_RETRY_MS, MAX_RETRY_MS, WebSocketTransport } from './websocket-transport.ts';
 
 /** A socket whose events the test sends. */
 class FakeSocket {
+  readonly OPEN = 1;
+  readyState = 0;
   binaryType = '';
   sent: Uint8Array[] = [];
   onopen: (() => void) | null = null;
@@ -24,9 +22,10 @@ class FakeSocket {
   }
 }
 
-function setup() {
-  const sockets: FakeSocket[] = [];
+function setup(first?: FakeSocket) {
+  const sockets: FakeSocket[] = first === undefined ? [] : [first];
   const transport = new WebSocketTransport('ws://127.0.0.1:1/ws', {
+    ...(first && { first: first as unknown as WebSocket }),
     connect: () => {
       const socket = new FakeSocket();
       sockets.push(socket);
@@ -44,6 +43,20 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 describe('WebSocketTransport', () => {
+  it.each([
+    ['is connecting', 0, 'connecting', 1],
+    ['has opened', 1, 'open', 1],
+    ['has closed', 3, 'connecting', 2],
+  ])('takes over a first socket that %s', (_title, readyState, state, socketCount) => {
+    const { transport, sockets, states, socket } = setup(
+      Object.assign(new FakeSocket(), { readyState }),
+    );
+    expect([states, sockets.length]).toEqual([[state], socketCount]);
+    if (state !== 'open') socket().onopen?.();
+    transport.send({ t: 'cancel', id: 1 });
+    expect(socket().sent).toHaveLength(1);
+  });
+
   it('encodes frames as MessagePack, keeps bytes as Uint8Array and omits undefined fields', () => {
     const { transport, socket, frames } = setup();
     socket().onopen?.();

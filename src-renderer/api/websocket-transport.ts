@@ -15,6 +15,8 @@ export const MAX_RETRY_MS = 5_000;
 export interface WebSocketTransportOptions {
   /** Creates the socket. Tests replace it. */
   connect?: (url: string) => WebSocket;
+  /** A socket that was created earlier, and has not sent anything. It is replaced if it has closed. */
+  first?: WebSocket;
 }
 
 /**
@@ -35,7 +37,9 @@ export class WebSocketTransport implements Transport {
   constructor(url: string, options: WebSocketTransportOptions = {}) {
     this.#url = url;
     this.#connect = options.connect ?? ((address) => new WebSocket(address));
-    this.#open();
+    const { first } = options;
+    this.#open(first && first.readyState <= first.OPEN ? first : undefined);
+    if (first && first.readyState === first.OPEN) this.#setState('open');
   }
 
   send(frame: ClientFrame): void {
@@ -74,9 +78,9 @@ export class WebSocketTransport implements Transport {
     this.#socket?.close();
   }
 
-  #open(): void {
+  #open(given?: WebSocket): void {
     this.#setState('connecting');
-    const socket = this.#connect(this.#url);
+    const socket = given ?? this.#connect(this.#url);
     socket.binaryType = 'arraybuffer';
     this.#socket = socket;
     socket.onopen = () => {
@@ -110,13 +114,4 @@ export class WebSocketTransport implements Transport {
     this.#state = state;
     for (const listener of this.#stateListeners) listener(state);
   }
-}
-
-/** Returns the WebSocket URL of the server that served this page. */
-export function socketUrl(page: string): string {
-  const url = new URL('ws', page);
-  url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
-  url.search = '';
-  url.hash = '';
-  return url.href;
 }

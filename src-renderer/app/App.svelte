@@ -7,7 +7,6 @@ import LoginNotice from '#components/LoginNotice.svelte';
 import ToastHost from '#components/overlays/ToastHost.svelte';
 import type { AppCommand } from '#contract/app/app.ts';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
-import { can } from '#contract/clusters/capabilities.ts';
 import { setAccess } from '#lib/access.svelte.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { registerAll, setAppContext } from '#lib/context.ts';
@@ -21,37 +20,21 @@ import { createWatchResumer } from '#views/watch/watch-host.svelte.ts';
 import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
 import ConnectionNotice from './ConnectionNotice.svelte';
 import AddCluster from './clusters/AddCluster.svelte';
-import AllowWritingDialog from './clusters/AllowWritingDialog.svelte';
-import ClientHostDialog from './clusters/ClientHostDialog.svelte';
-import CloneClusterDialog from './clusters/CloneClusterDialog.svelte';
-import ClusterAppearanceDialog from './clusters/ClusterAppearanceDialog.svelte';
 import ClusterGone from './clusters/ClusterGone.svelte';
-import ClusterSettingsDialog from './clusters/ClusterSettingsDialog.svelte';
-import ConnectionDialog from './clusters/ConnectionDialog.svelte';
-import DatabaseDialog from './clusters/DatabaseDialog.svelte';
 import GuardDialog from './clusters/GuardDialog.svelte';
 import IdentityNotice from './clusters/IdentityNotice.svelte';
 import LeftoverNotice from './clusters/LeftoverNotice.svelte';
-import RemoveClusterDialog from './clusters/RemoveClusterDialog.svelte';
-import ResetClusterDialog from './clusters/ResetClusterDialog.svelte';
-import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
-import StopClusterDialog from './clusters/StopClusterDialog.svelte';
 import PluginOutputDialog from './connect/PluginOutputDialog.svelte';
 import SshQuestionDialog from './connect/SshQuestionDialog.svelte';
+import Dialogs from './Dialogs.svelte';
 import OutageNotice from './OutageNotice.svelte';
-import CommandPalette from './palette/CommandPalette.svelte';
 import { enterView, forwardToFirstList, stepRegion } from './regions.ts';
-import ShortcutSheet from './ShortcutSheet.svelte';
 import Sidebar from './Sidebar.svelte';
 import SidebarDivider from './SidebarDivider.svelte';
 import LoginDialog from './secrets/LoginDialog.svelte';
 import SecretsDialog from './secrets/SecretsDialog.svelte';
 import { numberedSections, viewOf } from './sections.ts';
-import AboutDialog from './settings/AboutDialog.svelte';
-import DiagnosticsDialog from './settings/DiagnosticsDialog.svelte';
-import SettingsDialog from './settings/SettingsDialog.svelte';
 import LostSnapshots from './snapshots/LostSnapshots.svelte';
-import OpenSnapshotDialog from './snapshots/OpenSnapshotDialog.svelte';
 import TitleBar from './TitleBar.svelte';
 import ViewHost from './ViewHost.svelte';
 import { viewLabel } from './view-registry.ts';
@@ -96,9 +79,10 @@ $effect(() => {
 });
 // The overview and fault streams follow the route.
 $effect(() => {
-  app.overview.followCluster(cluster?.id ?? null);
+  app.followOverview();
   app.injected.followCluster(cluster);
 });
+$effect(() => app.rememberView());
 // The home route redirects as soon as the cluster list has loaded.
 $effect(() => app.redirectFromHome());
 // This also runs while the window is hidden, which is when notifications matter.
@@ -316,28 +300,7 @@ onMount(() => {
   </main>
 </div>
 
-<CommandPalette {app} />
-<ShortcutSheet {app} />
-<SettingsDialog {app} />
-<AboutDialog {app} />
-<OpenSnapshotDialog {app} />
-<DiagnosticsDialog {app} />
-{#if app.dialogCluster !== null}
-  {@const about = app.dialogCluster}
-  <RemoveClusterDialog {app} cluster={about} />
-  <AllowWritingDialog {app} cluster={about} />
-  <ClusterAppearanceDialog {app} cluster={about} />
-  <ConnectionDialog {app} cluster={about} />
-  {#if can(about, 'processes')}
-    <StopClusterDialog {app} cluster={about} />
-    <CloneClusterDialog {app} cluster={about} />
-    <ClientHostDialog {app} cluster={about} />
-    <ClusterSettingsDialog {app} cluster={about} />
-    <ResetClusterDialog {app} cluster={about} />
-    <DatabaseDialog {app} cluster={about} />
-    <SecureClusterDialog {app} cluster={about} />
-  {/if}
-{/if}
+<Dialogs {app} />
 <LoginDialog {app} hasOwnForm={view === 'users'} />
 <SecretsDialog {app} />
 <SshQuestionDialog {app} />

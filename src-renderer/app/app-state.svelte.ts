@@ -30,6 +30,7 @@ import { Guard } from './clusters/guard.svelte.ts';
 import { Leftovers } from './clusters/leftovers.svelte.ts';
 import { SampleControls } from './clusters/samples.svelte.ts';
 import { UnsavedChanges } from './clusters/unsaved-changes.svelte.ts';
+import { expectedView, rememberView } from './expected-view.ts';
 import { OfferedActions } from './palette/offered-actions.svelte.ts';
 import { removeRecent } from './palette/recents.ts';
 import { RetainedStates } from './retained-states.svelte.ts';
@@ -149,10 +150,12 @@ export class AppState implements AppContext {
   });
   readonly #systemLanguages: readonly string[];
   readonly #platform: string;
+  readonly #host: AppHost;
 
   constructor(client: ContractClient, host: AppHost, retryNow: (() => void) | null) {
     this.client = client;
     this.retryNow = retryNow;
+    this.#host = host;
     this.#systemLanguages = host.navigator.languages;
     this.#platform = host.navigator.platform;
     this.isMac = isMacPlatform(host.navigator.platform);
@@ -293,6 +296,23 @@ export class AppState implements AppContext {
     if (this.loginClusterId === clusterId) this.loginClusterId = null;
     // Otherwise the dialog would reappear for a new cluster with this id.
     if (this.#opened.clusterId === clusterId && !isAppDialog(this.dialog)) this.dialog = null;
+  }
+
+  /** Follows the overview of the route's cluster or, until the route is known, of the expected one. */
+  followOverview(): void {
+    const isKnown = this.clusters.loaded && this.router.route.kind !== 'home';
+    const { location, localStorage } = this.#host;
+    const id = isKnown ? this.cluster?.id : expectedView(location.hash, localStorage)?.clusterId;
+    const isGone = id === undefined || (this.clusters.loaded && this.clusters.byId(id) === null);
+    this.overview.followCluster(isGone ? null : id);
+  }
+
+  /** Records the open view for `expectedView`. */
+  rememberView(): void {
+    const { route } = this.router;
+    if (route.kind === 'home' || !this.clusters.loaded) return;
+    const isShown = route.kind === 'cluster' && this.cluster !== null;
+    rememberView(isShown ? route : null, this.#host.localStorage);
   }
 
   /** Redirects from the home route to the last visited view, the first cluster, or the form that adds a cluster. */

@@ -1,3 +1,4 @@
+import { untrack } from 'svelte';
 import { asCallError, type ContractCallError, type ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import { hasFewKeys } from '#common/overview/few-keys.ts';
@@ -34,9 +35,9 @@ export class OverviewStore {
     this.#client = client;
   }
 
-  /** Switches to another cluster. Null stops following. */
+  /** Switches to another cluster. Null stops following. A cluster that was not found is requested again. */
   followCluster(clusterId: string | null): void {
-    if (clusterId === this.#clusterId) return;
+    if (clusterId === this.#clusterId && untrack(() => this.error?.code) !== 'NotFound') return;
     this.dispose();
     this.#clusterId = clusterId;
     this.current = null;

@@ -40,6 +40,8 @@ export class DecoderClient {
   readonly #clusterId: string;
   #settings = $state.raw<DecoderSettings>({ assignments: [], decryptionKeys: [] });
   #loading: Promise<void> | null = null;
+  /** Whether `#loading` has not sent its call yet, and can therefore serve another refresh. */
+  #isQueued = false;
   readonly #previews = new RowRequests<StoredValue, ValuePreview>(
     (all) =>
       inCalls(all, (items) =>
@@ -70,8 +72,13 @@ export class DecoderClient {
 
   /** Reads the settings again, because another window may have changed them. */
   refresh(): Promise<void> {
+    if (this.#loading !== null && this.#isQueued) return this.#loading;
+    this.#isQueued = true;
     this.#loading = Promise.resolve()
-      .then(() => this.#client.call('values.settings', { clusterId: this.#clusterId }))
+      .then(() => {
+        this.#isQueued = false;
+        return this.#client.call('values.settings', { clusterId: this.#clusterId });
+      })
       .then((next) => {
         if (JSON.stringify(next) !== JSON.stringify(this.#settings)) this.#settings = next;
       })

@@ -109,6 +109,15 @@ describe('access control', () => {
     socket.close();
   });
 
+  it('redirects a browser to the secret path, unless another site has linked to the address', async () => {
+    const from = (site: string) =>
+      get(`/${url.search}`, { 'sec-fetch-mode': 'navigate', 'sec-fetch-site': site });
+    const { status, headers } = await from('none');
+    expect(status).toBe(303);
+    expect(headers['set-cookie']?.[0]).toContain(`; Path=${headers.location}`);
+    expect((await from('cross-site')).status).toBe(200);
+  });
+
   // Only root can run a process as another user.
   it.skipIf(process.getuid?.() !== 0)(
     'rejects a ticket URL from another user, and keeps it valid for its owner',

@@ -114,7 +114,10 @@ export class BrowserServer {
       const isBrowser = request.headers['sec-fetch-mode'] !== undefined;
       const home = isBrowser ? this.#access.home : '/';
       const headers = { 'Set-Cookie': this.#access.cookieHeader(home) };
-      return { status: 200, type: HTML, body: enterPage(home), headers };
+      const entry = { status: 200, type: HTML, body: enterPage(home), headers };
+      // An address that no site has linked to keeps the cookie across a redirect, which saves loading a page.
+      const isDirect = isBrowser && request.headers['sec-fetch-site'] === 'none';
+      return isDirect ? { ...entry, status: 303, headers: { ...headers, Location: home } } : entry;
     }
     if (!this.#access.hasCookie(cookie))
       return { status: 401, type: HTML, body: UNAUTHORIZED_PAGE };

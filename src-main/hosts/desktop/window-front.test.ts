@@ -41,12 +41,23 @@ it('the window is shown only after its first paint, and is maximized before it i
   expect(window.done.slice(4)).toEqual(['restore', 'show', 'focus']);
 });
 
+it('a window that has painted stays hidden until the app is ready to show it', () => {
+  const { window, front, late } = setUp(true);
+  window.emit('ready-to-show');
+  late();
+  expect(window.done).toEqual([]);
+  front.show();
+  expect(window.done).toEqual(['maximize', 'show', 'focus']);
+});
+
 it('a window that never paints is shown after a timeout, unless it was closed', () => {
   const open = setUp();
+  open.front.show();
   open.late();
   open.window.emit('ready-to-show');
   expect(open.window.done).toEqual(['show', 'focus']);
   const closed = setUp();
+  closed.front.show();
   closed.window.emit('closed');
   closed.late();
   expect(closed.window.done).toEqual([]);

@@ -21,20 +21,22 @@ export interface FrontWindow {
 
 /**
  * Brings the window to the front. The first time, it waits for the first paint, because the window is blank until then.
+ * Until `show` is called, the window loads unseen.
  */
 export class WindowFront {
   readonly #window: FrontWindow;
   #isPainted = false;
+  #isWanted = false;
+  #needsMaximizing: boolean;
 
   constructor(window: FrontWindow, isMaximized: boolean, clock: Clock) {
     this.#window = window;
+    this.#needsMaximizing = isMaximized;
     const onPainted = () => {
       cancel();
       if (this.#isPainted) return;
       this.#isPainted = true;
-      // maximize() also shows the window. In the opposite order, the user would see it grow.
-      if (isMaximized) window.maximize();
-      this.show();
+      if (this.#isWanted) this.show();
     };
     const cancel = clock.setTimer(PAINT_MS, onPainted);
     window.once('ready-to-show', onPainted);
@@ -42,7 +44,11 @@ export class WindowFront {
   }
 
   show(): void {
+    this.#isWanted = true;
     if (!this.#isPainted) return;
+    // maximize() also shows the window. In the opposite order, the user would see it grow.
+    if (this.#needsMaximizing) this.#window.maximize();
+    this.#needsMaximizing = false;
     if (this.#window.isMinimized()) this.#window.restore();
     this.#window.show();
     this.#window.focus();

@@ -14,10 +14,14 @@ import { createWindow, type OpenWindow, stateOf } from './window.ts';
 
 const STATE_FILE = 'window.json';
 
-export interface MainWindowOptions {
+/** The parts that exist only once the app has been created, which the window's page does not wait for. */
+export interface WindowServices {
   raftdeck: App;
   bridge: Bridge;
   recents: RecentClusters;
+}
+
+export interface MainWindowOptions {
   start: Start;
   dataDir: string;
   iconPath: string;
@@ -26,22 +30,17 @@ export interface MainWindowOptions {
 
 /** Manages the app's single window: its position, and whether closing it hides it. */
 export class MainWindow {
-  readonly #raftdeck: App;
-  readonly #bridge: Bridge;
-  readonly #recents: RecentClusters;
   readonly #start: Start;
   readonly #iconPath: string;
   readonly #logger: Logger;
   readonly #stateFile: JsonFile<WindowState>;
+  #services: WindowServices | null = null;
   #saved: WindowState | null = null;
   #open: OpenWindow | null = null;
   /** Once true, closing the window really closes it instead of hiding it to the tray. */
   isQuitting = false;
 
   constructor(options: MainWindowOptions) {
-    this.#raftdeck = options.raftdeck;
-    this.#bridge = options.bridge;
-    this.#recents = options.recents;
     this.#start = options.start;
     this.#iconPath = options.iconPath;
     this.#logger = options.logger;
@@ -49,14 +48,21 @@ export class MainWindow {
     this.#stateFile = new JsonFile(file, windowStateSchema, options.logger);
   }
 
-  /** Loads the saved position. Call it before the first `show`. */
+  /** Creates the hidden window at its saved position, and starts loading its page. */
   async load(): Promise<void> {
     this.#saved = await this.#stateFile.read();
+    this.#open = this.#create();
+  }
+
+  /** Call it before the first `show`. */
+  attach(services: WindowServices): void {
+    this.#services = services;
   }
 
   /** Saves the position. A failure is ignored, so that it cannot prevent the window from closing. */
   async save(): Promise<void> {
-    if (this.#open === null) return;
+    // A window that was never shown has not been maximized again.
+    if (this.#open === null || this.#services === null) return;
     this.#saved = stateOf(this.#open.window);
     await this.#stateFile.write(this.#saved).catch(() => {});
   }
@@ -78,23 +84,25 @@ export class MainWindow {
     this.#start.watch(window);
     recoverPage(window, this.messages, (reason) => {
       this.#logger.error('the renderer process exited', { reason });
-      this.#bridge.drop(id);
+      this.#services?.bridge.drop(id);
     });
     addPageTools(window, this.messages);
-    window.webContents.on('did-navigate-in-page', (_event, url) => this.#recents.note(url));
+    window.webContents.on('did-navigate-in-page', (_event, url) =>
+      this.#services?.recents.note(url),
+    );
     window.on('close', (event) => {
       void this.save();
-      if (this.isQuitting || !this.#raftdeck.settings.get().closeToTray) return;
+      if (this.isQuitting || !this.#services?.raftdeck.settings.get().closeToTray) return;
       event.preventDefault();
       open.front.hide();
     });
     window.on('closed', () => {
-      this.#bridge.drop(id);
+      this.#services?.bridge.drop(id);
       this.#open = null;
     });
     return open;
   }
 
   readonly messages = (): NativeMessages =>
-    nativeMessages(this.#raftdeck.settings.get().language, app.getLocale());
+    nativeMessages(this.#services?.raftdeck.settings.get().language ?? 'system', app.getLocale());
 }

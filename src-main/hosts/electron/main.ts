@@ -12,10 +12,9 @@ import {
   type WebContents,
 } from 'electron';
 import { errorMessage } from '#base/errors.ts';
-import { createApp } from '#services/app/app.ts';
 import { packageRoot } from '#services/app/package-root.ts';
 import { defaultDataDir, prepareDataDir } from '#supervisor/data-dir.ts';
-import { ControlServer } from '../control/server.ts';
+import type { ControlServer } from '../control/server.ts';
 import { APP_ID } from '../desktop/app-id.ts';
 import { restoreNodeVariables } from '../desktop/node-variables.ts';
 import { clusterIn, RecentClusters } from '../desktop/recent-clusters.ts';
@@ -27,7 +26,7 @@ import { Bridge } from './bridge.ts';
 import { busyNotifier } from './busy.ts';
 import { followDownloads } from './downloads.ts';
 import { systemKeychain } from './keychain.ts';
-import { MainWindow } from './main-window.ts';
+import { MainWindow, type WindowServices } from './main-window.ts';
 import { followMenus } from './native-menus.ts';
 import { registerScheme, secureSession } from './session.ts';
 import { Start } from './start.ts';
@@ -38,6 +37,8 @@ const iconPath = join(root, 'resources', 'icons', 'icon.png');
 const logger = streamLogger('warn', process.stderr);
 const dataDir = defaultDataDir();
 const start = new Start(dataDir);
+
+type Services = WindowServices & { control: ControlServer | null };
 
 function pageOf(contents: WebContents) {
   return {
@@ -53,6 +54,42 @@ function senderOf(event: Electron.IpcMainEvent): IpcSender {
   return { frameUrl: frame?.url ?? null, isMainFrame: frame === event.sender.mainFrame };
 }
 
+async function createServices(window: MainWindow): Promise<Services> {
+  // This is most of the code, and it loads while Chromium starts the window's process.
+  const { createApp } = await import('#services/app/app.ts');
+  const { ControlServer } = await import('../control/server.ts');
+  const raftdeck = await createApp({
+    dataDir,
+    hostKind: 'electron',
+    logger,
+    showFolder: () => void shell.openPath(dataDir),
+    showWindow: window.show,
+    keychain: start.allowPrompts(systemKeychain),
+    onBusy: busyNotifier(start),
+  });
+  start.report({ event: 'progress', step: 'data' });
+  const control = await ControlServer.open(raftdeck, dataDir, logger);
+  const recents = await RecentClusters.open(dataDir, logger);
+  return { raftdeck, control, recents, bridge: new Bridge(raftdeck, logger, start.onFirstCall) };
+}
+
+/** The page may send messages before the services exist. They wait in their order, and `run` reports a failure. */
+function serveIpc(services: Promise<WindowServices>): void {
+  const whenReady = (handle: (bridge: Bridge) => void): void =>
+    void services.then(
+      ({ bridge }) => handle(bridge),
+      () => {},
+    );
+  ipcMain.on(CHANNELS.hello, (event) => {
+    const [page, sender] = [pageOf(event.sender), senderOf(event)];
+    whenReady((bridge) => bridge.onHello(page, sender));
+  });
+  ipcMain.on(CHANNELS.frame, (event, frame: unknown) => {
+    const [page, sender] = [pageOf(event.sender), senderOf(event)];
+    whenReady((bridge) => bridge.onFrame(page, sender, frame));
+  });
+}
+
 async function run(): Promise<void> {
   restoreNodeVariables(process);
   if (lacksShellPath(process.platform, process.env)) {
@@ -61,30 +98,19 @@ async function run(): Promise<void> {
   await app.whenReady();
   start.report({ event: 'progress', step: 'ready' });
   secureSession(session.defaultSession, new StaticFiles(join(root, 'dist', 'renderer')));
-  const showFolder = () => void shell.openPath(dataDir);
-  const showWindow = () => window.show();
-  const options = { dataDir, hostKind: 'electron', logger, showFolder, showWindow } as const;
-  const raftdeck = await createApp({
-    ...options,
-    keychain: start.allowPrompts(systemKeychain),
-    onBusy: busyNotifier(start),
-  });
-  start.report({ event: 'progress', step: 'data' });
+  const window = new MainWindow({ start, dataDir, iconPath, logger });
+  await window.load();
+  const creating = createServices(window);
+  serveIpc(creating);
+  const services = await creating;
+  const { raftdeck, control, recents } = services;
+  window.attach(services);
   const followTheme = () => {
     nativeTheme.themeSource = raftdeck.settings.get().theme;
   };
   followTheme();
   raftdeck.settings.onChange(followTheme);
   powerMonitor.on('resume', () => raftdeck.clusters.wake());
-  const control = await ControlServer.open(raftdeck, dataDir, logger);
-  const bridge = new Bridge(raftdeck, logger, start.onFirstCall);
-  ipcMain.on(CHANNELS.hello, (event) => bridge.onHello(pageOf(event.sender), senderOf(event)));
-  ipcMain.on(CHANNELS.frame, (event, frame: unknown) =>
-    bridge.onFrame(pageOf(event.sender), senderOf(event), frame),
-  );
-  const recents = await RecentClusters.open(dataDir, logger);
-  const window = new MainWindow({ raftdeck, bridge, recents, start, dataDir, iconPath, logger });
-  await window.load();
   followDownloads(session.defaultSession, window.messages);
   /** Shows the window, with the cluster that a jump list entry names. */
   const showAsked = (argv: readonly string[]) => {

@@ -11,17 +11,25 @@ import { noticesOf, shippedPackages } from './notices.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 const stamp = join(root, 'dist', 'built');
-/** A build reads these folders and the files at the top level. */
+/** A build reads these folders, except for their tests, and such files at the top level. */
 const SOURCES = ['src-main', 'src-renderer', 'resources', 'docs'];
+const TOP_FILES = /^LICENSE$|\.(json|md|[cm]?[jt]s)$/;
 
-/** Folders are checked too, because removing a file changes their mtime. */
 function isBuilt() {
   const builtMs = statSync(stamp, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const files = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isFile());
-  const below = (folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((path) => join(folder, path));
-  const paths = [...files.map(({ name }) => name), ...SOURCES, ...SOURCES.flatMap(below)];
-  return !paths.some((path) => statSync(join(root, path)).mtimeMs > builtMs);
+  const isNewer = (path) => statSync(path).mtimeMs > builtMs;
+  // A folder's own mtime changes when a file is removed.
+  const hasChanged = (folder) =>
+    isNewer(folder) ||
+    readdirSync(folder, { withFileTypes: true }).some((entry) => {
+      const path = `${folder}/${entry.name}`;
+      return entry.isDirectory() ? hasChanged(path) : !path.endsWith('.test.ts') && isNewer(path);
+    });
+  const files = readdirSync(root).filter((name) => TOP_FILES.test(name));
+  return (
+    !files.some((name) => isNewer(join(root, name))) &&
+    !SOURCES.some((name) => hasChanged(join(root, name)))
+  );
 }
 
 async function run(script) {

@@ -1,4 +1,5 @@
 /** Fills an etcd of each size, and runs the plain page and a session of each build on every link in every round. */
+import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -13,7 +14,7 @@ import type { RemotePlan } from '../remote/run.ts';
 import { inTurn } from '../run.ts';
 import { timePlainPage } from './plain-page.ts';
 import { type Action, isPlain, type Selection, windowMeasurement } from './rows.ts';
-import { type Recorder, runSession } from './session.ts';
+import { type Installation, type Recorder, runSession, useOnce } from './session.ts';
 import { fillStore } from './store.ts';
 
 const FILL_TIMEOUT_MS = 120_000;
@@ -27,6 +28,8 @@ interface Setting {
   /** The address of etcd behind the link. */
   url: string;
   etcd: EtcdConnection;
+  /** Each session runs on a copy of its build's installation. */
+  installations: Map<string, Installation>;
 }
 
 export async function runStores(plan: WindowPlan): Promise<void> {
@@ -42,24 +45,36 @@ async function runStore(plan: WindowPlan, keys: number): Promise<void> {
   const cluster = await Cluster.start(plan.etcd, 1, { clients: relays });
   const directUrl = `http://${authority(await cluster.leader())}`;
   const etcd = new EtcdConnection([directUrl], { timeoutMs: FILL_TIMEOUT_MS });
+  const dir = tempDir();
   try {
     await fillStore(etcd, keys);
-    for (let round = 0; round < plan.rounds; round++) {
-      for (const link of plan.links) {
-        relays.setSpeed(link.speed ?? {});
-        const url = link.speed === null ? directUrl : cluster.clientUrls.join();
-        await runRound(plan, { keys, link, url, etcd }, round);
+    for (const link of plan.links) {
+      relays.setSpeed(link.speed ?? {});
+      const url = link.speed === null ? directUrl : cluster.clientUrls.join();
+      const installations = new Map<string, Installation>();
+      for (const [build, command] of plan.builds) {
+        installations.set(build, await install(command, url, mkdtempSync(join(dir, build))));
+      }
+      for (let round = 0; round < plan.rounds; round++) {
+        await runRound(plan, { keys, link, url, etcd, installations }, round);
       }
     }
   } finally {
+    removeDir(dir);
     etcd.dispose();
     relays.close();
     await cluster.destroy();
   }
 }
 
+async function install(command: string, url: string, dir: string): Promise<Installation> {
+  const clusterId = await addConnection(command, url, dir);
+  const unused = { command, clusterId, dataDir: join(dir, 'data') };
+  return { ...unused, profile: await useOnce(unused) };
+}
+
 async function runRound(plan: WindowPlan, setting: Setting, round: number): Promise<void> {
-  const { keys, link, url, etcd } = setting;
+  const { keys, link, url, etcd, installations } = setting;
   const measure = async (
     build: string,
     actions: readonly Action[],
@@ -81,12 +96,12 @@ async function runRound(plan: WindowPlan, setting: Setting, round: number): Prom
   };
   await measure('raftdeck', plan.actions.filter(isPlain), (record) => timePlainPage(url, record));
   const actions = plan.actions.filter((action) => !isPlain(action));
-  for (const [build, command] of inTurn([...plan.builds], round)) {
-    const dir = tempDir();
-    await measure(build, actions, async (record) => {
-      const clusterId = await addConnection(command, url, dir);
-      await runSession({ command, dataDir: join(dir, 'data'), clusterId, etcd, actions, record });
-    });
-    removeDir(dir);
+  for (const [build, installation] of inTurn([...installations], round)) {
+    const dataDir = tempDir();
+    cpSync(installation.dataDir, dataDir, { recursive: true });
+    await measure(build, actions, (record) =>
+      runSession({ ...installation, dataDir, etcd, actions, record }),
+    );
+    removeDir(dataDir);
   }
 }

@@ -7,7 +7,7 @@ import { KEYS_PER_FOLDER } from '../remote/data.ts';
 import type { Expectation } from './probe.ts';
 import type { Action } from './rows.ts';
 import { keyOf, markOf, putSignals } from './store.ts';
-import { TimedPage } from './timed-page.ts';
+import { type Profile, TimedPage } from './timed-page.ts';
 
 const KEY_SAMPLES = 3;
 const RETURN_SAMPLES = 2;
@@ -18,12 +18,16 @@ const SCREEN_ROWS = 15;
 
 export type Recorder = (action: Action, elapsedMs: number) => void;
 
-export interface Scene {
+export interface Installation {
   /** The build's `bin/raftdeck`. */
   command: string;
   /** A data folder that has the connection. */
   dataDir: string;
   clusterId: string;
+  profile?: Profile;
+}
+
+export interface Scene extends Installation {
   /** Reaches etcd without the link. */
   etcd: EtcdConnection;
   actions: readonly Action[];
@@ -50,17 +54,34 @@ const VIEWS = {
 type View = keyof typeof VIEWS;
 const RETURNS = ['keys', 'watch', 'leases', 'history', 'storage'] as const;
 
-export async function runSession(scene: Scene): Promise<void> {
-  const timed = await TimedPage.open();
+/** Opens Keys and quits, so that the next start is that of a returning user. Returns the browser's profile. */
+export function useOnce(installation: Installation): Promise<Profile> {
+  return withApp(installation, async (timed, start) => {
+    await timed.page.goto(await start());
+    await timed.page.getByTestId('nav-keys').click();
+    await timed.waitFor([VIEWS.keys]);
+    return timed.page.context().storageState();
+  });
+}
+
+export function runSession(scene: Scene): Promise<void> {
+  return withApp(scene, (timed, start) => new Session(scene, timed).run(start));
+}
+
+/** `start` starts the app, and returns its address. */
+async function withApp<T>(
+  { command, dataDir, profile }: Installation,
+  use: (timed: TimedPage, start: () => Promise<string>) => Promise<T>,
+): Promise<T> {
+  const timed = await TimedPage.open(profile);
   let served: Served | undefined;
   const stop = (): void => void served?.stop();
-  const start = async (): Promise<string> => {
-    served = await serve(scene.dataDir, scene.command);
-    return served.url;
-  };
   process.once('exit', stop);
   try {
-    await new Session(scene, timed).run(start);
+    return await use(timed, async () => {
+      served = await serve(dataDir, command);
+      return served.url;
+    });
   } finally {
     process.off('exit', stop);
     await timed.close();
@@ -82,7 +103,7 @@ class Session {
   }
 
   async run(start: () => Promise<string>): Promise<void> {
-    await this.#start(start);
+    this.#scene.record('start', await this.#timed.timeStart(start, [VIEWS.keys]));
     if (!this.#wants('visit', 'return', 'key', 'edit', 'prefix')) return;
     await this.#reloadOverview();
     if (this.#wants('key', 'edit', 'prefix')) await this.#visit('keys');
@@ -100,13 +121,6 @@ class Session {
 
   #control(testid: string): Locator {
     return this.#timed.page.getByTestId(testid).filter({ visible: true });
-  }
-
-  /** Starts as a user does who last had Keys open. */
-  async #start(start: () => Promise<string>): Promise<void> {
-    const last = `#/c/${this.#scene.clusterId}/keys`;
-    await this.#timed.page.addInitScript(`localStorage['raftdeck.last'] ??= '${last}'`);
-    this.#scene.record('start', await this.#timed.timeStart(start, [VIEWS.keys]));
   }
 
   /** Loads the page again, so that no other view has been visited. */

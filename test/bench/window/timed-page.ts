@@ -1,7 +1,7 @@
 /** A page of Chromium in a new profile, whose loads and actions are timed by probe.ts. */
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Locator, Page } from '@playwright/test';
+import type { BrowserContext, Locator, Page } from '@playwright/test';
 import { openChromium } from '../../e2e/hosts.ts';
 import { awaitFrame, type Expectation, type Timing } from './probe.ts';
 
@@ -13,6 +13,9 @@ const REST_MS = 250;
 /** Prepares an input, such as by pointing at a button, and returns the function that sends it. */
 export type Input = () => Promise<() => Promise<void>>;
 
+/** What an earlier run has left in the browser. */
+export type Profile = Awaited<ReturnType<BrowserContext['storageState']>>;
+
 export class TimedPage {
   readonly page: Page;
   readonly #reports = new EventEmitter();
@@ -21,8 +24,8 @@ export class TimedPage {
     this.page = page;
   }
 
-  static async open(): Promise<TimedPage> {
-    const context = await (await openChromium()).newContext({ viewport: VIEWPORT });
+  static async open(storageState: Profile = { cookies: [], origins: [] }): Promise<TimedPage> {
+    const context = await (await openChromium()).newContext({ viewport: VIEWPORT, storageState });
     const timed = new TimedPage(await context.newPage());
     timed.page.setDefaultTimeout(TIMEOUT_MS);
     await timed.page.exposeFunction('reportTiming', (timing: Timing) => {

@@ -3,6 +3,7 @@
  * this file formats it as text.
  */
 import { z } from 'zod';
+import { groupDigits } from '#base/group-digits.ts';
 import type { NoteSystem, NoteTest, NoteText } from '#contract/notes/notes.ts';
 
 export const RESULTS_FILE = 'test-results.json';
@@ -142,7 +143,7 @@ const CLAIMS: { [Id in ClaimId]: Claim<Observations[Id]> } = {
       '用二分查找确定使用默认限制的服务器所接受的最大值，精确到 KiB。',
     ),
     describe: ({ kibibytes, larger }) => {
-      const size = `${kibibytes.toLocaleString('en')} KiB`;
+      const size = `${groupDigits(kibibytes)} KiB`;
       return larger === 'error'
         ? text(`${size}. A larger value gets an error.`, `${size}。更大的值会返回错误。`)
         : text(

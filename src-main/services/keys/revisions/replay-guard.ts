@@ -2,6 +2,7 @@
 import type { KeyRange } from '#base/bytes.ts';
 import { systemClock } from '#base/clock.ts';
 import { CodedError, errorText } from '#base/errors.ts';
+import { groupDigits } from '#base/group-digits.ts';
 import { crosses } from '#base/threshold.ts';
 import { formatSize } from '#common/sizes.ts';
 import { historyMessage } from '#messages/history.ts';
@@ -178,12 +179,12 @@ async function isTooLargeToMeter(
 }
 
 export function refusalOfLong(revisions: number): Error {
-  return failure('Expensive', historyMessage('longReplay', { n: revisions.toLocaleString('en') }));
+  return failure('Expensive', historyMessage('longReplay', { n: groupDigits(revisions) }));
 }
 
 /** `copyError` is the reason why a snapshot could not be read instead. */
 export function refusalOf({ revisions, maxMemoryBytes }: ReplayCost, copyError?: unknown): Error {
-  const n = revisions.toLocaleString('en');
+  const n = groupDigits(revisions);
   const cost =
     maxMemoryBytes === null
       ? historyMessage('expensiveUnknown', { n })

@@ -298,7 +298,7 @@ export class LeaseRegister {
       return keyCount === null ? keysReadAtMs === UNREAD.keysReadAtMs : keyCount <= MAX_BURST_KEYS;
     };
     const wantsAges = (id: bigint): boolean => withAges && this.#unread.has(id);
-    const sent = ids.filter(wantsKeys);
+    const sent = ids.filter((id) => this.#known.has(id) && wantsKeys(id));
     const burstAtMs = this.#clock.nowMs();
     const { signal } = new AbortController();
     const responses = await this.#etcd.leaseBurst(sent, this.#concurrency, signal);

@@ -2,6 +2,7 @@
  * Decides which leases each polling round reads, within a fixed rate. A lease is read once, and again when its renewal
  * could be late. So the app needs about one request for each renewal that the clients send anyway.
  */
+import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '#base/clock.ts';
 import { crosses } from '#base/threshold.ts';
 import { MANY_LEASES } from '#contract/leases/leases.ts';
@@ -88,6 +89,8 @@ export class LeaseRounds {
     if (firstCount > 0) {
       await register.readInBurst(ids.slice(0, firstCount), withAges);
       this.#publish();
+      // Streams are flushed at the end of the tick, and starting hundreds of requests would delay that.
+      await setImmediate();
     }
     await register.readInBurst(ids.slice(firstCount), withAges);
   }

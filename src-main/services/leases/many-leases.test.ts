@@ -123,6 +123,14 @@ it.each([150, 2_000])(
   },
 );
 
+it('reads no further leases if the stream is closed during the first screen', async () => {
+  const { fleet, stream } = open([{ ...TYPICAL, count: 1_000 }]);
+  await fleet.runUntil(150);
+  stream.dispose();
+  await fleet.runUntil(3_000);
+  expect(fleet.requests).toEqual([1 + FIRST_SCREEN]);
+});
+
 it('reads a thousand leases with a short TTL again in bursts', async () => {
   expectToCross('leases: many readings');
   const kind = { ttl: 10, renewEvery: 3 };

@@ -275,6 +275,7 @@ export class LeaseTable {
 
   /** Returns whether a lease is about to lose its keys, unless a client renews it unexpectedly. */
   #isExpiring(item: LeaseItem): boolean {
+    if (!item.isRead) return false;
     const state = observedState(item, this.stores);
     if (state === 'timer') return false;
     if (state === 'late') return !this.clock.isPaused && !this.clock.isFrozen;

@@ -181,7 +181,8 @@ export class HistoryModel {
   async start(options: StartOptions): Promise<void> {
     this.#periodAtMs = options.nowMs;
     try {
-      const since = await this.#findStart(options);
+      // Without an await, the first page is requested before the view is rendered.
+      const since = this.#givenStart ?? (await this.#findStart(options));
       this.since = since;
       if (since === 'unknown' || this.query.only === 'own') this.log = null;
       else if (this.log !== null) this.log.since = since.revision;
@@ -294,6 +295,12 @@ export class HistoryModel {
     this.#abort.abort();
   }
 
+  /** The start of a period that needs no lookup. */
+  get #givenStart(): PeriodStart | null {
+    const { since } = this.query;
+    return since === 'visit' || since in AGES_MS ? null : { revision: Number(since), atMs: null };
+  }
+
   get #search(): FolderQuery['search'] {
     return { words: this.words, ...toHiddenKeys(this.query.hidden) };
   }
@@ -349,9 +356,7 @@ export class HistoryModel {
       // A visit with a later revision was to a cluster that has been replaced since.
       return visit !== null && visit.revision <= newest ? visit : 'unknown';
     }
-    const ageMs = AGES_MS[query.since];
-    if (ageMs === undefined) return { revision: Number(query.since), atMs: null };
-    const atMs = nowMs - ageMs;
+    const atMs = nowMs - (AGES_MS[query.since] ?? 0);
     const [revision = null] = await this.client.call('history.revisions', {
       clusterId,
       timesMs: [atMs],

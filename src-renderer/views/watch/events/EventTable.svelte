@@ -12,6 +12,7 @@ import { formatInteger, formatZone } from '#lib/format.ts';
 import { type Hidden, offerToHide } from '#lib/hidden.ts';
 import { measureNames } from '#lib/text/key-folders.ts';
 import { fitMost, namePx } from '#lib/text/key-width.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { watchMessages } from '../messages.ts';
 import type { WatchSession } from '../watch-session.svelte.ts';
 import EventCells from './EventCells.svelte';
@@ -38,16 +39,16 @@ const MIN_REVISION_CELLS = 7;
 
 let list: StreamList | undefined = $state();
 let firstRow = $state(0);
-/** The most rows that were rendered at once. The exact number changes with scrolling, which would lay out each key twice. */
-let rowCount = $state(0);
+/** The most rows that were rendered at once, on any visit. A change of this number lays out each key again. */
+const rendered = useKeptState('rendered rows', { count: 0 });
 let keyCells = MIN_KEY_CELLS;
 
 const { events, selected } = $derived(session);
 const isLive = $derived(session.hold.reason === null);
 /** The keys of the rendered rows. A live list reports its range only after it has rendered, but is always at its end. */
 const visible = $derived.by(() => {
-  const from = isLive ? Math.max(0, events.length - rowCount) : firstRow;
-  const rows = Array.from({ length: rowCount }, (_, i) => events.at(from + i));
+  const from = isLive ? Math.max(0, events.length - rendered.count) : firstRow;
+  const rows = Array.from({ length: rendered.count }, (_, i) => events.at(from + i));
   return rows.flatMap((event) => (event && gapOf(event) === null ? displayBytes(event.key) : []));
 });
 /** The key column never shrinks, so that the changes hold still while events pass. */
@@ -92,7 +93,7 @@ function closeDetail(): void {
     scroll={session.scroll}
     testid="watch-list"
     onselect={select}
-    onrange={(from, to) => ([firstRow, rowCount] = [from, Math.max(rowCount, to - from)])}
+    onrange={(from, to) => ([firstRow, rendered.count] = [from, Math.max(rendered.count, to - from)])}
     onscrolled={(atEnd) => session.scrolled(atEnd)}
     onescape={() => (selected === undefined ? session.resume() : session.closeDetail())}
     offerToHide={(index) => offer(events.at(index))}

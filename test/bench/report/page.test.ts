@@ -8,6 +8,7 @@ import { BASELINE, LARGE_JOBS, memoryOf, tabulateLarge } from '../large/jobs.ts'
 import { JOBS, MEGABYTES, renewalOf, tabulateProduction, timeOf } from '../production/rows.ts';
 import { COMMAND_RUNS, tabulateCommands } from '../remote/commands.ts';
 import { select } from '../remote/selection.ts';
+import { selectWindow, tabulateWindow, windowMeasurement } from '../window/rows.ts';
 import { BIRTH, GROUPS, RESTART, RESTART_MEMORY } from '../workloads.ts';
 import { Cells } from './cells.ts';
 import { CONNECTION_ROWS, columnOf, tabulateConnections } from './connections-table.ts';
@@ -17,6 +18,7 @@ import { EMPTY_NODE, ETCDCTL, jobMeasurement, remoteTables } from './remote-tabl
 import { markdownTable, Results } from './table.ts';
 
 const REMOTE = select({ only: [], all: false, quick: false });
+const WINDOW = selectWindow([], undefined);
 const MEASUREMENTS = [
   ...[...COMMAND_RUNS, ...REMOTE].map(({ job, link }) => jobMeasurement(job, link)),
   ...[1, 3].flatMap(developmentRows),
@@ -28,6 +30,11 @@ const MEASUREMENTS = [
   ...GROUPS.flatMap(({ workloads }) => workloads),
   ...[RESTART, RESTART_MEMORY].map((row) => ({ ...row, title: `${row.title}, 1,000,000 keys` })),
   BIRTH,
+  ...WINDOW.actions.flatMap((action) =>
+    WINDOW.sizes.flatMap((keys) =>
+      WINDOW.links.map((link) => windowMeasurement(action, keys, link)),
+    ),
+  ),
 ];
 
 /** The page's marked blocks. */
@@ -44,6 +51,7 @@ const publishedRows = (name: string) => published.find((table) => table.name ===
 function tablesOf(rounds: Record<string, number[]>): PageTable[] {
   const results = resultsOf(rounds);
   return [
+    tabulateWindow(results, WINDOW),
     tabulateCommands(results),
     tabulateLarge(results),
     ...remoteTables(results),
@@ -91,7 +99,7 @@ test('the page has the tables, rows, columns and units that the default runs wri
 });
 
 test('a table is incomplete without the program that it compares with', () => {
-  expect(completeNames(tablesOf({ raftdeck: [1] }))).toEqual(['incident']);
+  expect(completeNames(tablesOf({ raftdeck: [1] }))).toEqual(['window', 'incident']);
 });
 
 test('a table is incomplete if a round failed or a row was not measured', () => {
@@ -141,6 +149,7 @@ test('the README quotes the published ratios', () => {
   const [, scanOnDisk] =
     /disk, the scan .* took ([\d.]+) times/.exec(readFileSync(PAGE, 'utf8')) ?? [];
   expect(readFileSync('README.md', 'utf8').match(/\b[\d.]+x\b/g)).toEqual([
+    ratio('window', 'open a key by click', 1),
     `${scanOnDisk}x`,
     ratio('remote-jobs', 'export 100,000 keys', 3),
     ratio('remote-jobs', 'delete 10,000 keys', 3),

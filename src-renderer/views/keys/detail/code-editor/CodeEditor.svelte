@@ -109,13 +109,14 @@ onMount(() => {
   const replaced = viewerMemory;
   const create = ({ CodeEditorView: View, continueFrom }: EditorModule): void => {
     if (isGone || host === undefined) return;
+    const root = host.attachShadow({ mode: 'open', delegatesFocus: true });
     const events: EditorEvents = {
       onedit: (next, edits) => onedit?.(next, edits),
       onescape: () => onescape?.(),
     };
     const isOwn = memory?.left !== undefined && !memory.left.isFromEditor;
     const start = isOwn ? memory : continueFrom(replaced ?? memory ?? {}, text, language);
-    view = new View(host, text, settings, events, start);
+    view = new View(root, text, settings, events, start);
     if (startAt !== undefined) view.reveal(startAt);
     if (memory) memory.left = undefined;
   };
@@ -200,7 +201,7 @@ export function reveal(at: number): void {
 }
 
 /**
- * Stops typed characters from triggering shortcuts. Outside the shadow root the event target is its host, which does
+ * Stops typed characters from triggering shortcuts. Outside the shadow root the event target is this div, which does
  * not look like a text field. In a viewer's text, E still starts an edit.
  */
 function onkeydown(event: KeyboardEvent): void {
@@ -217,13 +218,11 @@ function onkeydowncapture(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions (the nested editor handles the keyboard) -->
-<div class="editor" bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture}></div>
+<div class="code" bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} data-ready={view !== null}></div>
 {#if failed}<p class="failed t-danger" role="alert">{w('editorFailed')}</p>{/if}
 
 <style>
-  .editor {
-    display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+  .code {
     flex: 1;
     min-width: 0;
     min-height: 0;

@@ -18,10 +18,11 @@ const READ_ONLY: EditorSettings = {
 };
 
 function open(text: string, settings = READ_ONLY) {
-  const parent = document.createElement('div');
+  const host = document.createElement('div');
+  const root = host.attachShadow({ mode: 'open' });
   const onedit = vi.fn();
-  const editor = new CodeEditorView(parent, text, settings, { onedit, onescape: () => {} });
-  return { editor, onedit, view: editorViewIn(parent.firstElementChild as HTMLElement) };
+  const editor = new CodeEditorView(root, text, settings, { onedit, onescape: () => {} });
+  return { editor, onedit, view: editorViewIn(host) };
 }
 
 test('cancels typing over a read-only text, for which the browser would add inline styles', () => {

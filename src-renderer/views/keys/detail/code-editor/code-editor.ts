@@ -1,4 +1,8 @@
-/** The CodeMirror editor for values. It is loaded lazily to keep it out of the first paint. */
+/**
+ * The CodeMirror editor for values. It is loaded lazily to keep it out of the first paint. It lives in a shadow root
+ * because the content security policy forbids inline style elements, and inside a shadow root CodeMirror uses
+ * constructed style sheets instead.
+ */
 import {
   defaultKeymap,
   history,
@@ -44,12 +48,12 @@ import type { Issue } from '../issue.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import { colouredYaml } from './code-yaml.ts';
-import { acquireHost, type EditorHost, releaseHost } from './editor-host.ts';
 import { findStatus } from './find-status.ts';
 import type { Language } from './languages.ts';
 import { changedLines, type Mark, marks, setBaseline, setMarksEffect } from './line-highlights.ts';
 import { locateMatch } from './locate-match.ts';
 import { replaceText } from './replace-text.ts';
+import { acquireView, releaseView } from './shared-view.ts';
 import type { Edit } from './text-edits.ts';
 import { offsetOf, placeOf, type TextPlace } from './text-place.ts';
 
@@ -108,7 +112,6 @@ export interface EditorEvents {
 const KEPT_FIELDS = { history: historyField };
 
 export class CodeEditorView {
-  readonly #host: EditorHost;
   readonly #view: EditorView;
   readonly #settings = new Compartment();
   readonly #history = new Compartment();
@@ -120,7 +123,7 @@ export class CodeEditorView {
   #sight = { topPx: 0, heightPx: Number.POSITIVE_INFINITY };
 
   constructor(
-    parent: HTMLElement,
+    parent: ShadowRoot,
     text: string,
     settings: EditorSettings,
     events: EditorEvents,
@@ -185,8 +188,7 @@ export class CodeEditorView {
       left?.undo?.notation === settings.notation
         ? EditorState.fromJSON(left.undo.state, { extensions }, KEPT_FIELDS)
         : EditorState.create({ doc: text, selection, extensions });
-    this.#host = acquireHost(parent, state);
-    this.#view = this.#host.view;
+    this.#view = acquireView(parent, state);
     if (left?.scroll) this.#view.dispatch({ effects: left.scroll });
     // A merge may have changed the text since the previous editor was closed.
     if (left?.undo) this.setText(text);
@@ -315,7 +317,7 @@ export class CodeEditorView {
   }
 
   dispose(): void {
-    releaseHost(this.#host);
+    releaseView(this.#view);
   }
 }
 

@@ -56,14 +56,16 @@ it(
 it('has stored the credentials of the new data before its first node starts', inFull, async () => {
   const { app, client, clusterId } = await withTlsCluster(1);
   await client.call('users.enable', { clusterId, password: 'secret' });
+  await client.call('users.add', { clusterId, name: 'ada', password: 'word', roles: ['root'] });
+  await client.call('users.logIn', { clusterId, name: 'ada', password: 'word' });
   const supervisor = app.clusters.get(clusterId).requireSupervisor();
   const { clusterDir } = supervisor;
   const stored = async () => ({
-    user: app.clusters.secrets.of(clusterId).user,
+    user: app.clusters.get(clusterId).user,
     password: await storedRootPassword(clusterDir),
   });
   const before = await stored();
-  expect(before).toEqual({ user: 'root', password: undefined });
+  expect(before).toEqual({ user: 'ada', password: undefined });
 
   let atStart = before;
   vi.spyOn(supervisor, 'start').mockImplementationOnce(async () => {
@@ -72,7 +74,7 @@ it('has stored the credentials of the new data before its first node starts', in
   });
   await expect(client.call('clusters.reset', { clusterId, from: null })).rejects.toThrow('undone');
   expect(atStart.password).toBeDefined();
-  expect(atStart.user).toBeUndefined();
+  expect(atStart.user).toBe('root');
   expect(await stored()).toEqual(before);
 });
 

@@ -95,6 +95,10 @@ export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
       const isClear = /, 0\)$|transparent/.test(outlineColor);
       return outlineStyle !== 'none' && Number.parseFloat(outlineWidth) >= 1 && !isClear;
     };
+    // A region takes the focus from a button that disappears, such as Cancel when a scan ends.
+    const isFramedRegion = (element: Element) =>
+      element.matches('[data-entered]') &&
+      getComputedStyle(element, '::after').borderStyle === 'solid';
     // Tabbing starts from the last click, so focus a temporary element to start from the top.
     const top = document.createElement('button');
     document.body.prepend(top);
@@ -113,7 +117,12 @@ export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
           (isField ? at.labels?.[0]?.textContent : undefined) ??
           at.textContent?.trim().slice(0, 40) ??
           '',
-        isMarked: marks(at) || marks(at, '::after') || marks(at.parentElement) || marks(row),
+        isMarked:
+          marks(at) ||
+          marks(at, '::after') ||
+          marks(at.parentElement) ||
+          marks(row) ||
+          isFramedRegion(at),
         region: at.closest('.title, .cluster-list, .nav, .main')?.className.split(' ')[0] ?? '',
       });
     };

@@ -6,6 +6,8 @@ export interface Fact {
   readings: string[];
   /** The fact is void once this text has left the editors, because the write itself has changed it. */
   quote?: string;
+  /** It belongs to a row below the viewport, which a virtual list unmounts when rows arrive above it. */
+  mayUnmount?: boolean;
 }
 
 export interface UserState {
@@ -18,8 +20,9 @@ export interface UserState {
 
 /** Returns a line for each fact that has changed. */
 export function listChanges(before: UserState, after: UserState): string[] {
-  return Object.entries(before.facts).flatMap(([name, { readings, quote }]) => {
+  return Object.entries(before.facts).flatMap(([name, { readings, quote, mayUnmount }]) => {
     const now = after.facts[name]?.readings ?? [];
+    if (mayUnmount && now.length === 0) return [];
     const isRewritten = now.length > 0 && quote !== undefined && !after.text.includes(quote);
     if (isRewritten || readings.some((reading, i) => reading === now[i])) return [];
     return [`${name}: ${readings[0]?.slice(0, 120)} -> ${now[0]?.slice(0, 120) ?? 'gone'}`];
@@ -101,7 +104,10 @@ export function readUserState(): UserState {
     if (element.matches('input, textarea')) {
       const { value, checked, selectionStart, selectionEnd } = element as HTMLInputElement;
       const state = { value, checked, selectionStart, selectionEnd };
-      add(`the field ${nameOf(element)}`, JSON.stringify(state));
+      const list = element.closest('[role=row]')?.closest('[role=grid]');
+      const mayUnmount =
+        !!list && element.getBoundingClientRect().top > list.getBoundingClientRect().bottom;
+      facts[`the field ${nameOf(element)}`] = { readings: [JSON.stringify(state)], mayUnmount };
     }
     if (element.matches('dialog[open], :popover-open, details[open], .drawer, .cm-search')) {
       add(nameOf(element), 'open');

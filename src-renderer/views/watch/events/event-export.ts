@@ -112,7 +112,8 @@ export async function saveEvents(
   target: string,
   nowMs: number,
 ): Promise<{ name: string; count: number }> {
-  const name = fileName(['watch', target.slice(0, MAX_TARGET_CHARS) || 'all'], 'jsonl', nowMs);
+  const label = /[A-Za-z0-9.]/.test(target) ? target.slice(0, MAX_TARGET_CHARS) : 'all';
+  const name = fileName(['watch', label], 'jsonl', nowMs);
   const { blob, count } = await exportJsonLines(
     events,
     decoder,

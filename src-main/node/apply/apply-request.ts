@@ -32,7 +32,7 @@ import type { ApplyResponses, RequestKind } from './types.ts';
 /** Applies a request and returns its response, or throws a NodeError before writing anything. */
 export function applyRequest(
   context: ApplyContext,
-  { id, request, principal }: InternalRequest,
+  { request, principal }: InternalRequest,
 ): ApplyResponses[RequestKind] {
   // The request kind is known only to newer members.
   if (request === undefined) throw nodeError('NotImplemented');
@@ -48,7 +48,7 @@ export function applyRequest(
     case 'compaction':
       return applyCompaction(context, request.value);
     case 'leaseGrant':
-      return applyLeaseGrant(context, request.value, id);
+      return applyLeaseGrant(context, request.value);
     case 'leaseRevoke':
       return applyLeaseRevoke(context, request.value);
     case 'leaseCheckpoint':

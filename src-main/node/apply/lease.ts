@@ -15,14 +15,13 @@ import { revokedKeys } from './findings.ts';
 export function applyLeaseGrant(
   { leases, onCommit }: ApplyContext,
   { ID, TTL }: LeaseGrantRequest,
-  requestId: bigint,
 ): LeaseGrantResponse {
   if (ID === 0n) throw nodeError('LeaseNotFound');
   if (TTL > MAX_LEASE_TTL_SECONDS) throw nodeError('LeaseTtlTooLarge');
   if (leases.has(ID)) throw nodeError('LeaseExist');
   const lease = { id: ID, ttl: Math.max(1, TTL), remainingTtl: 0 };
   leases.put(lease);
-  onCommit((events) => events.granted({ ...lease }, requestId));
+  onCommit((events) => events.granted({ ...lease }));
   return { header: undefined, ID, TTL: lease.ttl, error: '' };
 }
 

@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.ts';
 import { type LastPausedMs, NEVER_PAUSED } from '#base/lease-pause.ts';
 import type { LeaseCheckpoint } from '#proto/etcd/rpc.ts';
 import { DueHeap, type HeapItem } from './heap.ts';
-import { MemberStalls } from './stall-grace.ts';
+import { StallGrace } from './stall-grace.ts';
 import type { ExpiredLease, LeaseEvents, LeaseView } from './types.ts';
 
 /**
@@ -36,8 +36,6 @@ class Lease {
   /** The event that last restarted the TTL, and its time. */
   since: ExpiredLease['since'] = 'grant';
   sinceMs = 0;
-  /** The member that its client last used. A new leader does not know that until the next renewal. */
-  member: number | undefined;
   /** True once reported as expired. Its revocation may be in the log, so it can no longer be renewed. */
   isEnding = false;
   readonly expiry: Due;
@@ -65,7 +63,7 @@ export class LeaseClock implements LeaseEvents {
   readonly #minimumTtl: number;
   readonly #lastPausedMs: LastPausedMs;
   readonly #leases = new Map<bigint, Lease>();
-  readonly #stalls = new MemberStalls();
+  readonly #grace = new StallGrace();
   #expiries = new DueHeap<Due>();
   #checkpoints = new DueHeap<Due>();
   #leading = false;
@@ -105,15 +103,9 @@ export class LeaseClock implements LeaseEvents {
     for (const id of [...this.#waiting.keys()]) this.#settle(id);
   }
 
-  /** Records the member that received a lease's grant or renewal, because its client will renew there next. */
-  servedBy(id: bigint, member: number): void {
-    const lease = this.#leases.get(id);
-    if (lease !== undefined) lease.member = member;
-  }
-
-  /** Call this while `member`, or else the entire cluster, is too busy to handle renewals. */
-  stalled(stalledMs: number, member?: number): void {
-    this.#stalls.note(this.#clock.nowMs(), stalledMs, member);
+  /** Call this while a member is too busy to handle renewals. */
+  stalled(stalledMs: number): void {
+    this.#grace.note(this.#clock.nowMs(), stalledMs);
     for (const id of [...this.#waiting.keys()]) if (!this.isExpired(id)) this.#settle(id);
   }
 
@@ -207,7 +199,7 @@ export class LeaseClock implements LeaseEvents {
     for (let due = this.#expiries.peek(); ids.length < limit; due = this.#expiries.peek()) {
       if (due === undefined || due.dueMs > now) break;
       if (this.#extendForPause(due.lease)) continue;
-      const endMs = this.#stalls.endOf(due.lease.expiresMs, due.lease.member);
+      const endMs = this.#grace.endOf(due.lease.expiresMs);
       if (endMs > now && !due.lease.isEnding) {
         this.#schedule(this.#expiries, due, endMs);
         continue;
@@ -251,7 +243,7 @@ export class LeaseClock implements LeaseEvents {
   #isOver(lease: Lease): boolean {
     const now = this.#clock.nowMs();
     if (lease.expiresMs <= now) this.#extendForPause(lease);
-    return lease.isEnding || this.#stalls.endOf(lease.expiresMs, lease.member) <= now;
+    return lease.isEnding || this.#grace.endOf(lease.expiresMs) <= now;
   }
 
   /**

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemberStalls, StallGrace } from './stall-grace.ts';
+import { StallGrace } from './stall-grace.ts';
 
 it('postpones only the deadlines around a stall', () => {
   const grace = new StallGrace();
@@ -13,15 +13,4 @@ it('lets the lease of a dead client end although the stalls never stop', () => {
   const grace = new StallGrace();
   for (let nowMs = 0; nowMs < 60_000; nowMs += 200) grace.note(nowMs, 200);
   expect(grace.endOf(2_000)).toBeLessThan(4_000);
-});
-
-it.each([
-  ['its own member', 1, 1, 8_000],
-  ['another member', 1, 2, 2_000],
-  ['the cluster', 1, undefined, 8_000],
-  ['any member, if its own is unknown', undefined, 2, 8_000],
-])('ends a lease after a stall of %s', (_, own, stalled, endMs) => {
-  const stalls = new MemberStalls();
-  stalls.note(4_000, 3_000, stalled);
-  expect(stalls.endOf(2_000, own)).toBe(endMs);
 });

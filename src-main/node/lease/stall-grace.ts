@@ -7,6 +7,9 @@ const MAX_DELAY_MS = 60_000;
 /**
  * Postpones expiry while a member's own work keeps it from handling renewals. The delay is bounded by the length of the
  * stalls, so the lease of a dead client also ends under a constant load.
+ *
+ * A busy voter postpones every lease, even if the quorum does not need it. It cannot know whose renewals wait in its
+ * sockets, and a client need not renew through the member that served it last.
  */
 export class StallGrace {
   #untilMs = Number.NEGATIVE_INFINITY;
@@ -27,31 +30,5 @@ export class StallGrace {
       MAX_DELAY_MS,
     );
     return Math.max(expiresMs, Math.min(this.#untilMs, expiresMs + delayMs));
-  }
-}
-
-/** Postpones a lease only for the stalls that can have held up its renewal. */
-export class MemberStalls {
-  readonly #ofCluster = new StallGrace();
-  readonly #ofAnyMember = new StallGrace();
-  readonly #byMember = new Map<number, StallGrace>();
-
-  /** Without a `member`, the stall holds up the clients of all members. */
-  note(nowMs: number, stalledMs: number, member: number | undefined): void {
-    this.#ofAnyMember.note(nowMs, stalledMs);
-    const grace = member === undefined ? this.#ofCluster : this.#graceOf(member);
-    grace.note(nowMs, stalledMs);
-  }
-
-  /** `member` is the one that the lease's client uses, or undefined if that may be any. */
-  endOf(expiresMs: number, member: number | undefined): number {
-    const own = member === undefined ? this.#ofAnyMember : this.#byMember.get(member);
-    return Math.max(this.#ofCluster.endOf(expiresMs), own?.endOf(expiresMs) ?? expiresMs);
-  }
-
-  #graceOf(member: number): StallGrace {
-    const grace = this.#byMember.get(member) ?? new StallGrace();
-    this.#byMember.set(member, grace);
-    return grace;
   }
 }

@@ -22,7 +22,7 @@ export type OnExpired = (
 
 /** Notifies the leader's lease clock of applied changes. */
 export interface LeaseEvents {
-  granted(lease: LeaseView, requestId: bigint): void;
+  granted(lease: LeaseView): void;
   revoked(id: bigint): void;
   checkpointed(lease: LeaseView): void;
 }

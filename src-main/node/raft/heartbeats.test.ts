@@ -133,20 +133,3 @@ test('a rejoining member never deposes an idle leader', () => {
   }
   expect(terms.size).toBe(1);
 });
-
-test('the quorum needs a busy follower only while the other one is busy or silent', () => {
-  const { cluster, beats, calmDown } = setup();
-  calmDown();
-  const { raft } = cluster.node(1);
-  const isResponsiveBesideBusy = (...ids: bigint[]) => {
-    for (const id of ids) raft?.peerBusy(id);
-    return raft?.hasResponsiveQuorum;
-  };
-  cluster.filter = ({ from }) => from === 2n;
-  expect([isResponsiveBesideBusy(2n), isResponsiveBesideBusy(2n, 3n)]).toEqual([true, false]);
-  beats(2);
-  expect(isResponsiveBesideBusy(2n)).toBe(true);
-  cluster.filter = ({ from }) => from !== 1n;
-  beats(4);
-  expect(isResponsiveBesideBusy(2n)).toBe(false);
-});

@@ -72,12 +72,11 @@ function handleAcknowledgement(core: RaftCore, progress: Progress, index: number
 function handleHeartbeatResponse(
   core: RaftCore,
   progress: Progress,
-  { readContext: context, calm, index: stalledMs }: Message,
+  { readContext: context, calm }: Message,
 ): void {
   if (progress.missedHeartbeat) suspendIdle(core);
   progress.heartbeatAcknowledged();
   progress.supportsIdle = calm;
-  progress.isBusy = stalledMs > 0;
   if (progress.match < core.log.lastIndex || progress.state === 'probe') {
     // The follower is behind, perhaps because a message was lost. The response to an append will show where it is.
     progress.nudge = true;
@@ -151,7 +150,7 @@ function isIdle(core: RaftCore): boolean {
   if (core.reads.context !== 0 || core.transferee !== NONE || commit < lastIndex) return false;
   for (const progress of core.progress.values()) {
     if (progress.id === core.id || !progress.recentActive) continue;
-    if (!progress.supportsIdle || progress.missedHeartbeat || progress.isBusy) return false;
+    if (!progress.supportsIdle || progress.missedHeartbeat) return false;
     if (progress.state !== 'replicate') return false;
     if (progress.match < lastIndex || progress.sentCommit < commit) return false;
   }
@@ -163,15 +162,6 @@ export function leaderTicksAhead(core: RaftCore): number {
   const toCheck = checkTicks(core) - core.electionElapsed;
   if (core.progress.size === 1) return toCheck;
   return Math.min(toCheck, heartbeatTicks(core) - core.heartbeatElapsed);
-}
-
-/** Returns false if a read would have to wait for a member that is busy or silent. */
-export function hasResponsiveQuorum(core: RaftCore): boolean {
-  const responds = (id: RaftId) => {
-    const progress = core.progress.get(id);
-    return id === core.id || (progress?.isBusy === false && !progress.missedHeartbeat);
-  };
-  return jointVote(core.configuration, responds) === 'won';
 }
 
 function checkQuorum(core: RaftCore): boolean {

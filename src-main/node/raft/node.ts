@@ -24,7 +24,6 @@ import {
   handlePropose,
   handleSnapshotStatus,
   handleUnreachable,
-  hasResponsiveQuorum,
   leaderTicksAhead,
   proposeAsLeader,
   proposeConfChangeAsLeader,
@@ -87,10 +86,6 @@ export class RaftNode {
   }
   get isLeader(): boolean {
     return this.#core.role === 'leader';
-  }
-  /** Whether this member leads, and can confirm a read without the members that are busy or silent. */
-  get hasResponsiveQuorum(): boolean {
-    return this.isLeader && hasResponsiveQuorum(this.#core);
   }
   /** The current leader, or NONE if it is unknown. */
   get leader(): RaftId {
@@ -174,9 +169,7 @@ export class RaftNode {
     const core = this.#core;
     if (core.role === 'leader') {
       const progress = core.progress.get(id);
-      if (progress === undefined) return;
-      progress.recentActive = true;
-      progress.isBusy = true;
+      if (progress !== undefined) progress.recentActive = true;
     } else if (id === core.leader) core.electionElapsed = 0;
   }
 

@@ -33,8 +33,6 @@ export class Progress {
   supportsIdle = false;
   /** The member had not responded to a heartbeat when the next interval ended. */
   missedHeartbeat = false;
-  /** The member's latest sign of life said that it reads no messages, so it confirms no read. */
-  isBusy = false;
   /** Probe only: an append is in flight, and the next one waits for an append or heartbeat response. */
   probeSent = false;
   /**

@@ -45,10 +45,10 @@ export type MemberParts = Core & LocalParts & Duties;
 
 /** Creates the components of one member and wires them together, without starting them. */
 export function createParts(deps: MemberDeps, onLeadership: OnLeadership): MemberParts {
-  const core = createCore(deps, onLeadership, (call, from) => dispatchPeerCall(duties, call, from));
+  const core = createCore(deps, onLeadership, (call) => dispatchPeerCall(duties, call));
   const local = createLocalParts(deps, core);
   const duties = createDuties(deps, core);
-  core.group.driver.onStall = (stalledMs, follower) => duties.leases.stalled(stalledMs, follower);
+  core.group.driver.onStall = (stalledMs) => duties.leases.stalled(stalledMs);
   return { ...core, ...local, ...duties };
 }
 
@@ -56,7 +56,7 @@ export function createParts(deps: MemberDeps, onLeadership: OnLeadership): Membe
 function createCore(
   deps: MemberDeps,
   onLeadership: OnLeadership,
-  replyToPeer: (call: PeerCall, from: bigint) => Promise<PeerReply>,
+  replyToPeer: (call: PeerCall) => Promise<PeerReply>,
 ) {
   const { opened, faults } = deps;
   const { state, identity, wal } = opened;
@@ -219,7 +219,6 @@ function createAutoCompactor(
 function dispatchPeerCall(
   { membership, corruption, leases }: Duties,
   call: PeerCall,
-  from: bigint,
 ): Promise<PeerReply> {
   switch (call.kind) {
     case PeerCall_Kind.MEMBER_PROMOTE:
@@ -227,6 +226,6 @@ function dispatchPeerCall(
     case PeerCall_Kind.HASH_KV:
       return corruption.handlePeerCall(call);
     default:
-      return leases.handlePeerCall(call, from);
+      return leases.handlePeerCall(call);
   }
 }

@@ -1,6 +1,5 @@
 import type { PlantedBug } from './types.ts';
 
-const DRIVER = 'src-main/node/server/group/driver.ts';
 const EXPIRY = 'src-main/node/lease/expiry.ts';
 const LEASE_TIMES = 'src-main/node/server/leader/lease-times.ts';
 
@@ -114,24 +113,16 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'spare-follower-delays-expiry',
-    breaks: 'A busy follower that the quorum does not need delays the leases of other members',
+    name: 'learner-delays-expiry',
+    breaks: 'A long apply on a learner delays lease expiry',
     violates: ['lease: late'],
     edits: [
-      { file: DRIVER, find: 'this.onStall(stalledMs, id);', replace: 'this.onStall(stalledMs);' },
+      {
+        file: 'src-main/node/server/group/driver.ts',
+        find: 'if (!this.#o.raft.confState.learners.includes(id)) ',
+        replace: '',
+      },
     ],
-  },
-  {
-    name: 'busy-follower-loses-its-leases',
-    breaks: 'A lease expires while its renewal waits at a busy follower',
-    violates: ['lease: stalled'],
-    edits: [{ file: DRIVER, find: 'this.onStall(stalledMs, id);', replace: '' }],
-  },
-  {
-    name: 'busy-quorum-loses-leases',
-    breaks: 'A lease expires while its renewal waits for a quorum of busy followers',
-    violates: ['lease: stalled'],
-    edits: [{ file: DRIVER, find: 'if (raft.hasResponsiveQuorum) {', replace: 'if (true) {' }],
   },
   {
     name: 'key-stays-with-its-old-lease',

@@ -69,8 +69,8 @@ export class RaftDriver {
   readonly reads: ReadBatcher;
   /** Receives the delay of each round of this leader's heartbeats. */
   onHeartbeatDue: (lateMs: number) => void = () => {};
-  /** Called while a large write holds up requests: those that a follower has received, or else those of all members. */
-  onStall: (stalledMs: number, follower?: bigint) => void = () => {};
+  /** Called while this member or another voter is busy with a large write. */
+  onStall: (stalledMs: number) => void = () => {};
   readonly #o: DriverOptions;
   readonly #stall: StallGuard;
   readonly #applier: EntryApplier;
@@ -91,8 +91,6 @@ export class RaftDriver {
   #leader = 0n;
   #role: Role = 'follower';
   #term = 0;
-  /** Since when the reports of busy followers have found the quorum waiting. */
-  #quorumWaitsSinceMs: number | undefined;
 
   constructor(options: DriverOptions) {
     this.#o = options;
@@ -213,18 +211,9 @@ export class RaftDriver {
     this.#peerStalled(id, stalledMs);
   }
 
-  /** A busy follower holds up its own clients, and the others only for as long as the quorum needs it. */
+  /** A learner serves no renewals, and no renewal waits for it. */
   #peerStalled(id: bigint, stalledMs: number): void {
-    const { raft, clock } = this.#o;
-    // A learner serves no renewals, and no renewal waits for it.
-    if (raft.confState.learners.includes(id)) return;
-    this.onStall(stalledMs, id);
-    if (raft.hasResponsiveQuorum) {
-      this.#quorumWaitsSinceMs = undefined;
-      return;
-    }
-    this.#quorumWaitsSinceMs ??= clock.nowMs();
-    this.onStall(Math.min(stalledMs, clock.nowMs() - this.#quorumWaitsSinceMs));
+    if (!this.#o.raft.confState.learners.includes(id)) this.onStall(stalledMs);
   }
 
   /** Call this when a member's process has exited. If it was the leader, the next election starts sooner. */

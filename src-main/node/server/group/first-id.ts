@@ -3,16 +3,6 @@
  * of the member id, 40 bits of the start time and an 8-bit counter that overflows into the time.
  */
 export function firstId(memberId: bigint, startMs: number): bigint {
-  const member = BigInt(memberTag(memberId)) << 48n;
+  const member = BigInt.asUintN(16, memberId) << 48n;
   return member | (BigInt.asUintN(40, BigInt(Math.floor(startMs))) << 8n);
-}
-
-/** Returns the part of a member's id that its request ids start with. */
-export function memberTag(memberId: bigint): number {
-  return Number(BigInt.asUintN(16, memberId));
-}
-
-/** Returns the `memberTag` of the member that proposed a request. */
-export function proposerTag(requestId: bigint): number {
-  return memberTag(requestId >> 48n);
 }

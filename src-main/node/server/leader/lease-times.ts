@@ -9,7 +9,7 @@ import { nodeError } from '../../errors.ts';
 import { LeaseClock, minimumTtlSeconds } from '../../lease/expiry.ts';
 import type { OnExpired } from '../../lease/types.ts';
 import type { MemberEvents } from '../../metrics/member-events.ts';
-import { firstId, memberTag, proposerTag } from '../group/first-id.ts';
+import { firstId } from '../group/first-id.ts';
 import { type PeerCalls, type PeerRequest, replyTo } from '../peers/peer-calls.ts';
 import { LeaseKeeper, type ProposeInTerm } from './lease-keeper.ts';
 
@@ -50,10 +50,7 @@ export class LeaseTimes {
     this.#leases = new LeaseClock(deps.clock, minimumTtl, deps.lastPausedMs);
     deps.state.onLeaseEvents(this.#leases);
     deps.state.onLeaseEvents({
-      granted: ({ id }, requestId) => {
-        this.#counts.leasesGranted++;
-        this.#leases.servedBy(id, proposerTag(requestId));
-      },
+      granted: () => this.#counts.leasesGranted++,
       revoked: () => this.#counts.leasesRevoked++,
       checkpointed: () => {},
     });
@@ -98,11 +95,11 @@ export class LeaseTimes {
    * Handles a forwarded or local request. The leader first confirms its leadership, because a partitioned or paused
    * leader must not extend a lease that its successor revokes.
    */
-  async handlePeerCall(call: PeerCall, from: bigint): Promise<PeerReply> {
+  async handlePeerCall(call: PeerCall): Promise<PeerReply> {
     try {
       if (this.#needsConfirmation(call)) await this.#deps.confirmLeadership();
       if (!this.#keeper.leading) return replyTo(call, { notLeader: true });
-      if (call.kind === PeerCall_Kind.LEASE_RENEW) return await this.#renew(call, from);
+      if (call.kind === PeerCall_Kind.LEASE_RENEW) return await this.#renew(call);
     } catch (error) {
       this.#deps.logger.debug('lease request failed on the leader', {
         reason: errorMessage(error),
@@ -120,9 +117,8 @@ export class LeaseTimes {
   }
 
   /** As in etcd, "not found" is returned only once the lease is revoked, and a renewal survives a change of leader. */
-  async #renew(call: PeerCall, from: bigint): Promise<PeerReply> {
+  async #renew(call: PeerCall): Promise<PeerReply> {
     const { leaseId } = call;
-    this.#leases.servedBy(leaseId, memberTag(from));
     if (this.#leases.isCheckpointed(leaseId) && !this.#leases.isExpired(leaseId)) {
       // Renew locally first, so that no checkpoint with the old TTL is proposed while this one is being applied.
       this.#leases.renew(leaseId);
@@ -136,9 +132,8 @@ export class LeaseTimes {
     return replyTo(call, ttl === undefined ? {} : { found: true, ttl });
   }
 
-  /** Without a `follower`, the stall holds up the clients of all members. */
-  stalled(stalledMs: number, follower?: bigint): void {
-    this.#leases.stalled(stalledMs, follower === undefined ? undefined : memberTag(follower));
+  stalled(stalledMs: number): void {
+    this.#leases.stalled(stalledMs);
   }
 
   promote(term: number): void {
@@ -156,15 +151,14 @@ export class LeaseTimes {
 
   /** Retries until a leader responds or the request times out. */
   async #ask(request: PeerRequest, signal?: AbortSignal): Promise<PeerReply> {
-    const { clock, calls, requestTimeoutMs, leader, memberId } = this.#deps;
+    const { clock, calls, requestTimeoutMs, leader } = this.#deps;
     const deadline = clock.nowMs() + requestTimeoutMs;
     while (clock.nowMs() < deadline && signal?.aborted !== true) {
       if (this.#stopped) throw nodeError('Stopped');
       const to = leader();
       let reply: PeerReply | undefined;
-      if (this.#keeper.leading) {
-        reply = await this.handlePeerCall(PeerCall.fromPartial(request), memberId);
-      } else if (to !== 0n && !calls.isFull) reply = await calls.ask(to, request, CALL_TIMEOUT_MS);
+      if (this.#keeper.leading) reply = await this.handlePeerCall(PeerCall.fromPartial(request));
+      else if (to !== 0n && !calls.isFull) reply = await calls.ask(to, request, CALL_TIMEOUT_MS);
       if (reply !== undefined && !reply.notLeader) return reply;
       // The barrier may be seconds old by a later attempt, and clients count the TTL from the response.
       request.barrierTerm = 0;

@@ -35,7 +35,7 @@ export interface PeersDeps extends Pick<NodeIo, 'clock' | 'startMs' | 'disk' | '
   /** Called when the members or their roles have changed. */
   membersChanged(): void;
   /** Handles a request from another member. */
-  handlePeerCall(call: PeerCall, from: bigint): Promise<PeerReply>;
+  handlePeerCall(call: PeerCall): Promise<PeerReply>;
   propose(request: InternalRequestBody): Promise<unknown>;
   onFatal(error: unknown): void;
   onRemoved(): void;
@@ -210,7 +210,7 @@ export class Peers {
   }
 
   async #reply(from: bigint, call: PeerCall): Promise<void> {
-    this.transport.reply(from, await this.#deps.handlePeerCall(call, from));
+    this.transport.reply(from, await this.#deps.handlePeerCall(call));
   }
 
   /**

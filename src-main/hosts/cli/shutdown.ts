@@ -86,6 +86,11 @@ function runExitActions(): void {
 
 function exitOnSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return;
+  raise(signal);
+}
+
+/** Exits by a signal that has no listener left. A shell continues its script after an exit code, even after 130. */
+export function raise(signal: NodeJS.Signals): void {
   runExitActions();
   // Windows can raise only SIGINT and SIGTERM.
   process.kill(process.pid, process.platform === 'win32' ? 'SIGINT' : signal);

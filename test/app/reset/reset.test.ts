@@ -160,7 +160,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
 }
 
 it.skipIf(process.platform === 'win32')(
-  'tells which data an interrupted reset has left',
+  'reports which data an interrupted reset has left',
   inFull,
   async () => {
     const { dir, folder, start, ok, mode } = await workspace();
@@ -173,9 +173,10 @@ it.skipIf(process.platform === 'win32')(
       const reset = start('clusters reset shop --yes');
       await until(name, () => readdirSync(parent).some((entry) => entry.startsWith(name)));
       reset.process.kill('SIGTERM');
-      const { code, stderr } = await reset.exit;
+      const { stderr } = await reset.exit;
       expect(stderr).toMatch(/^The reset was interrupted\. /);
-      expect(code).toBe(143);
+      // Otherwise a shell would continue its script after Ctrl-C.
+      expect(reset.process.signalCode).toBe('SIGTERM');
       await ok(/run: \S*raftdeck (.*)/.exec(stderr)?.[1] ?? '');
       expect(await mode()).toBe(stderr.includes('keeps its old data') ? 'spoiled' : 'seeded');
       expect(await nodePids(dir)).toHaveLength(1);

@@ -1,5 +1,4 @@
 /** Implements `raftdeck clusters set` and `reset`. */
-import { constants } from 'node:os';
 import { flagName, flagValue } from '#common/clusters/node-flags.ts';
 import type { SeedFile } from '#contract/clusters/setup.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -8,7 +7,7 @@ import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { isOnTerminal, requireConsent } from '../prompt.ts';
-import { Shutdown } from '../shutdown.ts';
+import { raise, Shutdown } from '../shutdown.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { warnIfExposed } from './client-host.ts';
 import {
@@ -135,7 +134,7 @@ async function withDataFolderUntilSignal<T>(
   }).finally(() => shutdown.dispose());
 }
 
-/** Tells the user which data the cluster has now, and returns the exit code that a shell reports for the signal. */
+/** Prints which data the cluster has now, and exits by the signal. */
 async function reportInterruption(
   { id, dataId }: ClusterSummary,
   { signal, hasEnded }: Interruption,
@@ -152,7 +151,8 @@ async function reportInterruption(
     output.err(`The command was interrupted, but the open app continues to reset ${id}.\n`);
     output.err(`hint: to see the result, run: ${command('status')}\n`);
   }
-  return 128 + constants.signals[signal];
+  raise(signal);
+  return EXIT_FAILURE;
 }
 
 function sourceOf({ setup }: ClusterSummary, options: ResetOptions): SeedFile | null {

@@ -2,6 +2,7 @@
 
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import { join } from 'node:path';
@@ -218,7 +219,7 @@ for (const [name, engine] of Object.entries({ bundled: 'bundled', etcd: findProg
     `names our refusals and those of ${name} nodes in one attempt`,
     inFull,
     async () => {
-      const { ok, fails } = await workspace();
+      const { dir, ok, fails } = await workspace();
       const unknown = ['root-password=x', 'max-txn-ops=9', 'no-such-switch', 'snapshot-count=many'];
       const flags = (...names: string[]) => names.map((one) => `--node-flag ${one}`).join(' ');
       const all = flags('name=a', 'cert-file=/a', 'key-file=/b', ...unknown);
@@ -226,12 +227,13 @@ for (const [name, engine] of Object.entries({ bundled: 'bundled', etcd: findProg
       for (const line of [
         `clusters create other --engine ${engine} ${all}`,
         `clusters set shop ${all}`,
-        `up --throw-away --engine ${engine} ${all}`,
+        `up --data-dir refused --engine ${engine} ${all}`,
       ]) {
         const message = await fails(line, '--cert-file, --key-file cannot');
         expect(message).toMatch(/--name.*-root-password.*-no-such-switch.*-snapshot-count/s);
         expect(message).not.toContain('max-txn-ops');
       }
+      expect(existsSync(join(dir, 'refused'))).toBe(false);
       const engineOnly = await fails(`clusters set shop ${flags(...unknown)}`, 'cannot start');
       expect(engineOnly).toMatch(/-root-password.*-no-such-switch.*-snapshot-count/s);
       if (name !== 'bundled') return;

@@ -1,4 +1,5 @@
 /** Applies the options of `raftdeck up` to the cluster in its folder. */
+import { tmpdir } from 'node:os';
 import { CodedError } from '#base/errors.ts';
 import { requireAllowedFlags, tryFlags } from '#services/clusters/setup/flag-trial.ts';
 import {
@@ -36,6 +37,15 @@ export async function fixedSettings(options: ClusterFlags): Promise<StandaloneSe
   if (options.enableV2 === true) settings.v2Api = true;
   if (options.tls === true) settings.secure = true;
   return settings;
+}
+
+/** Names every refused flag before the cluster's folder is created. Throws DefinitionInvalid. */
+export function checkFlags(
+  settings: StandaloneSettings,
+  options: ClusterFlags,
+  signal: AbortSignal,
+): Promise<void> {
+  return requireAllowedFlags({ dataDir: tmpdir(), signal }, settings, savedFlagsOf(options));
 }
 
 /** Adds the flags and the seed to the definition of a new cluster. */
@@ -94,7 +104,6 @@ async function withOptions(
   output: Output,
 ): Promise<ClusterDefinition> {
   const flags = savedFlagsOf({ nodeFlag: definition.flags ?? [], ...options });
-  await requireAllowedFlags(site, definition, flags);
   const changed = withSetup(definition, { port: options.port || undefined, flags });
   const isSame = hasSameSetup(definition, changed);
   warnOfIgnoredFlags(await tryFlags(site, isSame ? undefined : changed, flags), output);

@@ -22,7 +22,7 @@ import { clientHostJson, clientHostLines, warnIfExposed } from './client-host.ts
 import { type ClusterFlags, nodeFlagsOf, noteIgnoredVariables } from './cluster-options.ts';
 import { serveUp, UP_CLUSTER } from './up-control.ts';
 import { pauseLeaseExpiryIn, pauseNotice, warnOfUntold } from './up-pause.ts';
-import { completeSetup, fixedSettings, prepareNew, updateStored } from './up-setup.ts';
+import { checkFlags, completeSetup, fixedSettings, prepareNew, updateStored } from './up-setup.ts';
 
 export interface UpOptions extends ClusterFlags {
   /** An absolute path. */
@@ -47,6 +47,7 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
     const dataDir = temporary ?? options.dataDir ?? (await defaultUpDir());
     const stopping = new AbortController();
     void shutdown.requested.then(() => stopping.abort());
+    await checkFlags(settings, options, stopping.signal);
     const site = { dataDir, signal: stopping.signal };
     const { definition, lock, isNew } = await openStandalone({
       ...options,

@@ -11,7 +11,8 @@ export function mountApp(first: WebSocket | null): void {
   const socket = first && new WebSocketTransport(first.url, { first });
   const inner = socket ?? ipcTransport(window);
   const target = document.getElementById('app');
-  if (inner === null || target === null) throw new Error('the page has no transport or no #app');
+  if (inner === null || target === null)
+    throw new Error('The renderer has no transport, or index.html has no #app.');
   const transport = new ConfirmingTransport(inner);
   const client = new ContractClient(transport);
   const app = new AppState(client, window, socket && (() => socket.retryNow()));

@@ -73,7 +73,7 @@ async function createServices(window: MainWindow): Promise<Services> {
   return { raftdeck, control, recents, bridge: new Bridge(raftdeck, logger, start.onFirstCall) };
 }
 
-/** The page may send messages before the services exist. They wait in their order, and `run` reports a failure. */
+/** The renderer may send messages before the services exist. They wait in their order, and `run` reports a failure. */
 function serveIpc(services: Promise<WindowServices>): void {
   const whenReady = (handle: (bridge: Bridge) => void): void =>
     void services.then(

@@ -39,7 +39,7 @@ const MIN_REVISION_CELLS = 7;
 
 let list: StreamList | undefined = $state();
 let firstRow = $state(0);
-/** The most rows that were rendered at once, on any visit. A change of this number lays out each key again. */
+/** The most rows that were rendered together, on any visit. A change of this number lays out each key again. */
 const rendered = useKeptState('rendered rows', { count: 0 });
 let keyCells = MIN_KEY_CELLS;
 

@@ -95,7 +95,7 @@ export class KeyBrowser {
     if (text === this.text) return;
     this.text = text;
     this.isTyping = true;
-    this.results.abandon();
+    this.results.stop();
     this.clearMarks();
     this.#searching.schedule();
     this.#prefetching.runOrDebounce();
@@ -370,7 +370,7 @@ export class KeyBrowser {
 
   dispose(): void {
     for (const scheduler of [this.#searching, this.#prefetching, this.#opening]) scheduler.cancel();
-    this.results.dispose();
+    this.results.stop();
     this.opened.close();
   }
 

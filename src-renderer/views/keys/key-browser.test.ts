@@ -114,6 +114,23 @@ test('fast typing lists only the first and the last text', async () => {
   expect(plain(bench.browser.pages.prefix)).toBe('abcd');
 });
 
+test('the next letter cancels the listing of the previous text', async () => {
+  const bench = new Bench();
+  const { browser } = bench;
+  await browser.start('');
+  let showRest = () => {};
+  browser.pages.whenFirstShown = () =>
+    new Promise((resolve) => {
+      showRest = resolve;
+    });
+  browser.type('a');
+  await bench.settled();
+  browser.type('ab');
+  showRest();
+  await bench.settled();
+  expect([browser.pages.row(0), browser.pages.row(FIRST_ROWS)]).toEqual([bench.row(0), undefined]);
+});
+
 test('a slow listing removes the previous rows after the delay, and is not requested again', async () => {
   const bench = new Bench();
   const { browser } = bench;

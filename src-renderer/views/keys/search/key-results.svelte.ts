@@ -193,7 +193,8 @@ export class KeyResults {
     }
   }
 
-  dispose(): void {
+  /** Also cancels the requests of the listing. Its rows stay until the next `show` or `refresh`. */
+  stop(): void {
     this.abandon();
     this.pages.dispose();
   }

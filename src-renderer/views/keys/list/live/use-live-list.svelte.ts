@@ -35,7 +35,7 @@ export function useLiveList(model: KeysModel, list: List): void {
   const isUnsettled = $derived(live.added + live.deleted > 0 || isCompacted);
 
   $effect(() => {
-    if (!isFollowing || identity === '') return;
+    if (!isFollowing || identity === '' || browser.isTyping) return;
     return untrack(() => live.followSpans(spans));
   });
 

@@ -2,25 +2,26 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '#base/testing/free-ports.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
 import { storedRootPassword } from '#supervisor/root-password.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasLeader, openApp, TestClient } from '../../testing/client.ts';
 
-async function withTlsCluster(nodes: 1 | 3) {
+async function withCluster(nodes: 1 | 3, secure = true) {
   const app = await openApp(await tempDir());
   onTestFinished(() => app.close());
   const client = new TestClient(app);
   const basePort = await freeBasePort(6);
-  const settings = { name: 'dev', nodes, basePort, secure: true };
+  const settings = { name: 'dev', nodes, basePort, secure };
   const { id: clusterId } = await client.call('clusters.createLocal', settings);
   await client.overviewWhere(clusterId, hasLeader, 'it has a leader');
   return { app, client, clusterId, basePort };
 }
 
 it('keeps authentication through resets of a stopped TLS cluster', inFull, async () => {
-  const { client, clusterId } = await withTlsCluster(1);
+  const { client, clusterId } = await withCluster(1);
   await client.call('users.enable', { clusterId, password: 'secret' });
   await client.call('clusters.stop', { clusterId });
   await client.call('clusters.reset', { clusterId, from: null });
@@ -35,7 +36,7 @@ it(
   'completes a pending securing when a node starts, or reports why it cannot',
   inFull,
   async () => {
-    const { app, client, clusterId, basePort } = await withTlsCluster(3);
+    const { app, client, clusterId, basePort } = await withCluster(3);
     await client.call('clusters.stop', { clusterId });
     // 0.9.0 left this after a reset of a stopped cluster.
     await app.clusters.get(clusterId).requireSupervisor().setSecuring('on');
@@ -54,7 +55,7 @@ it(
 );
 
 it('has stored the credentials of the new data before its first node starts', inFull, async () => {
-  const { app, client, clusterId } = await withTlsCluster(1);
+  const { app, client, clusterId } = await withCluster(1);
   await client.call('users.enable', { clusterId, password: 'secret' });
   await client.call('users.add', { clusterId, name: 'ada', password: 'word', roles: ['root'] });
   await client.call('users.logIn', { clusterId, name: 'ada', password: 'word' });
@@ -79,7 +80,7 @@ it('has stored the credentials of the new data before its first node starts', in
 });
 
 it('disarms NOSPACE at a later start if the first one cannot check it', inFull, async () => {
-  const { app, client, clusterId } = await withTlsCluster(3);
+  const { app, client, clusterId } = await withCluster(3);
   const cluster = app.clusters.get(clusterId);
   const { header } = await cluster.etcd.memberList();
   await cluster.etcd.alarm({
@@ -100,4 +101,17 @@ it('disarms NOSPACE at a later start if the first one cannot check it', inFull, 
   expect(await start('n3')).toEqual({ fullAlarm: { state: 'disarmed' } });
   await cluster.etcd.put({ key: Buffer.from('/a') });
   expect(await start('n3')).toEqual({});
+});
+
+it('reports only once that it cannot check NOSPACE without a login', inFull, async () => {
+  const { app, client, clusterId } = await withCluster(1, false);
+  const cluster = app.clusters.get(clusterId);
+  const user = { name: 'root', password: 'planted-password' };
+  await cluster.etcd.write(AuthService.userAdd, user);
+  await cluster.etcd.write(AuthService.userGrantRole, { user: 'root', role: 'root' });
+  await cluster.etcd.write(AuthService.authEnable, {});
+  await client.call('clusters.stop', { clusterId });
+  await client.call('clusters.configure', { clusterId, quotaBytes: 5 * 1024 ** 3 });
+  expect((await client.call('clusters.start', { clusterId })).fullAlarm?.state).toBe('unknown');
+  expect(await client.call('clusters.start', { clusterId })).toEqual({});
 });

@@ -30,25 +30,32 @@ export function isQuotaRaised(clusterDir: string): boolean {
 
 /**
  * Returns undefined if the quota was not raised, the cluster is stopped, or it has no alarm.
- * After an unknown result, the next start tries again.
+ * After an unknown result, the next start tries again, unless it would be denied again.
  */
 export async function disarmAfterRaise(cluster: Cluster): Promise<FullAlarm | undefined> {
   const { clusterDir, isRunning } = cluster.requireSupervisor();
   if (!isRunning || !isQuotaRaised(clusterDir)) return undefined;
-  const alarm = await disarm(cluster);
-  if (alarm?.state !== 'unknown') await cleanUp(join(clusterDir, MARKER));
+  const { alarm, mayRetry } = await disarm(cluster);
+  if (!mayRetry) await cleanUp(join(clusterDir, MARKER));
   return alarm;
 }
 
-async function disarm(cluster: Cluster): Promise<FullAlarm | undefined> {
+async function disarm(cluster: Cluster): Promise<{ alarm?: FullAlarm; mayRetry?: boolean }> {
   try {
     await cluster.monitor.until(hasSettled, SERVED_WITHIN_MS);
     const request = { clusterId: cluster.id, type: 'NOSPACE', requiresAll: true } as const;
     const { disarmed } = await cluster.storage.disarm(request);
-    return disarmed?.length ? { state: 'disarmed' } : undefined;
+    return disarmed?.length ? { alarm: { state: 'disarmed' } } : {};
   } catch (error) {
-    const isFull = error instanceof CodedError && error.code === 'NoSpace';
-    return { state: isFull ? 'active' : 'unknown', cause: errorMessage(error) };
+    const code: unknown = error instanceof CodedError ? error.code : undefined;
+    const alarm = {
+      state: code === 'NoSpace' ? 'active' : 'unknown',
+      cause: errorMessage(error),
+    } as const;
+    return {
+      alarm,
+      mayRetry: code !== 'NoSpace' && code !== 'PermissionDenied' && code !== 'Unauthenticated',
+    };
   }
 }
 

@@ -237,6 +237,10 @@ for (const [name, engine] of Object.entries({ bundled: 'bundled', etcd: findProg
       const engineOnly = await fails(`clusters set shop ${flags(...unknown)}`, 'cannot start');
       expect(engineOnly).toMatch(/-root-password.*-no-such-switch.*-snapshot-count/s);
       if (name !== 'bundled') return;
+      const misspelled = flags('max-txn-op=1', 'max-txn-ops=x');
+      expect(await fails(`clusters set shop ${misspelled}`, 'Did you mean')).toMatch(
+        /\?.*max-txn-ops/s,
+      );
       const ofRun = await fails(`run ${all} -- true`, '--cert-file, --key-file have no effect');
       expect(ofRun).toMatch(/--name.*know --root-password, --no-such-switch;/s);
     },

@@ -13,6 +13,8 @@ import { type TrialSettings, type TrialSite, withTrialNode } from './trial-node.
 const HIDES_WARNINGS = /^--log-level=(error|panic|fatal)$/;
 /** etcd writes a flag with one dash or two. */
 const FLAG_IN_TEXT = /(?<![\w-])--?[a-z](?:[\w.-]*\w)?/gi;
+/** The flag that a node suggests for a misspelled one has not been checked yet. */
+const SUGGESTION = /Did you mean \S+\?/g;
 
 type FlagSettings = Omit<TrialSettings, 'restoreFrom'>;
 /** The reason for each flag that has no effect. */
@@ -65,7 +67,7 @@ async function tryUntilAccepted(
       site.signal.throwIfAborted();
       const cause = errorMessage(error);
       causes.push(cause);
-      const named = (cause.match(FLAG_IN_TEXT) ?? []).map(flagName);
+      const named = (cause.replace(SUGGESTION, '').match(FLAG_IN_TEXT) ?? []).map(flagName);
       const rest = flags.filter((flag) => !named.includes(flagName(flag)));
       hasDropped = rest.length < flags.length;
       flags = rest;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '#base/testing/free-ports.ts';
-import { AuthService } from '#proto/etcd/auth.ts';
+import { AuthService, AuthUserAddRequest } from '#proto/etcd/auth.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
 import { storedRootPassword } from '#supervisor/root-password.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
@@ -106,7 +106,7 @@ it('disarms NOSPACE at a later start if the first one cannot check it', inFull, 
 it('reports only once that it cannot check NOSPACE without a login', inFull, async () => {
   const { app, client, clusterId } = await withCluster(1, false);
   const cluster = app.clusters.get(clusterId);
-  const user = { name: 'root', password: 'planted-password' };
+  const user = { ...AuthUserAddRequest.create(), name: 'root', password: 'planted-password' };
   await cluster.etcd.write(AuthService.userAdd, user);
   await cluster.etcd.write(AuthService.userGrantRole, { user: 'root', role: 'root' });
   await cluster.etcd.write(AuthService.authEnable, {});

@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
-import { inFull } from '#test/support/full.ts';
 import { holdVersion } from '../../changes/held-version.ts';
 import { describeChanges } from '../../changes/shown-changes.ts';
 import {
@@ -19,7 +18,6 @@ import { Draft } from '../drafts/draft.svelte.ts';
 
 /** The fields that the review shows without scrolling. */
 const VISIBLE_FIELDS = 7;
-const GATE_SEEDS = 42;
 
 const detail = (text: string, modRevision: number) =>
   ({ key: utf8Encode('/k'), value: utf8Encode(text), modRevision }) as KeyDetail;
@@ -41,14 +39,11 @@ function mergeUnseen(base: string, theirs: string, mine: string): string | null 
 }
 
 for (const [name, format] of Object.entries(FORMATS)) {
-  describe(`a merge of ${name}`, () => checkMerges(name, format, 0, GATE_SEEDS));
-  describe(`a merge of ${name}, with more seeds,`, inFull, () =>
-    checkMerges(name, format, GATE_SEEDS, SEEDS),
-  );
+  describe(`a merge of ${name}`, () => checkMerges(name, format));
 }
 
-function checkMerges(name: string, format: Format, firstSeed: number, endSeed: number): void {
-  const seeds = Array.from({ length: endSeed - firstSeed }, (_, i) => firstSeed + i);
+function checkMerges(name: string, format: Format): void {
+  const seeds = Array.from({ length: SEEDS }, (_, seed) => seed);
   const generate = () =>
     seeds.map((seed) => {
       const one = generateCase(format, seed);

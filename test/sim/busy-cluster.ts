@@ -15,7 +15,10 @@ export async function checkBusyCluster(cluster: SimCluster, operations: Operatio
     node?.raftStatus().confState.voters.includes(memberId ?? 0n),
   );
   const holder = voters[cluster.seed % voters.length];
-  if (holder === undefined || !(await operations.leaseGrant(holder, LEASE, 2)).outcome.ok) return;
+  // etcd's clients balance their calls, so one member may grant a lease that another one renews.
+  const granter = voters[(cluster.seed + 1) % voters.length];
+  if (holder === undefined || granter === undefined) return;
+  if (!(await operations.leaseGrant(granter, LEASE, 2)).outcome.ok) return;
   const termOf = () => Math.max(...voters.map(({ node }) => node?.raftStatus().term ?? 0));
   const term = termOf();
   await world.sleep(RENEW_EVERY_MS);

@@ -125,6 +125,18 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'busy-follower-loses-leases',
+    breaks: 'A lease expires while its renewal waits at a busy follower',
+    violates: ['lease: stalled'],
+    edits: [
+      {
+        file: 'src-main/node/server/group/driver.ts',
+        find: '!this.#o.raft.confState.learners.includes(id)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
     name: 'key-stays-with-its-old-lease',
     breaks: 'A key that moved to another lease is still deleted with the first one',
     violates: [

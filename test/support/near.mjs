@@ -6,18 +6,31 @@ import { GLOBAL_CHECKS, listChanged, listNearTests, withoutDeleted } from './cha
 import { root, runTool } from './commands.mjs';
 
 const UNIT_TESTS = ['--project=unit', '--project=component', '--tags-filter=!full'];
+/** The places that have tests of the projects `integration` and `matrix`. */
+const ON_SERVERS =
+  /\.server\.test\.ts$|^test\/(app|claims|compat|costs|incidents|matrix|packages|releases|robustness)\//;
 
 const { values, positionals } = parseArgs({
   options: { dependents: { type: 'boolean' } },
   allowPositionals: true,
 });
 const [since = 'HEAD'] = positionals;
-const changed = listChanged(root, since);
+const changed = listChangedOrExit();
+
+function listChangedOrExit() {
+  try {
+    return listChanged(root, since);
+  } catch (error) {
+    console.error(`Cannot compare with "${since}". Name a commit, such as HEAD~3.`);
+    console.error(String(error.stderr ?? error.message).trim());
+    process.exit(2);
+  }
+}
 
 function runNearTests() {
   const near = listNearTests(root, changed);
   runTool('vitest', 'run', ...UNIT_TESTS, ...near, ...GLOBAL_CHECKS);
-  const onServers = near.filter((file) => file.endsWith('.server.test.ts'));
+  const onServers = near.filter((file) => ON_SERVERS.test(file));
   if (onServers.length > 0) reportSkipped(onServers.join(' '));
 }
 
@@ -28,7 +41,7 @@ function runDependentTests() {
 
 function reportSkipped(selection) {
   console.log(
-    `\nTests that start a server were skipped. To run them:\n  npx vitest run --project integration ${selection}`,
+    `\nTests that start a server were skipped. To run them:\n  npx vitest run --project integration --project matrix ${selection}`,
   );
 }
 

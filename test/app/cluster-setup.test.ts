@@ -219,7 +219,7 @@ for (const [name, engine] of Object.entries({ bundled: 'bundled', etcd: findProg
     `names our refusals and those of ${name} nodes in one attempt`,
     inFull,
     async () => {
-      const { dir, ok, fails } = await workspace();
+      const { dir, port, start, ok, fails } = await workspace();
       const unknown = ['root-password=x', 'max-txn-ops=9', 'no-such-switch', 'snapshot-count=many'];
       const flags = (...names: string[]) => names.map((one) => `--node-flag ${one}`).join(' ');
       const all = flags('name=a', 'cert-file=/a', 'key-file=/b', ...unknown);
@@ -236,6 +236,13 @@ for (const [name, engine] of Object.entries({ bundled: 'bundled', etcd: findProg
       expect(existsSync(join(dir, 'refused'))).toBe(false);
       const engineOnly = await fails(`clusters set shop ${flags(...unknown)}`, 'cannot start');
       expect(engineOnly).toMatch(/-root-password.*-no-such-switch.*-snapshot-count/s);
+      const up = start(`up --nodes 1 --data-dir stored --port ${port} --engine ${engine}`);
+      await up.firstLine();
+      up.process.kill('SIGTERM');
+      await up.exit;
+      // Only etcd words its refusal like this.
+      const ofStored = await fails(`up --data-dir stored ${all}`, '--cert-file, --key-file cannot');
+      expect(ofStored.includes('flag provided but not defined')).toBe(name === 'etcd');
       if (name !== 'bundled') return;
       const misspelled = flags('max-txn-op=1', 'max-txn-ops=x');
       expect(await fails(`clusters set shop ${misspelled}`, 'Did you mean')).toMatch(

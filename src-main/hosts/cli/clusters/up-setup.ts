@@ -9,7 +9,13 @@ import {
 } from '#services/clusters/setup/raised-quota.ts';
 import type { TrialSite } from '#services/clusters/setup/trial-node.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
-import { type ClusterDefinition, databaseOf, portsOf, TIMINGS } from '#supervisor/definition.ts';
+import {
+  type ClusterDefinition,
+  databaseOf,
+  portsOf,
+  readDefinition,
+  TIMINGS,
+} from '#supervisor/definition.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 import { checkPorts } from '#supervisor/ports/ports.ts';
 import { hasSameSetup, settingsOfFlags, withSetup } from '#supervisor/setup.ts';
@@ -40,12 +46,15 @@ export async function fixedSettings(options: ClusterFlags): Promise<StandaloneSe
 }
 
 /** Names every refused flag before the cluster's folder is created. Throws DefinitionInvalid. */
-export function checkFlags(
+export async function checkFlags(
+  { dataDir, signal }: TrialSite,
   settings: StandaloneSettings,
   options: ClusterFlags,
-  signal: AbortSignal,
 ): Promise<void> {
-  return requireAllowedFlags({ dataDir: tmpdir(), signal }, settings, savedFlagsOf(options));
+  // A stored cluster keeps its engine. If it cannot be read, opening the folder reports why.
+  const stored = await readDefinition(dataDir).catch(() => null);
+  const site = { dataDir: tmpdir(), signal };
+  await requireAllowedFlags(site, stored ?? settings, savedFlagsOf(options));
 }
 
 /** Adds the flags and the seed to the definition of a new cluster. */

@@ -47,8 +47,8 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
     const dataDir = temporary ?? options.dataDir ?? (await defaultUpDir());
     const stopping = new AbortController();
     void shutdown.requested.then(() => stopping.abort());
-    await checkFlags(settings, options, stopping.signal);
     const site = { dataDir, signal: stopping.signal };
+    await checkFlags(site, settings, options);
     const { definition, lock, isNew } = await openStandalone({
       ...options,
       dataDir,

@@ -20,6 +20,8 @@ import { ETCD_3_7, type Report, Scene, type SceneOptions } from './scene.ts';
 
 /** etcd then accepts 250 client connections. */
 const DESCRIPTOR_LIMIT = 400;
+/** Descriptors are low from 200, and exhausted from 250. A member needs 28 to 60 itself, depending on its election. */
+export const CONNECTIONS_UNTIL_LOW = 175;
 
 export const titled =
   (...titles: string[]) =>
@@ -109,7 +111,10 @@ export const CONDITIONS = {
   'descriptors that are exhausted on one member and low on another': {
     start: () => Scene.start({ command: withDescriptorLimit() }),
     async cause({ followers: [exhausted, low] }) {
-      await Promise.all([holdConnections(exhausted, 270), holdConnections(low, 190)]);
+      await Promise.all([
+        holdConnections(exhausted, 270),
+        holdConnections(low, CONNECTIONS_UNTIL_LOW),
+      ]);
       return [`descriptors ${exhausted.name}`, `descriptors ${low.name}`];
     },
     check: titled('Member serves no new connections', 'File descriptors are running out'),

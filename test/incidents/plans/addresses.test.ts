@@ -11,7 +11,13 @@ import type { TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { url } from '../../support/tools.ts';
 import { issue, withCertificates } from '../certificates.ts';
-import { balance, holdConnections, stage, withDescriptorLimit } from '../conditions.ts';
+import {
+  balance,
+  CONNECTIONS_UNTIL_LOW,
+  holdConnections,
+  stage,
+  withDescriptorLimit,
+} from '../conditions.ts';
 import { ETCD_3_7, OLDER_ETCD, Scene } from '../scene.ts';
 import { type Hand, Operator, REJOIN } from './operator.ts';
 import { WRITTEN } from './writer.ts';
@@ -125,7 +131,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7 && hasSshd)('the plan repairs', inFull, ()
     const operator = new Operator(scene.cluster.members);
     const taken = await operator.follow({
       hands: {
-        'free-descriptors': await holdConnections(scene.cluster.at(0), 190),
+        'free-descriptors': await holdConnections(scene.cluster.at(0), CONNECTIONS_UNTIL_LOW),
         'advertise-url': (members, { text }) => {
           const advertised = /such as (\S+)\./.exec(text)?.[1] ?? '';
           return operator.restart(members, (one) =>

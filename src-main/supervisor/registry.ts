@@ -51,6 +51,9 @@ export type CreateCluster = Omit<NewCluster, 'id' | 'basePort'> & {
   reservedIds?: readonly string[];
 };
 
+/** Runs once a new cluster has passed every check, and before anything of it is on the disk. */
+type BeforeSave = (id: string) => Promise<void>;
+
 /** Manages the local clusters of one data folder, which it locks for this process. */
 export class ClusterRegistry {
   readonly dataDir: string;
@@ -107,11 +110,11 @@ export class ClusterRegistry {
   }
 
   /** Throws DefinitionInvalid, PortInUse, NoFreePorts, ClusterExists. */
-  create(options: CreateCluster): Promise<ClusterDefinition> {
-    return this.#creations.take(() => this.#create(options));
+  create(options: CreateCluster, beforeSave?: BeforeSave): Promise<ClusterDefinition> {
+    return this.#creations.take(() => this.#create(options, beforeSave));
   }
 
-  async #create(options: CreateCluster): Promise<ClusterDefinition> {
+  async #create(options: CreateCluster, beforeSave?: BeforeSave): Promise<ClusterDefinition> {
     const folders = (await foldersIn(this.dataDir)) ?? [];
     if (folders.length >= MAX_CLUSTERS) {
       const message = supervisorMessage('tooManyClusters', { count: MAX_CLUSTERS });
@@ -127,6 +130,7 @@ export class ClusterRegistry {
     const definition = composeDefinition({ ...options, id, basePort });
     // Saved clusters may take turns on a port, so only a start checks those.
     await checkPorts(definition, definition.nodes, saved);
+    await beforeSave?.(id);
     await mkdir(join(this.dataDir, CLUSTERS_FOLDER), { recursive: true, mode: 0o700 });
     await this.#makeFolder(id);
     await writeDefinition(this.clusterDir(id), definition);
@@ -134,9 +138,9 @@ export class ClusterRegistry {
   }
 
   /** Creates the three-node cluster "dev" on the first run in this data folder. Returns null on later runs. */
-  async createDefault(): Promise<ClusterDefinition | null> {
+  async createDefault(beforeSave?: BeforeSave): Promise<ClusterDefinition | null> {
     if ((await foldersIn(this.dataDir)) !== null) return null;
-    return this.create({ name: 'dev', nodes: DEFAULT_NODES });
+    return this.create({ name: 'dev', nodes: DEFAULT_NODES }, beforeSave);
   }
 
   async rename(id: string, name: string): Promise<ClusterDefinition> {

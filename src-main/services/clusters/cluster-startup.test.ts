@@ -1,7 +1,10 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { silentLogger } from '#base/logger.ts';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { ClusterRegistry } from '#supervisor/registry.ts';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import { openApp, TestClient } from '../testing/client.ts';
+import { RunState } from './run-state.ts';
 
 it.each([
   [[], ['dev']],
@@ -23,3 +26,21 @@ it.each([
     expect(app.clusters.list().map(({ name }) => name)).toEqual(expected);
   },
 );
+
+it('runs the default cluster at the next start if the app is killed just after saving it', async () => {
+  const dir = tempDir();
+  const app = await openApp(dir);
+  const { create } = ClusterRegistry.prototype;
+  const killed = vi.spyOn(ClusterRegistry.prototype, 'create');
+  onTestFinished(async () => {
+    killed.mockRestore();
+    await app.close();
+    removeDir(dir);
+  });
+  killed.mockImplementation(async function (this: ClusterRegistry, ...args) {
+    await create.apply(this, args);
+    throw new Error('killed');
+  });
+  await expect(app.startDefault()).rejects.toThrow('killed');
+  expect((await RunState.open(dir, silentLogger)).shouldRun('dev')).toBe(true);
+});

@@ -55,13 +55,14 @@ export class ClusterStartup {
     const { registry, engine, profiles } = this.#context;
     const { clusters, broken } = await registry.list();
     if (clusters.length + broken.length + profiles.list().length > 0) return;
+    // The launcher kills an app whose window fails to load. A saved cluster must then start with the browser's app.
+    const markRunning = (id: string): Promise<void> => this.#runState.set(id, true);
     const definition =
       engine === undefined
-        ? await registry.createDefault()
-        : await registry.create({ name: 'dev', nodes: DEFAULT_NODES, engine });
+        ? await registry.createDefault(markRunning)
+        : await registry.create({ name: 'dev', nodes: DEFAULT_NODES, engine }, markRunning);
     if (definition === null) return;
     await claimId(this.#context, definition.id);
-    await this.#runState.set(definition.id, true);
     await this.#local.open(definition);
   }
 

@@ -92,14 +92,14 @@ describe.skipIf(!hasEtcd)('a snapshot file', () => {
       const failed = await restore(file('bad', bytes));
       expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining(reason) });
     }
-    // The pages are intact, so only the node finds that a bucket is missing.
+    // The pages are intact, so only the conversion finds that a bucket is missing.
     const renamed = Buffer.from(
       saved.toString('latin1', 0, saved.length - 32).replaceAll('authUsers', 'authUserz'),
       'latin1',
     );
     expect(await restore(file('bad', renamed))).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('the cluster was not created'),
+      stderr: expect.stringMatching(/could not be restored: .* has no bucket "authUsers"/),
     });
     expect((await run('clusters', 'list')).stderr).toContain('No local clusters');
     expect(readdirSync(data).filter((name) => name.endsWith('.snapshot'))).toEqual([]);

@@ -43,7 +43,7 @@ export function testIncidents(incidents: Record<string, Incident>): void {
  * etcd samples its round trips once at its start, which other tests' servers can really delay beyond the limit.
  * The files that check latency and false alarms run alone, so they accept no such finding.
  */
-function isFromOtherTests(cause: string): boolean {
+export function isFromOtherTests(cause: string): boolean {
   return WORKERS > 1 && cause.startsWith('slow-peer');
 }
 

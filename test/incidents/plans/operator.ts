@@ -9,8 +9,9 @@ import { passes, until } from '#base/testing/wait.ts';
 import { posixWord } from '#common/shell/posix.ts';
 import type { stepsJson } from '#hosts/cli/doctor/steps-report.ts';
 import type { AccessSettings } from '#remote/access.ts';
+import { causesOf, isHarmless } from '#services/diagnosis/testing/recordings.ts';
 import type { TestMember } from '../../support/cluster.ts';
-import { expectCauses, type StagedIncident } from '../name-causes.ts';
+import { expectCauses, isFromOtherTests, type StagedIncident } from '../name-causes.ts';
 import { readFlags, readSwitch } from '../printed-settings.ts';
 import type { Report } from '../scene.ts';
 import { Shell } from './shell.ts';
@@ -43,6 +44,17 @@ const MAX_PLANS = 3;
 const LINGER_MS = 200_000;
 const FAILING = /^(member-(down|stalled|isolated)|peer-disconnected|no-quorum)$/;
 
+/** A test that stages a slow link also has a hand that repairs it. */
+function isUnstaged(cause: string, { hands = {} }: Following): boolean {
+  return isFromOtherTests(cause) && hands['measure-network'] === undefined;
+}
+
+function isRepaired({ code, findings }: Report, following: Following): boolean {
+  if (code === 0) return true;
+  const causes = causesOf(findings).filter((cause) => !isHarmless(cause));
+  return causes.length > 0 && causes.every((cause) => isUnstaged(cause, following));
+}
+
 export class Operator {
   readonly shell: Shell = new Shell();
   readonly writer: Writer;
@@ -73,7 +85,7 @@ export class Operator {
     }
     const startedAt = this.writer.now;
     const taken: string[] = [];
-    for (let plans = 1; report.code !== 0; plans++) {
+    for (let plans = 1; !isRepaired(report, following); plans++) {
       expect(plans, this.#describe(taken)).toBeLessThanOrEqual(MAX_PLANS);
       const last = report.steps.at(-1);
       expect(last?.command, this.#describe(taken)).toMatch(/ doctor\b/);
@@ -83,12 +95,13 @@ export class Operator {
       await this.#awaitStarts();
       const examine = async () => {
         report = await this.#examine(last?.command ?? '');
-        return report.code === 0;
+        return isRepaired(report, following);
       };
       await (following.lingers ? until('the finding has gone', examine, LINGER_MS) : examine());
-      if (last?.id === 'verify') expect(report.code, this.#describe(taken)).toBe(0);
+      if (last?.id === 'verify')
+        expect(isRepaired(report, following), this.#describe(taken)).toBe(true);
     }
-    expect(report.health).toBe('healthy');
+    expect(report.health === 'healthy').toBe(report.code === 0);
     await this.#checkOutages(startedAt);
     await this.#restartAll();
     await following.restartOthers?.();
@@ -171,7 +184,9 @@ export class Operator {
     }
   }
 
-  async #take(step: PrintedStep, { hands = {} }: Following): Promise<boolean> {
+  async #take(step: PrintedStep, following: Following): Promise<boolean> {
+    const { hands = {} } = following;
+    if (step.id === 'measure-network' && isUnstaged('slow-peer', following)) return false;
     if (step.isFallback && hands[step.id] === undefined) return false;
     const from = this.writer.now;
     if (step.command === null) {

@@ -27,8 +27,11 @@ it.each([
   },
 );
 
-it('runs the default cluster at the next start if the app is killed just after saving it', async () => {
+/** Makes every creation of a cluster fail just after its definition is saved, as a kill would. */
+async function openKilledApp(wasMarkedRunning = false) {
   const dir = tempDir();
+  await (await openApp(dir)).close();
+  await (await RunState.open(dir, silentLogger)).set('dev', wasMarkedRunning);
   const app = await openApp(dir);
   const { create } = ClusterRegistry.prototype;
   const killed = vi.spyOn(ClusterRegistry.prototype, 'create');
@@ -41,6 +44,22 @@ it('runs the default cluster at the next start if the app is killed just after s
     await create.apply(this, args);
     throw new Error('killed');
   });
+  const isMarkedRunning = async () => (await RunState.open(dir, silentLogger)).shouldRun('dev');
+  return { app, isMarkedRunning };
+}
+
+it('marks the default cluster as running even if the app is killed just after saving it', async () => {
+  const { app, isMarkedRunning } = await openKilledApp();
   await expect(app.startDefault()).rejects.toThrow('killed');
-  expect((await RunState.open(dir, silentLogger)).shouldRun('dev')).toBe(true);
+  expect(await isMarkedRunning()).toBe(true);
 });
+
+it.each([true, false])(
+  'records start: %s for a new cluster even if the app is killed just after saving it',
+  async (start) => {
+    const { app, isMarkedRunning } = await openKilledApp(!start);
+    const input = { name: 'dev', nodes: 1, start };
+    await expect(new TestClient(app).call('clusters.createLocal', input)).rejects.toThrow();
+    expect(await isMarkedRunning()).toBe(start);
+  },
+);

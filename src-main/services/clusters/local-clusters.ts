@@ -310,11 +310,13 @@ export class LocalClusters {
   async #create(settings: NewClusterSettings, shouldStart: boolean): Promise<ClusterSummary> {
     const { clusters, registry, profiles, idLock } = this.#context;
     let definition = await idLock.take(() =>
-      registry.create({ ...settings, ...newLocalName(clusters.connections(), settings.name) }),
+      registry.create(
+        { ...settings, ...newLocalName(clusters.connections(), settings.name) },
+        (id) => this.#runState.set(id, shouldStart),
+      ),
     );
     const { id } = definition;
     await claimId(this.#context, id);
-    if (shouldStart) await this.#runState.set(id, true);
     try {
       if (definition.restoreFrom !== undefined) {
         definition = await restoreData(definition, registry.clusterDir(id), this.#closing.signal);

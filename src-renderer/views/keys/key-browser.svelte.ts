@@ -26,6 +26,7 @@ interface BrowserHost {
   /** Returns the ranges that a restricted user can read, and nothing for other users. */
   readable?: () => readonly Listed[];
   separator?: () => string;
+  isTree?: () => boolean;
   /** Returns whether the keys are shown as a tree whose levels the server can list separately. */
   readsLevels?: () => boolean;
   /** Called for a key that the user chose, but not for one that the cursor only passed. */
@@ -63,7 +64,7 @@ export class KeyBrowser {
   treeScroll = $state.raw({ topPx: 0 });
 
   readonly #host: BrowserHost;
-  readonly #searching = new Scheduler(() => this.flushSearch(), SEARCH_DELAY_MS);
+  readonly #searching = new Scheduler(() => this.#applyText(), SEARCH_DELAY_MS);
   /** Requests the rows for a single input early. In a burst, `#searching` has applied the text by its last run. */
   readonly #prefetching = new Scheduler(() => void this.#prefetch(), SEARCH_DELAY_MS);
   readonly #opening = new Scheduler(() => this.#open(), OPEN_DELAY_MS);
@@ -95,10 +96,13 @@ export class KeyBrowser {
     if (text === this.text) return;
     this.text = text;
     this.isTyping = true;
+    const { pause } = this.results;
     this.results.stop();
+    pause.noteLetter();
     this.clearMarks();
     this.#searching.schedule();
-    this.#prefetching.runOrDebounce();
+    // The first screen of a tree takes many reads, so the letters of a word wait for the debounce delay.
+    if (!pause.isInWord || !this.#host.isTree?.()) this.#prefetching.runOrDebounce();
   }
 
   /** The previous rows stay meanwhile, so a nearby cluster replaces them without an empty list in between. */
@@ -106,12 +110,17 @@ export class KeyBrowser {
     if (!this.isTyping) return;
     const { text } = this;
     await this.results.prefetch(this.#parseText());
-    if (text === this.text) this.flushSearch();
+    if (text === this.text) this.#applyText();
   }
 
-  /** Applies the typed text now instead of after the debounce delay. */
-  flushSearch(): void {
+  #applyText(): void {
     if (this.isTyping) void this.#search(false);
+  }
+
+  /** Applies the typed text now, and reads everything for it without waiting for another letter. */
+  flushSearch(): void {
+    this.results.pause.end();
+    this.#applyText();
   }
 
   /** Changes the search options, and searches again. */

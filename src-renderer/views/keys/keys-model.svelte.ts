@@ -100,6 +100,7 @@ export class KeysModel {
     this.browser = new KeyBrowser(client, id, {
       readable: () => this.#readableRanges(),
       separator: () => this.mode.separator,
+      isTree: () => this.mode.kind === 'tree',
       readsLevels: () => this.readsLevels,
       onchosen: (key) => {
         this.#chosen = displayBytes(key);
@@ -108,7 +109,10 @@ export class KeysModel {
       onopened: (key) => this.tabs.opened(key),
       onclosed: (key) => this.tabs.closed(key),
     });
-    this.browser.pages.whenFirstShown = () => this.previews.whenRead();
+    this.browser.pages.whenFirstShown = async () => {
+      await this.browser.results.whenPaused();
+      await this.previews.whenRead();
+    };
     this.tabs = new KeyTabs(this.browser, workspace, id);
     this.tree = new KeyTree(client, id);
     this.mode = new ListMode(workspace, id, can(cluster(), 'etcd') ? 'flat' : 'tree');

@@ -7,11 +7,16 @@ import { KeyPages } from '../key-pages.svelte.ts';
 import { EVERY_KEY, isEveryKey, type Listed, oneKey } from '../list/listed.ts';
 import { KeyScan, type ScanPlan } from './key-scan.svelte.ts';
 import { parseQuery, type Query } from './query.ts';
+import { TypingPause } from './typing-pause.svelte.ts';
 
 /** The most keys that are scanned as the user types. A larger scan waits for Enter. */
 export const AUTO_SCAN_KEYS = 20_000;
 /** The same limit for a scan that reads the values. */
 export const AUTO_SCAN_VALUES = 2_000;
+/** How long the first rows of a typed text are shown before more keys are listed, counted, scanned or watched. */
+export const ROWS_PAUSE_MS = 150;
+/** The same pause for a text that lists no rows. It is shorter, because the user is waiting for the scan. */
+export const SCAN_PAUSE_MS = 50;
 /** The maximum number of remembered key counts. */
 const MAX_COUNTS = 200;
 
@@ -22,6 +27,7 @@ const MAX_COUNTS = 200;
 export class KeyResults {
   readonly pages: KeyPages;
   readonly scan: KeyScan;
+  readonly pause = new TypingPause();
   query = $state.raw<Query>(parseQuery('', { isRegex: false, inValues: false }, '/'));
   order = $state.raw<KeyOrder | null>(null);
   /** The folder that limits the search, as typed, or the empty string. */
@@ -149,7 +155,13 @@ export class KeyResults {
       // A user with permission for only this exact key cannot list it as a prefix.
       await pages.open(oneKey(listed.prefix));
     }
+    if (generation === this.#generation) await this.whenPaused();
     if (generation === this.#generation) void this.#start(isRequested);
+  }
+
+  /** Resolves when no letter has followed the first rows for a moment, or immediately if the text was not typed. */
+  whenPaused(): Promise<void> {
+    return this.pause.whenOver(this.prefixCount > 0 ? ROWS_PAUSE_MS : SCAN_PAUSE_MS);
   }
 
   /** Sorts the rows, or restores the key order. */
@@ -197,6 +209,7 @@ export class KeyResults {
   stop(): void {
     this.abandon();
     this.pages.dispose();
+    this.pause.end();
   }
 
   async #start(isRequested: boolean, widens = isRequested && this.order === null): Promise<void> {

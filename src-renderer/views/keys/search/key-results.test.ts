@@ -7,7 +7,7 @@ import { displayBytes, prefixRangeEnd, utf8Encode } from '#lib/bytes.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { SEARCH_DELAY_MS } from '../key-browser.svelte.ts';
 import { KeysModel } from '../keys-model.svelte.ts';
-import { AUTO_SCAN_KEYS, AUTO_SCAN_VALUES } from './key-results.svelte.ts';
+import { AUTO_SCAN_KEYS, AUTO_SCAN_VALUES, ROWS_PAUSE_MS } from './key-results.svelte.ts';
 
 const KEYS = ['/app/a', '/app/pay', 'pay/1'];
 
@@ -47,7 +47,7 @@ function setup(total = KEYS.length, access = new UserAccess()) {
   fake.streams.length = 0;
   const { browser } = model;
   const { results } = browser;
-  const settle = () => vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS);
+  const settle = () => vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS + ROWS_PAUSE_MS);
   return {
     fake,
     model,

@@ -15,6 +15,7 @@ interface List extends ShownList {
 export function useLiveList(model: KeysModel, list: List): void {
   const { browser, previews } = model;
   const { live, pages, results } = browser;
+  const { pause } = results;
   const settler = new Settler(browser, list);
 
   const isFollowing = $derived(model.isLive && browser.past === null && list.isVisible());
@@ -35,7 +36,7 @@ export function useLiveList(model: KeysModel, list: List): void {
   const isUnsettled = $derived(live.added + live.deleted > 0 || isCompacted);
 
   $effect(() => {
-    if (!isFollowing || identity === '' || browser.isTyping) return;
+    if (!isFollowing || identity === '' || browser.isTyping || pause.isPending) return;
     return untrack(() => live.followSpans(spans));
   });
 
@@ -54,7 +55,7 @@ export function useLiveList(model: KeysModel, list: List): void {
 
   // The values are requested before the rows are rendered, so that the cluster works meanwhile.
   $effect.pre(() => {
-    if (!list.showsValues()) return;
+    if (!list.showsValues() || (pause.isPending && pause.isInWord)) return;
     // Values that could not be read during an outage are requested again after it.
     void live.state;
     const rows = spans.flatMap((span) => span.rows).map((row) => live.current(row));

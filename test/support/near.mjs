@@ -1,14 +1,14 @@
 // `npm run test:near` lints the files changed since the last commit, and runs the unit tests in their folders and the
 // checks of the messages and the manual. It needs no build. `-- REV` compares with another commit.
 // `-- --dependents` runs every unit test that imports a changed file instead. Finding those takes minutes of CPU time.
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { GLOBAL_CHECKS, listChanged, listNearTests, withoutDeleted } from './changed-files.mjs';
 import { root, runTool } from './commands.mjs';
 
 const UNIT_TESTS = ['--project=unit', '--project=component', '--tags-filter=!full'];
-/** The places that have tests of the projects `integration` and `matrix`. */
-const ON_SERVERS =
-  /\.server\.test\.ts$|^test\/(app|claims|compat|costs|incidents|matrix|packages|releases|robustness)\//;
+const REPORT = join(root, 'test-output', 'near.json');
 
 const { values, positionals } = parseArgs({
   options: { dependents: { type: 'boolean' } },
@@ -29,8 +29,12 @@ function listChangedOrExit() {
 
 function runNearTests() {
   const near = listNearTests(root, changed);
-  runTool('vitest', 'run', ...UNIT_TESTS, ...near, ...GLOBAL_CHECKS);
-  const onServers = near.filter((file) => ON_SERVERS.test(file));
+  const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${REPORT}`];
+  rmSync(REPORT, { force: true });
+  runTool('vitest', 'run', ...UNIT_TESTS, ...reporters, ...near, ...GLOBAL_CHECKS);
+  if (!existsSync(REPORT)) return;
+  const ran = JSON.parse(readFileSync(REPORT, 'utf8')).testResults.map(({ name }) => resolve(name));
+  const onServers = near.filter((file) => !ran.includes(resolve(root, file)));
   if (onServers.length > 0) reportSkipped(onServers.join(' '));
 }
 

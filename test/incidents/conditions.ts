@@ -20,7 +20,7 @@ import { ETCD_3_7, type Report, Scene, type SceneOptions } from './scene.ts';
 
 /** etcd then accepts 250 client connections. */
 const DESCRIPTOR_LIMIT = 400;
-/** Descriptors are low from 200, and exhausted from 250. A member needs 28 to 60 itself, depending on its election. */
+/** Descriptors are low from 200, and exhausted from 250. A member needs about 30 to 50 itself, and `doctor` adds up to 10. */
 export const CONNECTIONS_UNTIL_LOW = 175;
 
 export const titled =

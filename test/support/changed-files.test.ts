@@ -78,3 +78,10 @@ testWithGit('includes committed changes only when comparing with an older commit
 test('every check of the messages and the manual exists', () => {
   expect(withoutDeleted(projectRoot, GLOBAL_CHECKS)).toEqual(GLOBAL_CHECKS);
 });
+
+test('test:near refuses an unknown commit, and suggests a valid form', () => {
+  const args = ['test/support/near.mjs', 'no-such-commit'];
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: projectRoot });
+  expect(status).toBe(2);
+  expect(String(stderr)).toContain('Cannot compare with "no-such-commit". Name a commit');
+});

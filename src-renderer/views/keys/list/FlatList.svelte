@@ -1,5 +1,5 @@
 <script lang="ts">
-import { type Snippet, untrack } from 'svelte';
+import { type Snippet, tick, untrack } from 'svelte';
 import FolderRow from '#components/lists/FolderRow.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import { equalBytes } from '#lib/bytes.ts';
@@ -53,7 +53,10 @@ $effect(() => {
 // The list scrolls automatically only for its own key presses.
 $effect(() => {
   const { jumpedTo } = browser;
-  if (jumpedTo !== null) untrack(() => list?.reveal(jumpedTo));
+  if (jumpedTo === null) return;
+  browser.jumpedTo = null;
+  // Scrolling inside an effect would take the rows away from cells whose own effects have yet to run.
+  void tick().then(() => list?.reveal(jumpedTo));
 });
 
 /** No key in display form has a line break. As one string, the keys compare equal when another page arrives. */

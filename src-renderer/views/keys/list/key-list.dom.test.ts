@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { SearchProgress } from '#contract/keys/search.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
-import { fakeApp, renderInApp, until } from '#testing/app.ts';
+import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import KeysView from '../index.svelte';
 import type { KeysModel } from '../keys-model.svelte.ts';
@@ -85,6 +85,20 @@ test('a list that has scrolled starts at its top for another prefix', async () =
   expect(view.querySelector('[title="/a/10"]')).toBeNull();
   model.browser.type('/b/');
   await until(() => view.querySelector('[title="/b/10"]'));
+});
+
+test('a jump to the last row is not repeated in the list of another prefix', async () => {
+  const keys = ['/a/', '/b/'].flatMap((folder) =>
+    Array.from({ length: 50 }, (_, i) => folder + (10 + i)),
+  );
+  const { view, model } = mounted(keys, '/a/');
+  await until(() => view.querySelector('[title="/a/10"]'));
+  model.browser.jumpedTo = 49;
+  await until(() => view.querySelector('[title="/a/59"]'));
+  model.browser.type('/b/');
+  await until(() => view.querySelector('[title^="/b/"]'));
+  await settled();
+  expect(view.querySelector('[title="/b/10"]')).not.toBeNull();
 });
 
 test('the header counts the matches as a lower bound until the search has ended, and then no footer repeats it', async () => {

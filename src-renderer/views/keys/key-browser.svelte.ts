@@ -17,7 +17,7 @@ import { KeyResults } from './search/key-results.svelte.ts';
 import { parseQuery, type Query, type QueryOptions } from './search/query.ts';
 import { type SelectedMatches, selectedMatches } from './search/selected-matches.ts';
 
-/** Letters that follow each other within this time share one listing. The previous rows stay for at most as long. */
+/** The debounce delay for the letters of a word. The previous rows stay for at most as long after the new ones were requested. */
 export const SEARCH_DELAY_MS = 50;
 /** Moves of the cursor that follow each other within this time read only the first and the last key. */
 export const OPEN_DELAY_MS = 70;
@@ -26,7 +26,6 @@ interface BrowserHost {
   /** Returns the ranges that a restricted user can read, and nothing for other users. */
   readable?: () => readonly Listed[];
   separator?: () => string;
-  isTree?: () => boolean;
   /** Returns whether the keys are shown as a tree whose levels the server can list separately. */
   readsLevels?: () => boolean;
   /** Called for a key that the user chose, but not for one that the cursor only passed. */
@@ -53,7 +52,7 @@ export class KeyBrowser {
   past = $state<number | null>(null);
   /** The row with the keyboard cursor, or -1. */
   cursor = $state(-1);
-  /** The row that the cursor moved to without a key press. The list must scroll to it. */
+  /** The row that the cursor moved to without a key press. The list scrolls to it, and resets this. */
   jumpedTo = $state<number | null>(null);
   marked = $state.raw<ReadonlyMap<string, KeyRow>>(new Map());
   /** The selected folders and their exclusions. Keys inside these folders are not in `marked`. */
@@ -65,7 +64,6 @@ export class KeyBrowser {
 
   readonly #host: BrowserHost;
   readonly #searching = new Scheduler(() => this.#applyText(), SEARCH_DELAY_MS);
-  /** Requests the rows for a single input early. In a burst, `#searching` has applied the text by its last run. */
   readonly #prefetching = new Scheduler(() => void this.#prefetch(), SEARCH_DELAY_MS);
   readonly #opening = new Scheduler(() => this.#open(), OPEN_DELAY_MS);
   /** Opens the key that the cursor moved to last. */
@@ -91,7 +89,7 @@ export class KeyBrowser {
     await this.#search(isRequested);
   }
 
-  /** Sets the typed text, and shows its keys as soon as they arrive, or after the debounce delay. */
+  /** Sets the typed text, and requests its keys: immediately for a single input, and debounced within a word. */
   type(text: string): void {
     if (text === this.text) return;
     this.text = text;
@@ -100,15 +98,16 @@ export class KeyBrowser {
     this.results.stop();
     pause.noteLetter();
     this.clearMarks();
-    this.#searching.schedule();
-    // The first screen of a tree takes many reads, so the letters of a word wait for the debounce delay.
-    if (!pause.isInWord || !this.#host.isTree?.()) this.#prefetching.runOrDebounce();
+    this.#searching.cancel();
+    if (pause.isInWord) this.#prefetching.schedule();
+    else void this.#prefetch();
   }
 
   /** The previous rows stay meanwhile, so a nearby cluster replaces them without an empty list in between. */
   async #prefetch(): Promise<void> {
     if (!this.isTyping) return;
     const { text } = this;
+    this.#searching.schedule();
     await this.results.prefetch(this.#parseText());
     if (text === this.text) this.#applyText();
   }
@@ -390,6 +389,7 @@ export class KeyBrowser {
     this.flushOpen();
     this.#wantsOpen = false;
     this.cursor = -1;
+    this.jumpedTo = null;
     // A flat list at its top stays, and reuses its rows.
     if (this.flatScroll.topPx > 0) this.flatScroll = { topPx: 0 };
     this.treeScroll = { topPx: 0 };

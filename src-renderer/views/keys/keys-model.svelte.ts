@@ -100,7 +100,6 @@ export class KeysModel {
     this.browser = new KeyBrowser(client, id, {
       readable: () => this.#readableRanges(),
       separator: () => this.mode.separator,
-      isTree: () => this.mode.kind === 'tree',
       readsLevels: () => this.readsLevels,
       onchosen: (key) => {
         this.#chosen = displayBytes(key);

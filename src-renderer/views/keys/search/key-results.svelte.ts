@@ -14,8 +14,8 @@ export const AUTO_SCAN_KEYS = 20_000;
 /** The same limit for a scan that reads the values. */
 export const AUTO_SCAN_VALUES = 2_000;
 /** How long the first rows of a typed text are shown before more keys are listed, counted, scanned or watched. */
-export const ROWS_PAUSE_MS = 150;
-/** The same pause for a text that lists no rows. It is shorter, because the user is waiting for the scan. */
+export const ROWS_PAUSE_MS = 100;
+/** The pause for a text without rows, whose scan the user is waiting for. Within a word, the debounce delay replaces it. */
 export const SCAN_PAUSE_MS = 50;
 /** The maximum number of remembered key counts. */
 const MAX_COUNTS = 200;
@@ -42,6 +42,8 @@ export class KeyResults {
   readonly #counts = new Map<string, Promise<number>>();
   /** Identifies the current query. Steps of an earlier one stop when they see another. */
   #generation = 0;
+  /** Whether the user has chosen an order while the scan was being planned. */
+  #isSortPending = false;
 
   /** `readable` and `readsLevels` are those of BrowserHost. */
   constructor(
@@ -127,6 +129,7 @@ export class KeyResults {
   /** Stops the work for the current query and discards its matches. */
   abandon(): void {
     this.#generation++;
+    this.#isSortPending = false;
     this.scan.reset();
   }
 
@@ -161,7 +164,8 @@ export class KeyResults {
 
   /** Resolves when no letter has followed the first rows for a moment, or immediately if the text was not typed. */
   whenPaused(): Promise<void> {
-    return this.pause.whenOver(this.prefixCount > 0 ? ROWS_PAUSE_MS : SCAN_PAUSE_MS);
+    const scanPauseMs = this.pause.isInWord ? 0 : SCAN_PAUSE_MS;
+    return this.pause.whenOver(this.prefixCount > 0 ? ROWS_PAUSE_MS : scanPauseMs);
   }
 
   /** Sorts the rows, or restores the key order. */
@@ -169,6 +173,7 @@ export class KeyResults {
     const { plan, state } = this.scan;
     this.order = order;
     if (this.pages.isUnlisted) return this.show(this.query, true);
+    this.#isSortPending = this.isPlanning;
     if (this.isPlanning) return;
     const hasSearched = plan !== null && plan.terms.length > 0 && state !== 'waiting';
     this.abandon();
@@ -221,6 +226,10 @@ export class KeyResults {
     }
     const planned = generation === this.#generation ? await this.#plan(widens) : null;
     if (generation !== this.#generation) return;
+    if (this.#isSortPending) {
+      this.#isSortPending = false;
+      return this.#start(isRequested || this.order !== null, widens);
+    }
     this.isPlanning = false;
     if (planned === null) return;
     const { plan, folder } = planned;

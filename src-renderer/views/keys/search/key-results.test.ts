@@ -121,6 +121,26 @@ test('a folder is browsed and sorted without reading other keys', async () => {
   expect(names()).toEqual(['/app/a', '/app/pay']);
 });
 
+test.each(['keys.list', 'keys.count'] as const)(
+  'a large sort starts if it is chosen while %s is outstanding',
+  async (name) => {
+    const { fake, browser, scans, type, settle } = setup();
+    const count = AUTO_SCAN_KEYS + 1;
+    let respond = () => {};
+    const responded = new Promise<void>((resolve) => (respond = resolve));
+    fake.answer('keys.list', async () => {
+      if (name === 'keys.list') await responded;
+      return { rows: [row('pay/1')], count, revision: 5, next: row('pay/1').key };
+    });
+    fake.answer('keys.count', () => responded.then(() => ({ count, revision: 5 })));
+    await type('pay');
+    void browser.sort({ by: 'modRevision', isDescending: true });
+    respond();
+    await settle();
+    expect(scans).toMatchObject([{ name: 'keys.sort', input: { prefix: utf8Encode('pay') } }]);
+  },
+);
+
 test('actions apply to the prefix, or to exactly the matches of a finished search', async () => {
   const { model, browser, type, finish } = setup();
   await type('pay');

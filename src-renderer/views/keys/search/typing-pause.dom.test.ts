@@ -60,15 +60,14 @@ async function mounted(kind: ListKind = 'flat') {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test.each([SEARCH_DELAY_MS + 1, 100, ROWS_PAUSE_MS - 1])(
+test.each([SEARCH_DELAY_MS, 80, ROWS_PAUSE_MS - 1])(
   'letters that are %i ms apart read one screen of keys each, and the rest once',
   async (gapMs) => {
     const { browser, takeCounts } = await mounted();
     for (const text of ['/a', '/ab', '/abc', '/abcd']) {
       browser.type(text);
-      await wait(0);
-      expect(browser.results.row(0)).toEqual(rowOf(`${text}1000`));
       await wait(gapMs);
+      expect(browser.results.row(0)).toEqual(rowOf(`${text}1000`));
     }
     // Only the first letter has its values read.
     expect(takeCounts()).toEqual({ 'keys.list': 4, 'keys.previews': 1 });
@@ -84,16 +83,16 @@ test.each([SEARCH_DELAY_MS + 1, 100, ROWS_PAUSE_MS - 1])(
 );
 
 test.each([
-  [WORD_GAP_MS - 1, undefined],
-  [WORD_GAP_MS, 1],
-])('a letter %i ms after another has %s immediate reads of its values', async (gapMs, reads) => {
+  [WORD_GAP_MS - 1, {}],
+  [WORD_GAP_MS, { 'keys.list': 1, 'keys.previews': 1 }],
+])('a letter %i ms after another immediately sends %j', async (gapMs, requests) => {
   const { browser, takeCounts } = await mounted();
   browser.type('/a');
   await wait(gapMs);
   takeCounts();
   browser.type('/ab');
   await wait(0);
-  expect(takeCounts()['keys.previews']).toBe(reads);
+  expect(takeCounts()).toEqual(requests);
 });
 
 test('a text that lists no keys is searched for after a shorter pause', async () => {
@@ -114,15 +113,19 @@ test('an action on the typed text does not wait for the pause', async () => {
   expect(takeCounts()['keys.search']).toBe(1);
 });
 
-test('a tree is read immediately for a single letter, and after the debounce delay within a word', async () => {
-  const { browser, takeCounts } = await mounted('tree');
-  browser.type('/a');
-  await wait(0);
-  expect(takeCounts()).toEqual({ 'keys.list': 1, 'keys.level': 1 });
-  await wait(100);
-  browser.type('/ab');
-  await wait(SEARCH_DELAY_MS - 1);
-  expect(takeCounts()).toEqual({});
-  await wait(1);
-  expect(takeCounts()).toEqual({ 'keys.list': 1, 'keys.level': 1 });
-});
+test.each(['flat', 'tree'] as const)(
+  'a quick pair of letters within a word shares one listing in the %s list',
+  async (kind) => {
+    const { browser, takeCounts } = await mounted(kind);
+    browser.type('/a');
+    await wait(WORD_GAP_MS - 1);
+    takeCounts();
+    for (const text of ['/ab', '/abc']) {
+      browser.type(text);
+      await wait(SEARCH_DELAY_MS - 1);
+    }
+    expect(takeCounts()).toEqual({});
+    await wait(1);
+    expect(takeCounts()).toEqual({ 'keys.list': 1, ...(kind === 'tree' && { 'keys.level': 1 }) });
+  },
+);

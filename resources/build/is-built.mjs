@@ -5,11 +5,7 @@ import { join } from 'node:path';
 const SOURCES = ['src-main', 'src-renderer', 'resources', 'docs'];
 const TOP_FILES = /^LICENSE$|\.(json|md|[cm]?[jt]s)$/;
 
-/**
- * Returns whether no source is newer than the file that the last complete build wrote.
- * @param {string} root
- * @param {string} stamp
- */
+/** Returns whether no source is newer than the file that the last complete build wrote. */
 export function isBuilt(root, stamp) {
   const builtMs = statSync(stamp, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const isNewer = (path) => statSync(path).mtimeMs > builtMs;

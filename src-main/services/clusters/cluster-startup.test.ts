@@ -58,7 +58,7 @@ it.each([true, false])(
   'records start: %s for a new cluster even if the app is killed just after saving it',
   async (start) => {
     const { app, isMarkedRunning } = await openKilledApp(!start);
-    const input = { name: 'dev', nodes: 1, start };
+    const input = { name: 'dev', nodes: 1, start } as const;
     await expect(new TestClient(app).call('clusters.createLocal', input)).rejects.toThrow();
     expect(await isMarkedRunning()).toBe(start);
   },

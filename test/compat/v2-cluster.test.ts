@@ -15,7 +15,8 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
   let cluster: TestCluster;
   let clients: V2Client[];
   beforeAll(async () => {
-    cluster = await TestCluster.start({ count: 3, fastElections: true, flags: ['--enable-v2'] });
+    // With fast elections on a busy machine, every attempt to write the largest value causes an election.
+    cluster = await TestCluster.start({ count: 3, flags: ['--enable-v2'] });
     clients = cluster.members.map((member) => new V2Client(member));
   });
   afterAll(() => cluster.dispose());
@@ -38,11 +39,8 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
   it('accepts a value of the maximum size through every member', async () => {
     const value = 'x'.repeat(10 * 1024 * 1024 - 'value='.length);
     for (const client of clients) {
-      // Retries, because a write this large can cause an election on a slow machine.
-      await until(
-        'the large value is accepted',
-        async () => (await client.send(['PUT', '/large', { value }])).ok,
-      );
+      const response = await client.send(['PUT', '/large', { value }]);
+      expect(response.status, (await response.text()).slice(0, 200)).toBeLessThan(300);
     }
   });
 

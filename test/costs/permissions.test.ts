@@ -64,7 +64,8 @@ async function checkRead({ name, run }: Read, apps: Shared): Promise<Outcome> {
   const root = await apps.root.run(name, run);
   const team = await apps.team.run(name, run);
   if (root.error !== null && team.error?.code === root.error.code) return 'fails for root too';
-  const showsAll = name === 'leases.choices' && (await showsAllLeasedKeys(apps.store));
+  const listsLeases = name === 'leases.choices' || name === 'leases.follow';
+  const showsAll = listsLeases && (await showsAllLeasedKeys(apps.store));
   if (team.error === null)
     expect(team.names).toEqual(showsAll ? root.names : root.names.filter(isReadable));
   else expectReason(team.error);

@@ -22,6 +22,16 @@ async function touchEveryPrefix({ store }: Scene): Promise<number> {
   return Math.min(...revisions);
 }
 
+/** Waits for the keys of every lease, because the IDs, the TTLs and the keys arrive in separate items. */
+async function followLeasesUntilNamed(scene: Scene): Promise<void> {
+  const input = { clusterId: scene.clusterId, read: 'seen', acceptsReadable } as const;
+  const named = new Set<string>();
+  await readStream(scene, 'leases.follow', input, ({ rows, total }) => {
+    for (const { id, keyCount } of rows) if (keyCount !== null) named.add(id);
+    return total > 0 && named.size >= total;
+  });
+}
+
 /** The reads of all keys as the window sends them. A refusal would leave a view empty. */
 export const VIEW_READS: Read[] = [
   stream('cluster.overview', {}, ({ leader }) => leader !== null),
@@ -43,7 +53,7 @@ export const VIEW_READS: Read[] = [
   ),
   call('history.page', async (scene) => ({ filter, after: (await touchEveryPrefix(scene)) - 1 })),
   call('leases.choices', { acceptsReadable }),
-  stream('leases.follow', { read: 'seen', acceptsReadable }, ({ total }) => total > 0),
+  { name: 'leases.follow', run: followLeasesUntilNamed },
   stream('leases.locks', { acceptsReadable }, ({ isLoading }) => !isLoading),
   call('leases.keys', { id: APP_LEASE.toString(16) }),
   call('users.current', {}),

@@ -15,7 +15,7 @@ export const AUTO_SCAN_KEYS = 20_000;
 export const AUTO_SCAN_VALUES = 2_000;
 /** How long the first rows of a typed text are shown before more keys are listed, counted, scanned or watched. */
 export const ROWS_PAUSE_MS = 100;
-/** The pause for a text without rows, whose scan the user is waiting for. Within a word, the debounce delay replaces it. */
+/** The same pause for a text that lists no rows. It is shorter, because the user is waiting for the scan. */
 export const SCAN_PAUSE_MS = 50;
 /** The maximum number of remembered key counts. */
 const MAX_COUNTS = 200;
@@ -164,8 +164,7 @@ export class KeyResults {
 
   /** Resolves when no letter has followed the first rows for a moment, or immediately if the text was not typed. */
   whenPaused(): Promise<void> {
-    const scanPauseMs = this.pause.isInWord ? 0 : SCAN_PAUSE_MS;
-    return this.pause.whenOver(this.prefixCount > 0 ? ROWS_PAUSE_MS : scanPauseMs);
+    return this.pause.whenOver(this.prefixCount > 0 ? ROWS_PAUSE_MS : SCAN_PAUSE_MS);
   }
 
   /** Sorts the rows, or restores the key order. */

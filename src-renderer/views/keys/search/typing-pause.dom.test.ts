@@ -104,6 +104,16 @@ test('a text that lists no keys is searched for after a shorter pause', async ()
   expect(takeCounts()).toEqual({ 'keys.count': 1, 'keys.search': 1 });
 });
 
+test('a word that lists no keys is searched for once if its letters come within that pause', async () => {
+  const { browser, takeCounts } = await mounted();
+  for (const text of ['p', 'pa', 'pay', 'payr']) {
+    browser.type(text);
+    await wait((text === 'p' ? 0 : SEARCH_DELAY_MS) + SCAN_PAUSE_MS - 1);
+  }
+  await wait(1);
+  expect(takeCounts()).toEqual({ 'keys.list': 4, 'keys.count': 1, 'keys.search': 1 });
+});
+
 test('an action on the typed text does not wait for the pause', async () => {
   const { browser, takeCounts } = await mounted();
   browser.type('pay');

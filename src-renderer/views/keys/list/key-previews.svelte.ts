@@ -20,6 +20,13 @@ interface Cached {
   isSkipped?: true;
 }
 
+interface Read {
+  abort: AbortController;
+  /** The keys in hex, and the text of the search that listed them. */
+  names: ReadonlySet<string>;
+  search: string;
+}
+
 /** The value previews and sizes of the visible rows. */
 export class KeyPreviews {
   readonly #client: ContractClient;
@@ -31,12 +38,12 @@ export class KeyPreviews {
   /** The rows for the next read, or null if `load` was not called since the last one started. */
   #wanted: readonly KeyRow[] | null = null;
   #revision: number | null = null;
+  #search = '';
   readonly #reading = new Scheduler(() => {
     this.#lastRead = this.#read();
   }, DELAY_MS);
   #lastRead: Promise<void> = Promise.resolve();
-  /** Set during a read. */
-  #abort: AbortController | undefined;
+  #inProgress: Read | undefined;
   #nextAtMs = 0;
 
   constructor(client: ContractClient, clusterId: string) {
@@ -67,15 +74,27 @@ export class KeyPreviews {
   }
 
   /** Reads what is missing for these rows, instead of the previous ones. An effect that calls it reruns after `clear` and `expire`. */
-  load(rows: readonly KeyRow[], revision: number | null): void {
+  load(rows: readonly KeyRow[], revision: number | null, search: string): void {
     void this.#clears;
     if (revision !== this.#revision) {
       this.dispose();
       this.#cache.clear();
     }
     this.#revision = revision;
+    this.#search = search;
     this.#wanted = rows;
+    if (this.#isSupersededBy(rows)) this.dispose();
     untrack(() => this.#schedule());
+  }
+
+  /**
+   * Returns whether the read in progress belongs to an earlier search, and has none of these rows. Scrolling supersedes
+   * no read, because a cancelled read would escape `BYTES_PER_MS`.
+   */
+  #isSupersededBy(rows: readonly KeyRow[]): boolean {
+    const read = this.#inProgress;
+    if (read === undefined || read.search === this.#search || rows.length === 0) return false;
+    return !rows.some(({ key }) => read.names.has(toHex(key)));
   }
 
   /** Resolves when the values of the rows that are being rendered have arrived, but waits for at most `DELAY_MS`. */
@@ -105,26 +124,29 @@ export class KeyPreviews {
 
   dispose(): void {
     this.#reading.cancel();
-    this.#abort?.abort();
-    this.#abort = undefined;
+    this.#inProgress?.abort.abort();
+    this.#inProgress = undefined;
   }
 
   /** A read in progress finishes first. If it were cancelled, keys that keep changing would never get a value. */
   #schedule(minWaitMs = 0): void {
-    if (this.#abort !== undefined || !this.#wanted?.some((row) => !this.isCurrent(row))) return;
+    if (this.#inProgress !== undefined) return;
+    if (!this.#wanted?.some((row) => !this.isCurrent(row))) return;
     const waitMs = Math.max(minWaitMs, this.#nextAtMs - performance.now());
     if (waitMs > 0) this.#reading.schedule(Math.max(DELAY_MS, waitMs));
     else this.#reading.runOrDebounce();
   }
 
   async #read(): Promise<void> {
-    this.#abort = new AbortController();
-    const { signal } = this.#abort;
     const rows = this.#wanted ?? [];
     this.#wanted = null;
     this.#nextAtMs = performance.now();
     if (this.#cache.size > MAX_CACHED) this.#cache.clear();
     const missing = rows.filter((row) => !this.isCurrent(row));
+    const abort = new AbortController();
+    const { signal } = abort;
+    const names = new Set(missing.map(({ key }) => toHex(key)));
+    this.#inProgress = { abort, names, search: this.#search };
     while (missing.length > 0) {
       const unread = await this.#readBatch(missing.splice(0, BATCH_KEYS), signal);
       if (signal.aborted) return;
@@ -132,7 +154,7 @@ export class KeyPreviews {
       if (!this.#mayStop) missing.unshift(...unread);
       else this.#skip([...unread, ...missing.splice(0)]);
     }
-    this.#abort = undefined;
+    this.#inProgress = undefined;
     // The rows that were wanted meanwhile may only be passing by.
     this.#schedule(DELAY_MS);
   }

@@ -18,7 +18,7 @@ test('the rows after a stop are skipped until the user requests them', async () 
   }));
   const previews = new KeyPreviews(fake.client, 'c1');
   const show = async () => {
-    previews.load(ROWS, null);
+    previews.load(ROWS, null, '');
     await vi.runAllTimersAsync();
     return ROWS.filter((row) => previews.of(row) !== null).length;
   };
@@ -44,7 +44,7 @@ test.each([0, 3 * DELAY_MS])(
     });
     const previews = new KeyPreviews(fake.client, 'c1');
     for (let row = 0; row < 20; row++) {
-      previews.load(ROWS.slice(row, row + 1), null);
+      previews.load(ROWS.slice(row, row + 1), null, '');
       expect(read).toEqual([0]);
       await vi.advanceTimersByTimeAsync(DELAY_MS - 1);
     }
@@ -66,10 +66,37 @@ test.each([
   });
   const previews = new KeyPreviews(fake.client, 'c1');
   const resume = vi.fn();
-  previews.load(ROWS.slice(0, 1), null);
+  previews.load(ROWS.slice(0, 1), null, '');
   void previews.whenRead().then(resume);
   await vi.advanceTimersByTimeAsync(heldMs - 1);
   expect(resume).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(1);
   expect(resume).toHaveBeenCalled();
 });
+
+test.each([
+  { wanted: 'other rows of a new search', search: 'b', from: 2, to: 4, isCancelled: true },
+  { wanted: 'some of its rows for a new search', search: 'b', from: 1, to: 3, isCancelled: false },
+  { wanted: 'no rows yet for a new search', search: 'b', from: 0, to: 0, isCancelled: false },
+  { wanted: 'other rows of the same search', search: 'a', from: 2, to: 4, isCancelled: false },
+])(
+  'a slow read is cancelled ($isCancelled) by $wanted',
+  async ({ search, from, to, isCancelled }) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const fake = new FakeClient();
+    fake.answer('keys.previews', async ({ keys }) => {
+      await new Promise((resolve) => setTimeout(resolve, 10 * DELAY_MS));
+      return { previews: keys.map(() => PREVIEW) };
+    });
+    const previews = new KeyPreviews(fake.client, 'c1');
+    const rows = ROWS.slice(from, to);
+    previews.load(ROWS.slice(0, 2), null, 'a');
+    previews.load(rows, null, search);
+    expect(fake.calls.map(({ signal }) => signal?.aborted)).toEqual(
+      isCancelled ? [true, false] : [false],
+    );
+    await vi.runAllTimersAsync();
+    expect(rows.map((row) => previews.of(row))).toEqual(rows.map(() => PREVIEW));
+  },
+);

@@ -54,7 +54,7 @@ async function mounted(kind: ListKind = 'flat') {
     return counts;
   };
   takeCounts();
-  return { browser: model.browser, takeCounts };
+  return { fake, previews: model.previews, browser: model.browser, takeCounts };
 }
 
 beforeEach(() => void vi.useFakeTimers());
@@ -94,6 +94,24 @@ test.each([
   await wait(0);
   expect(takeCounts()).toEqual(requests);
 });
+
+test.each([WORD_GAP_MS - 1, WORD_GAP_MS])(
+  'the values for a letter %i ms after another do not wait for those of the previous text',
+  async (gapMs) => {
+    const { fake, previews, browser } = await mounted();
+    const readMs = 1_000;
+    const value = { valueBytes: 1, preview: { kind: 'text', label: '', text: 'v' } } as const;
+    fake.answer('keys.previews', async ({ keys }) => {
+      await new Promise((resolve) => setTimeout(resolve, readMs));
+      return { previews: keys.map(() => value) };
+    });
+    browser.type('/a');
+    await wait(gapMs);
+    browser.type('/ab');
+    await wait(SEARCH_DELAY_MS + ROWS_PAUSE_MS + readMs);
+    expect(previews.of(rowOf('/ab1000'))).toEqual(value);
+  },
+);
 
 test('a text that lists no keys is searched for after a shorter pause', async () => {
   const { browser, takeCounts } = await mounted();

@@ -8,7 +8,7 @@ import { awaitFrame, type Expectation, type Timing } from './probe.ts';
 const VIEWPORT = { width: 1360, height: 860 };
 const TIMEOUT_MS = 30_000;
 /** The pause before each action. It outlasts every debounce, so that the action counts as a single input. */
-const REST_MS = 250;
+const REST_MS = 350;
 
 /** Prepares an input, such as by pointing at a button, and returns the function that sends it. */
 export type Input = () => Promise<() => Promise<void>>;

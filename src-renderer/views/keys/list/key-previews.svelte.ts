@@ -88,13 +88,13 @@ export class KeyPreviews {
   }
 
   /**
-   * Returns whether the read in progress belongs to an earlier search, and has none of these rows. Scrolling supersedes
-   * no read, because a cancelled read would escape `BYTES_PER_MS`.
+   * Returns whether the read in progress belongs to an earlier search, and has none of these rows. A cancelled read
+   * escapes `BYTES_PER_MS`, so scrolling supersedes none, and a read without a size limit always finishes.
    */
   #isSupersededBy(rows: readonly KeyRow[]): boolean {
     const read = this.#inProgress;
-    if (read === undefined || read.search === this.#search || rows.length === 0) return false;
-    return !rows.some(({ key }) => read.names.has(toHex(key)));
+    if (read === undefined || read.search === this.#search || !this.#mayStop) return false;
+    return rows.length > 0 && !rows.some(({ key }) => read.names.has(toHex(key)));
   }
 
   /** Resolves when the values of the rows that are being rendered have arrived, but waits for at most `DELAY_MS`. */

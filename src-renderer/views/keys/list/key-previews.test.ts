@@ -100,3 +100,13 @@ test.each([
     expect(rows.map((row) => previews.of(row))).toEqual(rows.map(() => PREVIEW));
   },
 );
+
+test('a new search waits for a read of large values that the user has requested', () => {
+  const fake = new FakeClient();
+  const previews = new KeyPreviews(fake.client, 'c1');
+  onTestFinished(() => previews.dispose());
+  previews.readSkipped();
+  previews.load(ROWS.slice(0, 2), null, 'a');
+  previews.load(ROWS.slice(2, 4), null, 'b');
+  expect(fake.calls.map(({ signal }) => signal?.aborted)).toEqual([false]);
+});

@@ -11,6 +11,9 @@ import type { ListKind } from '../list/list-mode.svelte.ts';
 import { ROWS_PAUSE_MS, SCAN_PAUSE_MS } from './key-results.svelte.ts';
 import { WORD_GAP_MS } from './typing-pause.svelte.ts';
 
+/** From this time after a listing's rows, a letter is a single input. */
+const NEW_WORD_MS = ROWS_PAUSE_MS + WORD_GAP_MS;
+
 const rowOf = (key: string): KeyRow => ({
   key: utf8Encode(key),
   createRevision: 2,
@@ -23,9 +26,10 @@ const rowOf = (key: string): KeyRow => ({
 const wait = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 
 /** Mounts the view on a cluster where every prefix that starts with a slash has its own page of keys. */
-async function mounted(kind: ListKind = 'flat') {
+async function mounted(kind: ListKind = 'flat', listMs = 0) {
   const fake = new FakeClient();
-  fake.answer('keys.list', ({ prefix, limit, after }) => {
+  fake.answer('keys.list', async ({ prefix, limit, after }) => {
+    if (listMs > 0) await new Promise((resolve) => setTimeout(resolve, listMs));
     const text = displayBytes(prefix);
     const count = text.startsWith('/') ? PAGE_ROWS : 0;
     const keys = Array.from({ length: count }, (_, i) => `${text}${1_000 + i}`);
@@ -83,8 +87,8 @@ test.each([SEARCH_DELAY_MS, 80, ROWS_PAUSE_MS - 1])(
 );
 
 test.each([
-  [WORD_GAP_MS - 1, {}],
-  [WORD_GAP_MS, { 'keys.list': 1, 'keys.previews': 1 }],
+  [NEW_WORD_MS - 1, {}],
+  [NEW_WORD_MS, { 'keys.list': 1, 'keys.previews': 1 }],
 ])('a letter %i ms after another immediately sends %j', async (gapMs, requests) => {
   const { browser, takeCounts } = await mounted();
   browser.type('/a');
@@ -95,7 +99,7 @@ test.each([
   expect(takeCounts()).toEqual(requests);
 });
 
-test.each([WORD_GAP_MS - 1, WORD_GAP_MS])(
+test.each([NEW_WORD_MS - 1, NEW_WORD_MS])(
   'the values for a letter %i ms after another do not wait for those of the previous text',
   async (gapMs) => {
     const { fake, previews, browser } = await mounted();
@@ -112,6 +116,17 @@ test.each([WORD_GAP_MS - 1, WORD_GAP_MS])(
     expect(previews.of(rowOf('/ab1000'))).toEqual(value);
   },
 );
+
+test('slow typing on a distant cluster reads the values of its first and last letter only', async () => {
+  const listMs = NEW_WORD_MS;
+  const { browser, takeCounts } = await mounted('flat', listMs);
+  for (const text of ['/a', '/ab', '/abc', '/abcd']) {
+    browser.type(text);
+    await wait(listMs + ROWS_PAUSE_MS);
+  }
+  await wait(1_000);
+  expect(takeCounts()['keys.previews']).toBe(2);
+});
 
 test('a text that lists no keys is searched for after a shorter pause', async () => {
   const { browser, takeCounts } = await mounted();
@@ -146,7 +161,7 @@ test.each(['flat', 'tree'] as const)(
   async (kind) => {
     const { browser, takeCounts } = await mounted(kind);
     browser.type('/a');
-    await wait(WORD_GAP_MS - 1);
+    await wait(NEW_WORD_MS - 1);
     takeCounts();
     for (const text of ['/ab', '/abc']) {
       browser.type(text);

@@ -1,7 +1,10 @@
 import { Scheduler } from '#lib/scheduler.ts';
 
-/** Letters that follow each other within this time belong to one word. */
-export const WORD_GAP_MS = 300;
+/**
+ * A letter continues a word until this long after the previous letter's pause. The pause starts when the rows arrive,
+ * so slower typing still counts as a word on a distant cluster.
+ */
+export const WORD_GAP_MS = 200;
 
 /** Holds back the reads for a typed text that the next letter would make useless, until the user pauses. */
 export class TypingPause {
@@ -9,15 +12,13 @@ export class TypingPause {
   isPending = $state(false);
   /** Whether the last letter closely followed another one. */
   isInWord = $state(false);
-  #typedAtMs = Number.NEGATIVE_INFINITY;
+  #endedAtMs = Number.NEGATIVE_INFINITY;
   readonly #waiters: (() => void)[] = [];
   readonly #ending = new Scheduler(() => this.end(), 0);
 
   /** Records a letter. The previous pause must have ended. */
   noteLetter(): void {
-    const nowMs = performance.now();
-    this.isInWord = nowMs - this.#typedAtMs < WORD_GAP_MS;
-    this.#typedAtMs = nowMs;
+    this.isInWord = performance.now() - this.#endedAtMs < WORD_GAP_MS;
     this.isPending = true;
   }
 
@@ -31,6 +32,7 @@ export class TypingPause {
   /** Resumes every caller of `whenOver`, which must check whether its text is still current. */
   end(): void {
     this.#ending.cancel();
+    if (this.isPending) this.#endedAtMs = performance.now();
     this.isPending = false;
     for (const resume of this.#waiters.splice(0)) resume();
   }

@@ -30,7 +30,7 @@ test(
       for (const view of ['overview', 'leases', 'storage', 'raft', 'database', 'users']) {
         await expect(page.getByTestId(`nav-${view}`)).toHaveCount(0);
       }
-      await page.getByTestId('key-row').filter({ hasText: 'leased' }).click();
+      await page.getByTestId('key-row').filter({ hasText: '/leased' }).click();
       await expect(page.getByTestId('key-ttl')).toContainText('TTL');
       await expect(page.locator('body')).not.toContainText(/leader|quorum|candidate|expired/i);
       await screenshots(page, 'kine-keys');

@@ -1,7 +1,11 @@
-import { createServer, type Server } from 'node:net';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '#base/testing/free-ports.ts';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { freeBasePort, freePorts } from '#base/testing/free-ports.ts';
 import { composeDefinition } from '../definition.ts';
+import { claimsDir } from './port-claims.ts';
 import { findPortOwner } from './port-owner.ts';
 import { appBasePort, checkPorts, findFreeBlock, probePort } from './ports.ts';
 
@@ -50,6 +54,51 @@ describe('port allocation', () => {
 
   it('fails with NoFreePorts if no block is left', async () => {
     await expect(findFreeBlock(3, 65_533)).rejects.toMatchObject({ code: 'NoFreePorts' });
+  });
+});
+
+describe('port allocation beside another Raftdeck process', () => {
+  let basePort = 0;
+  const claimed = () => readdirSync(claimsDir()).map(Number);
+  const claimAsParent = (port: number) =>
+    writeFileSync(join(claimsDir(), `${port}`), `${process.ppid}`);
+  const stored = () => composeDefinition({ id: 'x', name: 'x', nodes: 1, basePort });
+
+  beforeEach(async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'claims-'));
+    for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, dir);
+    mkdirSync(claimsDir());
+    basePort = await freeBasePort(12);
+    return () => {
+      vi.unstubAllEnvs();
+      rmSync(dir, { recursive: true });
+    };
+  });
+
+  it('does not bind a claimed port to probe it', async () => {
+    claimAsParent(basePort);
+    const listen = vi.spyOn(Server.prototype, 'listen');
+    onTestFinished(() => listen.mockRestore());
+    expect(await findFreeBlock(1, basePort)).toBe(basePort + 10);
+    const bound = listen.mock.calls.map(([{ port }]) => port);
+    expect(bound).toEqual([basePort + 10, basePort + 11]);
+  });
+
+  it('keeps no claim on a block that is in use', async () => {
+    await occupy(basePort + 1);
+    await findFreeBlock(1, basePort);
+    expect(claimed()).toEqual([basePort + 10, basePort + 11]);
+  });
+
+  it('claims the ports of a stored cluster before it starts', async () => {
+    await checkPorts(stored());
+    expect(claimed()).toEqual([basePort, basePort + 1]);
+  });
+
+  it('lets a stored cluster use a free port that is still claimed', async () => {
+    claimAsParent(basePort);
+    await expect(checkPorts(stored())).resolves.toBeUndefined();
+    expect(claimed()).toContain(basePort + 1);
   });
 });
 

@@ -67,8 +67,12 @@ export async function findFreeBlock(
     if (base + width > 65_536) break;
     const ports = Array.from({ length: width }, (_, i) => base + i);
     if (ports.some((port) => avoid.has(port))) continue;
+    // A probe binds the port, so it would make the node of another process fail if that node started just then.
+    const release = claimPorts(ports);
+    if (release === null) continue;
     const problems = await Promise.all(ports.map(probePort));
-    if (problems.every((problem) => problem === null) && (await claimPorts(ports))) return base;
+    if (problems.every((problem) => problem === null)) return base;
+    release();
   }
   throw new CodedError<SupervisorErrorCode>(
     'NoFreePorts',
@@ -89,7 +93,10 @@ async function probeTwice(probe: () => Promise<string | null>): Promise<string |
   return probe();
 }
 
-/** Throws AddressUnavailable, or PortInUse for the first port of these nodes that is in use, naming its owner if possible. */
+/**
+ * Claims the ports of these nodes, so that no other process chooses them before they are bound. Throws
+ * AddressUnavailable, or PortInUse for the first port that is in use, naming its owner if possible.
+ */
 export async function checkPorts(
   definition: ClusterDefinition,
   nodes: NodeDefinition[] = definition.nodes,
@@ -103,6 +110,8 @@ export async function checkPorts(
       ...(hasPeers ? [{ node, kind: 'peerPort' as const, port: node.peerPort }] : []),
     ])
     .filter(({ port }) => !skipped.includes(port));
+  // Another process's claim is no error, because it outlives a cluster that has already stopped.
+  for (const { port } of wanted) claimPorts([port]);
   const problems = await Promise.all(
     wanted.map(({ kind, port }) =>
       probeTwice(() =>

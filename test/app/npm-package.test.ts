@@ -1,9 +1,7 @@
 /** Installs the output of `npm pack` in an empty folder, as a user without the sources would. */
 import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
-import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { expectManual } from '../support/expect-manual.ts';
@@ -12,6 +10,7 @@ import { linksOf } from '../support/markdown-links.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { PROJECT_FILES } from './package-users.ts';
+import { follow } from './raftdeck.ts';
 
 interface Packed {
   size: number;
@@ -68,17 +67,17 @@ describe('the npm package', () => {
     const raftdeck = join(prefix, 'bin', 'raftdeck');
     const help = await run(raftdeck, ['--help'], { env: own });
     expectManual(help.stdout, prefix);
-    const up = spawn(raftdeck, ['up', '--json', '--nodes', '1', '--throw-away'], { env: own });
+    const args = ['up', '--json', '--nodes', '1', '--throw-away'];
+    const up = follow(spawn(raftdeck, args, { env: own }));
     try {
-      const [line] = await once(createInterface({ input: up.stdout }), 'line');
-      const { endpoints } = JSON.parse(line) as { endpoints: string[] };
+      const { endpoints } = JSON.parse(await up.firstLine()) as { endpoints: string[] };
       const on = ['--endpoints', endpoints.join()];
       await run(raftdeck, ['keys', 'put', '/a', 'b', ...on], { env: own });
       const { stdout } = await run(raftdeck, ['keys', 'get', '/a', ...on], { env: own });
       expect(stdout).toContain('b');
     } finally {
-      up.kill();
-      await once(up, 'exit');
+      up.process.kill();
+      await up.exit;
     }
   }
 
@@ -114,17 +113,17 @@ describe('the npm package', () => {
 
   it('serves the app to a browser, run by npx', inFull, async () => {
     const args = ['--yes', `--package=${tarball()}`, '--', 'raftdeck', 'serve', '--no-open'];
-    const serve = spawn('npx', args, { env, cwd: home, detached: true });
+    const serve = follow(spawn('npx', args, { env, cwd: home, detached: true }));
+    const line = await serve.firstLine();
     try {
-      const [line] = await once(createInterface({ input: serve.stdout }), 'line');
       const address = /http:\S+/.exec(line)?.[0] ?? '';
       const page = await fetch(address);
       expect(page.status).toBe(200);
       expect(await page.text()).toContain('<title>Raftdeck');
     } finally {
       // npx does not forward signals, so the signal goes to the process group.
-      process.kill(-(serve.pid ?? 0), 'SIGTERM');
-      await once(serve, 'close');
+      process.kill(-(serve.process.pid ?? 0), 'SIGTERM');
+      await serve.exit;
     }
   });
 });

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -72,6 +72,11 @@ export function raftdeck(
   });
   // A command that does not read stdin may exit before the input is written.
   child.stdin.on('error', () => {}).end(input);
+  return follow(child);
+}
+
+/** Collects the output of a command that has just been spawned, and kills it if it still runs at the end of the test. */
+export function follow(child: ChildProcessWithoutNullStreams): Raftdeck {
   let stdout = '';
   let stderr = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {

@@ -3,14 +3,13 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { processStat } from '#base/fs/process-stat.ts';
 import { inFull } from '../support/full.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';
-import { BIN, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { BIN, follow, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -68,8 +67,7 @@ describe('raftdeck run', () => {
         env: { ...process.env, TMPDIR },
         detached: true,
       });
-      onTestFinished(() => void run.kill('SIGKILL'));
-      const [line] = (await once(createInterface({ input: run.stdout }), 'line')) as [string];
+      const line = await follow(run).firstLine();
       expect(await leftIn(TMPDIR)).toHaveLength(1 + nodes);
       process.kill((victim === 'raftdeck' ? 1 : -1) * (run.pid as number), 'SIGKILL');
       await expect.poll(() => leftIn(TMPDIR)).toEqual([]);

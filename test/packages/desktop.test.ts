@@ -1,6 +1,5 @@
 /** Packages the app with a placeholder Electron, inspects the result, and runs its CLI. */
 import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import {
   existsSync,
   mkdtempSync,
@@ -13,10 +12,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { Arch, build, Platform } from 'electron-builder';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { APP_ID } from '#hosts/desktop/app-id.ts';
+import { follow } from '../app/raftdeck.ts';
 import { expectManual } from '../support/expect-manual.ts';
 import { inFull } from '../support/full.ts';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
@@ -214,11 +213,10 @@ describe('the package for linux x64', () => {
     const command = join(folder, 'resources', 'bin', 'raftdeck');
     const help = execFileSync(command, ['--help'], { env, encoding: 'utf8' });
     expectManual(help, `${archive}.unpacked`);
-    const up = spawn(command, ['up', '--json', '--nodes', '1', '--throw-away'], { env });
-    const [line] = await once(createInterface({ input: up.stdout }), 'line');
-    expect(JSON.parse(line).endpoints).toHaveLength(1);
-    up.kill();
-    expect(await once(up, 'exit')).toEqual([0, null]);
+    const up = follow(spawn(command, ['up', '--json', '--nodes', '1', '--throw-away'], { env }));
+    expect(JSON.parse(await up.firstLine()).endpoints).toHaveLength(1);
+    up.process.kill();
+    expect(await up.exit).toMatchObject({ code: 0, signal: null });
   });
 });
 

@@ -299,12 +299,13 @@ it(
 it('seeds the cluster of up only once, and changes its settings later', inFull, async () => {
   const { port, start, ok, mode } = await workspace();
   for (const [i, value] of ['seeded', 'changed'].entries()) {
-    const up = start(
-      `up --nodes 1 --seed keys.json --port ${port + i} --node-flag max-txn-ops=20${i}`,
-    );
+    const clientPort = port + 2 * i;
+    // Another test could take a default peer port between the two runs.
+    const ports = `${i === 0 ? '--base-port' : '--port'} ${clientPort}`;
+    const up = start(`up --nodes 1 --seed keys.json ${ports} --node-flag max-txn-ops=20${i}`);
     await up.firstLine();
-    expect(await mode(`--endpoints ${url(port + i)}`)).toBe(value);
-    await ok(`keys put /mode changed --endpoints ${url(port + i)}`);
+    expect(await mode(`--endpoints ${url(clientPort)}`)).toBe(value);
+    await ok(`keys put /mode changed --endpoints ${url(clientPort)}`);
     up.process.kill('SIGTERM');
     expect((await up.exit).code).toBe(0);
   }

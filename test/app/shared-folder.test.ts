@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { chownSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { freeBasePort } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { OperationClaim } from '#services/keys/bulk/operation-claim.ts';
 import { canMakeContainers, inContainer } from '../support/containers.ts';
@@ -54,7 +55,8 @@ describe.runIf(canMakeContainers()).each([undefined, 'other'])(
   (host) => {
     it('holds its folder until it is killed', async () => {
       const dir = await tempDir();
-      const first = startIn(inContainer(host), dir, 'up --nodes 1 --json');
+      const port = await freeBasePort(2);
+      const first = startIn(inContainer(host), dir, `up --nodes 1 --base-port ${port} --json`);
       await until('the cluster runs', () => first.output().includes('endpoints'));
       expect((await run(dir, 'up')).stderr).toContain('in use by process 3 in another container');
       first.child.kill('SIGKILL');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
 import { passes, until } from '#base/testing/wait.ts';
 import { PutRequest, RangeRequest } from '#proto/etcd/rpc.ts';
 import { KVClient, MaintenanceClient } from '#remote/clients.ts';
@@ -100,7 +101,8 @@ describe('raftdeck up', () => {
 
   it('keeps data and ports across a restart, and rejects a different node count', async () => {
     const dir = await tempDir();
-    const first = await up(dir, '--nodes', '3');
+    // Another test could take the default ports while this cluster is stopped.
+    const first = await up(dir, '--nodes', '3', '--base-port', String(await freeBasePort(6)));
     await put(first.summary.endpoints[0] ?? '', 'k', 'kept');
     await stop(first);
     const refused = await raftdeck(['up', '--data-dir', dir, '--nodes', '5']).exit;

@@ -8,6 +8,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { LONG_TTL, readLedgers } from '#base/lease-ledger.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { inFull } from '../../support/full.ts';
 import { has, programPath } from '../../support/programs/find.mjs';
@@ -44,7 +45,9 @@ async function startScene(owner: Owner, nodes: number): Promise<Scene> {
   let command: Raftdeck | undefined;
   let status: { endpoints: string[]; nodes?: { pid: number }[] };
   if (owner === 'up') {
-    command = raftdeck(['up', ...count, '--json', '--pause-lease-expiry'], env);
+    // With its own TMPDIR, it would not see the claims of other tests on the default ports.
+    const ports = ['--base-port', String(await freeBasePort(2 * nodes))];
+    command = raftdeck(['up', ...count, ...ports, '--json', '--pause-lease-expiry'], env);
     status = JSON.parse(await command.firstLine());
   } else if (owner === 'run') {
     const script = 'echo "$ETCD_ENDPOINTS $RAFTDECK_RUN_URL"; exec sleep 600';

@@ -115,6 +115,14 @@ describe('the summary of test:all', () => {
     expect(summary).toMatch(/total +10:00/);
   });
 
+  test('reports a timeout as such', () => {
+    const file = vitestFile(CLUSTERS, 'failed', 300);
+    file.assertionResults[0]?.failureMessages.push(
+      'Error: STACK_TRACE_ERROR\n    at a.test.ts:1:1',
+    );
+    expect(ofVitest(file).failures[0]?.text).toMatch(/timed out\.\n +at a\.test\.ts/);
+  });
+
   test('lists the slowest files first', () => {
     expect(summary).toMatch(/Slowest files:\n +2:10 +kills:src-main.*\n +1:10 +commands:test/);
   });

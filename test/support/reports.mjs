@@ -68,6 +68,10 @@ export function resultOfVitest(root, { testResults }, filter) {
   return combine(testResults.map((file) => resultOfFile(pathIn(root, file.name), file, filter)));
 }
 
+/** Vitest's JSON report has only the stack of a timeout, which starts with a placeholder instead of the message. */
+const withTimeoutNamed = (stack) =>
+  stack.replace('STACK_TRACE_ERROR', 'The test or one of its hooks timed out.');
+
 function resultOfFile(file, { message, assertionResults, startTime, endTime }, filter) {
   const selected = assertionResults.filter(
     ({ tags }) => !filter || tags.includes('full') === (filter === 'full'),
@@ -75,7 +79,7 @@ function resultOfFile(file, { message, assertionResults, startTime, endTime }, f
   const having = (...states) => selected.filter(({ status }) => states.includes(status));
   const texts = having('failed').map(
     ({ fullName, failureMessages }) =>
-      `${file} > ${fullName}\n${shortened(failureMessages.join('\n'))}`,
+      `${file} > ${fullName}\n${shortened(failureMessages.map(withTimeoutNamed).join('\n'))}`,
   );
   // A file that cannot be loaded has a message, but no failed test.
   if (texts.length === 0 && message) texts.push(`${file}\n${shortened(message)}`);

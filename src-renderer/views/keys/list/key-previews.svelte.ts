@@ -89,7 +89,7 @@ export class KeyPreviews {
 
   /**
    * Returns whether the read in progress belongs to an earlier search, and has none of these rows. A cancelled read
-   * escapes `BYTES_PER_MS`, so scrolling supersedes none, and a read without a size limit always finishes.
+   * escapes `BYTES_PER_MS`, so a read of the current search, or one without a size limit, always finishes.
    */
   #isSupersededBy(rows: readonly KeyRow[]): boolean {
     const read = this.#inProgress;

@@ -4,7 +4,7 @@
  * synchronous, so that the calls of one process cannot interleave.
  */
 import { mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import { checkPid, isForeign, pidScope } from '#base/fs/liveness.ts';
@@ -22,7 +22,7 @@ type ClaimResult = 'created' | 'renewed' | 'refused';
  */
 export function claimPorts(
   ports: readonly number[],
-  dir?: string,
+  dir = claimsDir(),
   nowMs: () => number = Date.now,
 ): (() => void) | null {
   const created: string[] = [];
@@ -30,10 +30,9 @@ export function claimPorts(
     for (const file of created) rmSync(file, { force: true });
   };
   try {
-    const folder = dir ?? claimsDir();
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    mkdirSync(dir, { recursive: true, mode: 0o700 });
     for (const port of ports) {
-      const file = join(folder, String(port));
+      const file = join(dir, String(port));
       const result = claim(file, nowMs);
       if (result === 'created') created.push(file);
       if (result !== 'refused') continue;
@@ -46,9 +45,9 @@ export function claimPorts(
   return release;
 }
 
-/** Throws if the user has no entry in the system's user database, as in some containers. */
+/** Avoids `os.userInfo`, which throws for a container's user without a passwd entry. Windows has no user IDs. */
 export function claimsDir(): string {
-  return join(tmpdir(), `raftdeck-ports-${userInfo().uid}`);
+  return join(tmpdir(), `raftdeck-ports-${process.geteuid?.() ?? -1}`);
 }
 
 function claim(file: string, nowMs: () => number): ClaimResult {

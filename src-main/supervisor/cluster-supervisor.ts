@@ -292,15 +292,20 @@ export class ClusterSupervisor {
 
   /** Starts all stopped nodes concurrently. If any port is in use, it starts none and throws PortInUse. */
   async start(): Promise<void> {
-    await this.#portLock.take(() => {
+    await this.requireFreePorts();
+    const names = new Set(nodesToStart(this.#definition).map(({ name }) => name));
+    await this.#each((node) => (names.has(node.snapshot().name) ? node.start() : NOTHING));
+  }
+
+  /** Throws PortInUse if another process uses a port of a node that is down. */
+  requireFreePorts(): Promise<void> {
+    return this.#portLock.take(() => {
       const isDown = (name: string) => this.#member(name).node.snapshot().pid === null;
       return checkPorts(
         this.#definition,
         nodesToStart(this.#definition).filter(({ name }) => isDown(name)),
       );
     });
-    const names = new Set(nodesToStart(this.#definition).map(({ name }) => name));
-    await this.#each((node) => (names.has(node.snapshot().name) ? node.start() : NOTHING));
   }
 
   /**

@@ -1,8 +1,11 @@
 import { execSync } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { passes, until } from '#base/testing/wait.ts';
@@ -10,7 +13,7 @@ import { PutRequest, RangeRequest } from '#proto/etcd/rpc.ts';
 import { KVClient, MaintenanceClient } from '#remote/clients.ts';
 import { processInfo } from '#supervisor/processes/process-info.ts';
 import { inFull } from '../support/full.ts';
-import { type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { nodePids, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -76,6 +79,25 @@ async function stop(cluster: Raftdeck & { summary: Summary }): Promise<void> {
   const { code, stderr } = await cluster.exit;
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   for (const { pid } of cluster.summary.nodes) expect(await isAlive(pid)).toBe(false);
+}
+
+/** Starts three nodes, and holds n1 before it binds its ports. After `resume`, n1 first runs `script`. */
+async function upWithLateNode(script = '') {
+  const [dir, hook] = [await tempDir(), join(await tempDir(), 'hold.cjs')];
+  const port = String(await freeBasePort(6));
+  await writeFile(
+    hook,
+    `if (process.argv.includes('n1')) {
+      const fs = require('node:fs');
+      fs.writeFileSync(__filename + '.held', '');
+      while (fs.existsSync(__filename + '.held')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+      ${script}
+    }`,
+  );
+  const env = { NODE_OPTIONS: `--require ${JSON.stringify(hook)}` };
+  const command = raftdeck(['up', '--json', '--data-dir', dir, '--base-port', port], env);
+  await until('n1 is held', () => existsSync(`${hook}.held`));
+  return { command, dir, port, resume: () => rm(`${hook}.held`) };
 }
 
 describe('raftdeck up', () => {
@@ -220,6 +242,30 @@ describe('raftdeck up', () => {
     expect(second.summary.endpoints).not.toEqual(one.endpoints);
     await stop(second);
     await stop({ ...first, summary: one });
+  });
+
+  it('fails if another server takes a port while a node starts, although the rest are a quorum', async () => {
+    const { command, dir, port, resume } = await upWithLateNode();
+    const other = createServer((socket) => socket.destroy()).listen(Number(port), '127.0.0.1');
+    onTestFinished(() => void other.close());
+    await once(other, 'listening');
+    await resume();
+    await expect(command.firstLine()).rejects.toThrow(`client port ${port} of node n1 is in use`);
+    expect(await command.exit).toMatchObject({ code: 1, stdout: '' });
+    expect(await nodePids(dir)).toEqual([]);
+  });
+
+  it('serves with a quorum if a node fails to start for another reason', async () => {
+    const { command, resume } = await upWithLateNode('process.exit(2);');
+    await resume();
+    const { endpoints } = JSON.parse(await command.firstLine()) as Summary;
+    await put(endpoints[1] ?? '', 'k', 'v');
+    expect(await get(endpoints[2] ?? '', 'k')).toBe('v');
+    command.process.kill('SIGTERM');
+    expect(await command.exit).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('n1 exited'),
+    });
   });
 
   it('prints a table and an export line without --json', async () => {

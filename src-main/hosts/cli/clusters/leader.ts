@@ -10,7 +10,10 @@ import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { clientUrl } from '#supervisor/layout.ts';
 import { leaderBy } from './cluster-state.ts';
 
-/** Throws NoLeader, also if `signal` aborts the wait. */
+/**
+ * Throws NoLeader, also if `signal` aborts the wait. Throws PortInUse if a node has lost its port meanwhile, even with a
+ * quorum, because clients of that endpoint would write to another server.
+ */
 export async function waitForLeader(
   supervisor: ClusterSupervisor,
   signal: AbortSignal,
@@ -30,16 +33,28 @@ export async function waitForLeader(
     clock: systemClock,
     wallClockMs: Date.now,
   });
+  const portLost = new AbortController();
+  const checkPorts = () =>
+    supervisor.requireFreePorts().catch((error: unknown) => {
+      portLost.abort(error);
+      monitor.poke();
+    });
   const changes = supervisor.onChange(() => {
+    void checkPorts();
     access.dials.reset();
     monitor.poke();
   });
   try {
     const hint = `the nodes' logs are in ${supervisor.clusterDir}/logs`;
-    return await leaderBy(
-      (holds, withinMs) => monitor.until((now) => signal.aborted || holds(now), withinMs),
-      hint,
-    );
+    return await leaderBy(async (holds, withinMs) => {
+      const isOver = (now: ClusterOverview) =>
+        signal.aborted || portLost.signal.aborted || holds(now);
+      await checkPorts();
+      const overview = await monitor.until(isOver, withinMs);
+      await checkPorts();
+      portLost.signal.throwIfAborted();
+      return overview;
+    }, hint);
   } finally {
     changes.dispose();
     monitor.dispose();

@@ -89,8 +89,9 @@ async function upWithLateNode(script = '') {
     hook,
     `if (process.argv.includes('n1')) {
       const fs = require('node:fs');
+      const sleep = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
       fs.writeFileSync(__filename + '.held', '');
-      while (fs.existsSync(__filename + '.held')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+      while (fs.existsSync(__filename + '.held')) sleep(10);
       ${script}
     }`,
   );
@@ -244,16 +245,28 @@ describe('raftdeck up', () => {
     await stop({ ...first, summary: one });
   });
 
-  it('fails if another server takes a port while a node starts, although the rest are a quorum', async () => {
-    const { command, dir, port, resume } = await upWithLateNode();
-    const other = createServer((socket) => socket.destroy()).listen(Number(port), '127.0.0.1');
-    onTestFinished(() => void other.close());
-    await once(other, 'listening');
-    await resume();
-    await expect(command.firstLine()).rejects.toThrow(`client port ${port} of node n1 is in use`);
-    expect(await command.exit).toMatchObject({ code: 1, stdout: '' });
-    expect(await nodePids(dir)).toEqual([]);
-  });
+  // A quorum waits three seconds for the responses of the other nodes.
+  for (const [delayMs, options] of [
+    [0, {}],
+    [6_000, inFull],
+  ] as const) {
+    it(
+      `fails despite a quorum if another server takes the port of a node that is ${delayMs} ms late`,
+      options,
+      async () => {
+        const { command, dir, port, resume } = await upWithLateNode(`sleep(${delayMs});`);
+        const other = createServer((socket) => socket.destroy()).listen(Number(port), '127.0.0.1');
+        onTestFinished(() => void other.close());
+        await once(other, 'listening');
+        await resume();
+        await expect(command.firstLine()).rejects.toThrow(
+          `client port ${port} of node n1 is in use`,
+        );
+        expect(await command.exit).toMatchObject({ code: 1, stdout: '' });
+        expect(await nodePids(dir)).toEqual([]);
+      },
+    );
+  }
 
   it('serves with a quorum if a node fails to start for another reason', async () => {
     const { command, resume } = await upWithLateNode('process.exit(2);');

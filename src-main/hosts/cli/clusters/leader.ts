@@ -11,8 +11,8 @@ import { clientUrl } from '#supervisor/layout.ts';
 import { leaderBy } from './cluster-state.ts';
 
 /**
- * Throws NoLeader, also if `signal` aborts the wait. Throws PortInUse if a node has lost its port meanwhile, even with a
- * quorum, because clients of that endpoint would write to another server.
+ * Throws NoLeader, also if `signal` aborts the wait. Throws PortInUse if a node has exited and another process has its
+ * port, even with a quorum, because its clients or peers would reach another server.
  */
 export async function waitForLeader(
   supervisor: ClusterSupervisor,
@@ -48,7 +48,7 @@ export async function waitForLeader(
     const hint = `the nodes' logs are in ${supervisor.clusterDir}/logs`;
     return await leaderBy(async (holds, withinMs) => {
       const isOver = (now: ClusterOverview) =>
-        signal.aborted || portLost.signal.aborted || holds(now);
+        signal.aborted || portLost.signal.aborted || (holds(now) && !isAnyStarting(now));
       await checkPorts();
       const overview = await monitor.until(isOver, withinMs);
       await checkPorts();
@@ -60,4 +60,9 @@ export async function waitForLeader(
     monitor.dispose();
     etcd.dispose();
   }
+}
+
+/** Returns whether a node has yet to bind its ports, and so may still lose them. */
+function isAnyStarting({ nodes }: ClusterOverview): boolean {
+  return nodes.some(({ process }) => process?.state === 'starting');
 }

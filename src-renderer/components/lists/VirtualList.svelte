@@ -55,6 +55,8 @@ interface Props {
   onmark?: ((index: number) => void) | undefined;
   /** Called for Shift with a click or a move. The range replaces the previous range unless `isNew` is set. */
   onmarkrange?: ((from: number, to: number, isNew: boolean) => void) | undefined;
+  /** Called for Ctrl+A. It must select the entire result, including the rows that are not loaded. */
+  onmarkall?: (() => void) | undefined;
   /** Called for a right click or the menu key. */
   onmenu?: ((index: number, at: DOMRect) => void) | undefined;
   /** Called for other keys while the list has the focus. */
@@ -92,6 +94,7 @@ let {
   onconfirm,
   onmark,
   onmarkrange,
+  onmarkall,
   onmenu,
   onkey,
   onrange,
@@ -270,7 +273,8 @@ function onkeydown(event: KeyboardEvent): void {
   if (event.target !== scroller || event.altKey) return;
   if (isPressed(event, 'mod+a') && onmarkrange !== undefined) {
     event.preventDefault();
-    onmarkrange(0, count - 1, true);
+    if (onmarkall) onmarkall();
+    else onmarkrange(0, count - 1, true);
   }
   if ((event.ctrlKey || event.metaKey) && !isDeleteKey(event)) return;
   const page = model.pageRows;

@@ -23,6 +23,8 @@ export interface PaletteAction {
   keys?: string;
   /** A destructive action is listed only when the user searches for it. */
   danger?: boolean;
+  /** Lists the action only when the user searches for it, because there are too many like it. */
+  needsQuery?: boolean;
   run: () => void;
 }
 

@@ -10,18 +10,19 @@ interface UndoableEdit {
   key: Uint8Array;
   undoId: string | undefined;
   ifChanged?: Toast['action'];
+  ifDeleted?: Toast['action'];
 }
 
 /**
  * Returns the toast action that undoes an edit, or undefined if the change was not recorded. `onundone` is
  * called after the key has been written, also by a redo. `cluster` is that of the edit, which may no longer be selected.
- * `ifChanged` is offered instead if another client has written a key since.
+ * `ifChanged` is offered instead if another client has written a key since, and `ifDeleted` if the key is gone.
  */
 export function undoAction(
   app: Pick<AppContext, 'toasts' | 'i18n'>,
   client: ContractClient,
   cluster: Pick<ClusterSummary, 'id' | 'name' | 'kubernetes'>,
-  { key, undoId, ifChanged }: UndoableEdit,
+  { key, undoId, ifChanged, ifDeleted }: UndoableEdit,
   onundone: () => void = () => {},
 ): Toast['action'] {
   const w = app.i18n.messages(undoMessages);
@@ -50,6 +51,10 @@ export function undoAction(
         return;
       }
       const isChanged = error === null ? last?.changed === 0 : error.code === 'Conflict';
+      if (isChanged && ifDeleted !== undefined && last?.conflictSample[0]?.modRevision === 0) {
+        app.toasts.failed(w('deletedSince'), ifDeleted);
+        return;
+      }
       if (isChanged && !isRedo && ifChanged !== undefined) {
         app.toasts.failed(w('writtenSince'), ifChanged);
         return;

@@ -1,4 +1,5 @@
 import type { Unconfirmed } from '#api/confirming-transport.ts';
+import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { guardMessages } from './guard-messages.ts';
 
@@ -42,6 +43,7 @@ export function actionKey(name: string): string {
 
 /** Returns one sentence that describes the action to confirm. */
 export function actionText(w: MessageLookup<GuardMessages>, { name, input }: Unconfirmed): string {
+  if (name === 'keys.bulkRun') return w(bulkMessage(input as BulkInput));
   const key = actionKey(name);
   if (!Object.hasOwn(guardMessages.en, key)) return name;
   const { node = '', revision = '', ...rest } = input as Record<string, unknown>;
@@ -52,4 +54,21 @@ export function actionText(w: MessageLookup<GuardMessages>, { name, input }: Unc
     n: list.length,
     revision: typeof revision === 'number' ? revision : '',
   });
+}
+
+interface BulkInput {
+  scope: BulkScope;
+  action: BulkAction;
+}
+
+type BulkMessage = 'do_keys_bulkRun' | 'expireKeys' | Extract<keyof GuardMessages, `one_${string}`>;
+
+/** One stream makes all bulk changes, including those of a single key and the delayed deletion by a lease. */
+function bulkMessage({ scope, action }: BulkInput): BulkMessage {
+  const isOne = scope.kind === 'keys' && scope.keys.length === 1;
+  if (action.kind === 'lease' && (action.lease !== null || action.ttl !== undefined)) {
+    return isOne ? 'one_expire' : 'expireKeys';
+  }
+  if (!isOne) return 'do_keys_bulkRun';
+  return 'replace' in action && action.replace ? 'one_overwrite' : `one_${action.kind}`;
 }

@@ -8,6 +8,16 @@ const DELETE = 'delete remove 删除 移除';
 const TUNNEL = 'ssh kubernetes k8s kubectl tunnel proxy tls 隧道 代理';
 const DIAGNOSE = 'diagnose doctor health findings 诊断 健康';
 
+/** By the items that the menus of a key, a folder and the selection share. */
+const KEY_MENU = {
+  move: 'rename move mv 重命名 移动',
+  copy: 'duplicate clone copy cp 副本 克隆 复制',
+  lease: 'ttl expire expiry expiration lease attach detach 过期 租约',
+  delete: DELETE,
+  star: 'bookmark favourite favorite pin unstar 书签 收藏',
+  create: 'create add put 新建 添加',
+};
+
 /** By item id. A view also has the keywords of its actions, because those are offered only while it is open. */
 const KEYWORDS: Readonly<Record<string, string | undefined>> = {
   ...Object.fromEntries(VIEWS.map(({ name, keywords }) => [`view-${name}`, keywords])),
@@ -17,8 +27,13 @@ const KEYWORDS: Readonly<Record<string, string | undefined>> = {
   'action-overview.examine-log': `${DIAGNOSE} crash journalctl 崩溃`,
   'action-keys.operations': UNDO,
   'action-keys.create': 'new create add put set 新建 添加',
-  'action-keys.bulk-delete': `${DELETE} bulk 批量`,
-  'action-keys.bulk-move': 'rename bulk 批量 重命名',
+  ...Object.fromEntries(
+    Object.entries(KEY_MENU).flatMap(([action, words]) => [
+      [`action-keys.key-${action}`, `${words} key 键`],
+      [`action-keys.folder-${action}`, `${words} folder prefix directory 文件夹 前缀`],
+      [`action-keys.bulk-${action}`, `${words} bulk selection keys 批量`],
+    ]),
+  ),
   'action-keys.find': 'search find filter grep 搜索 查找',
   'action-keys.trash': `${RESTORE} undelete trash 回收站`,
   'action-keys.past': 'as of time travel earlier 历史 回溯',

@@ -43,6 +43,7 @@ function viewActions(app: AppState): PaletteItem[] {
     detail: action.detail?.() ?? '',
     ...(action.keys === undefined ? {} : { kbd: app.shortcuts.display(action.keys) }),
     danger: action.danger === true,
+    needsQuery: action.needsQuery === true,
     run: action.run,
   }));
 }

@@ -30,6 +30,8 @@ export interface PaletteItem {
   mono?: boolean;
   /** A destructive item is listed only for a query, so that a stray Enter cannot run it. */
   danger?: boolean;
+  /** See PaletteAction. */
+  needsQuery?: boolean;
   run: () => void;
 }
 
@@ -89,7 +91,7 @@ export function search(items: readonly PaletteItem[], query: string): PaletteRes
   const words = wordsOf(text);
   const results: (PaletteResult & { score: number; order: number })[] = [];
   for (const [order, item] of items.entries()) {
-    if (item.danger && text.trim() === '') continue;
+    if ((item.danger || item.needsQuery) && text.trim() === '') continue;
     if (scope === 'clusters' && item.group !== 'clusters') continue;
     if (scope === 'actions' && item.group !== 'actions' && item.group !== 'app') continue;
     if (scope === 'keys' && item.group !== 'keys') continue;

@@ -21,6 +21,8 @@ interface Props {
   size?: 'md' | 'sm' | undefined;
   type?: 'text' | 'number' | 'password' | undefined;
   maxlength?: number | undefined;
+  /** Where the selection starts when a dialog opens with the focus in this field. It ends with the text. */
+  selectFrom?: number | undefined;
   disabled?: boolean | undefined;
   readonly?: boolean | undefined;
   required?: boolean | undefined;
@@ -50,6 +52,7 @@ let {
   size = 'md',
   type = 'text',
   maxlength,
+  selectFrom,
   disabled = false,
   readonly = false,
   required = false,
@@ -90,6 +93,7 @@ const described = $derived(error ? `${id}-error` : hint ? `${id}-hint` : undefin
       class:mono
       aria-invalid={error ? 'true' : undefined}
       aria-describedby={described}
+      data-select-from={selectFrom}
       data-testid={testid}
       oninput={(event) => oninput?.(event.currentTarget.value)}
     />

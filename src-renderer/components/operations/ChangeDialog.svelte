@@ -1,6 +1,5 @@
 <script lang="ts">
 import { onDestroy, type Snippet } from 'svelte';
-import { errorText } from '#api/client.ts';
 import type { KeyOrPrefix } from '#common/users/spans.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { type CommandTarget, undoCommand } from '#lib/code/raftdeck.ts';
@@ -9,10 +8,9 @@ import { formatInteger } from '#lib/format.ts';
 import CommandButton from '../commands/CommandButton.svelte';
 import Button from '../controls/Button.svelte';
 import Meter from '../Meter.svelte';
-import Notice from '../Notice.svelte';
 import WriteDialog from '../overlays/WriteDialog.svelte';
-import BulkOutcome from './BulkOutcome.svelte';
 import { keysBulkMessages, type OutcomeVerb } from './bulk-messages.ts';
+import ChangeStatus from './ChangeStatus.svelte';
 import type { ChangeCheck, ChangeRun } from './change-run.svelte.ts';
 
 interface Props {
@@ -24,8 +22,6 @@ interface Props {
   /** The progress text for every phase except undo. */
   progressText: string;
   checkFailed: (error: string) => string;
-  /** If true, Enter also runs the change after its preview. */
-  isSmall?: boolean;
   commandTarget: CommandTarget;
   /** The keys and prefixes that the change writes. */
   places: readonly KeyOrPrefix[];
@@ -46,7 +42,6 @@ const {
   intro,
   progressText,
   checkFailed,
-  isSmall = false,
   commandTarget,
   places,
   verb,
@@ -63,7 +58,6 @@ onDestroy(() => run.dispose());
 function submit(event: SubmitEvent): void {
   event.preventDefault();
   if (phase === 'form') run.startCheck();
-  else if (isSmall && run.canRun) run.run();
 }
 </script>
 
@@ -80,28 +74,8 @@ function submit(event: SubmitEvent): void {
         </span>
         {#if isWriting}<span class="sm dim">{w('stays')}</span>{/if}
       </div>
-    {:else if run.isLost}
-      <Notice tone="warn" testid="{name}-lost">{w('lost')}</Notice>
-    {:else if isOver && run.progress !== null}
-      <BulkOutcome
-        progress={run.progress}
-        verb={phase === 'undone' ? 'undo' : verb}
-        writesPerKey={run.writesPerKey}
-        client={run.client}
-        clusterId={run.clusterId}
-      />
-    {:else if run.denial !== null}
-      <Notice tone="danger" testid="{name}-error">{errorText(run.denial)}</Notice>
-    {:else if run.canRun && run.check?.mayRestoreDeleted}
-      <Notice tone="warn" testid="{name}-unchecked">{w('mayRestoreDeleted')}</Notice>
-    {/if}
-    {#if run.error !== null && !run.isLost}
-      {@const error = errorText(run.error)}
-      <Notice tone="danger" testid="{name}-error">
-        {#if run.isRefused}{run.mayHaveStarted ? run.writeErrorText : w('refused', { error })}
-        {:else if isOver}{w('failed', { error })}
-        {:else}{checkFailed(error)}{/if}
-      </Notice>
+    {:else}
+      <ChangeStatus {run} {name} {verb} {checkFailed} />
     {/if}
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>

@@ -72,6 +72,11 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   /** The number of writes in the preview, or 0 if the change cannot run. */
   protected abstract get writes(): number;
 
+  /** Called when a preview is complete. */
+  protected checked(): void {}
+  /** Called when the change or its undo has stopped. */
+  protected ended(): void {}
+
   /** A move takes two writes per key: a put and a delete. */
   get writesPerKey(): number {
     return 1;
@@ -138,6 +143,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
       onEnd: (error) => {
         this.error = error;
         this.phase = error === null && this.check?.isDone === true ? 'checked' : 'form';
+        if (this.phase === 'checked') this.checked();
       },
     });
   }
@@ -220,6 +226,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
         this.phase = after;
         this.isRefused = this.progress === null;
         if (this.isRefused) Object.assign(this, former);
+        else this.ended();
       },
     });
   }

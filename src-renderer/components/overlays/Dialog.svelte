@@ -98,7 +98,9 @@ function focusFirst(box: HTMLElement): void {
   // Selects a default value so that typing replaces it. A prefix that ends in a slash is meant to be extended.
   const field = document.activeElement;
   if (!(field instanceof HTMLInputElement) || field.type === 'checkbox') return;
-  if (!field.value.endsWith('/')) field.select();
+  const { selectFrom } = field.dataset;
+  if (selectFrom !== undefined) field.setSelectionRange(Number(selectFrom), field.value.length);
+  else if (!field.value.endsWith('/')) field.select();
 }
 
 function oncancel(event: Event): void {

@@ -9,11 +9,9 @@ import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { displayBytes, hasTypedBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { type CommandTarget, createCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
-import { exactParts } from '#lib/text/exact-parts.ts';
 import type { CreateForm } from './create-form.svelte.ts';
 import { commandChoice } from './detail/command-choice.ts';
 import { guessLanguage } from './detail/content.ts';
@@ -22,6 +20,7 @@ import { kindLabel } from './detail/kind-label.ts';
 import { keyDetailMessages } from './detail/messages.ts';
 import { TextIssue } from './detail/text-issue.svelte.ts';
 import ExpiryFields from './ExpiryFields.svelte';
+import { keyHint } from './key-hint.ts';
 import { keysMessages } from './messages.ts';
 import ValueInput from './ValueInput.svelte';
 
@@ -68,14 +67,6 @@ const keyError = $derived.by(() => {
   if (problem.kind === 'empty') return form.tried ? w('keyEmpty') : null;
   return w('keyTooLarge', { size: problem.bytes, max: problem.maxBytes });
 });
-/** A text field cannot mark invisible characters, so the hint repeats the key with its marks. */
-const keyHint = $derived.by(() => {
-  if (hasTypedBytes(form.key)) return w('keyHasBytes');
-  const parts = exactParts(displayBytes(form.keyBytes));
-  if (parts.every(({ mark }) => mark === null)) return undefined;
-  const marked = parts.map(({ text, mark }) => mark ?? shorten(text)).join('');
-  return w('keyHasInvisible', { key: marked });
-});
 const valueError = $derived.by(() => {
   const problem = form.problem('value');
   if (problem?.field !== 'value') return null;
@@ -96,10 +87,6 @@ const choice = $derived.by(() => {
     clientSettings,
   );
 });
-
-function shorten(text: string): string {
-  return text.replace(/^(.{20}).{2,}(.{20})$/su, '$1…$2');
-}
 
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
@@ -145,7 +132,8 @@ function onkeydown(event: KeyboardEvent): void {
       mono
       required
       error={keyError}
-      hint={keyHint}
+      hint={keyHint(w, form.key)}
+      selectFrom={form.key.length}
       testid="create-key"
       {onkeydown}
     />

@@ -1,6 +1,6 @@
 <!-- Lets keys expire, either by the TTL of a new lease or with an existing lease. -->
 <script lang="ts">
-import type { ComponentProps } from 'svelte';
+import { type ComponentProps, tick } from 'svelte';
 import TextField from '#components/controls/TextField.svelte';
 import { MAX_TTL_SECONDS } from '#contract/leases/lease-time.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -15,6 +15,8 @@ interface Props extends Omit<ComponentProps<typeof LeaseField>, 'value' | 'testi
   /** The start of the fields' test IDs. */
   name: string;
   hasSeveralKeys?: boolean;
+  /** Shows the choice of an existing lease only on request. */
+  foldsLease?: boolean;
 }
 
 let {
@@ -22,11 +24,15 @@ let {
   lease = $bindable(),
   name,
   hasSeveralKeys = false,
+  foldsLease = false,
   none,
   ...field
 }: Props = $props();
 const app = useApp();
 const w = useMessages(keysMessages);
+
+let isUnfolded = $state(false);
+let fieldset: HTMLFieldSetElement | undefined = $state();
 
 const seconds = $derived(parseTtl(ttl, lease));
 const hint = $derived(
@@ -36,6 +42,14 @@ const hint = $derived(
       })
     : undefined,
 );
+
+async function unfold(): Promise<void> {
+  ttl = '';
+  field.oninput?.();
+  isUnfolded = true;
+  await tick();
+  fieldset?.querySelector('select')?.focus();
+}
 </script>
 
 <div class="expiry">
@@ -50,9 +64,13 @@ const hint = $derived(
     oninput={field.oninput}
     onkeydown={field.onkeydown}
   />
-  <fieldset disabled={seconds !== undefined}>
-    <LeaseField bind:value={lease} {...field} none={seconds === undefined ? none : w('leaseNew')} testid="{name}-lease" />
-  </fieldset>
+  {#if foldsLease && !isUnfolded}
+    <button type="button" class="link sm" data-testid="{name}-unfold" onclick={() => void unfold()}>{w('createLease')}</button>
+  {:else}
+    <fieldset bind:this={fieldset} disabled={seconds !== undefined}>
+      <LeaseField bind:value={lease} {...field} none={seconds === undefined ? none : w('leaseNew')} testid="{name}-lease" />
+    </fieldset>
+  {/if}
 </div>
 
 <style>
@@ -60,5 +78,10 @@ const hint = $derived(
     display: grid;
     grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
     gap: var(--s-3);
+  }
+  /* Aligns the link with the text of the field, below its label. */
+  .link {
+    place-self: start;
+    margin-top: 25px;
   }
 </style>

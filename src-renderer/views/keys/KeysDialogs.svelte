@@ -7,6 +7,8 @@ import { undoAction } from '#lib/undo-edit.ts';
 import { undoMessages } from '#lib/undo-messages.ts';
 import type { ViewProps } from '#lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
+import OneKeyDialog from './bulk/OneKeyDialog.svelte';
+import { reportOneKey } from './bulk/report-one-key.ts';
 import CreateDialog from './CreateDialog.svelte';
 import ReviewDialog from './changes/ReviewDialog.svelte';
 import UnsavedWarning from './changes/UnsavedWarning.svelte';
@@ -124,12 +126,18 @@ function restored({ old, revision, undoId, replaced }: RestorePlan): void {
   if (browser.past === null) void browser.refresh();
 }
 
-async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null): Promise<void> {
+async function changed(hasWritten: boolean): Promise<void> {
   onclose();
   if (!hasWritten) return;
-  browser.clearMarks();
+  browser.selection.clear();
   await model.reload();
-  if (renamedTo !== null) browser.openKey(renamedTo);
+}
+
+if (dialog.kind === 'oneKey') {
+  dialog.change.ondone = () => {
+    onclose();
+    void reportOneKey(app, model, ownCluster, dialog.change);
+  };
 }
 </script>
 
@@ -176,13 +184,21 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
 {:else if dialog.kind === 'import'}
   {@const { run } = dialog}
   <ImportDialog {run} {commandTarget} onclose={() => void changed(run.hasWritten)} />
+{:else if dialog.kind === 'oneKey'}
+  {@const { change } = dialog}
+  {@const row = browser.rowOf(change.key)}
+  <OneKeyDialog
+    {change}
+    isLeased={row === undefined ? null : row.lease !== null}
+    separator={model.mode.separator}
+    {commandTarget}
+    onclose={() => void changed(change.hasWritten)}
+  >
+    {#snippet warning()}<UnsavedWarning {model} scope={change.scope} kind={change.kind} />{/snippet}
+  </OneKeyDialog>
 {:else}
   {@const run = dialog.model}
-  <BulkDialog model={run} {commandTarget} onclose={() => void changed(run.hasWritten, run.renamedTo)}>
-    {#snippet warning()}
-      {#if run.kind === 'move' || run.kind === 'delete'}
-        <UnsavedWarning {model} scope={run.scope} kind={run.kind} />
-      {/if}
-    {/snippet}
+  <BulkDialog model={run} {commandTarget} onclose={() => void changed(run.hasWritten)}>
+    {#snippet warning()}<UnsavedWarning {model} scope={run.scope} kind={run.kind} />{/snippet}
   </BulkDialog>
 {/if}

@@ -4,6 +4,7 @@ import { asCallError, errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Divider from '#components/Divider.svelte';
 import Notice from '#components/Notice.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import type { Anchor } from '#components/overlays/Popover.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import ReadFailure from '#components/ReadFailure.svelte';
@@ -25,11 +26,12 @@ import { useLiveList } from './list/live/use-live-list.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
 import { BLOCK_ROWS, fitKeyColumn, nearbyFlatRows, nearbyTreeRows } from './list/nearby-rows.ts';
 import ReadableBar from './list/ReadableBar.svelte';
-import RowMenu from './list/RowMenu.svelte';
 import type { RowCommands } from './list/row-commands.ts';
 import { type RowTarget, scopeOf } from './list/row-target.ts';
 import SelectionBar from './list/SelectionBar.svelte';
 import TreeList from './list/TreeList.svelte';
+import { keysMenuMessages } from './menus/messages.ts';
+import type { ObjectMenus } from './menus/object-menus.ts';
 import { keysMessages } from './messages.ts';
 import type { Query } from './search/query.ts';
 import ScanStatus from './search/ScanStatus.svelte';
@@ -37,19 +39,21 @@ import ScanStatus from './search/ScanStatus.svelte';
 interface Props {
   model: KeysModel;
   cluster: ClusterSummary;
+  menus: ObjectMenus;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** The detail pane, which is shown beside the list while a key is open. */
   children: Snippet;
 }
 
-const { model, cluster, refusal, children }: Props = $props();
+const { model, cluster, menus, refusal, children }: Props = $props();
 const app = useApp();
 const w = useMessages(keysMessages);
 const listMessages = useMessages(keysListMessages);
+const menuMessages = useMessages(keysMenuMessages);
 const writeText = useMessages(writeMessages);
-const { browser, tree, mode } = $derived(model);
-const { pages, results } = $derived(browser);
+const { browser, tree, mode, isTree } = $derived(model);
+const { pages, results, selection } = $derived(browser);
 const { scan } = $derived(results);
 
 let root: HTMLElement | undefined = $state();
@@ -59,16 +63,16 @@ let toolbar: ListToolbar | undefined = $state();
 let list: FlatList | TreeList | undefined = $state();
 /** Set when the focus is to move from the search box to the list, which it does once the rows have loaded. */
 let entering = $state.raw<{ text: string; field: Element | null; maySearch: boolean } | null>(null);
-let menu = $state.raw<{ target: RowTarget; anchor: Anchor } | null>(null);
+let menu = $state.raw<{ target: RowTarget | 'selection'; anchor: Anchor } | null>(null);
 let visibility = $state<DocumentVisibilityState>('visible');
 
 const isOpen = $derived(browser.opened.key !== null);
-/** A range, matches and sorted keys have no folders, so they are always shown flat. */
-const isTree = $derived(
-  mode.kind === 'tree' &&
-    pages.listed.rangeEnd === undefined &&
-    results.order === null &&
-    scan.hits.length === 0,
+const isFolderMenu = $derived(
+  menu !== null && menu.target !== 'selection' && menu.target.kind === 'folder',
+);
+/** Whether a folder can have keys that the list leaves out. */
+const isFiltered = $derived(
+  scan.hits.length > 0 || (browser.text !== '' && !results.query.isFolder),
 );
 const scroll = $derived(isTree ? browser.treeScroll : browser.flatScroll);
 /** Each list reports its own. */
@@ -188,11 +192,24 @@ $effect(() => {
   entering = null;
 });
 
-/** Returns the keys that an action on a row applies to: the entire selection if the row is part of it. */
-function scopeAt(target: RowTarget): BulkScope {
-  const isMarked =
-    target.kind === 'key' ? browser.isMarked(target.row) : browser.markOf(target.prefix) === 'all';
-  return isMarked && browser.markedCount > 1 ? browser.markedScope : scopeOf(target);
+/** Returns whether an action on a row applies to the entire selection, because the row is one of several parts of it. */
+function isPartOfSelection(target: RowTarget): boolean {
+  if (target.kind === 'key') {
+    return selection.has(target.row) && (selection.count > 1 || selection.folders.count > 0);
+  }
+  const isOnlyFolder = selection.count === 1 && !selection.isAll;
+  return selection.extentOf(target.prefix) === 'all' && !isOnlyFolder;
+}
+
+function openMenu(target: RowTarget | 'selection', at: DOMRect): void {
+  menu = { target, anchor: { focus, getBoundingClientRect: () => at } };
+}
+
+function itemsOf(target: RowTarget | 'selection'): MenuItem[] {
+  if (target === 'selection') return menus.ofSelection();
+  return target.kind === 'key'
+    ? menus.ofKey(target.row.key, target.row)
+    : menus.ofFolder(target.prefix);
 }
 
 /** Starts a bulk action. A shortcut has no tooltip, so a toast explains why the action is disabled. */
@@ -217,11 +234,11 @@ function finishDoubleClick(event: MouseEvent): void {
 }
 
 const commands: RowCommands = {
-  deleteMarked: () => change('delete', browser.markedScope),
-  change: (target, action) => change(action, scopeAt(target)),
-  menu: (target, at) => {
-    menu = { target, anchor: { focus, getBoundingClientRect: () => at } };
-  },
+  deleteMarked: () => change('delete', selection.scope),
+  change: (target, action) =>
+    change(action, isPartOfSelection(target) ? selection.scope : scopeOf(target)),
+  menu: (target, at) => openMenu(isPartOfSelection(target) ? 'selection' : target, at),
+  headingMenu: (prefix, at) => openMenu({ kind: 'folder', prefix }, at),
 };
 </script>
 
@@ -237,7 +254,7 @@ const commands: RowCommands = {
     <ReadableBar {model} />
   {/if}
   <div bind:clientWidth={widths.splitPx} class="split" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
-    <section bind:this={root} bind:clientWidth={widths.listPx} class="pane" class:selecting={browser.markedCount > 0} style:--key-columns={template} aria-label={w('listLabel')}>
+    <section bind:this={root} bind:clientWidth={widths.listPx} class="pane" class:selecting={selection.count > 0} style:--key-columns={template} aria-label={w('listLabel')}>
       {#if pages.problem !== null && pages.loaded && !isCompacted}
         {@const error = errorText(pages.problem)}
         <ReadFailure
@@ -265,7 +282,7 @@ const commands: RowCommands = {
         {/key}
       {/if}
       {#if scan.plan !== null}<ScanStatus {results} plan={scan.plan} />{/if}
-      {#if browser.markedCount > 0}<SelectionBar {model} {cluster} {refusal} />{/if}
+      {#if selection.count > 0}<SelectionBar {model} {cluster} {menus} {refusal} />{/if}
     </section>
     <!-- It stays mounted, because it restores unsaved edits. -->
     <div class="detail" hidden={!isOpen}>{@render children()}</div>
@@ -279,13 +296,13 @@ const commands: RowCommands = {
     {/if}
   </div>
 </div>
-<RowMenu
-  target={menu?.target ?? null}
+<Menu
+  open={menu !== null}
   anchor={menu?.anchor}
-  {model}
-  {cluster}
-  {refusal}
-  {scopeAt}
+  items={menu === null ? [] : itemsOf(menu.target)}
+  note={isFolderMenu && isFiltered ? menuMessages('folderNote') : null}
+  label={listMessages('rowMenu')}
+  testid="keys-row-menu"
   onclose={() => (menu = null)}
 />
 

@@ -34,7 +34,7 @@ export class CreateForm {
   written: { revision: number; undoId?: string } | null = null;
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  readonly #firstKey: string;
+  #firstKey: string;
   readonly #firstLease: string;
   #isDone = false;
   #existing = $state.raw<Uint8Array | null>(null);
@@ -53,6 +53,16 @@ export class CreateForm {
     if (this.#isDone) return false;
     if (this.value !== '' || this.ttl !== '') return true;
     return this.key !== this.#firstKey || this.lease !== this.#firstLease;
+  }
+
+  /** Moves an unfinished key to another folder, and keeps the name that was typed. */
+  moveTo(folder: string): void {
+    const { key } = this;
+    const nameStart = key.startsWith(this.#firstKey)
+      ? this.#firstKey.length
+      : key.lastIndexOf(folder.slice(-1)) + 1;
+    if (!key.startsWith(folder)) this.key = folder + key.slice(nameStart);
+    this.#firstKey = folder;
   }
 
   readonly keyBytes = $derived(typedBytes(this.key));

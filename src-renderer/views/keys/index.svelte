@@ -22,8 +22,10 @@ import KeysHead from './KeysHead.svelte';
 import { type KeysActions, useKeysActions, WRITE_ACTIONS } from './keys-actions.ts';
 import type { Refusal } from './keys-model.svelte.ts';
 import ListPane from './ListPane.svelte';
-import { keysListMessages } from './list/messages.ts';
-import { copyToCluster } from './list/scope-items.ts';
+import { copyToCluster } from './menus/copy-to-cluster.ts';
+import { keysMenuMessages } from './menus/messages.ts';
+import { useObjectMenus } from './menus/object-menus.ts';
+import { objectActions } from './menus/palette-actions.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import PastBar from './past/PastBar.svelte';
@@ -38,7 +40,7 @@ const t = useT();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
 const txnMessages = useMessages(keysTxnMessages);
-const listMessages = useMessages(keysListMessages);
+const menuMessages = useMessages(keysMenuMessages);
 const storeMessages = useMessages(keysStoreMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
@@ -104,6 +106,7 @@ onDestroy(() => model.deactivateView());
 // The first key must not wait for the editor's code.
 $effect(() => (pages.loaded ? preloadEditor() : undefined));
 
+const menus = useObjectMenus(model, { cluster: () => cluster, refusal: () => refusal });
 const actions: KeysActions = {
   focusSearch: () => {
     if (panel === 'list') return list?.focusSearch();
@@ -114,8 +117,9 @@ const actions: KeysActions = {
   create: () => model.create(),
   refresh: () => void model.reload(),
   star: () => {
-    const isDone = opened.key === null || model.bookmarks.toggleStar(opened.key);
-    if (!isDone) app.toasts.failed(listMessages('starLimit'));
+    const folder = model.isCursorOnFolder ? model.cursorFolder : null;
+    if (folder !== null) menus.toggleStar(folder, 'folders');
+    else if (opened.key !== null) menus.toggleStar(opened.key, 'starred');
   },
   past: () => (model.past === null ? model.openPast() : returnToList()),
   trash: () => openHistory({ only: 'deletions', prefix: displayBytes(browser.results.prefix) }),
@@ -132,7 +136,11 @@ const actions: KeysActions = {
     browser.flushOpen();
     pane?.edit();
   },
-  bulk: (kind) => withScope((scope) => model.change(kind, scope)),
+  selectAll: () => {
+    browser.flushSearch();
+    browser.selection.selectAll();
+    focusList();
+  },
   exportKeys: () => withScope((scope) => model.export(scope)),
   importKeys: () => model.import(),
   copyTo: () => withScope((scope) => copyToCluster(app, model, scope)),
@@ -153,15 +161,16 @@ const offered = $derived(
   palette.filter(({ id }) => {
     if (id === 'keys.txn') return can(cluster, 'transactions');
     if (id === 'keys.past' || id === 'keys.trash') return model.hasRevisions;
+    if (id === 'keys.select-all') return panel === 'list';
     return model.isWritable || !WRITE_ACTIONS.includes(id);
   }),
 );
-$effect(() => app.offer(() => offered));
+$effect(() => app.offer(() => [...objectActions(app, model, menus), ...offered]));
 
 function withScope(run: (scope: BulkScope) => void): void {
   const scope = model.currentScope;
   if (scope !== null) run(scope);
-  else app.toasts.failed(listMessages('scopeUnknown'));
+  else app.toasts.failed(menuMessages('scopeUnknown'));
 }
 
 /** Opens a dropped snapshot, and imports any other file. */
@@ -218,7 +227,7 @@ function returnToList(): void {
       onclose={returnToList}
     />
   {/if}
-  <ListPane bind:this={list} {model} {cluster} {refusal}>
+  <ListPane bind:this={list} {model} {cluster} {menus} {refusal}>
     <TabbedPane {model} {client} {clusterId} onback={focusList}>
       <!-- Its shortcuts and palette actions must not act on a key that is hidden. -->
       {#if panel === 'list'}
@@ -234,7 +243,7 @@ function returnToList(): void {
           restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
           isOutageShown={outage !== null}
           onedit={(key) => model.tabs.keep(key)}
-          ondelete={(row) => model.delete(row)}
+          menuOf={(key) => menus.ofKey(key, opened.detail)}
           onback={focusList}
           onrestore={(detail) => model.restore(detail)}
         />

@@ -1,6 +1,4 @@
 import type { ContractClient } from '#api/client.ts';
-import type { BulkScope } from '#contract/keys/bulk.ts';
-import { MAX_BULK_KEYS } from '#contract/keys/bulk-limits.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder } from '#contract/keys/search.ts';
 import type { UserTable } from '#contract/users/users.ts';
@@ -9,13 +7,12 @@ import { Scheduler } from '#lib/scheduler.ts';
 import { Editor } from './detail/drafts/editor.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';
 import type { KeyPages } from './key-pages.svelte.ts';
+import { KeySelection } from './list/key-selection.svelte.ts';
 import { DEFAULT_SEPARATOR } from './list/list-mode.svelte.ts';
 import type { Listed } from './list/listed.ts';
 import { LiveRows } from './list/live/live-rows.svelte.ts';
-import { isWithin, MarkedFolders } from './list/marked-folders.svelte.ts';
 import { KeyResults } from './search/key-results.svelte.ts';
 import { parseQuery, type Query, type QueryOptions } from './search/query.ts';
-import { type SelectedMatches, selectedMatches } from './search/selected-matches.ts';
 
 /** The debounce delay for the letters of a word. The previous rows stay for at most as long after the new ones were requested. */
 export const SEARCH_DELAY_MS = 50;
@@ -35,10 +32,11 @@ interface BrowserHost {
   onclosed?: (key: Uint8Array) => void;
 }
 
-/** The state of the key browser: the search box, its rows, the cursor, the open key and the selection (`marked`). */
+/** The state of the key browser: the search box, its rows, the cursor, the open key and the selection. */
 export class KeyBrowser {
   readonly results: KeyResults;
   readonly pages: KeyPages;
+  readonly selection: KeySelection;
   readonly live: LiveRows;
   readonly opened: OpenKey;
   readonly editor: Editor;
@@ -54,9 +52,6 @@ export class KeyBrowser {
   cursor = $state(-1);
   /** The row that the cursor moved to without a key press. The list scrolls to it, and resets this. */
   jumpedTo = $state<number | null>(null);
-  marked = $state.raw<ReadonlyMap<string, KeyRow>>(new Map());
-  /** The selected folders and their exclusions. Keys inside these folders are not in `marked`. */
-  readonly folders = new MarkedFolders();
 
   /** The scroll positions, which outlast the list components. A search replaces a position to mount its list again. */
   flatScroll = $state.raw({ topPx: 0 });
@@ -68,8 +63,6 @@ export class KeyBrowser {
   readonly #opening = new Scheduler(() => this.#open(), OPEN_DELAY_MS);
   /** Opens the key that the cursor moved to last. */
   #open: () => void = () => {};
-  /** The selection from before the current range selection started. */
-  #beforeRange: ReadonlyMap<string, KeyRow> = new Map();
   /** Whether to open the row under the cursor as soon as it has loaded. */
   #wantsOpen = false;
 
@@ -77,6 +70,7 @@ export class KeyBrowser {
     this.#host = host;
     this.results = new KeyResults(client, clusterId, host.readable ?? (() => []), host.readsLevels);
     this.pages = this.results.pages;
+    this.selection = new KeySelection(this.results);
     this.live = new LiveRows(client, clusterId);
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);
@@ -97,7 +91,7 @@ export class KeyBrowser {
     const { pause } = this.results;
     this.results.stop();
     pause.noteLetter();
-    this.clearMarks();
+    this.selection.clear();
     this.#searching.cancel();
     if (pause.isInWord) this.#prefetching.schedule();
     else void this.#prefetch();
@@ -240,7 +234,7 @@ export class KeyBrowser {
   dropDeleted(): void {
     const { scan } = this.results;
     scan.hits = scan.hits.filter(({ row }) => !this.live.isDeleted(row));
-    this.marked = new Map([...this.marked].filter(([, row]) => !this.live.isDeleted(row)));
+    this.selection.drop((row) => this.live.isDeleted(row));
   }
 
   /** Puts the cursor on the open key. */
@@ -255,7 +249,7 @@ export class KeyBrowser {
     this.live.clear();
     this.pages.pinned = revision;
     this.opened.pinned = revision;
-    this.clearMarks();
+    this.selection.clear();
     // Matches from another revision must not stay.
     const { scan } = this.results;
     scan.forget(() => true);
@@ -264,7 +258,7 @@ export class KeyBrowser {
 
   /** Refreshes after a deletion made from this view. If the open key was deleted, opens the row that replaces it. */
   async deleted(keys: (key: Uint8Array) => boolean): Promise<void> {
-    this.clearMarks();
+    this.selection.clear();
     const { key } = this.opened;
     const place = this.cursor;
     this.results.scan.forget(keys);
@@ -279,101 +273,8 @@ export class KeyBrowser {
   rowOf(key: Uint8Array): KeyRow | undefined {
     const { detail } = this.opened;
     if (detail !== null && equalBytes(detail.key, key)) return detail;
-    const row = this.results.row(this.#indexOf(key)) ?? this.marked.get(toHex(key));
+    const row = this.results.row(this.#indexOf(key)) ?? this.selection.keys.get(toHex(key));
     return row && this.live.current(row);
-  }
-
-  isMarked(row: KeyRow): boolean {
-    if (this.folders.hasKey(row.key)) return true;
-    return this.marked.size > 0 && this.marked.has(toHex(row.key));
-  }
-
-  /** Returns how much of a folder is selected. */
-  markOf(prefix: Uint8Array): 'all' | 'some' | 'none' {
-    if (this.folders.isMixed(prefix)) return 'some';
-    if (this.folders.hasFolder(prefix)) return 'all';
-    for (const { key } of this.marked.values()) if (isWithin(key, prefix)) return 'some';
-    return 'none';
-  }
-
-  /** The number of selected keys and folders. */
-  get markedCount(): number {
-    return this.marked.size + this.folders.count;
-  }
-
-  /** The selected rows, or none if a folder is selected too. */
-  get markedRows(): KeyRow[] {
-    return this.folders.count > 0 ? [] : [...this.marked.values()];
-  }
-
-  /** The selection as the scope of a bulk operation. */
-  get markedScope(): BulkScope {
-    const keys = [...this.marked.values()].map((row) => row.key);
-    const { ranges } = this.folders;
-    const [first, ...others] = ranges;
-    if (first === undefined) return { kind: 'keys', keys };
-    if (others.length === 0 && keys.length === 0) return { kind: 'prefix', ...first };
-    return { kind: 'several', ranges, keys };
-  }
-
-  matchesIn(scope: BulkScope): SelectedMatches {
-    return selectedMatches(scope, this.results.scan, this.marked);
-  }
-
-  /** Selects a folder with its contents, or deselects a fully selected one. Returns false at the selection limit. */
-  toggleFolder(prefix: Uint8Array): boolean {
-    if (!this.folders.setFolder(prefix, this.markOf(prefix) !== 'all')) return false;
-    const beside = [...this.marked].filter(([, row]) => !isWithin(row.key, prefix));
-    if (beside.length < this.marked.size) this.marked = new Map(beside);
-    return true;
-  }
-
-  /** The limit that was reached when a selection was rejected. */
-  get limitOf(): 'keys' | 'folders' {
-    return this.marked.size >= MAX_BULK_KEYS ? 'keys' : 'folders';
-  }
-
-  /** Toggles the selection of a row if it has loaded. Returns false at the selection limit. */
-  toggleMark(index: number): boolean {
-    const row = this.results.row(index);
-    return row === undefined || this.toggleRow(row);
-  }
-
-  /** Toggles the selection of a key from the list, tree or search. Returns false at the selection limit. */
-  toggleRow(row: KeyRow): boolean {
-    const marked = new Map(this.marked);
-    const name = toHex(row.key);
-    if (!marked.delete(name)) {
-      if (this.folders.hasKey(row.key)) return this.folders.takeOut(row.key);
-      if (this.folders.putBack(row.key)) return true;
-      if (marked.size >= MAX_BULK_KEYS) return false;
-      marked.set(name, row);
-    }
-    this.marked = marked;
-    return true;
-  }
-
-  /**
-   * Selects a range of rows, replacing the previous range unless `isNew` is set. Returns false if the limit was reached
-   * or some rows have not loaded.
-   */
-  markRange(rows: Iterable<KeyRow | undefined>, isNew: boolean): boolean {
-    if (isNew) this.#beforeRange = this.marked;
-    const marked = new Map(this.#beforeRange);
-    let all = true;
-    for (const row of rows) {
-      if (row !== undefined && this.folders.hasKey(row.key)) continue;
-      all = row !== undefined && marked.size < MAX_BULK_KEYS;
-      if (row === undefined || !all) break;
-      marked.set(toHex(row.key), row);
-    }
-    this.marked = marked;
-    return all;
-  }
-
-  clearMarks(): void {
-    if (this.marked.size > 0) this.marked = new Map();
-    this.folders.clear();
   }
 
   dispose(): void {
@@ -394,7 +295,7 @@ export class KeyBrowser {
     if (this.flatScroll.topPx > 0) this.flatScroll = { topPx: 0 };
     this.treeScroll = { topPx: 0 };
     // Clear the selection, so that the user cannot delete keys that are no longer visible.
-    this.clearMarks();
+    this.selection.clear();
     const query = this.#parseText();
     await this.results.show(query, isRequested && !query.isFolder);
   }

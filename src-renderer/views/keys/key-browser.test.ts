@@ -255,45 +255,45 @@ test('marks are limited in number, and cleared when the search changes', async (
   const { browser } = bench;
   const rows = (from: number, to: number) =>
     Array.from({ length: to - from + 1 }, (_, i) => browser.pages.row(from + i));
-  browser.toggleMark(100);
-  expect(browser.markRange(rows(0, 9), true)).toBe(true);
-  expect(browser.marked.size).toBe(11);
+  browser.selection.toggleRow(browser.results.row(100) as KeyRow);
+  expect(browser.selection.selectRange(rows(0, 9), true)).toBe(true);
+  expect(browser.selection.keys.size).toBe(11);
   // Shrinking the range unmarks the rows that it leaves, but keeps earlier marks.
-  expect(browser.markRange(rows(0, 4), false)).toBe(true);
-  expect(browser.marked.size).toBe(6);
-  expect(browser.toggleMark(100)).toBe(true);
-  expect(bench.browser.toggleMark(2)).toBe(true);
-  expect(bench.browser.marked.size).toBe(4);
+  expect(browser.selection.selectRange(rows(0, 4), false)).toBe(true);
+  expect(browser.selection.keys.size).toBe(6);
+  expect(browser.selection.toggleRow(browser.results.row(100) as KeyRow)).toBe(true);
+  expect(bench.browser.selection.toggleRow(bench.browser.results.row(2) as KeyRow)).toBe(true);
+  expect(bench.browser.selection.keys.size).toBe(4);
   const tooMany = Array.from({ length: MAX_BULK_KEYS + 1 }, (_, i) => bench.row(i));
-  expect(browser.markRange(tooMany, true)).toBe(false);
-  expect(bench.browser.marked.size).toBe(MAX_BULK_KEYS);
+  expect(browser.selection.selectRange(tooMany, true)).toBe(false);
+  expect(bench.browser.selection.keys.size).toBe(MAX_BULK_KEYS);
   bench.browser.type('x');
   await bench.pause();
-  expect(bench.browser.marked.size).toBe(0);
+  expect(bench.browser.selection.keys.size).toBe(0);
 });
 
 test('unmarking a key in a marked folder leaves the folder partially marked', async () => {
   const bench = new Bench();
   const { browser } = bench;
   const [folder, row, other] = [utf8('k1'), bench.row(12), bench.row(2)];
-  expect(browser.toggleFolder(folder)).toBe(true);
-  expect([browser.isMarked(row), browser.markOf(folder)]).toEqual([true, 'all']);
-  browser.toggleRow(row);
-  expect([browser.isMarked(row), browser.markOf(folder)]).toEqual([false, 'some']);
-  expect(browser.markedScope).toMatchObject({
+  expect(browser.selection.toggleFolder(folder)).toBe(true);
+  expect([browser.selection.has(row), browser.selection.extentOf(folder)]).toEqual([true, 'all']);
+  browser.selection.toggleRow(row);
+  expect([browser.selection.has(row), browser.selection.extentOf(folder)]).toEqual([false, 'some']);
+  expect(browser.selection.scope).toMatchObject({
     kind: 'several',
     ranges: [{ rangeEnd: row.key }, { prefix: utf8('k12\0') }],
   });
-  browser.toggleRow(other);
-  expect(browser.markOf(utf8('k2'))).toBe('some');
-  browser.toggleFolder(folder);
-  expect([browser.isMarked(row), browser.markOf(folder)]).toEqual([true, 'all']);
-  browser.toggleFolder(folder);
-  expect(browser.markedScope).toEqual({ kind: 'keys', keys: [other.key] });
+  browser.selection.toggleRow(other);
+  expect(browser.selection.extentOf(utf8('k2'))).toBe('some');
+  browser.selection.toggleFolder(folder);
+  expect([browser.selection.has(row), browser.selection.extentOf(folder)]).toEqual([true, 'all']);
+  browser.selection.toggleFolder(folder);
+  expect(browser.selection.scope).toEqual({ kind: 'keys', keys: [other.key] });
   // An individually marked key is absorbed by its folder's mark, and unmarked with the folder.
-  browser.toggleFolder(utf8('k2'));
-  browser.toggleFolder(utf8('k2'));
-  expect(browser.markedCount).toBe(0);
+  browser.selection.toggleFolder(utf8('k2'));
+  browser.selection.toggleFolder(utf8('k2'));
+  expect(browser.selection.count).toBe(0);
 });
 
 test('a refresh reloads the list and the key, and keeps the cursor', async () => {

@@ -1,8 +1,7 @@
-import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import { type PaletteAction, useMessages } from '#lib/context.ts';
 import type { Shortcut } from '#lib/keyboard.ts';
-import type { BulkKind } from './bulk/bulk-model.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
+import { keysMenuMessages } from './menus/messages.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import { keysTransferMessages } from './transfer/messages.ts';
@@ -20,21 +19,14 @@ export interface KeysActions {
   txn(): void;
   kind(): void;
   edit(): void;
-  bulk(kind: BulkKind): void;
+  selectAll(): void;
   exportKeys(): void;
   importKeys(): void;
   copyTo(): void;
 }
 
-const BULK_KINDS: readonly BulkKind[] = ['copy', 'move', 'lease', 'delete'];
-
 /** The palette items that change keys. */
-export const WRITE_ACTIONS: readonly string[] = [
-  'keys.create',
-  ...BULK_KINDS.map((kind) => `keys.bulk-${kind}`),
-  'keys.import',
-  'keys.operations',
-];
+export const WRITE_ACTIONS: readonly string[] = ['keys.create', 'keys.import', 'keys.operations'];
 
 /** An entry becomes a shortcut if it has `keys`, and a palette item if it has an `id`. */
 type ActionEntry = Pick<PaletteAction, 'label' | 'run' | 'icon' | 'keys'> & { id?: string };
@@ -45,34 +37,25 @@ export function useKeysActions(actions: KeysActions): {
   palette: PaletteAction[];
 } {
   const w = useMessages(keysMessages);
-  const bulkMessages = useMessages(keysBulkMessages);
+  const menuMessages = useMessages(keysMenuMessages);
   const listMessages = useMessages(keysListMessages);
   const pastMessages = useMessages(keysPastMessages);
   const transferMessages = useMessages(keysTransferMessages);
   const txnMessages = useMessages(keysTxnMessages);
-  const { create, refresh, bulk, focusSearch, past, trash, exportKeys, importKeys, txn, kind } =
-    actions;
+  const { create, refresh, focusSearch, past, trash, exportKeys, importKeys, txn, kind } = actions;
   const { operations } = actions;
   const entries: ActionEntry[] = [
     { keys: '/', label: () => w('searchLabel'), run: focusSearch },
     { keys: 'n', id: 'create', icon: 'plus', label: () => w('newKey'), run: create },
     { keys: 'r', id: 'refresh', icon: 'refresh', label: () => w('refresh'), run: refresh },
-    ...BULK_KINDS.map(
-      (action): ActionEntry => ({
-        id: `bulk-${action}`,
-        icon: 'more',
-        label: () => bulkMessages(`title_${action}`, { what: bulkMessages('whatCurrent') }),
-        run: () => bulk(action),
-      }),
-    ),
-    { keys: 'f', id: 'find', icon: 'search', label: () => w('searchLabel'), run: focusSearch },
     {
-      keys: 's',
-      id: 'star',
-      icon: 'star',
-      label: () => listMessages('toggleStar'),
-      run: actions.star,
+      id: 'select-all',
+      icon: 'check',
+      label: () => menuMessages('selectAll'),
+      run: actions.selectAll,
     },
+    { keys: 'f', id: 'find', icon: 'search', label: () => w('searchLabel'), run: focusSearch },
+    { keys: 's', label: () => menuMessages('toggleStar'), run: actions.star },
     { keys: 'p', id: 'past', icon: 'history', label: () => pastMessages('open'), run: past },
     { keys: 'b', id: 'trash', icon: 'trash', label: () => w('showDeleted'), run: trash },
     {

@@ -6,12 +6,14 @@ import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import { displayBytes, equalBytes, prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
+import { commonFolder } from '#lib/common-folder.ts';
 import { Scheduler } from '#lib/scheduler.ts';
 import { memoryStorage, type TextStorage } from '#lib/text-storage.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { type BulkKind, BulkModel } from './bulk/bulk-model.svelte.ts';
-import { folderAround } from './bulk/common-folder.ts';
+import { folderAround } from './bulk/folder-around.ts';
+import { OneKeyChange } from './bulk/one-key-change.svelte.ts';
 import { ChangeReview } from './changes/change-review.svelte.ts';
 import { CreateForm } from './create-form.svelte.ts';
 import { DeletePlan } from './delete-plan.svelte.ts';
@@ -40,7 +42,8 @@ export type KeysDialog =
   | { kind: 'restore'; plan: RestorePlan }
   | { kind: 'export'; run: ExportRun; scope: BulkScope; hasMore: boolean; isAllReadable: boolean }
   | { kind: 'import'; run: ImportRun }
-  | { kind: 'bulk'; model: BulkModel };
+  | { kind: 'bulk'; model: BulkModel }
+  | { kind: 'oneKey'; change: OneKeyChange };
 
 function isTransient(error: unknown): boolean {
   return error !== null && ['Unavailable', 'NoLeader', 'Timeout'].includes(asCallError(error).code);
@@ -172,6 +175,16 @@ export class KeysModel {
     return this.#cluster().product === 'zookeeper' && kind === 'tree' && separator === '/';
   });
 
+  /** Whether the tree is shown. A range, matches and sorted keys have no folders, so they are always shown flat. */
+  readonly isTree: boolean = $derived.by(() => {
+    const { pages, results } = this.browser;
+    const hasFolders =
+      pages.listed.rangeEnd === undefined &&
+      results.order === null &&
+      results.scan.hits.length === 0;
+    return this.mode.kind === 'tree' && hasFolders;
+  });
+
   /** Switches between the list and the tree, which is always in key order. */
   setKind(kind: ListKind): void {
     this.mode.setKind(kind);
@@ -284,7 +297,7 @@ export class KeysModel {
     else if (panel !== 'txn' && this.panel !== 'list') this.returnToList();
     await listing;
     if (listing !== undefined) browser.locate();
-    if (lease !== undefined) this.create(lease);
+    if (lease !== undefined) this.create({ lease });
     if (/^[1-9]\d{0,14}$/.test(rev ?? '')) this.openPast(Number(rev));
   }
 
@@ -354,14 +367,31 @@ export class KeysModel {
     return () => retry.cancel();
   }
 
-  /** Opens the New key dialog, optionally with a lease preselected. */
-  create(lease?: string): void {
+  /** The folder of the row with the cursor, or that row itself if it is a folder. Null without a cursor or a folder. */
+  get cursorFolder(): Uint8Array | null {
+    const { browser, tree, isTree } = this;
+    const entry = isTree ? tree.rows[tree.cursor] : undefined;
+    if (entry?.kind === 'folder') return entry.folder.prefix;
+    const row = isTree ? entry?.kind === 'key' && entry.row : browser.results.row(browser.cursor);
+    const folder = row && commonFolder([row.key], typedBytes(this.mode.separator));
+    return folder && folder.length > 0 ? folder : null;
+  }
+
+  /** Whether the cursor is on a folder of the tree, rather than on a key. */
+  get isCursorOnFolder(): boolean {
+    return this.isTree && this.tree.rows[this.tree.cursor]?.kind === 'folder';
+  }
+
+  /** Opens the New key dialog, by default in the cursor's folder or at the typed prefix. A `lease` is preselected. */
+  create({ lease, folder }: { lease?: string; folder?: Uint8Array } = {}): void {
     if (this.refusal !== null) return;
+    const { prefix: typed } = this.browser.typed();
+    const prefix = displayBytes(this.#writablePrefix(folder ?? this.cursorFolder ?? typed));
     // Reuse the form if the dialog was closed with unsaved input.
     if (this.#newKey?.form.isUnfinished !== true) {
-      const prefix = displayBytes(this.#writablePrefix(this.browser.typed().prefix));
       this.#newKey = { kind: 'create', form: new CreateForm(...this.#source, prefix, lease) };
     } else if (lease !== undefined) this.#newKey.form.lease = lease;
+    else if (folder !== undefined) this.#newKey.form.moveTo(prefix);
     this.dialog = this.#newKey;
   }
 
@@ -381,28 +411,25 @@ export class KeysModel {
     this.dialog = { kind: 'review', review: new ChangeReview(...this.#source, editor) };
   }
 
-  /** Opens the bulk dialog. Deleting a single key uses the simpler delete dialog. */
+  /** Opens the dialog for a change. A single key has simpler dialogs than several. */
   change(kind: BulkKind, scope: BulkScope): void {
     if (this.refusal !== null) return;
-    const [only, ...others] = scope.kind === 'keys' ? scope.keys : [];
-    const isOne = only !== undefined && others.length === 0;
-    if (kind === 'delete' && isOne) {
-      const row = this.browser.rowOf(only);
-      if (row !== undefined) {
-        this.delete(row);
-        return;
-      }
+    const key = scope.kind === 'keys' && scope.keys.length === 1 ? scope.keys[0] : undefined;
+    const row = key && this.browser.rowOf(key);
+    if (key !== undefined && kind !== 'delete') {
+      this.dialog = { kind: 'oneKey', change: new OneKeyChange(...this.#source, kind, key) };
+    } else if (row !== undefined) this.delete(row);
+    else {
+      const from = displayBytes(folderAround(scope, typedBytes(this.mode.separator)));
+      const options = { scope, kind, from, ...this.browser.selection.matchesIn(scope) };
+      this.dialog = { kind: 'bulk', model: new BulkModel(...this.#source, options) };
     }
-    const folder = () => folderAround(scope, typedBytes(this.mode.separator));
-    const from = displayBytes(isOne ? only : folder());
-    const options = { scope, kind, from, ...this.browser.matchesIn(scope) };
-    this.dialog = { kind: 'bulk', model: new BulkModel(...this.#source, options) };
   }
 
   /** The selection or, without one, the keys of the search box. Null if those are not a definite set. */
   get currentScope(): BulkScope | null {
     const { browser } = this;
-    return browser.markedCount > 0 ? browser.markedScope : browser.typed().scope;
+    return browser.selection.count > 0 ? browser.selection.scope : browser.typed().scope;
   }
 
   /** Opens the dialog that restores a past value. */
@@ -413,7 +440,7 @@ export class KeysModel {
 
   /** For a restricted user, all keys are those that the user can read. */
   export(wanted: BulkScope): void {
-    const { hasMore = false } = this.browser.matchesIn(wanted);
+    const { hasMore = false } = this.browser.selection.matchesIn(wanted);
     const ranges = wanted.kind === 'prefix' && isEveryKey(wanted) ? this.#readableRanges() : [];
     const isAllReadable = ranges.length > 0;
     const scope: BulkScope = isAllReadable ? { kind: 'several', ranges, keys: [] } : wanted;

@@ -169,10 +169,10 @@ test('a chosen key is a step in the history, but a key from the route or the cur
 test('returning to the view reads the keys again, and keeps the selection', async () => {
   const { model, listed } = setup();
   await model.activateView({ prefix: '/a/' });
-  model.browser.toggleMark(1);
+  model.browser.selection.toggleRow(model.browser.results.row(1) as KeyRow);
   model.deactivateView();
   await model.activateView(model.params);
-  expect([listed().length, model.browser.markedCount]).toEqual([2, 1]);
+  expect([listed().length, model.browser.selection.count]).toEqual([2, 1]);
 });
 
 test('kept rows keep their time if the user leaves again before they have been read', async () => {

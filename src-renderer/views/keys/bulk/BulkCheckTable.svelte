@@ -15,16 +15,20 @@ interface Props {
   skipsLeased: boolean;
   /** The keys get a lease, which deletes them when it expires. */
   getsLease: boolean;
+  /** The formatted TTL of that lease, if it is a new one. */
+  ttl: string | null;
 }
 
-const { check, kind, skipsLeased, getsLease }: Props = $props();
+const { check, kind, skipsLeased, getsLease, ttl }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
 const does = $derived.by(() => {
   const n = check.changes;
   if (kind === 'delete') return w('willDelete', { n });
   if (kind === 'copy') return w('willCopy', { n });
-  return kind === 'move' ? w('willMove', { n }) : w('willLease', { n });
+  if (kind === 'move') return w('willMove', { n });
+  if (ttl !== null) return w('willExpire', { n, time: ttl });
+  return w(getsLease ? 'willAttach' : 'willLease', { n });
 });
 const leased = $derived(kind === 'copy' && !skipsLeased ? (check.permanent ?? 0) : check.onLease);
 const leases = $derived.by(() => {

@@ -7,11 +7,12 @@ import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
+import ExpiredKeysNotice from '#components/operations/ExpiredKeysNotice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { type CommandTarget, changeCommand, fitsCommand } from '#lib/code/raftdeck.ts';
-import { useMessages } from '#lib/context.ts';
-import { formatInteger } from '#lib/format.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatInteger, formatTtl } from '#lib/format.ts';
 import ExpiryFields from '../ExpiryFields.svelte';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import BulkCheckTable from './BulkCheckTable.svelte';
@@ -26,11 +27,16 @@ interface Props {
 }
 
 const { model, commandTarget, onclose, warning }: Props = $props();
+const app = useApp();
 const w = useMessages(keysBulkMessages);
 
 const { phase, check, isOver, isWriting } = $derived(model);
+/** A single key is deleted here only if its row is not loaded. */
+const only = $derived(
+  model.scope.kind === 'keys' && model.scope.keys.length === 1 ? model.scope.keys[0] : undefined,
+);
 const what = $derived.by(() => {
-  const { scope, only } = model;
+  const { scope } = model;
   if (only !== undefined) return w('whatOne');
   if (scope.kind === 'keys') return w('whatKeys', { n: scope.keys.length });
   if (scope.kind === 'several') return w('whatSeveral');
@@ -39,14 +45,13 @@ const what = $derived.by(() => {
 });
 /** The key, prefix or range that the title refers to. */
 const subject = $derived.by(() => {
-  const { scope, only } = model;
+  const { scope } = model;
   if (only !== undefined) return displayBytes(only);
   return scope.kind === 'prefix' && !isEveryKey(scope) ? listedText(scope) : null;
 });
 /** The form of a copy or move starts with the same prefix in a field. */
 const isSubjectInForm = $derived(
   (model.kind === 'copy' || model.kind === 'move') &&
-    model.only === undefined &&
     subject === model.from &&
     !isOver &&
     !isWriting,
@@ -66,11 +71,14 @@ const progressText = $derived(
         total: formatInteger(check?.total ?? 0),
       }),
 );
+const time = $derived(model.ttlSeconds ? formatTtl(model.ttlSeconds, app.i18n.language) : null);
 const runLabel = $derived.by(() => {
   const n = check?.changes ?? 0;
   if (model.kind === 'delete') return w('runDelete', { n });
   if (model.kind === 'copy') return w('runCopy', { n });
-  return model.kind === 'move' ? w('runMove', { n }) : w('runLease', { n });
+  if (model.kind === 'move') return w('runMove', { n });
+  if (time !== null) return w('runExpire', { n, time });
+  return w(model.isExpiry ? 'runAttach' : 'runLease', { n });
 });
 /** Whether the user has edited the target name. Validation errors are hidden until then. */
 let isNamed = $state(false);
@@ -80,6 +88,11 @@ const problem = $derived(
 );
 /** `raftdeck keys lease` grants no lease. */
 const hasCommand = $derived(fitsCommand(model.scope) && model.ttlSeconds === undefined);
+
+/** This button replaces Preview, so the second click of a double click must not run the change. */
+function confirm(event: MouseEvent): void {
+  if (event.detail < 2) model.run();
+}
 
 // A deletion has no form fields, so its preview starts immediately.
 $effect(() => {
@@ -95,7 +108,6 @@ $effect(() => {
   {intro}
   {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
-  isSmall={model.only !== undefined && model.kind !== 'delete'}
   {commandTarget}
   places={model.places}
   verb={model.kind === 'lease' ? 'change' : model.kind}
@@ -106,19 +118,17 @@ $effect(() => {
   {#if !isOver && !isWriting}
     {@render warning?.()}
     {#if model.kind === 'copy' || model.kind === 'move'}
-      {#if model.only === undefined}
-        <TextField
-          bind:value={model.from}
-          label={w('from')}
-          mono
-          testid="bulk-from"
-          oninput={() => model.edited()}
-        />
-      {/if}
+      <TextField
+        bind:value={model.from}
+        label={w('from')}
+        mono
+        testid="bulk-from"
+        oninput={() => model.edited()}
+      />
       <div data-autofocus>
         <TextField
           bind:value={model.to}
-          label={w(model.only === undefined ? 'to' : 'toOne')}
+          label={w('to')}
           mono
           error={isNamed ? problem : null}
           testid="bulk-to"
@@ -133,7 +143,7 @@ $effect(() => {
         testid="bulk-replace"
         onchange={() => model.edited()}
       >{w('replace')}</Checkbox>
-      {#if model.kind === 'copy' && model.only === undefined}
+      {#if model.kind === 'copy'}
         <Checkbox
           bind:checked={model.skipLeased}
           testid="bulk-skip-leased"
@@ -146,11 +156,11 @@ $effect(() => {
           bind:ttl={model.ttl}
           bind:lease={model.lease}
           name="bulk"
-          hasSeveralKeys={model.only === undefined}
+          hasSeveralKeys
           label={w('leaseId')}
           none={w('leaseNone')}
           error={problem}
-          read={() => model.client.call('leases.choices', { clusterId: model.clusterId, acceptsReadable: true })}
+          read={() => model.readLeases()}
           oninput={() => model.edited()}
         />
       </div>
@@ -164,16 +174,22 @@ $effect(() => {
       {check}
       kind={model.kind}
       skipsLeased={model.kind === 'copy' && model.skipLeased}
-      getsLease={model.kind === 'lease' && (model.lease.trim() !== '' || model.ttlSeconds !== undefined)}
+      getsLease={model.isExpiry}
+      ttl={time}
     />
+  {/if}
+  {#if model.isExpiry && phase === 'ended' && model.progress?.changed}
+    <Notice tone="warn" testid="bulk-expiring">{time === null ? w('expiringWithLease') : w('expiring', { time })}</Notice>
+  {:else if model.isExpiry && phase === 'undone' && model.progress?.conflicts}
+    <ExpiredKeysNotice clusterId={model.clusterId} places={model.places} revision={check?.revision ?? 0} onleave={onclose} />
   {/if}
   {#snippet actions()}
     {#if phase === 'checked'}
       <Button
-        variant={model.kind === 'delete' ? 'dangerFill' : 'primary'}
+        variant={model.kind === 'delete' || model.isExpiry ? 'dangerFill' : 'primary'}
         disabled={!model.canRun}
         testid="bulk-run"
-        onclick={() => model.run()}
+        onclick={confirm}
       >{runLabel}</Button>
     {:else}
       <Button

@@ -3,6 +3,7 @@ import type { KeyOrPrefix } from '#common/users/spans.ts';
 import { ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
+import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import type { SelectedMatches } from '../search/selected-matches.ts';
 import { parseTtl } from '../typed-ttl.ts';
@@ -42,10 +43,9 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     this.to = options.from;
   }
 
-  /** The only key in the scope, if there is exactly one. A single key gets a new name instead of a new prefix. */
-  get only(): Uint8Array | undefined {
-    const { scope } = this;
-    return scope.kind === 'keys' && scope.keys.length === 1 ? scope.keys[0] : undefined;
+  /** Whether the keys get a lease, which deletes them when it expires. */
+  get isExpiry(): boolean {
+    return this.kind === 'lease' && (this.lease.trim() !== '' || this.ttlSeconds !== undefined);
   }
 
   /** The keys and prefixes that are written. A copy only reads its source. */
@@ -61,17 +61,8 @@ export class BulkModel extends ChangeRun<BulkCheck> {
       ...(scope.kind === 'prefix' ? [] : scope.keys).map((key) => ({ key, isPrefix: false })),
     ];
     if (kind === 'delete' || kind === 'lease') return source;
-    const target = { key: typedBytes(this.to), isPrefix: this.only === undefined };
+    const target = { key: typedBytes(this.to), isPrefix: true };
     return kind === 'copy' ? [target] : [...source, target];
-  }
-
-  /** The new name of the single key, once it has been moved. */
-  get renamedTo(): Uint8Array | null {
-    const isMoved =
-      this.kind === 'move' && this.phase === 'ended' && this.progress?.ended === 'done';
-    return this.only !== undefined && isMoved && this.progress?.conflicts === 0
-      ? typedBytes(this.to)
-      : null;
   }
 
   /** The validation error of the form, or null. */
@@ -97,6 +88,11 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     const renaming = { from, to, replace: this.replace };
     if (kind === 'copy' && this.skipLeased) return { kind, ...renaming, skipLeased: true };
     return { kind, ...renaming };
+  }
+
+  /** Returns a sample of leases to choose from. */
+  readLeases(): Promise<{ leases: LeaseChoice[] }> {
+    return this.client.call('leases.choices', { clusterId: this.clusterId, acceptsReadable: true });
   }
 
   override startCheck(): void {

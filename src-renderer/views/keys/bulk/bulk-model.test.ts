@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { BulkCheck, BulkProgress } from '#contract/keys/bulk.ts';
+import { commonFolder } from '#lib/common-folder.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { type BulkKind, BulkModel } from './bulk-model.svelte.ts';
-import { commonFolder } from './common-folder.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const CHECK: BulkCheck = {

@@ -11,7 +11,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { plainText } from '#lib/bytes.ts';
 import { deleteIf } from '#lib/code/actions.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
 import { commandChoice } from './command-choice.ts';
 import KeyFacts from './KeyFacts.svelte';
@@ -28,30 +28,14 @@ interface Props {
   cluster: ClusterSummary;
   client: ContractClient;
   preferences: Preferences;
-  /** The reason that writes are disabled, or null. */
-  refusal: string | null;
-  /** Null if the key has no unsaved change. */
-  ondiscard: (() => void) | null;
-  /** Null if the user can never delete the key. */
-  ondelete: (() => void) | null;
+  /** Returns the items of the key's menu, which is the same as in its row. */
+  keyItems: () => MenuItem[];
   /** Called when the lease has expired, which has probably deleted the key. */
   onexpired: () => void;
 }
 
-const {
-  key,
-  text,
-  detail,
-  isPast,
-  cluster,
-  client,
-  preferences,
-  refusal,
-  ondiscard,
-  ondelete,
-  onexpired,
-}: Props = $props();
-const app = useApp();
+const { key, text, detail, isPast, cluster, client, preferences, keyItems, onexpired }: Props =
+  $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
@@ -68,16 +52,13 @@ const choices = $derived.by(() => {
 });
 
 function items(): MenuItem[] {
-  const all: MenuItem[] = [];
-  if (can(cluster, 'watch')) {
-    const run = () => app.navigate('watch', { key: text });
-    all.push({ id: 'key-watch', label: w('watch'), icon: 'activity', run });
-  }
-  all.push(
+  return [
+    ...keyItems(),
     {
       id: 'key-metadata',
       label: w(showsAllFacts ? 'hideMetadata' : 'showMetadata'),
       icon: 'info',
+      separated: true,
       run: () => (showsAllFacts = !showsAllFacts),
     },
     {
@@ -86,35 +67,20 @@ function items(): MenuItem[] {
       icon: 'log',
       run: () => preferences.setWrap(!preferences.wrap),
     },
-  );
-  if (ondiscard !== null) {
-    const label = w('discardEdit');
-    all.push({ id: 'key-discard', label, icon: 'close', separated: true, run: ondiscard });
-  }
-  if (ondelete !== null) {
-    all.push({
-      id: 'key-delete',
-      label: viewMessages('delete'),
-      icon: 'trash',
-      danger: true,
-      separated: ondiscard === null,
-      refusal,
-      run: ondelete,
-    });
-  }
-  return all;
+  ];
 }
 
-/** A name that is too long for its box shows its end. */
-function scrollToEnd(name: HTMLElement): void {
+/** A name that is too long for its box shows its last segment, from the start. */
+function scrollToLastSegment(name: HTMLElement): void {
   void text;
-  name.scrollTop = name.scrollHeight;
+  const last = name.querySelector('[data-last-segment]') ?? name;
+  name.scrollTop += last.getBoundingClientRect().top - name.getBoundingClientRect().top;
 }
 </script>
 
 <header>
   <div class="line">
-    <h2 class="grow" data-testid="key-name" {@attach scrollToEnd}><KeyName shown={text} wrap /></h2>
+    <h2 class="grow" data-testid="key-name" {@attach scrollToLastSegment}><KeyName shown={text} wrap /></h2>
     {#if detail !== null && (isPast || isSnapshot)}
       <ManifestsButton {client} target={{ key, isPrefix: false }} revision={detail.modRevision} size="sm" />
     {/if}

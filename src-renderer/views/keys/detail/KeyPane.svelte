@@ -8,6 +8,7 @@ import Select from '#components/controls/Select.svelte';
 import Tabs from '#components/controls/Tabs.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { valueMessages } from '#components/values/messages.ts';
@@ -16,7 +17,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
-import { type PaletteAction, registerAll, useApp, useMessages } from '#lib/context.ts';
+import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
 import { discardMerge, discardWithUndo } from '../changes/discard.ts';
@@ -56,7 +57,7 @@ interface Props {
   preferences: Preferences;
   /** The selection and scroll position of the open tab's viewer. */
   viewerMemory: EditorMemory | undefined;
-  /** False hides Edit, Delete and Restore: on a snapshot, or without permission. */
+  /** False hides Edit and Restore: on a snapshot, or without permission. */
   isWritable: boolean;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
@@ -66,7 +67,8 @@ interface Props {
   isOutageShown: boolean;
   /** Called when the user starts to edit a key. */
   onedit: (key: Uint8Array) => void;
-  ondelete: (detail: KeyDetail) => void;
+  /** Returns the items of a key's menu. */
+  menuOf: (key: Uint8Array) => MenuItem[];
   /** Returns the focus to the list. */
   onback: () => void;
   /** Opens the dialog that restores a past value. */
@@ -84,7 +86,7 @@ const {
   restoreRefusal,
   isOutageShown,
   onedit,
-  ondelete,
+  menuOf,
   onback,
   onrestore,
 }: Props = $props();
@@ -192,33 +194,9 @@ $effect(() =>
       : [
           ...(isWritable ? [editing] : []),
           ...(hasHistory ? [{ id: 'keys.history', icon: 'history', ...history }] : []),
-          ...(detail === null || refusal !== null ? [] : [deleting(detail)]),
-          ...(draft === null ? [] : [discarding(draft)]),
         ],
   ),
 );
-
-function discarding(of: Draft): PaletteAction {
-  const run = () => discardWithUndo(app, editor, [of]);
-  return {
-    id: 'keys.discard',
-    label: () => w('discardEdit'),
-    icon: 'close',
-    danger: true,
-    run,
-  };
-}
-
-function deleting(of: KeyDetail): PaletteAction {
-  return {
-    id: 'keys.delete',
-    label: () => viewMessages('delete'),
-    detail: () => text,
-    icon: 'trash',
-    danger: true,
-    run: () => ondelete(of),
-  };
-}
 
 export function edit(): void {
   const outcome = refusal === null && isWritable && key !== null ? model.edit() : null;
@@ -340,9 +318,7 @@ function choose(next: ViewKind | 'auto'): void {
       {cluster}
       {client}
       {preferences}
-      {refusal}
-      ondiscard={draft?.isChanged ? () => discardWithUndo(app, editor, [draft]) : null}
-      ondelete={detail !== null && isWritable ? () => ondelete(detail) : null}
+      keyItems={() => menuOf(key)}
       onexpired={() => void opened.reload()}
     />
     {#if model.isToBeDeleted}

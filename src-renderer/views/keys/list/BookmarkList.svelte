@@ -4,33 +4,34 @@ import IconButton from '#components/controls/IconButton.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
-import type { KeyBookmarks } from './key-bookmarks.svelte.ts';
+import type { KeyBookmarks, StarList } from './key-bookmarks.svelte.ts';
 import { keysListMessages } from './messages.ts';
 
 interface Props {
   bookmarks: KeyBookmarks;
   onopen: (key: Uint8Array) => void;
+  /** Receives a folder in display form. */
+  onlist: (folder: string) => void;
 }
 
-/** The starred keys and the keys that were opened last. */
-const { bookmarks, onopen }: Props = $props();
+/** The starred keys and folders, and the keys that were opened last. */
+const { bookmarks, onopen, onlist }: Props = $props();
 const w = useMessages(keysListMessages);
 </script>
 
-{#snippet section(title: string, keys: readonly string[], testid: string)}
-  <h2 class="xs faint">{title}</h2>
+{#snippet section(keys: readonly string[], list: StarList, testid: string)}
   <ul data-testid={testid}>
     {#each keys as shown (shown)}
-      {@const isStarred = bookmarks.isStarred(shown)}
+      {@const isStarred = bookmarks.isStarred(shown, list)}
       <li class:starred={isStarred}>
-        <button type="button" class="key sm" title={shown} onclick={() => onopen(typedBytes(shown))}>
+        <button type="button" class="key sm" title={shown} onclick={() => (list === 'folders' ? onlist(shown) : onopen(typedBytes(shown)))}>
           <KeyName {shown} />
         </button>
         <IconButton
           icon="star"
           size="sm"
           label={w(isStarred ? 'unstar' : 'star')}
-          onclick={() => bookmarks.toggleStar(typedBytes(shown))}
+          onclick={() => bookmarks.toggleStar(typedBytes(shown), list)}
         />
       </li>
     {/each}
@@ -38,10 +39,13 @@ const w = useMessages(keysListMessages);
 {/snippet}
 
 <div class="lists">
-  {@render section(w('starred'), bookmarks.starred, 'keys-starred')}
-  {#if bookmarks.starred.length === 0}<p class="sm dim">{w('noStars')}</p>{/if}
+  <h2 class="xs faint">{w('starred')}</h2>
+  {@render section(bookmarks.folders, 'folders', 'keys-starred-folders')}
+  {@render section(bookmarks.starred, 'starred', 'keys-starred')}
+  {#if bookmarks.folders.length + bookmarks.starred.length === 0}<p class="sm dim">{w('noStars')}</p>{/if}
   {#if bookmarks.recent.length > 0}
-    {@render section(w('recent'), bookmarks.recent, 'keys-recent')}
+    <h2 class="xs faint">{w('recent')}</h2>
+    {@render section(bookmarks.recent, 'starred', 'keys-recent')}
     <Button size="sm" variant="quiet" onclick={() => bookmarks.clearRecent()}>{w('clearRecent')}</Button>
   {/if}
 </div>

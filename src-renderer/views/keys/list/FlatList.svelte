@@ -2,7 +2,7 @@
 import { type Snippet, tick, untrack } from 'svelte';
 import FolderRow from '#components/lists/FolderRow.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import { equalBytes } from '#lib/bytes.ts';
+import { equalBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { type FolderGroup, groupAt } from '#lib/text/key-folders.ts';
 import type { Span } from '#lib/text/key-parts.ts';
@@ -10,6 +10,7 @@ import { wordSpans } from '#lib/text/search-words.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { matchSpans } from '../search/query.ts';
+import FolderStar from './FolderStar.svelte';
 import KeyRowCells from './KeyRowCells.svelte';
 import type { Columns } from './list-mode.svelte.ts';
 import type { Viewport } from './live/shown-spans.ts';
@@ -32,7 +33,7 @@ const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 const { browser } = $derived(model);
-const { results, opened } = $derived(browser);
+const { results, opened, selection } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
 
@@ -103,7 +104,8 @@ export function focusCursorRow(): void {
 }
 
 function mark(index: number): void {
-  if (!browser.toggleMark(index)) notifyLimit(browser.limitOf);
+  const row = results.row(index);
+  if (row !== undefined && !selection.toggleRow(row)) notifyLimit(selection.limitOf);
 }
 
 function markRange(from: number, to: number, isNew: boolean): void {
@@ -112,7 +114,7 @@ function markRange(from: number, to: number, isNew: boolean): void {
   const rows = function* () {
     for (let index = first; index <= last; index++) yield results.row(index);
   };
-  if (!browser.markRange(rows(), isNew)) notifyLimit('keys');
+  if (!selection.selectRange(rows(), isNew)) notifyLimit('keys');
 }
 
 function onconfirm(index: number): void {
@@ -137,7 +139,7 @@ function onkey(event: KeyboardEvent, index: number): void {
   {selected}
   isMarked={(index) => {
     const item = results.row(index);
-    return item !== undefined && browser.isMarked(item);
+    return item !== undefined && selection.has(item);
   }}
   recycle
   keyOf={(index) => {
@@ -151,6 +153,7 @@ function onkey(event: KeyboardEvent, index: number): void {
   {onconfirm}
   onmark={mark}
   onmarkrange={markRange}
+  onmarkall={() => selection.selectAll()}
   onmenu={(index, at) => {
     const row = results.row(index);
     if (row !== undefined) commands.menu({ kind: 'key', row }, at);
@@ -159,7 +162,9 @@ function onkey(event: KeyboardEvent, index: number): void {
   {onrange}
 >
   {#snippet heading(group)}
-    <FolderRow folder={group.folder} count={group.count === null ? null : w('keys', { n: group.count })} marks={folderMarks(group)} />
+    <FolderRow folder={group.folder} count={group.count === null ? null : w('keys', { n: group.count })} marks={folderMarks(group)} onmenu={(at) => commands.headingMenu(typedBytes(group.folder), at)}>
+      <FolderStar {model} folder={group.folder} />
+    </FolderRow>
   {/snippet}
   {#snippet row(index)}
     {@const item = results.row(index)}

@@ -42,7 +42,7 @@ const item = $derived(live.current(row));
 >
   <span role="gridcell" class="select">
     <Checkbox
-      checked={model.browser.isMarked(row)}
+      checked={model.browser.selection.has(row)}
       tabindex={-1}
       label={viewMessages('markKey', { key: name.shown })}
       onchange={onmark}

@@ -56,6 +56,14 @@ $effect(() => {
   if (isStoreEmpty) void model.hasV2Keys().then((found) => (hasV2Keys = found));
 });
 
+/** Lists the deletions of the keys that the text would find. History has no patterns or ranges, so it then lists more. */
+function openHistory(): void {
+  const { text, terms, isRegex, isFolder } = results.query;
+  const prefix = isFolder && text.startsWith(model.mode.separator) ? text : results.folder;
+  const search = isRegex || terms.length === 0 ? prefix : text;
+  app.navigate('history', { only: 'deletions', prefix, search });
+}
+
 function searchFor(regex: string): void {
   browser.type(regex);
   browser.setOptions({ isRegex: true });
@@ -67,6 +75,12 @@ function searchFor(regex: string): void {
     <Button icon="plus" disabled={refusal !== null} title={refusal ?? ''} onclick={() => model.create()}
       >{viewMessages('newKey')}</Button
     >
+  {/if}
+{/snippet}
+
+{#snippet history()}
+  {#if model.isLive && model.hasRevisions}
+    <Button icon="history" testid="find-in-history" onclick={openHistory}>{w('showHistory')}</Button>
   {/if}
 {/snippet}
 
@@ -100,8 +114,11 @@ function searchFor(regex: string): void {
   <EmptyState title={viewMessages('listDenied')} text={viewMessages('listDeniedText')} testid="keys-denied" />
 {:else if scan.state === 'waiting' && emptyFolder !== null}
   <EmptyState title={searchMessages('noneUnder', { prefix: emptyFolder })} text={searchMessages('noneUnderText')} testid="keys-none">
-    <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
-    {@render create()}
+    <div class="acts">
+      {@render history()}
+      <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
+      {@render create()}
+    </div>
   </EmptyState>
 {:else if scan.state === 'waiting' || scan.state === 'cancelled'}
   <EmptyState title={searchMessages('waitingTitle')} text={searchMessages('waitingText')} testid="find-waiting">
@@ -123,6 +140,7 @@ function searchFor(regex: string): void {
           >{searchMessages('inValuesHint')}</Button
         >
       {/if}
+      {@render history()}
       <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
       {#if !results.isSearch}{@render create()}{/if}
     </div>
@@ -152,6 +170,7 @@ function searchFor(regex: string): void {
     testid="keys-none"
   >
     <div class="acts">
+      {@render history()}
       <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
       {@render create()}
     </div>

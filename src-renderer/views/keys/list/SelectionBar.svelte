@@ -8,40 +8,52 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { readsInShell } from '#lib/code/reads.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
+import type { ObjectMenus } from '../menus/object-menus.ts';
 import { keysMessages } from '../messages.ts';
 import { keysListMessages } from './messages.ts';
-import { useScopeItems } from './scope-items.ts';
 
 interface Props {
   model: KeysModel;
   cluster: ClusterSummary;
+  menus: ObjectMenus;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
 }
 
-const { model, cluster, refusal }: Props = $props();
+const { model, cluster, menus, refusal }: Props = $props();
 const app = useApp();
 const w = useMessages(keysMessages);
 const bulkMessages = useMessages(keysBulkMessages);
 const listMessages = useMessages(keysListMessages);
-const scopeItems = useScopeItems();
 const { browser } = $derived(model);
-const scope = $derived(browser.markedScope);
-const [first, second] = $derived(browser.markedRows);
+const { selection, results } = $derived(browser);
+const { scope } = $derived(selection);
+const [first, second, third] = $derived(selection.rows);
 
-const selectionText = $derived.by(() => {
-  const { folders, marked } = browser;
-  if (folders.count === 0) return w('marked', { count: marked.size });
-  const parts = [listMessages('folders', { n: folders.count })];
-  if (folders.outCount > 0) parts.push(listMessages('leftOut', { n: folders.outCount }));
-  if (marked.size > 0) parts.push(listMessages('keys', { n: marked.size }));
+const countText = $derived.by(() => {
+  const { folders, keys, isAll, excludedCount, missesMatches } = selection;
+  const isCounted = results.isComplete && !missesMatches;
+  if (isAll && isCounted && excludedCount === 0)
+    return listMessages('allSelected', { n: results.count });
+  if (folders.count === 0) return w('marked', { count: keys.size });
+  const isListing = isAll && !missesMatches;
+  const parts = [
+    isListing ? listMessages('allListed') : listMessages('folders', { n: folders.count }),
+  ];
+  if (excludedCount > 0) parts.push(listMessages('leftOut', { n: excludedCount }));
+  if (keys.size > 0 && !isListing) parts.push(listMessages('keys', { n: keys.size }));
   return parts.reduce((some, next) => listMessages('markedSome', { some, next }));
+});
+const selectionText = $derived.by(() => {
+  if (!selection.missesMatches) return countText;
+  const message = results.scan.state === 'done' ? 'missesMatches' : 'mayMissMatches';
+  return listMessages(message, { selection: countText });
 });
 </script>
 
 <div class="foot-bar" data-testid="keys-marked">
-  <span class="med grow ell">{selectionText}</span>
-  {#if first !== undefined && second !== undefined && browser.markedCount === 2}
+  <span class="med grow ell" class:t-warn={selection.missesMatches} title={selectionText}>{selectionText}</span>
+  {#if first !== undefined && second !== undefined && third === undefined}
     <Button size="sm" title={listMessages('compareTwo')} testid="keys-compare-two" onclick={() => model.tabs.compare(first.key, second.key)}>
       {listMessages('compareShort')}
     </Button>
@@ -61,8 +73,8 @@ const selectionText = $derived.by(() => {
   <MoreButton
     label={bulkMessages('open')}
     size="sm"
-    items={() => scopeItems(model, scope, { id: 'bulk', refusal, rows: browser.markedRows })}
+    items={() => menus.ofSelection()}
     testid="keys-marked-more"
   />
-  <IconButton icon="close" size="sm" label={w('clearMarks')} onclick={() => browser.clearMarks()} />
+  <IconButton icon="close" size="sm" label={w('clearMarks')} onclick={() => selection.clear()} />
 </div>

@@ -12,6 +12,7 @@ import { formatInteger } from '#lib/format.ts';
 import { useOutage } from '#lib/outage.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
+import FolderStar from './FolderStar.svelte';
 import type { TreeRow } from './key-tree.svelte.ts';
 import type { Columns } from './list-mode.svelte.ts';
 import type { Viewport } from './live/shown-spans.ts';
@@ -36,7 +37,7 @@ const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 const { browser, tree } = $derived(model);
-const { live } = $derived(browser);
+const { live, selection } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
 
@@ -110,15 +111,15 @@ function mark(index: number): void {
   const row = tree.rows[index];
   if (row === undefined || row.kind === 'more') return;
   if (row.kind === 'folder') {
-    if (!browser.toggleFolder(row.folder.prefix)) notifyLimit('folders');
-  } else if (!browser.toggleRow(row.row)) notifyLimit(browser.limitOf);
+    if (!selection.toggleFolder(row.folder.prefix)) notifyLimit('folders');
+  } else if (!selection.toggleRow(row.row)) notifyLimit(selection.limitOf);
 }
 
 function markRange(from: number, to: number, isNew: boolean): void {
   tree.cursor = to;
   const rows = tree.rows.slice(Math.min(from, to), Math.max(from, to) + 1);
   const keys = rows.flatMap((row) => (row.kind === 'key' ? [row.row] : []));
-  if (!browser.markRange(keys, isNew)) notifyLimit('keys');
+  if (!selection.selectRange(keys, isNew)) notifyLimit('keys');
 }
 
 function targetAt(index: number): RowTarget | null {
@@ -178,8 +179,8 @@ const outage = useOutage();
   }}
   isMarked={(index) => {
     const row = tree.rows[index];
-    if (row?.kind === 'folder') return browser.markOf(row.folder.prefix) === 'all';
-    return row?.kind === 'key' && browser.isMarked(row.row);
+    if (row?.kind === 'folder') return selection.extentOf(row.folder.prefix) === 'all';
+    return row?.kind === 'key' && selection.has(row.row);
   }}
   testid="keys-tree"
   {onactive}
@@ -187,6 +188,7 @@ const outage = useOutage();
   {onconfirm}
   onmark={mark}
   onmarkrange={markRange}
+  onmarkall={() => selection.selectAll()}
   onmenu={onrowmenu}
   {onkey}
   {onrange}
@@ -204,13 +206,13 @@ const outage = useOutage();
         <span role="gridcell" class="select">
           {#if item.kind === 'key'}
             <Checkbox
-              checked={browser.isMarked(item.row)}
+              checked={selection.has(item.row)}
               tabindex={-1}
               label={viewMessages('markKey', { key: displayBytes(item.row.key) })}
               onchange={() => mark(index)}
             />
           {:else if item.kind === 'folder'}
-            {@const extent = browser.markOf(item.folder.prefix)}
+            {@const extent = selection.extentOf(item.folder.prefix)}
             <Checkbox
               checked={extent === 'all'}
               indeterminate={extent === 'some'}
@@ -228,6 +230,7 @@ const outage = useOutage();
             <span class="mono med ell" title={displayBytes(item.folder.prefix)}
               >{@render name(item)}</span
             >
+            <FolderStar {model} folder={displayBytes(item.folder.prefix)} />
             {#if isDeleted(item)}<span class="xs t-danger" data-testid="row-deleted">{w('deleted')}</span>{/if}
           {:else if item.kind === 'key'}
             <span class="twist"></span>

@@ -7,7 +7,9 @@ const NAME = 'raftdeck.keys-bookmarks';
 export const MAX_STARRED = 100;
 export const MAX_RECENT = 10;
 
-/** The starred and recently opened keys of one cluster, stored on this machine in display form. */
+export type StarList = 'starred' | 'folders';
+
+/** The starred keys and folders and the recently opened keys of one cluster, stored on this machine in display form. */
 export class KeyBookmarks {
   readonly #entry: SavedEntry;
 
@@ -25,17 +27,22 @@ export class KeyBookmarks {
     return textsOf(this.#entry.fields.recent).slice(0, MAX_RECENT);
   }
 
-  isStarred(shown: string): boolean {
-    return this.starred.includes(shown);
+  /** The prefixes of the starred folders, in order. A key can have the same name as a folder. */
+  readonly folders: readonly string[] = $derived.by(() =>
+    textsOf(this.#entry.fields.folders).sort(),
+  );
+
+  isStarred(shown: string, list: StarList = 'starred'): boolean {
+    return this[list].includes(shown);
   }
 
   /** Returns false if the list is full. */
-  toggleStar(key: Uint8Array): boolean {
+  toggleStar(key: Uint8Array, list: StarList = 'starred'): boolean {
     const shown = displayBytes(key);
-    const wasStarred = this.isStarred(shown);
-    const others = this.starred.filter((other) => other !== shown);
+    const wasStarred = this.isStarred(shown, list);
+    const others = this[list].filter((other) => other !== shown);
     if (!wasStarred && others.length >= MAX_STARRED) return false;
-    this.#entry.setFields({ starred: wasStarred ? others : [...others, shown].sort() });
+    this.#entry.setFields({ [list]: wasStarred ? others : [...others, shown].sort() });
     return true;
   }
 

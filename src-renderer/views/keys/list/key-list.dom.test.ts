@@ -61,9 +61,9 @@ test('a typed prefix reuses the list, and a range selection does not continue fr
       const row = list.querySelectorAll('[data-testid=key-row]')[index];
       row?.dispatchEvent(new MouseEvent('click', { shiftKey: true, bubbles: true }));
     });
-  const marked = () => model.browser.markedRows.map(({ key }) => displayBytes(key));
+  const marked = () => model.browser.selection.rows.map(({ key }) => displayBytes(key));
   flushSync(() => (model.browser.cursor = 2));
-  model.browser.toggleMark(0);
+  model.browser.selection.toggleRow(model.browser.results.row(0) as KeyRow);
   shiftClick(1);
   expect(marked().sort()).toEqual(['/a/1', '/a/2', '/a/3']);
 

@@ -1,4 +1,11 @@
-import { displayBytes, displayShort, equalBytes, typedBytes } from '#lib/bytes.ts';
+import {
+  compareBytes,
+  displayBytes,
+  displayShort,
+  equalBytes,
+  prefixRangeEnd,
+  typedBytes,
+} from '#lib/bytes.ts';
 
 /** The scope of a listing: the keys that start with `prefix`, or the half-open range from `prefix` to `rangeEnd`. */
 export interface Listed {
@@ -41,6 +48,14 @@ export function sameListed(a: Listed, b: Listed): boolean {
   if (!equalBytes(a.prefix, b.prefix)) return false;
   if (a.rangeEnd === undefined || b.rangeEnd === undefined) return a.rangeEnd === b.rangeEnd;
   return equalBytes(a.rangeEnd, b.rangeEnd);
+}
+
+export function isListed(
+  key: Uint8Array,
+  { prefix, rangeEnd = prefixRangeEnd(prefix) }: Listed,
+): boolean {
+  const isBeforeEnd = equalBytes(rangeEnd, END_OF_KEYS) || compareBytes(key, rangeEnd) < 0;
+  return compareBytes(key, prefix) >= 0 && isBeforeEnd;
 }
 
 export function isEveryKey({ prefix, rangeEnd }: Listed): boolean {

@@ -1,5 +1,6 @@
 import type { BulkRange } from '#contract/keys/bulk.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
+import { isListed } from './listed.ts';
 
 /** The maximum number of selected folders plus exclusions that one operation accepts. */
 export const MAX_MARKED_FOLDERS = 100;
@@ -11,9 +12,11 @@ interface Mark {
   isFolder: boolean;
   /** False for an exclusion from the enclosing selected folder. */
   isIn: boolean;
+  /** Makes the folder a range that starts at `at`. A range is listed flat, so it contains only marks of keys. */
+  rangeEnd?: Uint8Array | undefined;
 }
 
-/** The folders selected in the tree, with all their contents except for explicit exclusions. */
+/** The selected folders and ranges, with all their contents except for explicit exclusions. */
 export class MarkedFolders {
   #marks = $state.raw<readonly Mark[]>([]);
 
@@ -51,6 +54,16 @@ export class MarkedFolders {
     return this.#set(others, { at: prefix, isFolder: true, isIn });
   }
 
+  /** Replaces the selection with prefixes and ranges that do not overlap. */
+  setRanges(ranges: readonly BulkRange[]): void {
+    this.#marks = ranges.map(({ prefix, rangeEnd }) => ({
+      at: prefix,
+      rangeEnd,
+      isFolder: true,
+      isIn: true,
+    }));
+  }
+
   /** Excludes a key from its selected folder. Returns false at the selection limit. */
   takeOut(key: Uint8Array): boolean {
     return this.#set(this.#marks, { at: key, isFolder: false, isIn: false });
@@ -79,14 +92,14 @@ export class MarkedFolders {
     const gaps = this.#marks
       .filter((mark) => !mark.isIn && around(this.#marks, mark) === folder)
       .sort((a, b) => compareBytes(a.at, b.at));
-    if (gaps.length === 0) return [{ prefix: folder.at }];
+    if (gaps.length === 0 && folder.rangeEnd === undefined) return [{ prefix: folder.at }];
     const ranges: BulkRange[] = [];
     let from = folder.at;
     for (const { at, isFolder } of gaps) {
       if (compareBytes(from, at) < 0) ranges.push({ prefix: from, rangeEnd: at });
       from = isFolder ? prefixRangeEnd(at) : Uint8Array.of(...at, 0);
     }
-    const rangeEnd = prefixRangeEnd(folder.at);
+    const rangeEnd = folder.rangeEnd ?? prefixRangeEnd(folder.at);
     if (!equalBytes(from, rangeEnd)) ranges.push({ prefix: from, rangeEnd });
     return ranges;
   }
@@ -106,7 +119,8 @@ function isInside(marks: readonly Mark[], target: MarkTarget): boolean {
 function around(marks: readonly Mark[], target: MarkTarget): Mark | undefined {
   let found: Mark | undefined;
   for (const mark of marks) {
-    if (!mark.isFolder || isSame(mark, target) || !isWithin(target.at, mark.at)) continue;
+    if (!mark.isFolder || isSame(mark, target)) continue;
+    if (!isListed(target.at, { prefix: mark.at, rangeEnd: mark.rangeEnd })) continue;
     if (mark.at.length > (found?.at.length ?? -1)) found = mark;
   }
   return found;

@@ -9,6 +9,8 @@ export interface RowCommands {
   deleteMarked(): void;
   change(target: RowTarget, kind: BulkKind): void;
   menu(target: RowTarget, at: DOMRect): void;
+  /** A heading cannot be selected, so its menu is always that of its folder. */
+  headingMenu(prefix: Uint8Array, at: DOMRect): void;
 }
 
 export function targetOf(row: KeyRow | undefined): RowTarget | null {
@@ -22,10 +24,10 @@ export function onRowKey(
   browser: KeyBrowser,
   commands: RowCommands,
 ): boolean {
-  if (isDeleteKey(event) && browser.markedCount > 0) commands.deleteMarked();
+  if (isDeleteKey(event) && browser.selection.count > 0) commands.deleteMarked();
   else if (isDeleteKey(event) && target !== null) commands.change(target, 'delete');
   else if (event.key === 'F2' && target !== null) commands.change(target, 'move');
-  else if (event.key === 'Escape' && browser.markedCount > 0) browser.clearMarks();
+  else if (event.key === 'Escape' && browser.selection.count > 0) browser.selection.clear();
   else if (event.key === 'Escape' && browser.results.scan.state === 'running')
     browser.results.scan.cancel();
   // At a past revision, Esc returns to the present instead.

@@ -9,7 +9,7 @@ import { summary } from '#testing/fake-client.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import KeysView from '../index.svelte';
 import type { KeysModel } from '../keys-model.svelte.ts';
-import { copyToCluster, MAX_ROUTE_KEYS_CHARS } from '../list/scope-items.ts';
+import { copyToCluster, MAX_ROUTE_KEYS_CHARS } from '../menus/copy-to-cluster.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 
 /** Stores one live key and `count` leaked ones, and searches for those. */
@@ -89,7 +89,7 @@ test.each(['delete', 'move', 'copy', 'lease'] as const)(
 test('a selected key that a repeated search no longer finds is skipped', async () => {
   const { served, model, name, begin } = await searched(3);
   const { browser } = model;
-  browser.markRange(
+  browser.selection.selectRange(
     browser.results.scan.hits.map(({ row }) => row),
     true,
   );

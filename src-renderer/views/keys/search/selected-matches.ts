@@ -18,7 +18,7 @@ export function selectedMatches(
   marked: ReadonlyMap<string, KeyRow>,
 ): SelectedMatches {
   // A single key is the one that the user is looking at, in its current state.
-  if (scope.kind !== 'keys' || scope.keys.length < 2) return {};
+  if (scope.kind === 'prefix' || (scope.kind === 'keys' && scope.keys.length < 2)) return {};
   const shown = new Map(scan.hits.map(({ row }) => [toHex(row.key), row]));
   const names = scope.keys.map((key) => toHex(key));
   const revisions = names.flatMap((name) => {

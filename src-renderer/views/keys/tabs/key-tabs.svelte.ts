@@ -52,6 +52,14 @@ export class KeyTabs {
     this.#save();
   }
 
+  /** Opens a renamed key in place of its old name, whose tab stays only if it has an unsaved change. */
+  replace(from: Uint8Array, to: Uint8Array): void {
+    const isKept = this.#find(from) !== this.preview;
+    if (isKept) this.keep(to);
+    else this.#browser.openKey(to);
+    if (!this.#isUnsaved(from)) this.closed(from);
+  }
+
   select(tab: KeyTab): void {
     this.compared = null;
     if (tab !== this.active) this.#browser.openKey(tab.key);

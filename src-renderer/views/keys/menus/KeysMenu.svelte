@@ -7,14 +7,15 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { KeysActions } from '../keys-actions.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
+import BookmarkList from '../list/BookmarkList.svelte';
+import type { OptionalColumn } from '../list/list-mode.svelte.ts';
+import { isEveryKey, listedText } from '../list/listed.ts';
 import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
+import { keysTransferMessages } from '../transfer/messages.ts';
 import { keysTxnMessages } from '../txn/messages.ts';
-import BookmarkList from './BookmarkList.svelte';
-import type { OptionalColumn } from './list-mode.svelte.ts';
-import { isEveryKey, listedText } from './listed.ts';
-import { keysListMessages } from './messages.ts';
-import { useScopeItems } from './scope-items.ts';
+import { copyToCluster } from './copy-to-cluster.ts';
+import { keysMenuMessages } from './messages.ts';
 
 interface Props {
   model: KeysModel;
@@ -24,21 +25,21 @@ interface Props {
   refusal: string | null;
 }
 
-/** The ⋯ menu of the view, and the popovers that it opens. */
+/** The ⋯ menu of the view, and the popovers that it opens. None of its items changes the listed keys. */
 const { model, actions, hasTransactions, refusal }: Props = $props();
 const app = useApp();
-const w = useMessages(keysListMessages);
+const w = useMessages(keysMenuMessages);
 const viewMessages = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
 const txnMessages = useMessages(keysTxnMessages);
-const scopeItems = useScopeItems();
+const transferMessages = useMessages(keysTransferMessages);
 const { browser, mode } = $derived(model);
 const { results } = $derived(browser);
 
 let button: HTMLButtonElement | undefined = $state();
 let popover = $state<'bookmarks' | 'separator' | null>(null);
 
-/** Names the keys that the menu's actions apply to. */
+/** Names the keys that are exported or copied. */
 const scopeNote = $derived.by(() => {
   const { scope } = results;
   if (scope === null) return w('scopeUnknown');
@@ -116,12 +117,6 @@ function items(): MenuItem[] {
     icon: 'terminal',
     run: actions.txn,
   };
-  const ofScope = scopeItems(model, results.scope, {
-    id: 'bulk',
-    refusal,
-    isSeparated: true,
-    hasImport: true,
-  });
   return [
     {
       id: 'refresh',
@@ -134,7 +129,42 @@ function items(): MenuItem[] {
     compare,
     ...(hasTransactions ? [txn] : []),
     ...settings,
-    ...ofScope.filter(({ id }) => id !== compare.id),
+    ...listingItems(),
+  ];
+}
+
+function listingItems(): MenuItem[] {
+  const { scope } = results;
+  const unknown = scope === null ? w('scopeUnknown') : null;
+  const importing: MenuItem = {
+    id: 'import',
+    label: transferMessages('importMenu'),
+    icon: 'upload',
+    refusal,
+    run: actions.importKeys,
+  };
+  return [
+    {
+      id: 'select-all',
+      label: `${w('selectAll')} (${app.shortcuts.display('mod+a')})`,
+      icon: 'check',
+      separated: true,
+      run: actions.selectAll,
+    },
+    {
+      id: 'copy-to',
+      label: w('copyToCluster'),
+      refusal: unknown,
+      run: () => scope && copyToCluster(app, model, scope),
+    },
+    {
+      id: 'export',
+      label: transferMessages('exportMenu'),
+      icon: 'download',
+      refusal: unknown,
+      run: () => scope && model.export(scope),
+    },
+    ...(model.isWritable ? [importing] : []),
   ];
 }
 
@@ -159,6 +189,11 @@ function close(): void {
         close();
         button?.focus();
         browser.openKey(key);
+      }}
+      onlist={(folder) => {
+        close();
+        button?.focus();
+        void model.applyParams({ ...model.params, search: folder, regex: '', values: '' });
       }}
     />
   </Popover>

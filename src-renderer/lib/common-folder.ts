@@ -1,5 +1,3 @@
-import type { BulkScope } from '#contract/keys/bulk.ts';
-
 /** Returns the longest common prefix of the keys that ends with a separator. */
 export function commonFolder(keys: readonly Uint8Array[], separator: Uint8Array): Uint8Array {
   const [first, ...others] = keys;
@@ -21,14 +19,4 @@ function lastEnd(key: Uint8Array, separator: Uint8Array, within: number): number
     if (separator.every((byte, i) => key[at + i] === byte)) return end;
   }
   return 0;
-}
-
-/** Returns the prefix shared by all keys in a scope: its own prefix, or else their common folder. */
-export function folderAround(scope: BulkScope, separator: Uint8Array): Uint8Array {
-  if (scope.kind === 'keys') return commonFolder(scope.keys, separator);
-  if (scope.kind === 'several') {
-    return commonFolder([...scope.ranges.map(({ prefix }) => prefix), ...scope.keys], separator);
-  }
-  if (scope.rangeEnd === undefined) return scope.prefix;
-  return commonFolder([scope.prefix, scope.rangeEnd], separator);
 }

@@ -1,0 +1,144 @@
+<!-- Renames or duplicates one key, or sets its TTL. -->
+<script lang="ts">
+import { onDestroy, type Snippet, untrack } from 'svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import TextField from '#components/controls/TextField.svelte';
+import KeyName from '#components/KeyName.svelte';
+import Notice from '#components/Notice.svelte';
+import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
+import ChangeStatus from '#components/operations/ChangeStatus.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { type CommandTarget, changeCommand } from '#lib/code/raftdeck.ts';
+import { useMessages } from '#lib/context.ts';
+import ExpiryFields from '../ExpiryFields.svelte';
+import { keyHint } from '../key-hint.ts';
+import { keysMessages } from '../messages.ts';
+import type { OneKeyChange } from './one-key-change.svelte.ts';
+import { oneKeyMessages } from './one-key-messages.ts';
+
+interface Props {
+  change: OneKeyChange;
+  /** Whether the key has a lease. Null until that is known. */
+  isLeased: boolean | null;
+  /** The folder separator. The part of the name after the last one is selected. */
+  separator: string;
+  commandTarget: CommandTarget;
+  onclose: () => void;
+  /** Shown above the field. */
+  warning?: Snippet;
+}
+
+const { change, isLeased, separator, commandTarget, onclose, warning }: Props = $props();
+const w = useMessages(oneKeyMessages);
+const bulkMessages = useMessages(keysBulkMessages);
+const viewMessages = useMessages(keysMessages);
+
+const { obstacle, isOver, isBusy } = $derived(change);
+const kind = $derived(change.kind === 'move' || change.kind === 'copy' ? change.kind : 'lease');
+const nameStart = untrack(() => {
+  const at = separator === '' ? -1 : change.from.slice(0, -1).lastIndexOf(separator);
+  return at < 0 ? 0 : at + separator.length;
+});
+const isDetaching = $derived(
+  kind === 'lease' && change.ttl.trim() === '' && change.lease.trim() === '',
+);
+const isValid = $derived(
+  change.problem === null &&
+    (kind === 'lease' ? !isDetaching || isLeased !== false : change.to !== ''),
+);
+const submitLabel = $derived.by(() => {
+  if (isDetaching && isLeased !== false) return w('detach');
+  return w(change.lease === '' ? `submit_${kind}` : 'attach');
+});
+/** `raftdeck keys lease` grants no lease. */
+const command = $derived(
+  isValid && change.ttlSeconds === undefined
+    ? changeCommand(commandTarget, change.scope, change.action)
+    : null,
+);
+
+onDestroy(() => change.dispose());
+
+function submit(event?: SubmitEvent): void {
+  event?.preventDefault();
+  if (isValid) change.submit();
+}
+</script>
+
+<WriteDialog places={isOver ? [] : change.places} open title={w(`title_${kind}`)} testid="one-key-dialog" {onclose}>
+  <form onsubmit={submit} data-phase={change.phase} data-testid="one-key-form" {@attach change.shown}>
+    <div data-testid="one-key-subject"><KeyName shown={displayBytes(change.key)} wrap /></div>
+    {#if !isOver}
+      {@render warning?.()}
+      <!-- A disabled field would lose the focus, which it needs again if the change meets an obstacle. -->
+      <div data-autofocus onbeforeinput={(event) => change.isWriting && event.preventDefault()}>
+        {#if kind === 'lease'}
+          <ExpiryFields
+            bind:ttl={change.ttl}
+            bind:lease={change.lease}
+            name="one-key"
+            foldsLease
+            label={bulkMessages('leaseId')}
+            none={viewMessages('leaseNone')}
+            error={change.problem === 'leaseNotHex' ? bulkMessages('leaseNotHex') : null}
+            read={() => change.readLeases()}
+            oninput={() => change.edited()}
+          />
+        {:else}
+          <TextField
+            bind:value={change.to}
+            label={w(`name_${kind}`)}
+            mono
+            selectFrom={nameStart}
+            hint={keyHint(viewMessages, change.to)}
+            testid="one-key-name"
+            oninput={() => change.edited()}
+          />
+        {/if}
+      </div>
+      {#if isLeased}<p class="sm dim" data-testid="one-key-leased">{w(`leased_${kind}`)}</p>{/if}
+    {/if}
+    {#if obstacle === 'exists'}
+      <Notice tone="warn" testid="one-key-exists">
+        {w(change.check?.detached ? 'existsWithLease' : 'exists')}
+        {#snippet action()}
+          <Button size="sm" variant="danger" testid="one-key-overwrite" onclick={() => change.run()}>{w('overwrite')}</Button>
+        {/snippet}
+      </Notice>
+    {:else if obstacle !== null}
+      <Notice tone="warn" testid="one-key-obstacle">
+        {w(obstacle === 'same' && kind === 'lease' ? 'sameLease' : obstacle)}
+      </Notice>
+    {/if}
+    {#if !isBusy}
+      <ChangeStatus run={change} name="one-key" verb={kind === 'lease' ? 'change' : kind} checkFailed={(error) => bulkMessages('refused', { error })} />
+    {/if}
+    <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
+  </form>
+  {#snippet footer()}
+    {#if isOver}
+      <Button variant="primary" testid="one-key-close" onclick={onclose}>{bulkMessages('close')}</Button>
+    {:else}
+      <div class="grow"><CommandButton {command} testid="one-key-code" /></div>
+      <CancelButton running={change.isWriting} {onclose} />
+      <Button
+        variant="primary"
+        disabled={!isValid || obstacle === 'exists'}
+        busy={isBusy}
+        busyLabel={submitLabel}
+        testid="one-key-submit"
+        onclick={() => submit()}
+      >{submitLabel}</Button>
+    {/if}
+  {/snippet}
+</WriteDialog>
+
+<style>
+  form {
+    display: grid;
+    gap: var(--s-3);
+  }
+</style>

@@ -1,0 +1,83 @@
+import type { ContractClient } from '#api/client.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { type BulkKind, BulkModel } from './bulk-model.svelte.ts';
+
+/** Why a change that was submitted has not been made, although no request has failed. */
+export type Obstacle = 'exists' | 'same' | 'missing' | 'modified' | 'leaseEnded' | 'tooLarge';
+
+/**
+ * Renames or duplicates one key, or sets its lease. It is the bulk operation, with its conditions and its undo, but the
+ * preview leads straight to the write unless that would overwrite another key.
+ */
+export class OneKeyChange extends BulkModel {
+  readonly key: Uint8Array;
+  /** Called once the change is complete, even if its dialog has been closed. */
+  ondone: () => void = () => {};
+  /** What kept the last write from changing the key. */
+  #skipped = $state<Obstacle | null>(null);
+
+  constructor(
+    client: ContractClient,
+    clusterId: string,
+    kind: Exclude<BulkKind, 'delete'>,
+    key: Uint8Array,
+  ) {
+    super(client, clusterId, {
+      scope: { kind: 'keys', keys: [key] },
+      kind,
+      from: displayBytes(key),
+    });
+    this.key = key;
+  }
+
+  override get places(): BulkModel['places'] {
+    return super.places.map(({ key }) => ({ key, isPrefix: false }));
+  }
+
+  get isBusy(): boolean {
+    return this.phase === 'checking' || this.isWriting;
+  }
+
+  get obstacle(): Obstacle | null {
+    const { check, phase } = this;
+    if (phase !== 'checked' || check === null) return this.#skipped;
+    if (this.denial !== null) return null;
+    if (check.replaces > 0) return 'exists';
+    if (check.changes > 0) return null;
+    return check.missing ? 'missing' : 'same';
+  }
+
+  /** Makes the change, or stops at an obstacle. Only `run` overwrites a key, and only the version that was found here. */
+  submit(): void {
+    if (this.isBusy || this.isOver || this.obstacle === 'exists') return;
+    this.edited();
+    this.startCheck();
+  }
+
+  override edited(): void {
+    if (this.isWriting || this.isOver) return;
+    this.replace = false;
+    this.#skipped = null;
+    super.edited();
+  }
+
+  protected override checked(): void {
+    if (this.check?.occupied && !this.replace) {
+      this.replace = true;
+      this.startCheck();
+    } else if (this.obstacle === null) this.run();
+  }
+
+  protected override ended(): void {
+    const { progress } = this;
+    // Otherwise the dialog shows the outcome of the operation, which may be unknown.
+    if (this.error !== null || progress?.ended !== 'done' || progress.unverified) return;
+    if (progress.changed > 0) {
+      this.ondone();
+      return;
+    }
+    this.#skipped =
+      progress.leaseEnded > 0 ? 'leaseEnded' : progress.tooLarge ? 'tooLarge' : 'modified';
+    this.begin('form');
+  }
+}

@@ -1,0 +1,66 @@
+import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
+
+/** Messages for renaming or duplicating one key, and for setting its TTL. */
+const en = {
+  title_move: 'Rename this key',
+  title_copy: 'Duplicate this key',
+  title_lease: 'Set the TTL of this key',
+  name_move: 'New name',
+  name_copy: 'Name of the copy',
+  submit_move: 'Rename',
+  submit_copy: 'Duplicate',
+  submit_lease: 'Set TTL',
+  attach: 'Attach to lease',
+  detach: 'Remove TTL',
+  leased_move: 'The key keeps its lease.',
+  leased_copy: 'The copy has no lease, so it will not expire with this key.',
+  leased_lease:
+    'The key leaves its current lease, so renewing that lease no longer keeps it alive.',
+  exists: 'A key with this name already exists.',
+  existsWithLease: 'A key with this name already exists. Overwriting it also removes its lease.',
+  overwrite: 'Overwrite it',
+  same: 'A key with this name and the same value already exists.',
+  sameLease: 'Nothing was changed, because the key already has this setting.',
+  missing: 'Nothing was changed, because this key no longer exists.',
+  modified:
+    'Nothing was changed, because another client has just written one of the keys. Try again.',
+  leaseEnded: 'Nothing was changed, because the lease has expired.',
+  tooLarge: 'Nothing was changed, because the key is too large for the cluster or its proxy.',
+  done_move: 'Renamed to {key} in {cluster}.',
+  done_copy: 'Duplicated as {key} in {cluster}.',
+  done_ttl: '{key} in {cluster} expires in {time}.',
+  done_attach: 'Attached {key} in {cluster} to the lease.',
+  done_detach: '{key} in {cluster} no longer expires.',
+} as const satisfies Catalogue;
+
+const zh: Translation<typeof en> = {
+  title_move: '重命名此键',
+  title_copy: '创建此键的副本',
+  title_lease: '设置此键的 TTL',
+  name_move: '新名称',
+  name_copy: '副本的名称',
+  submit_move: '重命名',
+  submit_copy: '创建副本',
+  submit_lease: '设置 TTL',
+  attach: '绑定到租约',
+  detach: '移除 TTL',
+  leased_move: '此键将保留其租约。',
+  leased_copy: '副本不绑定租约，因此不会随此键过期。',
+  leased_lease: '此键将脱离当前租约，续期该租约将不再使其保持有效。',
+  exists: '已存在同名的键。',
+  existsWithLease: '已存在同名的键。覆盖它还会解除其租约。',
+  overwrite: '覆盖',
+  same: '已存在名称和值都相同的键。',
+  sameLease: '没有更改任何内容，因为此键已是该设置。',
+  missing: '没有更改任何内容，因为此键已不存在。',
+  modified: '没有更改任何内容，因为其他客户端刚刚写入了其中一个键。请重试。',
+  leaseEnded: '没有更改任何内容，因为租约已过期。',
+  tooLarge: '没有更改任何内容，因为此键超出了集群或其代理允许的大小。',
+  done_move: '已在 {cluster} 中重命名为 {key}。',
+  done_copy: '已在 {cluster} 中创建副本 {key}。',
+  done_ttl: '{cluster} 中的 {key} 将在 {time}后过期。',
+  done_attach: '已将 {cluster} 中的 {key} 绑定到租约。',
+  done_detach: '{cluster} 中的 {key} 不再过期。',
+};
+
+export const oneKeyMessages: Messages<typeof en> = { en, zh };

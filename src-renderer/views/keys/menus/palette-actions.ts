@@ -1,0 +1,41 @@
+import type { MenuItem } from '#components/overlays/Menu.svelte';
+import { displayShort } from '#lib/bytes.ts';
+import type { AppContext, PaletteAction } from '#lib/context.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
+import { keysMenuMessages } from './messages.ts';
+import type { ObjectMenus } from './object-menus.ts';
+
+const NAME_CHARS = 60;
+
+/**
+ * Returns the menus of the selection, the open key and the cursor's folder for the palette. Each item names its object.
+ * The object that a keystroke in the list would change comes first.
+ */
+export function objectActions(
+  app: AppContext,
+  model: KeysModel,
+  menus: ObjectMenus,
+): PaletteAction[] {
+  if (model.panel !== 'list') return [];
+  const { opened, selection } = model.browser;
+  const { key, detail } = opened;
+  const folder = model.cursorFolder;
+  const offer = (items: MenuItem[], name: string): PaletteAction[] =>
+    items.map(({ id, label, icon = 'right', danger = false, refusal, run }) => ({
+      id: `keys.${id}`,
+      label: () => label,
+      detail: () => name,
+      icon,
+      danger,
+      needsQuery: true,
+      run: refusal ? () => app.toasts.failed(refusal) : run,
+    }));
+  const selected = app.i18n.messages(keysMenuMessages)('selection');
+  const ofKey = key === null ? [] : offer(menus.ofKey(key, detail), displayShort(key, NAME_CHARS));
+  const ofFolder =
+    folder === null ? [] : offer(menus.ofFolder(folder), displayShort(folder, NAME_CHARS));
+  return [
+    ...(selection.count > 0 ? offer(menus.ofSelection(), selected) : []),
+    ...(model.isCursorOnFolder ? [...ofFolder, ...ofKey] : [...ofKey, ...ofFolder]),
+  ];
+}

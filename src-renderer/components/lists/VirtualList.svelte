@@ -57,8 +57,6 @@ interface Props {
   onmarkrange?: ((from: number, to: number, isNew: boolean) => void) | undefined;
   /** Called for Ctrl+A. It must select the entire result, including the rows that are not loaded. */
   onmarkall?: (() => void) | undefined;
-  /** Called for Select all, instead of `onmarkrange` with every row. A list needs it if its rows are only a part of the result. */
-  onmarkall?: (() => void) | undefined;
   /** Called for a right click or the menu key. */
   onmenu?: ((index: number, at: DOMRect) => void) | undefined;
   /** Called for other keys while the list has the focus. */
@@ -96,7 +94,6 @@ let {
   onconfirm,
   onmark,
   onmarkrange,
-  onmarkall,
   onmarkall,
   onmenu,
   onkey,

@@ -54,6 +54,20 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
     expect(await across('diff', '/app/')).toMatchObject(before);
   });
 
+  it('counts keys as deleted only if it compares the same keys at two times', async () => {
+    const summary = async (run: ReturnType<typeof keys>) => (await run).stderr.split(' (')[0];
+    const own = (...args: string[]) => keys('diff', ...args, '--endpoints', plain.address);
+    expect(await summary(across('diff', '/app/a'))).toBe(
+      `1 only in http://${plain.address}, 0 only in ${secure.url}, 0 different, 0 equal`,
+    );
+    expect(await summary(own('/app/a', '--to', '/none/a'))).toBe(
+      '1 only in /app/a, 0 only in /none/a, 0 different, 0 equal',
+    );
+    expect(await summary(own('/app/a', '--rev', '1'))).toBe(
+      '1 added, 0 changed, 0 deleted, 0 equal',
+    );
+  });
+
   it('exits with 2 on errors, and keeps ETCDCTL_ credentials from the second cluster', async () => {
     expect((await keys('diff', '--endpoints', plain.address)).code).toBe(2);
     const future = await keys('diff', '--endpoints', plain.address, '--rev', '999');

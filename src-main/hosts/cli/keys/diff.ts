@@ -2,6 +2,7 @@
 
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { shownName } from '#common/escapes.ts';
 import type { DiffRows, SideName } from '#contract/diff/diff.ts';
 import type { DiffKind } from '#contract/diff/kinds.ts';
 import { type Difference, kindOf, locateSides, mergeScans } from '#services/diff/merge.ts';
@@ -119,7 +120,8 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
   }
   status.clear();
   const hasStore = Boolean(sides.left.target.product ?? sides.right.target.product);
-  output.err(summaryOf(counts, hasStore ? null : revisions, flags));
+  const names = sideNames(sides, now.isSameStore, flags);
+  output.err(summaryOf(counts, names, hasStore ? null : revisions, flags));
   if (isPartial) {
     output.err('The comparison is incomplete, because unreadable keys appear to be missing.\n');
     if (flags.json === true) await output.write(jsonLine({ isPartial }));
@@ -148,8 +150,26 @@ function jsonOf(difference: Difference<Row>): string {
   return jsonLine({ change, ...key, from: sideOf(left), to: sideOf(right) });
 }
 
+/** Names the sides as Compare does. Returns null for the same keys at two times, which were added and deleted. */
+function sideNames(
+  { left, right }: Sides,
+  isSameStore: boolean,
+  flags: DiffFlags,
+): Record<SideName, string> | null {
+  if (isSameStore && !equalBytes(left.prefix, right.prefix)) {
+    const prefixName = ({ prefix }: Sides[SideName]) => formatBytes(prefix, flags) || '""';
+    return { left: prefixName(left), right: prefixName(right) };
+  }
+  const isHistory = isSameStore && left.revision !== right.revision;
+  if (isHistory || flags.snapshot !== undefined) return null;
+  const clusterName = ({ target }: Sides[SideName]) =>
+    shownName(target.route?.cluster ?? target.byAddress ?? target.clusterId);
+  return { left: clusterName(left), right: clusterName(right) };
+}
+
 function summaryOf(
   counts: Record<DiffKind | 'leased' | 'same' | 'excluded', number>,
+  names: Record<SideName, string> | null,
   revisions: Record<SideName, number> | null,
   { skipLeased }: DiffFlags,
 ): string {
@@ -158,11 +178,16 @@ function summaryOf(
   const leases = skipLeased
     ? `Skipped ${countKeys(leased)} ${bond}.\n`
     : `This includes ${countKeys(leased)} ${bond}. Add --skip-leased to leave such keys out.\n`;
+  const differences =
+    names === null
+      ? `${right} added, ${changed} changed, ${left} deleted`
+      : `${left} only in ${names.left}, ${right} only in ${names.right}, ${changed} different`;
+  const when = (at: Record<SideName, number>) =>
+    names === null
+      ? `from revision ${at.left} to revision ${at.right}`
+      : `at revisions ${at.left} and ${at.right}`;
   return [
-    `${right} added, ${changed} changed, ${left} deleted, ${same} equal`,
-    revisions === null
-      ? '.\n'
-      : ` (from revision ${revisions.left} to revision ${revisions.right}).\n`,
+    `${differences}, ${same} equal${revisions === null ? '' : ` (${when(revisions)})`}.\n`,
     leased === 0 ? '' : leases,
     excluded === 0 ? '' : `Skipped ${countKeys(excluded)} where the two prefixes overlap.\n`,
   ].join('');

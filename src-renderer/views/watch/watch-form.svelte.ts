@@ -1,6 +1,6 @@
 import { compareBytes, displayBytes, typedBytes } from '#lib/bytes.ts';
 import { parseInteger } from '#lib/text/whole-number.ts';
-import type { Scope, WatchTarget } from './watch-target.ts';
+import { prefixInput, type Scope, typedPrefix, type WatchTarget } from './watch-target.ts';
 
 export type From = 'now' | 'revision';
 export type Kinds = 'both' | 'put' | 'delete';
@@ -18,7 +18,7 @@ export class WatchForm {
   /** Validation errors appear only after the first submit. */
   tried = $state(false);
 
-  readonly keyBytes = $derived(typedBytes(this.key));
+  readonly keyBytes = $derived((this.scope === 'prefix' ? typedPrefix : typedBytes)(this.key));
   readonly endBytes = $derived(typedBytes(this.scope === 'range' ? this.end : ''));
   readonly problem = $derived.by((): FormProblem | null => {
     const { keyBytes, endBytes } = this;
@@ -51,7 +51,7 @@ export class WatchForm {
   /** Fills in the form with a target that another view requested. */
   show(key: Uint8Array, scope: Scope): void {
     this.scope = scope;
-    this.key = displayBytes(key);
+    this.key = scope === 'prefix' ? prefixInput(key) : displayBytes(key);
     this.end = '';
     this.from = 'now';
     this.kinds = 'both';

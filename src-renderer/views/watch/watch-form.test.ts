@@ -163,3 +163,24 @@ test('a listed watch starts at the current revision, unless the window has saved
   const targets = board.sessions.map((session) => session.target);
   expect(targets).toMatchObject([target('/a', { startRevision: 41 }), target('/b')]);
 });
+
+describe('a final star', () => {
+  test.each([
+    ['prefix', '/modules/*', '/modules/'],
+    ['prefix', '*', ''],
+    ['prefix', '/acl/**', '/acl/*'],
+    ['prefix', '/acl/\\x2a', '/acl/*'],
+    ['key', '/acl/*', '/acl/*'],
+    ['range', '/acl/*', '/acl/*'],
+  ] as const)('in the %s %s watches "%s", also when the form is filled in', (scope, typed, key) => {
+    const form = Object.assign(new WatchForm(), { scope, key: typed });
+    expect(form.submit()).toEqual(target(key, { scope }));
+    form.show(utf8(key), scope);
+    expect(form.submit()).toEqual(target(key, { scope }));
+  });
+
+  test('is dropped from the prefix of a notification rule', () => {
+    const form = Object.assign(new RuleForm(), { prefix: '/services/*' });
+    expect(form.submit()?.prefix).toEqual(utf8('/services/'));
+  });
+});

@@ -1,5 +1,5 @@
 import type { WatchedRange } from '#contract/watch/watch.ts';
-import { displayBytes, displayShort, equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
+import { displayBytes, displayShort, equalBytes, prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
 
 export type Scope = 'prefix' | 'range' | 'key';
 
@@ -27,6 +27,16 @@ export function targetEnd({ scope, key, rangeEnd }: WatchTarget): Uint8Array | u
 
 export function isEveryKey({ scope, key, rangeEnd }: WatchTarget): boolean {
   return scope !== 'key' && key.length === 0 && rangeEnd.length === 0;
+}
+
+/** Parses a typed prefix. One final star is dropped, because that is how a prefix is titled. */
+export function typedPrefix(text: string): Uint8Array {
+  return typedBytes(text.replace(/\*$/, ''));
+}
+
+/** Returns the text that `typedPrefix` parses as this prefix. */
+export function prefixInput(prefix: Uint8Array): string {
+  return displayBytes(prefix).replace(/\*$/, '**');
 }
 
 /** Returns the watch on the prefix before the first star, which etcd takes literally. Returns null if there is none. */

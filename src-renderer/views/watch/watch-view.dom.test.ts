@@ -144,10 +144,17 @@ function renderView(cluster = summary(), change: Partial<AppContext> = {}) {
   return { ...page, fake, watch, tabs };
 }
 
+test('typing the title of a prefix watches that prefix', async () => {
+  const { fake, watch, tabs } = renderView();
+  await watch('/modules/*');
+  expect(fake.lastStream('watch.open').input).toMatchObject({ key: utf8('/modules/') });
+  expect(tabs()).toEqual(['/modules/*']);
+});
+
 test.each([
-  ['/modules/*', '/modules/', 'Watch the prefix /modules/'],
+  ['/modules/**', '/modules/', 'Watch the prefix /modules/'],
   ['/modules/*/config', '/modules/', 'Watch the prefix /modules/'],
-  ['*', '', 'Watch all keys'],
+  ['*/config', '', 'Watch all keys'],
 ])('a watch on %s offers the prefix "%s" in its place', async (typed, prefix, label) => {
   const { view, fake, find, click, watch } = renderView();
   await watch(typed);

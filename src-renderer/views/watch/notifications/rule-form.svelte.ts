@@ -1,4 +1,4 @@
-import { typedBytes } from '#lib/bytes.ts';
+import { typedPrefix } from '../watch-target.ts';
 import { MAX_THRESHOLD, MAX_WINDOW_SECONDS, type NoticeRule } from './notice-rules.svelte.ts';
 
 export type RuleProblem = 'threshold' | 'seconds';
@@ -26,7 +26,7 @@ export class RuleForm {
     this.tried = false;
     const threshold = Number(this.threshold);
     return {
-      prefix: typedBytes(this.prefix),
+      prefix: typedPrefix(this.prefix),
       type: this.type,
       threshold,
       seconds: threshold === 1 ? 1 : Number(this.seconds),

@@ -4,7 +4,7 @@ import { groupAt, groupByFolder, measureNames } from './key-folders.ts';
 
 const inFolder = (folder: string, names: string) => names.split(' ').map((name) => folder + name);
 
-test('groups by the deepest folder that three rows share', () => {
+test('groups by the deepest folder that adjacent rows share', () => {
   const keys = ['eu', 'us'].flatMap((region) =>
     inFolder(`/config/${region}/`, 'a/log bb/log c/log'),
   );
@@ -14,6 +14,26 @@ test('groups by the deepest folder that three rows share', () => {
     { folder: '/config/us/', from: 3, to: 6, count: 3 },
   ]);
   expect(measureNames(keys, groups)).toEqual([5, 6, 5, 5, 6, 5]);
+});
+
+const headings = (keys: string[]) =>
+  groupByFolder(keys).map(({ folder, count }) => `${folder} ${count}`);
+
+test.each([
+  ['a/1 a/2 a/3 b/1 b/2 c/1 c/2 c/3', ['a/ 3', 'b/ 2', 'c/ 3']],
+  ['a/1 a/2 a/3 b/1 c/1 c/2 c/3', ['a/ 3', 'b/ 1', 'c/ 3']],
+  ['a/1 b/1 c/1 c/2 d/1', ['a/ 1', 'b/ 1', 'c/ 2', 'd/ 1']],
+  ['a/providers/1 a/providers/2 b/providers/1', ['a/providers/ 2', 'b/providers/ 1']],
+  ['a/1/url a/2/url b/1/url', ['a/ 2', 'b/ 1']],
+  ['a/1 b/1 c/1', [' 3']],
+  ['a/1 a/2 b c/', ['a/ 2', ' null']],
+])('counts the instances of each service in %s', (names, expected) => {
+  const folder = '/services/';
+  expect(headings(inFolder(folder, names))).toEqual(expected.map((text) => folder + text));
+});
+
+test('a single key gets no heading beside an unrelated folder', () => {
+  expect(headings(['/config/a', '/config/b', '/leader/id'])).toEqual(['/config/ 2']);
 });
 
 test('gives no count for a folder that also has rows below another heading', () => {
@@ -37,8 +57,8 @@ test('a key that is named like a folder is not below its heading', () => {
   expect(groups).toEqual([{ folder: '/app/', from: 1, to: 4, count: null }]);
 });
 
-test('takes another separator and group size', () => {
-  expect(groupByFolder(['app::a', 'app::b'], { separator: '::', minRows: 2 })).toEqual([
+test('takes another separator', () => {
+  expect(groupByFolder(['app::a', 'app::b'], '::')).toEqual([
     { folder: 'app::', from: 0, to: 2, count: 2 },
   ]);
 });
@@ -51,7 +71,7 @@ test('a part of a list gets the same headings as the entire list, except at its 
   expect(all.length).toBeGreaterThan(5);
   for (let from = 0; from + 20 <= keys.length; from++) {
     const part = groupByFolder(keys.slice(from, from + 20));
-    for (let row = 3; row < 17; row++) {
+    for (let row = 5; row < 15; row++) {
       expect(groupAt(part, row)?.folder).toBe(groupAt(all, from + row)?.folder);
     }
   }

@@ -11,38 +11,26 @@ export interface FolderGroup {
   count: number | null;
 }
 
-interface Options {
-  /** The rows that must share a folder before it gets a heading. At least 2. */
-  minRows?: number;
-  separator?: string;
-}
+/** This many folders with one row each get headings, counted from the heading of a folder with more rows. */
+const MAX_SINGLE_FOLDERS = 3;
 
 /**
- * Groups keys, as returned by `displayBytes`, by the deepest folder that `minRows` consecutive keys share. The result
+ * Groups keys, as returned by `displayBytes`, by the deepest folder that they share with an adjacent key. The result
  * for a row depends only on its nearest rows, so any part of a long list can be grouped without reading the rest.
  */
-export function groupByFolder(
-  keys: readonly string[],
-  { minRows = 3, separator = '/' }: Options = {},
-): FolderGroup[] {
+export function groupByFolder(keys: readonly string[], separator = '/'): FolderGroup[] {
   const shared = keys.map((key, index) => sharedFolder(key, keys[index + 1] ?? '', separator));
-  const lengths = keys.map(() => 0);
-  for (let first = 0; first + minRows <= keys.length; first++) {
-    let length = Number.POSITIVE_INFINITY;
-    for (let row = first; row < first + minRows - 1; row++)
-      length = Math.min(length, shared[row] ?? 0);
-    for (let row = first; row < first + minRows; row++) {
-      lengths[row] = Math.max(lengths[row] ?? 0, length);
-    }
-  }
+  const deepest = shared.map((length, row) => Math.max(length, shared[row - 1] ?? 0));
+  const single = singleFolders(keys, shared, deepest, separator);
+  const lengths = deepest.map((length, row) => single.get(row) ?? length);
 
   const groups: FolderGroup[] = [];
   let from = 0;
   for (const [row, length] of lengths.entries()) {
     const to = row + 1;
     if (lengths[to] === length && (shared[row] ?? 0) >= length) continue;
-    // A heading for one row, or for the root, saves no space.
-    if (to - from > 1 && length > separator.length) {
+    // A heading for the root, or for one row of a larger folder, saves no space.
+    if ((to - from > 1 || single.has(row)) && length > separator.length) {
       const folder = keys[row]?.slice(0, length) ?? '';
       const hasMore = [keys[from - 1], keys[to]].some((key) => key?.startsWith(folder));
       groups.push({ folder, from, to, count: hasMore ? null : to - from });
@@ -50,6 +38,36 @@ export function groupByFolder(
     from = to;
   }
   return groups;
+}
+
+/**
+ * Finds the rows that are alone in a folder beside a heading of the same depth, such as the last instance of a service
+ * among other services. Returns the length of each row's folder.
+ */
+function singleFolders(
+  keys: readonly string[],
+  shared: readonly number[],
+  deepest: readonly number[],
+  separator: string,
+): Map<number, number> {
+  const lengths = new Map<number, number>();
+  for (const step of [1, -1]) {
+    const sharedWithPrevious = (row: number) => shared[step > 0 ? row - 1 : row] ?? 0;
+    for (const [edge, length] of deepest.entries()) {
+      const isEdge =
+        sharedWithPrevious(edge) === length && sharedWithPrevious(edge + step) < length;
+      if (!isEdge) continue;
+      const depth = (keys[edge] ?? '').slice(0, length).split(separator).length - 1;
+      for (let row = edge + step; Math.abs(row - edge) <= MAX_SINGLE_FOLDERS; row += step) {
+        const key = keys[row] ?? '';
+        const own = key.split(separator, depth).join(separator).length + separator.length;
+        const isRelated = sharedWithPrevious(row) > separator.length;
+        if (!isRelated || own >= key.length || own <= (deepest[row] ?? 0)) break;
+        lengths.set(row, Math.max(own, lengths.get(row) ?? 0));
+      }
+    }
+  }
+  return lengths;
 }
 
 /** Returns the group of a row, or undefined if the row has no heading. */

@@ -46,7 +46,7 @@ export function heldLayout(
 
 function groupsOf(rows: readonly LeaseItem[], offset: number): FolderGroup[] {
   const names = rows.map(({ name }) => name);
-  return groupByFolder(names, { minRows: 2 }).map((group) => ({
+  return groupByFolder(names).map((group) => ({
     ...group,
     from: group.from + offset,
     to: group.to + offset,

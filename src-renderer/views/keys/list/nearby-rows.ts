@@ -53,8 +53,7 @@ export function nearbyFlatRows(rows: Rows, block: number, separator: string): Ne
     const [first, last] =
       start < rows.listedCount ? [0, rows.listedCount] : [rows.listedCount, rows.count];
     const keys = loadedKeys(rows, start, Math.min(end, last));
-    const found =
-      rows.order === null ? groupByFolder(keys, { separator: separatorFor(keys, separator) }) : [];
+    const found = rows.order === null ? groupByFolder(keys, separatorFor(keys, separator)) : [];
     for (const [i, cells] of measureNames(keys, found).entries())
       namesPx.set(start + i, INDENT_PX + namePx(cells) + BADGE_PX);
     for (const { folder, from, to, count } of found) {

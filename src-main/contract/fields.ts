@@ -34,3 +34,5 @@ export const nodeName = z.string().min(1).max(128);
 
 /** The words of a search field. */
 export const searchWords = z.array(z.string().max(MAX_KEY_BYTES)).max(1_000);
+/** Makes a search also match the decoded text of a URL-encoded key, which the window shows. */
+export const decodesKeys = z.boolean().optional();

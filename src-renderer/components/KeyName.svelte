@@ -1,4 +1,5 @@
 <script lang="ts">
+import { percentDecoded } from '#common/keys/percent-escapes.ts';
 import {
   endingOf,
   foldersOf,
@@ -42,7 +43,7 @@ const rivalsJson = $derived.by(() => {
   const folder = shown.slice(0, omitted);
   const ending = endingOf(name);
   const given = [...(visible ?? []), above ?? '', below ?? '']
-    .filter((key) => key.endsWith(ending))
+    .filter((key) => endingOf(key) === ending)
     .map((key) => (omitted > 0 && key.startsWith(folder) ? key.slice(omitted) : key));
   return JSON.stringify(visible === undefined ? [...given, ...namesLike(name)] : given);
 });
@@ -51,36 +52,36 @@ const runs = $derived(
   layoutKey(name, { others: JSON.parse(rivalsJson), marks: JSON.parse(marksJson), separator }),
 );
 /** Most keys have nothing to mark, and a list renders thousands of them a second. */
-const isPlain = $derived(!/[\\ \u3000]/.test(shown));
+const isPlain = $derived(!/[\\% \u3000]/.test(shown));
 
 $effect(() => (visible === undefined && !wrap ? addName(name) : undefined));
 </script>
 
 {#if wrap}
   {@const last = lastSegmentStart(shown)}
-  <bdi class="mono wrap" dir="ltr" data-key-name
+  <bdi class="mono wrap" dir="ltr" title={percentDecoded(shown) === shown ? undefined : shown} data-key-name
     >{#each foldersOf(shown) as [from, to] (from)}<span class="dimmed" class:nowrap={to - from <= UNBROKEN_CHARS}
-        ><ExactText {shown} {from} {to} /></span
-      ><wbr />{/each}<span class="last"
-      ><ExactText {shown} from={last} /></span
+        ><ExactText isKey {shown} {from} {to} /></span
+      ><wbr />{/each}<span class="last" data-last-segment
+      ><ExactText isKey {shown} from={last} /></span
     ></bdi
   >
 {:else}
   <span class="mono name" style:grid-template-columns="minmax(0, calc({cellsOf(name)}ch + 1px))" data-key-name
     ><bdi dir="ltr"
       >{#if omitted > 0}<span class="omitted" data-omitted
-          >{#if isPlain}{shown.slice(0, omitted)}{:else}<ExactText {shown} to={omitted} />{/if}</span
+          >{#if isPlain}{shown.slice(0, omitted)}{:else}<ExactText isKey {shown} to={omitted} />{/if}</span
         >{/if}{#each runs as run, index (index)}{#if run.gapCells !== null}<span
             class="gap"
             style:--from={run.gapCells}
             style:--until={run.minCells}
             data-gap
           ></span>{/if}{#if run.style === 'marked'}<mark class="run" style:--from={run.minCells}
-            ><ExactText shown={name} from={run.from} to={run.to} /></mark
+            ><ExactText isKey shown={name} from={run.from} to={run.to} /></mark
           >{:else if isPlain}<span class="run" class:dimmed={run.style === 'dimmed'} style:--from={run.minCells}
             >{name.slice(run.from, run.to)}</span
           >{:else}<span class="run" class:dimmed={run.style === 'dimmed'} style:--from={run.minCells}
-            ><ExactText shown={name} from={run.from} to={run.to} /></span
+            ><ExactText isKey shown={name} from={run.from} to={run.to} /></span
           >{/if}{/each}</bdi
     ></span
   >

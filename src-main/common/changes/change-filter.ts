@@ -3,6 +3,7 @@ import type { DiffSummary } from '#contract/diff/diff.ts';
 import type { ChangedValues } from '#contract/history/history.ts';
 import { type Assignment, assignmentOf, type StoredValue } from '#contract/values/decoded.ts';
 import { type HiddenKeys, isHiddenSpan } from '../clients/spans.ts';
+import { decodedKey, mayBeEncoded } from '../keys/percent-escapes.ts';
 import { isSensitive, mayBeKubernetes } from '../values/sensitive.ts';
 import { isTooLarge, plainSummaryOf } from '../values/summary.ts';
 import { isVerbatim } from '../values/verbatim.ts';
@@ -12,6 +13,8 @@ const ONE_KEY = new Uint8Array();
 
 export interface ChangeSearch extends HiddenKeys {
   words: readonly string[];
+  /** Also searches the decoded text of a URL-encoded key. */
+  decodesKeys?: boolean | undefined;
 }
 
 export interface FilterDecoder {
@@ -51,11 +54,13 @@ export function needsDecoder(
  */
 export class ChangeFilter {
   readonly #words: readonly SummarySearch[];
+  readonly #decodesKeys: boolean;
   readonly #hidden: HiddenKeys;
   readonly #decoder: FilterDecoder | undefined;
 
-  constructor({ words, ...hidden }: ChangeSearch, decoder?: FilterDecoder) {
+  constructor({ words, decodesKeys = false, ...hidden }: ChangeSearch, decoder?: FilterDecoder) {
     this.#words = words.map((word) => new SummarySearch(word));
+    this.#decodesKeys = decodesKeys && words.some(mayBeEncoded);
     this.#hidden = hidden;
     this.#decoder = decoder;
   }
@@ -68,7 +73,7 @@ export class ChangeFilter {
 
   testKey(key: Uint8Array): boolean | null {
     if (isHiddenSpan({ key, rangeEnd: ONE_KEY }, this.#hidden)) return false;
-    return this.#words.every((word) => word.isIn(key)) || null;
+    return this.#words.every((word) => this.#isInKey(word, key)) || null;
   }
 
   testStored(change: FilteredChange): boolean | null {
@@ -102,15 +107,24 @@ export class ChangeFilter {
   hasWords(keys: readonly Uint8Array[], summary: DiffSummary | null): boolean {
     return this.#words.every(
       (word) =>
-        keys.some((key) => word.isIn(key)) || (summary !== null && word.isInSummary(summary)),
+        keys.some((key) => this.#isInKey(word, key)) ||
+        (summary !== null && word.isInSummary(summary)),
     );
+  }
+
+  #isInKey(word: SummarySearch, key: Uint8Array): boolean {
+    if (word.isIn(key)) return true;
+    const decoded = this.#decodesKeys ? decodedKey(key) : null;
+    return decoded !== null && word.isIn(decoded);
   }
 
   #searchStored(filtered: FilteredChange): boolean | Undecided {
     const { key, before, after, revision, foundWords } = filtered;
     const byKey = this.testKey(key);
     if (byKey !== null) return byKey;
-    let words = this.#words.filter((word) => !word.isIn(key) && !foundWords?.includes(word.text));
+    let words = this.#words.filter(
+      (word) => !this.#isInKey(word, key) && !foundWords?.includes(word.text),
+    );
     if (words.length === 0) return true;
     const value = after ?? before;
     if (value === null) return false;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
+import { decodesKeys, inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
 import type { UnsearchedValues } from '../values/decoded.ts';
 import type { ValuePreview } from '../values/preview.ts';
 import type { KeyRow } from './rows.ts';
@@ -26,6 +26,7 @@ const search = {
   /** Further texts that must all match too, each in the key or, with `inValues`, in the value. */
   also: z.array(text).max(MAX_SEARCH_PARTS).optional(),
   foldCase: z.boolean().default(false),
+  decodesKeys,
   /** Also searches the decoded, masked values, which takes time in proportion to their size. */
   inValues: z.boolean().default(false),
   /** Quotes the most readable spelling of a value instead of the stored one, and masks likely credentials. */

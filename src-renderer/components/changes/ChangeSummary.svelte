@@ -5,7 +5,7 @@ import type { ValueSummary } from '#contract/history/history.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import { cellsOf, namePx } from '#lib/text/key-width.ts';
+import { namePx, textCellsOf } from '#lib/text/key-width.ts';
 import ExactText from '../ExactText.svelte';
 import { valueMessages } from '../values/messages.ts';
 
@@ -44,8 +44,8 @@ const writer = $derived(
 const others = $derived.by(() => {
   if (sides !== undefined || summary.others === undefined) return [];
   const measure = (one: Pick<DiffSummary, 'left' | 'right'>) =>
-    namePx(cellsOf(displayText((one.left ?? '') + (one.right ?? '')))) + JOINERS_PX;
-  let usedPx = measure(summary) + namePx(cellsOf(writer));
+    namePx(textCellsOf(displayText((one.left ?? '') + (one.right ?? '')))) + JOINERS_PX;
+  let usedPx = measure(summary) + namePx(textCellsOf(writer));
   let count = 0;
   for (const [i, other] of summary.others.entries()) {
     usedPx += measure(other);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { displayBytes, utf8Encode } from '../bytes.ts';
-import { exactLines, exactParts } from './exact-parts.ts';
+import { exactKeyParts, exactLines, exactParts } from './exact-parts.ts';
 
 /** Renders the parts as text, with marks in brackets. */
 const rendered = (parts: ReturnType<typeof exactParts>) =>
@@ -42,4 +42,13 @@ it('multi-line text keeps its indentation and line breaks', () => {
   const text = '{\n  "a":  "\u200b\\n",\t1 \n}';
   expect(rendered(exactLines(text))).toBe('{\n  "a":  "[\\xe2\\x80\\x8b]\\n",\t1[·]\n}');
   expect(copied(exactLines(text))).toBe(text);
+});
+
+it('a key is shown with its percent escapes decoded, and copied unchanged wherever it is sliced', () => {
+  const key = 'a%3A%2fb\n100%25%E9%85%8D%20%';
+  const shown = displayBytes(utf8Encode(key));
+  expect(rendered(exactKeyParts(shown))).toBe('a[:/]b[\\n]100[%配·]%');
+  for (let at = 0; at <= shown.length; at++) {
+    expect(copied([...exactKeyParts(shown, 0, at), ...exactKeyParts(shown, at)])).toBe(key);
+  }
 });

@@ -1,9 +1,12 @@
+import { percentEscapes } from '#common/keys/percent-escapes.ts';
 import { displayText, typedBytes, utf8Decode } from '../bytes.ts';
 
 export interface ExactPart {
   text: string;
   /** The visible marker for invisible text, or null for ordinary text. */
   mark: string | null;
+  /** The text consists of percent escapes, and the marker is their meaning. */
+  isEncoded?: true;
 }
 
 const BACKSLASH = '\\x5c';
@@ -18,6 +21,25 @@ const LINES = new RegExp(`${ESCAPES}|${TRAILING}`, 'gm');
 /** Splits a range of `displayBytes` output into ordinary and marked parts. An escape is never cut in two. */
 export function exactParts(shown: string, from = 0, to = shown.length): ExactPart[] {
   return partsOf(shown, LINE, from, to);
+}
+
+/** Like `exactParts`, but also marks the percent escapes of a key. A range gets the escapes that start in it. */
+export function exactKeyParts(shown: string, from = 0, to = shown.length): ExactPart[] {
+  const parts: ExactPart[] = [];
+  let at = from;
+  for (const one of percentEscapes(shown)) {
+    if (one.from >= to) break;
+    if (one.from >= from) {
+      if (at < one.from) parts.push(...exactParts(shown, at, one.from));
+      const previous = parts.at(-1)?.isEncoded ? parts.pop() : undefined;
+      const text = (previous?.text ?? '') + shown.slice(one.from, one.to);
+      // An underlined space would look like an underscore.
+      const mark = (previous?.mark ?? '') + one.char.replace(' ', '·');
+      parts.push({ text, mark, isEncoded: true });
+    }
+    at = Math.max(at, one.to);
+  }
+  return at < to ? [...parts, ...exactParts(shown, at, to)] : parts;
 }
 
 /** Like `exactParts`, but keeps line breaks and tabs. */

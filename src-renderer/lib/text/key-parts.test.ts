@@ -1,11 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';
+import { percentDecoded } from '#common/keys/percent-escapes.ts';
+import { providerKey } from '#testing/dubbo.ts';
 import { foldersOf, lastSegmentStart, layoutKey, omittedLength } from './key-parts.ts';
 import { cellsOf } from './key-width.ts';
+import { wordSpans } from './search-words.ts';
 
 /** Returns what is visible at a width, by the rules of KeyName's styles. */
-function drawn(key: string, cells: number, others: readonly string[] = []): string {
-  return layoutKey(key, { others })
+function drawn(key: string, cells: number, others: readonly string[] = [], search = ''): string {
+  return layoutKey(key, { others, marks: search === '' ? [] : wordSpans(key, [search], 0) })
     .map(({ from, to, minCells, gapCells }) => {
       if (cells >= minCells) return key.slice(from, to);
       return gapCells !== null && cells >= gapCells ? '…' : '';
@@ -93,6 +96,49 @@ describe('keys with the same ending', () => {
   test('get a second cut if they differ only in the middle of 1 KB', () => {
     const keys = ['A', 'B'].map((middle) => `${'x'.repeat(512)}${middle}${'y'.repeat(511)}`);
     for (const text of drawAll(keys, 40)) expect(text).toMatch(/^x+…[AB]y+…y+$/);
+  });
+});
+
+describe('encoded URLs', () => {
+  const nameOf = (key: string) => key.slice(lastSegmentStart(key));
+  const drawAll = (keys: string[], cells: number, search = '') =>
+    keys.map((key) => percentDecoded(drawn(key, cells, keys, search)));
+
+  test('show their hosts at every width, and fit', () => {
+    const hosts = ['192.168.1.7', '192.168.1.17', '10.0.0.7'];
+    const keys = hosts.map((host, i) => providerKey(host, { timestamp: 1526645662711 + i }));
+    for (const names of [keys, keys.map(nameOf), keys.map((key) => key.toLowerCase())]) {
+      for (let cells = 26; cells < 300; cells++) {
+        for (const [i, text] of drawAll(names, cells).entries()) {
+          expect(text).toContain(`${hosts[i]}:20880`);
+          expect(widthOf(text), text).toBeLessThanOrEqual(cells);
+        }
+      }
+    }
+  });
+
+  test('on the same host show the parameter in which they first differ', () => {
+    const keys = ['blue', 'green'].map((group, timestamp) =>
+      nameOf(providerKey('10.0.0.7', { group, timestamp })),
+    );
+    expect(drawAll(keys, 38)).toEqual([
+      'dubbo://10.0.0.7:20880/…&group=blue&…',
+      'dubbo://10.0.0.7:20880/…&group=green&…',
+    ]);
+  });
+
+  test('in different folders show the folder and the host', () => {
+    const keys = ['org.example.Cart', 'org.example.Order'].map((service) =>
+      providerKey('10.0.0.7', { service }),
+    );
+    const texts = drawAll(keys, 44);
+    expect(texts[0]).toMatch(/Cart.*10.0.0.7:20880/);
+    expect(texts[1]).toMatch(/Order.*10.0.0.7:20880/);
+  });
+
+  test('show the match of a search', () => {
+    const [text] = drawAll([nameOf(providerKey('10.0.0.7'))], 42, 'side=provider');
+    expect(text).toBe('dubbo://10.0.0.7:20880/…&side=provider&…');
   });
 });
 

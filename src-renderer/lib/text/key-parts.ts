@@ -4,9 +4,11 @@
  *
  * One gap opens in the middle, or at the end of a UUID, and grows folder by folder. It stops at the last segment, and at
  * the folders that tell the key from the other keys shown. Only if that is not enough does a second gap open, and the
- * last segment shorten.
+ * last segment shorten. An encoded URL is cut from its end instead, and keeps its host.
  */
+import { PERCENT_SEQUENCE } from '#common/keys/percent-escapes.ts';
 import { cellsOf } from './key-width.ts';
+import { fieldAt, type UrlName, urlNameOf } from './url-names.ts';
 
 /** A half-open range of characters. */
 export type Span = readonly [from: number, to: number];
@@ -44,6 +46,8 @@ type Unit = readonly Word[];
 
 /** These final characters are always visible, so only keys that share them can be confused. */
 const ENDING_CHARS = 4;
+/** It is longer than any real ending. */
+const URL_ENDING = 'any URL';
 /** A longer segment is cut like a key without folders, because it rarely fits. */
 const LONG_SEGMENT_CHARS = 60;
 /** Nothing more is hidden below the first width, and no column is wider than the second. */
@@ -53,15 +57,20 @@ const MAX_CELLS = 240;
 const MIN_STEP_SHARE = 1 / 12;
 /** The most words that are kept for one rival. Only a text that repeats itself would need more. */
 const MAX_KEPT_WORDS = 6;
+const BYTES = String.raw`\\x[c-f][0-9a-f](?:\\x[89ab][0-9a-f]){1,3}|\\x[0-9a-f]{2}`;
+const LETTER = String.raw`[^/:._ \\%-]`;
 /** Matches a separator and a word. A long word is split, but never inside an escape or a surrogate pair. */
-const WORD =
-  /([/:._ -]?)(?:\\x[c-f][0-9a-f](?:\\x[89ab][0-9a-f]){1,3}|\\x[0-9a-f]{2}|[^/:._ \\-]{1,16}(?![^/:._ \\-])|[^/:._ \\-]{1,8}|.)/gsu;
+const WORD = new RegExp(
+  String.raw`([/:._ -]|%[2-7][\dA-Fa-f]|)(?:${BYTES}|${PERCENT_SEQUENCE.source}|${LETTER}{1,16}(?!${LETTER})|${LETTER}{1,8}|.)`,
+  'gsu',
+);
 /** The width of the key column of a list in the smallest window. */
 const NARROW_CELLS = 40;
 const UUID_FOLDER = /^[/:]?[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
+/** Returns what two names must share to be confused. URLs can lose their ends, so all of them are rivals. */
 export function endingOf(name: string): string {
-  return name.slice(-ENDING_CHARS);
+  return urlNameOf(name) === null ? name.slice(-ENDING_CHARS) : URL_ENDING;
 }
 
 /** Returns the character that separates the folders of a key. */
@@ -97,15 +106,22 @@ export function layoutKey(
   name: string,
   { others = [], marks = [], separator = separatorOf(name) }: KeyContext = {},
 ): KeyRun[] {
+  const url = urlNameOf(name);
   const words = [...name.matchAll(WORD)].map(({ 0: text, 1: lead = '', index: from }): Word => {
     const to = from + text.length;
-    const isKept = to > name.length - ENDING_CHARS;
+    const isKept = url === null && to > name.length - ENDING_CHARS;
     return { from, body: from + lead.length, to, isKept, minCells: 0 };
   });
-  const lastStart = lastSegmentStart(name, separator);
+  const lastStart = url?.from ?? lastSegmentStart(name, separator);
   const cells = cellsOf(name);
   if (cells > MIN_CELLS) {
-    const stages = stagesOf(name, unitsOf(name, words, separator, lastStart), lastStart, others);
+    const ending = endingOf(name);
+    const rivals = others.filter((other) => other !== name && endingOf(other) === ending);
+    const units = unitsOf(name, words, separator, lastStart);
+    const stages =
+      url === null
+        ? stagesOf(name, units, lastStart, rivals)
+        : urlStagesOf(name, units, url, { rivals, marks });
     setThresholds(name, words, stages, cells);
   }
   return runsOf(words, lastStart, marks);
@@ -137,7 +153,7 @@ function stagesOf(
   name: string,
   units: Unit[],
   lastStart: number,
-  others: readonly string[],
+  rivals: readonly string[],
 ): Unit[][] {
   const isFolder = (unit: Unit) => endOf(unit) <= lastStart;
   const [first] = units;
@@ -148,10 +164,10 @@ function stagesOf(
   );
   // Without folders the first word stays, so that the cut is in the middle.
   if (!hasFolders) for (const word of first ?? []) word.isKept = true;
-  const uuid = claimUuid(name, units.filter(isFolder), lastStart, others);
+  const uuid = claimUuid(name, units.filter(isFolder), lastStart, rivals);
   const [from, to] = uuid
     ? [units.indexOf(uuid) + 1, end]
-    : widestGap(name, units, [hasFolders ? 0 : 1, end], others);
+    : widestGap(name, units, [hasFolders ? 0 : 1, end], rivals);
 
   const gap = units.slice(from, to);
   const gapFolders = gap.filter(isFolder);
@@ -179,6 +195,36 @@ function stagesOf(
   ].map((stage) => stage.filter(isFree));
 }
 
+/** Like `stagesOf`, for an encoded URL. It keeps the host, and the first difference from each rival. */
+function urlStagesOf(
+  name: string,
+  units: Unit[],
+  url: UrlName,
+  { rivals, marks }: { rivals: readonly string[]; marks: readonly Span[] },
+): Unit[][] {
+  const words = units.flat();
+  const within = (from: number, to: number) =>
+    words.filter((word) => word.to > from && word.body < to);
+  for (const word of within(url.hostFrom, Math.max(url.hostTo, url.from + 1))) word.isKept = true;
+  const fields: Span[] = [];
+  for (const other of rivals) {
+    const { first } = differences(name, other);
+    if (first >= url.hostFrom && first < url.hostTo) continue;
+    keepDistinct(name, other, words, first, -1);
+    if (first >= url.hostTo && first < name.length) fields.push(fieldAt(name, first));
+  }
+  const telling = new Set([...marks, ...fields].flatMap((span) => within(...span)));
+  const singly = (some: Word[]): Unit[] => some.map((word) => [word]);
+  const tail = within(url.hostTo, name.length).toReversed();
+  const folders = units.filter((unit) => endOf(unit) <= url.from);
+  return [
+    singly(tail.filter((word) => !telling.has(word))),
+    folders.filter((unit) => !unit.some((word) => telling.has(word))),
+    singly(words.filter((word) => !telling.has(word))),
+    singly(words),
+  ].map((stage) => stage.filter((unit) => !unit.some(({ isKept }) => isKept)));
+}
+
 /**
  * Returns the first folder that is a UUID, if the gap can open at its end. With rivals, its first group must tell the key
  * from all of them, and is then kept, so everything up to that group must fit into a narrow column.
@@ -187,11 +233,10 @@ function claimUuid(
   name: string,
   folders: Unit[],
   lastStart: number,
-  others: readonly string[],
+  rivals: readonly string[],
 ): Unit | undefined {
   const uuid = folders.find((unit) => UUID_FOLDER.test(name.slice(startOf(unit), endOf(unit))));
   const group = uuid?.[0];
-  const rivals = others.filter((other) => other.endsWith(endingOf(name)) && other !== name);
   if (group === undefined || rivals.length === 0) return uuid;
   const shortest = `${name.slice(0, group.to)}-./${name.slice(lastStart)}`;
   const isAmbiguous = rivals.some((other) => other.includes(name.slice(group.body, group.to)));
@@ -205,10 +250,8 @@ function claimUuid(
  * if that is before the range, or by its last difference if that is after it. The words at those places are kept.
  */
 function widestGap(name: string, units: Unit[], bounds: Span, others: readonly string[]): Span {
-  const ending = endingOf(name);
   const unitAt = (at: number) => units.findLastIndex((unit) => startOf(unit) <= at);
   const rivals = others
-    .filter((other) => other.endsWith(ending) && other !== name)
     .map((other) => ({ other, ...differences(name, other) }))
     .sort((a, b) => a.last - b.last);
 
@@ -255,6 +298,7 @@ function keepDistinct(name: string, other: string, words: Word[], at: number, st
 /** Hides the units in turn, and gives their words the width that the name had until then. */
 function setThresholds(name: string, words: Word[], stages: Unit[][], fullCells: number): void {
   const indexOf = new Map(words.map((word, index) => [word, index]));
+  const leadCells = ({ from, body }: Word) => cellsOf(name.slice(from, body));
   let cells = fullCells;
   for (const stage of stages) {
     let threshold = cells;
@@ -266,8 +310,8 @@ function setThresholds(name: string, words: Word[], stages: Unit[][], fullCells:
         word.minCells = threshold;
         cells -= cellsOf(name.slice(word.body, word.to));
         // A word either needs a new ellipsis, or joins a gap and takes the separator between them along.
-        cells += before?.minCells ? word.from - word.body : 1;
-        if (after?.minCells) cells += after.from - after.body - 1;
+        cells += before?.minCells ? -leadCells(word) : 1;
+        if (after?.minCells) cells -= leadCells(after) + 1;
       }
       if (cells <= Math.min(MAX_CELLS, threshold * (1 - MIN_STEP_SHARE))) threshold = cells;
     }

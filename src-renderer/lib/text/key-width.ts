@@ -1,4 +1,5 @@
 /** Computes the width of keys without measuring them. A cell is the width of one character of the monospace font. */
+import { percentDecoded } from '#common/keys/percent-escapes.ts';
 
 const ASCII = /^[ -[\]-~]*$/;
 const CHARACTER = /\\x[0-9a-f]{2}|./gsu;
@@ -16,8 +17,13 @@ const EMOJI_CELLS = 2.25;
 const CELL_EM = 0.6;
 const FONT_REM = 0.75;
 
-/** Returns the width of a text from `displayBytes`, in cells. */
+/** Returns the width of a key from `displayBytes` in cells, as it is drawn with its percent escapes decoded. */
 export function cellsOf(shown: string): number {
+  return textCellsOf(percentDecoded(shown));
+}
+
+/** Like `cellsOf`, for other texts than keys. */
+export function textCellsOf(shown: string): number {
   if (ASCII.test(shown)) return shown.length;
   let cells = 0;
   for (const character of shown.match(CHARACTER) ?? []) {

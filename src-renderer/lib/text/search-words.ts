@@ -1,6 +1,8 @@
 /** The words of a search box, which are the same in every view. */
+import { percentDecoded } from '#common/keys/percent-escapes.ts';
 import { typedBytes } from '../bytes.ts';
 import type { Span } from './key-parts.ts';
+import { encodedSpan, wholeEscapes } from './url-names.ts';
 
 /** A word, or a phrase in double quotes. Quotes inside a word are literal, as in `"port":`. */
 const WORD = /"([^"]+)"(?=\s|$)|\S+/g;
@@ -15,12 +17,22 @@ export function parseSearchWords(text: string): string[] {
   return [...new Set(typedWords(text).map((word) => decoder.decode(typedBytes(word))))];
 }
 
-/** Returns where each word first occurs in a key from position `from`, or anywhere before that. */
+/**
+ * Returns where each word first occurs in a key from position `from`, or anywhere before that. A match in the decoded
+ * text is preferred, because that is drawn.
+ */
 export function wordSpans(shown: string, words: readonly string[], from: number): Span[] {
+  const decoded = percentDecoded(shown);
   return words.flatMap((word): Span[] => {
     const pattern = new RegExp(word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'), 'giu');
-    pattern.lastIndex = from;
-    const found = pattern.exec(shown) ?? pattern.exec(shown);
-    return found === null ? [] : [[found.index, found.index + found[0].length]];
+    const find = (text: string, start: number): Span | null => {
+      pattern.lastIndex = start;
+      const found = pattern.exec(text) ?? pattern.exec(text);
+      return found && [found.index, found.index + found[0].length];
+    };
+    const inDecoded = find(decoded, percentDecoded(shown.slice(0, from)).length);
+    if (inDecoded !== null) return [encodedSpan(shown, ...inDecoded)];
+    const inStored = decoded === shown ? null : find(shown, from);
+    return inStored === null ? [] : [wholeEscapes(shown, ...inStored)];
   });
 }

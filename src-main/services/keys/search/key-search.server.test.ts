@@ -69,6 +69,20 @@ describe('key search', () => {
     expect(last).toMatchObject({ looked: 6_000, total: 6_000, isDone: true, isCapped: false });
   });
 
+  it('finds a URL-encoded key by its decoded text only with decodesKeys', async () => {
+    const keys = ['/url/a%2F10.0.0.6%3A80', '/url/b', '/url/c%2f10.0.0.7%3a80', '/url/d%E9%85%8D'];
+    await puts(keys.length, (i) => [keys[i] ?? '', i === 1 ? '10.0.0.7:80' : '']);
+    const find = async (text: string, more: Partial<KeySearch> = {}) =>
+      (await search(query({ below: '/url/', text, decodesKeys: true, ...more }))).names;
+    expect(await find('0.7:80')).toEqual([keys[2]]);
+    expect(await find('0.7:80', { inValues: true })).toEqual([keys[1], keys[2]]);
+    expect(await find(':80', { also: ['6%3A'] })).toEqual([keys[0]]);
+    expect(await find('配')).toEqual([keys[3]]);
+    expect(await find('[67]:80$', { mode: 'regex' })).toEqual([keys[0], keys[2]]);
+    expect(await find('0.7:80', { decodesKeys: undefined })).toEqual([]);
+    await etcd.deleteRange({ key: Buffer.from('/url/'), rangeEnd: Buffer.from('/url0') });
+  });
+
   it('matches a regex, and ignores case only if foldCase is set', async () => {
     const strict = await search(query({ mode: 'regex', text: '/beta/0000\\d$' }));
     expect(strict.names).toEqual([]);

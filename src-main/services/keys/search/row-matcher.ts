@@ -1,4 +1,5 @@
 import { startsWith } from '#base/bytes.ts';
+import { decodedKey, mayBeEncoded } from '#common/keys/percent-escapes.ts';
 import { contextOfExcerpt, mayBeCredential } from '#common/values/credentials.ts';
 import { isMaskedInLists } from '#common/values/preview.ts';
 import type { SearchHit, TextMatch } from '#contract/keys/search.ts';
@@ -20,6 +21,7 @@ interface RowQuery extends Omit<MatchQuery, 'text'> {
   text?: string | undefined;
   also?: readonly string[] | undefined;
   inValues: boolean;
+  decodesKeys?: boolean | undefined;
   isForList?: boolean | undefined;
   exceptPrefix?: Uint8Array | undefined;
 }
@@ -34,6 +36,7 @@ export class RowMatcher {
   readonly #values: SearchableValues | undefined;
   readonly #terms: readonly MatchQuery[];
   readonly #filters: readonly ((bytes: Buffer) => boolean)[];
+  readonly #decodesKeys: boolean;
   /** Created on first use, because a matcher may need a thread. */
   readonly #matchers: KeyMatcher[] = [];
 
@@ -45,11 +48,14 @@ export class RowMatcher {
     const texts = text === undefined ? also : [text, ...also];
     this.#terms = texts.map((term) => ({ mode, foldCase, text: term }));
     this.#filters = this.#terms.flatMap((term) => plainFilter(term) ?? []);
+    this.#decodesKeys =
+      query.decodesKeys === true && (mode === 'regex' || texts.some(mayBeEncoded));
     this.#matchers.push(...this.#terms.slice(0, 1).map((term) => createKeyMatcher(term)));
   }
 
   async match(rows: readonly KeyValue[]): Promise<Match[]> {
-    if (await this.#cannotMatch(rows)) return [];
+    const decodedKeys = this.#decodeKeys(rows);
+    if (decodedKeys.size === 0 && (await this.#cannotMatch(rows))) return [];
     const { exceptPrefix, isForList } = this.#query;
     const kvs = exceptPrefix ? rows.filter(({ key }) => !startsWith(key, exceptPrefix)) : rows;
     const decoded = await this.#values?.searchable([...kvs]);
@@ -61,13 +67,17 @@ export class RowMatcher {
       if (left.length === 0) break;
       this.#matchers[index] ??= createKeyMatcher(term);
       const keys = left.map(({ match }) => match.kv.key);
+      const readings =
+        decodedKeys.size === 0 ? [] : keys.flatMap((key) => decodedKeys.get(key) ?? []);
       const values = left.flatMap(({ texts }) => texts);
-      const found = await this.#matchers[index].matchPage([...keys, ...values]);
-      let next = keys.length;
+      const found = await this.#matchers[index].matchPage([...keys, ...readings, ...values]);
+      let nextReading = keys.length;
+      let next = keys.length + readings.length;
       left = left.filter(({ match, texts }, i) => {
         const inTexts = found.slice(next, next + texts.length);
         next += texts.length;
-        const [inKey, inValue] = [found[i], inTexts.find((one) => one !== null)];
+        const inReading = decodedKeys.has(match.kv.key) ? found[nextReading++] : null;
+        const [inKey, inValue] = [found[i] ?? inReading, inTexts.find((one) => one !== null)];
         if (inKey) match.inKey ??= inKey;
         else if (inValue && match.inValue === null) {
           const isMasked = isForList && showsCredential(match.kv.key, texts, inTexts);
@@ -87,6 +97,16 @@ export class RowMatcher {
 
   async close(): Promise<void> {
     await Promise.all(this.#matchers.map((matcher) => matcher.close()));
+  }
+
+  /** Returns the decoded text of each key that has percent escapes. */
+  #decodeKeys(rows: readonly KeyValue[]): Map<Uint8Array, Uint8Array> {
+    const decodedKeys = new Map<Uint8Array, Uint8Array>();
+    for (const { key } of this.#decodesKeys ? rows : []) {
+      const decoded = decodedKey(key);
+      if (decoded !== null) decodedKeys.set(key, decoded);
+    }
+    return decodedKeys;
   }
 
   /** Returns the spellings of a value. The first one that matches is quoted. */

@@ -104,6 +104,7 @@ export class KeyScan {
       also,
       inValues,
       isForList: true,
+      decodesKeys: true,
       foldCase: foldsCase(plan, terms),
       mode: plan.isRegex ? ('regex' as const) : ('contains' as const),
     };

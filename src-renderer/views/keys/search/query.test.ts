@@ -83,3 +83,19 @@ test('an excerpt marks invisible and bidirectional characters', () => {
     after: String.raw`\xe2\x80\x8b`,
   });
 });
+
+test.each([
+  ['0.7:20880', '0.7%3a20880'],
+  ['://', '%3A%2F%2F'],
+  ['配', '%E9%85%8D'],
+  ['100%', '100%25'],
+  ['100%25', '100%25'],
+  ['a20880', '%3a20880'],
+])('a match of %s in a URL-encoded key marks %s', (match, marked) => {
+  const shown = '/p/%E9%85%8D%3A%2F%2F10.0.0.7%3a20880%3Fload%3D100%25';
+  const spans = [
+    ...wordSpans(shown, [match], 0),
+    ...matchSpans(shown, { before: '', match, after: '' }),
+  ];
+  expect(spans.map((span) => shown.slice(...span))).toEqual([marked, marked]);
+});

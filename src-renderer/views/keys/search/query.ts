@@ -1,8 +1,10 @@
 /** Interprets the text of the search box. */
+import { percentDecoded } from '#common/keys/percent-escapes.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { displayText, typedBytes } from '#lib/bytes.ts';
 import type { Span } from '#lib/text/key-parts.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
+import { encodedSpan, wholeEscapes } from '#lib/text/url-names.ts';
 import { type Listed, parseListed } from '../list/listed.ts';
 
 export interface QueryOptions {
@@ -65,10 +67,16 @@ export function foldsCase({ isRegex }: QueryOptions, terms: readonly string[]): 
 
 /** Locates a match that the main process found. A user's pattern never runs here, because it may not finish. */
 export function matchSpans(shown: string, found: TextMatch | null): Span[] {
-  const at = found === null ? -1 : shown.indexOf(found.before + found.match);
-  if (found === null || at < 0) return [];
-  const from = at + found.before.length;
-  return [[from, from + found.match.length]];
+  if (found === null) return [];
+  const find = (text: string): Span | null => {
+    const at = text.indexOf(found.before + found.match);
+    const from = at + found.before.length;
+    return at < 0 ? null : [from, from + found.match.length];
+  };
+  const inStored = find(shown);
+  if (inStored !== null) return [wholeEscapes(shown, ...inStored)];
+  const inDecoded = find(percentDecoded(shown));
+  return inDecoded === null ? [] : [encodedSpan(shown, ...inDecoded)];
 }
 
 /** The context before a match is short, so that the match stays visible in a narrow column. */

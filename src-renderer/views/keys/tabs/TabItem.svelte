@@ -41,7 +41,7 @@ const isMissing = $derived(
 </script>
 
 <span class="mono" class:preview={isPreview} class:struck={isMissing || change === 'delete'} data-preview={isPreview}>
-  <ExactText shown={label} />
+  <ExactText isKey shown={label} />
 </span>
 {#if isMissing && opened.isDeleted}
   <span class="xs t-danger">{w('deleted')}</span>

@@ -44,7 +44,10 @@ export class EventFilter {
   ) {
     this.#type = type;
     const words = parseSearchWords(text);
-    this.#changes = new ChangeFilter({ words, ...toHiddenKeys(hidden) }, decoder);
+    this.#changes = new ChangeFilter(
+      { words, decodesKeys: true, ...toHiddenKeys(hidden) },
+      decoder,
+    );
     this.#labels = new LabelSearch(words);
   }
 

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { percentDecoded } from '#common/keys/percent-escapes.ts';
 import { utf8Encode as bytes } from '#lib/bytes.ts';
 import { memoryStorage } from '#lib/text-storage.ts';
+import { providerKey } from '#testing/dubbo.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { Draft } from '../detail/drafts/draft.svelte.ts';
 import { KeysModel } from '../keys-model.svelte.ts';
@@ -83,7 +85,7 @@ test.each([
   ],
   [
     ['/eu/db/host', '/us/db/host', '/us/db/port'],
-    ['eu', 'us/…/host', 'port'],
+    ['eu/…/host', 'us/…/host', 'port'],
   ],
   [
     ['/eu/cart/log', '/eu/pay/log', '/us/cart/log'],
@@ -91,11 +93,15 @@ test.each([
   ],
   [
     ['/a/b', '/x/a/b', 'a/b'],
-    ['/a/b', 'x', 'a/b'],
+    ['/a/b', 'x/…/b', 'a/b'],
   ],
   [
     ['/eu/host', '/us/host', '/regions/eu'],
-    ['eu/host', 'us', 'eu'],
+    ['eu/host', 'us/host', 'eu'],
+  ],
+  [
+    ['/c/checkout/app.json', '/c/orders/app.json', '/c/checkout/db.json'],
+    ['checkout/app.json', 'orders/app.json', 'db.json'],
   ],
   [
     ['/jobs/', '/jobs'],
@@ -110,4 +116,25 @@ test.each([
   ],
 ])('the tabs %j are labelled %j', (names, labels) => {
   expect([...tabLabels(names).values()]).toEqual(labels);
+});
+
+test.each([
+  [[providerKey('10.0.0.7')], ['dubbo://10.0.0.7:20880']],
+  [
+    [providerKey('10.0.0.7'), providerKey('10.0.0.8')],
+    ['dubbo://10.0.0.7:20880', 'dubbo://10.0.0.8:20880'],
+  ],
+  [
+    [providerKey('10.0.0.7', { group: 'blue' }), providerKey('10.0.0.7', { group: 'green' })],
+    ['dubbo://10.0.0.7:20880…group=blue', 'dubbo://10.0.0.7:20880…group=green'],
+  ],
+  [
+    [providerKey('10.0.0.7'), providerKey('10.0.0.7', { service: 'org.example.Cart' })],
+    [
+      'org.example.OrderService/…/dubbo://10.0.0.7:20880',
+      'org.example.Cart/…/dubbo://10.0.0.7:20880',
+    ],
+  ],
+])('the tabs of encoded URLs show their hosts, case %#', (names, labels) => {
+  expect([...tabLabels(names).values()].map(percentDecoded)).toEqual(labels);
 });

@@ -1,10 +1,15 @@
+import { cellsOf } from '#lib/text/key-width.ts';
+import { fieldAt, urlNameOf, wholeEscapes } from '#lib/text/url-names.ts';
+
 /** A longer label loses the beginning that it shares with another one, because a tab is cut at its end. */
 const MAX_CHARS = 48;
 
 /** Returns a label for each key: the part of its name that distinguishes it from the others. No two labels are equal. */
 export function tabLabels(names: readonly string[]): Map<string, string> {
-  const paths = names.map(segmentsFromEnd);
-  const labels = paths.map((own) => distinguishingPart(own, paths));
+  const paths = names.map((name) => segmentsFromEnd(shortenUrl(name, names)));
+  // Keys with the same last segment all show it, or none of them does.
+  const needed = new Set(paths.filter((own) => needsLast(own, paths)).map(([last]) => last));
+  const labels = paths.map((own) => distinguishingPart(own, paths, needed.has(own[0])));
   const shortened = labels.map((label) => withoutSharedStart(label, labels));
   const isUnique = (label: string) => shortened.indexOf(label) === shortened.lastIndexOf(label);
   return new Map(
@@ -15,20 +20,46 @@ export function tabLabels(names: readonly string[]): Map<string, string> {
   );
 }
 
-/**
- * Returns the last segment or, among keys that end alike, the folders in which they differ. The last segment follows
- * those folders only if another key is in them too.
- */
-function distinguishingPart(own: readonly string[], paths: readonly string[][]): string {
+/** Cuts an encoded URL after its host, but keeps the fields that tell it from the others in its folder with that host. */
+function shortenUrl(name: string, names: readonly string[]): string {
+  const url = urlNameOf(name);
+  if (url === null) return name;
+  const end = url.hostTo > url.from ? url.hostTo : fieldAt(name, url.from)[1];
+  const fields = names
+    .filter((other) => other !== name)
+    .map((other) => sharedLength(name, other))
+    .filter((shared) => shared > end)
+    .sort((a, b) => a - b)
+    .map((shared) => name.slice(...fieldAt(name, shared)));
+  return [name.slice(0, end), ...new Set(fields)].join('…');
+}
+
+/** Returns the depths at which the other keys first differ from this one, counted from the end. -1 means nowhere. */
+function differingDepths(own: readonly string[], paths: readonly string[][]): Set<number> {
   const others = paths.filter((path) => path !== own);
-  const depths = new Set(others.map((other) => own.findIndex((part, i) => part !== other[i])));
+  return new Set(others.map((other) => own.findIndex((part, i) => part !== other[i])));
+}
+
+/** The folders in which a key differs are enough for its label, unless another key is in them too, or it names a host. */
+function needsLast(own: readonly string[], paths: readonly string[][]): boolean {
+  const depths = differingDepths(own, paths);
   const folders = own.filter((_, depth) => depth > 0 && depths.has(depth));
+  const isShared = (other: readonly string[]) =>
+    other !== own && folders.every((folder) => other.includes(folder) || `${other[0]}/` === folder);
+  const isUrl = urlNameOf(own[0] ?? '') !== null;
+  return folders.length === 0 || isUrl || paths.some(isShared);
+}
+
+/** Returns the folders in which a key differs from those that end alike, and with `hasLast` its last segment. */
+function distinguishingPart(
+  own: readonly string[],
+  paths: readonly string[][],
+  hasLast: boolean,
+): string {
+  const depths = differingDepths(own, paths);
+  const isRootShown = own.some((part, depth) => depth > 0 && depths.has(depth) && part === '/');
   // The key is the end of another key, so only its complete name distinguishes it.
-  if (depths.has(-1) || folders.includes('/')) return own.toReversed().join('');
-  const isShared = others.some((other) =>
-    folders.every((folder) => other.includes(folder) || `${other[0]}/` === folder),
-  );
-  const hasLast = folders.length === 0 || isShared;
+  if (depths.has(-1) || isRootShown) return own.toReversed().join('');
   const shown = [...own.keys()].filter((depth) => (depth === 0 ? hasLast : depths.has(depth)));
   const label = shown
     .map((depth, i) => `${own[depth]}${depth - (shown[i - 1] ?? depth) > 1 ? '…/' : ''}`)
@@ -38,13 +69,14 @@ function distinguishingPart(own: readonly string[], paths: readonly string[][]):
 }
 
 function withoutSharedStart(label: string, labels: readonly string[]): string {
-  if (label.length <= MAX_CHARS) return label;
+  if (cellsOf(label) <= MAX_CHARS) return label;
   const others = labels.filter((other) => other !== label);
   const shared = Math.max(0, ...others.map((other) => sharedLength(label, other)));
-  if (shared < MAX_CHARS / 2) return label;
+  const url = urlNameOf(label);
+  if (shared < MAX_CHARS / 2 || (url !== null && shared > url.from)) return label;
   // Start at the word that differs, or a little before the difference if that word is long.
   const [word = ''] = /[\p{L}\p{N}\\]{0,12}$/u.exec(label.slice(0, shared)) ?? [];
-  return `…${label.slice(shared - word.length)}`;
+  return `…${label.slice(...wholeEscapes(label, shared - word.length, label.length))}`;
 }
 
 /** Counts at most up to the last character of `a`, so that a part of it always remains. */

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { clusterId, inCluster, keyBytes, revision, searchWords } from '../fields.ts';
+import { clusterId, decodesKeys, inCluster, keyBytes, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkScope, keepsLeases, stays } from '../keys/bulk.ts';
 import { DIFF_KINDS, type DiffKind, MAX_DIFF_MARKS } from './kinds.ts';
 import type { Obstacles } from './obstacles.ts';
@@ -16,7 +16,7 @@ const kinds = z.array(z.enum(DIFF_KINDS)).max(DIFF_KINDS.length);
 
 /** Every word of `text` must occur in the key. Each of `words` must be in the key, one side's value or the summary. */
 const filter = z
-  .object({ kinds, text: z.string().max(1_000), words: searchWords.optional() })
+  .object({ kinds, text: z.string().max(1_000), words: searchWords.optional(), decodesKeys })
   .strict();
 
 /**

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import type { DiffSummary } from '../diff/diff.ts';
-import { inCluster, keyBytes, nonEmptyKey, revision, searchWords } from '../fields.ts';
+import { decodesKeys, inCluster, keyBytes, nonEmptyKey, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.ts';
 import type { HistoryBounds } from '../keys/past.ts';
 import { acceptsDenial } from '../users/users.ts';
@@ -30,7 +30,7 @@ export type HistoryFilter = z.output<typeof filter>;
 const hidden = z.array(nonEmptyKey).max(100).optional();
 /** A change passes if its key is not hidden, and each word is in the key, the new or deleted value, or the summary. */
 const search = z
-  .object({ words: searchWords, hiddenKeys: hidden, hiddenPrefixes: hidden })
+  .object({ words: searchWords, decodesKeys, hiddenKeys: hidden, hiddenPrefixes: hidden })
   .strict();
 
 /** Revision 1 is the empty store, so the first change has revision 2. */

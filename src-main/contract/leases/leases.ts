@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
+import { decodesKeys, inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { MAX_SEARCH_PARTS } from '../keys/search.ts';
 import { type DeletedKeyLease, type EndedLease, MAX_LOOKUPS } from './ended.ts';
 import type { LeaseScope } from './lease-scope.ts';
@@ -176,7 +176,7 @@ export const LEASE_STREAMS = {
    * whenever it changes. It covers the leases that an open `leases.follow` lists.
    */
   'leases.search': {
-    input: inCluster({ words: z.array(nonEmptyKey).min(1).max(MAX_SEARCH_PARTS) }),
+    input: inCluster({ words: z.array(nonEmptyKey).min(1).max(MAX_SEARCH_PARTS), decodesKeys }),
     output: gives<LeaseSearch>(),
     effect: 'read',
     cost: 'store',

@@ -115,14 +115,14 @@ export class Differences {
 
   /** Yields the differences that pass a filter, in key order. */
   async *filtered(
-    { kinds, text, words = [] }: DiffFilter,
+    { kinds, text, words = [], decodesKeys }: DiffFilter,
     signal: AbortSignal,
   ): AsyncGenerator<StoredDifference[], undefined> {
     const { left, right } = this.#sides;
     const byKey = await left.values.createFilter({ words: text.split(/\s+/).filter(Boolean) });
     const filters = {
-      left: await left.values.createFilter({ words }),
-      right: await right.values.createFilter({ words }),
+      left: await left.values.createFilter({ words, decodesKeys }),
+      right: await right.values.createFilter({ words, decodesKeys }),
     };
     for await (const block of this.#list.blocks(signal)) {
       const passed: StoredDifference[] = [];

@@ -60,7 +60,7 @@ export function leaseHandlers(
       },
       'leases.search': {
         mode: 'latest',
-        open: (input, sink) => cluster(input).leases.search(input.words, sink),
+        open: (input, sink) => cluster(input).leases.search(input, sink),
       },
       'leases.orphans': {
         mode: 'latest',

@@ -36,12 +36,13 @@ function searching(leases: Map<bigint, Key[] | null>, maxKeys?: number, otherKey
   const searcher = new LeaseSearcher(etcd, clock, maxKeys);
   const abort = new AbortController();
   onTestFinished(() => abort.abort());
-  const search = (...words: Key[]) => {
-    const bytes = words.map((word) => Buffer.from(word));
-    const results = searcher.search(bytes, () => [...leases.keys()], abort.signal);
+  const start = (decodesKeys: boolean, words: Key[]) => {
+    const query = { words: words.map((word) => Buffer.from(word)), decodesKeys };
+    const results = searcher.search(query, () => [...leases.keys()], abort.signal);
     return async () => (await results.next()).value;
   };
-  return { search, clock, reads };
+  const search = (...words: Key[]) => start(false, words);
+  return { search, start, clock, reads };
 }
 
 const found = (result: LeaseSearch | undefined) =>
@@ -65,6 +66,12 @@ it.each([
   const result = await searching(new Map(LEASES)).search(...words)();
   expect(found(result)).toEqual(expected);
   expect(result).toMatchObject({ searched: 4, skipped: 0, total: 4 });
+});
+
+it('finds a URL-encoded key by its decoded text only with decodesKeys', async () => {
+  const { start } = searching(new Map([[1n, ['/p/10.0.0.7%3A80']]]));
+  expect(found(await start(true, ['0.7:80'])())).toEqual(['1 /p/10.0.0.7%3A80']);
+  expect(found(await start(false, ['0.7:80'])())).toEqual([]);
 });
 
 it('finds text and bytes in a binary key', async () => {

@@ -1,6 +1,7 @@
 /** Searches all keys of all leases. etcd has no index for that, so the keys of each lease are read and cached. */
 import { type Clock, sleep } from '#base/clock.ts';
 import { utf8Decode } from '#common/escapes.ts';
+import { decodedKey } from '#common/keys/percent-escapes.ts';
 import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { LeaseMatch, LeaseSearch } from '#contract/leases/leases.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -25,9 +26,21 @@ const LIST_WAIT_MS = 100;
 const REFRESH_MS = 5_000;
 const REFRESHED_PER_ROUND = 100;
 
+export interface LeaseQuery {
+  words: readonly Uint8Array[];
+  decodesKeys?: boolean | undefined;
+}
+
+/** A key with its folded text, and that of its decoded form if it is URL-encoded. */
+interface SearchedKey {
+  key: Uint8Array;
+  folded: string;
+  decoded: string | null;
+}
+
 interface Entry {
   /** null if the keys could not be read, or are too many. */
-  keys: readonly { key: Uint8Array; folded: string }[] | null;
+  keys: readonly SearchedKey[] | null;
   readAtMs: number;
 }
 
@@ -61,11 +74,11 @@ export class LeaseSearcher {
    * they are unknown.
    */
   async *search(
-    words: readonly Uint8Array[],
+    { words, decodesKeys = false }: LeaseQuery,
     listIds: () => readonly bigint[] | null,
     signal: AbortSignal,
   ): AsyncGenerator<LeaseSearch, undefined> {
-    const match = matcherOf(words);
+    const match = matcherOf(words, decodesKeys);
     const results = new Map<bigint, { entry: Entry; found: LeaseMatch | null }>();
     while (listIds() === null && !signal.aborted) await sleep(LIST_WAIT_MS, this.#clock);
     const unread = (listIds() ?? []).filter((id) => !this.#entries.has(id));
@@ -126,7 +139,7 @@ export class LeaseSearcher {
   #take(id: bigint, keys: readonly Uint8Array[]): void {
     this.#delete(id);
     const fits = this.#keyCount + keys.length <= this.#maxKeys;
-    this.#set(id, fits ? keys.map((key) => ({ key, folded: fold(key) })) : null);
+    this.#set(id, fits ? keys.map(searchedKey) : null);
   }
 
   #set(id: bigint, keys: Entry['keys']): void {
@@ -181,7 +194,7 @@ export class LeaseSearcher {
     const found = new Map<bigint, LeaseMatch>();
     for await (const { rows, looked } of leasedKeys(this.#etcd, prefix, signal)) {
       for (const { key, lease } of rows) {
-        const one = match(lease, [{ key: new Uint8Array(key), folded: fold(key) }]);
+        const one = match(lease, [searchedKey(new Uint8Array(key))]);
         if (one !== null && !found.has(lease)) found.set(lease, one);
       }
       if (looked >= MAX_PREFIX_KEYS) break;
@@ -190,14 +203,21 @@ export class LeaseSearcher {
   }
 }
 
-function matcherOf(words: readonly Uint8Array[]): Matcher {
+function searchedKey(key: Uint8Array): SearchedKey {
+  const decoded = decodedKey(key);
+  return { key, folded: fold(key), decoded: decoded && fold(decoded) };
+}
+
+function matcherOf(words: readonly Uint8Array[], decodesKeys: boolean): Matcher {
   const terms = words.map(fold).map((text) => ({ text, matchesId: leaseIdMatcher(text) }));
   return (lease, keys) => {
     const id = leaseToHex(lease) ?? '0';
     const missing = new Set(terms.filter(({ matchesId }) => !matchesId(id)));
     let best: { key: Uint8Array | null; count: number } = { key: null, count: 0 };
-    for (const { key, folded } of keys) {
-      const contained = terms.filter(({ text }) => folded.includes(text));
+    for (const { key, folded, decoded } of keys) {
+      const contained = terms.filter(
+        ({ text }) => folded.includes(text) || (decodesKeys && decoded?.includes(text)),
+      );
       for (const term of contained) missing.delete(term);
       if (contained.length > best.count) best = { key, count: contained.length };
       if (best.count === terms.length) break;

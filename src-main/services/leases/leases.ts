@@ -34,7 +34,7 @@ import { checkOrphans } from './lease-orphans.ts';
 import { ALL_KEYS_TIMEOUT_MS, inOrder, isDenied } from './lease-reader.ts';
 import { LeaseRegister } from './lease-register.ts';
 import { LeaseRounds } from './lease-rounds.ts';
-import { LeaseSearcher } from './lease-search.ts';
+import { type LeaseQuery, LeaseSearcher } from './lease-search.ts';
 import { followLocks, type LockOptions } from './lock-tracker.ts';
 import { WatchedLeases } from './watched-leases.ts';
 
@@ -146,9 +146,9 @@ export class LeaseInspector implements Disposable {
     return followLocks(this.#etcd, this.#clock, this.#observer, sink, options);
   }
 
-  search(words: readonly Uint8Array[], sink: StreamSink<LeaseSearch>): StreamSource {
+  search(query: LeaseQuery, sink: StreamSink<LeaseSearch>): StreamSource {
     const listIds = () => (this.#register.isLoaded ? this.#register.ids() : null);
-    return pausable(sink, (signal) => this.#searcher.search(words, listIds, signal));
+    return pausable(sink, (signal) => this.#searcher.search(query, listIds, signal));
   }
 
   history(input: CallParsed<'leases.history'>): CallOutput<'leases.history'> {

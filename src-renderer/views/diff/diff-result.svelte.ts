@@ -95,6 +95,7 @@ export class DiffResult {
       kinds: this.only === 'all' ? [...DIFF_KINDS] : [this.only],
       text: '',
       words: parseSearchWords(this.text),
+      decodesKeys: true,
     };
   }
 

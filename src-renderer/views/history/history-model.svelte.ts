@@ -112,7 +112,7 @@ export class HistoryModel {
 
   /** The operations that have the words, in the server's history or in their journal. They are never hidden. */
   readonly #matchingOwn: HistoryRow[] = $derived.by(() => {
-    const filter = new ChangeFilter({ words: this.words });
+    const filter = new ChangeFilter({ words: this.words, decodesKeys: true });
     const found = this.log?.shown?.entries ?? [];
     const isFound = ({ after, upTo }: RevisionSpan) =>
       found.some(({ revision }) => after < revision && revision <= upTo);
@@ -302,7 +302,7 @@ export class HistoryModel {
   }
 
   get #search(): FolderQuery['search'] {
-    return { words: this.words, ...toHiddenKeys(this.query.hidden) };
+    return { words: this.words, decodesKeys: true, ...toHiddenKeys(this.query.hidden) };
   }
 
   get #longOwnSpans(): RevisionSpan[] {

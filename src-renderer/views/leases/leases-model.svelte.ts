@@ -198,7 +198,7 @@ export class LeasesModel {
   }
 
   #startSearch(words: readonly string[]): void {
-    const input = { clusterId: this.clusterId, words: words.map(typedBytes) };
+    const input = { clusterId: this.clusterId, words: words.map(typedBytes), decodesKeys: true };
     let isFirst = true;
     this.searching.follow(this.#client, 'leases.search', input, {
       onLatest: ({ matches }) => {

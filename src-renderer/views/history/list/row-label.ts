@@ -1,4 +1,5 @@
 /** Names the rows of the list. */
+
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle } from '#components/operations/operation-title.ts';
@@ -6,6 +7,7 @@ import type { HistoryEntry } from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import { wordSpans } from '#lib/text/search-words.ts';
 import { bytesOf, nameOf } from '../folders.ts';
 import type { FoldedRow } from '../runs/folded-rows.svelte.ts';
 import { keyCount, kindOf } from './rows.ts';
@@ -30,8 +32,7 @@ export function labelOf(
   const { entry, operation } = row;
   if (row.run && entry?.folder) return { title: '', key: displayBytes(entry.folder) };
   const keys = entry?.changes.map(({ key }) => key) ?? [];
-  const matchCount = (key: Uint8Array) =>
-    words.filter((word) => displayBytes(key).toLowerCase().includes(word)).length;
+  const matchCount = (key: Uint8Array) => wordSpans(displayBytes(key), words, 0).length;
   const counts = keys.map(matchCount);
   const found = keys[counts.indexOf(Math.max(...counts))];
   const key = displayBytes(found ?? operation?.edit?.key ?? new Uint8Array());

@@ -3,6 +3,7 @@ import type { ContractClient } from '#api/client.ts';
 import type { EndedLease } from '#contract/leases/ended.ts';
 import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
+import { wordSpans } from '#lib/text/search-words.ts';
 
 /** The leases that were seen to end, newest first. */
 export class EndedModel {
@@ -34,8 +35,7 @@ export class EndedModel {
   search(words: readonly string[]): readonly EndedLease[] {
     return words.reduce((leases, word) => {
       const matchesId = leaseIdMatcher(word);
-      const hasWord = (key: Uint8Array) =>
-        displayBytes(key).toLowerCase().includes(word.toLowerCase());
+      const hasWord = (key: Uint8Array) => wordSpans(displayBytes(key), [word], 0).length > 0;
       return leases.filter(({ id, keys }) => matchesId(id) || keys.some(({ key }) => hasWord(key)));
     }, this.leases ?? []);
   }

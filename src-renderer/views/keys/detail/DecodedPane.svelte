@@ -17,6 +17,7 @@ import CodeEditor from './code-editor/CodeEditor.svelte';
 import type { EditorMemory } from './code-editor/code-editor.ts';
 import { isDecodedKind, type ViewKind } from './content.ts';
 import type { Decoding } from './decoding.svelte.ts';
+import type { ViewerTyping } from './drafts/viewer-typing.svelte.ts';
 import { decoderMessages } from './schemas/messages.ts';
 import ValuePane from './ValuePane.svelte';
 
@@ -29,11 +30,14 @@ interface Props {
   wrap: boolean;
   memory?: EditorMemory | undefined;
   match: TextMatch | null;
+  typing?: ViewerTyping | undefined;
+  onescape?: (() => void) | undefined;
   onhex: () => void;
   ondialog: (dialog: 'schemas' | 'encryption') => void;
 }
 
-const { decoding, kind, isBinary, wrap, memory, match, onhex, ondialog }: Props = $props();
+const { decoding, kind, isBinary, wrap, memory, match, typing, onescape, onhex, ondialog }: Props =
+  $props();
 const viewMessages = useMessages(keysMessages);
 const shared = useMessages(valueMessages);
 const w = useMessages(decoderMessages);
@@ -118,6 +122,8 @@ const title = $derived.by(() => {
       {wrap}
       {memory}
       {match}
+      {typing}
+      {onescape}
     />
   </div>
 {:else if locked !== null && isDecoded}
@@ -133,7 +139,7 @@ const title = $derived.by(() => {
 {:else if hidesBytes || isDecoded}
   <EmptyState title={shared('masked')} text={shared('maskedText')} testid="value-masked" />
 {:else}
-  <ValuePane value={stored.value} {kind} {wrap} {memory} {match} {onhex} />
+  <ValuePane value={stored.value} {kind} {wrap} {memory} {match} {typing} {onescape} {onhex} />
 {/if}
 
 <style>

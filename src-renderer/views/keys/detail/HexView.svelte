@@ -2,6 +2,7 @@
 import { untrack } from 'svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import type { TextMatch } from '#contract/keys/search.ts';
+import { keystrokeOf } from '#lib/keystroke.ts';
 import { HEX_ROW_BYTES, hexRow, hexRowCount } from '#lib/text/hex.ts';
 import { locateBytes } from './code-editor/locate-match.ts';
 
@@ -11,9 +12,11 @@ interface Props {
   /** A search's match, whose row is highlighted. */
   match?: TextMatch | null;
   testid?: string;
+  /** Is called when the user tries to type or paste, which then runs no shortcut. */
+  ontype?: (() => void) | undefined;
 }
 
-const { value, label, match = null, testid = 'key-value' }: Props = $props();
+const { value, label, match = null, testid = 'key-value', ontype }: Props = $props();
 
 const ROW_PX = 20;
 const ROWS_ABOVE_MATCH = 3;
@@ -29,9 +32,16 @@ const start = $derived.by(() => {
   if (matchRow >= 0) scroll = { topPx: Math.max(0, matchRow - ROWS_ABOVE_MATCH) * ROW_PX };
   return scroll;
 });
+
+function onkeydowncapture(event: KeyboardEvent): void {
+  const isTyped = /^(\S|Backspace|Delete|Dead)$/u.test(event.key) && !keystrokeOf(event).mod;
+  if (ontype === undefined || !isTyped || keystrokeOf(event).alt) return;
+  event.stopPropagation();
+  ontype();
+}
 </script>
 
-<div class="value mono" data-mode="hex">
+<div class="value mono" data-mode="hex" {onkeydowncapture} onpaste={ontype}>
   {#key start}
     <VirtualList count={hexRowCount(value.length)} {label} rowPx={ROW_PX} kind="listbox" selected={matchRow} scroll={start} {testid}>
       {#snippet row(index)}

@@ -17,7 +17,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
 import { discardMerge, discardWithUndo } from '../changes/discard.ts';
@@ -28,6 +28,7 @@ import { keysPastMessages } from '../past/messages.ts';
 import { keysStoreMessages } from '../store-messages.ts';
 import ChangeHighlight from './ChangeHighlight.svelte';
 import type { EditorMemory } from './code-editor/code-editor.ts';
+import type { TextInput } from './code-editor/text-edits.ts';
 import { TypeAhead } from './code-editor/type-ahead.svelte.ts';
 import ConflictPanel from './conflicts/ConflictPanel.svelte';
 import MergePane from './conflicts/MergePane.svelte';
@@ -38,6 +39,7 @@ import DraftPane from './drafts/DraftPane.svelte';
 import DraftTools from './drafts/DraftTools.svelte';
 import type { Draft } from './drafts/draft.svelte.ts';
 import { MAX_DRAFTS } from './drafts/editor.svelte.ts';
+import { type TypingRefusal, ViewerTyping } from './drafts/viewer-typing.svelte.ts';
 import GoneLease from './GoneLease.svelte';
 import HistoryPane from './HistoryPane.svelte';
 import KeyHeader from './KeyHeader.svelte';
@@ -91,6 +93,7 @@ const {
   onrestore,
 }: Props = $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(keyDetailMessages);
 const viewMessages = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
@@ -116,6 +119,11 @@ let mergePane: MergePane | undefined = $state();
 let begun = $state.raw<Draft | null>(null);
 let dialog = $state<'schemas' | 'encryption' | null>(null);
 const editRefusal = $derived(model.editRefusal && decoderText(model.editRefusal));
+const typing = new ViewerTyping(model, {
+  isWritable: () => refusal === null && isWritable,
+  onbegin: (of) => onedit(of.key),
+  onend: focusEditor,
+});
 const isBinary = $derived(content?.text === null && kind !== 'kubernetes');
 
 const match = $derived(key && searchMatchOf(ownBrowser.results, key));
@@ -159,6 +167,11 @@ $effect(() => {
   model.tab = 'value';
   model.revealedDraft = null;
   begun = null;
+});
+// The reason for a refused input lasts as long as the viewer that it applies to.
+$effect(() => {
+  void [key, tab, kind, draft, refusal, editRefusal, model.isToBeDeleted];
+  typing.refusal = null;
 });
 // Typed text must never reach the editor of another key, or wait for a value that cannot be read.
 $effect(() => {
@@ -205,14 +218,21 @@ export function edit(): void {
   else if (outcome === 'begun') begun = draft;
   const isLoading = outcome === 'awaited' && !isGone && opened.state.kind !== 'failed';
   const hasEditor = outcome !== null && draft?.merge === null && !model.isDraftMasked;
-  if (draft === null ? isLoading : hasEditor) focusEditor();
+  if (draft === null ? isLoading : hasEditor) focusEditor(draft && typing.selectionIn(draft));
   else typeAhead.cancel();
   if (outcome !== null && draft !== null) onedit(draft.key);
 }
 
-function focusEditor(): void {
+function focusEditor(input: TextInput | null = null): void {
   typedKey = key;
-  typeAhead.start(w('editorLoading'));
+  typeAhead.start(w('editorLoading'), input);
+}
+
+function explain(why: TypingRefusal): string {
+  if (why === 'readOnly') return refusal ?? t('cluster.readOnlyWhy');
+  if (why === 'full') return viewMessages('tooManyDrafts', { max: MAX_DRAFTS });
+  if (why === 'revealToEdit' || why === 'useKubectl') return decoderText(why);
+  return why === 'typingDecoded' ? w(why, { kind: kindLabel(w, kind) }) : w(why);
 }
 
 /** Takes the result of the visible merge. Returns false, and goes to the next conflict, if one is unresolved. */
@@ -386,7 +406,7 @@ function choose(next: ViewKind | 'auto'): void {
             <ConflictPanel {draft} {theirs} {...exits} />
           {/if}
         {/key}
-      {:else if draft !== null}
+      {:else if draft !== null && !(typing.isActive && detail !== null)}
         {#key draft}
           <DraftPane {draft} {typeAhead} {viewerMemory} wrap={preferences.wrap} onback={() => leaveDraft(draft)} />
         {/key}
@@ -400,6 +420,8 @@ function choose(next: ViewKind | 'auto'): void {
             ondialog={(name) => (dialog = name)}
             {kind}
             wrap={preferences.wrap}
+            {typing}
+            onescape={onback}
             onhex={() => choose('hex')}
           />
         {/key}
@@ -433,6 +455,9 @@ function choose(next: ViewKind | 'auto'): void {
         />
       {:else}
         <Skeleton rows={6} columns={['60%']} />
+      {/if}
+      {#if typing.refusal !== null}
+        <Notice tone="warn" testid="typing-refused">{explain(typing.refusal)}</Notice>
       {/if}
     </div>
   {/if}

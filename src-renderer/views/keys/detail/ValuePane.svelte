@@ -13,6 +13,7 @@ import { keysMessages } from '../messages.ts';
 import CodeEditor from './code-editor/CodeEditor.svelte';
 import type { EditorMemory } from './code-editor/code-editor.ts';
 import type { ViewKind } from './content.ts';
+import type { ViewerTyping } from './drafts/viewer-typing.svelte.ts';
 import HexView from './HexView.svelte';
 import { kindLabel } from './kind-label.ts';
 import { keyDetailMessages } from './messages.ts';
@@ -25,11 +26,13 @@ interface Props {
   wrap: boolean;
   memory?: EditorMemory | undefined;
   match?: TextMatch | null;
+  typing?: ViewerTyping | undefined;
+  onescape?: (() => void) | undefined;
   /** Chooses hex as the viewer. Without it, this pane shows the bytes itself. */
   onhex?: (() => void) | undefined;
 }
 
-const { value, kind, wrap, memory, match = null, onhex }: Props = $props();
+const { value, kind, wrap, memory, match = null, typing, onescape, onhex }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
@@ -97,7 +100,7 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
       </p>
     {/if}
     {#if shown.kind === 'bytes'}
-      <HexView value={shown.bytes} label={viewMessages('valueLabel')} {match} />
+      <HexView value={shown.bytes} label={viewMessages('valueLabel')} {match} ontype={typing && (() => typing.refuse())} />
     {:else}
       <CodeEditor
         text={shown.text}
@@ -108,6 +111,8 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
         {wrap}
         {memory}
         {match}
+        {typing}
+        {onescape}
       />
     {/if}
   {/if}

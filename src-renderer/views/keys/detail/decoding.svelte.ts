@@ -1,11 +1,11 @@
 import { exposesSecrets } from '#common/values/sensitive.ts';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
-import type { DecodedValue, StoredValue } from '#contract/values/decoded.ts';
+import type { DecodedValue } from '#contract/values/decoded.ts';
 import { equalBytes } from '#lib/bytes.ts';
 
 interface Result {
-  of: StoredValue;
+  of: KeyDetail;
   isRevealed: boolean;
   decoded: DecodedValue | null;
   error: unknown;
@@ -18,8 +18,8 @@ export class Decoding {
   /** Whether a revealed Secret shows its entries as text instead of base64. */
   showsStringData = $state(false);
   readonly #detail: () => KeyDetail | null;
-  #last: StoredValue | null = null;
-  #revealed = $state.raw<StoredValue | null>(null);
+  #last: KeyDetail | null = null;
+  #revealed = $state.raw<KeyDetail | null>(null);
   #result = $state.raw<Result | null>(null);
   #requests = 0;
   /** The results of earlier requests are outdated. */
@@ -31,7 +31,7 @@ export class Decoding {
   }
 
   /** It keeps its identity when the same revision is read again, so that a refresh does not reset the viewer. */
-  readonly #item: StoredValue | null = $derived.by(() => {
+  readonly #item: KeyDetail | null = $derived.by(() => {
     const [detail, last] = [this.#detail(), this.#last];
     const isSame =
       detail !== null &&
@@ -62,7 +62,7 @@ export class Decoding {
       : null;
   });
   /** The stored value that `decoded` belongs to. Null while nothing may be shown. */
-  readonly stored: StoredValue | null = $derived(
+  readonly stored: KeyDetail | null = $derived(
     this.isPending ? (this.#shown?.of ?? null) : this.#item,
   );
   /** Null for an ordinary value, and until the first result. */

@@ -5,6 +5,7 @@ import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { type Content, inspectContent, type ViewKind } from './content.ts';
 import { Decoding } from './decoding.svelte.ts';
 import type { Draft } from './drafts/draft.svelte.ts';
+import { draftOf } from './drafts/editor.svelte.ts';
 import { ViewerMemory } from './viewer-memory.ts';
 
 /** The state of the detail pane: the viewer and the draft of the open key. */
@@ -78,16 +79,33 @@ export class DetailModel {
   edit(): 'begun' | 'open' | 'full' | 'refused' | 'awaited' {
     const { detail, draft } = this;
     if (this.isToBeDeleted || (draft !== null && this.isGone)) return 'open';
-    const { decoded, isPending } = this.decoding;
+    const { isPending } = this.decoding;
     this.#awaited = detail === null || isPending ? this.key : null;
     if (detail === null || isPending) return 'awaited';
     if (this.editRefusal !== null) return 'refused';
     this.tab = 'value';
     if (draft !== null) return 'open';
-    const isMessage = this.kind === 'message' && decoded?.text != null;
-    const message = isMessage ? { type: decoded.title, json: decoded.text ?? '' } : undefined;
-    this.revealedDraft = this.#browser.editor.begin(detail, this.kind, message);
+    this.revealedDraft = this.#browser.editor.begin(detail, this.kind, this.#message);
     return this.revealedDraft === null ? 'full' : 'begun';
+  }
+
+  /** Returns a new draft of the version that the viewer shows, which is the previous one while a write is decoded. */
+  draftOfShown(): Draft | null {
+    const { stored } = this.decoding;
+    return stored && draftOf(stored, this.kind, this.#message);
+  }
+
+  /** Makes this the draft of the open key. Returns false if there are too many drafts. */
+  adopt(draft: Draft): boolean {
+    if (!this.#browser.editor.add([draft])) return false;
+    this.revealedDraft = draft;
+    return true;
+  }
+
+  get #message(): { type: string; json: string } | undefined {
+    const { decoded } = this.decoding;
+    if (this.kind !== 'message' || decoded?.text == null) return undefined;
+    return { type: decoded.title, json: decoded.text };
   }
 
   /** Returns whether the user asked to edit this key while it was loading, and clears that request. */

@@ -55,6 +55,12 @@ const en = {
   showHex: 'Show as hex',
   editorLoading: 'Opening the editor',
   stopEditing: 'Stop editing',
+  typingDecoded: 'You cannot type in the {kind} view. Choose Edit to change the stored value.',
+  typingMixed:
+    'You cannot type here, because the value mixes line endings. Choose Edit to change it.',
+  typingEscaped:
+    'You cannot type here, because this text is stored with other escapes. Choose Edit to change it as it is stored.',
+  typingToBeDeleted: 'This key is to be deleted. Choose Keep key before you edit its value.',
   editorFailed: 'The editor could not be loaded. Reload the page to try again.',
 
   format: 'Format',
@@ -228,6 +234,10 @@ const zh: Translation<typeof en> = {
   showHex: '以十六进制显示',
   editorLoading: '正在打开编辑器',
   stopEditing: '结束编辑',
+  typingDecoded: '无法在“{kind}”视图中输入。请选择“编辑”来修改存储的值。',
+  typingMixed: '该值混用了多种换行符，无法在此输入。请选择“编辑”来修改。',
+  typingEscaped: '这段文本存储时使用了其他转义形式，无法在此输入。请选择“编辑”，按存储的形式修改。',
+  typingToBeDeleted: '该键将被删除。请先选择“保留该键”，再编辑它的值。',
   editorFailed: '无法加载编辑器。请重新加载页面再试。',
 
   format: '格式化',

@@ -3,9 +3,9 @@ import { onMount, untrack } from 'svelte';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
-import { isPressed } from '#lib/keyboard.ts';
 import { keystrokeOf, usesAltGr } from '#lib/keystroke.ts';
 import { keysMessages } from '../../messages.ts';
+import type { ViewerTyping } from '../drafts/viewer-typing.svelte.ts';
 import type { Issue } from '../issue.ts';
 import { keyDetailMessages } from '../messages.ts';
 import type {
@@ -45,10 +45,12 @@ interface Props {
   match?: TextMatch | null | undefined;
   /** While it is waiting, the editor takes its text and the focus as soon as it has loaded. */
   typeAhead?: TypeAhead | undefined;
-  /** Selects the text at that moment, so that typing replaces it. */
+  /** Selects the text at that moment, so that typing replaces it, unless the viewer had a selection or an input. */
   autoselect?: boolean;
+  /** Turns an input into an edit, if this is a viewer. */
+  typing?: ViewerTyping | undefined;
   onedit?: (text: string, edits: readonly Edit[]) => void;
-  onescape?: () => void;
+  onescape?: (() => void) | undefined;
 }
 
 const {
@@ -69,6 +71,7 @@ const {
   match = null,
   typeAhead,
   autoselect = false,
+  typing,
   onedit,
   onescape,
 }: Props = $props();
@@ -107,16 +110,17 @@ const settings: EditorSettings = $derived({
 onMount(() => {
   let isGone = false;
   const replaced = viewerMemory;
-  const create = ({ CodeEditorView: View, continueFrom }: EditorModule): void => {
+  const create = ({ CodeEditorView: View }: EditorModule): void => {
     if (isGone || host === undefined) return;
     const root = host.attachShadow({ mode: 'open', delegatesFocus: true });
     const events: EditorEvents = {
       onedit: (next, edits) => onedit?.(next, edits),
       onescape: () => onescape?.(),
+      typing,
     };
     const isOwn = memory?.left !== undefined && !memory.left.isFromEditor;
-    const start = isOwn ? memory : continueFrom(replaced ?? memory ?? {}, text, language);
-    view = new View(root, text, settings, events, start);
+    const left = (isOwn ? memory : (replaced ?? memory))?.left;
+    view = new View(root, text, settings, events, { left, input: typeAhead?.input });
     if (startAt !== undefined) view.reveal(startAt);
     if (memory) memory.left = undefined;
   };
@@ -146,16 +150,19 @@ $effect(() => {
 });
 
 function takeOver(editor: CodeEditorView, from: TypeAhead): void {
+  const hasInput = from.input !== null;
   const { typed, selectsAll, hasFocus } = from.take();
-  if (autoselect || selectsAll) editor.selectAll();
+  if ((autoselect && !hasInput) || selectsAll) editor.selectAll();
   if (typed !== '') editor.type(typed);
   if (hasFocus) editor.focus();
 }
 
+$effect(() => (view === null ? undefined : typing?.attach(view)));
+
 // CodeMirror keeps its own state, so these effects push prop changes into it.
 $effect(() => {
   const next = text;
-  untrack(() => view)?.setText(next);
+  if (!typing?.isActive) untrack(() => view)?.setText(next);
 });
 $effect(() => {
   const next = settings;
@@ -202,13 +209,10 @@ export function reveal(at: number): void {
 
 /**
  * Stops typed characters from triggering shortcuts. Outside the shadow root the event target is this div, which does
- * not look like a text field. In a viewer's text, E still starts an edit.
+ * not look like a text field.
  */
 function onkeydown(event: KeyboardEvent): void {
   if (!event.ctrlKey && !event.metaKey && !event.altKey) event.stopPropagation();
-  const isInFind = event.composedPath()[0] instanceof HTMLInputElement;
-  if (readOnly && !isInFind && isPressed(event, 'e') && app.shortcuts.run('e'))
-    event.preventDefault();
 }
 
 /** Hides a character that is typed with AltGr from CodeMirror too, which would run Ctrl-Alt-[ instead of typing it. */
@@ -218,7 +222,7 @@ function onkeydowncapture(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions (the nested editor handles the keyboard) -->
-<div class="code" bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} data-ready={view !== null}></div>
+<div class="code" bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} onfocusout={() => queueMicrotask(() => view?.endTyping())} data-ready={view !== null}></div>
 {#if failed}<p class="failed t-danger" role="alert">{w('editorFailed')}</p>{/if}
 
 <style>

@@ -1,9 +1,11 @@
 import { undo } from '@codemirror/commands';
 import { foldEffect, foldedRanges } from '@codemirror/language';
 import { searchPanelOpen } from '@codemirror/search';
+import { Prec, StateEffect } from '@codemirror/state';
+import { EditorView } from '@codemirror/view';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { editorViewIn } from '../testing/editor-view.ts';
-import { CodeEditorView, type EditorSettings } from './code-editor.ts';
+import { CodeEditorView, type EditorSettings, type EditorStart } from './code-editor.ts';
 
 const READ_ONLY: EditorSettings = {
   language: 'json',
@@ -16,12 +18,13 @@ const READ_ONLY: EditorSettings = {
   baseline: null,
   tabLeaves: false,
 };
+const EDITABLE: EditorSettings = { ...READ_ONLY, readOnly: false };
 
-function open(text: string, settings = READ_ONLY) {
+function open(text: string, settings = READ_ONLY, start: EditorStart = {}) {
   const host = document.createElement('div');
   const root = host.attachShadow({ mode: 'open' });
   const onedit = vi.fn();
-  const editor = new CodeEditorView(root, text, settings, { onedit, onescape: () => {} });
+  const editor = new CodeEditorView(root, text, settings, { onedit, onescape: () => {} }, start);
   return { editor, onedit, view: editorViewIn(host) };
 }
 
@@ -38,8 +41,7 @@ test('cancels typing over a read-only text, for which the browser would add inli
 });
 
 test('the next value reuses the view, without the text, history, folds, selection or Find of the previous one', () => {
-  const editable = { ...READ_ONLY, readOnly: false };
-  const first = open('{\n"password": 1\n}', editable);
+  const first = open('{\n"password": 1\n}', EDITABLE);
   first.editor.type(' ');
   first.view.dispatch({ effects: foldEffect.of({ from: 2, to: 17 }) });
   first.editor.selectAll();
@@ -47,7 +49,7 @@ test('the next value reuses the view, without the text, history, folds, selectio
   first.editor.dispose();
   expect(first.view.dom.textContent).toBe('');
 
-  const { editor, view, onedit } = open('{\n"a much longer name": 2\n}', editable);
+  const { editor, view, onedit } = open('{\n"a much longer name": 2\n}', EDITABLE);
   onTestFinished(() => editor.dispose());
   expect(view).toBe(first.view);
   expect([undo(view), foldedRanges(view.state).size, searchPanelOpen(view.state)]).toEqual([
@@ -70,4 +72,34 @@ test('a view that has scrolled is not reused, and two open editors never share o
   const { editor, view } = open('3');
   onTestFinished(() => editor.dispose());
   expect([view === first.view, view === second.view]).toEqual([false, false]);
+});
+
+test('drops a scroll position that belongs to a longer text', () => {
+  const { editor: viewer } = open('line\n'.repeat(300));
+  const left = viewer.captureState() ?? expect.unreachable();
+  viewer.dispose();
+  const scroll = EditorView.scrollIntoView(1_400);
+  const { editor, view, onedit } = open('none', EDITABLE, { left: { ...left, scroll } });
+  onTestFinished(() => editor.dispose());
+  const onerror = vi.fn();
+  view.dispatch({ effects: StateEffect.appendConfig.of(EditorView.exceptionSink.of(onerror)) });
+  editor.type('x');
+  expect([onerror.mock.calls, onedit.mock.calls[0]?.[0]]).toEqual([[], 'xnone']);
+});
+
+test('reports an edit although another listener throws, and after a replacement has failed', () => {
+  const { editor, view, onedit } = open('a', EDITABLE);
+  onTestFinished(() => editor.dispose());
+  const fail = () => {
+    throw new Error('planted');
+  };
+  const broken = [
+    Prec.highest(EditorView.updateListener.of(fail)),
+    EditorView.exceptionSink.of(() => {}),
+  ];
+  view.dispatch({ effects: StateEffect.appendConfig.of(broken) });
+  vi.spyOn(view, 'dispatch').mockImplementationOnce(fail);
+  expect(() => editor.setText('b')).toThrow('planted');
+  editor.type('x');
+  expect(onedit.mock.calls.map(([text]) => text)).toEqual(['xa']);
 });

@@ -33,6 +33,7 @@ import {
   EditorSelection,
   EditorState,
   type Extension,
+  Prec,
   type StateEffect,
 } from '@codemirror/state';
 import {
@@ -48,21 +49,24 @@ import type { Issue } from '../issue.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import { colouredYaml } from './code-yaml.ts';
+import { type EditorMemory, hashOf, positionIn, type Reading } from './editor-memory.ts';
 import { findStatus } from './find-status.ts';
-import type { Language } from './languages.ts';
+import type { Language, Notation } from './languages.ts';
 import { changedLines, type Mark, marks, setBaseline, setMarksEffect } from './line-highlights.ts';
 import { locateMatch } from './locate-match.ts';
-import { replaceText } from './replace-text.ts';
+import { byApp, replaceText } from './replace-text.ts';
 import { acquireView, releaseView } from './shared-view.ts';
-import type { Edit } from './text-edits.ts';
-import { offsetOf, placeOf, type TextPlace } from './text-place.ts';
+import type { Edit, TextInput } from './text-edits.ts';
+import { placeOf } from './text-place.ts';
+import { typedText } from './typed-text.ts';
+import { editsOf, inputOf, type TypingListener, ViewerInput } from './viewer-input.ts';
 
-export type { Edit, Mark };
+export type { Edit, EditorMemory, Mark };
 
 export interface EditorSettings {
   language: Language;
-  /** How the text represents bytes. A change clears the undo history, whose texts would now mean other bytes. */
-  notation: 'text' | 'hex' | 'base64';
+  /** A change clears the undo history, whose texts would now mean other bytes. */
+  notation: Notation;
   readOnly: boolean;
   wrap: boolean;
   /** Accessible name. */
@@ -76,37 +80,18 @@ export interface EditorSettings {
   tabLeaves: boolean;
 }
 
-/** The text that the user is looking at: the caret if it is in sight, and otherwise the top line. */
-interface Reading {
-  language: Language;
-  place: TextPlace;
-  /** The distance from the top of the editor. */
-  topPx: number;
-}
-
-/** What an editor leaves for the next editor of the same value. Only the editor reads its content. */
-export interface EditorMemory {
-  /** The search match that has been shown, so that a return to the value keeps the user's position. */
-  match?: TextMatch;
-  left?:
-    | {
-        /** Identifies the text to which the selection refers, without retaining it. */
-        textHash: number;
-        selection: EditorSelection;
-        scroll: StateEffect<unknown> | undefined;
-        reading: Reading;
-        /** Set in a viewer's memory by the editor that had replaced it. */
-        isFromEditor?: true;
-        /** The serialised text and undo history. A viewer leaves none, so that it retains no value. */
-        undo: { notation: EditorSettings['notation']; state: unknown } | null;
-      }
-    | undefined;
-}
-
 export interface EditorEvents {
   /** Called after a user edit with the new text and the changes, in order, as offsets into the previous text. */
   onedit: (text: string, edits: readonly Edit[]) => void;
   onescape: () => void;
+  /** Receives the input of a viewer, instead of `onedit`. */
+  typing?: TypingListener | undefined;
+}
+
+export interface EditorStart {
+  left?: EditorMemory['left'];
+  /** The input that has led to the text. The editor takes its selection, and can undo its edits. */
+  input?: TextInput | null | undefined;
 }
 
 const KEPT_FIELDS = { history: historyField };
@@ -115,7 +100,7 @@ export class CodeEditorView {
   readonly #view: EditorView;
   readonly #settings = new Compartment();
   readonly #history = new Compartment();
-  #isOurs = false;
+  readonly #viewerInput: ViewerInput | undefined;
   #hasMarks = false;
   #current: EditorSettings;
   /** Recorded while scrolling, because the position is lost once the editor has left the document. */
@@ -127,24 +112,24 @@ export class CodeEditorView {
     text: string,
     settings: EditorSettings,
     events: EditorEvents,
-    { left }: EditorMemory = {},
+    { left, input }: EditorStart = {},
   ) {
     this.#current = settings;
-    this.#scroll = left?.scroll;
+    this.#viewerInput = events.typing && new ViewerInput(events.typing);
     const scrolling = EditorView.domEventObservers({
       scroll: (_, view) => {
         this.#scroll = view.scrollSnapshot();
         this.#sight = { topPx: view.scrollDOM.scrollTop, heightPx: view.scrollDOM.clientHeight };
       },
     });
-    const listener = EditorView.updateListener.of((update) => {
-      if (update.docChanged) this.#scroll = this.#scroll?.map(update.changes);
-      if (!update.docChanged || this.#isOurs) return;
-      const edits: Edit[] = [];
-      update.changes.iterChanges((from, to, _fromB, _toB, insert) =>
-        edits.push({ from, to, insert: insert.toString() }),
-      );
-      events.onedit(update.state.doc.toString(), edits);
+    const following = EditorView.updateListener.of(({ docChanged, changes }) => {
+      if (docChanged) this.#scroll = this.#scroll?.map(changes);
+    });
+    // This listener does nothing else and runs first, so that no error in another one can lose an edit.
+    const recording = EditorView.updateListener.of(({ view, changes, transactions }) => {
+      if (!transactions.some((one) => one.docChanged && !one.annotation(byApp))) return;
+      if (this.#viewerInput) this.#viewerInput.record(view, changes);
+      else events.onedit(view.state.doc.toString(), editsOf(changes));
     });
     const keys = keymap.of([
       // The search keymap comes first, so Esc closes the search panel before it leaves the editor.
@@ -160,6 +145,8 @@ export class CodeEditorView {
       keydown: (event, view) => isPressed(event, 'shift+alt+m') && toggleTabFocusMode(view),
     });
     const extensions = [
+      Prec.highest(recording),
+      this.#viewerInput?.extension ?? [],
       optionKeys,
       keys,
       this.#history.of(historyOf(settings)),
@@ -177,21 +164,34 @@ export class CodeEditorView {
       invisibleCharacters,
       changedLines,
       marks,
-      listener,
+      following,
       scrolling,
-      typedOver,
+      typedText(settings.readOnly),
       this.#settings.of(extensionsOf(settings)),
     ];
-    // CodeMirror counts a CRLF as one character.
-    const selection = selectionIn(text.replaceAll('\r\n', '\n'), left);
-    const state =
-      left?.undo?.notation === settings.notation
-        ? EditorState.fromJSON(left.undo.state, { extensions }, KEPT_FIELDS)
+    let state: EditorState;
+    if (left?.undo?.notation === settings.notation) {
+      state = EditorState.fromJSON(left.undo.state, { extensions }, KEPT_FIELDS);
+      this.#scroll = left.scroll;
+    } else {
+      // CodeMirror counts a CRLF as one character.
+      const { selection, scroll } = positionIn(
+        text.replaceAll('\r\n', '\n'),
+        settings.language,
+        left,
+      );
+      state = input
+        ? stateAfter(input, extensions)
         : EditorState.create({ doc: text, selection, extensions });
+      this.#scroll = scroll;
+    }
     this.#view = acquireView(parent, state);
-    if (left?.scroll) this.#view.dispatch({ effects: left.scroll });
+    // What has just been typed must be in sight.
+    if (input && (!this.#scroll || (input.edits.length > 0 && !left?.reading.isCaret)))
+      this.#scroll = EditorView.scrollIntoView(input.selection.head, { y: 'center' });
+    if (this.#scroll) this.#view.dispatch({ effects: this.#scroll });
     // A merge may have changed the text since the previous editor was closed.
-    if (left?.undo) this.setText(text);
+    if (left?.undo || input) this.setText(text);
     if (settings.baseline !== null)
       this.#view.dispatch({ effects: setBaseline.of(settings.baseline) });
     this.#view.setTabFocusMode(settings.tabLeaves);
@@ -199,9 +199,7 @@ export class CodeEditorView {
 
   /** Replaces only the parts that differ, and does not report that as an edit. */
   setText(text: string): void {
-    this.#isOurs = true;
     replaceText(this.#view, text);
-    this.#isOurs = false;
   }
 
   /** Does nothing for equal settings. New `phrases` make CodeMirror rebuild its view, which moves the text and resets Find. */
@@ -284,6 +282,16 @@ export class CodeEditorView {
     this.#view.dispatch(state.replaceSelection(text), { userEvent: 'input.type' });
   }
 
+  /** Returns the text and the selection. */
+  read(): TextInput {
+    return inputOf(this.#view.state);
+  }
+
+  /** Ends the typing in a viewer, if an input method has kept it going. */
+  endTyping(): void {
+    this.#viewerInput?.end(this.#view);
+  }
+
   /** Returns what the next editor of this value needs to continue here. */
   captureState(): EditorMemory['left'] {
     const { state } = this.#view;
@@ -309,7 +317,7 @@ export class CodeEditorView {
     const isInSight = caret.bottom > topPx && caret.top < topPx + this.#sight.heightPx;
     const line = isInSight ? caret : view.lineBlockAtHeight(topPx + view.defaultLineHeight);
     const place = placeOf(text, language, isInSight ? head : line.from);
-    return { language, place, topPx: Math.max(0, line.top - topPx) };
+    return { language, place, isCaret: isInSight, topPx: Math.max(0, line.top - topPx) };
   }
 
   focus(): void {
@@ -317,39 +325,19 @@ export class CodeEditorView {
   }
 
   dispose(): void {
+    this.#viewerInput?.dispose();
     releaseView(this.#view);
   }
 }
 
-/** Returns where an editor starts that replaces a viewer, or the reverse: at the text that was being read. */
-export function continueFrom(
-  { left }: EditorMemory,
-  shown: string,
-  language: Language,
-): EditorMemory {
-  const text = shown.replaceAll('\r\n', '\n');
-  if (left?.reading.language !== language) return {};
-  const { place, topPx } = left.reading;
-  const at = offsetOf(text, language, place);
-  const isSameText = left.textHash === hashOf(text);
-  const scroll = isSameText
-    ? left.scroll
-    : EditorView.scrollIntoView(at, { y: 'start', yMargin: topPx });
-  return { left: { ...left, selection: EditorSelection.single(at), scroll } };
-}
-
-/** Returns the previous selection. If the text has changed, that would select other characters, so only a caret remains. */
-function selectionIn(text: string, left: EditorMemory['left']): EditorSelection {
-  const { anchor = 0, head = 0 } = left?.selection.main ?? {};
-  if (left !== undefined && left.textHash === hashOf(text))
-    return EditorSelection.single(anchor, head);
-  return EditorSelection.single(Math.min(head, text.length));
-}
-
-function hashOf(text: string): number {
-  let hash = text.length;
-  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) | 0;
-  return hash;
+function stateAfter({ text, edits, selection }: TextInput, extensions: Extension): EditorState {
+  const { from = 0, to = 0 } = edits[0] ?? {};
+  const before = EditorState.create({
+    doc: text,
+    selection: { anchor: from, head: to },
+    extensions,
+  });
+  return before.update({ changes: edits, selection, userEvent: 'input.type', filter: false }).state;
 }
 
 /** A viewer has no history, because CodeMirror's Ctrl+U undoes changes even in a read-only editor. */
@@ -393,48 +381,4 @@ function foldMarker(open: boolean): HTMLElement {
 function escaped(events: EditorEvents): boolean {
   events.onescape();
   return true;
-}
-
-/**
- * Handles typing over a selection. The browser's default would copy the selection's styling as inline styles, which
- * violates the content security policy.
- */
-const typedOver = EditorView.domEventHandlers({
-  beforeinput(event, view) {
-    const { state } = view;
-    // CodeMirror would let the browser edit a read-only text, and restore it afterwards.
-    if (state.readOnly) return true;
-    const isTyped = event.inputType === 'insertText' && !event.isComposing && event.data !== null;
-    if (!isTyped) return false;
-    const { from, to } = selectedNow(view);
-    if (from === to) return false;
-    event.preventDefault();
-    const insert = state.toText(event.data ?? '');
-    view.dispatch({
-      changes: { from, to, insert },
-      selection: { anchor: from + insert.length },
-      userEvent: 'input.type',
-      scrollIntoView: true,
-    });
-    return true;
-  },
-});
-
-/**
- * Returns the range that typing will replace. CodeMirror learns late about selections made by an input method or a
- * screen reader, so its own selection can be stale.
- */
-function selectedNow(view: EditorView): { from: number; to: number } {
-  const { contentDOM, root } = view;
-  // Only Chromium has a selection per shadow root. Other browsers use the document's selection.
-  const { getSelection } = root as { getSelection?: () => Selection | null };
-  const selection = getSelection?.call(root) ?? document.getSelection();
-  const { anchorNode, anchorOffset = 0, focusNode, focusOffset = 0 } = selection ?? {};
-  if (!anchorNode || !focusNode) return view.state.selection.main;
-  if (!contentDOM.contains(anchorNode) || !contentDOM.contains(focusNode)) {
-    return view.state.selection.main;
-  }
-  const anchor = view.posAtDOM(anchorNode, anchorOffset);
-  const head = view.posAtDOM(focusNode, focusOffset);
-  return { from: Math.min(anchor, head), to: Math.max(anchor, head) };
 }

@@ -5,6 +5,9 @@ import { type Issue, lineOfOffset, offsetOfLine } from '../issue.ts';
 
 export type Language = 'json' | 'yaml' | 'xml' | 'text';
 
+/** How an editor's text represents bytes. */
+export type Notation = 'text' | 'hex' | 'base64';
+
 /** Longer texts are neither validated nor formatted, because that would freeze the UI. */
 export const MAX_CHECKED_CHARS = 512 * 1024;
 

@@ -5,7 +5,7 @@ import {
   forceParsing,
   unfoldEffect,
 } from '@codemirror/language';
-import type { ChangeSet, EditorState, StateEffect } from '@codemirror/state';
+import { Annotation, type ChangeSet, type EditorState, type StateEffect } from '@codemirror/state';
 import type { EditorView } from '@codemirror/view';
 import { editsBetween } from './text-edits.ts';
 
@@ -13,6 +13,9 @@ import { editsBetween } from './text-edits.ts';
 const END_PX = 4;
 /** Without a syntax tree after this time, a fold keeps only its former lines. */
 const PARSE_MS = 500;
+
+/** Marks a change that the user did not make, and that is therefore not reported as an edit. */
+export const byApp = Annotation.define<true>();
 
 /** Changes an editor's text, and keeps its top line, selection, folds and undo history. */
 export function replaceText(view: EditorView, text: string): void {
@@ -24,7 +27,8 @@ export function replaceText(view: EditorView, text: string): void {
   // CodeMirror keeps the top line, except at the end of the text, where it would follow appended lines.
   const { scrollTop, scrollHeight, clientHeight } = view.scrollDOM;
   const isAtEnd = scrollTop > 0 && scrollTop >= scrollHeight - clientHeight - END_PX;
-  view.dispatch({ changes, effects: (isAtEnd ? view.scrollSnapshot().map(changes) : null) ?? [] });
+  const scroll = isAtEnd ? view.scrollSnapshot().map(changes) : null;
+  view.dispatch({ changes, effects: scroll ?? [], annotations: byApp.of(true) });
   const effects = refold(before, changes, view);
   if (effects.length > 0) view.dispatch({ effects });
 }

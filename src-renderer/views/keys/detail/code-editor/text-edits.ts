@@ -8,6 +8,23 @@ export interface Edit {
   insert: string;
 }
 
+/** What the user has done to a text. */
+export interface TextInput {
+  /** The text before the edits. */
+  text: string;
+  edits: readonly Edit[];
+  /** The selection after the edits. */
+  selection: { anchor: number; head: number };
+}
+
+/** Returns a text with its edits, which are in order. */
+export function applyEdits({ text, edits }: Omit<TextInput, 'selection'>): string {
+  return edits.reduceRight(
+    (result, { from, to, insert }) => result.slice(0, from) + insert + result.slice(to),
+    text,
+  );
+}
+
 /** The changed lines of one text are compared word by word up to this total size, because that cost grows quadratically. */
 export const MAX_COMPARED_CHARS = 500_000;
 /** Beyond this number of changed passages, each is replaced from its first difference to its last. */

@@ -1,4 +1,4 @@
-/** Carries a position between the viewer and the editor, which may indent and escape the same JSON differently. */
+/** Finds the place that was being read in another layout or version of a text, without retaining that text. */
 import { tokensOf } from '#lib/text/json-text.ts';
 import type { Language } from './languages.ts';
 
@@ -9,7 +9,8 @@ export interface TextPlace {
   characters: number;
 }
 
-const CHARACTER = /\\u[\da-f]{4}|\\.|./gis;
+/** Matches one UTF-16 unit of a JSON string, which may be an escape. */
+export const CHARACTER = /\\u[\da-f]{4}|\\.|./gis;
 
 function* splitParts(text: string, language: Language): Generator<{ from: number; to: number }> {
   let at = 0;

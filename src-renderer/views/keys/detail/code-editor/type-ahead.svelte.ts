@@ -1,4 +1,5 @@
 import { isPressed } from '#lib/keyboard.ts';
+import type { TextInput } from './text-edits.ts';
 
 /** What was typed before the editor was ready. */
 interface Typed {
@@ -15,13 +16,16 @@ interface Typed {
  */
 export class TypeAhead {
   isWaiting = $state(false);
+  /** The selection and the edits that the editor takes over from the viewer. */
+  input: TextInput | null = null;
   #field: HTMLTextAreaElement | null = null;
   #previousFocus: Element | null = null;
   #selectsAll = false;
 
   /** Takes the focus synchronously. */
-  start(label: string): void {
+  start(label: string, input: TextInput | null = null): void {
     if (this.#field !== null) return;
+    this.input = input;
     const field = document.createElement('textarea');
     field.className = 'sr-only';
     field.ariaLabel = label;
@@ -41,6 +45,7 @@ export class TypeAhead {
     const field = this.#field;
     const hasFocus = field !== null && document.activeElement === field;
     this.#field = null;
+    this.input = null;
     this.isWaiting = false;
     field?.remove();
     return { typed: field?.value ?? '', selectsAll: this.#selectsAll, hasFocus };

@@ -14,6 +14,16 @@ export interface Encoded {
   value: Uint8Array;
 }
 
+interface MessageJson {
+  type: string;
+  json: string;
+}
+
+/** Returns a draft without changes, in the notation of `view` if that is editable, or as the JSON of `message`. */
+export function draftOf(detail: KeyDetail, view?: ViewKind, message?: MessageJson): Draft {
+  return message ? Draft.ofMessage(detail, message.type, message.json) : new Draft(detail, view);
+}
+
 class DraftList {
   items = $state.raw<readonly Draft[]>([]);
 }
@@ -101,20 +111,11 @@ export class Editor {
     this.drafts = [...others, ...kept.slice(0, Math.max(0, freeSlots)).map(Draft.restore)];
   }
 
-  /**
-   * Returns the key's draft, creating it if necessary, or null if there are too many drafts. A new draft uses the
-   * notation of `view` if that is editable, or the JSON of `message`.
-   */
-  begin(
-    detail: KeyDetail,
-    view?: ViewKind,
-    message?: { type: string; json: string },
-  ): Draft | null {
+  /** Returns the key's draft, creating it if necessary, or null if there are too many drafts. */
+  begin(detail: KeyDetail, view?: ViewKind, message?: MessageJson): Draft | null {
     const open = this.of(detail.key);
     if (open !== null) return open;
-    const draft = message
-      ? Draft.ofMessage(detail, message.type, message.json)
-      : new Draft(detail, view);
+    const draft = draftOf(detail, view, message);
     return this.add([draft]) ? draft : null;
   }
 

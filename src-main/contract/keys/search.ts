@@ -90,6 +90,8 @@ export const KEY_PREVIEW_CALLS = {
       revision: revision.optional(),
       /** Lets the call stop after a few large values. It then returns fewer previews than there are keys. */
       mayStop: z.boolean().optional(),
+      /** No other key is known to lie between these keys, so one range can read them without reading other values. */
+      areAdjacent: z.boolean().optional(),
     }),
     output: gives<{ previews: (KeyPreview | null)[] }>(),
     effect: 'read',

@@ -82,8 +82,12 @@ export function keyHandlers(
       },
       'keys.bounds': (input, context) =>
         historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
-      'keys.previews': (input, context) =>
-        previewKeys(reader(input), connection(input).values, input, context),
+      'keys.previews': (input, context) => {
+        const source = connection(input);
+        // ZooKeeper and Consul would list the entire folder again to read a range.
+        const areAdjacent = input.areAdjacent && !('storeKeys' in source);
+        return previewKeys(reader(input), source.values, { ...input, areAdjacent }, context);
+      },
       'keys.txn': (input, context) => runTxn(cluster(input), input, context),
       'keys.level': async (input, context) => {
         const source = connection(input);

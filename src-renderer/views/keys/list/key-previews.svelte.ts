@@ -39,6 +39,8 @@ export class KeyPreviews {
   #wanted: readonly KeyRow[] | null = null;
   #revision: number | null = null;
   #search = '';
+  /** Whether the wanted rows are consecutive keys of the cluster. */
+  #areAdjacent = false;
   readonly #reading = new Scheduler(() => {
     this.#lastRead = this.#read();
   }, DELAY_MS);
@@ -74,7 +76,12 @@ export class KeyPreviews {
   }
 
   /** Reads what is missing for these rows, instead of the previous ones. An effect that calls it reruns after `clear` and `expire`. */
-  load(rows: readonly KeyRow[], revision: number | null, search: string): void {
+  load(
+    rows: readonly KeyRow[],
+    revision: number | null,
+    search: string,
+    areAdjacent = false,
+  ): void {
     void this.#clears;
     if (revision !== this.#revision) {
       this.dispose();
@@ -83,6 +90,7 @@ export class KeyPreviews {
     this.#revision = revision;
     this.#search = search;
     this.#wanted = rows;
+    this.#areAdjacent = areAdjacent;
     if (this.#isSupersededBy(rows)) this.dispose();
     untrack(() => this.#schedule());
   }
@@ -143,12 +151,15 @@ export class KeyPreviews {
     this.#nextAtMs = performance.now();
     if (this.#cache.size > MAX_CACHED) this.#cache.clear();
     const missing = rows.filter((row) => !this.isCurrent(row));
+    // A range with gaps would read the values of the other rows again.
+    const first = rows.findIndex((row) => !this.isCurrent(row));
+    const areAdjacent = this.#areAdjacent && missing.every((row, i) => row === rows[first + i]);
     const abort = new AbortController();
     const { signal } = abort;
     const names = new Set(missing.map(({ key }) => toHex(key)));
     this.#inProgress = { abort, names, search: this.#search };
     while (missing.length > 0) {
-      const unread = await this.#readBatch(missing.splice(0, BATCH_KEYS), signal);
+      const unread = await this.#readBatch(missing.splice(0, BATCH_KEYS), areAdjacent, signal);
       if (signal.aborted) return;
       if (unread.length === 0) continue;
       if (!this.#mayStop) missing.unshift(...unread);
@@ -166,10 +177,20 @@ export class KeyPreviews {
   }
 
   /** Returns the rows before which the read has stopped. */
-  async #readBatch(rows: readonly KeyRow[], signal: AbortSignal): Promise<KeyRow[]> {
+  async #readBatch(
+    rows: readonly KeyRow[],
+    areAdjacent: boolean,
+    signal: AbortSignal,
+  ): Promise<KeyRow[]> {
     const keys = rows.map(({ key }) => key);
     const revision = this.#revision ?? undefined;
-    const input = { clusterId: this.#clusterId, keys, revision, mayStop: this.#mayStop };
+    const input = {
+      clusterId: this.#clusterId,
+      keys,
+      revision,
+      mayStop: this.#mayStop,
+      areAdjacent,
+    };
     try {
       const { previews } = await this.#client.call('keys.previews', input, { signal });
       for (const [i, { key, modRevision }] of rows.slice(0, previews.length).entries()) {

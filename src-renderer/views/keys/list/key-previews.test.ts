@@ -110,3 +110,20 @@ test('a new search waits for a read of large values that the user has requested'
   previews.load(ROWS.slice(2, 4), null, 'b');
   expect(fake.calls.map(({ signal }) => signal?.aborted)).toEqual([false]);
 });
+
+test('keys are declared adjacent only if no row between them has been read', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const fake = new FakeClient();
+  fake.answer('keys.previews', ({ keys }) => ({ previews: keys.map(() => PREVIEW) }));
+  const previews = new KeyPreviews(fake.client, 'c1');
+  const show = async (from: number, to: number, areAdjacent: boolean) => {
+    previews.load(ROWS.slice(from, to), null, '', areAdjacent);
+    await vi.runAllTimersAsync();
+    return fake.lastCall('keys.previews').input;
+  };
+  expect(await show(5, 10, true)).toMatchObject({ areAdjacent: true });
+  expect(await show(7, 15, true)).toMatchObject({ areAdjacent: true });
+  expect(await show(0, 20, true)).toMatchObject({ areAdjacent: false });
+  expect(await show(20, 30, false)).toMatchObject({ areAdjacent: false });
+});

@@ -59,7 +59,8 @@ export function useLiveList(model: KeysModel, list: List): void {
     // Values that could not be read during an outage are requested again after it.
     void live.state;
     const rows = spans.flatMap((span) => span.rows).map((row) => live.current(row));
-    previews.load(rows, browser.past, results.query.text);
+    const areAdjacent = spans.filter((span) => span.rows.length > 0).length === 1;
+    previews.load(rows, browser.past, results.query.text, areAdjacent);
   });
 }
 

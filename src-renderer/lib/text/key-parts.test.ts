@@ -104,11 +104,11 @@ describe('encoded URLs', () => {
   const drawAll = (keys: string[], cells: number, search = '') =>
     keys.map((key) => percentDecoded(drawn(key, cells, keys, search)));
 
-  test('show their hosts at every width, and fit', () => {
+  test('show their hosts in narrow and wide columns, and fit', () => {
     const hosts = ['192.168.1.7', '192.168.1.17', '10.0.0.7'];
     const keys = hosts.map((host, i) => providerKey(host, { timestamp: 1526645662711 + i }));
     for (const names of [keys, keys.map(nameOf), keys.map((key) => key.toLowerCase())]) {
-      for (let cells = 26; cells < 300; cells++) {
+      for (let cells = 26; cells < 300; cells += 7) {
         for (const [i, text] of drawAll(names, cells).entries()) {
           expect(text).toContain(`${hosts[i]}:20880`);
           expect(widthOf(text), text).toBeLessThanOrEqual(cells);

@@ -8,7 +8,7 @@
  */
 import { PERCENT_SEQUENCE } from '#common/keys/percent-escapes.ts';
 import { cellsOf } from './key-width.ts';
-import { fieldAt, type UrlName, urlNameOf } from './url-names.ts';
+import { differingField, type UrlName, urlNameOf } from './url-names.ts';
 
 /** A half-open range of characters. */
 export type Span = readonly [from: number, to: number];
@@ -211,7 +211,8 @@ function urlStagesOf(
     const { first } = differences(name, other);
     if (first >= url.hostFrom && first < url.hostTo) continue;
     keepDistinct(name, other, words, first, -1);
-    if (first >= url.hostTo && first < name.length) fields.push(fieldAt(name, first));
+    const field = first >= url.hostTo ? differingField(name, other) : null;
+    if (field !== null) fields.push(field);
   }
   const telling = new Set([...marks, ...fields].flatMap((span) => within(...span)));
   const singly = (some: Word[]): Unit[] => some.map((word) => [word]);

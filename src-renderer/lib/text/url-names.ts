@@ -16,6 +16,8 @@ export interface UrlName {
 const MIN_CHARS = 48;
 /** Some encoders leave the colon. */
 const ORIGIN = /^([a-z][\w+.-]*(?::|%3a)%2f%2f)(.*?)(?=%2f|%3f|%23|[/?#]|$)/i;
+/** Matches a parameter or a path segment, with the separator before it. */
+const FIELD = /([/?&]|%2f|%3f|%26|^).*?(?=[/?&]|%2f|%3f|%26|$)/gi;
 
 /** Returns null unless the last segment is an encoded URL, or a long encoded list of parameters. */
 export function urlNameOf(name: string): UrlName | null {
@@ -28,15 +30,13 @@ export function urlNameOf(name: string): UrlName | null {
   return { from, hostFrom: from + scheme.length, hostTo: from + origin.length };
 }
 
-/** Returns the range of the parameter or path segment at a position, without the separators around it. */
-export function fieldAt(name: string, at: number): [from: number, to: number] {
-  const separators = [...name.matchAll(/[/?&]|%(?:2f|3f|26)/gi)].map(({ 0: text, index }) => ({
-    from: index,
-    to: index + text.length,
-  }));
-  const before = separators.findLast(({ from }) => from <= at);
-  const after = separators.find(({ from }) => from > at);
-  return [before?.to ?? 0, after?.from ?? name.length];
+/** Returns the range of the first parameter or path segment that another name does not have in the same place. */
+export function differingField(name: string, other: string): [from: number, to: number] | null {
+  const others = other.match(FIELD) ?? [];
+  const found = [...name.matchAll(FIELD)].find(([field], i) => field !== others[i]);
+  if (found === undefined) return null;
+  const { 0: field, 1: separator = '', index } = found;
+  return [index + separator.length, index + field.length];
 }
 
 /** Returns the range of a name that has a range of its decoded text. */

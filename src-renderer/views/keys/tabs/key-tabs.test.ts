@@ -121,12 +121,16 @@ test.each([
 test.each([
   [[providerKey('10.0.0.7')], ['dubbo://10.0.0.7:20880']],
   [
+    [providerKey('10.0.0.7'), `${providerKey('10.0.0.7')}%26weight%3D5`],
+    ['dubbo://10.0.0.7:20880', 'dubbo://10.0.0.7:20880…weight=5'],
+  ],
+  [
     [providerKey('10.0.0.7'), providerKey('10.0.0.8')],
     ['dubbo://10.0.0.7:20880', 'dubbo://10.0.0.8:20880'],
   ],
   [
-    [providerKey('10.0.0.7', { group: 'blue' }), providerKey('10.0.0.7', { group: 'green' })],
-    ['dubbo://10.0.0.7:20880…group=blue', 'dubbo://10.0.0.7:20880…group=green'],
+    [providerKey('10.0.0.7', { group: 'blue' }), providerKey('10.0.0.7', { group: 'blue2' })],
+    ['dubbo://10.0.0.7:20880…group=blue', 'dubbo://10.0.0.7:20880…group=blue2'],
   ],
   [
     [providerKey('10.0.0.7'), providerKey('10.0.0.7', { service: 'org.example.Cart' })],

@@ -1,5 +1,5 @@
 import { cellsOf } from '#lib/text/key-width.ts';
-import { fieldAt, urlNameOf, wholeEscapes } from '#lib/text/url-names.ts';
+import { differingField, urlNameOf, wholeEscapes } from '#lib/text/url-names.ts';
 
 /** A longer label loses the beginning that it shares with another one, because a tab is cut at its end. */
 const MAX_CHARS = 48;
@@ -23,15 +23,16 @@ export function tabLabels(names: readonly string[]): Map<string, string> {
 /** Cuts an encoded URL after its host, but keeps the fields that tell it from the others in its folder with that host. */
 function shortenUrl(name: string, names: readonly string[]): string {
   const url = urlNameOf(name);
-  if (url === null) return name;
-  const end = url.hostTo > url.from ? url.hostTo : fieldAt(name, url.from)[1];
+  if (url === null || url.hostTo === url.from) return name;
+  const start = name.slice(0, url.hostTo);
   const fields = names
-    .filter((other) => other !== name)
-    .map((other) => sharedLength(name, other))
-    .filter((shared) => shared > end)
-    .sort((a, b) => a - b)
-    .map((shared) => name.slice(...fieldAt(name, shared)));
-  return [name.slice(0, end), ...new Set(fields)].join('…');
+    .filter((other) => other.startsWith(start))
+    .map((other) => differingField(name, other))
+    .filter((field) => field !== null)
+    .filter(([from]) => from >= url.hostTo)
+    .sort(([a], [b]) => a - b)
+    .map((field) => name.slice(...field));
+  return [start, ...new Set(fields)].join('…');
 }
 
 /** Returns the depths at which the other keys first differ from this one, counted from the end. -1 means nowhere. */
@@ -73,7 +74,8 @@ function withoutSharedStart(label: string, labels: readonly string[]): string {
   const others = labels.filter((other) => other !== label);
   const shared = Math.max(0, ...others.map((other) => sharedLength(label, other)));
   const url = urlNameOf(label);
-  if (shared < MAX_CHARS / 2 || (url !== null && shared > url.from)) return label;
+  if (shared < MAX_CHARS / 2 || (url !== null && url.hostTo > url.from && shared > url.from))
+    return label;
   // Start at the word that differs, or a little before the difference if that word is long.
   const [word = ''] = /[\p{L}\p{N}\\]{0,12}$/u.exec(label.slice(0, shared)) ?? [];
   return `…${label.slice(...wholeEscapes(label, shared - word.length, label.length))}`;

@@ -48,6 +48,13 @@ import {
   tlsFolder,
 } from './secured.ts';
 import { SEED_KEYS, SETUP_PORTS, setupCommand, setupFolder } from './setup-data.ts';
+import {
+  projectCommand,
+  projectFolder,
+  RAISED_QUOTA_BYTES,
+  STAGED_PORTS,
+  stagedClusterDir,
+} from './staged-data.ts';
 import { RELEASES } from './transcripts/recordings.ts';
 
 const HERE = import.meta.dirname;
@@ -276,6 +283,42 @@ function describeData(release: string): void {
       await expect(
         command(ROOT, ['keys', 'put', '/open', 'yes', ...anonymous, ...elsewhere]),
       ).rejects.toThrow(/log ?in|user name/i);
+    });
+  });
+
+  describe.runIf(Number(release) >= 10)('a project folder that has been moved', () => {
+    const moved = join(home, 'elsewhere');
+    beforeAll(() => {
+      mkdirSync(moved);
+      renameSync(projectFolder(home), projectFolder(moved));
+    });
+    const run = (...args: string[]) => projectCommand(ROOT, moved, ...args);
+    const start = async (id: string) => {
+      onTestFinished(() => run('clusters', 'stop', id));
+      await until(() => run('clusters', 'start', id));
+    };
+
+    it('keeps a raised quota, and finds the seed next to the data folder', async () => {
+      const read = async () =>
+        (await run('keys', 'get', '/config/currency', '--cluster', 'movable')).value;
+      await start('movable');
+      expect((await run('clusters', 'set', 'movable')).quotaBytes).toBe(RAISED_QUOTA_BYTES);
+      expect(await read()).toBe('USD');
+      await run('clusters', 'reset', 'movable', '--yes');
+      expect(await read()).toBe('EUR');
+    });
+
+    it('stores the root password that an interrupted reset has staged', async () => {
+      await start('staged');
+      const tls = join(stagedClusterDir(moved), 'tls');
+      const [ca, program] = [join(tls, 'ca.pem'), join(tls, 'program.pem')];
+      const password = readFileSync(join(tls, 'root-password'), 'utf8').trim();
+      const { value } = await command(ROOT, [
+        ...['keys', 'get', '/config/currency', '--user', `root:${password}`],
+        ...['--endpoints', `https://127.0.0.1:${STAGED_PORTS.staged}`],
+        ...['--cacert', ca, '--cert', program, '--key', program, '--data-dir', join(home, 'cli')],
+      ]);
+      expect(value).toBe('EUR');
     });
   });
 

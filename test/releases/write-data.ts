@@ -14,6 +14,7 @@ import { writeProgressData } from './progress-data.ts';
 import { until } from './queries.ts';
 import { PASSPHRASE, PROXY_PORT } from './secured.ts';
 import { writeSetups } from './setup-data.ts';
+import { writeStagedData } from './staged-data.ts';
 import { writeSecured } from './write-secured.ts';
 
 /** Local nodes keep their ports wherever the data is opened, so these are outside the ranges that tests use. */
@@ -32,6 +33,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   await mkdir(files, { recursive: true });
   await writeLossyJournals(checkout, home);
   await writeSetups(checkout, home);
+  await writeStagedData(checkout, home);
   const inApp = (...args: string[]) => command(checkout, [...args, '--data-dir', dataDir]);
   await inApp('clusters', 'create', 'Orders', '--base-port', String(PORTS.orders));
   const app = await AppProgram.start(checkout, dataDir);

@@ -42,6 +42,18 @@ export const SETUP: Record<string, Script> = {
       raftdeck clusters restore dev.db copy --nodes 1 --port $PORT4 ${STORAGE} ${FLAG} ${FIXED} --engine bundled --json
       observe $URL4`,
   },
+  'setup-10': {
+    since: 10,
+    files: { seed: 'name=ä\n' },
+    steps: `
+      raftdeck clusters create dev --nodes 1 --port $PORT0 --seed seed --seed-format properties --json
+      observe $URL0
+      put /a 1
+      observe
+      raftdeck clusters reset dev --raise-revision --yes ${COMMON}
+      raftdeck keys get name --json
+      raftdeck keys get /a`,
+  },
   'temporary-9': {
     since: 9,
     files: { seed: 'name=ä\n' },

@@ -1,5 +1,6 @@
 <!-- The recommended way to bring Kubernetes objects back. It renders nothing for other keys. -->
 <script lang="ts">
+import type { Snippet } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
 import { isContainerKey, touchedPrefix } from '#common/kubernetes/store.ts';
 import type { KeyOrPrefix } from '#common/users/spans.ts';
@@ -21,9 +22,20 @@ interface Props {
   /** The version is the last one of a deleted key. */
   isDeleted?: boolean;
   size?: 'md' | 'sm' | undefined;
+  /** Warnings about the selection, for the dialog. */
+  children?: Snippet | undefined;
 }
 
-const { client, cluster, target, revision, keys, isDeleted = false, size }: Props = $props();
+const {
+  client,
+  cluster,
+  target,
+  revision,
+  keys,
+  isDeleted = false,
+  size,
+  children,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(kubernetesMessages);
 
@@ -60,7 +72,7 @@ async function open(): Promise<void> {
     {w(target.isPrefix ? 'open' : hasContents ? 'openContents' : 'openOne')}
   </Button>
   {#if opened !== null}
-    <div><ManifestsDialog {client} cluster={source} {...opened} onclose={() => (opened = null)} /></div>
+    <div><ManifestsDialog {client} cluster={source} {...opened} {children} onclose={() => (opened = null)} /></div>
   {/if}
 {/if}
 

@@ -124,6 +124,11 @@ function markRange(from: number, to: number, isNew: boolean): void {
   setMarks(anchored.withKeys(entries, true));
 }
 
+function markAll(): void {
+  anchored = new Marks(true);
+  result.setMarks(anchored);
+}
+
 function open(index: number): void {
   const row = result.rowAt(index);
   if (row === undefined || row.kind === 'folder') return;
@@ -205,6 +210,7 @@ function sizesOf({ left, right }: DiffEntry): string {
     onactive={(index) => result.opened !== null && open(index)}
     onmark={toggle}
     onmarkrange={markRange}
+    onmarkall={markAll}
     {onkey}
     {onrange}
     testid="diff-list"

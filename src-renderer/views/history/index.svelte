@@ -127,6 +127,8 @@ $effect(() =>
 // A revision becomes part of an operation's row once that journal has been read, and a run can grow. The open row follows.
 $effect(() => {
   if (selected !== undefined) return;
+  // A link can open the first row, whose ID it cannot know.
+  if (selectedId === 'newest') selectedId = folded?.rows[0]?.id ?? selectedId;
   if (!/^\d+(-run)?$/.test(selectedId)) return;
   const revision = Number.parseInt(selectedId, 10);
   const row =

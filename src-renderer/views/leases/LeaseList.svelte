@@ -22,10 +22,12 @@ import { leasesMessages } from './messages.ts';
 interface Props {
   model: LeasesModel;
   roles: ReadonlyMap<string, LockRole>;
+  /** The list or its search does not cover every lease. */
+  mayLackMatches: boolean;
   onrevoke: (ids: readonly string[]) => void;
 }
 
-const { model, roles, onrevoke }: Props = $props();
+const { model, roles, mayLackMatches, onrevoke }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const scroll = useScroll('leases');
@@ -174,7 +176,7 @@ function sortable(column: SortColumn) {
             checked={allMarked}
             indeterminate={!allMarked && table.marked.size > 0}
             label={w('selectAll')}
-            onchange={() => table.toggleAll()}
+            onchange={() => table.toggleAll(mayLackMatches)}
           />
         </span>
         <ColumnHead label={w('colKey')} {...sortable('key')} />

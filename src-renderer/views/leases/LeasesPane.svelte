@@ -67,6 +67,8 @@ const limit = $derived.by(() => {
   if (table.scope === undefined) return '';
   return w(table.filter === 'noKeys' ? 'scopeNoKeys' : `scope_${table.scope}`);
 });
+const { living, keysRead } = $derived(table.counts);
+const mayLackMatches = $derived(limit !== '' || (table.filter === 'noKeys' && keysRead < living));
 /** The typed ID of a lease that may exist although it is not listed. */
 const [unlistedId] = $derived(
   table.scope !== undefined || table.isCut ? leaseIdReadings(table.query.trim()) : [],
@@ -97,7 +99,7 @@ function enter(): void {
     {#if table.filter === 'noKeys' && table.loaded && table.scope === undefined}
       <OrphanBar
         search={model.check}
-        unknown={table.counts.living - table.counts.keysRead}
+        unknown={living - keysRead}
         disabled={isStopped}
       />
     {/if}
@@ -138,7 +140,7 @@ function enter(): void {
           }}>{w('clearSearch')}</Button>
       </EmptyState>
     {:else}
-      <LeaseList bind:this={list} {model} {roles} {onrevoke} />
+      <LeaseList bind:this={list} {model} {roles} {mayLackMatches} {onrevoke} />
     {/if}
     {#if limit !== ''}<p class="limit sm dim" data-testid="leases-limit">{limit}</p>{/if}
     {#if table.loaded && table.marked.size > 0 && isWritable}<MarkedBar {model} {onrevoke} />{/if}

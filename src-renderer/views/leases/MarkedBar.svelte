@@ -2,10 +2,11 @@
 import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
+import Notice from '#components/Notice.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
 import { leasesMessages } from './messages.ts';
-import { keysText } from './summary.ts';
+import { keysText, omissionText } from './summary.ts';
 
 interface Props {
   model: LeasesModel;
@@ -31,6 +32,7 @@ async function renewMarked(): Promise<void> {
 }
 </script>
 
+{#if table.omission !== null}<Notice tone="warn" testid="leases-omission">{omissionText(table, w)}</Notice>{/if}
 <div class="foot-bar" data-testid="leases-marked">
   <span class="med">{w('marked', { n: table.marked.size })}</span>
   <span class="faint grow">

@@ -24,25 +24,24 @@ import { keysText } from './summary.ts';
 interface Props {
   plan: RevokePlan;
   clientSettings: ClientSettings;
+  /** Describes the matching leases that Select all has left out. */
+  omission?: string;
   ondone: (ids: readonly string[], keys: number) => void;
   onclose: () => void;
   /** Describes the holders of a lease. */
   holders?: Snippet<[lease: string]> | undefined;
 }
 
-const { plan, clientSettings, ondone, onclose, holders }: Props = $props();
+const { plan, clientSettings, omission = '', ondone, onclose, holders }: Props = $props();
 const w = useMessages(leasesMessages);
 const close = whileMounted(() => onclose());
-
-/** The maximum number of equivalent commands shown. */
-const MAX_COMMANDS = 20;
 
 const n = $derived(plan.ids.length);
 const title = $derived(w('revokeTitle', { n, id: formatLeaseId(plan.ids[0] ?? '0') }));
 const keys = $derived(keysText(plan.keyCount, w));
 const isChecked = $derived(plan.phase === 'ready' || plan.isRevoking);
 const commands = $derived(
-  linesOf(plan.ids.slice(0, MAX_COMMANDS).map((id) => leaseCommand(clientSettings, id, 'revoke'))),
+  linesOf(plan.ids.map((id) => leaseCommand(clientSettings, id, 'revoke'))),
 );
 
 async function run(): Promise<void> {
@@ -77,6 +76,7 @@ const columns: Columns<RevokePlan['sample'][number]> = $derived([
   {onclose}
 >
   {#if n === 1}{@render holders?.(plan.ids[0] as string)}{/if}
+  {#if omission !== ''}<Notice tone="warn" testid="revoke-omission">{omission}</Notice>{/if}
   {#if plan.hasNewKeys}
     <div {@attach plan.call.shown}><Notice tone="warn">{w('revokeNewKeys')}</Notice></div>
   {/if}

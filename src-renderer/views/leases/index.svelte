@@ -22,7 +22,7 @@ import { leasesMessages } from './messages.ts';
 import PausedHolders from './PausedHolders.svelte';
 import RevokeDialog from './RevokeDialog.svelte';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
-import { keysText, leasesSummary, locksSummary, type Sentence } from './summary.ts';
+import { keysText, leasesSummary, locksSummary, omissionText, type Sentence } from './summary.ts';
 
 const { cluster, client, overview, params }: ViewProps = $props();
 const app = useApp();
@@ -141,7 +141,7 @@ onMount(() => {
 });
 
 // The route has only the place within the shown tab.
-keepFields('leases', table, ['query', 'filter', 'chosenSort', 'descending', 'marked']);
+keepFields('leases', table, ['query', 'filter', 'chosenSort', 'descending', 'marked', 'omission']);
 keepFields('locks', locks, ['query', 'chosenId']);
 useRouteParams({
   read: () => {
@@ -282,6 +282,7 @@ function revoke(ids: readonly string[]): void {
   />
 {:else if revoking !== null}
   <RevokeDialog
+    omission={revoking.ids.length > 1 ? omissionText(table, w) : ''}
     plan={revoking}
     {holders}
     clientSettings={cluster}

@@ -72,6 +72,8 @@ export class LeaseTable {
   chosenSort = $state<SortColumn | null>(null);
   descending = $state(false);
   marked = $state.raw<ReadonlySet<string>>(new Set());
+  /** Why Select all has left out matching leases: they exceed the limit, or the list may not have them. */
+  omission = $state<'limit' | 'unlisted' | null>(null);
   openId = $state<string | null>(null);
   /** The pointer is over the list. */
   isPointed = $state(false);
@@ -218,6 +220,7 @@ export class LeaseTable {
 
   /** Toggles the selection of a lease. Returns false at the selection limit. */
   toggle(id: string): boolean {
+    if (this.marked.size === 0) this.omission = null;
     const marked = new Set(this.marked);
     if (!marked.delete(id)) {
       if (marked.size >= MAX_MARKED) return false;
@@ -228,10 +231,12 @@ export class LeaseTable {
   }
 
   /** Selects every listed row up to the limit, or clears the selection if they are all selected. */
-  toggleAll(): void {
+  toggleAll(mayLackMatches = false): void {
     const ids = this.visible.filter((item) => item.goneAtMs === null).map((item) => item.row.id);
     const all = ids.slice(0, MAX_MARKED);
     this.marked = all.every((id) => this.marked.has(id)) ? new Set() : new Set(all);
+    const unlisted = mayLackMatches ? 'unlisted' : null;
+    this.omission = ids.length > all.length ? 'limit' : unlisted;
   }
 
   clearMarks(): void {

@@ -353,3 +353,21 @@ test('states that only readable leases are listed, and opens another by its ID',
   );
   await until(async () => (await textOf('lease-drawer')).includes('left of'));
 });
+
+test.each<[string, number, number, RegExp | null]>([
+  ['exceeds the limit', 1_200, 1_200, /More leases match than the 1,000 selected/],
+  ['is cut', 3, 50_000, /More leases may match than the 3 selected/],
+  ['is complete', 3, 3, null],
+])('Select all reports what it leaves out of a list that %s', async (_, count, total, expected) => {
+  const { fake, page } = open({});
+  const rows = Array.from({ length: count }, (_, i) => leaseRow((i + 1).toString(16), 60));
+  fake.lastStream('leases.follow').push({ ...leaseList(rows), total });
+  flushSync();
+  (await page.find('leases-list')).querySelector<HTMLElement>('.heads input')?.click();
+  (await page.find('leases-marked')).querySelector<HTMLElement>('button.danger')?.click();
+  await page.find('revoke-dialog');
+  const texts = [...page.view.querySelectorAll('[data-testid$=-omission]')].map(
+    ({ textContent }) => textContent,
+  );
+  expect(texts).toEqual(expected === null ? [] : Array(2).fill(expect.stringMatching(expected)));
+});

@@ -133,6 +133,10 @@ const en = {
   marked: { one: '1 lease selected', other: '{n} leases selected' },
   markedKeys: '{count} attached',
   markLimit: 'You can select at most {max} leases.',
+  omitted_limit:
+    'More leases match than the {n} selected, because you can select at most {max} at a time.',
+  omitted_unlisted:
+    'More leases may match than the {n} selected, because not every lease had been checked.',
   clearMarks: 'Clear selection',
   renewOnce: 'Renew once',
   keepAliveOn: 'Keep alive',
@@ -349,6 +353,8 @@ const zh: Translation<typeof en> = {
   marked: '已选中 {n} 个租约',
   markedKeys: '绑定{count}',
   markLimit: '一次最多选中 {max} 个租约。',
+  omitted_limit: '匹配的租约多于已选中的 {n} 个，因为一次最多选中 {max} 个。',
+  omitted_unlisted: '匹配的租约可能多于已选中的 {n} 个，因为当时尚未检查所有租约。',
   clearMarks: '取消选中',
   renewOnce: '续约一次',
   keepAliveOn: '自动续约',

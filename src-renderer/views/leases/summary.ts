@@ -1,6 +1,6 @@
 /** The sentences in the header of the view. */
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
-import type { LeaseTable } from './lease-table.svelte.ts';
+import { type LeaseTable, MAX_MARKED } from './lease-table.svelte.ts';
 import type { LocksModel } from './locks/locks-model.svelte.ts';
 import type { locksMessages } from './locks/messages.ts';
 import type { leasesMessages } from './messages.ts';
@@ -17,6 +17,11 @@ const MIN_SHOWN_BACKLOG = 50;
 
 export function keysText(count: number, w: Words): string {
   return count === 0 ? w('keyNone') : w('keyCount', { n: count });
+}
+
+/** Returns what Select all has left out, or nothing. */
+export function omissionText({ omission, marked }: LeaseTable, w: Words): string {
+  return omission === null ? '' : w(`omitted_${omission}`, { n: marked.size, max: MAX_MARKED });
 }
 
 /** Returns the totals, and then what needs attention. */

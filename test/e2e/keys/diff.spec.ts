@@ -70,6 +70,22 @@ test('Compare lists the changes since an entry of History, keeps a selection and
   await expect(rows).toHaveText([/theirs/, /Added/]);
 });
 
+test(
+  'Select all in Compare includes the differences that are not loaded',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await client.put('/many/first', 'x');
+    await goTo(page, 'history');
+    await page.getByTestId('history-entry').first().click();
+    await Promise.all(Array.from({ length: 699 }, (_, i) => client.put(`/many/${i}`, 'x')));
+    await page.getByTestId('history-more').click();
+    await page.getByTestId('menu-compare-since').click();
+    await page.getByTestId('diff-row').first().click();
+    await page.keyboard.press('ControlOrMeta+a');
+    await expect(page.getByTestId('diff-selected')).toHaveText('700 selected');
+  },
+);
+
 test.describe('Compare with a second cluster', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not on PATH');
 

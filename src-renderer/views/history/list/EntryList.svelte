@@ -208,6 +208,7 @@ function onrange(from: number, to: number): void {
       isMarked={(index) => rows[index] !== undefined && selection.stateOf(rows[index]) === 'all'}
       onmark={mark}
       onmarkrange={(from, to, isNew) => selection.setRange(folded, rowsBetween(from, to), isNew)}
+      onmarkall={() => void selection.setAll(folded)}
       onopen={select}
       onactive={(index) => selected >= 0 && select(index)}
       {onkey}

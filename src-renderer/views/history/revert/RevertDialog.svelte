@@ -6,6 +6,7 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
+import ExpiredKeysNotice from '#components/operations/ExpiredKeysNotice.svelte';
 import { outcomeVerb } from '#components/operations/operation-title.ts';
 import RevertEditButton from '#components/operations/RevertEditButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -88,6 +89,7 @@ const progressText = $derived.by(() => {
   verb={'operation' in target ? undoVerb : target.verb}
   onclose={() => onclose(run.progress?.id ?? null)}
 >
+  {#if 'omission' in target && target.omission}<p class="t-warn" data-testid="revert-omission">{target.omission}</p>{/if}
   {#if run.phase === 'checked' && check !== null}
     {#if revert?.check && 'filter' in target}
       {#if revert.check.total > 0}<RevertedKeys {client} {clusterId} revision={target.revision} check={revert.check} />{/if}
@@ -131,6 +133,10 @@ const progressText = $derived.by(() => {
   {#if 'filter' in target && run.phase !== 'undone'}
     <OtherKeys {client} {clusterId} {target} />
     <Neighbours {client} {clusterId} {target} />
+  {/if}
+  {#if 'operation' in target && target.operation.kind === 'lease' && (check?.skipped || run.progress?.conflicts || run.progress?.leaseEnded)}
+    {@const { places, placeCount, progress } = target.operation}
+    <ExpiredKeysNotice {clusterId} places={placeCount > places.length ? [] : places} revision={progress.revision} onleave={() => onclose(null)} />
   {/if}
   {#if run.canRun}<p class="sm dim">{w('safety')}</p>{/if}
   {#snippet actions()}

@@ -30,6 +30,8 @@ export interface RevisionTarget {
   kind?: ChangeKind | undefined;
   /** The selection comes from net changes, which may have missed similar ones. */
   isNet?: boolean;
+  /** Describes the matches that Select all has left out. */
+  omission?: string;
   /** The compact revision, if similar changes may have preceded it. */
   cutAt?: number;
 }

@@ -20,10 +20,20 @@ interface Props {
   oldest: number;
   /** More rows may follow. */
   isReading?: boolean;
+  /** Describes the matches that Select all has left out. */
+  omission?: string;
   onrevert: (target: RevertTarget) => void;
 }
 
-const { folded, cluster, rows, oldest, isReading = false, onrevert }: Props = $props();
+const {
+  folded,
+  cluster,
+  rows,
+  oldest,
+  isReading = false,
+  omission = '',
+  onrevert,
+}: Props = $props();
 const w = useMessages(historyMessages);
 const refusalFor = useRefusal(() => cluster);
 
@@ -37,5 +47,5 @@ const refusal = $derived(isCompacted ? w('compacted') : refusalFor(rows, 'some')
   disabled={refusal !== null || isReading}
   title={refusal ?? undefined}
   testid="history-revert"
-  onclick={() => onrevert(targetOf(folded, rows))}>{w(verbOf(rows))}</Button
+  onclick={() => onrevert({ ...targetOf(folded, rows), omission })}>{w(verbOf(rows))}</Button
 >

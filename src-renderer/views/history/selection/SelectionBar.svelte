@@ -20,13 +20,21 @@ interface Props {
 const { folded, cluster, selection, onrevert }: Props = $props();
 const w = useMessages(historyMessages);
 
-const { rows, isReading, error } = $derived(selection);
+const { rows, isReading, isReadingAll, omissions, error } = $derived(selection);
+const omission = $derived(
+  omissions.length === 0
+    ? ''
+    : [w('selectedOnly', { n: rows.length }), ...omissions.map((one) => w(`omitted_${one}`))].join(
+        ' ',
+      ),
+);
 </script>
 
 {#if error !== null}<Notice tone="warn">{w('runFailed', { error: errorText(error) })}</Notice>{/if}
+{#if omission !== ''}<Notice tone="warn" testid="history-omission">{omission}</Notice>{/if}
 <div class="foot-bar" data-testid="history-selection">
   <span class="med" role="status" data-testid="history-selected">{w('selected', { n: rows.length })}</span>
   <Button size="sm" variant="quiet" testid="history-clear" onclick={() => selection.clear()}>{w('clear')}</Button>
-  <span class="grow dim ell">{isReading ? w('runReading') : ''}</span>
-  <SelectionActions {folded} {cluster} {rows} {isReading} {onrevert} />
+  <span class="grow dim ell">{isReading ? w(isReadingAll ? 'readingAll' : 'runReading') : ''}</span>
+  <SelectionActions {folded} {cluster} {rows} {isReading} {omission} {onrevert} />
 </div>

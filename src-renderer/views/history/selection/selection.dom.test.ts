@@ -1,12 +1,12 @@
 /** Selects rows in the view, and checks which revisions reach the preview or the export. */
-import type { Component } from 'svelte';
-import { expect, test } from 'vitest';
+import { type Component, flushSync } from 'svelte';
+import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ChangeKind, HistoryEntry, SelectedRevision } from '#contract/history/history.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
-import { fakeApp, renderInApp, until } from '#testing/app.ts';
+import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { bytesOf, nameOf } from '../folders.ts';
 import HistoryView from '../index.svelte';
@@ -24,10 +24,12 @@ interface Options {
   cluster?: Partial<ClusterSummary>;
   /** The revisions up to this one are too expensive to replay for all keys, and their net changes lack `missed`. */
   net?: { upTo: number; missed: number[] };
+  /** Reading the revisions up to this one fails. */
+  failsAt?: number;
 }
 
 /** The cluster has one revision for each step, from revision 2 on. A page has 100 entries unless it asks for more. */
-function open(history: Step[], { params = {}, cluster, net }: Options = {}) {
+function open(history: Step[], { params = {}, cluster, net, failsAt = 0 }: Options = {}) {
   const fake = new FakeClient();
   const newest = history.length + 1;
   const all = history.map(([kind, key], i): HistoryEntry => {
@@ -43,6 +45,7 @@ function open(history: Step[], { params = {}, cluster, net }: Options = {}) {
       .reverse();
   const bounds = { newest, compactedAt: 0, isConfirmed: true };
   fake.answer('history.page', ({ filter, after: wanted = 0, upTo = newest, limit = 100 }) => {
+    if (upTo <= failsAt) throw new ContractCallError('Unavailable', 'no leader');
     const cheap = filter.prefix.length === 0 ? (net?.upTo ?? 0) : 0;
     if (upTo <= cheap) throw new ContractCallError('Expensive', 'too much');
     const found = read(filter.prefix, filter.onlyDeletions, Math.max(wanted, cheap), upTo);
@@ -78,7 +81,16 @@ function open(history: Step[], { params = {}, cluster, net }: Options = {}) {
     };
     return selection.map(({ revision }) => revision);
   };
-  return { ...page, fake, allOf, clickAt: click, revert };
+  const press = (init: KeyboardEventInit) => {
+    const event = new KeyboardEvent('keydown', { ...init, bubbles: true });
+    flushSync(() => allOf('history-entries')[0]?.dispatchEvent(event));
+  };
+  const selectAll = async (meanwhile?: () => void) => {
+    await page.find('history-entries');
+    press({ key: 'a', ctrlKey: true });
+    meanwhile?.();
+  };
+  return { ...page, fake, allOf, clickAt: click, revert, press, selectAll };
 }
 
 const DISABLED = '[disabled], [aria-disabled=true]';
@@ -185,5 +197,64 @@ test('deleted Kubernetes objects have their own rows, and each is exported from 
   const keys = [19, 18, 17].map((i) => ({ key: bytesOf(`${folder}${i}`), revision: i + 2 }));
   expect(page.fake.lastStream('kubernetesStore.manifests').input).toMatchObject({
     scope: { keys },
+  });
+});
+
+describe('Select all', () => {
+  const cluster = { kubernetes: { prefixes: ['/registry/'] } };
+  const params = { only: 'deletions' };
+  const deletions = (count: number) => steps('deleted', '/registry/pods/shop/', count);
+  const exportedBy = async (page: ReturnType<typeof open>) => {
+    await page.click('manifests-open');
+    await page.find('manifests-dialog');
+    const { input } = page.fake.lastStream('kubernetesStore.manifests');
+    return (input as { scope: { keys: unknown[] } }).scope.keys;
+  };
+
+  test('exports the deletions that were not loaded, also beyond a full list', async () => {
+    const page = open(deletions(1_300), { cluster, params });
+    await page.selectAll();
+    expect(await exportedBy(page)).toHaveLength(1_300);
+    expect([...page.allOf('history-omission'), ...page.allOf('manifests-omission')]).toEqual([]);
+  });
+
+  test('reverts the changes that were not loaded', async () => {
+    const page = open([...steps('changed', '/a/', 150), ...steps('created', '/b/', 150)]);
+    await page.selectAll();
+    expect(await page.revert()).toEqual(range(2, 301));
+  });
+
+  test('reports how many changes it has if the older ones cannot be read', async () => {
+    const page = open(deletions(300), { cluster, params, failsAt: 101 });
+    await page.selectAll();
+    const warning = /only 200 changes\. Older changes could not be read/;
+    expect((await page.find('history-omission')).textContent).toMatch(warning);
+    expect(await exportedBy(page)).toHaveLength(200);
+    expect((await page.find('manifests-omission')).textContent).toMatch(warning);
+    await page.click('history-revert');
+    expect((await page.find('revert-omission')).textContent).toMatch(warning);
+  });
+
+  test('reports the newer changes of a list that starts in the past', async () => {
+    const page = open(deletions(300), { cluster, params: { ...params, entry: '50' } });
+    await page.selectAll();
+    expect((await page.find('history-omission')).textContent).toContain('newer changes');
+  });
+
+  test('warns in the export that net changes may lack objects', async () => {
+    const page = open(deletions(150), { cluster, params, net: { upTo: 40, missed: [7] } });
+    await page.selectAll();
+    expect(await exportedBy(page)).toHaveLength(149);
+    await page.find('manifests-net');
+  });
+
+  test('selects nothing more after it has been cleared', async () => {
+    const page = open(deletions(300), { cluster, params });
+    await page.selectAll(() => {
+      expect(page.allOf('history-selection')[0]?.textContent).toContain('Reading the rest');
+      page.press({ key: 'Escape' });
+    });
+    await settled();
+    expect(page.allOf('history-selection')).toEqual([]);
   });
 });

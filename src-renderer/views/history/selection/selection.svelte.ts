@@ -2,6 +2,9 @@ import { SvelteMap } from 'svelte/reactivity';
 import { type HistoryRow, revisionOf } from '../list/rows.ts';
 import type { FoldedRow, FoldedRows } from '../runs/folded-rows.svelte.ts';
 
+/** Matches that Select all has left out: older ones that could not be read, or newer ones that are not listed. */
+type Omission = 'older' | 'newer';
+
 /** The rows that the user has ticked. It keeps the rows themselves, because the list may be read again or folded differently. */
 export class Selection {
   /** Identifies the query that listed the rows. */
@@ -14,6 +17,10 @@ export class Selection {
   /** Why the remaining changes of a selected run could not be read. */
   error = $state.raw<unknown>(null);
 
+  omissions = $state.raw<readonly Omission[]>([]);
+  /** Select all is reading the rest of the list. */
+  isReadingAll = $state(false);
+
   /** Newest first. */
   readonly rows: HistoryRow[] = $derived(
     [...this.#rows.values()].sort((a, b) => revisionOf(b) - revisionOf(a)),
@@ -23,9 +30,9 @@ export class Selection {
     return this.#rows.size === 0;
   }
 
-  /** The remaining changes of a selected run are being read. */
+  /** The remaining changes of the list or of a selected run are being read. */
   get isReading(): boolean {
-    return this.#readingCount > 0;
+    return this.isReadingAll || this.#readingCount > 0;
   }
 
   stateOf(row: FoldedRow): 'all' | 'some' | 'none' {
@@ -43,6 +50,32 @@ export class Selection {
       }
       if (isOn && row.members && row.isMinimum) void this.#complete(folded, row);
     }
+    if (this.isEmpty && !isOn) this.clear();
+  }
+
+  /** Selects every match, for which it reads the rest of the list. A row that is unticked meanwhile stays unticked. */
+  async setAll(folded: FoldedRows): Promise<void> {
+    this.#stopReading();
+    const { signal } = this.#abort;
+    const { model } = folded;
+    const seen = new Set<string>();
+    this.isReadingAll = true;
+    for (let hasGrown = true; ; ) {
+      const added = model.rows.filter(({ id }) => !seen.has(id));
+      for (const { id } of added) seen.add(id);
+      this.set(folded, added, true);
+      if (!hasGrown) break;
+      hasGrown = await model.readFurther();
+      if (signal.aborted) return;
+    }
+    this.isReadingAll = false;
+    this.#anchored = this.rows;
+    this.omissions = [
+      ...(model.isStarting || model.log?.end === 'unread' ? ['older' as const] : []),
+      ...(model.isPast || model.hasNewer ? ['newer' as const] : []),
+    ];
+    for (const row of folded.rows.filter(({ members, isMinimum }) => members && isMinimum))
+      void this.#complete(folded, row);
   }
 
   /** Selects a range of rows in place of the previous range, unless `isNew`. */
@@ -59,10 +92,16 @@ export class Selection {
   }
 
   clear(): void {
-    this.#abort.abort();
-    this.#abort = new AbortController();
+    this.#stopReading();
     this.#rows.clear();
     this.#anchored = [];
+  }
+
+  #stopReading(): void {
+    this.#abort.abort();
+    this.#abort = new AbortController();
+    this.isReadingAll = false;
+    this.omissions = [];
     this.error = null;
   }
 

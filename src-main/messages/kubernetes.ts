@@ -161,8 +161,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '已移除服务账号令牌，集群会重新签发',
   },
   keptVolumeName: {
-    en: "Kept spec.volumeName. Clear that volume's spec.claimRef.uid to bind it again, or remove the field to get an empty volume",
-    zh: '已保留 spec.volumeName。清除该卷的 spec.claimRef.uid 即可重新绑定；删除此字段则会得到一个空卷',
+    en: 'Kept spec.volumeName. A new claim binds once the recovery steps have freed its released volume. Remove the field to get an empty volume',
+    zh: '已保留 spec.volumeName。恢复步骤解除已释放卷的占用后，新的申领即可绑定；删除此字段则会得到一个空卷',
   },
   missingVolume: {
     en: 'Claims stay Pending, because their volumes no longer exist. Recover each volume, or remove spec.volumeName to get an empty one',
@@ -173,8 +173,20 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '在集群中仍处于终止状态。请等待其删除完成后再应用该文件',
   },
   managedByHelm: {
-    en: "Helm's objects need kubectl apply --server-side --field-manager=helm, or the next helm upgrade fails",
-    zh: 'Helm 的对象需要使用 kubectl apply --server-side --field-manager=helm，否则下一次 helm upgrade 会失败',
+    en: 'Upgrade these objects with helm upgrade --force-conflicts from now on, because kubectl will manage their fields',
+    zh: '今后请使用 helm upgrade --force-conflicts 升级这些对象，因为其字段将由 kubectl 管理',
+  },
+  managedByKubectl: {
+    en: 'Removed the record of the last kubectl apply',
+    zh: '已移除上一次 kubectl apply 的记录',
+  },
+  beforeUninstall: {
+    en: 'Exported the record of a Helm release from before its uninstall, so that it can be upgraded again',
+    zh: '已导出 Helm 发布在卸载之前的记录，以便再次升级',
+  },
+  stillUninstalled: {
+    en: 'These Helm releases stay uninstalled. Only if you want one back and helm upgrade reports "no deployed releases", roll it back',
+    zh: '这些 Helm 发布仍处于已卸载状态。仅当需要恢复某个发布且 helm upgrade 报告“no deployed releases”时，才回滚该发布',
   },
   keptAssigned: {
     en: 'Kept addresses and nodes that the cluster may have assigned. Remove those that are no longer available',
@@ -216,16 +228,23 @@ export const kubernetesMessage = defineMessages('kubernetes', {
   clearSecret: { en: 'Secrets are in clear text', zh: 'Secret 为明文' },
 
   stepWait: {
-    en: 'To wait for the end of the deletion, which a finalizer can block, run',
-    zh: '等待删除完成（终结器可能会阻止删除）',
+    en: 'Wait for a deletion that is still in progress. A timeout changes nothing, and means that a finalizer blocks the deletion or that the definition exists again',
+    zh: '等待仍在进行的删除完成。超时不会造成任何更改，它表示终结器阻止了删除，或该定义已重新创建',
   },
-  stepApply: { en: 'To apply the file, run', zh: '应用该文件' },
+  stepDiff: {
+    en: 'Objects that still exist get the older content of the file. Review the differences, and remove from the file what must stay as it is. "Not found" for a deleted namespace is harmless',
+    zh: '仍然存在的对象将被改为文件中较旧的内容。请查看差异，并从文件中删除应保持现状的对象。已删除的命名空间会报告“not found”，这没有影响',
+  },
+  stepApply: {
+    en: 'Apply the file. A rejected object is not changed, and does not stop the others',
+    zh: '应用该文件。被拒绝的对象不会被更改，也不会影响其他对象',
+  },
+  stepKeepFields: {
+    en: 'Keep your next kubectl apply from removing the fields that its manifest lacks',
+    zh: '防止下一次 kubectl apply 删除其清单中没有的字段',
+  },
   stepBind: {
-    en: 'To let the claims bind to their volumes again, run',
-    zh: '让申领重新绑定到各自的卷',
-  },
-  stepDisown: {
-    en: 'To keep the next helm upgrade from resetting volumes and replicas, run',
-    zh: '防止下一次 helm upgrade 重置卷和副本数',
+    en: 'Free each volume that its deleted claim has released. For any other volume, "The request is invalid" is harmless. If a claim stays Pending, check its volume and repeat the command',
+    zh: '解除已删除的申领对其已释放卷的占用。对于其他卷，报告“The request is invalid”没有影响。如果申领一直处于 Pending，请检查其卷并重新运行该命令',
   },
 });

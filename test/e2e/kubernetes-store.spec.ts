@@ -60,6 +60,10 @@ test(
     const saved = await savedBy(page, () => page.getByTestId('manifests-save').click());
     expect(saved.name).toMatch(/^shop-with-secrets-.*\.yaml$/);
     expect(readFileSync(saved.path, 'utf8')).toMatch(/^kind: Namespace$.*^kind: Secret$/ms);
+    await expect(page.getByTestId('manifests-steps')).toContainText(
+      /older content.*kubectl diff.*kubectl apply/s,
+    );
+    await screenshots(page, 'kubernetes-steps');
     await page.keyboard.press('Escape');
 
     await group('shop').getByRole('button', { name: 'shop', exact: true }).click();
@@ -76,6 +80,25 @@ test(
     await expect(page).toHaveURL(/keys\?.*key=%2Fregistry%2Fconfigmaps%2Fshop%2Fsettings/);
   },
 );
+
+test('Select all in History exports the deletions that were not loaded', {
+  tag: [ownApp.tag, inFull.tag],
+}, async ({ page }) => {
+  const id = (testid: string) => page.getByTestId(testid);
+  const namespace = '/registry/namespaces/shop';
+  for (const key of [namespace, SETTINGS]) await put(key, storedValue(key));
+  const keys = Array.from({ length: 260 }, (_, i) => `/registry/configmaps/shop/page-${i}`);
+  await Promise.all(keys.map((key) => put(key, storedValue(SETTINGS))));
+  await Promise.all(keys.map((key) => etcd.deleteRange({ key: Buffer.from(key) })));
+  await addRemote(page, member.clientUrl);
+  await id('nav-kubernetes').waitFor();
+  await goTo(page, 'history');
+  await page.getByRole('radio', { name: 'Deletions' }).click();
+  await id('history-entry').first().click();
+  await page.keyboard.press('ControlOrMeta+a');
+  await id('history-selection').getByTestId('manifests-open').click();
+  await expect(id('manifests-result')).toContainText('260 objects');
+});
 
 test('Watch exports a deleted namespace with its contents', {
   tag: [ownApp.tag, inFull.tag],

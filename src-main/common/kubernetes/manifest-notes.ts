@@ -3,6 +3,14 @@
 import type { ManifestNote, ManifestReport, RecoveryStep } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 
+/** kubectl keeps the applied manifest in this annotation. Its next apply removes the fields that only this copy has. */
+export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+interface Step {
+  id: RecoveryStep['id'] | 'stepDiff' | 'stepApply' | 'stepKeepFields';
+  commands: string[][];
+}
+
 /** Returns a note as one line of English text, with at most `limit` objects. */
 export function describeNote({ id, count, objects }: ManifestNote, limit: number): string {
   const shown = objects.slice(0, limit);
@@ -11,20 +19,24 @@ export function describeNote({ id, count, objects }: ManifestNote, limit: number
 }
 
 /** Returns all steps that recover the objects of an export from its file, in order. */
-export function listSteps(
-  { notes, steps = [] }: ManifestReport,
-  file: string,
-): (RecoveryStep | { id: 'stepApply'; commands: string[][] })[] {
+export function listSteps({ notes, steps = [] }: ManifestReport, file: string): Step[] {
+  const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
+  // kubectl reads the value of -f as a line of CSV.
+  const path = /[,"]/.test(file) ? `"${file.replaceAll('"', '""')}"` : file;
+  const onFile = (id: Step['id'], ...args: string[]): Step => ({
+    id,
+    commands: [['kubectl', ...args, '-f', path]],
+  });
+  // One command applies the entire file, because the order of its objects matters. With --force-conflicts, both kinds
+  // of apply update the objects that still exist.
+  const flags = has('needsServerSide', 'hasNulls', 'defaultAccount')
+    ? ['--server-side', '--force-conflicts']
+    : [];
   return [
     ...steps.filter(({ id }) => id === 'stepWait'),
-    { id: 'stepApply', commands: [['kubectl', 'apply', ...applyFlags(notes), '-f', file]] },
+    onFile('stepDiff', 'diff', ...flags),
+    onFile('stepApply', 'apply', ...flags),
+    ...(has('managedByKubectl') ? [onFile('stepKeepFields', 'annotate', `${LAST_APPLIED}-`)] : []),
     ...steps.filter(({ id }) => id !== 'stepWait'),
   ];
-}
-
-/** One command applies the entire file, even if only a part is Helm's, because the order of its objects matters. */
-function applyFlags(notes: readonly ManifestNote[]): string[] {
-  const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
-  if (has('managedByHelm')) return ['--server-side', '--field-manager=helm'];
-  return has('needsServerSide', 'hasNulls', 'defaultAccount') ? ['--server-side'] : [];
 }

@@ -36,6 +36,9 @@ export type ChangeNote =
   | 'missingVolume'
   | 'stillTerminating'
   | 'managedByHelm'
+  | 'managedByKubectl'
+  | 'beforeUninstall'
+  | 'stillUninstalled'
   | 'keptAssigned'
   | 'hasNulls'
   | 'defaultAccount'
@@ -58,10 +61,10 @@ export interface ManifestNote {
   objects: string[];
 }
 
-/** Commands that a recovery needs besides `kubectl apply`. The id is that of a message, which explains them. */
+/** Commands of a recovery that do not name the file. The id is that of a message, which explains them. */
 export interface RecoveryStep {
-  id: 'stepWait' | 'stepBind' | 'stepDisown';
-  /** The arguments of each command. */
+  id: 'stepWait' | 'stepBind';
+  /** The arguments of each command. A rejected command changes nothing, and the others must still run. */
   commands: string[][];
 }
 
@@ -78,7 +81,7 @@ export interface ManifestReport {
   isComplete: boolean;
   /** Skipped objects first. */
   notes: ManifestNote[];
-  /** Absent if applying the file is enough. */
+  /** Absent if there are none. */
   steps?: RecoveryStep[];
 }
 

@@ -114,6 +114,7 @@ export class TestKubernetes {
         '--leader-elect=false',
         '--controllers=*,-node-lifecycle-controller',
         '--kube-api-qps=200',
+        '--pvclaimbinder-sync-period=2s',
       ],
     );
   }

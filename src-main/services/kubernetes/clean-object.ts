@@ -1,4 +1,5 @@
 /** Turns a stored object into one that the API server accepts as new. */
+import { LAST_APPLIED } from '#common/kubernetes/manifest-notes.ts';
 import type { ChangeNote } from '#contract/kubernetes/manifests.ts';
 import { isObject, type Json, type JsonObject } from '../kubernetes-codec/json.ts';
 
@@ -6,7 +7,6 @@ const SERVER_METADATA = [
   ...['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'selfLink', 'managedFields'],
   ...['deletionTimestamp', 'deletionGracePeriodSeconds'],
 ];
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const SERVER_ANNOTATIONS = [
   LAST_APPLIED,
   'deprecated.daemonset.template.generation',
@@ -123,6 +123,9 @@ export function cleanObject(
   };
   CLEANERS[typeOf(object)]?.(object, note, unassign);
   const metadata = objectAt(object, 'metadata');
+  note('managedByHelm', isAppliedBy(object, 'helm'));
+  const hasLastApplied = LAST_APPLIED in objectAt(metadata, 'annotations');
+  note('managedByKubectl', hasLastApplied || isAppliedBy(object, 'kubectl'));
   note('runsAgain', isFinished(object));
   note('removedDeletion', Boolean(metadata.deletionTimestamp));
   const isAlive = (owner: Json): boolean => isObject(owner) && liveOwners.has(owner.uid ?? null);
@@ -159,6 +162,10 @@ export function objectAt(object: JsonObject, ...path: readonly string[]): JsonOb
   }, object);
 }
 
+export function labelsOf(object: JsonObject): JsonObject {
+  return objectAt(object, 'metadata', 'labels');
+}
+
 export function objectsAt(object: JsonObject, name: string): JsonObject[] {
   const list = object[name];
   return Array.isArray(list) ? list.filter((item): item is JsonObject => isObject(item)) : [];
@@ -168,6 +175,13 @@ export function objectsAt(object: JsonObject, name: string): JsonObject[] {
 function hasManager(object: JsonObject, path: readonly string[]): boolean {
   return objectsAt(objectAt(object, 'metadata'), 'managedFields').some(
     (entry) => (path.at(-1) ?? '') in objectAt(entry, 'fieldsV1', ...path.slice(0, -1)),
+  );
+}
+
+/** Returns whether a manager has applied the object on the server, as Helm 4 does. Helm 3 ignores who owns a field. */
+function isAppliedBy(object: JsonObject, name: string): boolean {
+  return objectsAt(objectAt(object, 'metadata'), 'managedFields').some(
+    ({ manager, operation }) => manager === name && operation === 'Apply',
   );
 }
 

@@ -1,6 +1,6 @@
 /** The rules for the objects that Kubernetes' own controllers certainly re-create. Any other object is exported. */
 import { type JsonObject, toJson } from '../kubernetes-codec/json.ts';
-import { isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
+import { isFinished, labelsOf, objectAt, objectsAt, typeOf } from './clean-object.ts';
 
 type Rule = (object: JsonObject, controller: JsonObject) => boolean;
 
@@ -96,8 +96,4 @@ function hasTemplateOf(object: JsonObject, controller: JsonObject): boolean {
     return [labels, objectAt(template, 'metadata', 'annotations'), template.spec ?? null];
   });
   return toJson(own ?? null) === toJson(wanted ?? null);
-}
-
-function labelsOf(object: JsonObject): JsonObject {
-  return objectAt(object, 'metadata', 'labels');
 }

@@ -1,39 +1,35 @@
-/** Recovers a Helm release from a namespace that is still terminating, by running the commands that the export prints. */
-import { execFile } from 'node:child_process';
-import { delimiter, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
-import { expect, it, onTestFinished } from 'vitest';
-import { runInProcess } from '#hosts/cli/testing/in-process.ts';
+/** Runs the commands that an export prints, in every state of a real control plane, and then upgrades the Helm release. */
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
-import { startMember } from '#test/support/cluster.ts';
+import { etcdctl, startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.mjs';
+import { CLAIMS, Ledger, type PastingShell } from './testing/ledger.ts';
 
-const CHART = join(import.meta.dirname, 'testing', 'chart');
-const SETTLED = { timeout: 90_000, interval: 500 };
+const CAN_RUN =
+  hasKubernetes && has('bash', 'etcd', 'etcdctl', 'helm', 'kubectl', 'kube-controller-manager');
+const SOURCES = ['the history', 'a snapshot'];
+const UNINSTALL = 'helm uninstall ledger -n $NS';
+const REINSTALL = 'helm install ledger "$CHART" -n $NS --set tag=5';
 
-it.skipIf(!hasKubernetes || !has('bash', 'etcd', 'helm', 'kubectl', 'kube-controller-manager'))(
-  'binds the claim again, and lets Helm upgrade the release without resetting its replicas',
-  { ...inFull, timeout: 240_000 },
-  async () => {
-    const etcd = await startMember('etcd');
-    onTestFinished(() => etcd.dispose());
-    const kubernetes = await TestKubernetes.start([etcd.clientUrl]);
-    onTestFinished(() => kubernetes.dispose());
+/** Each has its commands, and the claims that it deletes. */
+const ACCIDENTS: Record<string, [script: string, claims: string[]]> = {
+  nothing: ['', []],
+  'a deleted ConfigMap': ['kubectl delete -n $NS configmap/settings', []],
+  'one deleted claim': ['kubectl delete -n $NS pvc/2024', ['2024']],
+  'an uninstall': [UNINSTALL, CLAIMS],
+  'an uninstall that keeps the history': [`${UNINSTALL} --keep-history`, CLAIMS],
+  'a deleted namespace': ['kubectl delete namespace $NS', CLAIMS],
+};
+
+describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 }, () => {
+  let etcd: TestMember;
+  let kubernetes: TestKubernetes;
+  let count = 0;
+  beforeAll(async () => {
+    etcd = await startMember('etcd');
+    kubernetes = await TestKubernetes.start([etcd.clientUrl], { 'etcd-compaction-interval': '0' });
     kubernetes.startControllers();
-    const { dir, kubeconfig } = kubernetes;
-    const folders = [programPath('helm'), programPath('kubectl')].map((path) => dirname(path));
-    const env = { PATH: folders.join(delimiter), HOME: dir, KUBECONFIG: kubeconfig, CHART };
-    const run = async (line: string): Promise<string> =>
-      (await promisify(execFile)(programPath('bash'), ['-c', line], { env })).stdout;
-    const read = (object: string, path: string) =>
-      run(`kubectl get -n billing ${object} --ignore-not-found -o 'jsonpath={${path}}'`);
-    const manifests = (...args: string[]) =>
-      runInProcess([
-        ...['keys', 'manifests', '-n', 'billing', '--secrets', ...args],
-        ...['--endpoints', etcd.clientUrl, '--data-dir', join(dir, 'data')],
-      ]);
-
     await kubernetes.ask('POST', '/apis/storage.k8s.io/v1/storageclasses', {
       metadata: {
         name: 'local',
@@ -41,45 +37,207 @@ it.skipIf(!hasKubernetes || !has('bash', 'etcd', 'helm', 'kubectl', 'kube-contro
       },
       provisioner: 'kubernetes.io/no-provisioner',
     });
-    await kubernetes.ask('POST', '/api/v1/persistentvolumes', {
-      metadata: { name: 'disk-1' },
-      spec: {
-        accessModes: ['ReadWriteOnce'],
-        capacity: { storage: '1Gi' },
-        hostPath: { path: '/data' },
-        storageClassName: 'local',
-      },
-    });
-    await run('helm install ledger "$CHART" -n billing --create-namespace --set tag=1');
-    await run('kubectl scale -n billing deployment/api --replicas=3');
-    await kubernetes.ask('POST', '/api/v1/namespaces/billing/configmaps', {
+  }, 120_000);
+  afterAll(async () => {
+    await kubernetes?.dispose();
+    await etcd?.dispose();
+  });
+
+  async function install(): Promise<Ledger> {
+    const ledger = new Ledger(kubernetes, etcd.clientUrl, `billing-${++count}`);
+    await ledger.install();
+    return ledger;
+  }
+
+  async function suffer(ledger: Ledger, accident: string): Promise<void> {
+    const [script = '', claims] = ACCIDENTS[accident] ?? [];
+    await ledger.run(script);
+    await ledger.untilVolumes('Released', claims);
+  }
+
+  const exportAll = (ledger: Ledger, source: string[], ...more: string[]): Promise<string> =>
+    ledger.export('-n', ledger.namespace, '--secrets', ...source, ...more);
+
+  async function recover(ledger: Ledger, printed: string, shell?: PastingShell): Promise<void> {
+    await ledger.expectHealthy(`after the first run:\n${await ledger.paste(printed, shell)}`);
+    await ledger.expectHealthy(`after the second run:\n${await ledger.paste(printed, shell)}`);
+    await ledger.upgrade(printed);
+    await ledger.expectHealthy('after the upgrade');
+  }
+
+  it.concurrent.each(
+    Object.keys(ACCIDENTS).flatMap((accident) => SOURCES.map((source) => [source, accident])),
+  )('recover the release from %s after %s', async (source, accident) => {
+    const ledger = await install();
+    const flags = source === 'the history' ? [...ledger.live, '--deleted'] : ledger.snapshot();
+    await suffer(ledger, accident);
+    await recover(ledger, await exportAll(ledger, flags));
+  });
+
+  it.concurrent('recover an uninstalled release from its deletions, which lack a kept record', async () => {
+    const ledger = await install();
+    await suffer(ledger, 'an uninstall that keeps the history');
+    const { stdout } = await ledger.raftdeck(
+      'keys',
+      'list',
+      '/registry/',
+      '--deleted',
+      '--json',
+      ...ledger.live,
+    );
+    const keys = [
+      ...new Set(stdout.match(new RegExp(`/registry/[^"]+/${ledger.namespace}/[^"]+`, 'g'))),
+    ];
+    expect(keys.join()).not.toContain('sh.helm.release');
+    const rollback = `helm rollback ledger 2 --namespace ${ledger.namespace}`;
+    expect(await ledger.export(...keys, '--no-secrets', ...ledger.live)).toContain(rollback);
+    // Without its objects, the release stays uninstalled.
+    expect(await exportAll(ledger, ledger.live)).toContain(rollback);
+    await recover(ledger, await ledger.export(...keys, '--secrets', ...ledger.live));
+  });
+
+  it.concurrent.each([
+    ['upgraded', 'helm upgrade ledger "$CHART" -n $NS --set tag=5'],
+    [
+      'upgraded and uninstalled',
+      `helm upgrade ledger "$CHART" -n $NS --set tag=5\n${UNINSTALL} --keep-history`,
+    ],
+    ['reinstalled', `${UNINSTALL}\n${REINSTALL}`],
+  ])('recover a release that was %s after the snapshot', async (change, script) => {
+    const ledger = await install();
+    const snapshot = ledger.snapshot();
+    await ledger.run(script);
+    if (change !== 'upgraded') await ledger.untilVolumes('Released');
+    await recover(ledger, await exportAll(ledger, snapshot));
+  });
+
+  it.concurrent.each(SOURCES)('wait for a terminating namespace, from %s', async (source) => {
+    const ledger = await install();
+    await kubernetes.ask('POST', `/api/v1/namespaces/${ledger.namespace}/configmaps`, {
       metadata: { name: 'held', finalizers: ['example.com/operator'] },
     });
-    await expect.poll(() => read('pvc/data', '.status.phase'), SETTLED).toBe('Bound');
-    await run('kubectl delete namespace billing --wait=false');
-    await expect.poll(() => read('pv/disk-1', '.status.phase'), SETTLED).toBe('Released');
-
-    const { code, stderr } = await manifests('-o', join(dir, 'billing backup.yaml'));
-    expect(code, stderr).toBe(0);
-    expect(stderr).toContain('Wait until it is gone before you apply the file: billing.');
-    const commands = [...stderr.matchAll(/run: (kubectl .*)/g)].map(([, line]) => line);
+    const flags = source === 'the history' ? ledger.live : ledger.snapshot();
+    await ledger.run('kubectl delete namespace $NS --wait=false');
+    await ledger.untilVolumes('Released');
+    const printed = await exportAll(ledger, flags);
     // The commands start while the finalizer still holds the namespace.
     await Promise.all([
-      run(commands.join(' && ')),
-      run(`kubectl patch -n billing configmap/held -p '{"metadata":{"finalizers":null}}'`),
+      recover(ledger, printed),
+      ledger.run(`kubectl patch -n $NS configmap/held -p '{"metadata":{"finalizers":null}}'`),
     ]);
-    await expect.poll(() => read('pvc/data', '.status.phase'), SETTLED).toBe('Bound');
+  });
 
-    await run('helm upgrade ledger "$CHART" -n billing --set tag=2');
-    expect(await read('deployment/api', '.spec.template..image')).toBe('example.com/api:2');
-    expect(await read('deployment/api', '.spec.replicas')).toBe('3');
-    expect(await read('pvc/data', '.spec.volumeName')).toBe('disk-1');
-    expect(JSON.parse(await run('helm history ledger -n billing -o json'))).toHaveLength(2);
+  it.concurrent('keep bound volumes that are in the file, also with a server-side apply', async () => {
+    const ledger = await install();
+    await kubernetes.ask('POST', `/api/v1/namespaces/${ledger.namespace}/configmaps`, {
+      metadata: { name: 'page' },
+      data: { html: 'x'.repeat(300_000) },
+    });
+    const volumes = CLAIMS.map((claim) => `/registry/persistentvolumes/${ledger.volumeOf(claim)}`);
+    const page = `/registry/configmaps/${ledger.namespace}/page`;
+    await ledger.paste(await ledger.export(...volumes, ...ledger.live));
+    await ledger.paste(await ledger.export(...volumes, page, ...ledger.live));
+    const snapshot = ledger.snapshot();
+    await suffer(ledger, 'a deleted ConfigMap');
+    await ledger.run('kubectl scale -n $NS deployment/api --replicas=2');
+    const printed = await exportAll(ledger, snapshot);
+    expect(printed).toContain('kubectl apply --server-side');
+    expect(await ledger.paste(printed)).toMatch(/^- +replicas: 2\n\+ +replicas: 3$/m);
+    await recover(ledger, printed);
+  });
 
-    await run(`kubectl delete pv/disk-1 --wait=false`);
-    await run(`kubectl patch pv/disk-1 -p '{"metadata":{"finalizers":null}}'`);
-    const withoutVolume = await manifests('--kind', 'pvc');
-    expect(withoutVolume.stderr).toContain('their volumes no longer exist');
-    expect(withoutVolume.stderr).not.toContain('pv/disk-1');
-  },
-);
+  it.concurrent.each(['gone', 'available', 'bound to another claim', 'released by another claim'])(
+    'bind one volume, and do not change a second one that is %s',
+    async (state) => {
+      const ledger = await install();
+      const printed = await exportAll(ledger, ledger.snapshot());
+      await suffer(ledger, 'an uninstall');
+      // The command for this volume comes first.
+      const volume = `pv/${ledger.volumeOf('2024')}`;
+      if (state === 'gone') await ledger.run(`kubectl delete ${volume}`);
+      else {
+        const claim = { namespace: 'default', name: ledger.namespace };
+        const claimRef = { ...claim, uid: null, resourceVersion: null };
+        await ledger.run(`kubectl patch ${volume} -p '${JSON.stringify({ spec: { claimRef } })}'`);
+        await ledger.untilVolumes('Available', ['2024']);
+      }
+      if (state.endsWith('another claim')) {
+        await kubernetes.ask('POST', '/api/v1/namespaces/default/persistentvolumeclaims', {
+          metadata: { name: ledger.namespace },
+          spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+        });
+        await ledger.untilVolumes('Bound', ['2024']);
+      }
+      if (state.startsWith('released')) {
+        await ledger.run('kubectl delete -n default pvc/$NS');
+        await ledger.untilVolumes('Released', ['2024']);
+      }
+      const read = () =>
+        ledger.run(`kubectl get ${volume} --ignore-not-found -o 'jsonpath={.spec}'`);
+      const before = await read();
+      expect(await ledger.paste(printed)).toMatch(
+        state === 'gone' ? /not found/ : /The request is invalid/,
+      );
+      await ledger.untilVolumes('Bound', ['data']);
+      expect(await read()).toBe(before);
+      if (state !== 'gone') return;
+      const withoutVolume = await exportAll(ledger, ledger.live);
+      expect(withoutVolume).toContain('their volumes no longer exist');
+      expect(withoutVolume).not.toContain(volume);
+    },
+  );
+
+  it.concurrent.each(['', '--server-side'])(
+    'let a later kubectl apply %s keep the fields of others',
+    async (flag) => {
+      const ledger = await install();
+      const apply = `kubectl create secret generic token --dry-run=client -o yaml | kubectl apply -n $NS ${flag} -f -`;
+      await ledger.run(`${apply}\nkubectl patch -n $NS secret/token -p '{"data":{"key":"dGVh"}}'`);
+      const printed = await exportAll(ledger, ledger.live);
+      const read = `${apply} >&2\nkubectl get -n $NS secret/token -o 'jsonpath={.data.key}'`;
+      await ledger.paste(printed);
+      expect(await ledger.run(read)).toBe('dGVh');
+      await ledger.run('kubectl delete -n $NS secret/token');
+      await ledger.paste(printed);
+      expect(await ledger.run(read)).toBe('dGVh');
+    },
+  );
+
+  for (const shell of ['fish', 'powershell'] as const) {
+    it.skipIf(!has(shell))(`recover the release in ${shell}`, async () => {
+      const ledger = await install();
+      await suffer(ledger, 'an uninstall');
+      const detection = vi.spyOn(await import('#hosts/cli/environment.ts'), 'userShell');
+      onTestFinished(() => detection.mockRestore());
+      detection.mockReturnValue(shell);
+      await recover(ledger, await exportAll(ledger, ledger.live, '--deleted'), shell);
+    });
+  }
+
+  // This test comes last, because it compacts the history of all others.
+  it('name the rollback if the record from before the uninstall has been compacted', async () => {
+    const ledger = await install();
+    const printed = await ledger.export(
+      '-n',
+      ledger.namespace,
+      '--kind',
+      'deployment,service,pvc,configmap',
+      ...ledger.live,
+    );
+    const secret = await ledger.export(
+      `/registry/secrets/${ledger.namespace}/signing`,
+      '--secrets',
+      ...ledger.live,
+    );
+    await suffer(ledger, 'an uninstall that keeps the history');
+    const { revision } = JSON.parse(
+      etcdctl([etcd.clientUrl], 'get', '/', '-w', 'json').stdout,
+    ).header;
+    expect(etcdctl([etcd.clientUrl], 'compaction', String(revision)).code).toBe(0);
+    const [rollback = 'false'] =
+      /helm rollback [^.]+/.exec(await exportAll(ledger, ledger.live)) ?? [];
+    await ledger.paste(printed + secret);
+    await ledger.run(rollback);
+    await recover(ledger, printed);
+  });
+});

@@ -1,5 +1,10 @@
 /** Exports stored objects as YAML that `kubectl apply` accepts. It holds one page of objects in memory at a time. */
-import { LOSSES, type ManifestItem, type SkipNote } from '#contract/kubernetes/manifests.ts';
+import {
+  type ChangeNote,
+  LOSSES,
+  type ManifestItem,
+  type SkipNote,
+} from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { nameOf } from '../keys/key-lookup.ts';
@@ -10,6 +15,7 @@ import { failure } from '../shared/errors.ts';
 import { cleanObject, isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
 import { hasNulls, isTooLargeToApply } from './client-side-apply.ts';
 import { hasOnlyName, hasSelector, isDefaultAccount, isGenerated, ROOT_CA } from './generated.ts';
+import { findUnmarked, isMarkedRecord, keptRecords, rollbackOf } from './helm-records.ts';
 import { type ManifestNotes, withDetail } from './manifest-notes.ts';
 import {
   DEFINITIONS,
@@ -24,7 +30,7 @@ import {
 } from './object-keys.ts';
 import { Owners } from './owners.ts';
 import { hasCode, only } from './readable-ranges.ts';
-import { RecoverySteps, readHelmFields } from './recovery-steps.ts';
+import { RecoverySteps } from './recovery-steps.ts';
 import type { Part, Selection } from './selection.ts';
 import type { StoreReader } from './store-reader.ts';
 
@@ -87,7 +93,8 @@ export class ManifestExport {
     const added = new Set(await this.#dependencies());
     let head = `# Kubernetes objects as of etcd revision ${revision}, without status and server-set metadata.\n`;
     const seen = new Set<string>();
-    for (const part of [...added, ...parts].sort((a, b) => rankOf(a) - rankOf(b))) {
+    const all = [...added, ...parts, ...(await this.#keptRecords())];
+    for (const part of all.sort((a, b) => rankOf(a) - rankOf(b))) {
       // A custom object can be among the contents of both its namespace and its definition.
       const mayRepeat = containers.length > 1 && isCustom(part.resource);
       for await (const rows of this.#pages(part, false)) {
@@ -95,7 +102,7 @@ export class ManifestExport {
         for (const row of rows) {
           if (mayRepeat && seen.has(nameOf(row.key))) continue;
           if (mayRepeat) seen.add(nameOf(row.key));
-          text += await this.#manifest(row, part, added.has(part));
+          text += await this.#manifest(row, part, added.has(part) ? addedNote(part) : undefined);
         }
         if (text === '') continue;
         yield { kind: 'chunk', text: head + text, objects: this.#objects };
@@ -146,16 +153,20 @@ export class ManifestExport {
   async #dependencies(): Promise<Part[]> {
     const { isLive, definitions } = this.#options;
     const added: Part[] = [];
-    for (const part of await this.#containers()) {
+    const containers = await this.#containers();
+    const isOneNamespace =
+      containers.filter(({ resource }) => resource === NAMESPACES).length === 1;
+    for (const part of containers) {
       const [key] = part.keys;
       const isNamespace = part.resource === NAMESPACES;
       const name = key.toString().split('/').at(-1) ?? '';
       const current = isLive ? await this.#reader.get(key, 0) : null;
       const isTerminating = Boolean(objectAt(current?.object ?? {}, 'metadata').deletionTimestamp);
-      if (isTerminating) {
-        this.#notes.add('stillTerminating', name);
-        this.#steps.waitFor(isNamespace ? 'namespace' : 'crd', name);
-      }
+      if (isTerminating) this.#notes.add('stillTerminating', name);
+      // A snapshot cannot show whether the namespace is terminating now.
+      if (isNamespace && (isTerminating || (!isLive && isOneNamespace)))
+        this.#steps.waitForNamespace(name);
+      else if (isTerminating) this.#steps.waitForDefinition(name);
       const selectedAt = this.#selection.revisionOf(key);
       if (selectedAt !== undefined && (await this.#reader.intact(key, selectedAt))) continue;
       if (current !== null && !isTerminating) continue;
@@ -163,6 +174,17 @@ export class ManifestExport {
       const isWanted = definitions || (isLive && isNamespace);
       if (isWanted && (await this.#reader.intact(key, part.revision))) added.push(part);
       else this.#notes.add(isNamespace ? 'needsNamespace' : 'needsDefinition', name);
+    }
+    return added;
+  }
+
+  /** Returns the records to add, without which the releases of the selected objects would stay uninstalled. */
+  async #keptRecords(): Promise<Part[]> {
+    const added: Part[] = [];
+    for await (const { row, object, ...folder } of keptRecords(this.#reader, this.#selection)) {
+      if (this.#options.secrets || folder.resource !== 'secrets')
+        added.push({ ...folder, keys: [row.key] });
+      else this.#notes.add('stillUninstalled', rollbackOf(object));
     }
     return added;
   }
@@ -202,8 +224,8 @@ export class ManifestExport {
     throw failure('NotFound', message, hint);
   }
 
-  /** Returns one YAML document, or nothing for a skipped object. */
-  async #manifest(row: KeyValue, part: Part, isAdded: boolean): Promise<string> {
+  /** Returns one YAML document, or nothing for a skipped object. `reason` explains a version that was not selected. */
+  async #manifest(row: KeyValue, part: Part, reason?: ChangeNote): Promise<string> {
     const skip = (id: SkipNote, label: string, detail?: string): string => {
       this.#notes.add(id, label, detail);
       return '';
@@ -226,7 +248,16 @@ export class ManifestExport {
     }
     const isSecret = typeOf(object) === '/Secret' || mask(object).isMasked;
     if (isSecret && !this.#options.secrets) return skip('skippedSecret', label);
-    const helmFields = readHelmFields(object);
+    if (isMarkedRecord(object)) {
+      const earlier = await findUnmarked(this.#reader, this.#selection, { row, object });
+      if (earlier !== null)
+        return this.#manifest(
+          earlier.row,
+          { ...part, revision: earlier.revision },
+          'beforeUninstall',
+        );
+      this.#notes.add('stillUninstalled', rollbackOf(object));
+    }
     const changes = cleanObject(object, {
       liveOwners: owners.alive,
       keepAssigned: this.#options.keepAssigned,
@@ -234,19 +265,14 @@ export class ManifestExport {
     });
     const yaml = toYaml(object);
     if (isSecret) changes.set('clearSecret', []);
-    if (helmFields !== null) {
-      changes.set('managedByHelm', []);
-      this.#steps.disown(object, helmFields);
-    }
     if (changes.has('keptVolumeName')) {
       const volume = String(objectAt(object, 'spec').volumeName);
       if (await this.#isVolumeLost(volume, part)) {
         changes.delete('keptVolumeName');
         changes.set('missingVolume', [volume]);
-      } else this.#steps.bindVolume(volume);
+      } else this.#steps.bindVolume(volume, { namespace, name });
     }
-    if (isAdded)
-      changes.set(part.resource === NAMESPACES ? 'addedNamespace' : 'addedDefinition', []);
+    if (reason !== undefined) changes.set(reason, []);
     if (isTooLargeToApply(object, yaml)) changes.set('needsServerSide', []);
     if (this.#isBroad && isDefaultAccount(object)) changes.set('defaultAccount', []);
     if (isCustom(part.resource) && hasNulls(object)) changes.set('hasNulls', []);
@@ -297,6 +323,10 @@ export class ManifestExport {
     }
     return !this.#hasStatusSubresource.get(id);
   }
+}
+
+function addedNote({ resource }: Part): ChangeNote {
+  return resource === NAMESPACES ? 'addedNamespace' : 'addedDefinition';
 }
 
 function rankOf({ resource }: Part): number {

@@ -1,27 +1,47 @@
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { commandFor } from '#common/shell/command.ts';
 import { RecoverySteps } from './recovery-steps.ts';
 
-it('names every volume once, in commands of limited length', () => {
+const commandsOf = (steps: RecoverySteps): string[][] =>
+  steps.report().flatMap(({ commands }) => commands);
+
+it('gives every volume one command of its own', () => {
   const steps = new RecoverySteps();
-  const names = Array.from({ length: 60 }, (_, i) => `disk-${i}`);
-  for (const name of [...names, 'disk-0']) steps.bindVolume(name);
-  const commands = steps.report().flatMap((step) => step.commands);
-  expect(commands).toHaveLength(3);
-  expect(commands.flat().filter((word) => word.startsWith('pv/'))).toEqual(
-    names.map((name) => `pv/${name}`),
-  );
+  for (const name of ['a', 'b', 'a']) steps.bindVolume(name, { namespace: 'shop', name });
+  expect(commandsOf(steps).map((words) => words[2])).toEqual(['pv/a', 'pv/b']);
 });
 
-it('leaves Helm the replicas that its chart sets, and passes no stored text as a flag', () => {
+it.each(['data-db-0', '2024', '1e3', '0x10', 'no', 'null', '2024-01-01'])(
+  'frees only a volume that the claim %s has released',
+  (name) => {
+    const steps = new RecoverySteps();
+    steps.bindVolume('disk', { namespace: 'shop', name });
+    expect(parse(commandsOf(steps)[0]?.at(-1) ?? '', { version: '1.1' })).toEqual([
+      { op: 'test', path: '/status/phase', value: 'Released' },
+      { op: 'test', path: '/spec/claimRef/namespace', value: 'shop' },
+      { op: 'test', path: '/spec/claimRef/name', value: name },
+      { op: 'remove', path: '/spec/claimRef/uid' },
+    ]);
+  },
+);
+
+it.each(['bash', 'gitbash', 'zsh', 'fish', 'powershell', 'cmd'] as const)(
+  'has only commands that %s can express',
+  (shell) => {
+    const steps = new RecoverySteps();
+    steps.waitForNamespace('shop');
+    steps.waitForDefinition('widgets.example.com');
+    steps.bindVolume('disk', { namespace: 'shop', name: '2024' });
+    const lines = commandsOf(steps).map((words) => commandFor(shell, { words }));
+    expect(lines).toEqual(Array(3).fill(expect.stringContaining('kubectl ')));
+  },
+);
+
+it('passes no stored text as a flag, a selector or YAML', () => {
   const steps = new RecoverySteps();
-  const object = {
-    apiVersion: 'apps/v1',
-    kind: 'Deployment',
-    metadata: { name: 'api' },
-    spec: { replicas: 3 },
-  };
-  steps.disown(object, { 'f:spec': { 'f:replicas': {} } });
-  steps.disown({ ...object, spec: { replicas: 1 } }, {});
-  steps.disown({ ...object, kind: '--server=x' }, {});
+  steps.waitForDefinition('--all');
+  steps.waitForNamespace('a,status.phase=Active');
+  steps.bindVolume('disk', { namespace: 'shop', name: 'a}, {op: remove' });
   expect(steps.report()).toEqual([]);
 });

@@ -1,92 +1,60 @@
-/** Collects the kubectl commands that a recovery needs before and after the file is applied. */
-import type { RecoveryStep } from '#contract/kubernetes/manifests.ts';
-import type { JsonObject } from '../kubernetes-codec/json.ts';
-import { groupOf, objectAt, objectsAt } from './clean-object.ts';
-
-/** Keeps a command with the longest names below cmd's limit of 8,191 characters. */
-const MAX_TARGETS = 25;
-/** Names come from the store, and kubectl must not read one as a flag. */
-const TARGET = /^[a-z][\w.-]*\/[\w.:-]+$/i;
-const UNBIND = { spec: { claimRef: { uid: null, resourceVersion: null } } };
-const IS_HELMS = { op: 'test', path: '/metadata/managedFields/0/manager', value: 'helm' };
 /**
- * Fields of a spec that a chart may leave to the cluster or to an autoscaler. An upgrade removes every field that Helm
- * owns and the chart lacks, which fails for a bound claim, and scales a workload to one replica.
+ * Collects the kubectl commands that a recovery needs before and after the file is applied. The cluster may change
+ * between the export and a command, so each command checks its own condition. It also has only one target, so that its
+ * rejection affects no other.
  */
-const ASSIGNED_FIELDS = ['volumeName', 'storageClassName', 'claimRef', 'replicas'];
+import type { RecoveryStep } from '#contract/kubernetes/manifests.ts';
 
-interface Batch {
-  id: RecoveryStep['id'];
-  verb: string;
-  flags: string[];
-  targets: Set<string>;
-}
+/** Names come from the store, and must not be read as a flag, a selector or YAML. */
+const NAME = /^[a-z\d][\w.-]*$/i;
+/** YAML 1.1 may read these names as a number, a date, a boolean or null. */
+const NOT_A_STRING = /^(\d.*|y|n|yes|no|on|off|true|false|null)$/i;
 
 export class RecoverySteps {
-  /** Objects that need the same command share it. */
-  readonly #batches = new Map<string, Batch>();
+  /** The commands of each step, by their text. */
+  readonly #steps = new Map<RecoveryStep['id'], Map<string, string[]>>();
 
-  /** A terminating namespace or definition rejects new objects. */
-  waitFor(kind: 'namespace' | 'crd', name: string): void {
-    this.#add('stepWait', 'wait', `${kind}/${name}`, ['--for=delete', '--timeout=10m']);
+  /** A terminating namespace rejects new objects. The command returns immediately for an active or absent one. */
+  waitForNamespace(name: string): void {
+    const selector = `--field-selector=metadata.name=${name},status.phase=Terminating`;
+    this.#add('stepWait', [name], ['wait', 'namespace', selector, '--for=delete', '--timeout=10m']);
   }
 
-  /** A volume stays reserved for the UID of the deleted claim. Without the UID, it is reserved for the claim's name. */
-  bindVolume(name: string): void {
-    this.#add('stepBind', 'patch', `pv/${name}`, ['--type=merge', '-p', JSON.stringify(UNBIND)]);
+  /** No selector matches only a terminating definition. One that exists again takes the entire timeout, so that is short. */
+  waitForDefinition(name: string): void {
+    this.#add('stepWait', [name], ['wait', `crd/${name}`, '--for=delete', '--timeout=1m']);
   }
 
   /**
-   * Applying the file as Helm gives it all fields, so this releases the assigned ones that `owned` lacks. Helm's entry
-   * is the first, because the API server sorts those of Apply first, by age. Otherwise the patch fails without a change.
+   * A released volume stays reserved for the UID of its deleted claim. Without the UID, it is reserved for the claim's
+   * name. Removing the UID from a bound volume would make its claim Lost.
    */
-  disown(object: JsonObject, owned: JsonObject): void {
-    const spec = objectAt(object, 'spec');
-    // One replica is the default, to which the upgrade may reset it.
-    const isSet = (field: string): boolean => field in spec && spec[field] !== 1;
-    const patch = ASSIGNED_FIELDS.filter(
-      (field) => isSet(field) && !(`f:${field}` in objectAt(owned, 'f:spec')),
-    ).map((field) => ({
-      op: 'remove',
-      path: `/metadata/managedFields/0/fieldsV1/f:spec/f:${field}`,
-    }));
-    if (patch.length === 0) return;
-    const { namespace, name } = objectAt(object, 'metadata');
-    const kind = [String(object.kind).toLowerCase(), groupOf(object)].filter(Boolean).join('.');
-    const scope = namespace ? [`--namespace=${namespace}`] : [];
-    this.#add('stepDisown', 'patch', `${kind}/${name}`, [
-      ...scope,
-      '--type=json',
-      '-p',
-      JSON.stringify([IS_HELMS, ...patch]),
-    ]);
+  bindVolume(volume: string, claim: { namespace: string; name: string }): void {
+    const operations = [
+      requires('/status/phase', 'Released'),
+      requires('/spec/claimRef/namespace', claim.namespace),
+      requires('/spec/claimRef/name', claim.name),
+      '{op: remove, path: /spec/claimRef/uid}',
+    ];
+    this.#add(
+      'stepBind',
+      [volume, claim.namespace, claim.name],
+      ['patch', `pv/${volume}`, '--type=json', '-p', `[${operations.join(', ')}]`],
+    );
   }
 
   report(): RecoveryStep[] {
-    const steps = new Map<RecoveryStep['id'], string[][]>();
-    for (const { id, verb, flags, targets } of this.#batches.values()) {
-      const commands = steps.get(id) ?? [];
-      steps.set(id, commands);
-      const all = [...targets];
-      for (let at = 0; at < all.length; at += MAX_TARGETS)
-        commands.push(['kubectl', verb, ...all.slice(at, at + MAX_TARGETS), ...flags]);
-    }
-    return [...steps].map(([id, commands]) => ({ id, commands }));
+    return [...this.#steps].map(([id, commands]) => ({ id, commands: [...commands.values()] }));
   }
 
-  #add(id: Batch['id'], verb: string, target: string, flags: string[]): void {
-    if (!TARGET.test(target)) return;
-    const key = JSON.stringify([id, flags]);
-    const batch = this.#batches.get(key) ?? { id, verb, flags, targets: new Set<string>() };
-    this.#batches.set(key, batch);
-    batch.targets.add(target);
+  #add(id: RecoveryStep['id'], names: readonly string[], args: readonly string[]): void {
+    if (!names.every((name) => NAME.test(name))) return;
+    const commands = this.#steps.get(id) ?? new Map<string, string[]>();
+    this.#steps.set(id, commands.set(args.join(' '), ['kubectl', ...args]));
   }
 }
 
-/** Returns the fields that Helm has applied on the server, as Helm 4 does, or null. Helm 3 ignores who owns a field. */
-export function readHelmFields(object: JsonObject): JsonObject | null {
-  const entry = objectsAt(objectAt(object, 'metadata'), 'managedFields').find(
-    ({ manager, operation }) => manager === 'helm' && operation === 'Apply',
-  );
-  return entry === undefined ? null : objectAt(entry, 'fieldsV1');
+/** Returns a test of a JSON patch. It is written in YAML, because cmd cannot pass a double quote. */
+function requires(path: string, value: string): string {
+  return `{op: test, path: ${path}, value: ${NOT_A_STRING.test(value) ? `'${value}'` : value}}`;
 }

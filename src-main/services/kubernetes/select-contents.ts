@@ -26,9 +26,7 @@ export async function selectContents(
   listed: Selection,
   isLive: boolean,
 ): Promise<Selection> {
-  const objects = listed.parts.flatMap((part) =>
-    'keys' in part ? part.keys.map((key) => ({ ...part, key })) : [],
-  );
+  const objects = listed.listedKeys;
   // A container that is itself selected comes last, and so replaces its mention by an object.
   // Of several mentions the latest counts, because only that one may follow the container's mark.
   const mentioned = objects.flatMap(containersOf).sort((a, b) => a.revision - b.revision);

@@ -36,6 +36,13 @@ export class Selection {
     return [...this.#ranges, ...this.#lists.values()];
   }
 
+  /** The keys that were added individually, such as deleted ones. */
+  get listedKeys(): (Folder & { key: Buffer })[] {
+    return [...this.#lists.values()].flatMap(({ keys, ...folder }) =>
+      keys.map((key) => ({ ...folder, key })),
+    );
+  }
+
   addRange(folder: Folder, range: KeyRange): void {
     this.#ranges.push({ ...folder, range });
   }

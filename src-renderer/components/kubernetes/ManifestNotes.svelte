@@ -19,11 +19,14 @@ const WARNINGS: readonly ManifestNote['id'][] = [
   'addedDefinition',
   'stillTerminating',
   'missingVolume',
+  'managedByHelm',
+  'stillUninstalled',
 ];
 /** These notes start unfolded if they are short. */
 const UNFOLDED: readonly ManifestNote['id'][] = [
   ...LOSSES.filter((id) => id !== 'skippedSecret'),
   'stillTerminating',
+  'stillUninstalled',
 ];
 
 const isWarning = ({ id }: ManifestNote): boolean => WARNINGS.includes(id);

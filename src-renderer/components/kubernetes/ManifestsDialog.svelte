@@ -157,7 +157,7 @@ function save(): void {
       {:else if !withContents || (run.error?.code === 'Compacted' && scope?.kind === 'keys' && scope.keys.some(({ key }) => isContainerKey(key)))}
         <Checkbox bind:checked={withContents}>{w('anyContents')}</Checkbox>
       {/if}
-      {#if secrets || has('skippedSecret')}
+      {#if secrets || has('skippedSecret', 'stillUninstalled')}
         <Checkbox bind:checked={secrets} testid="manifests-secrets">{w('secrets')}</Checkbox>
       {/if}
       {#if generated || has('skippedOwned', 'skippedGenerated', 'skippedFinished')}

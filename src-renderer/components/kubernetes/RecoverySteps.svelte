@@ -19,7 +19,7 @@ const steps = $derived(listSteps(report, file));
   {#each steps as { id, commands }, index (id)}
     {@const { text, ref } = kubernetesMessage(id)}
     <li>
-      <p class="med">{w(steps.length > 1 ? 'numberedStep' : 'step', { n: index + 1, text: localize(text, ref) })}</p>
+      <p class="med">{w('step', { n: index + 1, text: localize(text, ref) })}</p>
       <CommandLine
         command={linesOf(commands.map((words) => inShell({ words })))}
         testid={id === 'stepApply' ? 'manifests-apply' : 'manifests-command'}

@@ -65,8 +65,7 @@ const en = {
   copy: 'Copy',
   close: 'Close',
   steps: 'Recovery steps',
-  step: '{text}:',
-  numberedStep: '{n}. {text}:',
+  step: '{n}. {text}:',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -113,8 +112,7 @@ const zh: Translation<typeof en> = {
   copy: '复制',
   close: '关闭',
   steps: '恢复步骤',
-  step: '{text}：',
-  numberedStep: '{n}. {text}：',
+  step: '{n}. {text}：',
 };
 
 export const kubernetesMessages = { en, zh };

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { describeNote, listSteps } from '#common/kubernetes/manifest-notes.ts';
+import { commandFor } from '#common/shell/command.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import {
   LOSSES,
@@ -12,7 +13,7 @@ import {
   REVISION_DOUBTS,
 } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
-import { shellQuote } from '../environment.ts';
+import { userShell } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';
@@ -142,14 +143,23 @@ function notesOf(
     .join('');
 }
 
-/** Without a file, the caller applies the output itself. */
 function stepsOf(report: ManifestReport, file: string | undefined): string {
-  return listSteps(report, file ?? '-')
-    .filter(({ id }) => file !== undefined || id !== 'stepApply')
-    .flatMap(({ id, commands }) =>
-      commands.map((words) => `${kubernetesMessage(id)}: ${words.map(shellQuote).join(' ')}\n`),
-    )
-    .join('');
+  const head = file === undefined ? ', with the output saved as FILE' : '';
+  const steps = listSteps(report, file ?? 'FILE').flatMap(({ id, commands }, index) => [
+    `${index + 1}. ${kubernetesMessage(id)}:`,
+    ...commands.flatMap(linesOf),
+  ]);
+  return `\nTo recover the objects${head}:\n${steps.join('\n')}\n`;
+}
+
+/** cmd cannot quote every file name, but PowerShell is installed wherever cmd is. */
+function linesOf(words: readonly string[]): string[] {
+  const line = commandFor(userShell(), { words });
+  if (line !== null) return [`     ${line}`];
+  return [
+    '   Your shell cannot quote this command, so run it in PowerShell:',
+    `     ${commandFor('powershell', { words })}`,
+  ];
 }
 
 function scopeOf(args: readonly string[], flags: ManifestFlags): ManifestScope {

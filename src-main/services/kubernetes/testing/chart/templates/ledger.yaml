@@ -1,4 +1,5 @@
-# Like many charts, this one leaves the replicas to an autoscaler, and the volume to the cluster.
+# Like many charts, this one leaves the replicas to an autoscaler, the volumes to the cluster, and the data of a Secret
+# to its application.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -16,6 +17,17 @@ spec:
         - name: api
           image: "example.com/api:{{ .Values.tag }}"
 ---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata:
+  name: api
+spec:
+  scaleTargetRef:
+    apiVersion: apps/v1
+    kind: Deployment
+    name: api
+  maxReplicas: 5
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -27,6 +39,18 @@ spec:
     - port: 80
 ---
 apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: settings
+data:
+  tag: "{{ .Values.tag }}"
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: signing
+---
+apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: data
@@ -34,6 +58,25 @@ metadata:
     version: "{{ .Values.tag }}"
 spec:
   accessModes: [ReadWriteOnce]
+  selector:
+    matchLabels:
+      for: "{{ .Release.Namespace }}-data"
+  resources:
+    requests:
+      storage: 1Gi
+---
+# Without quotes, YAML reads this name as a number.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "2024"
+  labels:
+    version: "{{ .Values.tag }}"
+spec:
+  accessModes: [ReadWriteOnce]
+  selector:
+    matchLabels:
+      for: "{{ .Release.Namespace }}-2024"
   resources:
     requests:
       storage: 1Gi

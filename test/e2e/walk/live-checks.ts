@@ -45,6 +45,17 @@ export class LiveChecks {
     await Promise.all([this.#put(writer, 'fields at the top and the bottom'), act()]);
   }
 
+  /** Leaves the open key, if there is one, and returns to it after another client has made its value short. */
+  async shrinkWhileHidden(writer: Writer, elsewhere: string = NO_VIEW): Promise<void> {
+    const { hash } = new URL(this.#driver.page.url());
+    const key = new URLSearchParams(hash.split('?')[1]).get('key');
+    if (key === null || !hash.includes('/keys?')) return;
+    await this.#user.dismiss();
+    await this.#user.goTo(elsewhere);
+    await this.#driver.step('another client shortens the value', () => writer.shrink(key));
+    await this.#user.goTo(hash);
+  }
+
   /** Types a text into the focused field while writes arrive, and fails unless the field has all of it. */
   async typeDuringWrites(writer: Writer, text: string): Promise<void> {
     const { page } = this.#driver;

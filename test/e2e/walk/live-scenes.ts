@@ -5,6 +5,7 @@ import type { LiveChecks } from './live-checks.ts';
 import { type Change, KINDS, type Kind, keyOf, LIVE_PREFIX } from './live-values.ts';
 import type { User } from './user.ts';
 import { locateVisible } from './user-state.ts';
+import { typeInValue } from './value-typing.ts';
 import type { Writer } from './writer.ts';
 
 export interface Stage {
@@ -35,6 +36,7 @@ const FOLDABLE: readonly Kind[] = [
   'object',
   'resource',
 ];
+const TYPABLE: readonly Kind[] = ['json', 'yaml', 'xml', 'text', 'one-line', 'message'];
 const EDITOR = '.code[data-ready=true], [data-mode=hex] [role=listbox]';
 
 function open({ user, route }: Stage, params: Record<string, string>): Promise<void> {
@@ -87,6 +89,11 @@ function readValue(kind: Kind): Scene {
   return { view: 'keys', name: `reading ${kind}`, kinds: [kind], play };
 }
 
+async function discardDraft(stage: Stage): Promise<void> {
+  await stage.user.dismiss();
+  await click(stage, '[data-testid=changes-discard]');
+}
+
 function scene(view: string, name: string, play: Scene['play']): Scene {
   return { view, name, kinds: ['json', 'yaml', 'resource'], play };
 }
@@ -124,8 +131,37 @@ export const SCENES: readonly Scene[] = [
     await stage.checks.rewrite(stage.writer, FEW_CHANGES);
     await stage.user.press('mod+s');
     await stage.checks.rewrite(stage.writer, FEW_CHANGES);
-    await stage.user.openPalette();
-    await stage.user.click('palette-action-keys.discard');
+    await discardDraft(stage);
+  }),
+  {
+    view: 'keys',
+    name: 'typing in every viewer',
+    kinds: KINDS,
+    play: async (stage) => {
+      for (const kind of KINDS.filter((one) => one !== 'hex')) {
+        await open(stage, { key: keyOf(kind) });
+        await scroll(stage, EDITOR, 1_200);
+        await selectWord(stage, '.cm-line');
+        await typeInValue(stage.driver, true);
+        if (TYPABLE.includes(kind)) await discardDraft(stage);
+        else await expect(stage.driver.page.getByTestId('typing-refused')).toBeVisible();
+      }
+    },
+  },
+  scene('keys', 'a value that shrinks in a hidden tab', async (stage) => {
+    const { checks, driver, user, writer } = stage;
+    for (const startsWithEdit of [true, false]) {
+      await writer.create(['text']);
+      await open(stage, { key: keyOf('text') });
+      await user.press('k');
+      await scroll(stage, EDITOR, 1_200);
+      await driver.linger();
+      await checks.shrinkWhileHidden(writer, `${stage.route}?key=${keyOf('yaml')}`);
+      await click(stage, startsWithEdit ? '[data-testid=key-edit]' : EDITOR);
+      await typeInValue(driver, true);
+      await discardDraft(stage);
+      await open(stage, { key: keyOf('yaml') });
+    }
   }),
   scene('keys', 'the menu and the versions of a key', async (stage) => {
     await open(stage, { key: keyOf('resource') });

@@ -8,6 +8,7 @@ import {
   locateControl,
   readShortcutSheet,
 } from './in-page.ts';
+import { OPEN_VALUE, typeInValue } from './value-typing.ts';
 
 /** This page mounts no view, so whatever a view leaves behind can be counted there. */
 export const NO_VIEW = '#/add';
@@ -170,7 +171,31 @@ export class User {
       [1, () => this.openPalette()],
       [1, () => this.#driver.reload()],
     ];
+    if (await this.#hasOpenValue()) actions.push([6, () => this.typeInOpenValue(false)]);
     await this.choose(actions.flatMap(([weight, act]) => Array<typeof act>(weight).fill(act)))();
+  }
+
+  async #hasOpenValue(): Promise<boolean> {
+    const { page, screen } = this.#driver;
+    return !screen.hasOverlay && (await page.locator(OPEN_VALUE).first().isVisible());
+  }
+
+  /** Places the caret, or selects a word or a line, in the open value's viewer or editor, and types there. */
+  async typeInOpenValue(isAlone: boolean): Promise<void> {
+    const { page } = this.#driver;
+    const [box] = await page
+      .locator(OPEN_VALUE)
+      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
+    if (box === undefined || !(await this.#hasOpenValue())) return;
+    const clickCount = this.choose([1, 2, 3]);
+    const [x, y] = [
+      box.x + this.choose([70, 140]),
+      box.y + Math.min(box.height / 2, this.choose([18, 58, 158])),
+    ];
+    await this.#driver.step(`click ${clickCount}× in the value`, () =>
+      page.mouse.click(x, y, { clickCount }),
+    );
+    await typeInValue(this.#driver, isAlone);
   }
 
   #scroll(): Promise<void> {

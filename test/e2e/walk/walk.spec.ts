@@ -104,7 +104,10 @@ test(
       const driver = await Driver.attach(page, { reach: 'keys' });
       const command = `${RUN} -g "short walk"`;
       const plan = { ...QUICK_PLAN, seed: SHORT_SEED, activeViews: ['keys'], command };
-      const live = { writers, scenes: scenesNamed('reading gzip') };
+      const live = {
+        writers,
+        scenes: scenesNamed('reading gzip', 'a value that shrinks in a hidden tab'),
+      };
       const walk = new Walk(driver, { ...plan, live, prepareClusters: async () => ['dev'] });
       await walk.run();
       expect(walk.live.comparisons).toBeGreaterThan(5);
@@ -321,6 +324,17 @@ const LIVE_DEFECTS: [title: string, report: RegExp, scene: string, plant: () => 
           ?.shadowRoot?.querySelector('.cm-scroller')
           ?.scrollBy(0, 100);
       }),
+  ],
+  [
+    'a draft that differs from the screen',
+    /^Lost typing: no draft/,
+    'a value that shrinks in a hidden tab',
+    () => {
+      const { put } = IDBObjectStore.prototype;
+      IDBObjectStore.prototype.put = function (draft, key) {
+        return put.call(this, { ...draft, text: draft.text.slice(0, -1) }, key);
+      };
+    },
   ],
   [
     'a click that is ignored during a poll',

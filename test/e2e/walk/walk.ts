@@ -14,6 +14,8 @@ const STEPS_IN_REPORT = 30;
 const ACTIONS_IN_DIALOG = 6;
 /** The writer writes during one of this many random actions, and again after it. */
 const ACTIONS_PER_WRITE = 3;
+/** The open value becomes short while it is hidden after one of this many random actions. */
+const ACTIONS_PER_SHRINK = 10;
 /** A walk that is not thorough looks for leaks only in its first views, because each check loads the view again. */
 const QUICK_LEAK_CHECKS = 2;
 
@@ -154,6 +156,10 @@ export class Walk {
       else {
         await this.live.writeDuring(writer, () => user.improvise(shortcuts));
         await this.live.rewrite(writer, [user.choose(CHANGES)]);
+      }
+      if (writer !== undefined && view === 'keys' && i % ACTIONS_PER_SHRINK === 1) {
+        await this.live.shrinkWhileHidden(writer);
+        await user.typeInOpenValue(false);
       }
     }
     if (writer !== undefined && isThorough) await this.live.raceButtons(writer, route);

@@ -41,6 +41,12 @@ export class Writer {
     await this.create([kind]);
   }
 
+  /** Replaces the value of a key, given in display form, with one word. Does nothing where `rewrite` returns null. */
+  async shrink(name: string): Promise<void> {
+    const key = Buffer.from(typedBytes(name));
+    await this.#etcd.put({ key, value: Buffer.from('none'), ignoreLease: true }).catch(() => null);
+  }
+
   async writeManyEvents(): Promise<void> {
     const key = Buffer.from(`${LIVE_PREFIX}counter`);
     const values = Array.from({ length: COUNTER_WRITES }, (_, i) => Buffer.from(String(i)));

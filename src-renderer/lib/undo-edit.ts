@@ -51,7 +51,8 @@ export function undoAction(
         return;
       }
       const isChanged = error === null ? last?.changed === 0 : error.code === 'Conflict';
-      if (isChanged && ifDeleted !== undefined && last?.conflictSample[0]?.modRevision === 0) {
+      const isGone = Boolean(last?.leaseEnded) || last?.conflictSample[0]?.modRevision === 0;
+      if (isChanged && isGone && ifDeleted !== undefined) {
         app.toasts.failed(w('deletedSince'), ifDeleted);
         return;
       }

@@ -263,13 +263,9 @@ test(
     expect(await textAt('/large/text')).toBe('after');
 
     await page.keyboard.press('F2');
-    await expectAccessible(page, 'bulk-dialog');
-    await expect(page.getByTestId('bulk-to')).toBeFocused();
+    await expectAccessible(page, 'one-key-dialog');
+    await expect(page.getByTestId('one-key-name')).toBeFocused();
     await page.keyboard.type('/large/name');
-    await page.keyboard.press('Enter');
-    await expect(page.getByTestId('bulk-run')).toBeVisible();
-    await page.keyboard.press('Enter');
-    await expect(page.getByTestId('bulk-close')).toBeFocused();
     await page.keyboard.press('Enter');
     await expect(page.getByTestId('keys-list')).toBeFocused();
     await expect(page.getByTestId('key-name')).toContainText('/large/name');

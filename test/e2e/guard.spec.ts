@@ -1,6 +1,7 @@
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
 import { addRemote, expect, goTo, healthy, screenshots, test, withNode } from './fixtures.ts';
+import { changeAllListed } from './keys/editing.ts';
 
 test('a guarded cluster requires its name for destructive actions only', async ({
   page,
@@ -65,8 +66,7 @@ test(
     await addRemote(page, target.nodes[0] ?? '');
     await goTo(page, 'keys');
     await page.getByTestId('keys-search').fill('/old/');
-    await page.getByTestId('keys-more').click();
-    await page.getByTestId('menu-bulk-copy').click();
+    await changeAllListed(page, 'copy');
     await page.getByTestId('bulk-to').fill('/new/');
     await page.getByTestId('bulk-to').press('Enter');
     for (const button of ['bulk-run', 'bulk-undo']) {

@@ -1,4 +1,5 @@
 // Takes the screenshots of dialogs, files and other stores. pictures.ts has those of the views.
+
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import zk from 'node-zookeeper-client';
 import { field } from '#services/kubernetes-codec/testing/protobuf.ts';
 import { openCompany } from '../e2e/company.ts';
 import { addRemote, expect, goTo, ownApp } from '../e2e/fixtures.ts';
+import { changeAllListed } from '../e2e/keys/editing.ts';
 import { appEnv, ROOT, TestCluster } from '../support/cluster.ts';
 import { builtEtcd } from '../support/etcd-versions.mjs';
 import { TestPostgres } from '../support/postgres.ts';
@@ -107,8 +109,7 @@ test('command', ownApp, async ({ page, company: _ }) => {
   await goTo(page, 'keys');
   await page.getByTestId('keys-search').fill('/config/staging/eu-west-1/inventory/');
   await expect(page.getByTestId('key-row').first()).toContainText('/inventory/');
-  await page.getByTestId('keys-more').click();
-  await page.getByRole('menuitem', { name: 'Delete…' }).click();
+  await changeAllListed(page, 'delete');
   await page.getByTestId('bulk-does').waitFor();
   await page.getByTestId('bulk-code-show').click();
   await expect(page.getByTestId('bulk-code-popover')).toContainText('--prefix');

@@ -12,10 +12,9 @@ const DIAGNOSE = 'diagnose doctor health findings 诊断 健康';
 const KEY_MENU = {
   move: 'rename move mv 重命名 移动',
   copy: 'duplicate clone copy cp 副本 克隆 复制',
-  lease: 'ttl expire expiry expiration lease attach detach 过期 租约',
+  lease: 'ttl expire expiry expiration leased attach detach 过期 租约',
   delete: DELETE,
   star: 'bookmark favourite favorite pin unstar 书签 收藏',
-  create: 'create add put 新建 添加',
 };
 
 /** By item id. A view also has the keywords of its actions, because those are offered only while it is open. */

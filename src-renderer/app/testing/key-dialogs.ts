@@ -13,6 +13,8 @@ import type { DiffModel } from '#views/diff/diff-model.svelte.ts';
 import RevertDialog from '#views/history/revert/RevertDialog.svelte';
 import BulkDialog from '#views/keys/bulk/BulkDialog.svelte';
 import { BulkModel } from '#views/keys/bulk/bulk-model.svelte.ts';
+import OneKeyDialog from '#views/keys/bulk/OneKeyDialog.svelte';
+import { OneKeyChange } from '#views/keys/bulk/one-key-change.svelte.ts';
 import CreateDialog from '#views/keys/CreateDialog.svelte';
 import { ChangeReview } from '#views/keys/changes/change-review.svelte.ts';
 import ReviewDialog from '#views/keys/changes/ReviewDialog.svelte';
@@ -133,6 +135,20 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
         onLease: 0,
       });
       return submitted(dialog, 'bulk-run');
+    },
+  },
+  {
+    file: 'views/keys/bulk/OneKeyDialog.svelte',
+    request: 'keys.bulkRun',
+    report: 'Changing the keys in dev',
+    async submit(fake) {
+      const change = new OneKeyChange(fake.client, clusterId, 'move', key);
+      const props = { ...common, change, commandTarget, isLeased: false, separator: '/' };
+      const dialog = await submitted(renderInApp(OneKeyDialog, props), 'one-key-submit', {
+        'one-key-name': '/b',
+      });
+      preview(fake, 'keys.bulkCheck', { changes: 1, replaces: 0, occupied: 0 });
+      return dialog;
     },
   },
   {

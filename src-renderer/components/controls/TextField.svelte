@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { Snippet } from 'svelte';
+import { type Snippet, untrack } from 'svelte';
 import Icon from '../Icon.svelte';
 import type { IconName } from '../icons.ts';
 
@@ -21,7 +21,7 @@ interface Props {
   size?: 'md' | 'sm' | undefined;
   type?: 'text' | 'number' | 'password' | undefined;
   maxlength?: number | undefined;
-  /** Where the selection starts when a dialog opens with the focus in this field. It ends with the text. */
+  /** For a key: where its name starts. A dialog opens with the name selected, so that typing keeps the folder. */
   selectFrom?: number | undefined;
   disabled?: boolean | undefined;
   readonly?: boolean | undefined;
@@ -68,6 +68,18 @@ let {
 
 const id = $props.id();
 const described = $derived(error ? `${id}-error` : hint ? `${id}-hint` : undefined);
+const firstValue = untrack(() => value);
+
+/** Lets a complete path replace the folder too, as in a file dialog, if it is the first input. */
+function replaceFolder({
+  currentTarget: field,
+  data,
+}: InputEvent & { currentTarget: HTMLInputElement }): void {
+  if (!data || field.value !== firstValue || field.selectionStart !== selectFrom) return;
+  const folder = firstValue.slice(0, selectFrom);
+  const [, root] = /^([^\p{L}\p{N}])(?:.*\1)?$/su.exec(folder) ?? [];
+  if (data.startsWith(root ?? folder)) field.select();
+}
 </script>
 
 <div class="field" style:width>
@@ -88,6 +100,7 @@ const described = $derived(error ? `${id}-error` : hint ? `${id}-hint` : undefin
       list={options.length === 0 ? undefined : `${id}-options`}
       {onkeydown}
       {onblur}
+      onbeforeinput={replaceFolder}
       spellcheck="false"
       autocapitalize="off"
       class:mono

@@ -9,7 +9,7 @@ import { expiryLink } from './expiry-link.ts';
 
 interface Props {
   clusterId: string;
-  /** The keys and prefixes that got the lease. */
+  /** The keys and prefixes that got the lease, or none if they are unknown. */
   places: readonly KeyOrPrefix[];
   /** A revision before the keys can have expired. */
   revision: number;

@@ -18,7 +18,7 @@ export function expiryLink(
   const [only] = places.length === 1 ? places : [];
   const shared = displayBytes(only?.key ?? commonFolder(keys, utf8Encode('/')));
   const where = { [only?.isPrefix === false ? 'key' : 'prefix']: shared };
-  const params = { only: 'deletions', since: String(revision), ...where };
+  const params = { only: 'deletions', since: String(revision), entry: 'newest', ...where };
   return {
     label: app.i18n.messages(undoMessages)('restoreInHistory'),
     run: () => app.goTo(clusterId, 'history', params),

@@ -124,6 +124,9 @@ function nextItem(items: readonly HTMLElement[], key: string): HTMLElement | und
   .popover {
     position: fixed;
     inset: auto;
+    /* Otherwise the space to the right of its position would limit the width. */
+    width: max-content;
+    max-width: calc(100vw - 2 * var(--s-2));
     margin: 0;
     padding: var(--s-1);
     border: 1px solid var(--line-2);

@@ -77,6 +77,11 @@ export class HistorySession {
     return this.model?.showsEarlierRows ? (this.#last?.atMs ?? null) : null;
   }
 
+  /** False between a change of the query and the replacement of the model. */
+  get isCurrent(): boolean {
+    return this.model !== null && this.#kept.source === this.#source;
+  }
+
   /** Records the revisions to list again on the next visit, or null for the newest ones. */
   hold(span: RevisionSpan | null): void {
     this.#kept.span = span;

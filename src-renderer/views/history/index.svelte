@@ -128,7 +128,7 @@ $effect(() =>
 $effect(() => {
   if (selected !== undefined) return;
   // A link can open the first row, whose ID it cannot know.
-  if (selectedId === 'newest') selectedId = folded?.rows[0]?.id ?? selectedId;
+  if (selectedId === 'newest' && session.isCurrent) selectedId = folded?.rows[0]?.id ?? selectedId;
   if (!/^\d+(-run)?$/.test(selectedId)) return;
   const revision = Number.parseInt(selectedId, 10);
   const row =

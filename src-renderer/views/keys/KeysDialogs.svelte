@@ -8,6 +8,7 @@ import { undoMessages } from '#lib/undo-messages.ts';
 import type { ViewProps } from '#lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
 import OneKeyDialog from './bulk/OneKeyDialog.svelte';
+import { oneKeyMessages } from './bulk/one-key-messages.ts';
 import { reportOneKey } from './bulk/report-one-key.ts';
 import CreateDialog from './CreateDialog.svelte';
 import ReviewDialog from './changes/ReviewDialog.svelte';
@@ -44,6 +45,7 @@ const { browser } = model;
 const app = useApp();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
+const oneKeyText = useMessages(oneKeyMessages);
 const undoText = useMessages(undoMessages);
 const named = (key: Uint8Array) => ({ key: displayShort(key, 80), cluster: ownCluster.name });
 const commandTarget = $derived({
@@ -134,9 +136,11 @@ async function changed(hasWritten: boolean): Promise<void> {
 }
 
 if (dialog.kind === 'oneKey') {
-  dialog.change.ondone = () => {
-    onclose();
-    void reportOneKey(app, model, ownCluster, dialog.change);
+  dialog.change.onend = (skipped) => {
+    if (skipped === null) {
+      onclose();
+      void reportOneKey(app, model, ownCluster, dialog.change);
+    } else if (model.dialog !== dialog) app.toasts.failed(oneKeyText(skipped));
   };
 }
 </script>

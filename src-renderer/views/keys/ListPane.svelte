@@ -151,6 +151,11 @@ export function focus(): void {
   else if (root) focusPart(root);
 }
 
+// A selected prefix must not outlast its keys, because it would include those that are created next.
+$effect(() => {
+  if (results.count === 0 && !results.isAwaited) untrack(() => selection.clear());
+});
+
 // In the search box, Ctrl+Z would undo the typing instead of the deletion.
 afterLastRow(() => results.count > 0, focus, {
   isReading: () => results.isAwaited,

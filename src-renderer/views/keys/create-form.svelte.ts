@@ -58,10 +58,8 @@ export class CreateForm {
   /** Moves an unfinished key to another folder, and keeps the name that was typed. */
   moveTo(folder: string): void {
     const { key } = this;
-    const nameStart = key.startsWith(this.#firstKey)
-      ? this.#firstKey.length
-      : key.lastIndexOf(folder.slice(-1)) + 1;
-    if (!key.startsWith(folder)) this.key = folder + key.slice(nameStart);
+    const name = key.slice(key.lastIndexOf(folder.slice(-1)) + 1);
+    this.key = folder + name;
     this.#firstKey = folder;
   }
 

@@ -10,8 +10,19 @@ export async function saveChanges(page: Page): Promise<void> {
 /** Chooses an item of the open key's ⋯ menu. */
 export async function keyAction(
   page: Page,
-  action: 'delete' | 'discard' | 'metadata' | 'watch',
+  action: 'move' | 'copy' | 'lease' | 'delete' | 'discard' | 'metadata' | 'watch',
 ): Promise<void> {
   await page.getByTestId('key-menu').click();
   await page.getByTestId(`menu-key-${action}`).click();
+}
+
+/** Selects the entire result, and chooses an item of the selection's menu. */
+export async function changeAllListed(
+  page: Page,
+  action: 'copy' | 'move' | 'lease' | 'delete',
+): Promise<void> {
+  await page.getByTestId('keys-more').click();
+  await page.getByTestId('menu-select-all').click();
+  await page.getByTestId('keys-marked-more').click();
+  await page.getByTestId(`menu-bulk-${action}`).click();
 }

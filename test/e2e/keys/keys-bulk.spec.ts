@@ -1,6 +1,7 @@
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '../../support/cluster.ts';
 import { expect, goTo, putMany, runCode, screenshots, test } from '../fixtures.ts';
+import { changeAllListed } from './editing.ts';
 
 const KEYS = 150;
 
@@ -19,8 +20,7 @@ test.describe('bulk operations', () => {
     const form = page.getByTestId('bulk-form');
 
     // All keys under the prefix are moved, except those whose destination exists.
-    await page.getByTestId('keys-more').click();
-    await page.getByTestId('menu-bulk-move').click();
+    await changeAllListed(page, 'move');
     await expect(page.getByTestId('bulk-from')).toHaveValue('/old/');
     await expect(page.getByTestId('bulk-to')).toBeFocused();
     // No error is shown before the user types.
@@ -43,8 +43,7 @@ test.describe('bulk operations', () => {
     await page.getByTestId('bulk-close').click();
 
     // A deletion skips keys that changed after the preview.
-    await page.getByTestId('keys-more').click();
-    await page.getByTestId('menu-bulk-delete').click();
+    await changeAllListed(page, 'delete');
     await expect(page.getByTestId('bulk-does')).toContainText(`${KEYS} keys will be deleted`);
     expect(etcdctl(nodes, 'put', '/old/5', 'changed').code).toBe(0);
     await page.getByTestId('bulk-run').click();
@@ -82,7 +81,7 @@ test.describe('bulk operations', () => {
     await page.getByTestId('bulk-close').click();
 
     // An unknown lease is reported, and nothing changes.
-    await rows.nth(2).getByRole('checkbox').check();
+    for (const i of [2, 3]) await rows.nth(i).getByRole('checkbox').check();
     await page.getByTestId('keys-marked-more').click();
     await page.getByTestId('menu-bulk-lease').click();
     await page.getByTestId('bulk-lease-choice').selectOption('typed');

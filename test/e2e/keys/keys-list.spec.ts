@@ -139,13 +139,13 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await rows.filter({ hasText: '0007' }).click({ modifiers: ['ControlOrMeta'] });
   await expect(marked).toContainText('4 selected');
   await page.keyboard.press('ControlOrMeta+a');
-  await expect(marked).toContainText(`${MANY} selected`);
+  await expect(marked).toContainText(`All ${MANY} keys selected`);
   await page.keyboard.press('Escape');
   await expect(marked).toBeHidden();
 
   // The row menu opens by mouse and by keyboard, and its copied command has the same effect.
   await rows.filter({ hasText: '0003' }).click({ button: 'right' });
-  await page.getByTestId('menu-row-etcdctl').click();
+  await page.getByTestId('menu-key-etcdctl').click();
   expect(inShell(await copied(page))).toContain('of /many/0003');
   await expect(page.getByTestId('keys-list')).toBeFocused();
   await page.keyboard.press('t');
@@ -153,12 +153,12 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   const folder = page.getByTestId('tree-row').filter({ hasText: 'svc/' });
   await folder.click({ button: 'right' });
   await screenshots(page, 'keys-row-menu');
-  await page.getByTestId('menu-row-typescript').click();
+  await page.getByTestId('menu-folder-typescript').click();
   expect(asProgram(await copied(page), 'folder')).toContain('/svc/cart/ttl');
 
   // Copy a folder recursively, both in the UI and with the equivalent command.
   await folder.click({ button: 'right' });
-  await page.getByTestId('menu-row-copy').click();
+  await page.getByTestId('menu-folder-copy').click();
   await page.getByTestId('bulk-to').fill('/copy/');
   await page.getByTestId('bulk-check').click();
   await expect(page.getByTestId('bulk-does')).toContainText('3 keys');

@@ -4,6 +4,7 @@ import { etcdctl } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { expectAccessible, stumbles } from '../a11y.ts';
 import { expect, goTo, putMany, screenshots, test } from '../fixtures.ts';
+import { changeAllListed } from './editing.ts';
 
 /** After a listing that was slow and could not be used, the list pauses for up to 30 seconds before the next one. */
 const RELISTED = { timeout: 60_000 };
@@ -132,13 +133,15 @@ test(
     await page.getByTestId('keys-more').click();
     const note = page.getByTestId('keys-more-menu').getByText(prefix);
     expect(await note.evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
-    await page.getByTestId('menu-bulk-delete').click();
+    await page.keyboard.press('Escape');
+    await changeAllListed(page, 'delete');
     await expect(page.getByTestId('bulk-sample').getByRole('row').nth(8)).toBeInViewport();
     await expect(page.getByTestId('bulk-dialog').getByRole('radio')).toHaveCount(0);
     await expectAccessible(page, 'bulk-dialog');
     await screenshots(page, 'bulk-delete');
     await page.keyboard.press('Escape');
 
+    await page.getByRole('button', { name: 'Clear selection' }).click();
     for (const i of [4, 5]) await rows.nth(i).getByRole('checkbox').check();
     await page.getByTestId('keys-compare-two').click();
     await expect(page.getByTestId('comparison-diff')).toContainText(/value 4.*value 5/s);

@@ -15,7 +15,7 @@ import {
 } from '../fixtures.ts';
 import { keepToasts } from '../holds.ts';
 import { launchApp, openInBrowser, serve } from '../hosts.ts';
-import { keyAction, saveChanges } from './editing.ts';
+import { changeAllListed, keyAction, saveChanges } from './editing.ts';
 import { holdJournalAt, releaseJournal } from './journal-hold.ts';
 
 const KEYS = 1_000;
@@ -34,8 +34,7 @@ const heldTest = test.extend({
 async function beginToMove(page: Page, client: TestClient): Promise<void> {
   await goTo(page, 'keys');
   await page.getByTestId('keys-search').fill('/old/');
-  await page.getByTestId('keys-more').click();
-  await page.getByTestId('menu-bulk-move').click();
+  await changeAllListed(page, 'move');
   await page.getByTestId('bulk-to').fill('/new/');
   await page.getByTestId('bulk-check').click();
   await page.getByTestId('bulk-run').click();

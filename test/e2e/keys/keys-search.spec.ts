@@ -1,5 +1,6 @@
 import { inFull } from '../../support/full.ts';
 import { expect, goTo, putMany, screenshots, test } from '../fixtures.ts';
+import { changeAllListed } from './editing.ts';
 
 const KEYS = 5_000;
 const KINDS = ['orders', 'Users', 'carts'];
@@ -95,23 +96,21 @@ test.describe('key search', () => {
       // The next search result is selected, not the next key overall.
       await expect(page.getByTestId('key-name')).toHaveText('/2/old');
       await page.keyboard.press('F2');
-      await expect(page.getByTestId('bulk-to')).toHaveValue('/2/old');
+      await expect(page.getByTestId('one-key-name')).toHaveValue('/2/old');
       await page.keyboard.press('Escape');
       await expect(page.getByTestId('keys-list')).toBeFocused();
       await page.keyboard.press('Shift+ArrowDown');
       await expect(page.getByTestId('keys-marked')).toContainText('2 selected');
       // The menu of a selected row applies to the whole selection.
       await page.keyboard.press('ContextMenu');
-      await page.getByTestId('menu-row-delete').click();
+      await page.getByTestId('menu-bulk-delete').click();
       await page.getByTestId('bulk-run').click();
       await page.getByTestId('bulk-close').click();
       await expect(hits).toHaveText([/6\/old/]);
-      // Without a selection, the list's menu applies to exactly the matches.
+      // Select all takes exactly the matches.
       await page.getByTestId('keys-search').fill('new');
       await expect(hits).toHaveCount(4);
-      await page.getByTestId('keys-more').click();
-      await expect(page.getByTestId('keys-more-menu')).toContainText('apply to the 4 matches');
-      await page.getByTestId('menu-bulk-delete').click();
+      await changeAllListed(page, 'delete');
       await page.getByTestId('bulk-run').click();
       await page.getByTestId('bulk-close').click();
       await page.getByTestId('keys-search').fill('');

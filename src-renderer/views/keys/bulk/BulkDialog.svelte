@@ -180,7 +180,7 @@ $effect(() => {
   {/if}
   {#if model.isExpiry && phase === 'ended' && model.progress?.changed}
     <Notice tone="warn" testid="bulk-expiring">{time === null ? w('expiringWithLease') : w('expiring', { time })}</Notice>
-  {:else if model.isExpiry && phase === 'undone' && model.progress?.conflicts}
+  {:else if model.isExpiry && phase === 'undone' && (model.progress?.conflicts || model.progress?.leaseEnded)}
     <ExpiredKeysNotice clusterId={model.clusterId} places={model.places} revision={check?.revision ?? 0} onleave={onclose} />
   {/if}
   {#snippet actions()}

@@ -11,8 +11,8 @@ export type Obstacle = 'exists' | 'same' | 'missing' | 'modified' | 'leaseEnded'
  */
 export class OneKeyChange extends BulkModel {
   readonly key: Uint8Array;
-  /** Called once the change is complete, even if its dialog has been closed. */
-  ondone: () => void = () => {};
+  /** Called when the write has changed or skipped the key, even if its dialog has been closed. */
+  onend: (skipped: Obstacle | null) => void = () => {};
   /** What kept the last write from changing the key. */
   #skipped = $state<Obstacle | null>(null);
 
@@ -69,15 +69,18 @@ export class OneKeyChange extends BulkModel {
   }
 
   protected override ended(): void {
-    const { progress } = this;
-    // Otherwise the dialog shows the outcome of the operation, which may be unknown.
-    if (this.error !== null || progress?.ended !== 'done' || progress.unverified) return;
+    const { progress, error } = this;
+    // The dialog shows the outcome of the operation if that is unknown.
+    if (progress?.ended == null || progress.uncertain > 0 || progress.unverified) return;
     if (progress.changed > 0) {
-      this.ondone();
+      if (error === null) this.onend(null);
       return;
     }
+    this.begin('form');
+    this.error = error;
+    if (error !== null) return;
     this.#skipped =
       progress.leaseEnded > 0 ? 'leaseEnded' : progress.tooLarge ? 'tooLarge' : 'modified';
-    this.begin('form');
+    this.onend(this.#skipped);
   }
 }

@@ -61,7 +61,7 @@ function openHistory(): void {
   const { text, terms, isRegex, isFolder } = results.query;
   const prefix = isFolder && text.startsWith(model.mode.separator) ? text : results.folder;
   const search = isRegex || terms.length === 0 ? prefix : text;
-  app.navigate('history', { only: 'deletions', prefix, search });
+  app.navigate('history', { only: 'deletions', prefix, search, entry: 'newest' });
 }
 
 function searchFor(regex: string): void {

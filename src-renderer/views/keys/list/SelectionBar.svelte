@@ -32,7 +32,7 @@ const [first, second, third] = $derived(selection.rows);
 
 const countText = $derived.by(() => {
   const { folders, keys, isAll, excludedCount, missesMatches } = selection;
-  const isCounted = results.isComplete && !missesMatches;
+  const isCounted = results.isComplete && !missesMatches && !browser.pages.isUnlisted;
   if (isAll && isCounted && excludedCount === 0)
     return listMessages('allSelected', { n: results.count });
   if (folders.count === 0) return w('marked', { count: keys.size });

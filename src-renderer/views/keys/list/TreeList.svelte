@@ -46,8 +46,9 @@ const selected = $derived.by(() => {
   return row?.kind === 'key' && isOpenKey(row.row.key) ? tree.cursor : -1;
 });
 
-// The tree follows the prefix and revision of the flat listing.
-$effect(() => {
+// The tree follows the prefix and revision of the flat listing. After rendering, that would take the rows away from cells
+// whose own effects have yet to run.
+$effect.pre(() => {
   const { loaded, prefix, revision } = browser.pages;
   const bytes = typedBytes(model.mode.separator);
   if (!loaded) return;

@@ -192,7 +192,7 @@ export function useObjectMenus(model: KeysModel, { cluster, refusal }: MenuHost)
       (['move', 'copy', 'lease'] as const).map((kind) => change('key', kind, scope)),
       follow('key', key),
       [...clipboard('key', key), ...transfer('key', scope)],
-      [discard, deleteLater('key', scope, [row]), change('key', 'delete', scope, remove)],
+      [discard, change('key', 'delete', scope, remove), deleteLater('key', scope, [row])],
     );
   }
 
@@ -230,8 +230,8 @@ export function useObjectMenus(model: KeysModel, { cluster, refusal }: MenuHost)
       transfer('bulk', scope),
       [
         change('bulk', 'lease', scope),
-        deleteLater('bulk', scope, rows),
         change('bulk', 'delete', scope),
+        deleteLater('bulk', scope, rows),
       ],
     );
   }

@@ -30,10 +30,14 @@ export function objectActions(
       needsQuery: true,
       run: refusal ? () => app.toasts.failed(refusal) : run,
     }));
+  // The view offers New key itself.
+  const isOwn = ({ id }: MenuItem) => id !== 'folder-create';
   const selected = app.i18n.messages(keysMenuMessages)('selection');
   const ofKey = key === null ? [] : offer(menus.ofKey(key, detail), displayShort(key, NAME_CHARS));
   const ofFolder =
-    folder === null ? [] : offer(menus.ofFolder(folder), displayShort(folder, NAME_CHARS));
+    folder === null
+      ? []
+      : offer(menus.ofFolder(folder).filter(isOwn), displayShort(folder, NAME_CHARS));
   return [
     ...(selection.count > 0 ? offer(menus.ofSelection(), selected) : []),
     ...(model.isCursorOnFolder ? [...ofFolder, ...ofKey] : [...ofKey, ...ofFolder]),

@@ -1,9 +1,12 @@
 /** Connects a fake client to the real key services, which run on a node's state machine in memory. */
 import { ContractCallError, type StreamHandlers } from '#api/client.ts';
+import { CALLS } from '#contract/calls.ts';
 import { STREAMS, type StreamName } from '#contract/streams.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { editKey, removeKeys } from '#services/keys/key-edit.ts';
-import { getKey } from '#services/keys/keys.ts';
+import { countFolders, keyLevel } from '#services/keys/key-level.ts';
+import { listKeys } from '#services/keys/key-list.ts';
+import { countKeys, getKey } from '#services/keys/keys.ts';
 import { saveChanges } from '#services/keys/save-changes.ts';
 import { openSearch } from '#services/keys/search/key-search.ts';
 import type { StreamSink } from '#services/session/stream.ts';
@@ -37,6 +40,22 @@ export class MemoryCluster extends FakeClient {
       'keys.bulkRun': (input, sink) => bulk.run(input, sink),
       'keys.bulkUndo': (input, sink) => bulk.undo(input, sink),
     };
+  }
+
+  /** Also serves the list and the tree. */
+  serveLists(): void {
+    const etcd = this.#etcd;
+    const reads = {
+      'keys.list': listKeys,
+      'keys.level': keyLevel,
+      'keys.count': countKeys,
+      'keys.countFolders': countFolders,
+    } as const;
+    for (const name of Object.keys(reads) as (keyof typeof reads)[]) {
+      this.answer(name, (input) =>
+        reads[name](etcd, CALLS[name].input.parse(input) as never, {}).catch(rethrow),
+      );
+    }
   }
 
   /** Writes as another client. */

@@ -72,7 +72,7 @@ const isFolderMenu = $derived(
 );
 /** Whether a folder can have keys that the list leaves out. */
 const isFiltered = $derived(
-  scan.hits.length > 0 || (browser.text !== '' && !results.query.isFolder),
+  scan.hits.length > 0 || (browser.search.text !== '' && !results.query.isFolder),
 );
 const scroll = $derived(isTree ? browser.treeScroll : browser.flatScroll);
 /** Each list reports its own. */
@@ -176,10 +176,10 @@ const isReading = $derived(
 
 /** Moves the focus to the list after the new rows load, so that no key of the previous text is opened. */
 function moveToList(maySearch: boolean): void {
-  browser.flushSearch();
+  browser.search.flush();
   const isStopped = scan.state === 'cancelled' || scan.state === 'failed';
   if (maySearch && isStopped && results.count === 0) void results.runScan();
-  else entering = { text: browser.text, field: document.activeElement, maySearch };
+  else entering = { text: browser.search.text, field: document.activeElement, maySearch };
 }
 
 $effect(() => {
@@ -189,7 +189,7 @@ $effect(() => {
   const isScanWanted =
     maySearch && (results.count === 0 || results.query.inValues || results.order !== null);
   if (isReading || (isScanWanted && results.isPlanning)) return;
-  const isWanted = text === browser.text && field === document.activeElement;
+  const isWanted = text === browser.search.text && field === document.activeElement;
   if (isWanted && isScanWanted && scan.state === 'waiting') {
     // The focus stays in the box, where Esc cancels the scan and typing refines it.
     untrack(() => void results.runScan());

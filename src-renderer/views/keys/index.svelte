@@ -137,7 +137,7 @@ const actions: KeysActions = {
     pane?.edit();
   },
   selectAll: () => {
-    browser.flushSearch();
+    browser.search.flush();
     browser.selection.selectAll();
     focusList();
   },

@@ -12,10 +12,8 @@ import { DEFAULT_SEPARATOR } from './list/list-mode.svelte.ts';
 import type { Listed } from './list/listed.ts';
 import { LiveRows } from './list/live/live-rows.svelte.ts';
 import { KeyResults } from './search/key-results.svelte.ts';
-import { parseQuery, type Query, type QueryOptions } from './search/query.ts';
+import { SearchBox } from './search/search-box.svelte.ts';
 
-/** The debounce delay for the letters of a word. The previous rows stay for at most as long after the new ones were requested. */
-export const SEARCH_DELAY_MS = 50;
 /** Moves of the cursor that follow each other within this time read only the first and the last key. */
 export const OPEN_DELAY_MS = 70;
 
@@ -32,8 +30,9 @@ interface BrowserHost {
   onclosed?: (key: Uint8Array) => void;
 }
 
-/** The state of the key browser: the search box, its rows, the cursor, the open key and the selection. */
+/** Keeps the cursor and the open key in step with the rows of the search, and holds the other parts of the key browser. */
 export class KeyBrowser {
+  readonly search: SearchBox;
   readonly results: KeyResults;
   readonly pages: KeyPages;
   readonly selection: KeySelection;
@@ -42,10 +41,6 @@ export class KeyBrowser {
   readonly editor: Editor;
   /** Reads the users and roles, to suggest readable ranges after a permission error. */
   readonly users: () => Promise<UserTable>;
-  text = $state('');
-  options = $state.raw<QueryOptions>({ isRegex: false, inValues: false });
-  /** True while the rows still belong to the previous text. */
-  isTyping = $state(false);
   /** The past revision being shown, or null for the latest. */
   past = $state<number | null>(null);
   /** The row with the keyboard cursor, or -1. */
@@ -58,8 +53,6 @@ export class KeyBrowser {
   treeScroll = $state.raw({ topPx: 0 });
 
   readonly #host: BrowserHost;
-  readonly #searching = new Scheduler(() => this.#applyText(), SEARCH_DELAY_MS);
-  readonly #prefetching = new Scheduler(() => void this.#prefetch(), SEARCH_DELAY_MS);
   readonly #opening = new Scheduler(() => this.#open(), OPEN_DELAY_MS);
   /** Opens the key that the cursor moved to last. */
   #open: () => void = () => {};
@@ -71,67 +64,21 @@ export class KeyBrowser {
     this.results = new KeyResults(client, clusterId, host.readable ?? (() => []), host.readsLevels);
     this.pages = this.results.pages;
     this.selection = new KeySelection(this.results);
+    this.search = new SearchBox(this.results, {
+      separator: () => host.separator?.() ?? DEFAULT_SEPARATOR,
+      ontyped: () => this.selection.clear(),
+      onsearch: () => this.#leaveRows(),
+    });
     this.live = new LiveRows(client, clusterId);
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);
     this.editor = new Editor(client, clusterId);
   }
 
-  /** Shows the keys for a text immediately. With `isRequested`, even a large cluster is scanned. */
-  async start(text: string, isRequested = false): Promise<void> {
-    this.text = text;
-    await this.#search(isRequested);
-  }
-
-  /** Sets the typed text, and requests its keys: immediately for a single input, and debounced within a word. */
-  type(text: string): void {
-    if (text === this.text) return;
-    this.text = text;
-    this.isTyping = true;
-    const { pause } = this.results;
-    this.results.stop();
-    pause.noteLetter();
-    this.selection.clear();
-    this.#searching.cancel();
-    if (pause.isInWord) this.#prefetching.schedule();
-    else void this.#prefetch();
-  }
-
-  /** The previous rows stay meanwhile, so a nearby cluster replaces them without an empty list in between. */
-  async #prefetch(): Promise<void> {
-    if (!this.isTyping) return;
-    const { text } = this;
-    this.#searching.schedule();
-    await this.results.prefetch(this.#parseText());
-    if (text === this.text) this.#applyText();
-  }
-
-  #applyText(): void {
-    if (this.isTyping) void this.#search(false);
-  }
-
-  /** Applies the typed text now, and reads everything for it without waiting for another letter. */
-  flushSearch(): void {
-    this.results.pause.end();
-    this.#applyText();
-  }
-
-  /** Changes the search options, and searches again. */
-  setOptions(options: Partial<QueryOptions>): void {
-    this.options = { ...this.options, ...options };
-    void this.#search(true);
-  }
-
   async sort(order: KeyOrder | null): Promise<void> {
-    this.flushSearch();
+    this.search.flush();
     this.cursor = -1;
     await this.results.sort(order);
-  }
-
-  /** Returns the results for the text in the box. It applies a pending edit first, so that no action uses the old text. */
-  typed(): KeyResults {
-    this.flushSearch();
-    return this.results;
   }
 
   /** Moves the cursor to a row and opens its key. A burst of moves is debounced unless `openNow` is set. */
@@ -278,14 +225,14 @@ export class KeyBrowser {
   }
 
   dispose(): void {
-    for (const scheduler of [this.#searching, this.#prefetching, this.#opening]) scheduler.cancel();
+    this.search.dispose();
+    this.#opening.cancel();
     this.results.stop();
     this.opened.close();
   }
 
-  async #search(isRequested: boolean): Promise<void> {
-    this.#searching.cancel();
-    this.isTyping = false;
+  /** Resets everything that refers to the rows, which a search is about to replace. */
+  #leaveRows(): void {
     // Open a row that was clicked during the debounce delay, even though the rows are about to be replaced.
     this.flushOpen();
     this.#wantsOpen = false;
@@ -296,12 +243,6 @@ export class KeyBrowser {
     this.treeScroll = { topPx: 0 };
     // Clear the selection, so that the user cannot delete keys that are no longer visible.
     this.selection.clear();
-    const query = this.#parseText();
-    await this.results.show(query, isRequested && !query.isFolder);
-  }
-
-  #parseText(): Query {
-    return parseQuery(this.text, this.options, this.#host.separator?.() ?? DEFAULT_SEPARATOR);
   }
 
   #indexOf(key: Uint8Array): number {

@@ -3,8 +3,9 @@ import { ContractCallError } from '#api/client.ts';
 import { MAX_BULK_KEYS } from '#contract/keys/bulk-limits.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { KeyBrowser, OPEN_DELAY_MS, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
+import { KeyBrowser, OPEN_DELAY_MS } from './key-browser.svelte.ts';
 import { FIRST_ROWS } from './key-pages.svelte.ts';
+import { SEARCH_DELAY_MS } from './search/search-box.svelte.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 const plain = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
@@ -72,10 +73,10 @@ afterEach(() => void vi.useRealTimers());
 test('a single input is listed without a delay, with one request for its first rows', async () => {
   const bench = new Bench();
   const { browser } = bench;
-  await browser.start('');
-  browser.type('k1');
+  await browser.search.start('');
+  browser.search.type('k1');
   await bench.settled();
-  expect([browser.isTyping, plain(browser.pages.prefix), browser.results.count]).toEqual([
+  expect([browser.search.isTyping, plain(browser.pages.prefix), browser.results.count]).toEqual([
     false,
     'k1',
     2_000,
@@ -87,14 +88,14 @@ test('a single input is listed without a delay, with one request for its first r
 test('a typed prefix is counted only after its first page has arrived', async () => {
   const bench = new Bench();
   const { browser } = bench;
-  await browser.start('');
+  await browser.search.start('');
   let showRest = () => {};
   browser.pages.whenFirstShown = () =>
     new Promise((resolve) => {
       showRest = resolve;
     });
   bench.count = Promise.resolve(bench.size);
-  browser.type('k1');
+  browser.search.type('k1');
   await bench.pause();
   expect([browser.pages.count, browser.pages.isCounting]).toEqual([FIRST_ROWS, true]);
   showRest();
@@ -104,9 +105,9 @@ test('a typed prefix is counted only after its first page has arrived', async ()
 
 test('fast typing lists only the first and the last text', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   for (const text of ['a', 'ab', 'abc', 'abcd']) {
-    bench.browser.type(text);
+    bench.browser.search.type(text);
     await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS - 1);
   }
   await bench.pause();
@@ -117,15 +118,15 @@ test('fast typing lists only the first and the last text', async () => {
 test('the next letter cancels the listing of the previous text', async () => {
   const bench = new Bench();
   const { browser } = bench;
-  await browser.start('');
+  await browser.search.start('');
   let showRest = () => {};
   browser.pages.whenFirstShown = () =>
     new Promise((resolve) => {
       showRest = resolve;
     });
-  browser.type('a');
+  browser.search.type('a');
   await bench.settled();
-  browser.type('ab');
+  browser.search.type('ab');
   showRest();
   await bench.settled();
   expect([browser.pages.row(0), browser.pages.row(FIRST_ROWS)]).toEqual([bench.row(0), undefined]);
@@ -134,12 +135,12 @@ test('the next letter cancels the listing of the previous text', async () => {
 test('a slow listing removes the previous rows after the delay, and is not requested again', async () => {
   const bench = new Bench();
   const { browser } = bench;
-  await browser.start('');
+  await browser.search.start('');
   let resolve = () => {};
   bench.answered = new Promise((answer) => {
     resolve = answer;
   });
-  browser.type('k1');
+  browser.search.type('k1');
   await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS - 1);
   expect(browser.results.count).toBe(2_000);
   await vi.advanceTimersByTimeAsync(1);
@@ -152,8 +153,8 @@ test('a slow listing removes the previous rows after the delay, and is not reque
 test('rows that were requested for the latest revision are not shown as those of a past one', async () => {
   const bench = new Bench();
   const { browser } = bench;
-  await browser.start('');
-  browser.type('k1');
+  await browser.search.start('');
+  browser.search.type('k1');
   browser.pages.pinned = 7;
   await bench.pause();
   expect(bench.searches).toEqual(['', 'k1', 'k1']);
@@ -161,19 +162,19 @@ test('rows that were requested for the latest revision are not shown as those of
 
 test('the error of a typed prefix is shown', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   const error = new ContractCallError('Unavailable', 'down');
   bench.answered = Promise.reject(error);
-  bench.browser.type('k1');
+  bench.browser.search.type('k1');
   await bench.pause();
   expect([bench.browser.pages.problem, bench.searches]).toEqual([error, ['', 'k1']]);
 });
 
 test('a row clicked while the previous rows are shown is opened, although the list is then replaced', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   bench.answered = new Promise(() => {});
-  bench.browser.type('k1');
+  bench.browser.search.type('k1');
   await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS - 1);
   for (const row of [16, 17]) bench.browser.moveTo(row);
   await vi.advanceTimersByTimeAsync(1);
@@ -187,7 +188,7 @@ test('a row clicked while the previous rows are shown is opened, although the li
 test('a click reads its key once and immediately, in the list and in the tree', async () => {
   const bench = new Bench();
   const { browser } = bench;
-  await browser.start('');
+  await browser.search.start('');
   browser.moveTo(3);
   browser.moveTo(3, true);
   expect(bench.reads).toEqual(['k3']);
@@ -201,9 +202,9 @@ test('a click reads its key once and immediately, in the list and in the tree', 
 test('the rows of the previous text cannot be opened while the new ones load', async () => {
   const bench = new Bench();
   const { browser } = bench;
-  await browser.start('');
+  await browser.search.start('');
   bench.answered = new Promise(() => {});
-  browser.type('k1');
+  browser.search.type('k1');
   await bench.pause();
   browser.moveTo(17, true);
   await bench.pause();
@@ -212,7 +213,7 @@ test('the rows of the previous text cannot be opened while the new ones load', a
 
 test('moving the cursor reads only the first row and the one where it stops, and stays within the list', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   for (let i = 0; i < 10; i++) {
     bench.browser.moveTo(i);
     await vi.advanceTimersByTimeAsync(OPEN_DELAY_MS - 1);
@@ -234,7 +235,7 @@ test('the cursor jumps to the last row when the count arrives, unless it has mov
     bench.count = new Promise((resolve) => {
       resolveCount = resolve;
     });
-    await browser.start('');
+    await browser.search.start('');
     browser.moveTo(499);
     if (hasLeft) browser.moveTo(3);
     resolveCount(bench.size);
@@ -248,7 +249,7 @@ test('the cursor jumps to the last row when the count arrives, unless it has mov
 
 test('marks are limited in number, and cleared when the search changes', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   bench.browser.pages.show(0, 1_999);
   await bench.settled();
   bench.browser.moveTo(0);
@@ -267,7 +268,7 @@ test('marks are limited in number, and cleared when the search changes', async (
   const tooMany = Array.from({ length: MAX_BULK_KEYS + 1 }, (_, i) => bench.row(i));
   expect(browser.selection.selectRange(tooMany, true)).toBe(false);
   expect(bench.browser.selection.keys.size).toBe(MAX_BULK_KEYS);
-  bench.browser.type('x');
+  bench.browser.search.type('x');
   await bench.pause();
   expect(bench.browser.selection.keys.size).toBe(0);
 });
@@ -298,7 +299,7 @@ test('unmarking a key in a marked folder leaves the folder partially marked', as
 
 test('a refresh reloads the list and the key, and keeps the cursor', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   bench.browser.moveTo(3, true);
   await bench.settled();
   const listed = bench.searches.length;
@@ -309,7 +310,7 @@ test('a refresh reloads the list and the key, and keeps the cursor', async () =>
 
 test('a row that is not loaded yet is opened when it arrives', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   bench.browser.moveTo(1_800, true);
   expect(bench.reads).toEqual([]);
   bench.browser.pages.show(1_790, 1_810);
@@ -326,7 +327,7 @@ test('a row that is not loaded yet is opened when it arrives', async () => {
 
 test('after a delete the row at the cursor is opened, but a key deleted elsewhere stays open', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   bench.browser.moveTo(7, true);
   await bench.settled();
   await bench.browser.deleted((key) => plain(key) === 'k7');
@@ -342,7 +343,7 @@ test('after a delete the row at the cursor is opened, but a key deleted elsewher
 
 test('an edit of one key stays while another is open', async () => {
   const bench = new Bench();
-  await bench.browser.start('');
+  await bench.browser.search.start('');
   bench.browser.moveTo(3, true);
   await bench.settled();
   const detail = bench.browser.opened.detail;
@@ -365,10 +366,10 @@ test('a single readable key is listed even if its prefix is not readable', async
     return { rows: [{ ...row, key }], count: 1, revision: 10, next: null };
   });
   const browser = new KeyBrowser(fake.client, 'c1');
-  await browser.start('/one');
+  await browser.search.start('/one');
   expect(browser.pages.problem).toBeNull();
   expect(browser.pages.row(0)?.key).toEqual(key);
   // The user may not have permission to read all keys.
-  await browser.start('');
+  await browser.search.start('');
   expect(browser.pages.loaded).toBe(false);
 });

@@ -259,7 +259,7 @@ export class KeysModel {
 
   /** Stops what must not outlast the view. The search, the selection and unfinished forms stay. */
   deactivateView(): void {
-    this.browser.flushSearch();
+    this.browser.search.flush();
     this.#leavePast();
     this.browser.results.scan.cancel();
     this.previews.dispose();
@@ -285,9 +285,9 @@ export class KeysModel {
     let listing: Promise<void> | undefined;
     if (isLink || !isSame || !this.#hasListed) {
       this.#hasListed = true;
-      browser.options = { isRegex: params.regex === '1', inValues: params.values === '1' };
+      browser.search.options = { isRegex: params.regex === '1', inValues: params.values === '1' };
       browser.results.order = null;
-      listing = browser.start(
+      listing = browser.search.start(
         search ?? find ?? prefix ?? this.#firstReadableRange,
         find !== undefined,
       );
@@ -316,9 +316,9 @@ export class KeysModel {
     const { browser } = this;
     if (this.#firstReadableRange === '') return;
     // From then on, an empty text is the user's choice of all readable keys.
-    const text = browser.text || (this.#hasChosenRange ? '' : this.#firstReadableRange);
+    const text = browser.search.text || (this.#hasChosenRange ? '' : this.#firstReadableRange);
     this.#hasChosenRange = true;
-    if (text !== '' && !browser.pages.loaded) void browser.start(text);
+    if (text !== '' && !browser.pages.loaded) void browser.search.start(text);
   }
 
   get #firstReadableRange(): string {
@@ -385,7 +385,7 @@ export class KeysModel {
   /** Opens the New key dialog, by default in the cursor's folder or at the typed prefix. A `lease` is preselected. */
   create({ lease, folder }: { lease?: string; folder?: Uint8Array } = {}): void {
     if (this.refusal !== null) return;
-    const { prefix: typed } = this.browser.typed();
+    const { prefix: typed } = this.browser.search.typed();
     const prefix = displayBytes(this.#writablePrefix(folder ?? this.cursorFolder ?? typed));
     // Reuse the form if the dialog was closed with unsaved input.
     if (this.#newKey?.form.isUnfinished !== true) {
@@ -429,7 +429,7 @@ export class KeysModel {
   /** The selection or, without one, the keys of the search box. Null if those are not a definite set. */
   get currentScope(): BulkScope | null {
     const { browser } = this;
-    return browser.selection.count > 0 ? browser.selection.scope : browser.typed().scope;
+    return browser.selection.count > 0 ? browser.selection.scope : browser.search.typed().scope;
   }
 
   /** Opens the dialog that restores a past value. */

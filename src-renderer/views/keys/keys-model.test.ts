@@ -44,7 +44,7 @@ test('a route lists a prefix, opens a key, or both', async () => {
 test('a bulk action uses the prefix that was just typed, not the one still listed', async () => {
   const { model } = setup();
   await model.applyParams({});
-  model.browser.type('/old/');
+  model.browser.search.type('/old/');
   expect(model.currentScope).toEqual({ kind: 'prefix', prefix: utf8Encode('/old/') });
 });
 

@@ -41,7 +41,7 @@ const failure = $derived.by(() => {
   return scanProblem?.code === 'Timeout' && results.query.isRegex ? 'tooSlow' : 'failed';
 });
 const isLoading = $derived(
-  browser.isTyping || results.isAwaited || (!pages.loaded && !model.access.isLoaded),
+  browser.search.isTyping || results.isAwaited || (!pages.loaded && !model.access.isLoaded),
 );
 const isStoreEmpty = $derived(pages.loaded && isEveryKey(pages.listed));
 /** The typed folder, if it is known to have no keys. */
@@ -65,8 +65,8 @@ function openHistory(): void {
 }
 
 function searchFor(regex: string): void {
-  browser.type(regex);
-  browser.setOptions({ isRegex: true });
+  browser.search.type(regex);
+  browser.search.setOptions({ isRegex: true });
 }
 </script>
 
@@ -87,7 +87,7 @@ function searchFor(regex: string): void {
 {#snippet suggestion()}
   {#if meant !== null}
     {@const prefix = meant}
-    <Button variant="primary" testid="find-prefix" onclick={() => browser.type(prefix)}>
+    <Button variant="primary" testid="find-prefix" onclick={() => browser.search.type(prefix)}>
       {searchMessages('showPrefix', { prefix: displayShort(typedBytes(prefix), 60) })}
     </Button>
   {:else if pattern !== null}
@@ -116,7 +116,7 @@ function searchFor(regex: string): void {
   <EmptyState title={searchMessages('noneUnder', { prefix: emptyFolder })} text={searchMessages('noneUnderText')} testid="keys-none">
     <div class="acts">
       {@render history()}
-      <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
+      <Button onclick={() => browser.search.type('')}>{viewMessages('clearSearch')}</Button>
       {@render create()}
     </div>
   </EmptyState>
@@ -136,12 +136,12 @@ function searchFor(regex: string): void {
     <div class="acts">
       {@render suggestion()}
       {#if !results.query.inValues}
-        <Button icon="search" testid="find-in-values" onclick={() => browser.setOptions({ inValues: true })}
+        <Button icon="search" testid="find-in-values" onclick={() => browser.search.setOptions({ inValues: true })}
           >{searchMessages('inValuesHint')}</Button
         >
       {/if}
       {@render history()}
-      <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
+      <Button onclick={() => browser.search.type('')}>{viewMessages('clearSearch')}</Button>
       {#if !results.isSearch}{@render create()}{/if}
     </div>
   </EmptyState>
@@ -171,7 +171,7 @@ function searchFor(regex: string): void {
   >
     <div class="acts">
       {@render history()}
-      <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
+      <Button onclick={() => browser.search.type('')}>{viewMessages('clearSearch')}</Button>
       {@render create()}
     </div>
   </EmptyState>

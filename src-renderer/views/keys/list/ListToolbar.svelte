@@ -21,7 +21,8 @@ const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 const searchMessages = useMessages(keysSearchMessages);
 const { browser, mode } = $derived(model);
-const { results, options } = $derived(browser);
+const { results } = $derived(browser);
+const { options } = $derived(browser.search);
 
 let search: HTMLInputElement | undefined = $state();
 
@@ -33,11 +34,11 @@ export function focus(): void {
 function onkeydown(event: KeyboardEvent): void {
   if (event.key === 'Escape') {
     // Leaving the field enables single-letter shortcuts again. The event still reaches the view's own Esc handler.
-    if (browser.text === '') onleave();
+    if (browser.search.text === '') onleave();
     else {
       event.preventDefault();
       if (results.scan.state === 'running') results.scan.cancel();
-      else browser.type('');
+      else browser.search.type('');
     }
   } else if (event.key === 'ArrowDown' || event.key === 'Enter') {
     event.preventDefault();
@@ -48,7 +49,7 @@ function onkeydown(event: KeyboardEvent): void {
 
 <div class="bar">
   <SearchField
-    value={browser.text}
+    value={browser.search.text}
     bind:element={search}
     label={viewMessages('searchLabel')}
     placeholder={searchMessages(options.isRegex ? 'placeholderRegex' : 'placeholder')}
@@ -59,19 +60,19 @@ function onkeydown(event: KeyboardEvent): void {
         label: searchMessages('inValues'),
         title: searchMessages('inValuesHint'),
         isOn: options.inValues,
-        ontoggle: () => browser.setOptions({ inValues: !options.inValues }),
+        ontoggle: () => browser.search.setOptions({ inValues: !options.inValues }),
         testid: 'find-values',
       },
       {
         label: searchMessages('regex'),
         title: searchMessages('regexHint'),
         isOn: options.isRegex,
-        ontoggle: () => browser.setOptions({ isRegex: !options.isRegex }),
+        ontoggle: () => browser.search.setOptions({ isRegex: !options.isRegex }),
         testid: 'find-regex',
       },
     ]}
     testid="keys-search"
-    oninput={(text) => browser.type(text)}
+    oninput={(text) => browser.search.type(text)}
     {onkeydown}
   />
   <Segments

@@ -20,12 +20,12 @@ function show(name: string, isKey: boolean): void {
   <span class="sm faint">{t('common.readable')}</span>
   {#each access.readable as { key, isPrefix, rangeEnd }, index (index)}
     {@const name = listedText({ prefix: key, rangeEnd })}
-    <Button size="sm" variant="quiet" pressed={browser.text === name} onclick={() => show(name, !isPrefix && !rangeEnd)}
+    <Button size="sm" variant="quiet" pressed={browser.search.text === name} onclick={() => show(name, !isPrefix && !rangeEnd)}
       ><span class="mono">{name}</span></Button
     >
   {/each}
   {#if access.readable.length > 1}
-    <Button size="sm" variant="quiet" pressed={browser.text === ''} onclick={() => browser.type('')}>{w('allReadable')}</Button>
+    <Button size="sm" variant="quiet" pressed={browser.search.text === ''} onclick={() => browser.search.type('')}>{w('allReadable')}</Button>
   {/if}
 </div>
 

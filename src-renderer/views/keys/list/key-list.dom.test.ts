@@ -67,7 +67,7 @@ test('a typed prefix reuses the list, and a range selection does not continue fr
   shiftClick(1);
   expect(marked().sort()).toEqual(['/a/1', '/a/2', '/a/3']);
 
-  model.browser.type('/b/');
+  model.browser.search.type('/b/');
   await until(() => list.querySelector('[title="/b/1"]'));
   expect(list.isConnected).toBe(true);
   shiftClick(1);
@@ -83,7 +83,7 @@ test('a list that has scrolled starts at its top for another prefix', async () =
   list.scrollTop = 800;
   flushSync(() => list.dispatchEvent(new Event('scroll')));
   expect(view.querySelector('[title="/a/10"]')).toBeNull();
-  model.browser.type('/b/');
+  model.browser.search.type('/b/');
   await until(() => view.querySelector('[title="/b/10"]'));
 });
 
@@ -95,7 +95,7 @@ test('a jump to the last row is not repeated in the list of another prefix', asy
   await until(() => view.querySelector('[title="/a/10"]'));
   model.browser.jumpedTo = 49;
   await until(() => view.querySelector('[title="/a/59"]'));
-  model.browser.type('/b/');
+  model.browser.search.type('/b/');
   await until(() => view.querySelector('[title^="/b/"]'));
   await settled();
   expect(view.querySelector('[title="/b/10"]')).not.toBeNull();

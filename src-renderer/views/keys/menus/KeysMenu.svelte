@@ -66,7 +66,7 @@ const compare: MenuItem = $derived({
     const revision = browser.past === null ? {} : { rev: String(browser.past) };
     app.navigate('diff', {
       mode: 'compare',
-      prefix: displayBytes(browser.typed().prefix),
+      prefix: displayBytes(browser.search.typed().prefix),
       ...revision,
     });
   },
@@ -179,7 +179,7 @@ function close(): void {
   {items}
   note={scopeNote}
   testid="keys-more"
-  onopen={() => browser.flushSearch()}
+  onopen={() => browser.search.flush()}
 />
 {#if popover === 'bookmarks'}
   <Popover open anchor={button} label={w('bookmarks')} align="end" width="min(560px, 90vw)" testid="keys-bookmarks-list" onclose={close}>

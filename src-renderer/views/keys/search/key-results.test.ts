@@ -5,9 +5,9 @@ import type { SearchProgress } from '#contract/keys/search.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import { displayBytes, prefixRangeEnd, utf8Encode } from '#lib/bytes.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
-import { SEARCH_DELAY_MS } from '../key-browser.svelte.ts';
 import { KeysModel } from '../keys-model.svelte.ts';
 import { AUTO_SCAN_KEYS, AUTO_SCAN_VALUES, ROWS_PAUSE_MS } from './key-results.svelte.ts';
+import { SEARCH_DELAY_MS } from './search-box.svelte.ts';
 
 const KEYS = ['/app/a', '/app/pay', 'pay/1'];
 
@@ -56,7 +56,7 @@ function setup(total = KEYS.length, access = new UserAccess()) {
     settle,
     scans: fake.streams,
     type: (text: string) => {
-      browser.type(text);
+      browser.search.type(text);
       return settle();
     },
     finish: (keys: string[], isCapped = false) => {
@@ -78,7 +78,7 @@ test('prefix matches come first, and other matches are dropped when the query ch
   expect(scans[0]?.input).toMatchObject({ text: 'pay', exceptPrefix: utf8Encode('pay') });
   finish(['/app/pay']);
   expect(names()).toEqual(['pay/1', '/app/pay']);
-  browser.type('payx');
+  browser.search.type('payx');
   expect(names()).not.toContain('/app/pay');
 });
 
@@ -89,7 +89,7 @@ test('typing never scans a large cluster, and counts it once', async () => {
   await browser.refresh();
   expect(scans).toHaveLength(0);
   expect(fake.calls.filter(({ name }) => name === 'keys.count')).toHaveLength(1);
-  browser.setOptions({ inValues: true });
+  browser.search.setOptions({ inValues: true });
   await settle();
   expect(scans[0]?.input).toMatchObject({ text: 'pay', also: ['x'], inValues: true });
   await type('pay xy');
@@ -98,7 +98,7 @@ test('typing never scans a large cluster, and counts it once', async () => {
 
 test('values are scanned automatically only in a small folder', async () => {
   const { browser, scans, type } = setup(AUTO_SCAN_VALUES + 1);
-  browser.setOptions({ inValues: true });
+  browser.search.setOptions({ inValues: true });
   await type('x');
   await type('/none/ x');
   expect(scans).toHaveLength(0);
@@ -146,7 +146,7 @@ test('actions apply to the prefix, or to exactly the matches of a finished searc
   await type('pay');
   finish(['/app/pay']);
   expect(model.currentScope).toEqual({ kind: 'prefix', prefix: utf8Encode('pay') });
-  browser.type('/app/ a');
+  browser.search.type('/app/ a');
   expect(model.currentScope).toBeNull();
   await type('/app/ pay');
   expect(model.currentScope).toBeNull();
@@ -162,7 +162,7 @@ test('a new key starts with the pending prefix, or with the folder of a search',
   await type('/app/ pay');
   model.create();
   expect(model.dialog).toMatchObject({ form: { key: '/app/' } });
-  browser.type('/new/');
+  browser.search.type('/new/');
   model.create();
   expect(model.dialog).toMatchObject({ form: { key: '/new/' } });
 });

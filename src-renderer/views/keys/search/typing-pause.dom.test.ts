@@ -4,11 +4,11 @@ import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { fakeApp, renderInApp } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import KeysView from '../index.svelte';
-import { SEARCH_DELAY_MS } from '../key-browser.svelte.ts';
 import { PAGE_ROWS } from '../key-pages.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import type { ListKind } from '../list/list-mode.svelte.ts';
 import { ROWS_PAUSE_MS, SCAN_PAUSE_MS } from './key-results.svelte.ts';
+import { SEARCH_DELAY_MS } from './search-box.svelte.ts';
 import { WORD_GAP_MS } from './typing-pause.svelte.ts';
 
 /** From this time after a listing's rows, a letter is a single input. */
@@ -69,7 +69,7 @@ test.each([SEARCH_DELAY_MS, 80, ROWS_PAUSE_MS - 1])(
   async (gapMs) => {
     const { browser, takeCounts } = await mounted();
     for (const text of ['/a', '/ab', '/abc', '/abcd']) {
-      browser.type(text);
+      browser.search.type(text);
       await wait(gapMs);
       expect(browser.results.row(0)).toEqual(rowOf(`${text}1000`));
     }
@@ -91,10 +91,10 @@ test.each([
   [NEW_WORD_MS, { 'keys.list': 1, 'keys.previews': 1 }],
 ])('a letter %i ms after another immediately sends %j', async (gapMs, requests) => {
   const { browser, takeCounts } = await mounted();
-  browser.type('/a');
+  browser.search.type('/a');
   await wait(gapMs);
   takeCounts();
-  browser.type('/ab');
+  browser.search.type('/ab');
   await wait(0);
   expect(takeCounts()).toEqual(requests);
 });
@@ -109,9 +109,9 @@ test.each([NEW_WORD_MS - 1, NEW_WORD_MS])(
       await new Promise((resolve) => setTimeout(resolve, readMs));
       return { previews: keys.map(() => value) };
     });
-    browser.type('/a');
+    browser.search.type('/a');
     await wait(gapMs);
-    browser.type('/ab');
+    browser.search.type('/ab');
     await wait(SEARCH_DELAY_MS + ROWS_PAUSE_MS + readMs);
     expect(previews.of(rowOf('/ab1000'))).toEqual(value);
   },
@@ -121,7 +121,7 @@ test('slow typing on a distant cluster reads the values of its first and last le
   const listMs = NEW_WORD_MS;
   const { browser, takeCounts } = await mounted('flat', listMs);
   for (const text of ['/a', '/ab', '/abc', '/abcd']) {
-    browser.type(text);
+    browser.search.type(text);
     await wait(listMs + ROWS_PAUSE_MS);
   }
   await wait(1_000);
@@ -130,7 +130,7 @@ test('slow typing on a distant cluster reads the values of its first and last le
 
 test('a text that lists no keys is searched for after a shorter pause', async () => {
   const { browser, takeCounts } = await mounted();
-  browser.type('pay');
+  browser.search.type('pay');
   await wait(SCAN_PAUSE_MS - 1);
   expect([takeCounts(), browser.results.isAwaited]).toEqual([{ 'keys.list': 1 }, true]);
   await wait(1);
@@ -140,7 +140,7 @@ test('a text that lists no keys is searched for after a shorter pause', async ()
 test('a word that lists no keys is searched for once if its letters come within that pause', async () => {
   const { browser, takeCounts } = await mounted();
   for (const text of ['p', 'pa', 'pay', 'payr']) {
-    browser.type(text);
+    browser.search.type(text);
     await wait((text === 'p' ? 0 : SEARCH_DELAY_MS) + SCAN_PAUSE_MS - 1);
   }
   await wait(1);
@@ -149,9 +149,9 @@ test('a word that lists no keys is searched for once if its letters come within 
 
 test('an action on the typed text does not wait for the pause', async () => {
   const { browser, takeCounts } = await mounted();
-  browser.type('pay');
+  browser.search.type('pay');
   await wait(0);
-  browser.flushSearch();
+  browser.search.flush();
   await wait(0);
   expect(takeCounts()['keys.search']).toBe(1);
 });
@@ -160,11 +160,11 @@ test.each(['flat', 'tree'] as const)(
   'a quick pair of letters within a word shares one listing in the %s list',
   async (kind) => {
     const { browser, takeCounts } = await mounted(kind);
-    browser.type('/a');
+    browser.search.type('/a');
     await wait(NEW_WORD_MS - 1);
     takeCounts();
     for (const text of ['/ab', '/abc']) {
-      browser.type(text);
+      browser.search.type(text);
       await wait(SEARCH_DELAY_MS - 1);
     }
     expect(takeCounts()).toEqual({});

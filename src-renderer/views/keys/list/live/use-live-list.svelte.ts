@@ -36,7 +36,7 @@ export function useLiveList(model: KeysModel, list: List): void {
   const isUnsettled = $derived(live.added + live.deleted > 0 || isCompacted);
 
   $effect(() => {
-    if (!isFollowing || identity === '' || browser.isTyping || pause.isPending) return;
+    if (!isFollowing || identity === '' || browser.search.isTyping || pause.isPending) return;
     return untrack(() => live.followSpans(spans));
   });
 

@@ -32,6 +32,8 @@ export function listSteps({ notes, steps = [] }: ManifestReport, file: string): 
   const flags = has('needsServerSide', 'hasNulls', 'defaultAccount')
     ? ['--server-side', '--force-conflicts']
     : [];
+  // The user's own kubectl apply --server-side would take over the fields of kubectl's default managers, and prune them.
+  if (has('managedByKubectl')) flags.push('--field-manager=recovery');
   return [
     ...steps.filter(({ id }) => id === 'stepWait'),
     onFile('stepDiff', 'diff', ...flags),

@@ -187,19 +187,37 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
     },
   );
 
-  it.concurrent.each(['', '--server-side'])(
-    'let a later kubectl apply %s keep the fields of others',
-    async (flag) => {
-      const ledger = await install();
-      const apply = `kubectl create secret generic token --dry-run=client -o yaml | kubectl apply -n $NS ${flag} -f -`;
-      await ledger.run(`${apply}\nkubectl patch -n $NS secret/token -p '{"data":{"key":"dGVh"}}'`);
+  it.concurrent.each([
+    ['', 'small'],
+    ['--server-side', 'small'],
+    ['', 'large'],
+    ['--server-side', 'large'],
+  ])(
+    'let a later kubectl apply %s keep the fields of others, beside a %s object',
+    async (flag, size) => {
+      const ledger = new Ledger(kubernetes, etcd.clientUrl, `billing-${++count}`);
+      await kubernetes.ask('POST', '/api/v1/namespaces', { metadata: { name: ledger.namespace } });
+      const core = `/api/v1/namespaces/${ledger.namespace}`;
+      const data = { html: 'x'.repeat(size === 'large' ? 300_000 : 1) };
+      await kubernetes.ask('POST', `${core}/configmaps`, { metadata: { name: 'page' }, data });
+      const manifest = JSON.stringify({
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { name: 'token' },
+      });
+      const keyAfterApply = async (): Promise<unknown> =>
+        JSON.parse(
+          await ledger.run(`echo '${manifest}' | kubectl apply -n $NS ${flag} -f - >&2
+        kubectl get -n $NS secret/token -o json`),
+        ).data?.key;
+      await keyAfterApply();
+      await kubernetes.ask('PATCH', `${core}/secrets/token`, { data: { key: 'dGVh' } });
       const printed = await exportAll(ledger, ledger.live);
-      const read = `${apply} >&2\nkubectl get -n $NS secret/token -o 'jsonpath={.data.key}'`;
       await ledger.paste(printed);
-      expect(await ledger.run(read)).toBe('dGVh');
-      await ledger.run('kubectl delete -n $NS secret/token');
+      expect(await keyAfterApply(), 'if it still existed').toBe('dGVh');
+      await kubernetes.ask('DELETE', `${core}/secrets/token`);
       await ledger.paste(printed);
-      expect(await ledger.run(read)).toBe('dGVh');
+      expect(await keyAfterApply(), 'if it was deleted').toBe('dGVh');
     },
   );
 

@@ -126,7 +126,7 @@ it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-
     expect(stderr).toContain('--server-side: ConfigMap shop/page.');
 
     await kubectl(
-      ...(/run: kubectl (.*) -f /.exec(saved.stderr)?.[1]?.split(' ') ?? []),
+      ...(/^ +kubectl (apply.*) -f /m.exec(saved.stderr)?.[1]?.split(' ') ?? []),
       '-f',
       file,
     );

@@ -113,7 +113,7 @@ export class Ledger {
 
   /** Pastes all commands of an export as one block. Returns their output. */
   async paste(printed: string, shell: PastingShell = 'bash'): Promise<string> {
-    const commands = printed.match(/(?<=^ +)kubectl .*/gm) ?? [];
+    const commands = printed.match(/(?<=^ {5}).+/gm) ?? [];
     expect(commands, printed).not.toEqual([]);
     const { stdout, stderr } = await this.#execute(shell, commands.join('\n'));
     return stdout + stderr;

@@ -1,0 +1,77 @@
+/** Checks the steps and Helm records of an export without Kubernetes. helm-recovery.server.test.ts runs them for real. */
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import type { Shell } from '#common/shell/command.ts';
+import * as environment from '#hosts/cli/environment.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { NAMESPACE, SETTINGS, useStore } from '#test/support/kubernetes-store.ts';
+import { storedValue } from './testing/fill-store.ts';
+
+const RECORD = '/registry/secrets/shop/sh.helm.release.v1.ledger.v2';
+const PAGE = '/registry/configmaps/shop/page';
+const ROLLBACK = 'helm rollback ledger 2 --namespace shop';
+
+describe.skipIf(!hasEtcd)('an export', () => {
+  const { dir, put, remove, keys } = useStore();
+  const putCore = (key: string, kind: string, fields: object, spec?: object) => {
+    const metadata = { name: key.split('/').at(-1), namespace: 'shop', ...fields };
+    return put(key, JSON.stringify({ apiVersion: 'v1', kind, metadata, spec }));
+  };
+  beforeEach(async () => {
+    for (const key of [NAMESPACE, SETTINGS]) await put(key, storedValue(key));
+  });
+
+  it.each<[Shell, string, string | RegExp]>([
+    ['powershell', 'a.yaml', "-p '[{op: test, path: /status/phase, value: Released}, "],
+    ['cmd', 'b.yaml', '-p "[{op: test, path: /status/phase, value: Released}, '],
+    ['cmd', '100%.yaml', /run it in PowerShell:\n +kubectl apply -f '.*100%\.yaml'/],
+  ])('prints commands that %s can run for the file %s', async (shell, file, expected) => {
+    const detection = vi.spyOn(environment, 'userShell').mockReturnValue(shell);
+    onTestFinished(() => detection.mockRestore());
+    const claim = '/registry/persistentvolumeclaims/shop/data';
+    await putCore(claim, 'PersistentVolumeClaim', {}, { volumeName: 'disk' });
+    await putCore('/registry/persistentvolumes/disk', 'PersistentVolume', {});
+    const { stderr } = await keys('manifests', claim, '-o', join(dir, file));
+    expect(stderr).toMatch(expected);
+    expect(stderr).toMatch(/older content.*kubectl diff.*kubectl apply.*kubectl patch/s);
+  });
+
+  describe('after helm uninstall', () => {
+    const mark = (status: string) =>
+      putCore(RECORD, 'Secret', {
+        labels: { owner: 'helm', name: 'ledger', version: '2', status },
+      });
+    const statusIn = async (...args: string[]) => {
+      const { stdout, stderr } = await keys('manifests', ...args);
+      const statuses = parseAllDocuments(stdout).flatMap(
+        (one) => one.getIn(['metadata', 'labels', 'status']) ?? [],
+      );
+      return [...statuses, ...(stderr.includes(ROLLBACK) ? ['rollback'] : [])];
+    };
+    beforeEach(async () => {
+      const annotations = {
+        'meta.helm.sh/release-name': 'ledger',
+        'meta.helm.sh/release-namespace': 'shop',
+      };
+      await putCore(PAGE, 'ConfigMap', { annotations });
+      await mark('deployed');
+      await mark('uninstalling');
+      for (const key of [SETTINGS, PAGE]) await remove(key);
+    });
+
+    it('has the deleted record from before its mark', async () => {
+      await remove(RECORD);
+      expect(await statusIn(RECORD, '--secrets')).toEqual(['deployed']);
+    });
+
+    it('adds a kept record only for an object of its release, and only with Secrets', async () => {
+      await mark('uninstalled');
+      expect(await statusIn(PAGE, '--secrets')).toEqual(['deployed']);
+      expect(await statusIn(PAGE)).toEqual(['rollback']);
+      expect(await statusIn(SETTINGS, '--secrets')).toEqual([]);
+      expect(await statusIn('-n', 'shop', '--secrets')).toEqual(['uninstalled', 'rollback']);
+      expect(await statusIn('-n', 'shop', '--secrets', '--deleted')).toEqual(['deployed']);
+    });
+  });
+});

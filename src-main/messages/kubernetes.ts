@@ -173,12 +173,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '在集群中仍处于终止状态。请等待其删除完成后再应用该文件',
   },
   managedByHelm: {
-    en: 'Upgrade these objects with helm upgrade --force-conflicts from now on, because kubectl will manage their fields',
-    zh: '今后请使用 helm upgrade --force-conflicts 升级这些对象，因为其字段将由 kubectl 管理',
-  },
-  managedByKubectl: {
-    en: 'Removed the record of the last kubectl apply',
-    zh: '已移除上一次 kubectl apply 的记录',
+    en: 'Upgrade these objects with helm upgrade --force-conflicts from now on, because their fields get another manager',
+    zh: '今后请使用 helm upgrade --force-conflicts 升级这些对象，因为其字段将由另一个管理者管理',
   },
   beforeUninstall: {
     en: 'Exported the record of a Helm release from before its uninstall, so that it can be upgraded again',
@@ -240,8 +236,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '应用该文件。被拒绝的对象不会被更改，也不会影响其他对象',
   },
   stepKeepFields: {
-    en: 'Keep your next kubectl apply from removing the fields that its manifest lacks',
-    zh: '防止下一次 kubectl apply 删除其清单中没有的字段',
+    en: "Remove kubectl's copy of the file, or a later kubectl apply deletes the fields that its manifest lacks",
+    zh: '移除 kubectl 保存的文件副本，否则之后的 kubectl apply 会删除其清单中没有的字段',
   },
   stepBind: {
     en: 'Free each volume that its deleted claim has released. For any other volume, "The request is invalid" is harmless. If a claim stays Pending, check its volume and repeat the command',

@@ -6,6 +6,9 @@ import { kubernetesMessage } from '#messages/kubernetes.ts';
 /** kubectl keeps the applied manifest in this annotation. Its next apply removes the fields that only this copy has. */
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
+/** A later kubectl apply --server-side takes over the fields of kubectl's default managers, and would prune them. */
+const FIELD_MANAGER = '--field-manager=recovery';
+
 interface Step {
   id: RecoveryStep['id'] | 'stepDiff' | 'stepApply' | 'stepKeepFields';
   commands: string[][];
@@ -29,16 +32,13 @@ export function listSteps({ notes, steps = [] }: ManifestReport, file: string): 
   });
   // One command applies the entire file, because the order of its objects matters. With --force-conflicts, both kinds
   // of apply update the objects that still exist.
-  const flags = has('needsServerSide', 'hasNulls', 'defaultAccount')
-    ? ['--server-side', '--force-conflicts']
-    : [];
-  // The user's own kubectl apply --server-side would take over the fields of kubectl's default managers, and prune them.
-  if (has('managedByKubectl')) flags.push('--field-manager=recovery');
+  const isServerSide = has('needsServerSide', 'hasNulls', 'defaultAccount');
+  const flags = [FIELD_MANAGER, ...(isServerSide ? ['--server-side', '--force-conflicts'] : [])];
   return [
     ...steps.filter(({ id }) => id === 'stepWait'),
     onFile('stepDiff', 'diff', ...flags),
     onFile('stepApply', 'apply', ...flags),
-    ...(has('managedByKubectl') ? [onFile('stepKeepFields', 'annotate', `${LAST_APPLIED}-`)] : []),
+    onFile('stepKeepFields', 'annotate', `${LAST_APPLIED}-`),
     ...steps.filter(({ id }) => id !== 'stepWait'),
   ];
 }

@@ -36,7 +36,6 @@ export type ChangeNote =
   | 'missingVolume'
   | 'stillTerminating'
   | 'managedByHelm'
-  | 'managedByKubectl'
   | 'beforeUninstall'
   | 'stillUninstalled'
   | 'keptAssigned'

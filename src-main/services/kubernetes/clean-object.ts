@@ -123,9 +123,7 @@ export function cleanObject(
   };
   CLEANERS[typeOf(object)]?.(object, note, unassign);
   const metadata = objectAt(object, 'metadata');
-  note('managedByHelm', isAppliedBy(object, 'helm'));
-  const hasLastApplied = LAST_APPLIED in objectAt(metadata, 'annotations');
-  note('managedByKubectl', hasLastApplied || isAppliedBy(object, 'kubectl'));
+  note('managedByHelm', isAppliedByHelm(object));
   note('runsAgain', isFinished(object));
   note('removedDeletion', Boolean(metadata.deletionTimestamp));
   const isAlive = (owner: Json): boolean => isObject(owner) && liveOwners.has(owner.uid ?? null);
@@ -178,10 +176,10 @@ function hasManager(object: JsonObject, path: readonly string[]): boolean {
   );
 }
 
-/** Returns whether a manager has applied the object on the server, as Helm 4 does. Helm 3 ignores who owns a field. */
-function isAppliedBy(object: JsonObject, name: string): boolean {
+/** Returns whether Helm has applied the object on the server, as Helm 4 does. Helm 3 ignores who owns a field. */
+function isAppliedByHelm(object: JsonObject): boolean {
   return objectsAt(objectAt(object, 'metadata'), 'managedFields').some(
-    ({ manager, operation }) => manager === name && operation === 'Apply',
+    ({ manager, operation }) => manager === 'helm' && operation === 'Apply',
   );
 }
 

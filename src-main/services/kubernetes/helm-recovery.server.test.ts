@@ -141,7 +141,7 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
     await suffer(ledger, 'a deleted ConfigMap');
     await ledger.run('kubectl scale -n $NS deployment/api --replicas=2');
     const printed = await exportAll(ledger, snapshot);
-    expect(printed).toContain('kubectl apply --server-side');
+    expect(printed).toMatch(/kubectl apply .*--server-side/);
     expect(await ledger.paste(printed)).toMatch(/^- +replicas: 2\n\+ +replicas: 3$/m);
     await recover(ledger, printed);
   });

@@ -25,7 +25,7 @@ describe.skipIf(!hasEtcd)('an export', () => {
   it.each<[Shell, string, string | RegExp]>([
     ['powershell', 'a.yaml', "-p '[{op: test, path: /status/phase, value: Released}, "],
     ['cmd', 'b.yaml', '-p "[{op: test, path: /status/phase, value: Released}, '],
-    ['cmd', '100%.yaml', /run it in PowerShell:\n +kubectl apply -f '.*100%\.yaml'/],
+    ['cmd', '100%.yaml', /run it in PowerShell:\n +kubectl apply .*-f '.*100%\.yaml'/],
   ])('prints commands that %s can run for the file %s', async (shell, file, expected) => {
     const detection = vi.spyOn(environment, 'userShell').mockReturnValue(shell);
     onTestFinished(() => detection.mockRestore());

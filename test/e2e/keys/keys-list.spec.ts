@@ -245,7 +245,7 @@ test('a folder is written once and stays on top, and long names are cut differen
     .filter({ hasText: nameOf(0) })
     .click();
   await expect(page.getByTestId('key-name')).toContainText(nameOf(0));
-  await expect(page.getByTestId('folder-row')).toHaveText(`${folder} 60 keys`);
+  await expect(page.getByTestId('folder-row')).toHaveText(['/a/ 2 keys', `${folder} 60 keys`]);
   const names = await readKeyNames(page.getByTestId('key-row'));
   expect(names.slice(0, 3).map(({ text }) => text)).toEqual([
     expect.stringMatching(/….*A.*…y+$/),

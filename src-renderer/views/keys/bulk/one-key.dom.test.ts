@@ -27,7 +27,7 @@ async function started(action: 'move' | 'copy' | 'lease', lease = 0n) {
       await click('one-key-submit');
     },
     done: () =>
-      until(() => !view.querySelector('[data-testid=one-key-dialog]') && app.toasts.current),
+      until(() => (view.querySelector('[data-testid=one-key-dialog]') ? null : app.toasts.current)),
     tabs: () => model.tabs.list.map(({ name }) => name),
     values: (...names: string[]) =>
       names.map((name) => served.stored(`/app/${name}`)?.value ?? null),

@@ -421,7 +421,7 @@ function choose(next: ViewKind | 'auto'): void {
             {kind}
             wrap={preferences.wrap}
             {typing}
-            onescape={onback}
+            onescape={() => (draft === null ? onback() : leaveDraft(draft))}
             onhex={() => choose('hex')}
           />
         {/key}

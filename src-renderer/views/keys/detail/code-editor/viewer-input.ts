@@ -69,7 +69,7 @@ export class ViewerInput {
     typing.isRefused = !this.#listener.change(input);
   }
 
-  /** Locks the viewer again, and takes back an input that was refused. */
+  /** Locks the viewer again, and undoes an input that was refused. */
   end(view: EditorView): void {
     const typing = this.#typing;
     if (typing === null) return;

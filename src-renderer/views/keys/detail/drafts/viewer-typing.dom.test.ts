@@ -108,7 +108,7 @@ test.each<[RegExp, Uint8Array, boolean?]>([
   expect([draftsOf(opened), opened.text(), selectedText(viewer)]).toEqual([[], shown, 'word']);
 });
 
-test('an input is taken back if there are too many drafts', async () => {
+test('an input is undone if there are too many drafts', async () => {
   const opened = await openValue(utf8Encode('a word'));
   const others = Array.from({ length: MAX_DRAFTS }, (_, i) => utf8Encode(`/other/${i}`));
   opened.model.browser.editor.add(others.map((key) => Draft.ofNewKey(key, key, undefined)));

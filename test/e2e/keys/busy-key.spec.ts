@@ -30,10 +30,10 @@ test('a field of a busy file is found, changed, and reverted from History', asyn
   await find();
   for (const key of ['Enter', 'Escape']) await page.keyboard.press(key);
   await expect(viewer.getByText('10.0.0.38')).toBeInViewport();
-  await page.keyboard.press('e');
+  await page.getByTestId('key-edit').click();
   await expect(editor).toBeFocused();
   await expect(editor.getByText('10.0.0.38')).toBeInViewport();
-  for (const key of ['ArrowDown', 'End', 'Backspace', '0']) await page.keyboard.press(key);
+  for (const key of ['End', 'ArrowDown', 'End', 'Backspace', '0']) await page.keyboard.press(key);
   await client.put(KEY).value(fileAt(1, 1));
   await find();
   await page.getByRole('button', { name: 'Find as \\u5317\\u4eac' }).click();

@@ -46,6 +46,8 @@ export async function writeStagedData(checkout: string, home: string): Promise<v
   await run('clusters', 'reset', 'staged', '--raise-revision', '--yes');
   // A kill between the switch to the new data and the storing of its password leaves this state.
   const dir = stagedClusterDir(home);
-  await stageRootPassword(dir, await readDefinition(dir), await storedRootPassword(dir));
+  const definition = await readDefinition(dir);
+  if (definition === null) throw new Error(`${dir} has no definition`);
+  await stageRootPassword(dir, definition, await storedRootPassword(dir));
   await rm(certificateFiles(dir).password);
 }

@@ -14,7 +14,7 @@ import { nullIfCompacted, type StoreReader } from './store-reader.ts';
 const RESOURCES = ['secrets', 'configmaps'];
 const NAME_PREFIX = 'sh.helm.release.v1.';
 
-export interface RecordVersion {
+interface RecordVersion {
   row: KeyValue;
   object: JsonObject;
 }

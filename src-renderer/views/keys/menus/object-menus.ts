@@ -82,7 +82,7 @@ export function useObjectMenus(model: KeysModel, { cluster, refusal }: MenuHost)
   ): MenuItem | false {
     // A TTL for several keys is a delayed deletion.
     const danger = kind === 'delete' || (kind === 'lease' && owner !== 'key');
-    const item = { id: `${owner}-${kind}`, label: w(`${owner}_${kind}`), icon: ICONS[kind] };
+    const item = { id: `${owner}-${kind}`, label: w(`change_${owner}_${kind}`), icon: ICONS[kind] };
     return model.offers(kind, scope) && { ...item, danger, refusal: refusal(), run };
   }
 

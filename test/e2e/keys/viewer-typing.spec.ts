@@ -40,6 +40,16 @@ test('replacing a word and saving it takes four steps', async ({ page, etcd3 }) 
   await save(page);
 
   expect(await etcd3.get('routes').string()).toBe(ROUTES.replace('staging', 'develop'));
+
+  // In an empty value too, the letters are text instead of shortcuts.
+  await etcd3.put('flag').value('');
+  await page.mouse.move(0, 0);
+  await show(page, 'flag');
+  await expect(page.getByTestId('value-pane')).toContainText('The value is empty');
+  await page.getByTestId('value-pane').click();
+  await page.keyboard.type('true');
+  await save(page);
+  expect(await etcd3.get('flag').string()).toBe('true');
 });
 
 test('every kind of input starts the edit at the selection', async ({ page, etcd3 }) => {

@@ -126,9 +126,8 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
 
 <div class="value" data-mode={viewer} data-testid="value-pane">
   <svelte:boundary failed={failure} onerror={(_, reset) => (retry = reset)}>
-    {#if value.length === 0}
-      <p class="empty faint">{viewMessages('emptyValue')}</p>
-    {:else if rendered.value}
+    {#if value.length === 0}<p class="facts sm dim">{viewMessages('emptyValue')}</p>{/if}
+    {#if rendered.value}
       {@render body(rendered.value)}
     {:else if rendered.error !== undefined}
       {@render failure(rendered.error)}
@@ -145,9 +144,6 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
     flex: 1;
     min-width: 0;
     min-height: 0;
-  }
-  .empty {
-    padding: var(--s-3) var(--gutter);
   }
   .facts {
     display: flex;

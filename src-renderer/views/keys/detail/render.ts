@@ -29,6 +29,8 @@ const BASE64_LINE_CHARS = 76;
 
 /** Renders a value synchronously, or returns null if the viewer needs asynchronous work. */
 export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
+  // An empty value has a text viewer too, because the user must be able to type in it.
+  if (value.length === 0) return { kind: 'text', text: '', language: 'text', facts: [] };
   switch (kind) {
     case 'hex':
       return { kind: 'bytes', bytes: value, facts: [] };

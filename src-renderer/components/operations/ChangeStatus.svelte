@@ -1,6 +1,6 @@
 <!-- The outcome or the error of a change that is not running. -->
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { asCallError, errorText, isDeclined } from '#api/client.ts';
 import { useMessages } from '#lib/context.ts';
 import Notice from '../Notice.svelte';
 import BulkOutcome from './BulkOutcome.svelte';
@@ -38,7 +38,8 @@ const { phase, isOver } = $derived(run);
 {#if run.error !== null && !run.isLost}
   {@const error = errorText(run.error)}
   <Notice tone="danger" testid="{name}-error">
-    {#if run.isRefused}{run.mayHaveStarted ? run.writeErrorText : w('refused', { error })}
+    {#if run.isRefused && isDeclined(asCallError(run.error))}{error}
+    {:else if run.isRefused}{run.mayHaveStarted ? run.writeErrorText : w('refused', { error })}
     {:else if isOver}{w('failed', { error })}
     {:else}{checkFailed(error)}{/if}
   </Notice>

@@ -106,7 +106,7 @@ test.describe('bulk operations', () => {
     await line('a/').click();
     await page.getByRole('checkbox', { name: '/tree/a/1' }).uncheck();
     await expect(line('a/').first().getByRole('checkbox')).toBeChecked({ indeterminate: true });
-    await expect(page.getByTestId('keys-marked')).toContainText('2 folders, 1 excluded, 1 key');
+    await expect(page.getByTestId('keys-marked')).toContainText('2 folders, 1 key excluded, 1 key');
     await screenshots(page, 'keys-marked-folders');
     await page.getByTestId('keys-tree').press('Delete');
     await expect(page.getByTestId('bulk-does')).toContainText('4 keys will be deleted');

@@ -139,7 +139,7 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await rows.filter({ hasText: '0007' }).click({ modifiers: ['ControlOrMeta'] });
   await expect(marked).toContainText('4 selected');
   await page.keyboard.press('ControlOrMeta+a');
-  await expect(marked).toContainText(`All ${MANY} keys selected`);
+  await expect(marked).toContainText('All keys that start with /many/');
   await page.keyboard.press('Escape');
   await expect(marked).toBeHidden();
 

@@ -113,7 +113,7 @@ function submit(event?: SubmitEvent): void {
         {w(obstacle === 'same' && kind === 'lease' ? 'sameLease' : obstacle)}
       </Notice>
     {/if}
-    {#if !isBusy}
+    {#if !isBusy && obstacle === null}
       <ChangeStatus run={change} name="one-key" verb={kind === 'lease' ? 'change' : kind} checkFailed={(error) => bulkMessages('refused', { error })} />
     {/if}
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>

@@ -3,7 +3,8 @@ import { displayBytes } from '#lib/bytes.ts';
 import { type BulkKind, BulkModel } from './bulk-model.svelte.ts';
 
 /** Why a change that was submitted has not been made, although no request has failed. */
-export type Obstacle = 'exists' | 'same' | 'missing' | 'modified' | 'leaseEnded' | 'tooLarge';
+export type Obstacle =
+  'exists' | 'forbidden' | 'same' | 'missing' | 'modified' | 'leaseEnded' | 'tooLarge';
 
 /**
  * Renames or duplicates one key, or sets its lease. It is the bulk operation, with its conditions and its undo, but the
@@ -41,7 +42,7 @@ export class OneKeyChange extends BulkModel {
   get obstacle(): Obstacle | null {
     const { check, phase } = this;
     if (phase !== 'checked' || check === null) return this.#skipped;
-    if (this.denial !== null) return null;
+    if (this.denial !== null) return check.forbidden && this.kind !== 'lease' ? 'forbidden' : null;
     if (check.replaces > 0) return 'exists';
     if (check.changes > 0) return null;
     return check.missing ? 'missing' : 'same';

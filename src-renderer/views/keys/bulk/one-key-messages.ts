@@ -20,6 +20,7 @@ const en = {
   existsWithLease: 'A key with this name already exists. Overwriting it also removes its lease.',
   overwrite: 'Overwrite it',
   same: 'A key with this name and the same value already exists.',
+  forbidden: 'Nothing was changed, because this user may not write a key with this name.',
   sameLease: 'Nothing was changed, because the key already has this setting.',
   missing: 'Nothing was changed, because this key no longer exists.',
   modified:
@@ -51,6 +52,7 @@ const zh: Translation<typeof en> = {
   existsWithLease: '已存在同名的键。覆盖它还会解除其租约。',
   overwrite: '覆盖',
   same: '已存在名称和值都相同的键。',
+  forbidden: '没有更改任何内容，因为该用户无权写入此名称的键。',
   sameLease: '没有更改任何内容，因为此键已是该设置。',
   missing: '没有更改任何内容，因为此键已不存在。',
   modified: '没有更改任何内容，因为其他客户端刚刚写入了其中一个键。请重试。',

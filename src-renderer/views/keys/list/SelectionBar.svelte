@@ -10,6 +10,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import type { ObjectMenus } from '../menus/object-menus.ts';
 import { keysMessages } from '../messages.ts';
+import { isEveryKey, listedText } from './listed.ts';
 import { keysListMessages } from './messages.ts';
 
 interface Props {
@@ -25,23 +26,28 @@ const app = useApp();
 const w = useMessages(keysMessages);
 const bulkMessages = useMessages(keysBulkMessages);
 const listMessages = useMessages(keysListMessages);
+const PREFIX_CHARS = 80;
 const { browser } = $derived(model);
 const { selection, results } = $derived(browser);
 const { scope } = $derived(selection);
 const [first, second, third] = $derived(selection.rows);
 
+/** Names what Select all has taken. A prefix has no count, because it includes the keys that are created meanwhile. */
+const listingText = $derived.by(() => {
+  const { listed } = browser.pages;
+  if (isEveryKey(listed)) return listMessages('allKeys');
+  const keys = listedText(listed, PREFIX_CHARS);
+  return listMessages(listed.rangeEnd === undefined ? 'allWithPrefix' : 'allInRange', { keys });
+});
 const countText = $derived.by(() => {
-  const { folders, keys, isAll, excludedCount, missesMatches } = selection;
-  const isCounted = results.isComplete && !missesMatches && !browser.pages.isUnlisted;
-  if (isAll && isCounted && excludedCount === 0)
-    return listMessages('allSelected', { n: results.count });
+  const { folders, keys, isAll } = selection;
   if (folders.count === 0) return w('marked', { count: keys.size });
-  const isListing = isAll && !missesMatches;
-  const parts = [
-    isListing ? listMessages('allListed') : listMessages('folders', { n: folders.count }),
-  ];
-  if (excludedCount > 0) parts.push(listMessages('leftOut', { n: excludedCount }));
-  if (keys.size > 0 && !isListing) parts.push(listMessages('keys', { n: keys.size }));
+  const outKeyCount = folders.outCount - folders.outFolderCount;
+  const parts = [isAll ? listingText : listMessages('folders', { n: folders.count })];
+  if (folders.outFolderCount > 0)
+    parts.push(listMessages('foldersLeftOut', { n: folders.outFolderCount }));
+  if (outKeyCount > 0) parts.push(listMessages('leftOut', { n: outKeyCount }));
+  if (keys.size > 0) parts.push(listMessages(isAll ? 'otherMatches' : 'keys', { n: keys.size }));
   return parts.reduce((some, next) => listMessages('markedSome', { some, next }));
 });
 const selectionText = $derived.by(() => {
@@ -52,7 +58,7 @@ const selectionText = $derived.by(() => {
 </script>
 
 <div class="foot-bar" data-testid="keys-marked">
-  <span class="med grow ell" class:t-warn={selection.missesMatches} title={selectionText}>{selectionText}</span>
+  <span class="text med grow" class:t-warn={selection.missesMatches}>{selectionText}</span>
   {#if first !== undefined && second !== undefined && third === undefined}
     <Button size="sm" title={listMessages('compareTwo')} testid="keys-compare-two" onclick={() => model.tabs.compare(first.key, second.key)}>
       {listMessages('compareShort')}
@@ -78,3 +84,11 @@ const selectionText = $derived.by(() => {
   />
   <IconButton icon="close" size="sm" label={w('clearMarks')} onclick={() => selection.clear()} />
 </div>
+
+<style>
+  .text {
+    padding-block: var(--s-1);
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+</style>

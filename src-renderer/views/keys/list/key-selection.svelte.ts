@@ -26,12 +26,13 @@ export class KeySelection {
     return this.keys.size + this.folders.count;
   }
 
-  /** Whether the selection is the entire result, apart from `excludedCount` keys and folders. */
+  /** Whether the selection started with Select all. */
   get isAll(): boolean {
     return this.#matchCount !== null;
   }
 
-  get excludedCount(): number {
+  /** The number of keys and folders that the user has deselected since Select all. */
+  get #excludedCount(): number {
     return this.folders.outCount + Math.max(0, (this.#matchCount ?? 0) - this.keys.size);
   }
 
@@ -39,7 +40,7 @@ export class KeySelection {
   readonly missesMatches: boolean = $derived.by(() => {
     const { plan, state, isComplete, hits } = this.#results.scan;
     if (!this.isAll || !plan?.terms.length || state === 'waiting') return false;
-    return !isComplete || hits.filter(({ row }) => !this.has(row)).length > this.excludedCount;
+    return !isComplete || hits.filter(({ row }) => !this.has(row)).length > this.#excludedCount;
   });
 
   /** The selected rows, or none if the selection includes keys that are not loaded. */
@@ -128,8 +129,16 @@ export class KeySelection {
 
   /** Selects the entire result: the listed keys as ranges, whether or not they are loaded, and the matches of a search. */
   selectAll(): void {
-    const { pages, prefixCount, scan } = this.#results;
+    const results = this.#results;
+    const { pages, prefixCount, scan } = results;
     this.clear();
+    // A single key has its own dialogs, which a prefix would not open.
+    const only =
+      results.isComplete && results.count === 1 && !pages.isUnlisted ? results.row(0) : undefined;
+    if (only !== undefined && prefixCount === 1) {
+      this.toggleRow(only);
+      return;
+    }
     // A scan without terms only sorts its ranges, or lists those that a restricted user can read.
     const listed = prefixCount > 0 ? [pages.listed] : [];
     this.folders.setRanges(scan.plan?.terms.length === 0 ? scan.plan.ranges : listed);

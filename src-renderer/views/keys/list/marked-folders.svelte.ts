@@ -29,6 +29,11 @@ export class MarkedFolders {
     return this.#marks.length - this.count;
   }
 
+  /** How many of those are folders. */
+  get outFolderCount(): number {
+    return this.#marks.filter(({ isIn, isFolder }) => !isIn && isFolder).length;
+  }
+
   /** The selection as non-overlapping ranges. */
   get ranges(): BulkRange[] {
     return this.#marks.filter(({ isIn }) => isIn).flatMap((mark) => this.#rangesOf(mark));

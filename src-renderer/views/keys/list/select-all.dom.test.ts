@@ -41,7 +41,10 @@ test.each(['flat', 'tree'] as const)(
       kind,
     );
     expect(model.browser.results.row(COUNT - 1)).toBeUndefined();
-    expect([barText(), model.browser.selection.rows]).toEqual(['All 1,600 keys selected', []]);
+    expect([barText(), model.browser.selection.rows]).toEqual([
+      'All keys that start with /job/',
+      [],
+    ]);
     expect(await remove()).toEqual(['/jobs']);
   },
 );
@@ -54,7 +57,9 @@ test.each([
   const { model, barText, remove } = await selectedAll(['/a', '/b', '/c', '/d', 'x/b'], { search });
   const { results, selection } = model.browser;
   flushSync(() => selection.toggleRow(results.row(1) as KeyRow));
-  expect(barText()).toBe('All listed keys, 1 excluded');
+  expect(barText()).toBe(
+    `${search ? `All keys in the range ${search}` : 'All keys'}, 1 key excluded`,
+  );
   expect(selection.rows).toHaveLength(results.count - 1);
   expect(await remove()).toEqual(remaining);
 });
@@ -63,7 +68,7 @@ test('Select all covers the keys with the typed prefix and the other matches', a
   const { barText, remove } = await selectedAll(['log/1', 'log/2', '/a/log', '/b'], {
     search: 'log',
   });
-  expect(barText()).toBe('All 3 keys selected');
+  expect(barText()).toBe('All keys that start with log, 1 other match');
   expect(await remove()).toEqual(['/b']);
 });
 
@@ -107,8 +112,16 @@ test('the undo of a lease that has expired leads to the deletion of its keys', a
 });
 
 test('a selection of all keys ends when the last of them is gone', async () => {
-  const { served, model } = await selectedAll(['/a/1'], { search: '/a/' });
-  served.cluster.write('/a/1', null);
+  const { served, model } = await selectedAll(['/a/1', '/a/2'], { search: '/a/' });
+  for (const key of ['/a/1', '/a/2']) served.cluster.write(key, null);
   await model.reload();
   await expect.poll(() => model.browser.selection.count).toBe(0);
+});
+
+test('Select all takes the only listed key as a key, which has its own dialogs', async () => {
+  const { barText, click, find } = await selectedAll(['/a/1', '/b'], { search: '/a/1' });
+  expect(barText()).toBe('1 selected');
+  await click('keys-marked-more');
+  await click('menu-bulk-move');
+  await find('one-key-dialog');
 });

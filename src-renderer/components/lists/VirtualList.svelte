@@ -271,10 +271,10 @@ function openMenu(event: MouseEvent | KeyboardEvent, index: number): void {
 function onkeydown(event: KeyboardEvent): void {
   // Controls inside a row handle their own keys.
   if (event.target !== scroller || event.altKey) return;
-  if (isPressed(event, 'mod+a') && onmarkrange !== undefined) {
+  if (isPressed(event, 'mod+a') && (onmarkall || onmarkrange)) {
     event.preventDefault();
     if (onmarkall) onmarkall();
-    else onmarkrange(0, count - 1, true);
+    else onmarkrange?.(0, count - 1, true);
   }
   if ((event.ctrlKey || event.metaKey) && !isDeleteKey(event)) return;
   const page = model.pageRows;

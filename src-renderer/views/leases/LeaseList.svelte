@@ -167,6 +167,7 @@ function sortable(column: SortColumn) {
       model.show(from, to);
     }}
     onmark={mark}
+    onmarkall={() => allMarked || table.toggleAll(mayLackMatches)}
     {onkey}
   >
     {#snippet heads()}

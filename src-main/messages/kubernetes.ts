@@ -173,8 +173,24 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '在集群中仍处于终止状态。请等待其删除完成后再应用该文件',
   },
   managedByHelm: {
-    en: 'Upgrade these objects with helm upgrade --force-conflicts from now on, because their fields get another manager',
-    zh: '今后请使用 helm upgrade --force-conflicts 升级这些对象，因为其字段将由另一个管理者管理',
+    en: 'Upgrade with helm upgrade --force-conflicts, or with --server-side=false if the chart changes a port or drops a field, because the fields of these objects can get another manager',
+    zh: '请使用 helm upgrade --force-conflicts 升级；如果 chart 更改了端口或移除了字段，请改用 --server-side=false，因为这些对象的字段可能由另一个管理者管理',
+  },
+  keptLastApplied: {
+    en: "Kept kubectl's copy of the applied manifest, which your next kubectl apply compares with",
+    zh: '已保留 kubectl 保存的已应用清单副本，供下一次 kubectl apply 比较',
+  },
+  chartAppliedByKubectl: {
+    en: "Kept kubectl's copy of the applied manifest in objects that have Helm's label",
+    zh: '已在带有 Helm 标签的对象中保留 kubectl 保存的已应用清单副本',
+  },
+  hasDuplicates: {
+    en: 'These objects repeat a variable or a port, which kubectl apply --server-side rejects',
+    zh: '这些对象包含重复的变量或端口，kubectl apply --server-side 会拒绝它们',
+  },
+  skippedReinstalled: {
+    en: 'Skipped the old records of Helm releases that have been installed again',
+    zh: '已跳过已重新安装的 Helm 发布的旧记录',
   },
   beforeUninstall: {
     en: 'Exported the record of a Helm release from before its uninstall, so that it can be upgraded again',
@@ -228,8 +244,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '等待仍在进行的删除完成。超时不会造成任何更改，它表示终结器阻止了删除，或该定义已重新创建',
   },
   stepDiff: {
-    en: 'Objects that still exist get the older content of the file. Review the differences, and remove from the file what must stay as it is. "Not found" for a deleted namespace is harmless',
-    zh: '仍然存在的对象将被改为文件中较旧的内容。请查看差异，并从文件中删除应保持现状的对象。已删除的命名空间会报告“not found”，这没有影响',
+    en: 'Objects that still exist get the older content of the file. Review the differences, and remove from the file what must stay as it is. "Not found" for a deleted namespace is harmless. After any other error nothing has been compared, so remove the rejected object from the file and repeat this step',
+    zh: '仍然存在的对象将被改为文件中较旧的内容。请查看差异，并从文件中删除应保持现状的对象。已删除的命名空间会报告“not found”，这没有影响。出现其他错误时不会比较任何对象，请从文件中删除被拒绝的对象并重复此步骤',
   },
   stepApply: {
     en: 'Apply the file. A rejected object is not changed, and does not stop the others',

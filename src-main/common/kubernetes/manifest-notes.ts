@@ -7,7 +7,12 @@ import { kubernetesMessage } from '#messages/kubernetes.ts';
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** A later kubectl apply --server-side takes over the fields of kubectl's default managers, and would prune them. */
-const FIELD_MANAGER = '--field-manager=recovery';
+export const RECOVERY_MANAGER = 'recovery';
+const FIELD_MANAGER = `--field-manager=${RECOVERY_MANAGER}`;
+/** With --force-conflicts, both kinds of apply update the objects that still exist. */
+const SERVER_SIDE = ['--server-side', '--force-conflicts'];
+/** Helm gives this label the value Helm on each object of a release. */
+export const MANAGED_BY = 'app.kubernetes.io/managed-by';
 
 interface Step {
   id: RecoveryStep['id'] | 'stepDiff' | 'stepApply' | 'stepKeepFields';
@@ -26,19 +31,38 @@ export function listSteps({ notes, steps = [] }: ManifestReport, file: string): 
   const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
   // kubectl reads the value of -f as a line of CSV.
   const path = /[,"]/.test(file) ? `"${file.replaceAll('"', '""')}"` : file;
-  const onFile = (id: Step['id'], ...args: string[]): Step => ({
+  const onFile = (id: Step['id'], ...argLists: string[][]): Step => ({
     id,
-    commands: [['kubectl', ...args, '-f', path]],
+    commands: argLists.map((args) => ['kubectl', ...args, '-f', path]),
   });
-  // One command applies the entire file, because the order of its objects matters. With --force-conflicts, both kinds
-  // of apply update the objects that still exist.
-  const isServerSide = has('needsServerSide', 'hasNulls', 'defaultAccount');
-  const flags = [FIELD_MANAGER, ...(isServerSide ? ['--server-side', '--force-conflicts'] : [])];
+  const { applies, clientSide } = planApplies(has);
   return [
     ...steps.filter(({ id }) => id === 'stepWait'),
-    onFile('stepDiff', 'diff', ...flags),
-    onFile('stepApply', 'apply', ...flags),
-    onFile('stepKeepFields', 'annotate', `${LAST_APPLIED}-`),
+    onFile('stepDiff', ...applies.map((flags) => ['diff', FIELD_MANAGER, ...flags])),
+    onFile('stepApply', ...applies.map((flags) => ['apply', FIELD_MANAGER, ...flags])),
+    ...(clientSide
+      ? [onFile('stepKeepFields', ['annotate', ...clientSide, `${LAST_APPLIED}-`])]
+      : []),
     ...steps.filter(({ id }) => id !== 'stepWait'),
   ];
+}
+
+/**
+ * Returns the flags of each apply, and those of the one that runs on the client. Each kind of apply disturbs the healthy
+ * objects of the other: the client overwrites kubectl's copy of the user's manifest, and the server makes the recovery
+ * an owner of Helm's fields. One command is preferred, because it keeps the order of the objects.
+ */
+function planApplies(has: (...ids: ManifestNote['id'][]) => boolean): {
+  applies: string[][];
+  clientSide: string[] | null;
+} {
+  const onServer = { applies: [SERVER_SIDE], clientSide: null };
+  if (has('needsServerSide', 'hasNulls', 'defaultAccount')) return onServer;
+  // A client-side apply removes the UID of a volume's claim if the cluster's copy of the manifest has it.
+  const prefersServer = has('keptLastApplied', 'chartAppliedByKubectl', 'removedClaimUid');
+  if (!prefersServer || has('hasDuplicates')) return { applies: [[]], clientSide: [] };
+  if (!has('managedByHelm') || has('chartAppliedByKubectl')) return onServer;
+  const ofHelm = [`--selector=${MANAGED_BY}=Helm`];
+  const others = [...SERVER_SIDE, `--selector=${MANAGED_BY} notin (Helm)`];
+  return { applies: [others, ofHelm], clientSide: ofHelm };
 }

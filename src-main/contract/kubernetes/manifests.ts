@@ -19,7 +19,8 @@ export type SkipNote =
   | 'skippedInternal'
   | 'skippedOwned'
   | 'skippedGenerated'
-  | 'skippedFinished';
+  | 'skippedFinished'
+  | 'skippedReinstalled';
 
 /** How an exported object differs from the stored one, or what to check before applying it. */
 export type ChangeNote =
@@ -36,6 +37,9 @@ export type ChangeNote =
   | 'missingVolume'
   | 'stillTerminating'
   | 'managedByHelm'
+  | 'keptLastApplied'
+  | 'chartAppliedByKubectl'
+  | 'hasDuplicates'
   | 'beforeUninstall'
   | 'stillUninstalled'
   | 'keptAssigned'

@@ -1,5 +1,5 @@
 /** Turns a stored object into one that the API server accepts as new. */
-import { LAST_APPLIED } from '#common/kubernetes/manifest-notes.ts';
+import { LAST_APPLIED, MANAGED_BY, RECOVERY_MANAGER } from '#common/kubernetes/manifest-notes.ts';
 import type { ChangeNote } from '#contract/kubernetes/manifests.ts';
 import { isObject, type Json, type JsonObject } from '../kubernetes-codec/json.ts';
 
@@ -8,7 +8,6 @@ const SERVER_METADATA = [
   ...['deletionTimestamp', 'deletionGracePeriodSeconds'],
 ];
 const SERVER_ANNOTATIONS = [
-  LAST_APPLIED,
   'deprecated.daemonset.template.generation',
   'batch.kubernetes.io/job-tracking',
   'endpoints.kubernetes.io/last-change-trigger-time',
@@ -124,6 +123,9 @@ export function cleanObject(
   CLEANERS[typeOf(object)]?.(object, note, unassign);
   const metadata = objectAt(object, 'metadata');
   note('managedByHelm', isAppliedByHelm(object));
+  const isOfChart = labelsOf(object)[MANAGED_BY] === 'Helm';
+  const hasCopy = LAST_APPLIED in objectAt(metadata, 'annotations');
+  note(isOfChart ? 'chartAppliedByKubectl' : 'keptLastApplied', hasCopy);
   note('runsAgain', isFinished(object));
   note('removedDeletion', Boolean(metadata.deletionTimestamp));
   const isAlive = (owner: Json): boolean => isObject(owner) && liveOwners.has(owner.uid ?? null);
@@ -176,10 +178,15 @@ function hasManager(object: JsonObject, path: readonly string[]): boolean {
   );
 }
 
-/** Returns whether Helm has applied the object on the server, as Helm 4 does. Helm 3 ignores who owns a field. */
+/**
+ * Returns whether Helm has applied the object on the server, as Helm 4 does, or may have before an earlier recovery.
+ * Helm 3 ignores who owns a field.
+ */
 function isAppliedByHelm(object: JsonObject): boolean {
-  return objectsAt(objectAt(object, 'metadata'), 'managedFields').some(
-    ({ manager, operation }) => manager === 'helm' && operation === 'Apply',
+  const metadata = objectAt(object, 'metadata');
+  const isOfRelease = 'meta.helm.sh/release-name' in objectAt(metadata, 'annotations');
+  return objectsAt(metadata, 'managedFields').some(({ manager, operation }) =>
+    manager === RECOVERY_MANAGER ? isOfRelease : manager === 'helm' && operation === 'Apply',
   );
 }
 

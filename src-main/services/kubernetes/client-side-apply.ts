@@ -1,6 +1,6 @@
-/** Detects the objects that `kubectl apply` rejects or changes unless it runs with --server-side. */
+/** Detects the objects that `kubectl apply` rejects or changes unless it runs with --server-side, or only if it does. */
 import { isObject, type Json, type JsonObject, toJson } from '../kubernetes-codec/json.ts';
-import { objectAt } from './clean-object.ts';
+import { objectAt, objectsAt } from './clean-object.ts';
 
 /** kubectl copies the object into an annotation, and all annotations together are limited to 256 KiB. */
 const MAX_COPY_BYTES = 255 * 1024;
@@ -26,4 +26,16 @@ export function hasNulls(value: Json): boolean {
   return Object.entries(value).some(
     ([name, item]) => name !== 'creationTimestamp' && hasNulls(item),
   );
+}
+
+/** The API server accepts a repeated variable or port in a container, except in a server-side apply. */
+export function hasDuplicates(value: Json): boolean {
+  if (Array.isArray(value)) return value.some(hasDuplicates);
+  if (!isObject(value)) return false;
+  const names = objectsAt(value, 'env').map(({ name }) => name);
+  const ports = objectsAt(value, 'ports').flatMap(({ containerPort, protocol }) =>
+    containerPort === undefined ? [] : `${containerPort}/${protocol}`,
+  );
+  const isRepeated = [names, ports].some((list) => new Set(list).size < list.length);
+  return isRepeated || Object.values(value).some(hasDuplicates);
 }

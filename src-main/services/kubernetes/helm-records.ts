@@ -30,6 +30,28 @@ export function rollbackOf(record: JsonObject): string {
   return `helm rollback ${name} ${version} --namespace ${objectAt(record, 'metadata').namespace}`;
 }
 
+/** Returns whether the release has been installed again since this record was marked. The record would then replace it. */
+export async function isReinstalled(
+  reader: StoreReader,
+  { store, resource }: Folder,
+  { row, object }: RecordVersion,
+): Promise<boolean> {
+  const { name: release } = labelsOf(object);
+  const namespace = String(objectAt(object, 'metadata').namespace);
+  const records = below(keyOf(store, { resource, namespace, name: `${NAME_PREFIX}${release}.v` }));
+  const revision = await reader.currentRevision(row.key);
+  for (const range of await reader.readableOutside(records)) {
+    for await (const rows of reader.pages(range, revision, true)) {
+      for (const { key } of rows.filter(({ createRevision }) => createRevision > row.modRevision)) {
+        const newer = await reader.intact(key, revision);
+        if (newer !== null && labelsOf(newer).name === release && !isMarkedRecord(newer))
+          return true;
+      }
+    }
+  }
+  return false;
+}
+
 /**
  * Returns the version from before the mark, with a revision at which it can be read. Returns null if it has been
  * compacted, or if the uninstall is complete and the selection has none of the objects that it deleted.

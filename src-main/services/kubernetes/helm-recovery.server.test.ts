@@ -221,6 +221,53 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
     },
   );
 
+  it.concurrent.each([
+    ['nothing', 'alone'],
+    ['nothing', 'beside a release'],
+    ['a deletion', 'alone'],
+    ['a deletion', 'beside a release'],
+  ])('let kubectl apply change a port and drop a field after %s, %s', async (accident, where) => {
+    const ledger = await install();
+    const apply = (port: number, selector: object) => {
+      const spec = { selector, ports: [{ name: 'http', port }] };
+      const manifest = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec };
+      return ledger.run(`echo '${JSON.stringify(manifest)}' | kubectl apply -n $NS -f - >&2
+        kubectl get -n $NS service/web -o 'jsonpath={.spec.selector} {.spec.ports[*].port}'`);
+    };
+    await apply(80, { app: 'web', track: 'canary' });
+    const snapshot = ledger.snapshot();
+    if (accident !== 'nothing') await ledger.run('kubectl delete -n $NS service/web');
+    const only = where === 'alone' ? ['--kind', 'service', '--name', 'web'] : [];
+    const printed = await exportAll(ledger, snapshot, ...only);
+    await ledger.paste(printed);
+    await ledger.paste(printed);
+    expect(await apply(8080, { app: 'web' })).toBe('{"app":"web"} 8080');
+    // The healthy release needs no flag.
+    await ledger.run('helm upgrade ledger "$CHART" -n $NS --set tag=9 --set port=8080');
+    await ledger.expectHealthy('after the upgrade');
+  });
+
+  it.concurrent('name the flag with which an upgrade changes a port of a recovered Service', async () => {
+    const ledger = await install();
+    await suffer(ledger, 'an uninstall');
+    const printed = await exportAll(ledger, ledger.live, '--deleted');
+    await ledger.paste(printed);
+    const [flag] = /--server-side=false/.exec(printed) ?? [];
+    const ports =
+      await ledger.run(`helm upgrade ledger "$CHART" -n $NS --set tag=9 --set port=8080 ${flag} >&2
+      kubectl get -n $NS service/api -o 'jsonpath={.spec.ports[*].port}'`);
+    expect(ports).toBe('8080');
+    await ledger.expectHealthy('after the upgrade');
+  });
+
+  it.concurrent('keep a bound volume that was applied from its own dump', async () => {
+    const ledger = await install();
+    const volume = ledger.volumeOf('data');
+    const printed = await ledger.export(`/registry/persistentvolumes/${volume}`, ...ledger.live);
+    await ledger.run(`kubectl get pv/${volume} -o yaml | kubectl apply -f -`);
+    await recover(ledger, printed);
+  });
+
   for (const shell of ['fish', 'powershell'] as const) {
     it.skipIf(!has(shell))(`recover the release in ${shell}`, async () => {
       const ledger = await install();

@@ -87,13 +87,13 @@ describe('cleanObject', () => {
     const { notes, object } = clean('example.com/v1', 'Widget', { metadata, status: {} }, [
       'alive',
     ]);
-    expect(notes).toEqual(['removedDeletion', 'removedOwners']);
+    expect(notes).toEqual(['keptLastApplied', 'removedDeletion', 'removedOwners']);
     expect(object).toEqual({
       apiVersion: 'example.com/v1',
       kind: 'Widget',
       metadata: {
         name: 'a',
-        annotations: { team: 'x' },
+        annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{}', team: 'x' },
         finalizers: ['example.com/backup'],
         ownerReferences: [{ uid: 'alive' }],
       },

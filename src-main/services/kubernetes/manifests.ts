@@ -13,9 +13,15 @@ import { mask } from '../kubernetes-codec/mask.ts';
 import { toYaml } from '../kubernetes-codec/yaml.ts';
 import { failure } from '../shared/errors.ts';
 import { cleanObject, isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
-import { hasNulls, isTooLargeToApply } from './client-side-apply.ts';
+import { hasDuplicates, hasNulls, isTooLargeToApply } from './client-side-apply.ts';
 import { hasOnlyName, hasSelector, isDefaultAccount, isGenerated, ROOT_CA } from './generated.ts';
-import { findUnmarked, isMarkedRecord, keptRecords, rollbackOf } from './helm-records.ts';
+import {
+  findUnmarked,
+  isMarkedRecord,
+  isReinstalled,
+  keptRecords,
+  rollbackOf,
+} from './helm-records.ts';
 import { type ManifestNotes, withDetail } from './manifest-notes.ts';
 import {
   DEFINITIONS,
@@ -249,6 +255,8 @@ export class ManifestExport {
     const isSecret = typeOf(object) === '/Secret' || mask(object).isMasked;
     if (isSecret && !this.#options.secrets) return skip('skippedSecret', label);
     if (isMarkedRecord(object)) {
+      if (await isReinstalled(this.#reader, part, { row, object }))
+        return skip('skippedReinstalled', label);
       const earlier = await findUnmarked(this.#reader, this.#selection, { row, object });
       if (earlier !== null)
         return this.#manifest(
@@ -276,6 +284,7 @@ export class ManifestExport {
     if (isTooLargeToApply(object, yaml)) changes.set('needsServerSide', []);
     if (this.#isBroad && isDefaultAccount(object)) changes.set('defaultAccount', []);
     if (isCustom(part.resource) && hasNulls(object)) changes.set('hasNulls', []);
+    if (hasDuplicates(object)) changes.set('hasDuplicates', []);
     let comments =
       part.revision === this.#selection.revision ? '' : `# As of revision ${part.revision}.\n`;
     for (const [id, values] of changes) {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { LAST_APPLIED } from '#common/kubernetes/manifest-notes.ts';
 import type { Shell } from '#common/shell/command.ts';
 import * as environment from '#hosts/cli/environment.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
@@ -37,6 +38,27 @@ describe.skipIf(!hasEtcd)('an export', () => {
     expect(stderr).toMatch(/older content.*kubectl diff.*kubectl apply.*kubectl patch/s);
   });
 
+  it.each([
+    [[{ name: 'A' }, { name: 'B' }], true],
+    [[{ name: 'A' }, { name: 'A' }], false],
+  ])(
+    'applies an object of kubectl with the variables %j on the server: %s',
+    async (env, isOnServer) => {
+      const pod = '/registry/pods/shop/web';
+      await putCore(
+        pod,
+        'Pod',
+        { annotations: { [LAST_APPLIED]: '{}' } },
+        { containers: [{ env }] },
+      );
+      const { stderr } = await keys('manifests', pod);
+      expect([
+        /^ +kubectl apply .*--server-side/m.test(stderr),
+        stderr.includes('kubectl annotate'),
+      ]).toEqual([isOnServer, !isOnServer]);
+    },
+  );
+
   describe('after helm uninstall', () => {
     const mark = (status: string) =>
       putCore(RECORD, 'Secret', {
@@ -63,6 +85,14 @@ describe.skipIf(!hasEtcd)('an export', () => {
     it('has the deleted record from before its mark', async () => {
       await remove(RECORD);
       expect(await statusIn(RECORD, '--secrets')).toEqual(['deployed']);
+    });
+
+    it('skips the record if the release has been installed again', async () => {
+      await remove(RECORD);
+      await putCore(RECORD.replace(/2$/, '1'), 'Secret', {
+        labels: { owner: 'helm', name: 'ledger', version: '1', status: 'deployed' },
+      });
+      expect(await statusIn('-n', 'shop', '--secrets', '--deleted')).toEqual(['deployed']);
     });
 
     it('adds a kept record only for an object of its release, and only with Secrets', async () => {

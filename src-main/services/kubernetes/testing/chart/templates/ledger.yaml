@@ -36,7 +36,8 @@ spec:
   selector:
     app: api
   ports:
-    - port: 80
+    - name: http
+      port: {{ .Values.port | default 80 }}
 ---
 apiVersion: v1
 kind: ConfigMap

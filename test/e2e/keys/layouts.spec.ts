@@ -64,6 +64,8 @@ for (const isMac of [false, true]) {
       await expect.poll(() => etcd3.get('/layouts/value.json').string()).toBe('{\n  "a": []\n}');
 
       await expect(page.getByTestId('changes-dialog')).toBeHidden();
+      // The deletion is conditional on the version that is shown.
+      await expect(page.getByTestId('key-value')).toContainText('[]');
       await page.getByTestId('keys-list').press(isMac ? 'Meta+Backspace' : 'Delete');
       await page.getByRole('button', { name: 'Delete key' }).click();
       await expect.poll(() => etcd3.get('/layouts/value.json').string()).toBeNull();

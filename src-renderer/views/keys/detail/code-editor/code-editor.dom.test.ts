@@ -47,7 +47,8 @@ test('the next value reuses the view, without the text, history, folds, selectio
   first.editor.selectAll();
   first.editor.find();
   first.editor.dispose();
-  expect(first.view.dom.textContent).toBe('');
+  // CodeMirror leaves a no-break space after an announcement, which an earlier test may have made in this view.
+  expect(first.view.dom.textContent.replace('\u00a0', '')).toBe('');
 
   const { editor, view, onedit } = open('{\n"a much longer name": 2\n}', EDITABLE);
   onTestFinished(() => editor.dispose());

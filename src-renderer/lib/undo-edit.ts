@@ -51,8 +51,7 @@ export function undoAction(
         return;
       }
       const isChanged = error === null ? last?.changed === 0 : error.code === 'Conflict';
-      const isGone = Boolean(last?.leaseEnded) || last?.conflictSample[0]?.modRevision === 0;
-      if (isChanged && isGone && ifDeleted !== undefined) {
+      if (isChanged && ifDeleted !== undefined && last !== undefined && isKeyGone(last)) {
         app.toasts.failed(w('deletedSince'), ifDeleted);
         return;
       }
@@ -86,4 +85,9 @@ export function undoAction(
   }
 
   return undoId === undefined ? undefined : action(undoId, false);
+}
+
+/** Returns whether an undo has skipped its key because the key or a lease no longer exists. */
+function isKeyGone({ leaseEnded, conflictSample }: BulkProgress): boolean {
+  return leaseEnded > 0 || conflictSample[0]?.modRevision === 0;
 }

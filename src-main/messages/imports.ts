@@ -94,6 +94,18 @@ export const importsMessage = defineMessages('imports', {
     en: 'expected key:value; if a value has several lines, export the keys with consul kv export',
     zh: '此处应为 key:value；如果某个值有多行，请用 consul kv export 导出',
   },
+  notHexadecimal: {
+    en: 'the entry "{start}…" is not a key and a value in hexadecimal; export the keys again, to a new file',
+    zh: '条目 "{start}…" 不是十六进制的键和值；请重新将键导出到一个新文件',
+  },
+  notDbxBundle: {
+    en: "the file is not a complete dbx bundle of version 1; export the keys again, or use dbx's CSV export",
+    zh: '该文件不是完整的第 1 版 dbx 导出包；请重新导出键，或使用 dbx 的 CSV 导出',
+  },
+  dbxField: {
+    en: 'the {name} needs its data and the encoding utf8 or base64; correct the entry, or skip the errors',
+    zh: '{name} 需要包含数据，且编码应为 utf8 或 base64；请修正该条目，或跳过错误',
+  },
   nameExpected: {
     en: 'expected a name in double quotes, but found {found}',
     zh: '此处应为带双引号的名称，实际为 {found}',

@@ -46,5 +46,9 @@ export const IMPORT_FORMATS = [
   'properties',
   /** One key:value per line without escapes, as `consul kv get -recurse` prints them. */
   'pairs',
+  /** Keys and values in hexadecimal, as etcd-workbench exports them. */
+  'workbench',
+  /** The JSON bundle of dbx. Its CSV export is read as `csv`. */
+  'dbx',
 ] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];

@@ -35,7 +35,7 @@ export function isMetadata(field: string): boolean {
   return REVISION_FIELD.test(field) || LEASE_FIELDS.includes(field);
 }
 
-export function textEntry(line: number, key: string, value: string | Buffer): ParsedEntry {
+export function textEntry(line: number, key: string | Buffer, value: string | Buffer): ParsedEntry {
   // Nested names can form a key that is far larger than the file, so it is checked before it is copied.
   if (key.length > MAX_KEY_BYTES) return tooLong(line, key.length);
   if (!isUnicode(key) || !isUnicode(value))

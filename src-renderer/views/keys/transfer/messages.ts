@@ -57,6 +57,8 @@ const en = {
   env: '.env',
   properties: 'Properties',
   pairs: 'Consul text: key:value',
+  workbench: 'etcd-workbench (hex)',
+  dbx: 'dbx JSON',
   whichFormat:
     'The format of the file is unclear. Choose the reading that shows the right keys and values.',
   whichEncoding:
@@ -165,6 +167,8 @@ const zh: Translation<typeof en> = {
   env: '.env',
   properties: 'Properties',
   pairs: 'Consul 的文本行：键:值',
+  workbench: 'etcd-workbench（十六进制）',
+  dbx: 'dbx 的 JSON',
   whichFormat: '无法确定文件的格式。请选择键和值显示正确的读取方式。',
   whichEncoding: '无法确定文件的编码。请选择文本显示正确的读取方式。',
   useReading: '按此读取',

@@ -16,8 +16,8 @@ const NAME =
 /** A line that holds both a name and a value. The group is their separator. */
 const NAME_AND_MORE = /^[\p{L}/_][^\s:=,;|]*(:(?!\/\/)|[\s=,;|])/u;
 
-/** Returns the start of the first entries of a reading. */
-export function firstPairs(reading: Iterable<Parsed>): Pair[] {
+/** Returns the start of the first entries of a reading. `onFault` is called for each error among them. */
+export function firstPairs(reading: Iterable<Parsed>, onFault?: () => void): Pair[] {
   const pairs: Pair[] = [];
   let count = 0;
   try {
@@ -27,7 +27,7 @@ export function firstPairs(reading: Iterable<Parsed>): Pair[] {
           bytes.toString('utf8', 0, SAMPLE_CHARS),
         );
         pairs.push({ key, value });
-      }
+      } else if ('message' in one) onFault?.();
       if (++count === SAMPLE_ENTRIES) break;
     }
   } catch (error) {
@@ -37,7 +37,7 @@ export function firstPairs(reading: Iterable<Parsed>): Pair[] {
   return pairs;
 }
 
-function isMost(pairs: readonly Pair[], test: (pair: Pair) => boolean): boolean {
+export function isMost(pairs: readonly Pair[], test: (pair: Pair) => boolean): boolean {
   return pairs.filter(test).length * 2 > pairs.length;
 }
 

@@ -17,6 +17,8 @@ export const FORMAT_NAMES: Readonly<Record<ImportFormat, string>> = {
   env: '.env variables',
   properties: 'properties',
   pairs: 'key:value lines',
+  workbench: "etcd-workbench's hexadecimal export",
+  dbx: "dbx's JSON bundle",
 };
 
 /** `optionPrefix` is what precedes `format` and `encoding` in the command's options. */

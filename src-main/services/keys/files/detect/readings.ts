@@ -34,8 +34,7 @@ export function tryReading(
   for (const one of parsed(file, format)) {
     if (!('line' in one)) continue;
     const isError = 'message' in one;
-    // Consul's keys are text in either reading, so only its values distinguish the formats.
-    misfits += isError || !isReadable(format === 'consul' ? one.value : one.key) ? 1 : -1;
+    misfits += isError || !isPlausible(one, format) ? 1 : -1;
     if (misfits > maxMisfits) break;
     if (isError) faultCount++;
     else {
@@ -53,6 +52,13 @@ function* parsed(file: TextFile, format: ImportFormat): Generator<Parsed> {
     if (!(error instanceof ParseError)) throw error;
     yield { line: error.line, message: error.message };
   }
+}
+
+function isPlausible({ key, value }: FileEntry, format: ImportFormat): boolean {
+  // Only a file that is all hexadecimal is tried in this format, and its keys may be binary.
+  if (format === 'workbench') return true;
+  // Consul's keys are text in either reading, so only its values distinguish the formats.
+  return isReadable(format === 'consul' ? value : key);
 }
 
 function isReadable(bytes: Buffer): boolean {

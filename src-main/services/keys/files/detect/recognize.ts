@@ -5,14 +5,17 @@ import { keysMessage } from '#messages/keys.ts';
 import { formatOfRecord, type Parsed } from '../entry.ts';
 import { jsonShape } from '../json-layout.ts';
 import { jsonOpening, plainDocument } from '../json-text.ts';
+import { readDbxBundle } from '../read-dbx.ts';
 import { readEnv } from '../read-env.ts';
 import { readJson, readNestedJson } from '../read-json.ts';
 import { readManifests } from '../read-manifests.ts';
 import { readAlternating, readColonPairs, readProperties } from '../read-names.ts';
 import { namedDelimiter, readTable, tableShape } from '../read-table.ts';
+import { readWorkbench } from '../read-workbench.ts';
 import { readYaml } from '../read-yaml.ts';
 import { linesOf, ParseError, type TextFile } from '../text.ts';
 import { alternates, firstPairs, hasColonPairs, hasNames, isPathList } from './evidence.ts';
+import { judgeWorkbench } from './workbench-evidence.ts';
 
 const YAML_START =
   /^(?:%YAML|%TAG|---(?:\s|$)|[-?] |[-?]\s*$|(?:[^\s"',;=#{[][^"',;=]*?|"(?:[^"\\]|\\.)*" *|(?:'[^']*')+ *):(?:\s|$))/;
@@ -39,6 +42,17 @@ export interface Candidates {
 
 /** Throws ParseError. */
 export function formatsOf(file: TextFile): Candidates {
+  const workbench = judgeWorkbench(file);
+  if (workbench === 'yes') return { formats: ['workbench'], hasEvidence: true };
+  const { formats, hasEvidence } = textFormats(file);
+  if (workbench === 'no') return { formats, hasEvidence };
+  return {
+    formats: [...formats, 'workbench'],
+    hasEvidence: hasEvidence && workbench === 'possible',
+  };
+}
+
+function textFormats(file: TextFile): Candidates {
   const lines = file.head
     .split(/\r?\n/)
     .map((line) => line.slice(0, SIGN_CHARS))
@@ -135,6 +149,7 @@ function jsonFormats(file: TextFile): ImportFormat[] {
   if (layout.kind === 'error') throw new ParseError(1, importsMessage('errorResponse').text);
   if (layout.kind === 'watch') throw new ParseError(1, importsMessage('watchOutput').text);
   if (layout.kind === 'manifest') return ['kubernetes'];
+  if (layout.kind === 'dbx') return ['dbx'];
   if (['nested', 'status', 'response'].includes(layout.kind)) return ['json'];
   if (layout.kind === 'v2') return ['jsonl'];
   const format = record && formatOfRecord(record);
@@ -227,5 +242,9 @@ export function readAs(file: TextFile, format: ImportFormat): Iterable<Parsed> {
       return readColonPairs(file.text());
     case 'lines':
       return readAlternating(file.text());
+    case 'workbench':
+      return readWorkbench(file);
+    case 'dbx':
+      return readDbxBundle(file.text(), jsonShape(file).layout);
   }
 }

@@ -30,6 +30,10 @@ export function usualFormat(file: TextFile, formats: readonly ImportFormat[]): I
     case 'lines or properties':
       // Keys such as user:1 are common, and keys with spaces are not.
       return /^\S+\r?\n/.test(file.head) ? 'lines' : null;
+    case 'lines or workbench':
+      return 'lines';
+    case 'rows or workbench':
+      return 'rows';
     default:
       return null;
   }

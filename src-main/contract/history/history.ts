@@ -60,6 +60,11 @@ const reverted = {
   skipsUnwritable: z.boolean().optional(),
   /** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
   skipsTerminating: z.boolean().optional(),
+  /**
+   * Keys that have changed again, and are reverted nevertheless, even if they have a lease. Other keys among them are
+   * ignored. The digest does not cover them, so the run may name others than its preview.
+   */
+  overwrites: z.array(nonEmptyKey).max(MAX_ENTRY_CHANGES).optional(),
   /** Without a `selection`: the keys that pass the filter, if an exact entry names them all. They save a replay, or a list of the filter's range. */
   keys: z.array(nonEmptyKey).min(1).max(MAX_CHANGES_NAMED).optional(),
   /** Has no effect, because an old revision is read from two lists of keys. */
@@ -138,11 +143,13 @@ export const HISTORY_CALLS = {
     cost: 'store',
     needs: 'history',
   },
-  /** Lists the keys of the last `history.revertCheck` in order. Throws FailedPrecondition for any other preview. */
+  /** Lists the keys of the last `history.revertCheck` in order, also after its run. Throws FailedPrecondition for any other preview. */
   'history.revertKeys': {
     input: inCluster({
       revision: changeRevision,
       ...preview,
+      /** Lists the keys that have changed again first, each with `ifOverwritten` and the summary of that write. */
+      startsWithChanged: z.boolean().optional(),
       offset: z.number().int().min(0),
       limit: z.number().int().min(1).max(MAX_SUMMARIES),
     }),
@@ -322,6 +329,8 @@ export type RevertVerdict =
 export interface RevertedKey {
   key: Uint8Array;
   verdict: RevertVerdict;
+  /** Set for a key that has changed again: its verdict if `overwrites` names it. The fields below then describe that write. */
+  ifOverwritten?: RevertVerdict;
   /** A restored key gets the value that it had before this revision. */
   revision: number;
   /** It had a lease then, and is restored without one. */
@@ -337,6 +346,8 @@ export interface RevertCheck extends UndoCheck {
   isDone: boolean;
   /** Keys that already have their previous value. */
   same: number;
+  /** Keys that have changed again: the skipped ones, and those that `overwrites` names. */
+  changedAgain?: number;
   /** Written keys that keep an older selected change, because a change that is not reverted followed it. */
   partial?: number;
   /** Restored keys that will never expire, because their lease is gone or the user may not attach a key to it. */

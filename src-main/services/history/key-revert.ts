@@ -9,6 +9,8 @@ type KeyState = Pick<KeyValue, 'value' | 'lease' | 'createRevision'>;
 export interface RevertRules {
   includesLeased: boolean;
   attachesLeases?: boolean | undefined;
+  /** Reverts a change even if the key has changed again. */
+  isForced?: boolean;
   /** Returns whether a version must not be written again, because it is marked for deletion. */
   isTerminating(version: KeyValue): boolean;
 }
@@ -58,9 +60,9 @@ export class KeyRevert {
     const hasPreviousValue = isSameValue(state, before);
     // A key that was deleted and created again is not the one that this revision created.
     const isOtherKey = before === null && state?.createRevision !== after?.createRevision;
+    const hasChangedAgain = isOtherKey || !(hasPreviousValue || isSameValue(state, after));
     if (hasPreviousValue && !restoresLease) this.#obstacle = null;
-    else if (isOtherKey || !(hasPreviousValue || isSameValue(state, after)))
-      this.#obstacle ??= 'skipped';
+    else if (hasChangedAgain && !this.#rules.isForced) this.#obstacle ??= 'skipped';
     else if (before !== null && this.#rules.isTerminating(before)) this.#obstacle ??= 'terminating';
     else this.#revert(before, revision, state === null ? hasLiveLease : restoresLease);
   }

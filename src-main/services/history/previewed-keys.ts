@@ -1,6 +1,6 @@
 import { summaryOf } from '#common/values/summary.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import type { KeyChange, RevertedKey } from '#contract/history/history.ts';
+import type { KeyChange, RevertedKey, RevertVerdict } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
 import { failure } from '../shared/errors.ts';
 import { mapInParallel } from '../shared/parallel.ts';
@@ -12,7 +12,9 @@ const KEEP_MS = 30 * 60_000;
 const CONCURRENT_SUMMARIES = 20;
 
 export type ChangedKey = Pick<KeyChange, 'key' | 'revision'> & Partial<KeyChange>;
-export type PlannedKey = Omit<RevertedKey, 'summary'>;
+export type PlannedKey = Omit<RevertedKey, 'summary' | 'ifOverwritten'> & {
+  ifOverwritten: RevertVerdict | null;
+};
 
 export interface RevertPlan {
   /** In the order of their keys. The changes of one key are newest first. */
@@ -21,7 +23,13 @@ export interface RevertPlan {
   leases: UsableLeases;
 }
 
-type FinishedPlan = RevertPlan & { keys: readonly PlannedKey[] };
+interface KeptPreview {
+  id: string;
+  /** Null once a run has taken it. */
+  plan: RevertPlan | null;
+  keys: readonly PlannedKey[];
+  changedFirst: readonly PlannedKey[];
+}
 
 interface Preview {
   clusterId: string;
@@ -32,31 +40,42 @@ interface Preview {
 
 /** Keeps the last previewed revert for its list and its run, because finding the keys again can take a list of all keys. */
 export class PreviewedKeys {
-  #last: { id: string; plan: FinishedPlan; timer: NodeJS.Timeout } | null = null;
+  #last: KeptPreview | null = null;
+  #timer: NodeJS.Timeout | undefined;
 
-  keep(preview: Preview, plan: FinishedPlan): void {
-    this.#clear();
-    const timer = setTimeout(() => this.#clear(), KEEP_MS).unref();
-    this.#last = { id: idOf(preview), plan, timer };
+  keep(preview: Preview, plan: RevertPlan, keys: readonly PlannedKey[]): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => (this.#last = null), KEEP_MS).unref();
+    const rank = ({ ifOverwritten }: PlannedKey) => (ifOverwritten === null ? 1 : 0);
+    const changedFirst = keys.toSorted((a, b) => rank(a) - rank(b));
+    this.#last = { id: idOf(preview), plan, keys, changedFirst };
   }
 
   /** Returns the plan once. Returns null if it has expired, or if another preview has replaced it. */
   take(preview: Preview): RevertPlan | null {
-    const plan = this.#find(preview);
-    if (plan !== null) this.#clear();
+    if (this.#last?.id !== idOf(preview)) return null;
+    const { plan } = this.#last;
+    this.#last.plan = null;
     return plan;
   }
 
   /** Throws FailedPrecondition if the preview is no longer kept, and Compacted. */
   async list(
     { etcd, values }: HistorySource,
-    { offset, limit, ...preview }: CallParsed<'history.revertKeys'>,
+    { offset, limit, startsWithChanged, ...preview }: CallParsed<'history.revertKeys'>,
     signal: AbortSignal,
   ): Promise<RevertedKey[]> {
-    const keys = this.#find(preview)?.keys.slice(offset, offset + limit);
-    if (keys === undefined) throw failure('FailedPrecondition', historyMessage('previewOutdated'));
-    return mapInParallel(keys, CONCURRENT_SUMMARIES, async (planned) => {
-      if (planned.verdict !== 'restore') return { ...planned, summary: null };
+    if (this.#last?.id !== idOf(preview))
+      throw failure('FailedPrecondition', historyMessage('previewOutdated'));
+    const keys = this.#last[startsWithChanged ? 'changedFirst' : 'keys'];
+    const page = keys.slice(offset, offset + limit);
+    return mapInParallel(page, CONCURRENT_SUMMARIES, async ({ ifOverwritten, ...planned }) => {
+      const offer = startsWithChanged && ifOverwritten !== null ? { ifOverwritten } : null;
+      const isWritable = offer?.ifOverwritten === 'restore' || offer?.ifOverwritten === 'delete';
+      if (planned.verdict !== 'restore' && !isWritable) {
+        const unwritten = planned.verdict === 'skipped' && { revision: 0, losesLease: false };
+        return { ...planned, ...unwritten, ...offer, summary: null };
+      }
       const key = Buffer.from(planned.key);
       const read = async (revision: number) =>
         (await etcd.range({ key, revision }, { signal })).kvs[0]?.value ?? null;
@@ -64,17 +83,8 @@ export class PreviewedKeys {
         read(preview.checkedAt),
         read(planned.revision - 1),
       ]);
-      return { ...planned, summary: await summaryOf(values, key, { before, after }) };
+      return { ...planned, ...offer, summary: await summaryOf(values, key, { before, after }) };
     });
-  }
-
-  #find(preview: Preview): FinishedPlan | null {
-    return this.#last?.id === idOf(preview) ? this.#last.plan : null;
-  }
-
-  #clear(): void {
-    clearTimeout(this.#last?.timer);
-    this.#last = null;
   }
 }
 

@@ -28,11 +28,19 @@ async function open() {
     const page = { clusterId, revision, checkedAt, digest, offset: 0, limit: 40 };
     return {
       check,
-      list: async () =>
-        (await client.call('history.revertKeys', page)).map(({ key, verdict, summary }) =>
-          [text(key), verdict, summary?.right].join(' ').trim(),
+      list: async (order: { startsWithChanged?: true } = {}) =>
+        (await client.call('history.revertKeys', { ...page, ...order })).map(
+          ({ key, verdict, ifOverwritten, summary }) =>
+            [text(key), verdict, ifOverwritten, summary?.right].filter(Boolean).join(' '),
         ),
-      run: () => finalItem(client, 'history.revert', { ...input, ...runRules, checkedAt, digest }),
+      run: (choices: Pick<StreamInput<'history.revert'>, 'overwrites'> = {}) =>
+        finalItem(client, 'history.revert', {
+          ...input,
+          ...runRules,
+          ...choices,
+          checkedAt,
+          digest,
+        }),
     };
   };
   return { scene, etcd, revisionOf, preview };
@@ -72,6 +80,44 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     await expect.poll(() => items.at(-1)).toMatchObject([{ id, revertCount: 5 }]);
     await scene.undo(id);
     expect(await etcd.local('/app/')).toEqual(broken);
+  });
+
+  it('lists the keys that have changed again first, and overwrites the named ones as they were previewed', async () => {
+    const { scene, etcd, revisionOf, preview } = await open();
+    const names = ['a', 'config', 'late', 'leader', 'status'];
+    for (const name of names) await etcd.put(`/pg/${name}`, `good ${name}`);
+    const revisions = [await revisionOf(etcd.put('/pg/stray', 'bad'))];
+    for (const name of names) revisions.push(await revisionOf(etcd.delete(`/pg/${name}`)));
+    for (const name of ['config', 'late', 'status', 'stray']) await etcd.put(`/pg/${name}`, 'new');
+    const lease = /lease (\w+)/.exec(scene.ctl('lease', 'grant', '600'))?.[1];
+    scene.ctl('put', `--lease=${lease}`, '/pg/leader', 'new');
+    const overwrites = ['a', 'config', 'late', 'leader', 'stray', 'unselected'].map((name) =>
+      Buffer.from(`/pg/${name}`),
+    );
+    const named = await preview(revisions, { overwrites });
+    expect(named.check).toMatchObject({ restores: 4, deletes: 1, skipped: 1, changedAgain: 5 });
+
+    const { check, list, run } = await preview(revisions);
+    expect(check).toMatchObject({ restores: 1, deletes: 0, skipped: 5, changedAgain: 5 });
+    await etcd.put('/pg/late', 'after the preview');
+    const broken = await etcd.local('/pg/');
+    const outcome = await run({ overwrites });
+    expect(outcome).toMatchObject({ changed: 4, conflicts: 1 });
+    expect(Object.fromEntries(await etcd.local('/pg/'))).toEqual({
+      '/pg/a': 'good a',
+      '/pg/config': 'good config',
+      '/pg/late': 'after the preview',
+      '/pg/leader': 'good leader',
+      '/pg/status': 'new',
+    });
+    expect((await etcd.get('/pg/leader')).kvs[0]?.lease).toBe(BigInt(`0x${lease}`));
+    expect(await list({ startsWithChanged: true })).toEqual([
+      ...names.slice(1).map((name) => `/pg/${name} skipped restore good ${name}`),
+      '/pg/stray skipped delete',
+      '/pg/a restore good a',
+    ]);
+    await scene.undo(outcome.id);
+    expect(await etcd.local('/pg/')).toEqual(broken);
   });
 
   it('attaches a lease that still exists, and skips a key whose lease ends after the preview', async () => {

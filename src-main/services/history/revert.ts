@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { compareBytes } from '#base/bytes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
-import type { RevertCheck } from '#contract/history/history.ts';
+import type { RevertCheck, RevertVerdict } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { historyMessage } from '#messages/history.ts';
@@ -30,6 +30,12 @@ const CONCURRENT_REVISIONS = 64;
 
 type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
 
+interface KeyPlan {
+  reverted: KeyRevert;
+  /** Set for a key that has changed again. It is the same as `reverted` if the caller overwrites the key. */
+  forced: KeyRevert | null;
+}
+
 export async function* checkRevert(
   source: HistorySource,
   input: StreamParsed<'history.revertCheck'>,
@@ -45,6 +51,7 @@ export async function* checkRevert(
     restores: 0,
     deletes: 0,
     skipped: 0,
+    changedAgain: 0,
     same: 0,
     leased: 0,
     partial: 0,
@@ -61,17 +68,21 @@ export async function* checkRevert(
   const keys: PlannedKey[] = [];
   const total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
   const totals = () => ({ ...counts, sample: [...sample], checkedAt, looked: keys.length, total });
-  for await (const reverted of revertKeys(source, revert, plan, signal)) {
+  const verdictOf = ({ key, verdict }: KeyRevert): RevertVerdict =>
+    (verdict === 'restore' || verdict === 'delete') && !role.keys.canWrite(key)
+      ? 'unwritable'
+      : verdict;
+  for await (const { reverted, forced } of revertKeys(source, revert, plan, signal)) {
     if (keys.length % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
-    const { key, value, revision, verdict, losesLease } = reverted;
+    const { key, value } = reverted;
+    const { revision, losesLease } = forced ?? reverted;
+    const verdict = verdictOf(reverted);
     const change = reverted.toChange(checkedAt);
-    const isUnwritable = change !== null && !role.keys.canWrite(key);
-    keys.push({ key, revision, losesLease, verdict: isUnwritable ? 'unwritable' : verdict });
-    if (reverted.isLeased) counts.leased += 1;
-    if (isUnwritable) counts.unwritable += 1;
-    if (verdict === 'skipped' || verdict === 'same' || verdict === 'terminating')
-      counts[verdict] += 1;
-    if (change === null || (isUnwritable && input.skipsUnwritable)) continue;
+    keys.push({ key, revision, losesLease, verdict, ifOverwritten: forced && verdictOf(forced) });
+    if (forced !== null) counts.changedAgain += 1;
+    if (reverted.isLeased && reverted !== forced) counts.leased += 1;
+    if (verdict !== 'restore' && verdict !== 'delete' && verdict !== 'leased') counts[verdict] += 1;
+    if (change === null || (verdict === 'unwritable' && input.skipsUnwritable)) continue;
     role.noteWrite(key);
     if (losesLease) counts.permanent += 1;
     if (reverted.isPartial) counts.partial += 1;
@@ -80,11 +91,11 @@ export async function* checkRevert(
     const isDeleted = change.put === null;
     counts[isDeleted ? 'deletes' : 'restores'] += 1;
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key, isDeleted });
-    hash.update(encodeRecord(change));
+    if (forced === null) hash.update(encodeRecord(change));
   }
   const verdict = role.verdict(input.acceptsDenial);
   const digest = hash.digest('hex');
-  previewed.keep({ ...revert, digest }, { ...plan, keys });
+  previewed.keep({ ...revert, digest }, plan, keys);
   yield { ...totals(), isDone: true, digest, ...verdict };
 }
 
@@ -98,10 +109,10 @@ export async function* revertChanges(
   const hash = createHash('sha256');
   const role = await RoleCheck.begin(access);
   const plan = previewed.take(input) ?? (await startPlan(source, input, role));
-  for await (const reverted of revertKeys(source, input, plan)) {
+  for await (const { reverted, forced } of revertKeys(source, input, plan)) {
     const change = reverted.toChange(input.checkedAt);
     if (change === null || (input.skipsUnwritable && !role.keys.canWrite(change.key))) continue;
-    hash.update(encodeRecord(change));
+    if (forced === null) hash.update(encodeRecord(change));
     yield change;
   }
   if (hash.digest('hex') !== input.digest) {
@@ -147,12 +158,18 @@ async function* revertKeys(
   revert: Revert,
   { changes, leases }: RevertPlan,
   signal?: AbortSignal,
-): AsyncGenerator<KeyRevert> {
+): AsyncGenerator<KeyPlan> {
   const isTerminating = (version: KeyValue) =>
     revert.skipsTerminating === true && deletionMarkOf(source.values.decrypt(version)) === 'marked';
   const rules = { ...revert, isTerminating };
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
-  let current: KeyRevert | undefined;
+  const forcedRules = { ...rules, isForced: true, includesLeased: true };
+  const overwritten = new Set(revert.overwrites?.map(nameOf));
+  const choose = ([kept, forced]: [KeyRevert, KeyRevert]): KeyPlan =>
+    kept.verdict === 'skipped'
+      ? { reverted: overwritten.has(nameOf(kept.key)) ? forced : kept, forced }
+      : { reverted: kept, forced: null };
+  let current: [KeyRevert, KeyRevert] | undefined;
   for (let first = 0; first < changes.length; first += LOOKUP_KEYS) {
     const some = changes.slice(first, first + LOOKUP_KEYS);
     const [versions, presents] = await Promise.all([
@@ -162,16 +179,17 @@ async function* revertKeys(
     const restorable = versions.filter((one) => mayRestoreLease(one, revert));
     await leases.read(restorable.map(({ before }) => before?.lease ?? 0n));
     for (const [i, { key }] of some.entries()) {
-      if (!current?.key.equals(key)) {
-        if (current !== undefined) yield current;
-        current = new KeyRevert(Buffer.from(key), presents[i] ?? null, rules);
+      if (!current?.[0].key.equals(key)) {
+        if (current !== undefined) yield choose(current);
+        const [copy, present] = [Buffer.from(key), presents[i] ?? null];
+        current = [new KeyRevert(copy, present, rules), new KeyRevert(copy, present, forcedRules)];
       }
       const one = versions[i] as Omit<Versions, 'hasLiveLease'>;
       const hasLiveLease = mayRestoreLease(one, revert) && leases.has(one.before?.lease ?? 0n);
-      current?.add({ ...one, hasLiveLease });
+      for (const way of current) way.add({ ...one, hasLiveLease });
     }
   }
-  if (current !== undefined) yield current;
+  if (current !== undefined) yield choose(current);
 }
 
 /** Returns the versions of each change. The keys of one revision share their requests. */

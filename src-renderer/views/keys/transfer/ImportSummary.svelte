@@ -2,11 +2,11 @@
 import { localize } from '#api/client.ts';
 import { plainPreview } from '#common/values/preview.ts';
 import Checkbox from '#components/controls/Checkbox.svelte';
-import Segments from '#components/controls/Segments.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import Notice from '#components/Notice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
+import KeepOrOverwrite from '#components/operations/KeepOrOverwrite.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { displayBytes, displayShort, typedBytes } from '#lib/bytes.ts';
@@ -22,7 +22,6 @@ interface Props {
 const { run, check }: Props = $props();
 const kubernetesText = useMessages(kubernetesMessages);
 const w = useMessages(keysTransferMessages);
-type Choice = 'keep' | 'take';
 const MAX_NAMED_KEYS = 5;
 
 const isEmpty = $derived(check.total === 0 && check.faultCount === 0);
@@ -87,22 +86,12 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (the list scrolls and may contain nothing focusable) -->
     <ul class="list" tabindex="0" data-testid="import-sample">
       {#each present as one, index (index)}
-        {@const text = displayBytes(one.key)}
-        {@const choice: Choice = run.takes(one.key) ? 'take' : 'keep'}
+        {@const takes = run.takes(one.key)}
         <li class="sm one" data-testid="import-choice">
           <span class={one.what === 'conflict' ? 't-warn' : 'faint'}>{w(one.what)}</span>
           {@render name(index)}
-          <Segments
-            value={choice}
-            size="sm"
-            label={w('choiceOf', { key: text })}
-            options={[
-              { value: 'keep' as Choice, label: w('keep') },
-              { value: 'take' as Choice, label: w('take') },
-            ]}
-            onchange={(next) => run.choose(one.key, next === 'take')}
-          />
-          <span class="values" class:takes={choice === 'take'}>
+          <KeepOrOverwrite name={displayBytes(one.key)} overwrites={takes} onchange={(next) => run.choose(one.key, next)} />
+          <span class="values" class:takes>
             <span class="xs faint">{w('here')}</span>
             <span class="mono ell here"><PreviewText preview={plainPreview(one.key, one.present ?? one.value)} /></span>
             <span class="xs faint">{w('inFile')}</span>

@@ -1,0 +1,38 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { prepareSeed } from './seed.ts';
+
+async function seededKeys(content: string, seedFormat?: string): Promise<string[]> {
+  const folder = await mkdtemp(join(tmpdir(), 'raftdeck-seed-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'export');
+  await writeFile(path, content);
+  const { pages = [] } = await prepareSeed(path, { seedFormat }, folder);
+  const keys: string[] = [];
+  for await (const page of pages) keys.push(...page.map(({ key, value }) => `${key}=${value}`));
+  return keys;
+}
+
+const entry = {
+  key: { encoding: 'utf8', data: '/a' },
+  value: { encoding: 'base64', data: 'MQ==' },
+};
+
+it.each([
+  ["etcd-workbench's desktop app", '2F61\n31\n'],
+  ["etcd-workbench's web version", '2f61,31'],
+  ['dbx', JSON.stringify({ format: 'dbx-etcd-bundle', version: 1, entries: [entry] })],
+])('takes an export of %s as a seed', async (_, content) => {
+  expect(await seededKeys(content)).toEqual(['/a=1']);
+});
+
+it('shows both readings of an unclear hexadecimal seed, and reads it in either', async () => {
+  const content = '617070\n31\n';
+  await expect(seededKeys(content)).rejects.toMatchObject({
+    hint: expect.stringMatching(/--seed-format lines .*617070 = 31.*-format workbench .*app = 1/s),
+  });
+  expect(await seededKeys(content, 'lines')).toEqual(['617070=31']);
+  expect(await seededKeys(content, 'workbench')).toEqual(['app=1']);
+});

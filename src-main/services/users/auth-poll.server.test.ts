@@ -1,7 +1,8 @@
 /** Tests the poll of Users and roles while another client enables authentication. */
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AuthService } from '#proto/etcd/auth.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import { hasOpenssl } from '#remote/testing/certificates.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
@@ -19,6 +20,15 @@ describe.each(SERVERS)('a poll of the users of %s', (_, options, command) => {
         /^(etcd_server_proposals_committed_total|grpc_server_handled_total.*"(FailedPrecondition|Unknown|Internal)").*$/gm;
       return metrics.match(counters) ?? [];
     }
+
+    it('sends no anonymous request, which etcd may log, while there is no user root', async () => {
+      const range = vi.spyOn(EtcdConnection.prototype, 'range');
+      onTestFinished(() => range.mockRestore());
+      await rig.call('users.table', {});
+      for (let i = 0; i < 5; i++)
+        expect(await rig.call('users.table', { isPoll: true })).toMatchObject({ enabled: false });
+      expect(range.mock.calls.filter(([, options]) => options?.isAnonymous)).toEqual([]);
+    });
 
     it('leaves no trace while authentication is disabled, and notices that it was enabled', async () => {
       await rig.addUser('root', 'secret', 'root');

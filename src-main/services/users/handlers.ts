@@ -4,7 +4,7 @@ import { type ClusterLookup, done, type FeatureHandlers } from '../session/featu
 import { type ClusterAccess, knownOrThrow } from './access.ts';
 import { removeRole, setRole } from './role-changes.ts';
 import { addUser, removeUser, setRoles } from './user-changes.ts';
-import { allowsAnonymous, userTable } from './users.ts';
+import { allowsAnonymous, canBeEnabled, userTable } from './users.ts';
 
 /** The calls that also change the app's own login are in clusters/handlers.ts. */
 type Names =
@@ -27,7 +27,7 @@ export function userHandlers(
         const last = lastTables.get(access);
         if (input.isPoll && last?.isRecent()) {
           // Enabling authentication is the only change that does not raise etcd's auth revision.
-          if (last.table.enabled || (await allowsAnonymous(etcd(input)))) return last.table;
+          if (!canBeEnabled(last.table) || (await allowsAnonymous(etcd(input)))) return last.table;
           access.expire();
         }
         lastTables.delete(access);

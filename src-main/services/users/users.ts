@@ -96,9 +96,14 @@ export async function isEnabled(etcd: EtcdConnection): Promise<boolean> {
   return (await tryLogin(etcd, { name: '', password: '' })) !== 'off';
 }
 
+/** Returns whether authentication is disabled, and the user root exists, without which etcd refuses to enable it. */
+export function canBeEnabled({ enabled, users }: UserTable): boolean {
+  return !enabled && users.some(({ name }) => name === ROOT);
+}
+
 /**
  * Returns whether a client without credentials can read. Unlike `isEnabled`, it can be polled while authentication is
- * disabled: it then commits no Raft entry, and sends no call that fails.
+ * disabled: it then commits no Raft entry, and sends no call that fails. With --client-cert-auth, etcd does log a warning.
  */
 export async function allowsAnonymous(etcd: EtcdConnection): Promise<boolean> {
   try {

@@ -74,19 +74,31 @@ async function followLinks(electron: ElectronApplication, page: Page): Promise<v
 }
 
 async function openManual(electron: ElectronApplication, page: Page): Promise<void> {
+  const countWindows = () =>
+    electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length);
   const opened = await electron.evaluateHandle(({ shell }) => {
-    const paths: string[] = [];
-    shell.openPath = async (path) => {
-      paths.push(path);
-      return '';
-    };
-    return paths;
+    const urls: string[] = [];
+    shell.openExternal = async (url) => void urls.push(url);
+    return urls;
   });
   await clickMenu(electron, 'About Raftdeck');
+  const opening = electron.waitForEvent('window');
   await page.getByTestId('about-manual').click();
-  await expect.poll(() => opened.jsonValue()).toHaveLength(1);
-  const [path = ''] = await opened.jsonValue();
-  expect(readFileSync(path, 'utf8')).toContain('<title>The Raftdeck manual');
+  const manual = await opening;
+  await expect(manual).toHaveTitle('The Raftdeck manual');
+  expect(await manual.evaluate("'raftdeck' in window")).toBe(false);
+  await manual.getByRole('link', { name: 'Contents', exact: true }).click();
+  await expect(manual).toHaveURL(/#.*README/);
+  await manual.evaluate(`document.querySelector('a[href^="https://etcd.io"]').click()`);
+  await expect.poll(() => opened.jsonValue()).toEqual([expect.stringContaining('etcd.io')]);
+  await clickMenu(electron, 'Raftdeck manual');
+  expect(await countWindows()).toBe(2);
+  await electron.evaluate(({ BrowserWindow }) =>
+    BrowserWindow.getAllWindows()
+      .find(({ webContents }) => webContents.getURL().includes('/manual/'))
+      ?.close(),
+  );
+  await expect.poll(countWindows).toBe(1);
   await page.keyboard.press('Escape');
 }
 

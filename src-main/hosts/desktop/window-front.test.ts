@@ -9,6 +9,7 @@ import { type FrontWindow, GROUND, WindowFront } from './window-front.ts';
 /** A fake window that records its calls. */
 class Window extends EventEmitter implements FrontWindow {
   readonly done: string[] = [];
+  readonly webContents = new EventEmitter();
   isMinimized = () => this.done.at(-1) === 'minimize';
   restore = () => void this.done.push('restore');
   maximize = () => void this.done.push('maximize');
@@ -19,12 +20,12 @@ class Window extends EventEmitter implements FrontWindow {
   focus = () => void this.done.push('focus');
 }
 
-function setUp(isMaximized = false) {
+function setUp(isMaximized = false, platform: NodeJS.Platform = 'linux') {
   const window = new Window();
   const clock = new FakeClock();
   return {
     window,
-    front: new WindowFront(window, isMaximized, clock),
+    front: new WindowFront(window, isMaximized, clock, platform),
     late: () => clock.advance(60_000),
   };
 }
@@ -61,6 +62,19 @@ it('a window that never paints is shown after a timeout, unless it was closed', 
   closed.window.emit('closed');
   closed.late();
   expect(closed.window.done).toEqual([]);
+});
+
+it.each([
+  ['linux', ['show', 'focus']],
+  ['darwin', []],
+  ['win32', []],
+] as const)('on %s, a page that has loaded without painting causes %j', (platform, calls) => {
+  const { window, front } = setUp(false, platform);
+  front.show();
+  window.webContents.emit('did-finish-load');
+  expect(window.done).toEqual(calls);
+  window.emit('ready-to-show');
+  expect(window.done).toEqual(['show', 'focus']);
 });
 
 it('a full-screen window leaves full screen before it is hidden', () => {

@@ -9,6 +9,7 @@ export const GROUND = { light: '#fcfcfb', dark: '#1b1b1a' } as const;
 /** The methods of Electron's window that are used. */
 export interface FrontWindow {
   once(event: 'ready-to-show' | 'leave-full-screen' | 'closed', listener: () => void): unknown;
+  webContents: { once(event: 'did-finish-load', listener: () => void): unknown };
   isMinimized(): boolean;
   restore(): void;
   maximize(): void;
@@ -29,7 +30,7 @@ export class WindowFront {
   #isWanted = false;
   #needsMaximizing: boolean;
 
-  constructor(window: FrontWindow, isMaximized: boolean, clock: Clock) {
+  constructor(window: FrontWindow, isMaximized: boolean, clock: Clock, platform: NodeJS.Platform) {
     this.#window = window;
     this.#needsMaximizing = isMaximized;
     const onPainted = () => {
@@ -40,6 +41,8 @@ export class WindowFront {
     };
     const cancel = clock.setTimer(PAINT_MS, onPainted);
     window.once('ready-to-show', onPainted);
+    // On Wayland, a hidden window may never paint (electron/electron#48859).
+    if (platform === 'linux') window.webContents.once('did-finish-load', onPainted);
     window.once('closed', cancel);
   }
 

@@ -15,7 +15,7 @@ export function installMenu(
     command,
     isMac: process.platform === 'darwin',
     isPackaged: app.isPackaged,
-    openManual: () => void openManual(),
+    openManual,
     openDocs: () => openExternal(ETCD_DOCS),
   });
   Menu.setApplicationMenu(Menu.buildFromTemplate(template));

@@ -17,6 +17,7 @@ import {
   isAllowedPermission,
   isAllowedRequest,
   isTrustedSender,
+  MANUAL_URL,
   WEB_PREFERENCES,
 } from '../security/window-policy.ts';
 
@@ -50,8 +51,11 @@ describe('Electron’s security checklist', () => {
     expect(isAllowedRequest('http://etcd.io/')).toBe(false);
     expect(isAllowedRequest('https://etcd.io/')).toBe(false);
     expect(source('session.ts')).toContain('webRequest.onBeforeRequest');
-    expect(source('window.ts')).toMatch(/loadURL\(APP_URL\)/);
-    expect(all.match(/\.(loadURL|loadFile)\(/g)).toHaveLength(1);
+    expect(MANUAL_URL).toMatch(/^app:\/\//);
+    expect(all.match(/\.(loadURL|loadFile)\(\w*/g)).toEqual([
+      '.loadURL(MANUAL_URL',
+      '.loadURL(APP_URL',
+    ]);
   });
 
   it('2. Do not enable Node.js integration for remote content', () => {
@@ -131,6 +135,8 @@ describe('Electron’s security checklist', () => {
     for (const event of ['will-navigate', 'will-frame-navigate', 'will-redirect']) {
       expect(window).toContain(`on('${event}', (event) => guard(event, event.url))`);
     }
+    expect(window).toContain('confine(window.webContents, isAllowedNavigation)');
+    expect(window).toContain('confine(manual.webContents, () => false)');
     expect(isAllowedNavigation('https://etcd.io/')).toBe(false);
   });
 
@@ -138,18 +144,22 @@ describe('Electron’s security checklist', () => {
     const [, handler = ''] = source('window.ts').split('setWindowOpenHandler');
     expect(handler).toMatch(/return \{ action: 'deny' \}/);
     expect(all).not.toMatch(/action: 'allow'/);
-    expect(all.match(/new BrowserWindow\(/g)).toHaveLength(1);
+    expect(all.match(/new BrowserWindow\(/g)).toHaveLength(2);
+    // The manual's window has no preload script.
+    expect(all.match(/(?<=webPreferences: ).*,/g)).toEqual([
+      'WEB_PREFERENCES,',
+      '{ ...WEB_PREFERENCES, preload: PRELOAD },',
+    ]);
   });
 
   it('15. Do not use shell.openExternal with untrusted content', () => {
     expect(all.match(/openExternal\(allowed\)/g)).toHaveLength(1);
-    // The app only ever opens its own data folder and manual, regardless of the caller.
+    // The app only ever opens its own data folder, regardless of the caller.
     expect(all.match(/shell\.\w+\(\w+\)/g)?.sort()).toEqual([
       'shell.openExternal(allowed)',
       'shell.openPath(dataDir)',
-      'shell.openPath(manual)',
     ]);
-    expect(all.match(/shell\.\w+/g)).toHaveLength(3);
+    expect(all.match(/shell\.\w+/g)).toHaveLength(2);
     expect(externalUrl('file:///etc/passwd')).toBeNull();
     expect(externalUrl('https://evil.example/')).toBeNull();
   });

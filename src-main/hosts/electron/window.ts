@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import { BrowserWindow, dialog, nativeTheme, screen, shell } from 'electron';
+import { BrowserWindow, nativeTheme, screen, shell, type WebContents } from 'electron';
 import { systemClock } from '#base/clock.ts';
-import { manualFile } from '#services/app/manual-file.ts';
 import { packageRoot } from '#services/app/package-root.ts';
 import { GROUND, WindowFront } from '../desktop/window-front.ts';
 import { MIN_SIZE, placeWindow, type WindowState } from '../desktop/window-state.ts';
@@ -15,17 +14,54 @@ import {
 
 /** The preload script is a separate file, because Electron loads it without this bundle. */
 const PRELOAD = join(packageRoot(), 'dist', 'main', 'app', 'preload.cjs');
+const MANUAL_SIZE = { width: 960, height: 720 };
+
+let manual: BrowserWindow | null = null;
 
 export function openExternal(url: string): void {
   const allowed = externalUrl(url);
   if (allowed !== null) void shell.openExternal(allowed);
 }
 
-/** Opens the manual in the user's browser. */
-export async function openManual(): Promise<void> {
-  const manual = manualFile();
-  const error = await shell.openPath(manual);
-  if (error !== '') dialog.showErrorBox('Raftdeck', `${error}\n${manual}`);
+/**
+ * Shows the manual in a window of its own, which has no preload script and so cannot call the app. A sandboxed browser,
+ * such as Ubuntu's Firefox, could not read the file below /opt or in an AppImage.
+ */
+export function openManual(): void {
+  if (manual !== null) {
+    if (manual.isMinimized()) manual.restore();
+    manual.focus();
+    return;
+  }
+  manual = new BrowserWindow({
+    ...MANUAL_SIZE,
+    autoHideMenuBar: true,
+    backgroundColor: ground(),
+    webPreferences: WEB_PREFERENCES,
+  });
+  manual.once('closed', () => {
+    manual = null;
+  });
+  // Links within the manual change only the fragment, which fires no navigation event.
+  confine(manual.webContents, () => false);
+  manual.webContents.on('will-frame-navigate', (event) => openExternal(event.url));
+  void manual.loadURL(MANUAL_URL);
+}
+
+/** Keeps a page from opening windows, and from navigating to a URL that `isAllowed` rejects. */
+function confine(webContents: WebContents, isAllowed: (url: string) => boolean): void {
+  webContents.setWindowOpenHandler(({ url }) => {
+    if (url === MANUAL_URL) openManual();
+    else openExternal(url);
+    return { action: 'deny' };
+  });
+  const guard = (event: { preventDefault(): void }, url: string) => {
+    if (!isAllowed(url)) event.preventDefault();
+  };
+  webContents.on('will-navigate', (event) => guard(event, event.url));
+  webContents.on('will-frame-navigate', (event) => guard(event, event.url));
+  webContents.on('will-redirect', (event) => guard(event, event.url));
+  webContents.on('will-attach-webview', (event) => event.preventDefault());
 }
 
 function ground(): string {
@@ -52,23 +88,13 @@ export function createWindow(iconPath: string, saved: WindowState | null): OpenW
     icon: iconPath,
     webPreferences: { ...WEB_PREFERENCES, preload: PRELOAD },
   });
-  const front = new WindowFront(window, isMaximized, systemClock);
+  const front = new WindowFront(window, isMaximized, systemClock, process.platform);
   const onTheme = () => window.setBackgroundColor(ground());
   nativeTheme.on('updated', onTheme);
   window.once('closed', () => nativeTheme.off('updated', onTheme));
-  const { webContents } = window;
-  webContents.setWindowOpenHandler(({ url }) => {
-    if (url === MANUAL_URL) void openManual();
-    else openExternal(url);
-    return { action: 'deny' };
-  });
-  const guard = (event: { preventDefault(): void }, url: string) => {
-    if (!isAllowedNavigation(url)) event.preventDefault();
-  };
-  webContents.on('will-navigate', (event) => guard(event, event.url));
-  webContents.on('will-frame-navigate', (event) => guard(event, event.url));
-  webContents.on('will-redirect', (event) => guard(event, event.url));
-  webContents.on('will-attach-webview', (event) => event.preventDefault());
+  // Outside macOS, the app quits with its last window, and an open manual must not keep it running.
+  window.once('closed', () => manual?.close());
+  confine(window.webContents, isAllowedNavigation);
   void window.loadURL(APP_URL);
   return { window, front };
 }

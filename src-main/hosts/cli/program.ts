@@ -59,9 +59,10 @@ Examples:
   raftdeck serve --port 8123 --no-open      for use with: ssh -L 8123:127.0.0.1:8123 host`;
 
 const UP_EXAMPLES = `
-Node i (from 0) serves clients on port N+2i and its peers on N+2i+1 of 127.0.0.1. The endpoints
-are printed once a leader is elected. Ctrl-C stops all nodes and keeps their data, so the next run
-on the same data folder restarts the same cluster. A second Ctrl-C kills the nodes.
+Node i (from 0) serves clients on port N+2i and its peers on N+2i+1 of 127.0.0.1. With --port, the
+peers get other ports, and move if those are in use. The endpoints are printed once a leader is
+elected. Ctrl-C stops all nodes and keeps their data, so the next run on the same data folder
+restarts the same cluster. A second Ctrl-C kills the nodes.
 
 In another terminal, "raftdeck fault" and "raftdeck clusters pause-leases" reach the cluster by the
 name up, with the same --data-dir.

@@ -12,8 +12,8 @@ export type JsonLayout =
   | { kind: 'wrapped'; field: string }
   /** A response of etcd's v2 API: a tree of nodes. */
   | { kind: 'v2' }
-  /** A bundle that dbx has exported. `version` is JSON text. */
-  | { kind: 'dbx'; version: string | undefined }
+  /** A bundle that dbx has exported. */
+  | { kind: 'dbx'; version: number }
   /** `error` is an error response of etcd. `status` has a code and a message, and may be an error or data. */
   | { kind: 'nested' | 'manifest' | 'error' | 'status' }
   /** Responses of etcd that are no list of keys: those of a watch, or any other, such as a member list. */
@@ -70,7 +70,7 @@ function layoutOf({ fields, records, hasEtcdHeader, headers, isOnly }: Survey): 
   const isText = (name: string) => fields.get(name)?.startsWith('"') === true;
   if (isText('apiVersion') && isText('kind')) return { kind: 'manifest' };
   if (fields.get('format') === '"dbx-etcd-bundle"' && fields.has('entries'))
-    return { kind: 'dbx', version: fields.get('version') };
+    return { kind: 'dbx', version: Number(tryParse(fields.get('version') ?? '')) };
   if (
     records.has('kvs') ||
     (hasEtcdHeader && names.every((name) => RESPONSE_FIELDS.includes(name)))

@@ -9,7 +9,8 @@ import { ParseError } from './text.ts';
 
 /** The top-level fields of a bundle that describe the export. */
 const ABOUT_EXPORT = /^(format|version|exportedAt|clusterId|readRevision|prefix|scopeKind)$/;
-const HEADER = 'key,value,value encoding,revision,version,lease';
+
+export type DbxColumns = Record<'key' | 'value' | 'encoding' | 'revision' | 'lease', number>;
 
 interface Encoded {
   encoding?: unknown;
@@ -24,7 +25,7 @@ interface DbxEntry {
 }
 
 export function* readDbxBundle(text: Iterable<string>, layout: JsonLayout): Generator<Parsed> {
-  if (layout.kind !== 'dbx' || layout.version !== '1')
+  if (layout.kind !== 'dbx' || layout.version !== 1)
     throw new ParseError(1, importsMessage('notDbxBundle').text);
   const enters: Enters = (path, isList) =>
     path.length === 0 || (isList && path.length === 1 && path[0] === 'entries');
@@ -35,20 +36,30 @@ export function* readDbxBundle(text: Iterable<string>, layout: JsonLayout): Gene
   }
 }
 
-export function isDbxHeader({ cells }: Row): boolean {
-  return cells.map((cell) => cell.trim().toLowerCase()).join() === HEADER;
+/** Returns the positions of dbx's columns, or null if the header is not that of its table. */
+export function dbxColumns({ cells }: Row): DbxColumns | null {
+  const heads = cells.map((cell) => cell.toLowerCase().replace(/[\s_-]/g, ''));
+  const columns = {
+    key: heads.indexOf('key'),
+    value: heads.indexOf('value'),
+    encoding: heads.indexOf('valueencoding'),
+    revision: heads.indexOf('revision'),
+    lease: heads.indexOf('lease'),
+  };
+  return Object.values(columns).includes(-1) ? null : columns;
 }
 
-export function dbxRowEntry({ line, cells }: Row): ParsedEntry {
-  const [name = '', data, encoding, modRevision, , lease] = cells;
+export function dbxRowEntry({ line, cells }: Row, columns: DbxColumns): ParsedEntry {
+  const name = cells[columns.key] ?? '';
   // dbx writes a key in this notation only if it is not UTF-8, so any other such text is the key itself.
   const packed = /^\[base64:(.*)\]$/.exec(name)?.[1] ?? '';
   const isBinary = !isUtf8(Buffer.from(packed, 'base64'));
+  // A row that was added by hand may name no encoding.
+  const encoding = cells[columns.encoding]?.trim().toLowerCase() || 'utf8';
   return entryOf(line, {
     key: isBinary ? { encoding: 'base64', data: packed } : { encoding: 'utf8', data: name },
-    // A row that was added by hand may name no encoding.
-    value: { encoding: encoding?.trim().toLowerCase() || 'utf8', data },
-    metadata: { modRevision, lease: lease?.trim() },
+    value: { encoding, data: cells[columns.value] },
+    metadata: { modRevision: cells[columns.revision], lease: Number(cells[columns.lease]) },
   });
 }
 

@@ -83,6 +83,8 @@ describe.each([
   );
 
   it.each<[string, Entries]>([
+    ['a key with unusual characters', [['#user|7', '1']]],
+    ['one short name', [['host', '1']]],
     ['a name that is also a number', [['app', '1']]],
     ['binary keys with text values', [[Buffer.from([0, 0xff]), '{"on":true}']]],
   ])('offers both readings of %s', (_, entries) => {
@@ -114,6 +116,8 @@ describe('an etcdctl dump with hexadecimal keys', () => {
     ['text values', [['2F6170', 'hello world']]],
     ['lower case', [['2f617070', '6f6e']]],
     ['values with an odd count of digits', [['2F617070', '1']]],
+    ['a short number that also spells letters', [['4142', '50']]],
+    ['a value of many 20s', [['00FF', `${'20'.repeat(100)}00`]]],
     ['hashes as values', hashes.map((key) => [key, digest(key)])],
     [
       'years as keys',
@@ -192,4 +196,10 @@ it("decodes the binary cells of dbx's table, and keeps all others as they are", 
   const file = read(rows.join('\r\n'));
   expect(file).toMatchObject({ format: 'csv', leased: 1, faults: [] });
   expect(pairs(file)).toEqual([...EXPECTED, ['[base64:YQ==]', 'YQ==']]);
+});
+
+it("finds the columns of dbx's table after a spreadsheet has moved them", () => {
+  const file = read('Lease;Note;Value Encoding;Key;Value;Revision;\n0.0;x;base64;/a;MQ==;5;\n');
+  expect(file).toMatchObject({ leased: 0, leftOut: ['Note'] });
+  expect(pairs(file)).toEqual([['/a', '1']]);
 });

@@ -4,7 +4,7 @@ import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { ALIGNED, alignedLayout, alignedRows } from './aligned-rows.ts';
 import { base64Bytes, leftOut, type Parsed, type ParsedEntry, textEntry } from './entry.ts';
-import { dbxRowEntry, isDbxHeader } from './read-dbx.ts';
+import { type DbxColumns, dbxColumns, dbxRowEntry } from './read-dbx.ts';
 import {
   type Columns,
   columnsOf,
@@ -127,7 +127,7 @@ export function* readTable(
   let columns = columnsOf(header);
   const width = header === undefined ? null : Math.max(2, widthOf(header));
   const isRepeat = header === undefined ? () => false : repeats(header);
-  const isDbx = header !== undefined && isDbxHeader(header);
+  let dbx = header === undefined ? null : dbxColumns(header);
   let isPadded = false;
   /** Without a header, the rows up to the first complete entry below the top one may be titles. */
   let leading: Row[] | null = header === undefined ? [] : null;
@@ -140,15 +140,15 @@ export function* readTable(
     leading?.push(row);
     if (line < (header?.line ?? 0)) yield { leftOut: importsMessage('title', { line }).text };
     else if (line === header?.line) {
-      if (isDbx) continue;
+      const used = Object.values(dbx ?? columns);
       for (const [i, cell] of cells.slice(0, width ?? 0).entries()) {
-        if (!Object.values(columns).includes(i)) yield leftOut('column', cell.trim() || `${i + 1}`);
+        if (!used.includes(i)) yield leftOut('column', cell.trim() || `${i + 1}`);
       }
     } else if (isRepeat(row)) {
-      columns = columnsOf(row);
+      [columns, dbx] = [columnsOf(row), dbxColumns(row)];
       yield { leftOut: importsMessage('repeatedHeader', { line }).text };
     } else {
-      yield entryOf(row, columns, width, isDbx);
+      yield entryOf(row, columns, width, dbx);
       const key = cells[columns.key] ?? '';
       if (isPadded || columns.base64 !== -1 || key === key.trim()) continue;
       isPadded = true;
@@ -167,13 +167,18 @@ function* titleWarnings(leading: readonly Row[], next: Row): Generator<Parsed> {
 }
 
 /** `max` is the width of the header, if there is one. */
-function entryOf(row: Row, columns: Columns, max: number | null, isDbx: boolean): ParsedEntry {
+function entryOf(
+  row: Row,
+  columns: Columns,
+  max: number | null,
+  dbx: DbxColumns | null,
+): ParsedEntry {
   const { line, cells } = row;
   const n = widthOf(row);
   if (max === null && n > 2) return { line, message: keysMessage('tooManyCells', { n }).text };
   if (max !== null && n > max)
     return { line, message: importsMessage('rowTooWide', { n, max }).text };
-  if (isDbx) return dbxRowEntry(row);
+  if (dbx !== null) return dbxRowEntry(row, dbx);
   const [key = '', value] = [columns.key, columns.value].map(
     (at) => cells[at] && textOf(cells[at]),
   );

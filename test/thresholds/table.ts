@@ -2,6 +2,11 @@
  * The sizes, counts and periods at which the client and the services switch to another method, each with the check that
  * takes the other branch. A check is a test file that calls `expectToCross`, or the interruption checker.
  * A page size, a timeout or a limit that only truncates a result does not belong here.
+ *
+ * To add a threshold:
+ * 1. Wrap its condition: `if (crosses('diff: many differences', count > LIMIT))`, from `#base/threshold.ts`.
+ * 2. Exceed it in a test, by data or by injecting a lower limit, and call `expectToCross` with its name there.
+ * 3. Add its row here. `npm test` fails if the code, the table and the test disagree.
  */
 export const THRESHOLDS: Record<string, string> = {
   'bulk: lost write in a long history': 'src-main/services/keys/bulk/bulk-lost.server.test.ts',

@@ -9,10 +9,10 @@ import { acceptsDenial } from '../users/users.ts';
 import { ifExpensive } from './replay.ts';
 
 const MAX_TIMES = 1_000;
-const MAX_PAGE_ENTRIES = 1_000;
+export const MAX_PAGE_ENTRIES = 1_000;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
-const MAX_SELECTED_REVISIONS = 100_000;
+export const MAX_SELECTED_REVISIONS = 100_000;
 const MAX_ENTRY_CHANGES = 100_000;
 
 const filter = z
@@ -137,7 +137,13 @@ export const HISTORY_CALLS = {
   },
   /** Counts the keys that a revision or a selection changed outside the filter. Throws Compacted. */
   'history.otherKeys': {
-    input: inCluster({ filter, revision: changeRevision, selection }),
+    input: inCluster({
+      filter,
+      revision: changeRevision,
+      selection,
+      /** Also finds the unselected changes that continue the selection. They are derived from the keys that it names. */
+      findsNeighbours: z.boolean().optional(),
+    }),
     output: gives<OtherKeys>(),
     effect: 'read',
     cost: 'store',
@@ -320,6 +326,17 @@ export interface OtherKeys {
   isComplete: boolean;
   /** Keys with the names of the deleted ones that unselected revisions created in another folder, as a move does. */
   copies?: { folder: Uint8Array; count: number };
+  /** Set with `findsNeighbours`, with at most one for each side. It is a hint, so an empty list proves nothing. */
+  neighbours?: Neighbour[];
+}
+
+/** Unselected changes that continue a selection, and may belong to the same accident. */
+export interface Neighbour {
+  side: 'before' | 'among' | 'after';
+  /** The nearest of them. */
+  change: KeyChange;
+  /** The number of their keys, as far as they were read. */
+  count: number;
 }
 
 /** What a revert does to a key. Only `restore` and `delete` write it. The others are named like the counts of RevertCheck. */

@@ -9,7 +9,7 @@ import { readEntry } from './changed-keys.ts';
 import { readValues } from './entry.ts';
 import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
-import { countOtherKeys } from './other-keys.ts';
+import { findOtherChanges } from './other-keys.ts';
 import { type PageSource, readPage } from './page.ts';
 import { PreviewedKeys } from './previewed-keys.ts';
 import { checkRevert, revertChanges } from './revert.ts';
@@ -37,7 +37,7 @@ export function historyHandlers(
       'history.netPage': (input, { signal }) =>
         withTimes(readNetPage(cluster(input), input, signal), knownTimes(input)),
       'history.entry': (input, { signal }) => readEntry(cluster(input), input, signal),
-      'history.otherKeys': (input, { signal }) => countOtherKeys(cluster(input), input, signal),
+      'history.otherKeys': (input, { signal }) => findOtherChanges(cluster(input), input, signal),
       'history.revertKeys': (input, { signal }) => previewed.list(cluster(input), input, signal),
       'history.summaries': (input, { signal }) =>
         readSummaries(cluster(input), input.changes, input.changes.length, signal),

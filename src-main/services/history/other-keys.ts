@@ -1,4 +1,4 @@
-/** Counts what a revert leaves in place outside its filter. */
+/** Finds what a revert leaves in place: keys outside its filter, the copies of a move, and neighbouring changes. */
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryFilter, OtherKeys } from '#contract/history/history.ts';
@@ -15,10 +15,10 @@ import {
 } from './changed-keys.ts';
 import { isCompacted } from './entry.ts';
 import { type HistorySource, passes } from './events.ts';
-import { rangeOfFilter } from './listed-ranges.ts';
+import { listedRanges, rangeOfFilter } from './listed-ranges.ts';
+import { findNeighbours, MAX_OTHER_KEYS, sharedFolderOf } from './neighbours.ts';
+import type { PageSource } from './page.ts';
 
-/** The keys outside a filter are listed only up to these numbers, because the user has not asked for them. */
-const MAX_OTHER_KEYS = 25_000;
 const MAX_LISTED_REVISIONS = 10_000;
 const ALL_READABLE: HistoryFilter = {
   prefix: new Uint8Array(),
@@ -27,6 +27,24 @@ const ALL_READABLE: HistoryFilter = {
   acceptsReadable: true,
 };
 const ALL = rangeOfFilter(ALL_READABLE);
+
+export async function findOtherChanges(
+  source: PageSource,
+  input: CallParsed<'history.otherKeys'>,
+  signal: AbortSignal,
+): Promise<OtherKeys> {
+  const { filter, selection = [], findsNeighbours } = input;
+  if (!findsNeighbours) return countOtherKeys(source, input, signal);
+  const [others, neighbours, [{ key, end }]] = await Promise.all([
+    countOtherKeys(source, input, signal),
+    findNeighbours(source, selection, signal),
+    listedRanges(source, ALL_READABLE),
+  ]);
+  // A revert without a filter has all keys, even if they are too many to list.
+  const hasAll = filter.prefix.length === 0 && !filter.onlyDeletions;
+  const readsAll = key.equals(ALL.key) && end.equals(ALL.end);
+  return { ...others, isComplete: others.isComplete || (hasAll && readsAll), neighbours };
+}
 
 export async function countOtherKeys(
   source: HistorySource,
@@ -86,10 +104,8 @@ async function findCopies(
     return read(after);
   });
   const selected = new Set(members.map(({ revision }) => revision));
-  const from = foldersOfName(deleted[0] as string).findLast((folder) =>
-    deleted.every((name) => name.startsWith(folder)),
-  );
-  const names = new Set(deleted.map((name) => name.slice(from?.length)));
+  const from = sharedFolderOf(deleted);
+  const names = new Set(deleted.map((name) => name.slice(from.length)));
   const counts = new Map<string, number>();
   for (const { key, kind, revision } of changes) {
     if (kind !== 'created' || selected.has(revision)) continue;

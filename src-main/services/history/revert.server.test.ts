@@ -1,9 +1,10 @@
 /** Reverts selections on a real etcd, whose recent revisions are replayed. */
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { SelectedRevision } from '#contract/history/history.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient as EtcdClient } from '#test/support/client.ts';
-import { text } from '../testing/client.ts';
+import { bytes, text } from '../testing/client.ts';
 import { below, finalItem, HistoryScene } from '../testing/history-scene.ts';
 
 async function open() {
@@ -118,6 +119,36 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     ]);
     await scene.undo(outcome.id);
     expect(await etcd.local('/pg/')).toEqual(broken);
+  });
+
+  it('names the unselected changes that continue it, and no heartbeats', async () => {
+    const { scene, etcd, revisionOf } = await open();
+    const keysOf = (folder: string, length: number) =>
+      Array.from({ length }, (_, i) => `${folder}${i}`);
+    const keys = [...keysOf('/groups/', 6), ...keysOf('/users/', 20)];
+    for (const key of keys) await etcd.put(key, 'v');
+    const selection: SelectedRevision[] = [];
+    for (const key of keys) {
+      selection.push({ revision: await revisionOf(etcd.delete(key)), keys: [bytes(key)] });
+      await etcd.put('/users/heartbeat', key);
+    }
+    const neighboursOf = async (selection: SelectedRevision[]) => {
+      const revision = selection.at(-1)?.revision ?? 0;
+      const input = { clusterId: scene.clusterId, filter: below(''), revision, selection };
+      const found = await scene.client.call('history.otherKeys', {
+        ...input,
+        findsNeighbours: true,
+      });
+      return found.neighbours?.map(
+        ({ side, change, count }) => `${side} ${text(change.key)} ${count}`,
+      );
+    };
+    expect(await neighboursOf(selection)).toEqual([]);
+    expect(await neighboursOf(selection.slice(6).toSpliced(4, 1).slice(0, -2))).toEqual([
+      'before /groups/5 6',
+      'among /users/4 1',
+      'after /users/18 2',
+    ]);
   });
 
   it('attaches a lease that still exists, and skips a key whose lease ends after the preview', async () => {

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { HEARTBEAT, MAX_PAUSE, MIN_RUN_ENTRIES, PACE_FACTOR } from '#common/changes/run-rules.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { bytesOf, nameOf } from '../folders.ts';
 import { filterOf, queryOf } from '../query.ts';
-import { PACE_FACTOR } from './pace.ts';
-import { BUSY_KEY_ENTRIES, findRuns, HEARTBEAT, MIN_RUN_ENTRIES, type Run } from './runs.ts';
+import { reachOf } from './pace.ts';
+import { BUSY_KEY_ENTRIES, findRuns, type Run } from './runs.ts';
 
 const scope = {
   filter: filterOf(queryOf({})),
@@ -33,6 +34,8 @@ function historyOf(steps: (string | number)[], kind: ChangeKind = 'changed'): Hi
 const describeRun = ({ folder, entries }: Run) =>
   `${folder} ${entries.at(-1)?.revision}-${entries[0]?.revision}`;
 const script = keys('/app/dns/', 30);
+const batches = (sizes: number[], pause: number) =>
+  sizes.flatMap((size, i) => [...(i > 0 ? [pause] : []), ...keys(`/app/dns/b${i}-`, size)]);
 
 describe('runs', () => {
   it.each<[string, (string | number)[], string[]]>([
@@ -58,11 +61,50 @@ describe('runs', () => {
     ['a script over two folders', [...script, ...keys('/app/mail/', 20)], ['/app/ 2-51']],
     ['a folder for each key', script.map((key) => `${key}/address`), ['/app/dns/ 2-31']],
     ['a short pause', [...script, PACE_FACTOR - 1, ...keys('/app/dns/x', 20)], ['/app/dns/ 2-54']],
+    ['an interruption in the middle', batches([30, 20], 40), ['/app/dns/ 2-91']],
     [
-      'a sharp pause',
-      [...script, PACE_FACTOR, ...keys('/app/dns/x', 20)],
-      ['/app/dns/ 36-55', '/app/dns/ 2-31'],
+      'a pause that outlasts the script',
+      batches([30, 20], 100),
+      ['/app/dns/ 132-151', '/app/dns/ 2-31'],
     ],
+    [
+      'two scripts that share some keys',
+      [...script, 9, ...keys('/app/dns/', 50).slice(20)],
+      ['/app/dns/ 41-70', '/app/dns/ 2-31'],
+    ],
+    [
+      'single changes at both ends',
+      ['/app/dns/x', 2, ...script, 1, '/app/dns/y'],
+      ['/app/dns/ 5-34'],
+    ],
+    [
+      'two single changes at an end',
+      ['/app/dns/x', 1, '/app/dns/y', 1, ...script],
+      ['/app/dns/ 6-35'],
+    ],
+    [
+      'a single change before an interrupted script',
+      ['/app/dns/x', 2, ...batches([20, 20], 2)],
+      ['/app/dns/ 5-46'],
+    ],
+    [
+      'equally distant changes at both ends',
+      ['/app/dns/x', 9, ...script, 9, '/app/dns/y'],
+      ['/app/dns/ 12-41'],
+    ],
+    ['a script whose last gap recurs', batches([10, 10, 10, 1], 2), ['/app/dns/ 2-38']],
+    ['batches', batches([12, 12, 12, 5], 200), ['/app/dns/ 2-642']],
+    [
+      'a single change before batches',
+      ['/app/dns/x', 2, ...batches([20, 20, 20], 20)],
+      ['/app/dns/ 5-104'],
+    ],
+    [
+      'a job that runs every night',
+      batches([20, 20, 20], MAX_PAUSE),
+      ['/app/dns/ 4042-4061', '/app/dns/ 2022-2041', '/app/dns/ 2-21'],
+    ],
+    ['a large script after two small ones', batches([12, 12, 100], 200), ['/app/dns/ 426-525']],
     [
       'a script after one change and some others',
       ['/app/dns/x', 15, ...script],
@@ -104,6 +146,10 @@ describe('runs', () => {
       return { ...entry, afterMs: atMs - 1_000, atMs };
     });
     expect(findRuns(entries, scope).map(describeRun)).toEqual(['/app/dns/ 3-32']);
+  });
+
+  it('may continue before the gap between their batches', () => {
+    expect(reachOf(historyOf(batches([20, 20], 20)))).toBeGreaterThan(20);
   });
 
   it('are not made of the last writes of heartbeats', () => {

@@ -2,17 +2,21 @@
  * Finds runs: many similar changes that follow each other in one folder, such as the requests of a script. etcd does not
  * record who wrote a key, so a run only shortens the list and suggests a selection. In doubt, a change stays outside.
  */
+import {
+  gapsOf,
+  groupBy,
+  isHeartbeat,
+  keyCount,
+  MIN_RUN_ENTRIES,
+  PACE_FACTOR,
+} from '#common/changes/run-rules.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { type FolderScope, foldersOfEntry, nameOf } from '../folders.ts';
-import { keyCount, kindOf } from '../list/rows.ts';
-import { gapsOf, largestOf, PACE_FACTOR, splitAtChangeOfPace } from './pace.ts';
+import { kindOf } from '../list/rows.ts';
+import { largestOf, splitAtChangeOfPace, usualOf, withoutLooseEnds } from './pace.ts';
 
-/** Fewer changes fit on the screen. */
-export const MIN_RUN_ENTRIES = 15;
 /** A key that is listed this often belongs to no run, and does not interrupt one. */
 export const BUSY_KEY_ENTRIES = 8;
-/** Changes are heartbeats if most of their keys are listed this often, or have been written this often. */
-export const HEARTBEAT = { entries: 4, version: 50 };
 /** A change with this many times the usual number of keys is an event of its own. */
 const SIZE_FACTOR = 8;
 /**
@@ -38,8 +42,9 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
     [...groupBy(some, (entry) => folders.get(entry)?.[depth])].flatMap(([folder, inside]) => {
       if (folder === undefined || inside.length < MIN_RUN_ENTRIES) return [];
       const childOf = (entry: HistoryEntry) => folders.get(entry)?.[depth + 1] ?? entry;
-      const chains = splitAtChangeOfPace(inside)
+      const chains = splitAtChangeOfPace(inside, firstKeyOf)
         .flatMap((chain) => splitAtRepeats(withoutLarge(chain)))
+        .map(withoutLooseEnds)
         .filter((chain) => isSpread(kind, chain, chain.map(childOf)));
       const taken = new Set(chains.flat());
       const rest = inside.filter((entry) => !taken.has(entry));
@@ -52,18 +57,16 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
     const similar = entries.filter((entry) => kindOf({ entry }) === kind);
     const byKey = groupBy(similar, firstKeyOf);
     const timesListed = (entry: HistoryEntry) => byKey.get(firstKeyOf(entry))?.length ?? 0;
-    const isHeartbeat = (entry: HistoryEntry) =>
-      timesListed(entry) >= HEARTBEAT.entries ||
-      (kind === 'changed' && (entry.version ?? 0) >= HEARTBEAT.version);
+    const isBeat = (entry: HistoryEntry) => isHeartbeat(entry, timesListed(entry));
     const candidates = similar.filter((entry) => timesListed(entry) < BUSY_KEY_ENTRIES);
     return findBelow(kind, candidates, 0).filter(
-      (run) => run.entries.filter(isHeartbeat).length <= run.entries.length / 2,
+      (run) => run.entries.filter(isBeat).length <= run.entries.length / 2,
     );
   });
 }
 
 function withoutLarge(chain: readonly HistoryEntry[]): HistoryEntry[] {
-  const usual = chain.map(keyCount).sort((a, b) => a - b)[chain.length >> 1] ?? 1;
+  const usual = usualOf(chain.map(keyCount));
   return chain.filter((entry) => keyCount(entry) < SIZE_FACTOR * usual);
 }
 
@@ -124,15 +127,4 @@ function isSpread(
 
 function firstKeyOf({ changes: [first] }: HistoryEntry): string {
   return first === undefined ? '' : nameOf(first.key);
-}
-
-function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }

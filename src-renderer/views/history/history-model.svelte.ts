@@ -1,6 +1,7 @@
 import { SvelteMap } from 'svelte/reactivity';
 import { asCallError, type ContractClient } from '#api/client.ts';
 import { ChangeFilter } from '#common/changes/change-filter.ts';
+import { keyCount } from '#common/changes/run-rules.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import type {
   HistoryEntry,
@@ -18,7 +19,6 @@ import { EventLog, type NetPart, type PageReader } from './list/event-log.svelte
 import { type FolderQuery, readFolderPages } from './list/folder-changes.ts';
 import {
   type HistoryRow,
-  keyCount,
   mergeRows,
   operationRow,
   revisionOf,

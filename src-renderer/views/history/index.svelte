@@ -193,10 +193,16 @@ function onrevert(target: RevertTarget): void {
 }
 
 function closeRevert(operationId: string | null): void {
+  const oldest = reverted !== null && 'filter' in reverted ? reverted.selection?.at(-1) : undefined;
+  const isCut =
+    selection.omissions.includes('older') || folded?.rowWith(oldest?.revision ?? 0)?.isMinimum;
   reverted = null;
   if (operationId === null) return;
   selection.clear();
-  showNewest(operationId);
+  // The rest of an accident is next to the reverted changes, which can be many pages from the top.
+  if (oldest !== undefined && isCut && model?.log?.end === 'unread') showOlder(oldest.revision - 1);
+  else if (oldest === undefined || !(model?.isPast || session.scroll.topPx > 0))
+    showNewest(operationId);
 }
 </script>
 

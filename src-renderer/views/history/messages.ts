@@ -54,6 +54,7 @@ const en = {
   noneFound: 'No matching changes in the history that could be read',
   nonePrefix:
     'Only keys that start with exactly “{prefix}” are listed. Turn off Prefix to find the text anywhere in a key.',
+  noneCompacted: 'Older changes have been compacted. To get their keys back, open a backup.',
   noneOwn: 'No matching operations',
   noneOwnText:
     'The keys that you save, create, delete, move or import appear here, and you can undo each change.',
@@ -144,7 +145,7 @@ const en = {
   revertIntro: 'Each key returns to its own previous value. No other key is changed.',
   thisRevision: 'this revision',
   theseRevisions: 'these revisions',
-  othersCounting: 'Checking whether {subject} changed other keys…',
+  othersCounting: 'Checking for related changes…',
   others: {
     one: '{n} other key that {subject} changed is not reverted.',
     other: '{n} other keys that {subject} changed are not reverted.',
@@ -159,10 +160,9 @@ const en = {
     other:
       '{n} keys with the names of deleted ones were created under {folder}, and remain there. If they are copies from a move, revert their creation too.',
   },
-  neighboursReading: 'Checking for unselected changes in the folder…',
-  neighboursUnknown: 'Cannot check for unselected changes in the folder: {error}',
+  othersFailed: 'Cannot check for related changes: {error}',
   neighbours:
-    'There are unselected changes next to the selection. If they are wrong too, revert them as well. These are the nearest:',
+    'These unselected changes continue the selection. If they are wrong too, revert them as well.',
   neighbour_before: 'Before',
   neighbour_among: 'In between',
   neighbour_after: 'After',
@@ -170,8 +170,6 @@ const en = {
     'The selection comes from net changes, which can miss short-lived keys and earlier versions of busy keys. To be sure, choose “List every change…” first.',
   othersUnknown:
     'Raftdeck cannot determine whether {subject} changed other keys. To include all keys, clear the prefix and choose All.',
-  othersUnreadable:
-    'Raftdeck cannot determine whether {subject} changed other keys, because your role can read only some keys.',
   leftLeased: {
     one: '{n} key with a lease was not reverted.',
     other: '{n} keys with a lease were not reverted.',
@@ -192,18 +190,22 @@ const en = {
     other:
       '{n} keys are only partly reverted, because changes that are not reverted lie between their selected ones.',
   },
-  skipUnwritable: {
-    one: 'Leave out the {n} key that your role may not write',
-    other: 'Leave out the {n} keys that your role may not write',
-  },
-  leftUnwritable: {
-    one: '{n} key was left out, because your role may not write it.',
-    other: '{n} keys were left out, because your role may not write them.',
-  },
-  skipped: {
-    one: '{n} key has changed again and is skipped. To overwrite it, restore its folder or use “Compare with now”.',
+  roleUnreadable:
+    'Your role can read only some keys. Ask an administrator whether the same revisions changed others.',
+  roleUnwritable:
+    'Your role may not write {n} of these keys. Ask an administrator to revert the rest.',
+  roleBoth:
+    'Your role may not write {n} of these keys, and cannot read all keys. Ask an administrator to check and revert the rest.',
+  skipUnwritable: 'Revert only the keys that your role may write',
+  changedAgain: {
+    one: '{n} key has changed again, and is listed first. It keeps its present value unless you choose Overwrite.',
     other:
-      '{n} keys have changed again and are skipped. To overwrite them, restore their folder or use “Compare with now”.',
+      '{n} keys have changed again, and are listed first. Each keeps its present value unless you choose Overwrite.',
+  },
+  overwriteDeletes: 'Overwrite deletes it',
+  kept: {
+    one: '{n} key has changed again, and was not reverted.',
+    other: '{n} keys have changed again, and were not reverted.',
   },
   undoSkipped: {
     one: '{n} key is skipped, because it has changed again or its lease has expired.',
@@ -285,6 +287,7 @@ const zh: Translation<typeof en> = {
   noneBetween: '修订版本 {after} 与 {upTo} 之间没有符合条件的变更',
   noneFound: '可读取的历史中没有符合条件的变更',
   nonePrefix: '仅列出以“{prefix}”开头的键。关闭“前缀”即可在键的任意位置查找此文本。',
+  noneCompacted: '更早的变更已被压缩。如需找回相关的键，请打开备份。',
   noneOwn: '没有符合条件的操作',
   noneOwnText: '保存、创建、删除、移动或导入键的操作会列在这里，并可逐一撤销。',
   end_complete: '列表已回溯到第一个修订版本。',
@@ -366,15 +369,14 @@ const zh: Translation<typeof en> = {
   revertIntro: '每个键都将回到各自之前的值。其他键不受影响。',
   thisRevision: '此修订版本',
   theseRevisions: '这些修订版本',
-  othersCounting: '正在检查{subject}是否更改了其他键…',
+  othersCounting: '正在检查相关变更…',
   others: '{subject}还更改了另外 {n} 个键，它们不会被还原。',
   othersAtLeast: '{subject}还更改了另外至少 {n} 个键，它们不会被还原。',
   othersHint: '如需包括所有键，请清除前缀并选择“全部”。',
   copies:
     '{folder} 下创建了 {n} 个与被删除的键同名的键，它们会保留。如果这是移动留下的副本，请同时还原其创建。',
-  neighboursReading: '正在检查文件夹中未选择的变更…',
-  neighboursUnknown: '无法检查文件夹中未选择的变更：{error}',
-  neighbours: '有紧邻所选内容但未被选择的变更。如果它们也有误，请一并还原。最近的变更如下：',
+  othersFailed: '无法检查相关变更：{error}',
+  neighbours: '以下未选择的变更延续了所选内容。如果它们也有误，请一并还原。',
   neighbour_before: '之前',
   neighbour_among: '其间',
   neighbour_after: '之后',
@@ -382,7 +384,6 @@ const zh: Translation<typeof en> = {
     '所选内容来自净变更，可能遗漏短暂存在的键和频繁变更的键的较早版本。如需确认，请先选择“列出全部变更…”。',
   othersUnknown:
     'Raftdeck 无法确定{subject}是否更改了其他键。如需包括所有键，请清除前缀并选择“全部”。',
-  othersUnreadable: '你的角色只能读取部分键，因此 Raftdeck 无法确定{subject}是否更改了其他键。',
   leftLeased: '{n} 个带租约的键未被还原。',
   checkFailed: '无法还原：{error}',
   checked: '已检查 {looked} 个键，共 {total} 个',
@@ -396,9 +397,13 @@ const zh: Translation<typeof en> = {
   verdict_terminating: '跳过：已标记为删除',
   verdict_unwritable: '你的角色无权写入',
   partial: '{n} 个键只能部分还原，因为其所选变更之间还有不会被还原的变更。',
-  skipUnwritable: '略过你的角色无权写入的 {n} 个键',
-  leftUnwritable: '已略过 {n} 个键，因为你的角色无权写入。',
-  skipped: '{n} 个键之后又有变更，将被跳过。如需覆盖，请恢复其文件夹或使用“与当前比较”。',
+  roleUnreadable: '你的角色只能读取部分键。请向管理员确认相同的修订版本是否还更改了其他键。',
+  roleUnwritable: '你的角色无权写入其中 {n} 个键。请让管理员还原其余的键。',
+  roleBoth: '你的角色无权写入其中 {n} 个键，也无法读取所有键。请让管理员检查并还原其余的键。',
+  skipUnwritable: '仅还原你的角色有权写入的键',
+  changedAgain: '{n} 个键之后又有变更，已列在最前。除非选择“覆盖”，否则它们将保留当前值。',
+  overwriteDeletes: '覆盖将删除此键',
+  kept: '{n} 个键之后又有变更，未被还原。',
   undoSkipped: '{n} 个键之后又有变更或租约已过期，将被跳过。',
   same: '{n} 个键已是之前的值。',
   uncertain: '另有 {n} 个键可能已被写入，将先行检查。',

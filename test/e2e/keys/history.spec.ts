@@ -189,3 +189,43 @@ test(
     await expect(id('history-entry').first()).toContainText('/later');
   },
 );
+
+test(
+  'History lists the keys that have changed again first, and overwrites the chosen one',
+  inFull,
+  async ({ page, target: { client } }) => {
+    const id = (name: string) => page.getByTestId(name);
+    const folder = '/service/orders-production/';
+    const config = (ttl: number) => JSON.stringify({ ttl, loop_wait: 10, retry_timeout: 10 });
+    await putMany(client, 9, (i) => [`${folder}archive/${i}`, `{"timeline":${i}}`]);
+    await client.put(`${folder}config`, config(90));
+    await client.put(`${folder}members/orders-db-0`, '{"role":"primary"}');
+    for (const key of (await client.local(folder)).keys()) await client.delete(key);
+    await client.put(`${folder}config`, config(30));
+    await client.put(`${folder}members/orders-db-0`, '{"role":"replica"}');
+    await goTo(page, 'history');
+    await id('history-only').getByRole('radio', { name: 'Deletions' }).click();
+    await expect(id('history-entry')).toHaveCount(11);
+    await id('history-tick').first().check();
+    await id('history-tick')
+      .nth(9)
+      .click({ modifiers: ['Shift'] });
+    await id('history-revert').click();
+    const first = id('revert-key').first();
+    await expect(first).toHaveText(/config.*ttl.*30\s*→\s*90/s);
+    await expect(id('revert-neighbours')).toContainText('archive/0');
+    await first.getByRole('radio', { name: 'Overwrite' }).click();
+    await expect(id('revert-run')).toHaveText('Restore 9 keys');
+    await first.getByRole('gridcell').first().click();
+    await expect(id('revert-dialog').getByTestId('history-values')).toContainText('90');
+    await expectAccessible(page, 'revert-dialog');
+    await screenshots(page, 'history-changed-again');
+    await id('revert-run').click();
+    await expect(id('bulk-outcome')).toContainText('9 keys restored');
+    await expect(id('revert-key')).toHaveText([/config/, /orders-db-0/]);
+    await screenshots(page, 'history-changed-again-outcome');
+    const stored = await client.local(folder);
+    expect(stored.get(`${folder}config`)).toBe(config(90));
+    expect(stored.get(`${folder}members/orders-db-0`)).toContain('replica');
+  },
+);

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { getAbortSignal, untrack } from 'svelte';
 import { asCallError, errorText } from '#api/client.ts';
+import { keyCount } from '#common/changes/run-rules.ts';
 import { touchedPrefix } from '#common/kubernetes/store.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ChangeAuthor from '#components/clients/ChangeAuthor.svelte';
@@ -31,7 +32,7 @@ import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { bytesOf, foldersOfEntry } from '../folders.ts';
 import ChangeCounts from '../list/ChangeCounts.svelte';
 import { labelOf, TITLE_CHARS } from '../list/row-label.ts';
-import { type HistoryRow, keyCount, namedKeys, revisionOf, timeRangeOf } from '../list/rows.ts';
+import { type HistoryRow, namedKeys, revisionOf, timeRangeOf } from '../list/rows.ts';
 import { historyMessages } from '../messages.ts';
 import { compareParams, prefixParams, queryOf } from '../query.ts';
 import type { RevertTarget } from '../revert/revert-run.svelte.ts';

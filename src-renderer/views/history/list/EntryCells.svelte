@@ -1,5 +1,6 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
+import { keyCount } from '#common/changes/run-rules.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Icon from '#components/Icon.svelte';
@@ -16,7 +17,7 @@ import { historyMessages } from '../messages.ts';
 import type { FoldedRow } from '../runs/folded-rows.svelte.ts';
 import ChangeCounts from './ChangeCounts.svelte';
 import type { RowLabel } from './row-label.ts';
-import { hasUncertainKeys, keyCount, kindOf, revisionOf, timeRangeOf } from './rows.ts';
+import { hasUncertainKeys, kindOf, revisionOf, timeRangeOf } from './rows.ts';
 
 interface Props {
   row: FoldedRow;

@@ -42,6 +42,7 @@ const emptyText = $derived.by(() => {
   if (log?.net) return w('noneNet');
   if (model.words.length > 0) return w('searchHelp');
   if (prefix !== '' && !isKey) return w('nonePrefix', { prefix });
+  if (log?.end === 'compacted') return w('noneCompacted');
   return log === null ? w('noneOwnText') : undefined;
 });
 </script>
@@ -70,5 +71,6 @@ const emptyText = $derived.by(() => {
 {:else if model.rows.length === 0}
   <EmptyState title={emptyTitle} text={emptyText} testid="history-none">
     {#if log?.net}<Button testid="history-none-replay" onclick={() => (model.isAskingToReplay = true)}>{w('replayAll')}</Button>{/if}
+    {#if log?.end === 'compacted'}<Button testid="history-none-backup" onclick={() => app.openSnapshot()}>{w('openBackup')}</Button>{/if}
   </EmptyState>
 {/if}

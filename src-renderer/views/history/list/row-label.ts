@@ -1,5 +1,6 @@
 /** Names the rows of the list. */
 
+import { keyCount } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle } from '#components/operations/operation-title.ts';
@@ -10,7 +11,7 @@ import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { wordSpans } from '#lib/text/search-words.ts';
 import { bytesOf, nameOf } from '../folders.ts';
 import type { FoldedRow } from '../runs/folded-rows.svelte.ts';
-import { keyCount, kindOf } from './rows.ts';
+import { kindOf } from './rows.ts';
 
 /** The length of each prefix in the title of a bulk operation. */
 export const TITLE_CHARS = 60;
@@ -53,8 +54,9 @@ export function labelOf(
   return { title: operationTitle(w, operation, all, TITLE_CHARS), key: isNamedByTitle ? '' : key };
 }
 
-/** Returns the deepest folder of several keys, whichever separator they use. It is undefined for a single key. */
+/** Returns the deepest folder of several keys, whichever separator they use. It is undefined for a single key, and for the root. */
 function folderOf({ prefix, folder }: HistoryEntry): Uint8Array | undefined {
-  if (prefix === undefined || folder?.length) return folder;
-  return bytesOf(foldersOfName(nameOf(prefix)).at(-1) ?? '');
+  if (prefix === undefined || (folder?.length ?? 0) > 1) return folder;
+  const name = foldersOfName(nameOf(prefix)).at(-1);
+  return name === undefined ? undefined : bytesOf(name);
 }

@@ -1,4 +1,5 @@
 /** Merges the server's events with this app's operations, so that an operation is one row. */
+import { keyCount } from '#common/changes/run-rules.ts';
 import type {
   ChangeKind,
   HistoryEntry,
@@ -55,10 +56,6 @@ export function namedKeys(rows: readonly HistoryRow[]): Uint8Array[] {
 
 export function revisionOf({ spans }: HistoryRow): number {
   return spans.at(-1)?.upTo ?? 0;
-}
-
-export function keyCount({ counts }: HistoryEntry): number {
-  return counts.created + counts.changed + counts.deleted;
 }
 
 export function timeRangeOf({

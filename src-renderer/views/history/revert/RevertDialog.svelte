@@ -10,11 +10,11 @@ import ExpiredKeysNotice from '#components/operations/ExpiredKeysNotice.svelte';
 import { outcomeVerb } from '#components/operations/operation-title.ts';
 import RevertEditButton from '#components/operations/RevertEditButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { historyMessages } from '../messages.ts';
-import Neighbours from './Neighbours.svelte';
-import OtherKeys from './OtherKeys.svelte';
+import OtherChanges from './OtherChanges.svelte';
 import RevertedKeys from './RevertedKeys.svelte';
 import { RevertRun, type RevertTarget, UndoRun } from './revert-run.svelte.ts';
 
@@ -30,6 +30,7 @@ const { client, cluster, target: given, onclose }: Props = $props();
 const app = useApp();
 const kubernetesText = useMessages(kubernetesMessages);
 const w = useMessages(historyMessages);
+const access = useAccess();
 
 const target = untrack(() => given);
 const run = untrack(() =>
@@ -43,6 +44,7 @@ if (revert !== null) revert.skipsTerminating = untrack(() => cluster.kubernetes 
 run.startCheck();
 
 const { check } = $derived(run);
+const isRestricted = $derived(!access.canReadPrefix(new Uint8Array()));
 const undoVerb =
   'operation' in target && outcomeVerb(target.operation) === 'undo' ? 'redo' : 'undo';
 const count = $derived((check?.restores ?? 0) + (check?.deletes ?? 0));
@@ -90,10 +92,33 @@ const progressText = $derived.by(() => {
   onclose={() => onclose(run.progress?.id ?? null)}
 >
   {#if 'omission' in target && target.omission}<p class="t-warn" data-testid="revert-omission">{target.omission}</p>{/if}
-  {#if run.phase === 'checked' && check !== null}
-    {#if revert?.check && 'filter' in target}
-      {#if revert.check.total > 0}<RevertedKeys {client} {clusterId} revision={target.revision} check={revert.check} />{/if}
-    {:else if count > 0}
+  {#if revert?.check && 'filter' in target && (run.phase === 'checked' || run.phase === 'ended')}
+    {@const { total, changedAgain, skipped, same, partial, terminating, maybeTerminating, leased, permanent, unwritable } = revert.check}
+    {#if run.isOver ? skipped : changedAgain}
+      <p class="t-warn" data-testid="revert-skipped">{run.isOver ? w('kept', { n: skipped }) : w('changedAgain', { n: changedAgain ?? 0 })}</p>
+    {/if}
+    {#if run.isOver ? changedAgain : total}<RevertedKeys run={revert} revision={target.revision} check={revert.check} />{/if}
+    {#if partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: partial })}</p>{/if}
+    {#if terminating}<p class="t-warn">{kubernetesText('skipsTerminating', { n: terminating })}</p>{/if}
+    {#if maybeTerminating}<p class="t-warn">{kubernetesText('maybeTerminating', { n: maybeTerminating })}</p>{/if}
+    {#if same && !run.isOver}<p>{w('same', { n: same })}</p>{/if}
+    {#if leased && !run.isOver}
+      <Checkbox checked={revert.includesLeased} testid="revert-leased" onchange={(isOn) => revert.includeLeased(isOn)}>
+        {w('includeLeased', { n: leased })}
+      </Checkbox>
+      <p class="sm faint">{w('leaseHint')}</p>
+    {:else if leased && !revert.includesLeased}
+      <p class="t-warn" data-testid="revert-left-leased">{w('leftLeased', { n: leased })}</p>
+    {/if}
+    {#if permanent}<p class="t-warn" data-testid="revert-permanent">{w('permanent', { n: permanent })}</p>{/if}
+    {#if unwritable || isRestricted}
+      <p class={unwritable ? 't-warn' : 'dim'} data-testid="revert-role">{w(unwritable ? (isRestricted ? 'roleBoth' : 'roleUnwritable') : 'roleUnreadable', { n: unwritable ?? 0 })}</p>
+    {/if}
+    {#if unwritable && !run.isOver && (revert.skipsUnwritable || count > unwritable)}
+      <Checkbox checked={revert.skipsUnwritable} testid="revert-unwritable" onchange={(isOn) => revert.skipUnwritable(isOn)}>{w('skipUnwritable')}</Checkbox>
+    {/if}
+  {:else if run.phase === 'checked' && check !== null}
+    {#if count > 0}
       <ul class="sample sm" data-testid="revert-sample">
         {#each check.sample as { key, isDeleted }, i (i)}
           <li title={names[i]}>
@@ -104,36 +129,10 @@ const progressText = $derived.by(() => {
         {#if count > names.length}<li class="faint">{w('andMore', { n: count - names.length })}</li>{/if}
       </ul>
     {/if}
-    {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('operation' in target ? 'undoSkipped' : 'skipped', { n: check.skipped })}</p>{/if}
-    {#if revert?.check?.partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: revert.check.partial })}</p>{/if}
-    {#if revert?.check?.terminating}<p class="t-warn">{kubernetesText('skipsTerminating', { n: revert.check.terminating })}</p>{/if}
-    {#if revert?.check?.maybeTerminating}<p class="t-warn">{kubernetesText('maybeTerminating', { n: revert.check.maybeTerminating })}</p>{/if}
-    {#if revert?.check?.same}<p>{w('same', { n: revert.check.same })}</p>{/if}
+    {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('undoSkipped', { n: check.skipped })}</p>{/if}
     {#if check.uncertain > 0}<p class="t-warn">{w('uncertain', { n: check.uncertain })}</p>{/if}
-    {#if revert?.check?.leased}
-      <Checkbox checked={revert.includesLeased} testid="revert-leased" onchange={(isOn) => revert.includeLeased(isOn)}>
-        {w('includeLeased', { n: revert.check.leased })}
-      </Checkbox>
-      <p class="sm faint">{w('leaseHint')}</p>
-      {#if revert.check.permanent}<p class="t-warn" data-testid="revert-permanent">{w('permanent', { n: revert.check.permanent })}</p>{/if}
-    {/if}
-    {#if revert?.check?.unwritable && (revert.skipsUnwritable || count > revert.check.unwritable)}
-      <Checkbox checked={revert.skipsUnwritable} testid="revert-unwritable" onchange={(isOn) => revert.skipUnwritable(isOn)}>
-        {w('skipUnwritable', { n: revert.check.unwritable })}
-      </Checkbox>
-    {/if}
-  {:else if run.phase === 'ended' && revert?.check}
-    {@const { skipped, partial, permanent, leased, unwritable } = revert.check}
-    {#if skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('skipped', { n: skipped })}</p>{/if}
-    {#if partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: partial })}</p>{/if}
-    {#if permanent}<p class="t-warn" data-testid="revert-permanent">{w('permanent', { n: permanent })}</p>{/if}
-    {#if unwritable}<p class="t-warn" data-testid="revert-left-unwritable">{w('leftUnwritable', { n: unwritable })}</p>{/if}
-    {#if leased > 0 && !revert.includesLeased}<p class="t-warn" data-testid="revert-left-leased">{w('leftLeased', { n: leased })}</p>{/if}
   {/if}
-  {#if 'filter' in target && run.phase !== 'undone'}
-    <OtherKeys {client} {clusterId} {target} />
-    <Neighbours {client} {clusterId} {target} />
-  {/if}
+  {#if 'filter' in target && run.phase !== 'undone'}<OtherChanges {client} {clusterId} {target} {isRestricted} />{/if}
   {#if 'operation' in target && target.operation.kind === 'lease' && (check?.skipped || run.progress?.conflicts || run.progress?.leaseEnded)}
     {@const { places, placeCount, progress } = target.operation}
     <ExpiredKeysNotice {clusterId} places={placeCount > places.length ? [] : places} revision={progress.revision} onleave={() => onclose(null)} />

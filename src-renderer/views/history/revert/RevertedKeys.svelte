@@ -1,28 +1,30 @@
-<!-- Lists every key of a previewed revert, with the value that it will get. It reads the rows that are in view. -->
+<!-- Lists the keys of a revert with the changes to their values, starting with those that have changed again. It reads the rows in view. -->
 <script lang="ts">
-import { onDestroy } from 'svelte';
+import { onDestroy, untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { errorText } from '#api/client.ts';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import KeyName from '#components/KeyName.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import Notice from '#components/Notice.svelte';
+import KeepOrOverwrite from '#components/operations/KeepOrOverwrite.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
 import type { RevertCheck, RevertedKey } from '#contract/history/history.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import ChangeValues from '../detail/ChangeValues.svelte';
 import { historyMessages } from '../messages.ts';
+import type { RevertRun } from './revert-run.svelte.ts';
 
 interface Props {
-  client: ContractClient;
-  clusterId: string;
+  run: RevertRun;
   revision: number;
   /** It is read once, so create a new list for another preview. */
   check: RevertCheck;
 }
 
-const { client, clusterId, revision, check }: Props = $props();
+const { run, revision, check }: Props = $props();
+const { client, clusterId } = $derived(run);
 const app = useApp();
 const w = useMessages(historyMessages);
 
@@ -37,11 +39,22 @@ let isReading = false;
 let error = $state.raw<unknown>(null);
 let opened = $state(-1);
 
+/** The outcome lists only the keys that had changed again. */
+const count = $derived(run.isOver ? (check.changedAgain ?? 0) : check.total);
 const openedKey = $derived(keyAt(opened));
 const values = new Latest(async () => {
-  if (openedKey?.verdict !== 'restore') return undefined;
-  const input = { clusterId, key: openedKey.key, revision: openedKey.revision };
-  return { before: null, after: (await client.call('history.values', input)).before };
+  if (!openedKey?.summary) return undefined;
+  const { key, revision: reverted } = openedKey;
+  const [present, { before: previous }] = await Promise.all([
+    client.call('keys.get', {
+      clusterId,
+      key,
+      revision: untrack(() => check.checkedAt),
+      omitsLeaseTtl: true,
+    }),
+    client.call('history.values', { clusterId, key, revision: reverted }),
+  ]);
+  return { before: present?.value ?? null, after: previous };
 });
 
 onDestroy(() => abort.abort());
@@ -70,7 +83,12 @@ async function read(from: number, to: number): Promise<void> {
   const preview = { clusterId, revision, checkedAt: check.checkedAt, digest: check.digest };
   try {
     for (let page = findMissingPage(); page !== undefined; page = findMissingPage()) {
-      const input = { ...preview, offset: page * PAGE_ROWS, limit: PAGE_ROWS };
+      const input = {
+        ...preview,
+        offset: page * PAGE_ROWS,
+        limit: PAGE_ROWS,
+        startsWithChanged: true,
+      };
       pages.set(page, await client.call('history.revertKeys', input, { signal: abort.signal }));
       error = null;
     }
@@ -81,23 +99,32 @@ async function read(from: number, to: number): Promise<void> {
 }
 </script>
 
-<div class="rows" style:height="{Math.min(check.total, SHOWN_ROWS + 0.5) * app.rowPx + 2}px">
-  <VirtualList count={check.total} label={w('keys')} kind="listbox" lined={false} selected={opened} onactive={(index) => (opened = index)} onrange={read} testid="revert-sample">
+<div class="rows" style:height="{Math.min(count, SHOWN_ROWS + 0.5) * app.rowPx + 2}px">
+  <VirtualList {count} label={w('keys')} lined={false} selected={opened} onactive={(index) => (opened = index)} onrange={read} testid="revert-sample">
     {#snippet row(index: number)}
       {@const one = keyAt(index)}
       {@const name = nameAt(index) ?? ''}
       <div class="row" data-testid="revert-key" data-verdict={one?.verdict}>
         {#if one === undefined}
-          <span class="faint">{w('reading')}</span>
+          <span role="gridcell" class="faint">{w('reading')}</span>
         {:else}
-          <span title={name}><KeyName shown={name} above={nameAt(index - 1)} below={nameAt(index + 1)} /></span>
+          <span role="gridcell" title={name}><KeyName shown={name} above={nameAt(index - 1)} below={nameAt(index + 1)} /></span>
           {#if one.summary !== null}
-            <span class="change">
-              <ChangeSummary summary={one.summary} isChanged={one.summary.sizesBytes.length > 1} />
+            <span role="gridcell" class="change">
+              {#if one.ifOverwritten === 'delete'}
+                <span class="ell t-danger">{w('overwriteDeletes')}</span>
+              {:else}
+                <ChangeSummary summary={one.summary} isChanged={one.summary.sizesBytes.length > 1} />
+              {/if}
               {#if one.losesLease}<span class="t-warn nowrap">{w('neverExpires')}</span>{/if}
             </span>
+            {#if one.ifOverwritten}
+              <span role="gridcell" class="change">
+                <KeepOrOverwrite {name} overwrites={run.overwrites(one)} disabled={run.isOver} onchange={(isOn) => run.choose(one, isOn)} />
+              </span>
+            {/if}
           {:else}
-            <span class="ell" class:t-danger={one.verdict === 'delete'} class:dim={one.verdict !== 'delete'}>{w(`verdict_${one.verdict}`)}</span>
+            <span role="gridcell" class="ell" class:t-danger={one.verdict === 'delete'} class:dim={one.verdict !== 'delete'}>{w(`verdict_${one.verdict}`)}</span>
           {/if}
         {/if}
       </div>
@@ -105,7 +132,7 @@ async function read(from: number, to: number): Promise<void> {
   </VirtualList>
 </div>
 {#if error !== null}<Notice tone="warn">{w('keysUnread', { error: errorText(error) })}</Notice>{/if}
-{#if openedKey?.verdict === 'restore'}
+{#if openedKey?.summary}
   <div class="value"><ChangeValues {client} {clusterId} key={openedKey.key} values={values.value} error={values.error} /></div>
 {/if}
 
@@ -128,7 +155,8 @@ async function read(from: number, to: number): Promise<void> {
   }
   .row {
     display: grid;
-    grid-template-columns: minmax(0, 1.2fr) minmax(0, 1fr);
+    grid-template-columns: 40% minmax(0, 1fr);
+    grid-auto-flow: column;
     align-items: center;
     column-gap: var(--s-3);
     height: 100%;

@@ -1,7 +1,9 @@
 import { flushSync } from 'svelte';
 import { expect, test } from 'vitest';
-import { renderInApp } from '#testing/app.ts';
+import type { RevertCheck } from '#contract/history/history.ts';
+import { renderInApp, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
+import { bytesOf } from '../folders.ts';
 import { filterOf, queryOf } from '../query.ts';
 import RevertDialog from './RevertDialog.svelte';
 
@@ -20,4 +22,49 @@ test('shows "Reading" until the first transaction is written', async () => {
     flushSync();
     expect(form.textContent).toContain(text);
   }
+});
+
+function previewed(totals: Partial<RevertCheck>) {
+  const fake = new FakeClient();
+  const change = { left: 'default', right: 'tuned', sizesBytes: [7, 5], isSame: false };
+  const key = { key: bytesOf('/pg/config'), revision: 5, losesLease: false, summary: change };
+  fake.answer(
+    'history.revertKeys',
+    () => [{ ...key, verdict: 'skipped', ifOverwritten: 'restore' }] as never,
+  );
+  const target = { revision: 5, filter: filterOf(queryOf({})), verb: 'restore' as const };
+  const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
+  const dialog = renderInApp(RevertDialog, props);
+  const preview = fake.lastStream('history.revertCheck');
+  const check = { restores: 0, deletes: 0, uncertain: 0, sample: [], checkedAt: 9, digest: 'd' };
+  preview.push({ ...check, isDone: true, ...totals } as never);
+  preview.end(null);
+  return { fake, dialog };
+}
+
+test('overwrites a key that has changed again as it was previewed, and lists it in the outcome', async () => {
+  const { fake, dialog } = previewed({ total: 1, skipped: 1, changedAgain: 1 });
+  const overwrite = async () => {
+    await until(() => dialog.view.querySelector('[role=radio]') !== null, 'the choice');
+    return dialog.view.querySelectorAll<HTMLElement>('[role=radio]')[1];
+  };
+  (await overwrite())?.click();
+  flushSync();
+  expect((await dialog.find('revert-run')).textContent).toContain('Restore 1 key');
+  await dialog.click('revert-run');
+  const run = fake.lastStream('history.revert');
+  expect(run.input).toMatchObject({ checkedAt: 9, overwrites: [bytesOf('/pg/config')] });
+  run.push({ id: 'b1', changed: 1, conflicts: 0, conflictSample: [], ended: 'done' } as never);
+  run.end(null);
+  flushSync();
+  expect((await overwrite())?.getAttribute('aria-checked')).toBe('true');
+});
+
+test('explains keys that the role may not write in one message, and runs only without them', async () => {
+  const denial = { error: { code: 'PermissionDenied', message: 'denied' } } as never;
+  const { dialog } = previewed({ total: 3, restores: 3, unwritable: 1, denial });
+  expect((await dialog.find('revert-role')).textContent).toMatch(/may not write 1 .*administrator/);
+  expect(dialog.view.querySelector('[data-testid=revert-error]')).toBeNull();
+  expect((await dialog.find('revert-run')).matches('[disabled], [aria-disabled=true]')).toBe(true);
+  await dialog.find('revert-unwritable');
 });

@@ -1,4 +1,6 @@
+import { SvelteMap } from 'svelte/reactivity';
 import type { ContractClient } from '#api/client.ts';
+import type { ContractCallError } from '#api/errors.ts';
 import { CallCheckedRun } from '#components/operations/call-checked-run.ts';
 import {
   type ChangeCheck,
@@ -6,9 +8,9 @@ import {
   type Handlers,
 } from '#components/operations/change-run.svelte.ts';
 import type {
-  ChangeKind,
   HistoryFilter,
   RevertCheck,
+  RevertedKey,
   SelectedRevision,
 } from '#contract/history/history.ts';
 import type { BulkProgress, UndoCheck } from '#contract/keys/bulk.ts';
@@ -24,10 +26,6 @@ export interface RevisionTarget {
   keys?: HistoryFilter['prefix'][];
   /** Newest first. */
   selection?: SelectedRevision[];
-  /** The folders in which unselected changes are reported. In the parent folder, only those of the same `kind` are. */
-  folders?: Partial<Record<'before' | 'among' | 'after' | 'parent', string | undefined>>;
-  /** What all changes did, if there are several. */
-  kind?: ChangeKind | undefined;
   /** The selection comes from net changes, which may have missed similar ones. */
   isNet?: boolean;
   /** Describes the matches that Select all has left out. */
@@ -45,6 +43,7 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   skipsTerminating: true | undefined;
   protected override readonly writeAction = 'history.revert';
   readonly #target: RevisionTarget;
+  readonly #overwrites = new SvelteMap<string, HistoryFilter['prefix']>();
 
   constructor(client: ContractClient, clusterId: string, target: RevisionTarget) {
     super(client, clusterId);
@@ -61,8 +60,38 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
     this.startCheck();
   }
 
+  overwrites({ key }: RevertedKey): boolean {
+    return this.#overwrites.has(key.join());
+  }
+
+  /** Updates the totals without a new preview, so that the write is conditional on the value that the user has seen. */
+  choose({ key, ifOverwritten, losesLease }: RevertedKey, overwrites: boolean): void {
+    const { check } = this;
+    if (check === null || overwrites === this.#overwrites.has(key.join())) return;
+    if (overwrites) this.#overwrites.set(key.join(), new Uint8Array(key));
+    else this.#overwrites.delete(key.join());
+    const step = overwrites ? 1 : -1;
+    const total = ifOverwritten === 'delete' ? 'deletes' : 'restores';
+    const permanent = (check.permanent ?? 0) + (losesLease ? step : 0);
+    this.check = {
+      ...check,
+      [total]: check[total] + step,
+      skipped: check.skipped - step,
+      permanent,
+    };
+  }
+
+  /** The dialog explains keys that the role may not write, next to the choice to leave them out. */
+  override get denial(): ContractCallError | null {
+    return this.#hasUnwritable ? null : super.denial;
+  }
+
+  get #hasUnwritable(): boolean {
+    return Boolean(this.check?.unwritable) && !this.skipsUnwritable;
+  }
+
   protected get writes(): number {
-    return keysWritten(this.check);
+    return this.#hasUnwritable ? 0 : keysWritten(this.check);
   }
 
   protected openCheck({ onItems, onEnd }: Handlers<ChangeCheck & RevertCheck>): void {
@@ -83,7 +112,8 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
     const { clusterId, includesLeased, skipsUnwritable, skipsTerminating } = this;
     const { revision, filter, keys, selection } = this.#target;
     const rules = { includesLeased, attachesLeases: true, skipsUnwritable, skipsTerminating };
-    return { clusterId, revision, filter, keys, selection, ...rules };
+    const overwrites = [...this.#overwrites.values()];
+    return { clusterId, revision, filter, keys, selection, overwrites, ...rules };
   }
 }
 

@@ -1,9 +1,10 @@
 import { SvelteSet } from 'svelte/reactivity';
+import { keyCount } from '#common/changes/run-rules.ts';
 import { touchedPrefix } from '#common/kubernetes/store.ts';
 import type { HistoryEntry } from '#contract/history/history.ts';
 import { bytesOf, type FolderScope } from '../folders.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
-import { type HistoryRow, keyCount, revisionOf, serverEntries } from '../list/rows.ts';
+import { type HistoryRow, revisionOf, serverEntries } from '../list/rows.ts';
 import { isCutByCompaction, reachOf } from './pace.ts';
 import { findRuns, type Run } from './runs.ts';
 

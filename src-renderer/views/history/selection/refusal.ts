@@ -1,8 +1,9 @@
+import { keyCount } from '#common/changes/run-rules.ts';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { useMessages, useT } from '#lib/context.ts';
-import { type HistoryRow, keyCount, namedKeys } from '../list/rows.ts';
+import { type HistoryRow, namedKeys } from '../list/rows.ts';
 
 type Refusal = (rows: readonly HistoryRow[], needed: 'some' | 'all') => string | null;
 

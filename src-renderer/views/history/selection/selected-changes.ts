@@ -1,8 +1,9 @@
 /** Turns selected rows, newest first, into what a revert or an export needs. */
+
 import type { ContractClient } from '#api/client.ts';
+import { keyCount } from '#common/changes/run-rules.ts';
 import type { HistoryFilter, SelectedRevision } from '#contract/history/history.ts';
-import { foldersOfEntry } from '../folders.ts';
-import { type HistoryRow, keyCount, kindOf } from '../list/rows.ts';
+import { type HistoryRow, kindOf } from '../list/rows.ts';
 import type { RevisionTarget } from '../revert/revert-run.svelte.ts';
 import type { FoldedRows } from '../runs/folded-rows.svelte.ts';
 import { isCutByCompaction, reachOf } from '../runs/pace.ts';
@@ -15,7 +16,7 @@ export function verbOf(rows: readonly HistoryRow[]): RevisionTarget['verb'] {
 }
 
 export function targetOf(
-  { model, scope }: Pick<FoldedRows, 'model' | 'scope'>,
+  { model }: Pick<FoldedRows, 'model'>,
   rows: readonly HistoryRow[],
 ): RevisionTarget {
   const isConfirmed = model.log?.shown?.isConfirmed === true;
@@ -23,24 +24,13 @@ export function targetOf(
     rows.flatMap((row) => revisionsOf(row, isConfirmed)).map((one) => [one.revision, one]),
   );
   const selection = [...distinct.values()].sort((a, b) => b.revision - a.revision);
-  const folders = rows.map(({ entry }) => (entry === null ? [] : foldersOfEntry(entry, scope)));
-  const shared = folders[0]?.findLast((folder) => folders.every((all) => all.includes(folder)));
   const isSeveral = selection.length > 1;
-  const [onlyKind, ...otherKinds] = new Set(rows.map(kindOf));
-  const kind = (isSeveral && otherKinds.length === 0 && onlyKind) || undefined;
   const start = (selection.at(-1)?.revision ?? 0) - reachOf(selection);
   return {
     revision: selection[0]?.revision ?? 0,
     filter: model.filter,
     selection,
     verb: verbOf(rows),
-    folders: {
-      before: shared ?? folders.at(-1)?.at(-1),
-      among: isSeveral ? shared : undefined,
-      after: shared ?? folders[0]?.at(-1),
-      parent: kind && folders[0]?.findLast(({ length }) => length < (shared?.length ?? 0)),
-    },
-    kind,
     isNet:
       isSeveral &&
       (rows.some(({ entry }) => entry?.isNet) || start < (model.log?.net?.upTo ?? start)),

@@ -10,7 +10,6 @@ import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { bytesOf, nameOf } from '../folders.ts';
 import HistoryView from '../index.svelte';
-import { REACH } from '../revert/neighbours.ts';
 
 type Step = [ChangeKind, string];
 
@@ -43,8 +42,10 @@ function open(history: Step[], { params = {}, cluster, net, failsAt = 0 }: Optio
       .filter(({ counts }) => !onlyDeletions || counts.deleted > 0)
       .filter(({ changes }) => changes.some(({ key }) => nameOf(key).startsWith(nameOf(prefix))))
       .reverse();
+  const requestedEnds: number[] = [];
   const bounds = { newest, compactedAt: 0, isConfirmed: true };
   fake.answer('history.page', ({ filter, after: wanted = 0, upTo = newest, limit = 100 }) => {
+    requestedEnds.push(upTo);
     if (upTo <= failsAt) throw new ContractCallError('Unavailable', 'no leader');
     const cheap = filter.prefix.length === 0 ? (net?.upTo ?? 0) : 0;
     if (upTo <= cheap) throw new ContractCallError('Expensive', 'too much');
@@ -90,7 +91,7 @@ function open(history: Step[], { params = {}, cluster, net, failsAt = 0 }: Optio
     press({ key: 'a', ctrlKey: true });
     meanwhile?.();
   };
-  return { ...page, fake, allOf, clickAt: click, revert, press, selectAll };
+  return { ...page, fake, requestedEnds, allOf, clickAt: click, revert, press, selectAll };
 }
 
 const DISABLED = '[disabled], [aria-disabled=true]';
@@ -109,41 +110,33 @@ test('a folded row reverts its own changes, and names the unselected ones next t
   await page.clickAt('history-entry', 0);
   expect(await page.revert()).toEqual(range(18, 47));
   expect((await page.find('revert-dialog')).textContent).toContain('Restore the keys that 30');
+  const change = { key: bytesOf('/routes/40'), kind: 'deleted', revision: 48 } as const;
+  const neighbours = [{ side: 'after', change, count: 5 } as const];
+  page.fake.lastCall('history.otherKeys').resolve({ count: 0, isComplete: true, neighbours });
   expect((await page.find('revert-neighbours')).textContent).toMatch(
-    /Before.*Created.*new4.*and 4 more.*After.*Changed.*routes\/40/s,
+    /After.*Deleted.*routes\/40.*and 4 more/s,
   );
 });
 
-test.each<[string, Step[], RegExp | null]>([
-  [
-    'the half of a script before its pause',
-    [...steps('deleted', '/app/db/a', 30), ...steps('changed', 'elsewhere', REACH.min + 10)],
-    /Before.*Deleted.*a29.*and 29 more/s,
-  ],
-  ['the same script in the next folder', steps('deleted', '/app/mail/', 8), /mail\/7.*and 7 more/s],
-  ['no other kind of change in the next folder', steps('changed', '/app/mail/', 8), null],
-  [
-    'no distant change of another kind',
-    [['changed', '/app/db/a'], ...steps('changed', 'elsewhere', REACH.min)],
-    null,
-  ],
-])('the dialog names %s', async (_, earlier, expected) => {
-  const history = [...earlier, ...steps('deleted', '/app/db/b', 30)];
-  const page = open(history, { params: { only: 'deletions' } });
-  await page.clickAt('history-entry', 0);
-  expect(await page.revert()).toHaveLength(30);
-  page.fake.lastCall('history.otherKeys').resolve({ count: 0, isComplete: true });
-  await until(() => page.allOf('revert-counting').length === 0, 'the neighbours');
-  const texts = page.allOf('revert-neighbours').map(({ textContent }) => textContent);
-  expect(texts).toEqual(expected === null ? [] : [expect.stringMatching(expected)]);
+test('the list continues before the restored changes if it could not read them all', async () => {
+  const page = open(steps('deleted', '/app/dns/', 300), { failsAt: 101 });
+  await page.selectAll();
+  expect(await page.revert()).toEqual(range(102, 301));
+  const preview = page.fake.lastStream('history.revertCheck');
+  preview.push({ restores: 200, deletes: 0, uncertain: 0, sample: [], isDone: true } as never);
+  preview.end(null);
+  await page.click('revert-run');
+  page.fake.lastStream('history.revert').push({ id: 'b1', changed: 0, conflicts: 0 } as never);
+  page.requestedEnds.length = 0;
+  await page.click('revert-leave');
+  await until(() => page.requestedEnds.length > 0, 'the next page');
+  expect(page.requestedEnds[0]).toBe(101);
 });
 
 test('a folded row stands for all its changes, although only the newest were listed', async () => {
   const page = open(steps('changed', '/app/dns/', 1_500));
   await page.clickAt('history-tick', 0);
   expect(await page.revert()).toEqual(range(2, 1_501));
-  await until(() => page.allOf('revert-counting').length === 0, 'the neighbours');
-  expect(page.allOf('revert-neighbours')).toEqual([]);
 });
 
 test('a folded row gets the changes that the net changes missed, and the dialog warns', async () => {
@@ -163,7 +156,6 @@ test('changes can be left out of an expanded row', async () => {
   await page.click('history-expand');
   await page.clickAt('history-tick', 2);
   expect(await page.revert()).toEqual(range(2, 21).toSpliced(1, 1));
-  expect((await page.find('revert-neighbours')).textContent).toMatch(/In between.*dns\/18/s);
 });
 
 test.each(['history-entry', 'history-tick'])('Shift on %s selects a range', async (id) => {

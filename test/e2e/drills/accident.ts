@@ -21,6 +21,10 @@ export const KINDS = [
   'repeated put',
   'deleting and overwriting script',
   'three changes',
+  'deleting script between intended deletions',
+  'deleting script in batches',
+  'moving script in batches',
+  'deleting script over two folders',
 ] as const;
 
 /** Old keys precede the compaction. Recent ones are created some time before the accident, and new ones just before. */
@@ -34,8 +38,12 @@ export interface Drill {
   keys: Record<Age, Write[]>;
   past: Request[];
   accident: Request[];
-  /** The number of other clients' writes between two requests of the accident. */
+  /** The number of other clients' writes between two batches of the accident. */
   pause: number;
+  /** The number of requests in a batch. */
+  batchSize: number;
+  /** Keys that were deleted on purpose just before and after the accident. */
+  retired: string[];
   future: Request[];
   /** Like `pause`, around each routine change. It is 0 on a quiet store. */
   routinePause: number;
@@ -47,7 +55,7 @@ export interface Drill {
 }
 
 export const HEARTBEATS = '/beats/';
-const ZONES = ['ap-zone', 'eu-zone', 'us-zone'];
+export const ZONES = ['ap-zone', 'eu-zone', 'us-zone'];
 
 export function generateDrill(seed: number): Drill {
   const random = new FastRandom(seed);
@@ -57,7 +65,7 @@ export function generateDrill(seed: number): Drill {
   const team = `team${seed}x`;
   const folderOf = (...names: string[]) =>
     (separator === '/' ? '/' : '') + [team, ...names, ''].join(separator);
-  const isScript = kind.endsWith('script');
+  const isScript = kind.includes('script');
   // A transaction has at most 128 operations.
   const size = isScript || kind === 'deleted folder' ? pick(24, 40, 170) : pick(4, 7, 20);
   const bystander = `${folderOf('billing')}currency`;
@@ -77,16 +85,35 @@ export function generateDrill(seed: number): Drill {
       Array.from({ length: random.below(most + 1) }, () => pick(...others).key);
     const added = some(5).map((key, i) => ({ key: `${key}${name}${i}`, value: name }));
     const edited = some(10).map((key, i) => ({ key, value: `${name} ${i}` }));
-    const retired = some(2).map((key) => ({ key, value: null }));
-    const groups = pick(
-      [retired, edited, added],
-      [added, edited, retired],
-      [edited, retired, added],
+    const removed = some(2).map((key) => ({ key, value: null }));
+    const order = pick(
+      [removed, edited, added],
+      [added, edited, removed],
+      [edited, removed, added],
     );
-    return groups.flat().map((write) => [write]);
+    return order.flat().map((write) => [write]);
   };
-  const past = routine('earlier', records);
-  const present = [...applyAll(records, past)].map(([key, value]) => ({ key, value }));
+  const isBetween = kind === 'deleting script between intended deletions';
+  const retired = isBetween
+    ? ['first', 'last'].map((name) => folderOf('dns', 'eu-zone') + name)
+    : [];
+  const groups = Array.from({ length: 6 }, (_, i) => `/groups-of-${team}/${i}`);
+  const extra = kind === 'deleting script over two folders' ? groups : retired;
+  keys.old.push(...extra.map((key) => ({ key, value: 'in use' })));
+  const edits = (name: string): Request[] =>
+    Array.from({ length: pick(1, 2, 3) }, (_, i) => [
+      { key: `${folderOf('billing')}${name}${i}`, value: name },
+    ]);
+  const [retiresFirst = [], retiresLast = []] = retired.map(
+    (key): Request => [{ key, value: null }],
+  );
+  const past = [
+    ...routine('earlier', records),
+    ...(isBetween ? [...edits('earliest'), retiresFirst, ...edits('earlier')] : []),
+  ];
+  const present = [...applyAll(records, past)]
+    .map(([key, value]) => ({ key, value }))
+    .filter(({ key }) => key.startsWith(folderOf('dns')));
   // Only the deletion of a folder takes all its keys. Any other accident leaves some, which can change later.
   const spared = kind === 'deleted folder' ? [] : present.filter((_, i) => i % 8 === 3);
   const victims = present.filter((one) => !spared.includes(one));
@@ -97,6 +124,12 @@ export function generateDrill(seed: number): Drill {
   const retried = pick('broken', 'broken again');
   const moved = victims.map(({ key, value }) => ({ key: key.replace('-zone', '-zone2'), value }));
   const deletedFirst = pick(3, 8, victims.length >> 1);
+  const batchSize = kind.endsWith('in batches') ? pick(5, 12, 20) : 1;
+  const moves = victims.flatMap((_, i) =>
+    i % batchSize > 0
+      ? []
+      : [moved, setAll(null)].flatMap((writes) => writes.slice(i, i + batchSize)),
+  );
   const accidents: Record<Drill['kind'], Request[]> = {
     'deleted folder': [[{ key: folderOf('dns'), value: null, isPrefix: true }]],
     transaction: [setAll('broken')],
@@ -110,6 +143,13 @@ export function generateDrill(seed: number): Drill {
       ...setAll('broken', victims.slice(deletedFirst)),
     ]),
     'three changes': oneByOne(setAll(pick('broken', 'broken', null), victims.slice(-3))),
+    'deleting script between intended deletions': oneByOne(setAll(null)),
+    'deleting script in batches': oneByOne(setAll(null)),
+    'moving script in batches': oneByOne(moves),
+    'deleting script over two folders': oneByOne([
+      ...groups.map((key) => ({ key, value: null })),
+      ...setAll(null),
+    ]),
   };
   const accident = accidents[kind];
   const again = pick<Request[]>(
@@ -132,13 +172,25 @@ export function generateDrill(seed: number): Drill {
     keys,
     past,
     accident,
-    pause: isScript ? pick(0, 1, 3) : pick(0, 300),
-    future: [...again, ...later, [{ key: bystander, value: 'USD' }]],
-    routinePause: pick(0, 0, 60),
+    pause: isBetween ? 0 : pick(...pausesOf(kind)),
+    batchSize: kind === 'moving script in batches' ? 2 * batchSize : batchSize,
+    retired,
+    future: [
+      ...(isBetween ? [...edits('later'), retiresLast, ...edits('latest')] : []),
+      ...again,
+      ...later,
+      [{ key: bystander, value: 'USD' }],
+    ],
+    routinePause: isBetween ? 0 : pick(0, 0, 60),
     search: isListed ? narrow : { prefix: '', onlyDeletions, hidden: [], words: team },
     method: pick('row', 'row', 'rows', 'rows', 'random'),
     comparesFirst: pick(true, false, false, false, false, false),
   };
+}
+
+function pausesOf(kind: Drill['kind']): number[] {
+  if (kind === 'deleting script in batches') return [8, 30, 100];
+  return kind.includes('script') ? [0, 1, 3] : [0, 300];
 }
 
 /** Returns whether a write passes the operator's filter, which also limits a revert. */

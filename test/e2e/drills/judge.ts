@@ -1,5 +1,5 @@
 /** Compares the store after a recovery with the team's log. */
-import { type Drill, isShown, passesFilter } from './accident.ts';
+import { type Drill, isShown, passesFilter, ZONES } from './accident.ts';
 import type { Change, TeamLog } from './model.ts';
 import type { ChosenRow, Report } from './operator.ts';
 import type { Store } from './store.ts';
@@ -44,6 +44,8 @@ export function judge({ drill, store, log, report, before, after }: Recovery): s
   const adjacent = left.filter((one) => report.rows.some((row) => isNextTo(row, one)));
   const unlisted =
     report.method === 'rows' ? left.filter(({ revision }) => shown.has(revision)) : [];
+  const revived = report.method === 'random' ? [] : drill.retired.filter((key) => after.has(key));
+  const folded = report.rows.filter(({ run }) => run?.kind === 'deleted');
   const isCheap = store.ballastMib === 0 && search.prefix !== '';
   return [
     outside.length > 0 && `${outside.length} keys outside the rows changed, such as ${outside[0]}`,
@@ -58,6 +60,10 @@ export function judge({ drill, store, log, report, before, after }: Recovery): s
     unlisted.length > 0 &&
       !(report.hadNetChanges && report.hadNeighbours) &&
       `no row has revision ${unlisted[0]?.revision} of the accident`,
+    revived.length > 0 && `${revived[0]} was deleted on purpose, and is back`,
+    drill.batchSize > 1 &&
+      folded.length > ZONES.length &&
+      `the batches of one script have ${folded.length} rows`,
     isCheap && report.hadNetChanges && 'a quiet prefix of a small database had net changes',
   ].filter((problem) => problem !== false);
 }

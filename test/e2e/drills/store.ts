@@ -57,7 +57,7 @@ export async function stage(
       await beat(drill.routinePause);
     }
     for (const [i, request] of drill.accident.entries()) {
-      if (i > 0) await beat(drill.pause);
+      if (i > 0 && i % drill.batchSize === 0) await beat(drill.pause);
       await write(drill, request, true);
     }
     for (const request of drill.future) {

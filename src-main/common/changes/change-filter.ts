@@ -1,11 +1,12 @@
 /** The filter of Watch, History and Compare. */
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import type { ChangedValues } from '#contract/history/history.ts';
-import { type Assignment, assignmentOf, type StoredValue } from '#contract/values/decoded.ts';
+import type { StoredValue } from '#contract/values/decoded.ts';
 import { type HiddenKeys, isHiddenSpan } from '../clients/spans.ts';
 import { decodedKey, mayBeEncoded } from '../keys/percent-escapes.ts';
-import { isSensitive, mayBeKubernetes } from '../values/sensitive.ts';
-import { isTooLarge, plainSummaryOf } from '../values/summary.ts';
+import { isSensitive } from '../values/sensitive.ts';
+import { plainSummaryOf } from '../values/summary.ts';
+import { isTooLarge } from '../values/summary-sizes.ts';
 import { isVerbatim } from '../values/verbatim.ts';
 import { type Change, SummarySearch } from './summary-search.ts';
 
@@ -37,15 +38,6 @@ interface Undecided extends StoredValue {
   words: readonly SummarySearch[];
   /** Null unless the row shows a summary. */
   change: Change | null;
-}
-
-/** Returns whether only the cluster's decoder can read or mask a value. */
-export function needsDecoder(
-  assignments: readonly Assignment[],
-  { key, value }: StoredValue,
-): boolean {
-  const isAssigned = assignmentOf(assignments, key) !== undefined;
-  return isAssigned || mayBeKubernetes(value) || isSensitive(key, value);
 }
 
 /**

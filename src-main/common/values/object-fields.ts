@@ -1,43 +1,32 @@
-/** Picks the lines of a Kubernetes object's YAML that are worth a summary. */
-import { type Line, splitFields } from './field-lines.ts';
+/** Picks the fields of a Kubernetes object that are worth a summary. */
+import { readTrees } from './tree/read.ts';
+import { type Field, isScalar, leavesOf, pathOf, printNode, rootField } from './tree/tree.ts';
 
-/** The fields that the API server, controllers and kubectl maintain, with the indentation of their level. */
-const STATUS = /^status:/;
-const BOOKKEEPING =
-  /^ {2}(generation|resourceVersion|uid|creationTimestamp|managedFields):|^ {4}(deployment\.kubernetes\.io\/|deprecated\.daemonset\.|kubectl\.kubernetes\.io\/last-applied|endpoints\.kubernetes\.io\/last-change)/;
-const IDENTITY = /^(apiVersion|kind|metadata):/;
-const NOTABLE = /^(replicas|image|schedule|clusterIP|holderIdentity|reason|message): /;
-const SCALAR = /^[^:]+: (?![|>{[]|null$)/;
+/** The identity, the status, and the bookkeeping that the API server, controllers and kubectl maintain. */
+const LESS_RELEVANT = [
+  /^(apiVersion|kind|metadata)\b/,
+  /^status\b/,
+  /^metadata\.(generation|resourceVersion|uid|creationTimestamp|managedFields|annotations\.(deployment\.kubernetes\.io|deprecated\.daemonset|kubectl\.kubernetes\.io\/last-applied|endpoints\.kubernetes\.io\/last-change))\b/,
+];
+const NOTABLE = /^(replicas|image|schedule|clusterIP|holderIdentity|reason|message)$/;
 
-/** Splits an object into the fields that users set, its status, and bookkeeping. */
-export function partsByRelevance(lines: readonly Line[]): Line[][] {
-  const [status, rest] = extract(lines, STATUS);
-  const [identity, content] = extract(rest, IDENTITY);
-  const [bookkeeping, metadata] = extract(identity, BOOKKEEPING);
-  // The heading appears with the first annotation, which may be bookkeeping.
-  const named = metadata.filter(({ text }) => text !== '  annotations:');
-  return [content, named, status, bookkeeping];
+/** Returns 0 for what users set, and a higher number for a field that is less relevant. */
+export function rankOf(field: Field): number {
+  const rank = (leaf: Field) => {
+    const path = pathOf(leaf).join('.');
+    return LESS_RELEVANT.findLastIndex((part) => part.test(path)) + 1;
+  };
+  return leavesOf(field).reduce((best, leaf) => Math.min(best, rank(leaf)), LESS_RELEVANT.length);
 }
 
 /** Returns a few fields that describe an object beyond its kind and name, which its key already shows. */
 export function notableFields(yaml: string): string {
-  const [content = []] = partsByRelevance(splitFields(yaml));
-  const lines = content.map(({ text }) => text.replace(/^[ -]+/, ''));
-  const fields = lines.filter((line) => SCALAR.test(line));
-  const notable = fields.filter((line) => NOTABLE.test(line));
-  return (notable.length > 0 ? notable : fields).join(', ');
-}
-
-/** Returns the matching fields with their nested lines, and the other lines. */
-function extract(lines: readonly Line[], field: RegExp): [Line[], Line[]] {
-  const matching: Line[] = [];
-  const others: Line[] = [];
-  let fieldIndent: number | null = null;
-  for (const line of lines) {
-    const indent = line.text.search(/[^ -]/);
-    const isNested: boolean = fieldIndent !== null && (indent < 0 || indent > fieldIndent);
-    if (!isNested) fieldIndent = field.test(line.text) ? indent : null;
-    (fieldIndent === null ? others : matching).push(line);
-  }
-  return [matching, others];
+  const fields = leavesOf(rootField(readTrees([yaml])[0].root))
+    .filter((field) => field.node.name !== '' && rankOf(field) === 0)
+    .map(({ node }) => node)
+    .filter((node) => isScalar(node) && node.value !== 'null' && !node.value.includes('\n'));
+  const notable = fields.filter(({ name }) => NOTABLE.test(name));
+  return (notable.length > 0 ? notable : fields)
+    .map((node) => `${node.name}: ${printNode(node, 0)}`)
+    .join(', ');
 }

@@ -1,5 +1,10 @@
 // Recognises Kubernetes values from their bytes, without a schema, so that any preview can do it synchronously.
-import type { DecodedValue, StoredValue } from '#contract/values/decoded.ts';
+import {
+  type Assignment,
+  assignmentOf,
+  type DecodedValue,
+  type StoredValue,
+} from '#contract/values/decoded.ts';
 
 const JSON_SECRET = /"kind"\s*:\s*"Secret(List)?"/;
 /** CBOR writes a short string as one header byte and its characters. Kubernetes uses byte strings and text strings. */
@@ -61,6 +66,15 @@ export function isSensitive(key: Uint8Array, value: Uint8Array): boolean {
   } catch {
     return true;
   }
+}
+
+/** Returns whether only the cluster's decoder can read or mask a value. */
+export function needsDecoder(
+  assignments: readonly Assignment[],
+  { key, value }: StoredValue,
+): boolean {
+  const isAssigned = assignmentOf(assignments, key) !== undefined;
+  return isAssigned || mayBeKubernetes(value) || isSensitive(key, value);
 }
 
 /** Like `isSensitive`, but also uses what the decoder found, if it has run. */

@@ -39,7 +39,7 @@ it.each([
     { left: 'to[1].w: 1' },
   ],
   ['args:\n  - a\nn: 1', 'args:\n  - a\n  - b\nn: 1', { left: null, right: 'args[1]: b' }],
-  ['[a]\nn=1\n[b]\nn=1', '[a]\nn=1\n[b]\nn=2', { left: 'b: n=1', right: 'n=2' }],
+  ['[a]\nn=1\n[b]\nn=1', '[a]\nn=1\n[b]\nn=2', { left: 'b.n: 1', right: '2' }],
   ['a: 1\n', 'a: 1\nb: 2\n', { left: null, right: 'b: 2', lines: 1 }],
   [
     '{"a":{"port":80},"b":{"port":81}}',
@@ -53,14 +53,14 @@ it.each([
   ],
   ['{"replicas":4}', '{"name":"x","replicas":9}', { left: 'replicas: 4', right: '9', lines: 2 }],
   ['- image: a\n', '- env: x\n  image: a\n', { left: null, right: 'env: x', lines: 1 }],
-  ['a: {}\nz: 1', 'a:\n  b:\n    n: 3\nz: 1', { left: null, right: 'n: 3', lines: 1 }],
+  ['a: {}\nz: 1', 'a:\n  b:\n    n: 3\nz: 1', { left: null, right: 'b: {n: 3}', lines: 1 }],
   ['a:\n  - x\nz: 1', 'a: []\nz: 1', { left: 'a[0]: x', right: null, lines: 1 }],
-  ['{"a":null}', '{"a":{"n":3}}', { left: null, right: '"n": 3', lines: 1 }],
+  ['{"a":null}', '{"a":{"n":3}}', { left: 'a: null', right: '{n: 3}', lines: 1 }],
   ['{"a":1}', '{"a":{}}', { left: 'a: 1', right: '{}', lines: 1 }],
-  ['{"a":1}', '{"a":1,"b":[]}', { left: null, right: '"b": []', lines: 1 }],
-  ['a:\n  n: 1', 'b:\n  n: 1', { left: 'a:', right: 'b:', lines: 1 }],
-  ['{"a":1,"b":2,"c":3}', '{"a":1,"c":3}', { left: '"b": 2', right: null, lines: 1 }],
-  ['[main]\nhosts=a,b', '[main]\nhosts=a,c', { left: 'main: hosts=a,b', right: 'hosts=a,c' }],
+  ['{"a":1}', '{"a":1,"b":[]}', { left: null, right: 'b: []', lines: 1 }],
+  ['a:\n  n: 1', 'b:\n  n: 1', { left: 'a: {n: 1}', others: [{ right: 'b: {n: 1}' }] }],
+  ['{"a":1,"b":2,"c":3}', '{"a":1,"c":3}', { left: 'b: 2', right: null, lines: 1 }],
+  ['[main]\nhosts=a,b', '[main]\nhosts=a,c', { left: 'main.hosts: a,b', right: 'a,c' }],
   [
     'https://pay.example.com/v2?timeout=30',
     'https://pay.example.com/v2?timeout=90',
@@ -86,8 +86,108 @@ it.each([
   expect(await summaryOf('/app', before, after)).toMatchObject(summary);
 });
 
+/** Prints a summary as a row does. */
+async function rowOf(before: string, after: string) {
+  const summary = await summaryOf('/app', before, after);
+  if (summary.isReformatted) return 'reformatted';
+  const print = ({ left, right }: Pick<typeof summary, 'left' | 'right'>) =>
+    left === null ? `+ ${right}` : right === null ? `− ${left}` : `${left} → ${right}`;
+  return [summary, ...(summary.others ?? [])].map(print).join(' · ');
+}
+
+it.each([
+  [
+    '{"id":"7","uri":"/orders","priority":0,"status":1}',
+    '{"status":0,"priority":0,"id":"7","uri":"/orders"}',
+    'status: 1 → 0',
+  ],
+  ['{"n":[{"h":"a"},{"h":"b"}]}', '{"n":[{"h":"z"},{"h":"a"},{"h":"b"}]}', '+ n[0]: {h: "z"}'],
+  [
+    '{"n":[{"h":"a","w":1}]}',
+    '{"n":[{"h":"z","w":1},{"w":2,"h":"a"}]}',
+    'n[1].w: 1 → 2 · + n[0]: {h: "z", w: 1}',
+  ],
+  [
+    '[{"host":"a","port":80,"w":1},{"host":"b","port":80,"w":1}]',
+    '[{"host":"b","port":80,"w":1},{"host":"c","port":80,"w":1}]',
+    '− [0]: {host: "a", port: 80, w: 1} · + [1]: {host: "c", port: 80, w: 1}',
+  ],
+  ['m: [a, b, c]', 'm: [b, c, a]', 'm[0]: a → m[2]: a'],
+  ['w: [5, 1, 1, 1, 2]', 'w: [1, 1, 1, 1, 3]', 'w[0]: 5 → 1 · w[4]: 2 → 3'],
+  ['{"a":"1"}', '{"a":1}', 'a: "1" → 1'],
+  ["a: '1'", 'a: 1', 'a: "1" → 1'],
+  ['a = "1"', 'a = 1', 'a: "1" → 1'],
+  ['v: 1.10', 'v: 1.1', 'v: 1.10 → 1.1'],
+  ['v = 0.10000000000000000001', 'v = 0.1', 'v: 0.10000000000000000001 → 0.1'],
+  ['name: x\ndb:\n  port: 1\n  host: a\n', 'db:\n  host: a\n  port: 2\nname: x\n', 'port: 1 → 2'],
+  ['h: "a"\nl: [a, b]\nport: 1\n', 'h: a\nl:\n- a\n- b\nport: 2\n', 'port: 1 → 2'],
+  ['# db\nh: a # main\nport: 1\n', 'h: a\nport: 2\n', 'port: 1 → 2 · − # db · − # main'],
+  ['h: "a # b"\nt: |\n  # c\nn: 1\n', 'n: 1\nt: "# c\\n"\nh: \'a # b\'\n', 'reformatted'],
+  ['a.b=1\nc.d=2\ne.f=3\n', 'e.f=3\nc.d=9\na.b=1\n', 'c.d: 2 → 9'],
+  ['url=http://a\nc.d=2\n', '#Mon\nc.d=9\nurl=http\\://a\n', 'c.d: 2 → 9 · + #Mon'],
+  ['list=a,\\\n  b\nn=1', 'n=1\nlist=a,b', 'reformatted'],
+  ['PORT=80\nexport H="a b"\n', 'H=\'a b\'\r\nPORT="80"\r\n', 'reformatted'],
+  [
+    '[http]\n  [http.r1]\n    priority = 1\n  [http.r2]\n    priority = 1\n',
+    '[http]\n  [http.r1]\n    priority = 1\n  [http.r2]\n    priority = 2\n',
+    'r2.priority: 1 → 2',
+  ],
+  ['[[s]]\nh = "a"\n', '[[s]]\nh = "z"\n[[s]]\nh = "a"\n', '+ s[0]: {h: "z"}'],
+  ['[db]\nhost = a b\nport = 1\n', '[db]\nport: 2\nhost=a b\n', 'db.port: 1 → 2'],
+  ['d: &d {a: 1}\nx:\n  <<: *d\n  b: 2\n', 'd: {a: 1}\nx: {b: 2, a: 1}\n', 'reformatted'],
+  ['kind: A\n', 'kind: B\n---\nkind: A\n', '+ [0]: {kind: B}'],
+  ['f: |\n  a: 1\n  b: 2\nn: 1', 'f: |\n  b: 3\n  a: 1\nn: 1', 'f.b: 2 → 3'],
+  [
+    'f: |\n  a: 1\n  b: 2\nn: 1',
+    'f: |\n  b: 2\n  a: 1\nn: 1',
+    'f: "a: 1\\nb: 2\\n" → "b: 2\\na: 1\\n"',
+  ],
+  ['a: !Ref x', 'a: !Sub x', 'a: !Ref x → !Sub x'],
+  ['{"a":1,"b":[true,null]}', 'b:\r\n  - True\r\n  - ~\r\na: 1\r\n', 'reformatted'],
+  ['{"a":"\\u00e9"}', '{"a":"é"}', 'reformatted'],
+  // These are compared by lines.
+  ['a: 1\na: 2\nb: 3', 'a: 1\na: 5\nb: 3', 'a: 2 → 5'],
+  ['a=1\na=2', 'a=2\na=1', 'a=1 → a=1'],
+  ['<a>\n<b>1</b>\n</a>', '<a>\n<c/>\n<b>1</b>\n</a>', '+ <c/>'],
+  [
+    'n {\n  listen 80;\n}',
+    'n {\n  root /a;\n  listen 81;\n}',
+    'listen 80; → listen 81; · + root /a;',
+  ],
+  ['dGVzdDE=', 'dGVzdDI=', 'dGVzdDE= → dGVzdDI='],
+])('describes only the real change from %j to %j', async (before, after, row) => {
+  expect(await rowOf(before, after)).toBe(row);
+});
+
+it('does not call a value reformatted if it is the same, or if its text is incomplete', async () => {
+  expect(await summaryOf('/app', '{"a":1}', '{"a":1}')).toEqual({
+    left: null,
+    right: null,
+    lines: 0,
+  });
+  const version = (last: string) => {
+    const value = Buffer.from(`\x0a\x46${'\xff'.repeat(69)}${last}`, 'latin1');
+    return { key: Buffer.from('/app'), value, decoder };
+  };
+  expect(await summarize(version('a'), version('b'))).toEqual({
+    left: null,
+    right: null,
+    lines: 0,
+  });
+});
+
 it.each([
   ['/db/password', 'one', 'two'],
+  ['/db', 'TOKEN=a\nSALT=one', 'TOKEN=a\nSALT=two'],
+  ['/db', '[credentials]\nshop=one', '[credentials]\nshop=two'],
+  ['/db', '{"users":[]}', '{"users":[{"name":"a","password":"one"}]}'],
+  ['/db', '{"tokens":[{"v":"one"}]}', '{"tokens":[{"v":"two"}]}'],
+  ['/db', 'a: 1 # password: one', 'a: 1 # password: two'],
+  [
+    '/db',
+    'k: |\n  -----BEGIN PRIVATE KEY-----\n  one',
+    'k: |\n  -----BEGIN PRIVATE KEY-----\n  two',
+  ],
   ['/db/password', 'one', null],
   ['/db', 'ts: 1798521293\ntoken: one', 'ts: 1798521301\ntoken: two'],
   ['/db', '{"tokens":{"one":{"n":1},"two":{"n":1}}}', '{"tokens":{"one":{"n":1},"two":{"n":2}}}'],
@@ -125,6 +225,22 @@ it('masks a changed credential in a Kubernetes object, but not its other fields'
   expect(await summarize(before, version({ password: 'two' }))).toMatchObject({ isMasked: true });
   const added = await summarize(before, version({ password: 'one', user: 'shop' }));
   expect(added.right).toBe('data.user: shop');
+});
+
+it('leaves a credential out of an added item of a Kubernetes object, and puts bookkeeping last', async () => {
+  const version = (metadata: object, users: object[], status?: object) => {
+    const object = { apiVersion: 'a.io/v1', kind: 'Db', metadata: { name: 'db', ...metadata } };
+    const value = Buffer.from(JSON.stringify({ ...object, spec: { users }, status }));
+    return { key: Buffer.from('/db'), value, decoder: new ValueDecoder(null) };
+  };
+  const annotations = { 'deployment.kubernetes.io/revision': '2' };
+  const added = await summarize(version({}, []), version({}, [{ name: 'a', password: 'one' }]));
+  expect(added.right).toBe('spec.users[0]: {name: a, …}');
+  expect(await summarize(version({}, []), version({ annotations }, [], { up: 1 }))).toEqual({
+    left: null,
+    right: 'status: {up: 1}',
+    lines: 2,
+  });
 });
 
 it("tells a Deployment's desired replicas from those of its status", async () => {

@@ -169,17 +169,19 @@ export interface DiffVersion {
 
 /** One line about the values, decoded and with secrets masked. */
 export interface DiffSummary {
-  /** The start of the value or, for a changed key, its first differing line. Null if there is none to show. */
+  /** The start of the value or, for a changed key, its first difference. Null if there is none to show. */
   left: string | null;
   right: string | null;
-  /** The number of differing lines; 0 if it is unknown. */
+  /** The number of differing fields or lines; 0 if it is unknown. */
   lines: number;
-  /** The next few differing lines, for a row that has space for them. `lines` includes them. */
+  /** The next few differences, for a row that has space for them. `lines` includes them. */
   others?: Pick<DiffSummary, 'left' | 'right'>[];
   /** The text is left out, because it looks like a credential. */
   isMasked?: true;
   /** A value is encrypted, and was not decrypted. */
   isEncrypted?: true;
+  /** The bytes differ, but only in the order of members, quotes, whitespace or encoding. */
+  isReformatted?: true;
 }
 
 export interface DiffEntry {

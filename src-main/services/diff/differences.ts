@@ -2,7 +2,8 @@
 
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import { type DeletionMark, deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
-import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from '#common/values/summary.ts';
+import { summarize } from '#common/values/summary.ts';
+import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import type {
   DiffFilter,
   DiffPreview,

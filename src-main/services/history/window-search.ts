@@ -1,7 +1,7 @@
 /** Finds the newest entries of one replayed window that pass a filter, with bounded memory, reads and time. */
 import { setImmediate } from 'node:timers/promises';
 import type { ChangeFilter, FilteredChange } from '#common/changes/change-filter.ts';
-import { isTooLarge } from '#common/values/summary.ts';
+import { isTooLarge } from '#common/values/summary-sizes.ts';
 import type { HistoryEntry, KeyChange } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { nameOf } from '../keys/key-lookup.ts';

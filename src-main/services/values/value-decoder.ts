@@ -2,10 +2,10 @@ import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '#base/errors.ts';
 import { Message } from '#base/message.ts';
 import { Sequencer } from '#base/sequencer.ts';
-import { ChangeFilter, type ChangeSearch, needsDecoder } from '#common/changes/change-filter.ts';
+import { ChangeFilter, type ChangeSearch } from '#common/changes/change-filter.ts';
 import { displayBytes } from '#common/escapes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
-import { isSensitive } from '#common/values/sensitive.ts';
+import { isSensitive, needsDecoder } from '#common/values/sensitive.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import { isVerbatim } from '#common/values/verbatim.ts';
 import {

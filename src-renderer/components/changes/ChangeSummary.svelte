@@ -65,6 +65,7 @@ const withoutText = $derived.by(() => {
     return size < LARGE_BYTES ? w('sameValue') : `${w('sameValue')} · ${formatBytes(size)}`;
   }
   if (summary.isEncrypted) return w('encryptedPreview');
+  if (summary.isReformatted) return w('onlyFormat');
   if (!('isSame' in summary)) return fallback;
   return summary.sizesBytes.map((size) => formatBytes(size)).join(' → ');
 });

@@ -2,7 +2,8 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
 import { packingOf } from '#common/values/packing.ts';
-import { isTooLarge, plainSummaryOf } from '#common/values/summary.ts';
+import { plainSummaryOf } from '#common/values/summary.ts';
+import { isTooLarge } from '#common/values/summary-sizes.ts';
 import type { ValueSummary } from '#contract/history/history.ts';
 import { decoderOf } from '../values/decoder-client.svelte.ts';
 import ChangeSummary from './ChangeSummary.svelte';

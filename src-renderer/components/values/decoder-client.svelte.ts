@@ -1,8 +1,8 @@
 import type { ContractClient } from '#api/client.ts';
-import { needsDecoder } from '#common/changes/change-filter.ts';
 import type { Change } from '#common/changes/summary-search.ts';
 import { plainPreview } from '#common/values/preview.ts';
-import { sizeSummaryOf } from '#common/values/summary.ts';
+import { needsDecoder } from '#common/values/sensitive.ts';
+import { sizeSummaryOf } from '#common/values/summary-sizes.ts';
 import type { ValueSummary } from '#contract/history/history.ts';
 import {
   type Assignment,

@@ -1,0 +1,19 @@
+/** The part of a summary that needs no parser, so that the window's first script contains none. */
+import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
+import { equalBytes } from '../bytes.ts';
+
+/** Larger values get no summary, so that a page of the list stays fast. */
+export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
+export const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
+
+export function isTooLarge({ before, after }: ChangedValues): boolean {
+  return Math.max(before?.length ?? 0, after?.length ?? 0) > MAX_SUMMARY_VALUE_BYTES;
+}
+
+/** Returns a summary without any text of the values. */
+export function sizeSummaryOf({ before, after }: ChangedValues): ValueSummary {
+  const sizesBytes = [before, after].flatMap((value) => value?.length ?? []);
+  const isSame = before === null || after === null ? before === after : equalBytes(before, after);
+  return { ...NO_SUMMARY, sizesBytes, isSame };
+}

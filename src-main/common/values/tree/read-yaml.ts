@@ -1,0 +1,103 @@
+/** Reads YAML 1.2, and JSON as a part of it. The parser's events are used, because its values have rounded numbers. */
+import { EVENT_ID, getScalarValue, parseEvents, SCALAR_STYLE, type ScalarEvent } from 'js-yaml';
+import { createNode, isScalar, MAX_DEPTH, type Parsed, type ValueNode } from './tree.ts';
+
+/** The size, in nodes and characters, that aliases may add. A few lines could otherwise expand to gigabytes. */
+const MAX_ALIASED_SIZE = 50_000;
+const NULL = /^(?:~|null|Null|NULL|)$/;
+const BOOLEAN = /^(?:true|True|TRUE|false|False|FALSE)$/;
+const NUMBER =
+  /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?|0x[\da-f]+|0o[0-7]+|[-+]?\.(?:inf|nan))$/i;
+
+/** Throws if the text is invalid, or has something that a tree cannot represent. */
+export function readYaml(text: string): Parsed {
+  const documents: ValueNode[] = [];
+  const comments: ValueNode[] = [];
+  const anchors = new Map<string, ValueNode>();
+  const open: { node: ValueNode; anchor: string }[] = [];
+  let [line, lineEnd, scalarEnd, aliasedSize] = [1, text.indexOf('\n'), 0, 0];
+  const lineAt = (offset: number): number => {
+    for (; lineEnd >= 0 && lineEnd < offset; line++) lineEnd = text.indexOf('\n', lineEnd + 1);
+    return line;
+  };
+  // The parser skips comments, but outside of scalars every # starts one.
+  const hasComments = text.includes('#');
+  const readComments = (end: number): void => {
+    if (!hasComments || end <= scalarEnd) return;
+    for (const { 0: comment, index } of text.slice(scalarEnd, end).matchAll(/#.*/g))
+      comments.push(createNode('text', lineAt(scalarEnd + index), comment.trimEnd()));
+  };
+  const add = (node: ValueNode, anchor = ''): void => {
+    if (anchor !== '') anchors.set(anchor, { ...node });
+    (open.at(-1)?.node.children ?? documents).push(node);
+  };
+  for (const event of parseEvents(text, { maxDepth: MAX_DEPTH })) {
+    if (event.type === EVENT_ID.DOCUMENT) continue;
+    if (event.type === EVENT_ID.POP) {
+      const closed = open.pop();
+      if (closed !== undefined) add(close(closed.node, line), closed.anchor);
+      continue;
+    }
+    const anchor = event.anchorStart < 0 ? '' : text.slice(event.anchorStart, event.anchorEnd);
+    if (event.type === EVENT_ID.ALIAS) {
+      readComments(event.anchorStart);
+      scalarEnd = event.anchorEnd;
+      const node = anchors.get(anchor);
+      aliasedSize += node === undefined ? Infinity : measure(node, open.length);
+      if (node === undefined || aliasedSize > MAX_ALIASED_SIZE) throw new Error('unusable alias');
+      add({ ...node, line: lineAt(scalarEnd), lastLine: line });
+    } else if (event.type === EVENT_ID.SCALAR) {
+      readComments(event.valueStart);
+      const node = readScalar(text, event, lineAt(event.valueStart));
+      node.lastLine = lineAt(event.valueEnd - 1);
+      scalarEnd = Math.max(scalarEnd, event.valueEnd);
+      add(node, anchor);
+    } else {
+      if (event.tagStart >= 0) throw new Error('a collection has a tag');
+      readComments(event.start);
+      scalarEnd = Math.max(scalarEnd, event.start);
+      const kind = event.type === EVENT_ID.MAPPING ? 'map' : 'list';
+      open.push({ node: createNode(kind, lineAt(event.start)), anchor });
+    }
+  }
+  readComments(text.length);
+  return { documents: documents.filter(({ value }) => value !== 'null'), comments };
+}
+
+function readScalar(text: string, event: ScalarEvent, line: number): ValueNode {
+  const value = getScalarValue(text, event);
+  const tag = event.tagStart < 0 ? '' : text.slice(event.tagStart, event.tagEnd);
+  if (tag !== '' && tag !== '!!str') return createNode('literal', line, `${tag} ${value}`);
+  if (tag !== '' || event.style !== SCALAR_STYLE.PLAIN)
+    return { ...createNode('text', line, value), isQuoted: true };
+  if (NULL.test(value)) return createNode('literal', line, 'null');
+  if (BOOLEAN.test(value)) return createNode('literal', line, value.toLowerCase());
+  return createNode(NUMBER.test(value) ? 'literal' : 'text', line, value);
+}
+
+/** Turns the alternating names and values of a map into members, and adds those that `<<` merges into it. */
+function close(node: ValueNode, lastLine: number): ValueNode {
+  node.lastLine = lastLine;
+  if (node.kind === 'list') return node;
+  const members = new Map<string, ValueNode>();
+  const merged: ValueNode[] = [];
+  for (let i = 0; i < node.children.length; i += 2) {
+    const [key, member] = [node.children[i], node.children[i + 1]] as [ValueNode, ValueNode];
+    if (!isScalar(key) || members.has(key.value)) throw new Error('a name is complex or repeated');
+    member.name = key.value;
+    member.line = key.line;
+    const isMerge = key.value === '<<' && !key.isQuoted;
+    if (isMerge) merged.push(...(member.kind === 'list' ? member.children : [member]));
+    else members.set(key.value, member);
+  }
+  if (merged.some(({ kind }) => kind !== 'map')) throw new Error('only maps can be merged');
+  for (const member of merged.flatMap(({ children }) => children))
+    if (!members.has(member.name)) members.set(member.name, member);
+  node.children = [...members.values()];
+  return node;
+}
+
+function measure({ name, value, children }: ValueNode, depth: number): number {
+  const own = depth > MAX_DEPTH ? Infinity : 1 + name.length + value.length;
+  return children.reduce((size, child) => size + measure(child, depth + 1), own);
+}

@@ -1,0 +1,78 @@
+/** Reads versions of a value into trees. It accepts any text, and never fails. */
+import { readSettings, readToml } from './read-settings.ts';
+import { readYaml } from './read-yaml.ts';
+import { createNode, isScalar, type Parsed, type ValueNode } from './tree.ts';
+
+export interface ValueTree {
+  /** `yaml` includes JSON. With `lines`, the root is the list of the lines that are not empty. */
+  format: keyof typeof READERS | 'lines';
+  root: ValueNode;
+  comments: ValueNode[];
+}
+
+type Trees<Texts> = { [Index in keyof Texts]: ValueTree };
+
+const READERS = { toml: readToml, settings: readSettings, yaml: readYaml, wire: readWire };
+/** The first line that is no comment. */
+const FIRST_LINE = /^[ \t\ufeff]*([^\s#;!].*)/m;
+/** An assignment, or a section that is not a list in JSON. */
+const SETTINGS_START = /^(?:export +)?[^\s=:{[][^\s=:{]*\s*=|^\[[^,{:]+\]\s*(?:[#;].*)?$/;
+
+/**
+ * Reads all versions in the same format, because a text can be valid in several, with different meanings. If no format
+ * fits them all, it reads their lines. `isWire` marks protobuf as `printWire` prints it.
+ */
+export function readTrees<const Texts extends readonly string[]>(
+  texts: Texts,
+  isWire = false,
+): Trees<Texts> {
+  const isSettings = texts.some(
+    (text) => SETTINGS_START.test(FIRST_LINE.exec(text)?.[1] ?? '') && /[=:]/.test(text),
+  );
+  const formats = isSettings ? (['toml', 'settings', 'yaml'] as const) : (['yaml'] as const);
+  for (const format of isWire ? (['wire'] as const) : formats) {
+    const parsed = tryToRead(texts, READERS[format]);
+    if (parsed === null) continue;
+    const isStream = parsed.some(({ documents }) => documents.length > 1);
+    return parsed.map(({ documents, comments }) => {
+      const stream = { ...createNode('list', 1), children: documents };
+      return { format, root: isStream ? stream : documents[0], comments };
+    }) as Trees<Texts>;
+  }
+  return texts.map(readLines) as Trees<Texts>;
+}
+
+function tryToRead(texts: readonly string[], read: (text: string) => Parsed): Parsed[] | null {
+  try {
+    const parsed = texts.map((text) => read(text));
+    // Nearly any prose is a YAML scalar.
+    const hasFields = ({ documents }: Parsed) => documents.length > 0 && !documents.some(isScalar);
+    return parsed.every(hasFields) ? parsed : null;
+  } catch {
+    return null;
+  }
+}
+
+function readLines(text: string): ValueTree {
+  const lines = text.split('\n').map((line, i) => createNode('text', i + 1, line.trim()));
+  const children = lines.filter(({ value }) => value !== '');
+  return { format: 'lines', root: { ...createNode('list', 1), children }, comments: [] };
+}
+
+/** Without a schema, any field may be repeated, so each is a list. */
+function readWire(text: string): Parsed {
+  const open = [createNode('map', 1)];
+  const documents = [...open];
+  for (const [i, line] of text.split('\n').entries()) {
+    const [, name, value] = /^ *(\d+)(?:: (.*)| \{)$/s.exec(line) ?? [];
+    if (line.trim() === '}') open.pop();
+    if (name === undefined) continue;
+    const node = createNode(value === undefined ? 'map' : 'literal', i + 1, value);
+    const fields = open.at(-1)?.children;
+    const list = fields?.findLast((one) => one.name === name);
+    if (list !== undefined) list.children.push(node);
+    else fields?.push({ ...createNode('list', i + 1), name, isImplicit: true, children: [node] });
+    if (value === undefined) open.push(node);
+  }
+  return { documents, comments: [] };
+}

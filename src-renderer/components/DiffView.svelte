@@ -1,4 +1,5 @@
 <script lang="ts">
+import { SvelteSet } from 'svelte/reactivity';
 import { useT } from '#lib/context.ts';
 import {
   type DiffGap,
@@ -7,6 +8,7 @@ import {
   type MarkedLine,
   type MarkLimits,
   markLine,
+  splitGap,
 } from '#lib/text/line-diff.ts';
 
 interface Props {
@@ -31,9 +33,29 @@ const NARROW: MarkLimits = { wholeUpTo: 0, around: 60, changed: 2_000 };
 /** The limit on a line's new text in a review. Laying out a megabyte would block the window for about a second. */
 const MAX_REVIEWED_CHARS = 100_000;
 
-const shown = $derived(rows.slice(0, MAX_ROWS));
+/** The number of hidden lines that a click shows. */
+const OPENED_LINES = 200;
+
+/** The unchanged lines that the user has opened. */
+const opened = new SvelteSet<number>();
+const shown = $derived(
+  rows.slice(0, MAX_ROWS).flatMap((row): (DiffRow | DiffGap)[] => {
+    if (row.sign !== '…' || opened.size === 0) return [row];
+    return splitGap(row, opened);
+  }),
+);
 /** A row that keeps its element also keeps its selection, and the browser anchors the scroll position to it. */
 const keys = $derived(keysOfRows(shown));
+
+/** Opens the lines that are nearest to the next change, or to the last one. */
+function open(gap: DiffGap, event: MouseEvent & { currentTarget: HTMLElement }): void {
+  const next =
+    gap === shown.at(-1) ? gap.rows.slice(0, OPENED_LINES) : gap.rows.slice(-OPENED_LINES);
+  // The button may disappear, and the focus must stay in the view.
+  if (next.length === gap.rows.length)
+    event.currentTarget.closest<HTMLElement>('.diff')?.focus({ preventScroll: true });
+  for (const { line } of next) opened.add(line);
+}
 
 function parts({ text, partner }: DiffRow): MarkedLine {
   // A line without a counterpart has no changed part to shorten around.
@@ -49,13 +71,13 @@ function parts({ text, partner }: DiffRow): MarkedLine {
   class="diff mono"
   class:inline={isInline}
   role="region"
-  tabindex={isInline ? undefined : 0}
+  tabindex={isInline ? -1 : 0}
   aria-label={label}
   data-testid={testid}
 >
   {#each shown as row, index (keys[index])}
     {#if row.sign === '…'}
-      <div class="gap"><span class="n"></span><span class="sign">⋯</span><span>{t('common.equalLines', { n: row.count })}</span></div>
+      <div class="gap"><span class="n"></span><span class="sign">⋯</span><button type="button" data-testid="diff-gap" onclick={(event) => open(row, event)}>{t('common.equalLines', { n: row.rows.length })}</button></div>
     {:else}
       {@const text = parts(row)}
       <div class:added={row.sign === '+'} class:removed={row.sign === '-'}>
@@ -126,6 +148,20 @@ function parts({ text, partner }: DiffRow): MarkedLine {
   .diff .gap {
     color: var(--fg-3);
     font-family: var(--font-ui);
+  }
+  .gap button {
+    justify-self: start;
+    padding: 0;
+    border: 0;
+    background: none;
+    color: inherit;
+    font: inherit;
+    cursor: pointer;
+    text-decoration: underline dotted;
+    text-underline-offset: 3px;
+  }
+  .gap button:hover {
+    color: var(--fg-1);
   }
   mark {
     color: inherit;

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import DiffView from '../DiffView.svelte';
+import AlignedDiff from './AlignedDiff.svelte';
 import DecodeNotes from './DecodeNotes.svelte';
 import { type DecodedDiff, MAX_SHOWN_BYTES } from './decoded-text.ts';
 import { valueMessages } from './messages.ts';
@@ -23,9 +23,8 @@ const w = useMessages(valueMessages);
 {#if diff.sides.some(({ isCut }) => isCut)}
   <p class="sm t-warn">{w('cut', { size: formatBytes(MAX_SHOWN_BYTES) })}</p>
 {/if}
-{#if diff.gaveUp}<p class="sm dim">{w('coarse')}</p>{/if}
-{#if diff.added + diff.removed > 0}
-  <DiffView rows={diff.rows} {label} {isInline} {testid} />
+{#if diff.added + diff.removed > 0 || diff.stored !== undefined}
+  <AlignedDiff {diff} {label} {isInline} {testid} />
 {:else if diff.sides.some(({ isCredential }) => isCredential)}
   <p class="sm dim">{w('maskedCredential')}</p>
 {:else if diff.isSame}

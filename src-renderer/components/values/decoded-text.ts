@@ -9,16 +9,10 @@ import { exposesSecrets } from '#common/values/sensitive.ts';
 import { unpackIfPossible } from '#common/values/unpack.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
 import { equalBytes } from '#lib/bytes.ts';
+import { diffTexts, type TextDiff } from '#lib/text/aligned-diff.ts';
 import { toHexText } from '#lib/text/hex.ts';
 import { checkJson, indentJson } from '#lib/text/json-text.ts';
-import {
-  compareLines,
-  countChanged,
-  type DiffGap,
-  type DiffRow,
-  diffRows,
-  splitLines,
-} from '#lib/text/line-diff.ts';
+import { splitLines } from '#lib/text/line-diff.ts';
 import type { DecoderClient } from './decoder-client.svelte.ts';
 
 /** Longer values are cut, because formatting and comparing them would block the UI. */
@@ -113,12 +107,7 @@ export interface DiffSide extends StoredValue {
   decoder: DecoderClient;
 }
 
-export interface DecodedDiff {
-  rows: readonly (DiffRow | DiffGap)[];
-  added: number;
-  removed: number;
-  /** Whether the values differ too much for a line diff. */
-  gaveUp: boolean;
+export interface DecodedDiff extends TextDiff {
   /** Whether the stored bytes are equal. Different bytes can still give equal lines. */
   isSame: boolean;
   /** The sides that exist, in order. */
@@ -140,20 +129,21 @@ export async function decodedDiff(
   // The other side may be an earlier form of the same credential.
   const isWithheld = a?.isCredential || b?.isCredential;
   const [from, to] = isWithheld ? [[], []] : [a?.lines ?? [], b?.lines ?? []];
-  const { hunks, gaveUp } = compareLines(from, to);
+  const diff = diffTexts(from, to);
+  const hasSameLines = diff.added + diff.removed === 0 && diff.stored === undefined;
   const sides = [a, b].filter((side) => side != null);
   const none = new Uint8Array();
   const isSame = equalBytes(before?.value ?? none, after?.value ?? none);
   const isFolded = !options.managedFields && sides.some((side) => side.decoded?.hasManagedFields);
-  if (hunks.length === 0 && !isSame && isFolded) {
+  if (hasSameLines && !isSame && isFolded) {
     // The change may be in the folded part.
     return decodedDiff(before, after, { ...options, managedFields: true });
   }
   const isGuessed =
     !options.isRaw && !options.plain && sides.every(({ decoded }) => decoded === null);
-  if (hunks.length === 0 && !isSame && !isWithheld && isGuessed) {
+  if (hasSameLines && !isSame && !isWithheld && isGuessed) {
     // Protobuf without a schema shows only the start of a long binary field.
     return decodedDiff(before, after, { ...options, isRaw: true });
   }
-  return { rows: diffRows(from, to, hunks), ...countChanged(hunks), gaveUp, isSame, sides };
+  return { ...diff, isSame, sides };
 }

@@ -62,15 +62,15 @@ describe('diffRows', () => {
   it('keeps some lines around a change, and counts the others', () => {
     const a = Array.from({ length: 20 }, (_, i) => String(i));
     const b = a.with(10, 'ten');
-    expect(diffRows(a, b, diffLines(a, b), 2)).toEqual([
-      { sign: '…', count: 8 },
+    expect(diffRows(a, b, diffLines(a, b), { context: 2 })).toEqual([
+      { sign: '…', rows: expect.objectContaining({ length: 8 }) },
       { sign: ' ', line: 9, text: '8', partner: null },
       { sign: ' ', line: 10, text: '9', partner: null },
       { sign: '-', line: 11, text: '10', partner: 'ten' },
       { sign: '+', line: 11, text: 'ten', partner: '10' },
       { sign: ' ', line: 12, text: '11', partner: null },
       { sign: ' ', line: 13, text: '12', partner: null },
-      { sign: '…', count: 7 },
+      { sign: '…', rows: expect.objectContaining({ length: 7 }) },
     ]);
   });
 
@@ -81,10 +81,10 @@ describe('diffRows', () => {
 });
 
 describe('the diff of a watch event', () => {
-  const rowsOf = (before: string, after: string, context?: number) => {
+  const rowsOf = (before: string, after: string, context = 3) => {
     const a = splitLines(before);
     const b = splitLines(after);
-    return diffRows(a, b, diffLines(a, b), context);
+    return diffRows(a, b, diffLines(a, b), { context });
   };
 
   it('numbers removed lines by the old text and added lines by the new text', () => {

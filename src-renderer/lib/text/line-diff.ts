@@ -69,7 +69,13 @@ export interface DiffRow {
 /** Unchanged lines that were left out. */
 export interface DiffGap {
   sign: '…';
-  count: number;
+  rows: readonly DiffRow[];
+}
+
+interface RowOptions {
+  context?: number;
+  /** The 1-based lines of the new text that are shown even if they are far from a change. */
+  pinned?: ReadonlySet<number> | undefined;
 }
 
 export const CONTEXT_LINES = 3;
@@ -90,23 +96,27 @@ export function diffRows(
   a: readonly string[],
   b: readonly string[],
   hunks: readonly Hunk[],
-  context = CONTEXT_LINES,
+  { context = CONTEXT_LINES, pinned }: RowOptions = {},
 ): (DiffRow | DiffGap)[] {
   const rows: (DiffRow | DiffGap)[] = [];
   let at = 0;
-  const equal = (from: number, to: number) => {
-    for (let i = from; i < to; i++) {
-      rows.push({ sign: ' ', line: i + 1, text: b[i] ?? '', partner: null });
-    }
-  };
   const between = (from: number, to: number, isFirst: boolean, isLast: boolean) => {
-    const keepHead = isFirst ? 0 : context;
-    const keepTail = isLast ? 0 : context;
-    // A gap takes a row, so omitting a single line would save nothing.
-    if (to - from <= keepHead + keepTail + 1) return equal(from, to);
-    equal(from, from + keepHead);
-    rows.push({ sign: '…', count: to - from - keepHead - keepTail });
-    equal(to - keepTail, to);
+    let hidden: DiffRow[] = [];
+    const endGap = () => {
+      // A gap takes a row, so omitting a single line would save nothing.
+      if (hidden.length > 1) rows.push({ sign: '…', rows: hidden });
+      else rows.push(...hidden);
+      hidden = [];
+    };
+    for (let i = from; i < to; i++) {
+      const row: DiffRow = { sign: ' ', line: i + 1, text: b[i] ?? '', partner: null };
+      const isContext = (!isFirst && i < from + context) || (!isLast && i >= to - context);
+      if (isContext || pinned?.has(row.line)) {
+        endGap();
+        rows.push(row);
+      } else hidden.push(row);
+    }
+    endGap();
   };
   hunks.forEach((hunk, index) => {
     between(at, hunk.bFrom, index === 0, false);
@@ -123,6 +133,18 @@ export function diffRows(
   });
   between(at, b.length, hunks.length === 0, true);
   return rows;
+}
+
+/** Returns the `opened` lines of a gap as rows, and the others as smaller gaps. */
+export function splitGap(gap: DiffGap, opened: ReadonlySet<number>): (DiffRow | DiffGap)[] {
+  const parts: (DiffRow | { sign: '…'; rows: DiffRow[] })[] = [];
+  for (const row of gap.rows) {
+    const last = parts.at(-1);
+    if (opened.has(row.line)) parts.push(row);
+    else if (last?.sign === '…') last.rows.push(row);
+    else parts.push({ sign: '…', rows: [row] });
+  }
+  return parts;
 }
 
 /**

@@ -14,7 +14,7 @@ import RevealButton from '#components/values/RevealButton.svelte';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { diffLines, diffRows, splitLines } from '#lib/text/line-diff.ts';
@@ -25,8 +25,9 @@ import { TextIssue } from '../detail/text-issue.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { canSaveMerged } from './change-review.svelte.ts';
 import { type HeldVersion, holdVersion } from './held-version.ts';
+import { findItemLines } from './item-lines.ts';
 import { keyChangesMessages } from './messages.ts';
-import { describeChanges, maskOtherLines } from './shown-changes.ts';
+import { describeChanges, findDisplacedEdit, maskOtherLines } from './shown-changes.ts';
 import TheirChanges from './TheirChanges.svelte';
 
 interface Props {
@@ -81,6 +82,11 @@ const held = $derived.by(() => {
 const proposal = $derived(held?.proposal ?? null);
 const isDoubtful = $derived(held?.isDoubtful === true);
 const theirChanges = $derived(held === null ? [] : describeChanges(draft.key, held));
+const displaced = $derived(
+  held && isDoubtful && (isRevealed || !draft.hasSecrets)
+    ? findDisplacedEdit(draft.text, held)
+    : null,
+);
 const conflict = $derived(draft.needsDecision ? draft.conflict : null);
 const kind = $derived(draft.change ?? 'edit');
 const name = $derived(displayBytes(draft.key));
@@ -121,7 +127,8 @@ const rows = $derived.by(() => {
     (merged?.bytes.ok ? draft.shownAs(merged.bytes.bytes) : null) ?? draft.text,
   );
   const hunks = diffLines(from, to);
-  const all = hunks.length === 0 ? [] : diffRows(from, to, hunks);
+  const pinned = held === null ? undefined : findItemLines(from, to);
+  const all = hunks.length === 0 ? [] : diffRows(from, to, hunks, { pinned });
   if (held === null || !hasCredentials || isRevealed) return all;
   return maskOtherLines(
     all,
@@ -139,7 +146,9 @@ $effect(() => {
 });
 
 function confirm(isOn: boolean): void {
-  onconfirm(isOn && held !== null ? { text: draft.text, seen: held.seen } : null);
+  onconfirm(
+    isOn && held?.proposal ? { text: draft.text, seen: held, merged: held.proposal.text } : null,
+  );
 }
 </script>
 
@@ -188,6 +197,7 @@ function confirm(isOn: boolean): void {
   {#if isDoubtful}
     <Notice tone="warn" testid="change-doubtful">
       {w('checkItem')}
+      {#if displaced}{w('displaced', { from: displayText(displaced.from), to: displayText(displaced.to) })}{/if}
       {#snippet action()}
         <Checkbox checked={isConfirmed} disabled={isSaving} testid="change-confirm" onchange={confirm}>{w('confirmItem')}</Checkbox>
       {/snippet}

@@ -1,14 +1,15 @@
 <!-- Lists the fields that another client has changed since the user began to edit. -->
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
-import DiffView from '#components/DiffView.svelte';
+import AlignedDiff from '#components/values/AlignedDiff.svelte';
 import { valueMessages } from '#components/values/messages.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages, useT } from '#lib/context.ts';
-import { diffLines, diffRows, splitLines } from '#lib/text/line-diff.ts';
+import { diffTexts } from '#lib/text/aligned-diff.ts';
+import { splitLines } from '#lib/text/line-diff.ts';
 import type { HeldVersion } from './held-version.ts';
 import { keyChangesMessages } from './messages.ts';
-import type { ShownChange } from './shown-changes.ts';
+import { findNearest, type ShownChange } from './shown-changes.ts';
 
 interface Props {
   held: HeldVersion;
@@ -28,24 +29,40 @@ const valueText = useMessages(valueMessages);
 const MAX_FIELDS = 500;
 
 let isComplete = $state(false);
-const hasLines = $derived(changes.some(({ line }) => line !== null));
+let centredTop = 0;
+/** The paths of JSON are complete, and its lines may exist only in the editor. */
+const hasLines = $derived(!/^\s*(?:\{|\[\s*["{[])/.test(held.text));
+const nearest = $derived(findNearest(changes, held));
+const first = $derived(
+  Math.max(0, Math.min(nearest - MAX_FIELDS / 2, changes.length - MAX_FIELDS)),
+);
 const hasNames = $derived(changes.some(({ name }) => name !== ''));
 const title = $derived.by(() => {
   const { revision, baseText, text } = held;
   if (changes.length > 0) return w('theirFields', { n: changes.length, revision });
   return w(baseText === text ? 'theirSameValue' : 'theirLayout', { revision });
 });
-const rows = $derived.by(() => {
-  const [from, to] = [splitLines(held.baseText), splitLines(held.text)];
-  return diffRows(from, to, diffLines(from, to));
-});
+const diff = $derived(diffTexts(splitLines(held.baseText), splitLines(held.text)));
+
+function toggle(): void {
+  isComplete = !isComplete;
+  centredTop = 0;
+}
+
+/** Keeps the change that is nearest to the edit in view, until the user scrolls. */
+function centreNearest(list: HTMLElement): void {
+  const cell = list.querySelectorAll<HTMLElement>('.line')[nearest - first];
+  if (cell === undefined || list.scrollTop !== centredTop) return;
+  list.scrollTop = cell.offsetTop - (list.clientHeight - cell.offsetHeight) / 2;
+  centredTop = list.scrollTop;
+}
 </script>
 
 <div class="head">
   <h4 class="med">{title}</h4>
   <span class="faint grow ell" data-testid="their-outdated">{isOutdated ? w('theirAgain') : ''}</span>
   {#if held.baseText !== held.text}
-    <Button size="sm" variant="quiet" testid="their-toggle" onclick={() => (isComplete = !isComplete)}>
+    <Button size="sm" variant="quiet" testid="their-toggle" onclick={toggle}>
       {w(isComplete ? 'showFields' : 'showDifference')}
     </Button>
   {/if}
@@ -53,14 +70,15 @@ const rows = $derived.by(() => {
 {#if isComplete && isMasked}
   <p class="dim">{valueText('maskedCredential')}</p>
 {:else if isComplete}
-  <div class="complete"><DiffView {rows} label={title} testid="their-diff" /></div>
+  <div class="complete"><AlignedDiff {diff} label={title} testid="their-diff" /></div>
 {:else if changes.length > 0}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls takes the focus for its keys) -->
-  <div class="fields mono" class:has-lines={hasLines} role="region" tabindex="0" aria-label={title} data-testid="their-fields">
-    {#each changes.slice(0, MAX_FIELDS) as { name, maskedName, line, from, to, isMoved }, i (i)}
+  <div class="fields mono" class:has-lines={hasLines} role="region" tabindex="0" aria-label={title} data-testid="their-fields" {@attach centreNearest}>
+    {#if first > 0}<p class="note more faint">{t('common.moreRows', { n: first })}</p>{/if}
+    {#each changes.slice(first, first + MAX_FIELDS) as { name, maskedName, line, from, to, isMoved }, i (i)}
       {@const isHidden = isMasked && maskedName !== null}
       <div class="field" data-testid="their-field">
-        <span class="line faint">{line}</span>
+        <span class="line faint">{hasLines ? line : ''}</span>
         <span class:name={hasNames}>{displayText(isHidden ? maskedName : name)}</span>
         <span class="values">
           {#if isHidden}<span class="note faint">{valueText('maskedPreview')}</span>
@@ -75,8 +93,8 @@ const rows = $derived.by(() => {
         </span>
       </div>
     {/each}
-    {#if changes.length > MAX_FIELDS}
-      <p class="note more faint">{t('common.moreRows', { n: changes.length - MAX_FIELDS })}</p>
+    {#if changes.length > first + MAX_FIELDS}
+      <p class="note more faint">{t('common.moreRows', { n: changes.length - first - MAX_FIELDS })}</p>
     {/if}
   </div>
 {/if}
@@ -97,6 +115,7 @@ const rows = $derived.by(() => {
     border-block: 1px solid var(--line-1);
   }
   .fields {
+    position: relative;
     display: grid;
     grid-template-columns: auto fit-content(45%) minmax(0, 1fr);
     /* Half a row shows that the list scrolls. */

@@ -1,23 +1,11 @@
 /** Chooses the version of another client that the review shows, so that it holds still beside a busy writer. */
-import {
-  type FieldChange,
-  isCovered,
-  listChanges,
-  markSeen,
-  type SeenFields,
-  sortByNearness,
-} from '../detail/conflicts/field-changes.ts';
-import { readFields } from '../detail/conflicts/value-fields.ts';
+import { isCovered, markSeen, type SeenVersion } from '../detail/conflicts/seen-version.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
 
-export interface HeldVersion {
+export interface HeldVersion extends SeenVersion {
   revision: number;
-  /** The draft's base and the other client's value, in the draft's notation. */
+  /** The draft's base, in the draft's notation like the other client's `text`. */
   baseText: string;
-  text: string;
-  /** The other client's changes, nearest to the user's edit first. */
-  changes: readonly FieldChange[];
-  seen: SeenFields;
   /** The merge with this version, or null if the changes overlap. */
   proposal: Draft | null;
   isDoubtful: boolean;
@@ -30,22 +18,22 @@ export interface HeldVersion {
 export function holdVersion(draft: Draft, held: HeldVersion | null): HeldVersion | null {
   // During a save, the newer version is probably the draft's own.
   if (draft.save.kind === 'saving') return held;
-  const { conflict, proposal, isDoubtful, baseText, latestFields } = draft;
-  if (!conflict?.theirs || draft.change !== 'edit' || baseText === null || latestFields === null)
+  const { conflict, proposal, isDoubtful, baseText, latestText } = draft;
+  if (!conflict?.theirs || draft.change !== 'edit' || baseText === null || latestText === null)
     return null;
   const isAlike =
     held?.baseText === baseText &&
     held.isDoubtful === isDoubtful &&
     held.proposal?.isChanged === proposal?.isChanged;
-  if (isAlike && isCovered(held.seen, latestFields)) return held;
-  const base = readFields(baseText);
-  const changes = listChanges(base, latestFields);
+  if (isAlike && isCovered(held, latestText)) {
+    // Another order of sections changes no field, but can take the merged lines to another section.
+    const merges = held.proposal && proposal && ([held.proposal.text, proposal.text] as const);
+    if (merges === null || isCovered(held, latestText, merges)) return held;
+  }
   return {
+    ...markSeen(baseText, latestText, held ?? draft.confirmation?.seen),
     revision: conflict.theirs.modRevision,
     baseText,
-    text: draft.shownAs(conflict.theirs.value) ?? '',
-    changes: sortByNearness(changes, listChanges(base, readFields(draft.text))),
-    seen: markSeen(latestFields, changes, held?.seen ?? draft.confirmation?.seen),
     proposal,
     isDoubtful,
   };

@@ -148,7 +148,7 @@ describe('a save that merges', () => {
   test('does not write YAML that the merge has made invalid', async () => {
     const { served, review, drafts, draft, saves } = await setup(yaml);
     draft.type(`${draft.text}port: 1\n`);
-    served.put('/a', `? port\n${yaml(2, 100)}`);
+    served.put('/a', `${yaml(2, 100).replace('# state', '[')}`);
     await review.check();
     await review.save(drafts, MERGES);
     expect([review.stop?.kind, saves()]).toEqual(['brokenMerge', 0]);
@@ -340,6 +340,21 @@ describe('the review of a busy key', () => {
     expect((await find('their-diff')).textContent).toContain('hunter2');
   });
 
+  test('names the edited item, and opens hidden lines without their credentials', async () => {
+    const route = (name: string, limit: number, token = 'old') =>
+      `- name: ${name}\n  token: ${token}\n  a: 1\n  b: 1\n  c: 1\n  plugins:\n    d: 1\n    e: 1\n    f: 1\n    limit: ${limit}\n`;
+    const { find, click, rewrite, theirFields } = await reviewed(
+      route('a', 5) + route('users', 100),
+    );
+    await rewrite(route('new', 1, 'hunter2') + route('a', 5) + route('users', 100));
+    const diff = await find('change-diff');
+    expect(diff.textContent).toMatch(/20 unchanged.*name: users.*4 unchanged.*plugins:/s);
+    expect(theirFields()).toEqual(['1 [0] masked']);
+    await click('diff-gap');
+    expect(diff.textContent).toMatch(/\(masked\).*name: a.*name: users.*4 unchanged/s);
+    expect(diff.textContent).not.toContain('hunter2');
+  });
+
   test('shows no change to a Kubernetes Secret until it is revealed', async () => {
     const secret = (entry: string) => `{"kind":"Secret","limit":100,"data":{"a":"${entry}"}}`;
     const { find, click, rewrite, theirFields } = await reviewed(secret('b2xk'));
@@ -361,7 +376,7 @@ describe('the review of a busy key', () => {
     expect(theirFields()).toEqual(['seen "t0" → "t1"']);
     expect((await find('their-outdated')).textContent).toContain('since');
     await rewrite(json(3, 150));
-    expect(theirFields()).toEqual(['limit 100 → 150', 'seen "t0" → "t3"']);
+    expect(theirFields()).toEqual(['seen "t0" → "t3"', 'limit 100 → 150']);
     expect((await find('change-rebase')).textContent).toContain('Overwrite their changes');
     expect((await find('change-item')).dataset.state).toBe('conflict');
     expect((await find('changes-save')).matches('[disabled], [aria-disabled=true]')).toBe(true);

@@ -28,6 +28,7 @@ const en = {
   mergeOnly: 'Merge and save this',
   noOverlap: 'No overlap',
   checkItem: 'The changes do not overlap, but check that your change is still on the right item.',
+  displaced: 'You edited {from}, but the merge would change {to}.',
   confirmItem: 'It is on the right item',
   unconfirmed: 'Confirm that your change is on the right item first.',
   theirFields: {
@@ -129,6 +130,7 @@ const zh: Translation<typeof en> = {
   mergeOnly: '仅合并并保存此项',
   noOverlap: '没有重叠',
   checkItem: '双方的更改没有重叠，但请核对你的更改是否仍在正确的条目上。',
+  displaced: '你编辑的是 {from}，但合并后将更改 {to}。',
   confirmItem: '条目正确',
   unconfirmed: '请先确认你的更改在正确的条目上。',
   theirFields: '截至修订版本 {revision}，其他客户端修改了 {n} 个字段',

@@ -1,86 +1,126 @@
 /** Prepares another client's changes for display. It masks likely credentials, as Watch does. */
 import { mayBeCredential } from '#common/values/credentials.ts';
-import { type DiffGap, type DiffRow, markLine, splitLines } from '#lib/text/line-diff.ts';
-import { type FieldChange, listParents } from '../detail/conflicts/field-changes.ts';
+import { type Difference, listDifferences } from '#common/values/tree/differences.ts';
+import { readTrees } from '#common/values/tree/read.ts';
+import {
+  type Field,
+  isLabel,
+  leavesOf,
+  lineageOf,
+  pathOf,
+  printNode,
+} from '#common/values/tree/tree.ts';
+import {
+  type DiffGap,
+  type DiffRow,
+  diffLines,
+  markLine,
+  splitLines,
+} from '#lib/text/line-diff.ts';
 import type { HeldVersion } from './held-version.ts';
 
 export interface ShownChange {
   name: string;
-  line: number | null;
+  line: number;
   /** Null if the field is missing on that side. */
   from: string | null;
   to: string | null;
-  /** The field is in another place now, with the same path and value. */
+  /** The item has another place in its list. */
   isMoved: boolean;
+  /** The change adds, removes, moves or renames something, so the edit may now be on another item. */
+  mayDisplace: boolean;
   /** The part of the name that is safe to show, if the field may be a credential. */
   maskedName: string | null;
-  /** The text that has the new value. */
-  source: string;
+  /** The lines that have the new value. */
+  source: string[];
 }
 
 /** A long value is shortened to the part that differs. */
 const VALUE_LIMITS = { wholeUpTo: 80, around: 20, changed: 80 };
+/** An added or removed item is shortened to its first fields. */
+const MAX_ITEM_CHARS = 160;
 const NO_KEY = new Uint8Array();
 
-/** Leaves out the heading of an added or removed item, because the names of its fields include it. */
-export function describeChanges(key: Uint8Array, held: HeldVersion): ShownChange[] {
-  const parents = new Set(held.changes.flatMap(listParents));
-  const isImplied = ({ from, to }: FieldChange) =>
-    !from?.value && !to?.value && parents.has((from ?? to)?.path.join('.') ?? '');
-  const hasCredential = [held.baseText, held.text].some((text) => mayBeCredential(key, text));
-  return joinMoves(held.changes.filter((change) => !isImplied(change))).map((change) => {
-    const { from, to } = change;
-    const { path = [], line = null } = to ?? from ?? {};
+/** Returns the changes in the order of the value. An added, removed or moved item is one change. */
+export function describeChanges(key: Uint8Array, { baseText, text }: HeldVersion): ShownChange[] {
+  const trees = readTrees([baseText, text]);
+  const lines = splitLines(text);
+  const hasCredential = [baseText, text].some((one) => mayBeCredential(key, one));
+  return listDifferences(...trees).map(({ from, to, isMoved, isComment }) => {
+    const field = (to ?? from) as Field;
+    const path = isComment || trees[0].format === 'lines' ? [] : pathOf(field);
     // The names below a field such as `tokens` may be secrets themselves.
     const secretAt = path.findIndex((name) => mayBeCredential(NO_KEY, `${name.split('[')[0]}:`));
-    const isMasked = secretAt >= 0 || showsCredential(key, change, hasCredential);
+    const isSecret = (one?: Field) => one && showsCredential(key, one, hasCredential);
+    const isMasked = secretAt >= 0 || isSecret(from) || isSecret(to);
+    const isItemMoved = isMoved && from?.node.value === to?.node.value;
+    const firstWord = /\w+/.exec(field.node.value)?.[0] ?? '';
+    const lastLine = leavesOf(field).at(-1)?.node.lastLine;
     return {
       name: path.join('.'),
-      line,
-      from: from ? shorten(from.value, to?.value) : null,
-      to: to ? shorten(to.value, from?.value) : null,
-      source: to?.source ?? '',
-      isMoved: from?.value === to?.value,
+      line: field.node.line,
+      from: from ? shorten(from, isItemMoved ? undefined : to) : null,
+      to: to ? shorten(to, isItemMoved ? undefined : from) : null,
+      source: to === undefined ? [] : lines.slice(to.node.line - 1, lastLine),
+      isMoved: isItemMoved,
+      mayDisplace: !from || !to || isMoved || isLabel({ name: field.node.name || firstWord }),
       maskedName: isMasked ? path.slice(0, secretAt + 1 || undefined).join('.') : null,
     };
   });
 }
 
-/** Joins the removal and the addition of the same field, at the place of the first of them. */
-function joinMoves(changes: readonly FieldChange[]): FieldChange[] {
-  const unpaired = new Map<string, FieldChange>();
-  const joined: FieldChange[] = [];
-  for (const { from, to, at } of changes) {
-    const { path = [], value } = from ?? to ?? {};
-    const content = from && to ? null : `${path.join('.')}\0${value}`;
-    const other = content === null ? undefined : unpaired.get(content);
-    if (content !== null && other !== undefined && !other.from !== !from) {
-      Object.assign(other, from ? { from } : { to });
-      unpaired.delete(content);
-      continue;
-    }
-    const change = { from, to, at };
-    if (content !== null) unpaired.set(content, change);
-    joined.push(change);
-  }
-  return joined;
+/** Returns the index of the change that matters most for a confirmation: the nearest that may displace the edit. */
+export function findNearest(
+  changes: readonly ShownChange[],
+  { text, proposal }: HeldVersion,
+): number {
+  const [edit] = diffLines(splitLines(text), splitLines(proposal?.text ?? text));
+  const distances = changes.map(
+    ({ line, mayDisplace }) =>
+      Math.abs(line - 1 - (edit?.aFrom ?? 0)) + (mayDisplace ? 0 : text.length),
+  );
+  return distances.reduce((best, distance, i) => (distance < (distances[best] ?? 0) ? i : best), 0);
 }
 
-function showsCredential(key: Uint8Array, { from, to }: FieldChange, isInValue: boolean): boolean {
-  return [from, to].some((field) => {
-    if (field === undefined) return false;
-    const { source, value } = field;
-    // A line of a private key does not reveal what it is part of.
-    if (isInValue && source === value && /^[\w+/=-]{4,}$/.test(value) && field.line !== null)
-      return true;
-    // The second spelling finds `password x` and `name="password" value="x"`.
-    return mayBeCredential(key, `${source}\n${source.replace(/["'\s]+/g, ':')}`);
-  });
+function showsCredential(key: Uint8Array, { node }: Field, isInValue: boolean): boolean {
+  // A line of a private key does not reveal what it is part of.
+  if (isInValue && node.name === '' && /^[\w+/=-]{4,}$/.test(node.value) && !node.isQuoted)
+    return true;
+  const source = `${node.name} ${printNode(node, Number.POSITIVE_INFINITY)}`;
+  // The second spelling finds `password x` and `name="password" value="x"`.
+  return mayBeCredential(key, `${source}\n${source.replace(/["'\s]+/g, ':')}`);
 }
 
-function shorten(value: string, other = ''): string {
-  const { head, changed, tail } = markLine(value, other, VALUE_LIMITS);
+function shorten({ node }: Field, other: Field | undefined): string {
+  const text = printNode(node, MAX_ITEM_CHARS);
+  const limits = other ? VALUE_LIMITS : { ...VALUE_LIMITS, around: MAX_ITEM_CHARS };
+  const { head, changed, tail } = markLine(
+    text,
+    other ? printNode(other.node, MAX_ITEM_CHARS) : null,
+    limits,
+  );
   return head + changed + tail;
+}
+
+/**
+ * Returns a field that the user has edited and one that the merge changes instead, or null if they are the same. Lines
+ * can end up in another section if the other client has reordered the sections, which is no change of a field.
+ */
+export function findDisplacedEdit(
+  mine: string,
+  held: HeldVersion,
+): { from: string; to: string } | null {
+  const nameOf = ({ from, to }: Difference) =>
+    lineageOf((to ?? from) as Field)
+      .flatMap(({ node }) => node.name || [])
+      .join('.');
+  const listNames = (before: string, after: string) =>
+    new Set(listDifferences(...readTrees([before, after])).map(nameOf));
+  const edited = listNames(held.baseText, mine);
+  const merged = listNames(held.text, held.proposal?.text ?? held.text);
+  const from = [...edited].find((name) => name !== '' && !merged.has(name));
+  const to = [...merged].find((name) => name !== '' && !edited.has(name));
+  return from === undefined || to === undefined ? null : { from, to };
 }
 
 /** Replaces the lines that are neither in the user's own texts, nor shown as one of the other client's `changes`. */
@@ -92,10 +132,12 @@ export function maskOtherLines(
 ): (DiffRow | DiffGap)[] {
   const bare = (line: string) => line.trim().replace(/^- |,$/g, '');
   const own = new Set(ownTexts.flatMap(splitLines).map(bare));
-  const masked = new Set(changes.filter((one) => one.maskedName !== null).map((one) => one.source));
-  for (const { source } of changes) if (!masked.has(source)) own.add(bare(source));
-  return rows.map((row) => {
-    if (row.sign === '…' || own.has(bare(row.text))) return row;
-    return { ...row, text: row.text.replace(/\S.*/s, placeholder), partner: null };
-  });
+  const masked = new Set(changes.flatMap((one) => (one.maskedName === null ? [] : one.source)));
+  for (const line of changes.flatMap(({ source }) => source))
+    if (!masked.has(line)) own.add(bare(line));
+  const mask = (row: DiffRow): DiffRow =>
+    own.has(bare(row.text))
+      ? row
+      : { ...row, text: row.text.replace(/\S.*/s, placeholder), partner: null };
+  return rows.map((row) => (row.sign === '…' ? { ...row, rows: row.rows.map(mask) } : mask(row)));
 }

@@ -1,4 +1,5 @@
 /** Decides which items of two versions of a list are the same, by their content instead of their position. */
+import { hasName, isLabel } from '#common/values/tree/tree.ts';
 import type { Outline } from './outline.ts';
 
 export interface Field {
@@ -13,7 +14,6 @@ export interface Match {
   isProven: boolean;
 }
 
-const IDENTIFIER = /(?:^|_)(?:u?u?id|name|key|host|hostname|ip|addr|address|endpoint|ur[il])$/;
 /** Identifiers that many items share, so that they name none by themselves. */
 const QUALIFIER = /(?:^|_)(?:port|listen|db|shard|partition)$/;
 const CLOCK =
@@ -27,12 +27,8 @@ const NUMBER = /^["']?-?(?:\d+[hm]){0,2}\d+(?:\.\d+)?(?:e[+-]?\d+|[a-z%]{1,3})?[
 const INLINE_NUMBER =
   /(?<=^|[\s{,"])([\w.-]+)(?:" value)?(?:="?|": ?|: | = )-?\d+(?:\.\d+)?(?=$|[\s,"}])/g;
 
-function hasName({ name }: Field, pattern: RegExp): boolean {
-  return pattern.test(name.replace(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_').toLowerCase());
-}
-
 export function isIdentifier(field: Field): boolean {
-  return hasName(field, IDENTIFIER) || hasName(field, QUALIFIER);
+  return isLabel(field) || hasName(field, QUALIFIER);
 }
 
 /** Returns the value without the parts that are evidently a timestamp or a counter. */

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
 import { holdVersion } from '../../changes/held-version.ts';
-import { describeChanges } from '../../changes/shown-changes.ts';
+import { describeChanges, findDisplacedEdit, findNearest } from '../../changes/shown-changes.ts';
 import {
   edit,
   FORMATS,
@@ -80,10 +80,18 @@ function checkMerges(name: string, format: Format): void {
         (item, i) => item !== mine[i] && item.identity !== theirs[i]?.identity,
       );
       const held = holdVersion(draft, null);
-      const shown = (held ? describeChanges(draft.key, held) : [])
+      const changes = held ? describeChanges(draft.key, held) : [];
+      const middle = held ? findNearest(changes, held) : 0;
+      const first = Math.min(
+        middle - Math.floor(VISIBLE_FIELDS / 2),
+        changes.length - VISIBLE_FIELDS,
+      );
+      const shown = changes
+        .slice(Math.max(0, first))
         .slice(0, VISIBLE_FIELDS)
         .flatMap(({ name, from, to }) => [name.split('.')[0]?.replace(/^s/, ''), from, to])
-        .map((text) => text?.replace(/^["[]|["\]]$/g, ''));
+        .concat((held && findDisplacedEdit(draft.text, held)?.to.replace(/^s|\.\w+$/g, '')) || null)
+        .flatMap((text) => text?.split(/[^\w.-]+/));
       const labels = displaced
         .flatMap((item) => [item, theirs[base.indexOf(item)] ?? item])
         .map(labelOf);
@@ -97,7 +105,8 @@ function checkMerges(name: string, format: Format): void {
       if (!'rb'.includes(released)) return false;
       const draft = draftOf(print(base), print(theirs), print(mine));
       const held = holdVersion(draft, null);
-      if (held?.isDoubtful) draft.confirmation = { text: draft.text, seen: held.seen };
+      if (held?.isDoubtful)
+        draft.confirmation = { text: draft.text, seen: held, merged: held.proposal?.text ?? '' };
       if (!draft.isApplied && !isCorrect(textOf(draft.merged), theirs)) return true;
       const later = theirs.map((item) => rewrite(item, base[item.identity]));
       draft.latest = { theirs: detail(print(later), 3) };

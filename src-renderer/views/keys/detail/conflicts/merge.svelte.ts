@@ -1,5 +1,6 @@
 import { splitLines } from '#lib/text/line-diff.ts';
 import type { Edit } from '../code-editor/code-editor.ts';
+import { joinAddedFields } from './added-fields.ts';
 import { splitAdjacentEdits } from './adjacent-edits.ts';
 import { type JsonDifference, type JsonPiece, mergeJson } from './json-merge.ts';
 import { keepsEditsInTheirItems } from './merge-proof.ts';
@@ -53,7 +54,8 @@ export class MergeModel {
     else {
       const { base, theirs, mine } = mapSides(texts, splitLines);
       const chunks = merge3(base, theirs, mine);
-      this.#startWithLines(chunks.flatMap((chunk) => splitAdjacentEdits(chunk, isByPosition)));
+      const split = chunks.flatMap((chunk) => splitAdjacentEdits(chunk, isByPosition));
+      this.#startWithLines(joinAddedFields(split, texts));
     }
   }
 

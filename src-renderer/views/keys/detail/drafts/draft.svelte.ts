@@ -6,9 +6,8 @@ import { parseHexText, toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson } from '#lib/text/json-text.ts';
 import type { EditorMemory } from '../code-editor/code-editor.ts';
 import { formatJsonDraft, type Language } from '../code-editor/languages.ts';
-import { isCovered, listChanges, markSeen, type SeenFields } from '../conflicts/field-changes.ts';
 import { MergeModel } from '../conflicts/merge.svelte.ts';
-import { readFields, type ValueField } from '../conflicts/value-fields.ts';
+import { isCovered, markSeen, type SeenVersion } from '../conflicts/seen-version.ts';
 import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
 import { COMPACT, detectLineLayout, joinJson, type LineLayout } from './one-line.ts';
 
@@ -48,7 +47,9 @@ export interface Merge {
 /** The user has checked the draft's `text` against another client's changes. */
 export interface Confirmation {
   text: string;
-  seen: SeenFields;
+  seen: SeenVersion;
+  /** The text that results from merging the draft with the seen version. */
+  merged: string;
 }
 
 export type DraftBytes = { ok: true; bytes: Uint8Array } | { ok: false; problem: DraftProblem };
@@ -251,15 +252,17 @@ export class Draft {
     this.#automaticMerge !== null &&
       (!this.#automaticMerge.isProven || this.doubtedText === this.text),
   );
-  /** The fields of the newest version, or null if there is none that the draft's notation can represent. */
-  readonly latestFields: ValueField[] | null = $derived.by(() =>
-    this.#readFields(this.latest?.theirs?.value),
-  );
+  /** The newest version, or null if there is none that the draft's notation can represent. */
+  readonly latestText: string | null = $derived.by(() => {
+    const value = this.latest?.theirs?.value;
+    return value === undefined ? null : this.shownAs(value);
+  });
   /** Whether the confirmation is for this text, and covers the newest version. */
   readonly isConfirmed: boolean = $derived.by(() => {
-    const { confirmation } = this;
-    if (confirmation?.text !== this.text || this.latestFields === null) return false;
-    return isCovered(confirmation.seen, this.latestFields);
+    const { confirmation, latestText, proposal } = this;
+    if (confirmation?.text !== this.text || latestText === null) return false;
+    const merges = proposal === null ? undefined : ([confirmation.merged, proposal.text] as const);
+    return isCovered(confirmation.seen, latestText, merges);
   });
   /** The proposal, if it may be saved. */
   readonly merged: Draft | null = $derived(
@@ -310,11 +313,6 @@ export class Draft {
     return decode(bytes, this.mode, this.oneLine);
   }
 
-  #readFields(bytes: Uint8Array | undefined): ValueField[] | null {
-    const text = bytes === undefined ? null : this.shownAs(bytes);
-    return text === null ? null : readFields(text);
-  }
-
   /** Returns whether the draft is based on this version. After a restore, another value can have the same revision. */
   isBasedOn(current: KeyDetail | null): boolean {
     if ((current?.modRevision ?? 0) !== this.baseModRevision) return false;
@@ -351,15 +349,15 @@ export class Draft {
     );
   }
 
-  /** Takes the result of the open merge, which confirms it for later writes to the same fields. */
+  /** Takes the result of the open merge, which confirms it for later writes to the same fields or to other items. */
   finishMerge(): void {
     const { merge } = this;
     if (merge === null) return;
-    const before = this.#readFields(this.baseValue);
+    const before = this.baseText;
     this.#takeResult(merge);
-    const after = this.#readFields(this.baseValue);
-    if (merge.model === null || before === null || after === null) return;
-    this.confirmation = { text: this.text, seen: markSeen(after, listChanges(before, after)) };
+    const { baseText, text } = this;
+    if (merge.model === null || before === null || baseText === null) return;
+    this.confirmation = { text, seen: markSeen(before, baseText), merged: text };
   }
 
   #takeResult(merge: Merge): void {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
+import type { ValueSummary } from '../history/history.ts';
 import type { RoleVerdict } from '../users/users.ts';
 import { type BulkProgress, bulkScope, keepsLeases, stays } from './bulk.ts';
 import {
@@ -136,6 +137,8 @@ export interface ImportSample {
   /** The start of the current value (null if there is none), and of the value in the file. */
   present: Uint8Array | null;
   value: Uint8Array;
+  /** The change from the current value to the one in the file. It is absent for a new key. */
+  summary?: ValueSummary;
 }
 
 /** One way to read a file. */

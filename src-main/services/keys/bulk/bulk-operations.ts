@@ -107,6 +107,7 @@ export class BulkOperations implements Disposable {
       isOwnPast,
       except,
       listsForbidden,
+      decoder,
       ...choice
     }: { id: string } & CheckedRules & ReadingChoice,
     sink: StreamSink<ImportCheck>,
@@ -116,7 +117,7 @@ export class BulkOperations implements Disposable {
       readAndCheck(
         this.#etcd,
         read,
-        { overwrite, keepsLeases, isOwnPast, except, listsForbidden },
+        { overwrite, keepsLeases, isOwnPast, except, listsForbidden, decoder },
         signal,
         this.#retry.clock,
         RoleCheck.begin(this.#access),

@@ -19,6 +19,7 @@ type Names = keyof (typeof KEY_BULK_CALLS &
 export function bulkHandlers(
   cluster: ClusterLookup<{
     bulk: BulkOperations;
+    values: ValueDecoder;
     storage: { openCopy: OpenCopy };
   }>,
   connection: ClusterLookup<KeySource & { values: ValueDecoder }>,
@@ -51,8 +52,10 @@ export function bulkHandlers(
       },
       'keys.importCheck': {
         mode: 'latest',
-        open: ({ clusterId, ...input }, sink) =>
-          cluster({ clusterId }).bulk.checkImport(input, sink),
+        open: ({ clusterId, ...input }, sink) => {
+          const { bulk, values } = cluster({ clusterId });
+          return bulk.checkImport({ ...input, decoder: values }, sink);
+        },
       },
       'keys.importRun': {
         mode: 'latest',

@@ -3,6 +3,7 @@
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
+import { type Decoder, summaryOf } from '#common/values/summary.ts';
 import {
   IMPORT_SAMPLE_BYTES,
   type ImportCheck,
@@ -46,6 +47,8 @@ export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOw
 export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
   listsForbidden?: boolean | undefined;
+  /** Decodes and masks values. Without it, the samples have no summaries. */
+  decoder?: Decoder | undefined;
 }
 
 interface ImportWork extends ImportChoice {
@@ -134,7 +137,13 @@ export async function* checkImport(
         if (mark === 'marked') counts.terminating += 1;
         if (mark === 'unknown') counts.maybeTerminating += 1;
       }
-      samples.add(found, isConflict ? 'conflict' : what === 'add' ? 'add' : 'change');
+      const sample = samples.add(
+        found,
+        isConflict ? 'conflict' : what === 'add' ? 'add' : 'change',
+      );
+      if (sample === null || found.present === null || choice.decoder === undefined) continue;
+      const values = { before: found.present.value, after: found.entry.value };
+      sample.summary = await summaryOf(choice.decoder, key, values);
     }
     yield report(false);
   }
@@ -167,14 +176,23 @@ class Samples {
     add: [],
   };
 
-  add({ entry, present }: Found, what: ImportSample['what']): void {
+  /** Returns null if there are enough examples. */
+  add({ entry, present }: Found, what: ImportSample['what']): ImportSample | null {
     const list = this.#kinds[what];
-    if (list.length >= MAX_IMPORT_CHOICES) return;
+    if (list.length >= MAX_IMPORT_CHOICES) return null;
     // Copy the bytes, because a slice would keep the whole response in memory.
     const short = (value: Buffer) => Buffer.from(wholeCharacters(value, IMPORT_SAMPLE_BYTES));
     const { key, value } = entry;
     const cut = value.length > IMPORT_SAMPLE_BYTES ? { isTruncated: true } : {};
-    list.push({ key, what, present: present && short(present.value), value: short(value), ...cut });
+    const sample = {
+      key,
+      what,
+      present: present && short(present.value),
+      value: short(value),
+      ...cut,
+    };
+    list.push(sample);
+    return sample;
   }
 
   get all(): ImportSample[] {

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
 import { plainPreview } from '#common/values/preview.ts';
+import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
@@ -91,12 +92,12 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
           <span class={one.what === 'conflict' ? 't-warn' : 'faint'}>{w(one.what)}</span>
           {@render name(index)}
           <KeepOrOverwrite name={displayBytes(one.key)} overwrites={takes} onchange={(next) => run.choose(one.key, next)} />
-          <span class="values" class:takes>
-            <span class="xs faint">{w('here')}</span>
-            <span class="mono ell here"><PreviewText preview={plainPreview(one.key, one.present ?? one.value)} /></span>
-            <span class="xs faint">{w('inFile')}</span>
-            <span class="mono ell file"><PreviewText preview={plainPreview(one.key, one.value)} /></span>
-          </span>
+          {#if one.summary}
+            <span class="values" data-testid="import-difference">
+              <span class="xs faint">{w('here')} → {w('inFile')}</span>
+              <ChangeSummary summary={one.summary} isChanged />
+            </span>
+          {/if}
         </li>
       {/each}
       {#if unlistedCount > 0}<li class="sm faint all">{w('moreExist', { n: unlistedCount })}</li>{/if}
@@ -144,16 +145,11 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     padding-bottom: var(--s-1);
   }
   .values {
-    display: grid;
+    display: flex;
     grid-column: 2 / -1;
-    grid-template-columns: auto minmax(0, 1fr) auto minmax(0, 1fr);
     align-items: baseline;
-    column-gap: var(--s-2);
-  }
-  /* Strike through the losing value, so that the choice does not depend on colour. */
-  .takes .here,
-  .values:not(.takes) .file {
-    color: var(--fg-3);
-    text-decoration: line-through;
+    gap: var(--s-2);
+    min-width: 0;
+    white-space: nowrap;
   }
 </style>

@@ -2,7 +2,6 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { TestClient } from '../support/client.ts';
 import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { readExample } from '../support/manual-examples.ts';
@@ -43,23 +42,4 @@ it('runs the everyday examples of the command line', { ...inFull, timeout: 300_0
   }
   expect(readdirSync(join(cwd, 'backups')).filter((name) => name.endsWith('.db'))).toHaveLength(1);
   expect(existsSync(join(env.RAFTDECK_DATA_DIR, 'clusters/shop'))).toBe(false);
-});
-
-it('restores a folder with the commands of the History page', inFull, async () => {
-  const remote = await startMember();
-  const client = new TestClient(remote.clientUrl);
-  onTestFinished(() => {
-    client.close();
-    return remote.dispose();
-  });
-  const env = { RAFTDECK_DATA_DIR: await tempDir() };
-  await raftdeck(['connections', 'add', 'prod', '--endpoints', remote.address], env).exit;
-  for (const key of ['/dns/a', '/dns/b', '/mail']) await client.put(key, 'good');
-  await client.delete('/dns/a');
-  for (const key of ['/dns/b', '/dns/c', '/mail']) await client.put(key, 'later');
-  for (const { command } of readExample('docs/diff.md', 'On the command line')) {
-    const { code, stderr } = await raftdeck(command.replace('4120', '4').split(' '), env).exit;
-    expect(code, stderr).toBe(command.startsWith('keys diff') ? 1 : 0);
-  }
-  expect([...(await client.local('/')).values()]).toEqual(['good', 'good', 'later', 'later']);
 });

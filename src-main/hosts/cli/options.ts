@@ -77,7 +77,7 @@ export function addTimeouts(command: Command): Command {
 }
 
 /** Parses a duration as Go does. */
-function durationMs(text: string): number {
+export function durationMs(text: string): number {
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];
   const ms = parts.reduce((sum, [, n, unit = '']) => sum + Number(n) * (MS_PER_UNIT[unit] ?? 0), 0);
   const isComplete = parts.map(([part]) => part).join('') === text;

@@ -1,15 +1,11 @@
 /** The words of a search box, which are the same in every view. */
+import { typedWords } from '#common/changes/typed-words.ts';
 import { percentDecoded } from '#common/keys/percent-escapes.ts';
 import { typedBytes } from '../bytes.ts';
 import type { Span } from './key-parts.ts';
 import { encodedSpan, wholeEscapes } from './url-names.ts';
 
-/** A word, or a phrase in double quotes. Quotes inside a word are literal, as in `"port":`. */
-const WORD = /"([^"]+)"(?=\s|$)|\S+/g;
-
-export function typedWords(text: string): string[] {
-  return [...new Set([...text.matchAll(WORD)].map(([word, phrase]) => phrase ?? word))];
-}
+export { typedWords };
 
 /** Returns the words to look for in keys and values, with their `\xNN` escapes resolved. */
 export function parseSearchWords(text: string): string[] {

@@ -31,6 +31,6 @@ export function announceCopy<T>(output: Output, replay: Replay<T>): Promise<T> {
   });
 }
 
-function isExpensive(error: unknown): error is Error {
+export function isExpensive(error: unknown): error is Error {
   return error instanceof CodedError && error.code === 'Expensive';
 }

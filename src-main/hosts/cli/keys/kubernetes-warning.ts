@@ -30,6 +30,11 @@ function affectedBy(name: CallName | StreamName, input: unknown): AffectedKeys[]
     }
     case 'keys.importCheck':
       return [{ prefix: (input as StreamParsed<'keys.importCheck'>).prefix ?? new Uint8Array() }];
+    case 'history.revertCheck': {
+      const { filter, selection } = input as StreamParsed<'history.revertCheck'>;
+      const areNamed = selection?.every(({ hasAllKeys }) => hasAllKeys);
+      return [areNamed ? { keys: selection?.flatMap(({ keys }) => keys) } : filter];
+    }
     case 'keys.bulkUndo':
     case 'keys.goOn':
       return [EVERY_KEY];

@@ -14,6 +14,7 @@ import type { ExportFlags } from './export.ts';
 import type { ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
 import type { ListFlags } from './list-lines.ts';
+import { addChanges, addRevert } from './program-changes.ts';
 import { defineDiff, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
 import { addWatch } from './program-watch.ts';
@@ -41,7 +42,9 @@ Examples:
   raftdeck keys copy --prefix /app/ --to /backup/ --dry-run
   raftdeck keys delete --prefix /backup/ --yes
   raftdeck keys export --prefix /app/ -o app.jsonl
-  raftdeck keys undo b3                               undo a copy, move, delete or import
+  raftdeck keys changes /app/ --deleted
+  raftdeck keys revert 4121..4282 --prefix /app/      revert changes that any client made
+  raftdeck keys undo b3                               undo a copy, move, delete, import or revert
 
 Exit codes: 0 success, 1 failure or some keys were skipped, 2 invalid usage.`;
 
@@ -61,9 +64,11 @@ export function addKeys(program: Command, output: Output, report: Report): void 
     .description('read, write, watch, copy, move, delete, export and restore keys in any cluster')
     .addHelpText('after', KEYS_HELP);
   addReaders(keys, output, report);
+  addChanges(prefixed(common(keys.command('changes'))), output, report);
   defineDiff(prefixed(common(keys.command('diff'))), output, report);
   addWatch(scoped(common(keys.command('watch'))), output, report);
   addWriters(keys, output, report);
+  addRevert(common(keys.command('revert')), output, report);
   addMany(keys, output, report);
   addFiles(keys, output, report);
   addManifests(common(keys.command('manifests')), output, report);

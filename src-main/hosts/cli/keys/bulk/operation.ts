@@ -11,7 +11,8 @@ import type { Target } from '../target/cluster.ts';
 import { StatusLine } from './status-line.ts';
 import { type DownloadFlag, UNCHECKED_DELETIONS, withUndoHistory } from './undo-history.ts';
 
-type OperationStream = 'keys.bulkRun' | 'keys.importRun' | 'keys.bulkUndo' | 'keys.goOn';
+type OperationStream =
+  'keys.bulkRun' | 'keys.importRun' | 'history.revert' | 'keys.bulkUndo' | 'keys.goOn';
 
 export interface OperationPlan extends DownloadFlag {
   /** The number of writes in the preview. Only a preview can show that there is nothing to do. */
@@ -126,7 +127,7 @@ async function followToEnd<N extends OperationStream>(
     });
   };
   try {
-    if (name === 'keys.bulkRun' || name === 'keys.importRun') await follow(input);
+    if (name !== 'keys.bulkUndo' && name !== 'keys.goOn') await follow(input);
     else {
       const undo = { ...plan, id: (input as StreamInput<'keys.goOn'>).id };
       await withUndoHistory(target, undo, output, (ifExpensive) =>

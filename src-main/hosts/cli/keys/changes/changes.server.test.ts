@@ -1,0 +1,309 @@
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { RequestOp } from '#proto/etcd/rpc.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
+import * as guard from '#services/keys/revisions/replay-guard.ts';
+import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects.ts';
+import { MARK, NAMESPACE, NODE, SECRET, useStore } from '#test/support/kubernetes-store.ts';
+import { runInProcess } from '../../testing/in-process.ts';
+import { runningApp } from '../../testing/running-app.ts';
+
+describe.runIf(hasEtcd)('keys changes and keys revert', () => {
+  const { servers, dir, keys, remove, putObject } = useStore();
+  const run = (line: string) => keys(...line.split(' '));
+  /** Writes one revision, in which null deletes a key, and returns it. */
+  const write = async (values: Record<string, string | Buffer | null>): Promise<number> => {
+    const success = Object.entries(values).map(([name, value]) => {
+      const key = Buffer.from(name, 'latin1');
+      return RequestOp.fromPartial({
+        request:
+          value === null
+            ? { $case: 'requestDeleteRange', value: { key } }
+            : { $case: 'requestPut', value: { key, value: Buffer.from(value) } },
+      });
+    });
+    return (await servers.etcd.txn({ success })).header?.revision ?? 0;
+  };
+  const stored = async (): Promise<Record<string, string>> => {
+    const { kvs } = await servers.etcd.range({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') });
+    return Object.fromEntries(kvs.map(({ key, value }) => [key.toString('latin1'), String(value)]));
+  };
+  const pipe = async (input: string, line: string) => {
+    const stdin = vi
+      .spyOn(process, 'stdin', 'get')
+      .mockReturnValue(Readable.from([input]) as never);
+    return run(line).finally(() => stdin.mockRestore());
+  };
+  const revisionsIn = (stdout: string) => (stdout.match(/^\d+/gm) ?? []).map(Number);
+  const withoutTimes = (stdout: string) => stdout.replace(/^(\d+) +\S+ +/gm, '$1 ');
+
+  it('lists one line for each revision, newest first', async () => {
+    const first = await write({ '/app/config': '{"level":"info","port":80}' });
+    await write({ '/app/config': '{"level":"debug","port":80}' });
+    await write({ '/app/a': '1', '/app/b': '2', '/other': '3' });
+    await write({ '/app/a': null, '/app/b': '4' });
+    await write({ '/app/two\nlines\xff': 'x\ny' });
+    await write({ '/app/large': 'x'.repeat(100_000) });
+    const { code, stdout, stderr } = await run('changes /app/');
+    expect(withoutTimes(stdout).split('\n')).toEqual([
+      expect.stringMatching(/^\d+ created {2}\/app\/large {2}\(\d[\d.]* \w+\)$/),
+      expect.stringContaining(`${first + 4} created  /app/two\\nlines\\xff  x`),
+      `${first + 3} mixed    /app/a /app/b  (2 keys in /app/: 1 changed, 1 deleted)`,
+      `${first + 2} created  /app/a /app/b  (2 keys in /app/)`,
+      `${first + 1} changed  /app/config  level: "info" -> "debug"`,
+      expect.stringContaining(`${first} created  /app/config  `),
+      '',
+    ]);
+    expect(stderr).toMatch(/^Listed 6 revisions\. Revision \d+ and earlier have been compacted/);
+    expect(code).toBe(0);
+
+    const json = await run(`changes /app/ --json --rev ${first + 4}`);
+    expect(JSON.parse(json.stdout)).toMatchObject({
+      revision: first + 4,
+      event: 'created',
+      counts: { created: 1, changed: 0, deleted: 0 },
+      keys: [{ keyBase64: btoa('/app/two\nlines\xff'), event: 'created' }],
+    });
+    expect(json.stderr).toBe(`Listed 1 revision, reading back to revision ${first + 4}.\n`);
+  });
+
+  it('masks credentials and Secrets in lines and in previews', async () => {
+    const secret = storedObjects().find(({ key }) => key === SECRET)?.value ?? '';
+    await write({ '/db/password': 'hunter2', '/db/config': '{"password":"hunter2"}' });
+    const first = await write({ '/db/password': 'hunter3' });
+    await write({ '/db/config': '{"password":"hunter3"}' });
+    await write({ [SECRET]: secret });
+    const revealed = JSON.parse((await run(`get ${SECRET} --decode json --reveal`)).stdout);
+    const data = Object.values<string>(revealed.data);
+    expect(data).not.toEqual([]);
+    await write({ [SECRET]: null });
+    const revert = `revert ${first}..${first + 1} ${first + 3} --dry-run`;
+    for (const line of ['changes', 'changes --json', revert, `${revert} --json`]) {
+      const { stdout } = await run(line);
+      expect(stdout).toContain('(masked)');
+      for (const text of ['hunter', ...data]) expect(stdout).not.toContain(text);
+    }
+  });
+
+  it('reports where a limit or a line cuts the list', async () => {
+    const many = Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`/m/${i}`, 'v']));
+    const first = await write(many);
+    for (let i = 0; i < 120; i++) await write({ '/m/counter': String(i) });
+    const all = await run('changes /m/');
+    expect(revisionsIn(all.stdout)).toHaveLength(121);
+    expect(all.stdout).toContain(' and 10 more  (60 keys in /m/)\n');
+    expect(all.stderr).toContain('grep cannot see all keys of 1 revision');
+    expect(revisionsIn((await run('changes --search /m/59')).stdout)).toEqual([first]);
+    const limited = await run('changes /m/ --limit 2');
+    expect(revisionsIn(limited.stdout)).toEqual([first + 120, first + 119]);
+    expect(limited.stderr).toContain(`Revision ${first + 118} and earlier are not listed`);
+  });
+
+  it('reverts exactly the listed revisions, and changes nothing the second time', async () => {
+    await write({ '/r/a': 'a', '/r/b': 'b', '/r/c': 'c', '/r/d': 'd', '/s/a': 'a' });
+    const first = await write({ '/r/a': null, '/s/a': null });
+    await write({ '/r/b': 'intended' });
+    const last = await write({ '/r/c': null });
+    await write({ '/r/d': null });
+    const filters = '--prefix /r/ --deleted';
+    const listed = await run(`changes --rev ${first}..${last} ${filters}`);
+    expect(revisionsIn(listed.stdout)).toEqual([last, first]);
+
+    const before = await stored();
+    const revert = `revert ${first}..${last} ${filters}`;
+    const preview = await run(`${revert} --dry-run`);
+    expect(preview.stdout).toBe(
+      `Reverting 2 revisions from ${first} to ${last}: 2 keys would be restored, as of revision ${last + 1}\n  restore  /r/a  a\n  restore  /r/c  c\n`,
+    );
+    expect(preview.stderr).toContain('also changed 1 key outside the filters');
+    expect(preview.stderr).toContain(`Revision ${last + 1} is not selected, and deleted /r/d`);
+    const unconfirmed = { code: 2, stdout: '', stderr: expect.stringContaining(preview.stdout) };
+    expect(await run(revert)).toMatchObject(unconfirmed);
+    expect(await stored()).toEqual(before);
+
+    const done = await run(`${revert} --yes`);
+    expect(done).toMatchObject({ code: 0, stdout: '2 keys reverted\n' });
+    expect(await run(`${revert} --yes`)).toMatchObject({ code: 0, stdout: '0 keys reverted\n' });
+    expect(await stored()).toEqual({ '/r/a': 'a', '/r/b': 'intended', '/r/c': 'c' });
+    await run(`undo ${/keys undo (\w+)/.exec(done.stderr)?.[1]}`);
+    expect(await stored()).toEqual(before);
+  });
+
+  it.each(['', ' --json'])('takes revisions from the lines of "keys changes%s"', async (format) => {
+    await write({ '/u/t7/a': '1', '/u/t7/b': '1', '/u/t8/a': '1', '/u/t8/b': '1' });
+    await write({ '/u/t7/a': '2' });
+    await write({ '/u/t8/a': '2' });
+    const first = (await write({ '/u/t8/b': '2', '/u/t7/b': '2' })) - 2;
+    const { stdout } = await run(`changes /u/ --rev ${first}..${format}`);
+    const lines = stdout.split('\n').filter((line) => line.includes('t7'));
+    const { code, stderr } = await pipe(lines.join('\n'), 'revert - --prefix /u/ --yes');
+    expect(stderr).toContain('reverted together even if only one matched: 3 keys in 2 revisions');
+    expect(await stored()).toEqual({
+      '/u/t7/a': '1',
+      '/u/t7/b': '1',
+      '/u/t8/a': '2',
+      '/u/t8/b': '1',
+    });
+    expect(code).toBe(0);
+  });
+
+  it('skips and names a key that has changed again, unless --overwrite names it', async () => {
+    await write({ '/p/config': 'tuned', '/p/leader': 'a', '/p/\xff': 'x' });
+    const wipe = (await remove('/p/')).header?.revision;
+    await write({ '/p/config': 'default', '/p/leader': 'b', '/p/\xff': 'y' });
+    const first = await run(`revert ${wipe} --yes`);
+    expect(first.stderr).toContain(
+      '/p/config  has changed again; with --overwrite: default -> tuned',
+    );
+    expect(first.code).toBe(1);
+
+    const line = `revert ${wipe} --yes --json --escapes --overwrite /p/config --overwrite /p/\\xff`;
+    const { stdout, stderr } = await run(`${line} --overwrite /p/typo`);
+    expect(JSON.parse(stdout)).toMatchObject({ changed: 2, skippedKeys: [{ key: '/p/leader' }] });
+    expect(stderr).toContain('--overwrite has no effect on /p/typo');
+    expect(JSON.parse((await run(line)).stdout)).toMatchObject({ changed: 0, same: 2 });
+    expect(await stored()).toEqual({ '/p/config': 'tuned', '/p/leader': 'b', '/p/\xff': 'x' });
+  });
+
+  it('restores a leased key only on request, and with its lease', async () => {
+    await run('put /l/a v --ttl 600');
+    const leaseOf = async () =>
+      (await servers.etcd.range({ key: Buffer.from('/l/a') })).kvs[0]?.lease;
+    const lease = await leaseOf();
+    const revision = await write({ '/l/a': null });
+    const skipped = { code: 1, stderr: expect.stringContaining('Add --include-leased') };
+    expect(await run(`revert ${revision} --yes`)).toMatchObject(skipped);
+    expect(await run(`revert ${revision} --yes --include-leased`)).toMatchObject({ code: 0 });
+    expect(await leaseOf()).toBe(lease);
+  });
+
+  it('changes nothing unless it can read all that was asked for', async () => {
+    const first = await write({ '/c/a': '1' });
+    await servers.etcd.compact({ revision: first, physical: false });
+    const last = await write({ '/c/b': '1' });
+    const failures: [line: string, code: number, text: string][] = [
+      [`${first}..${last}`, 1, `select only revisions from ${last} on`],
+      [`${last}..${last + 1}`, 1, `the cluster is at revision ${last}`],
+      [`${last} --deleted`, 1, 'have no matching changes'],
+      [`${last} --since 1h`, 1, 'the start of the period is unknown'],
+      [`${last} --prefix=`, 2, 'must not be empty'],
+      [`${last} --prefix /c/ --prefix /d/`, 2, 'Only one prefix'],
+      [`${last} --search \t`, 2, '--search is empty'],
+      ['-', 2, 'standard input has no revisions'],
+    ];
+    for (const [line, code, text] of failures) {
+      const expected = { code, stdout: '', stderr: expect.stringContaining(text) };
+      expect(await pipe('', `revert ${line} --yes`), line).toEqual(expected);
+    }
+    expect(await pipe(`${last}\n`, 'revert -')).toMatchObject({ code: 2, stdout: '' });
+    expect(await stored()).toEqual({ '/c/a': '1', '/c/b': '1' });
+    const listed = await run(`changes --rev ${first}..${last}`);
+    expect([listed.code, revisionsIn(listed.stdout)]).toEqual([1, [last]]);
+  });
+
+  it('lists a period with its times if the app has followed the cluster', async () => {
+    await write({ '/t/old': '1' });
+    const dataDir = join(dir, 'following');
+    const app = await runningApp(dataDir);
+    onTestFinished(() => app.close('stop'));
+    const endpoints = [servers.member.clientUrl];
+    await app.client.call('clusters.addRemote', { name: 'followed', endpoints });
+    const changes = (...args: string[]) =>
+      runInProcess(['keys', 'changes', '/t/', ...args, '--data-dir', dataDir]);
+    // The first listing waits for the first observation.
+    expect((await changes()).stdout).toMatch(/^\d+ +- +created/);
+    const startMs = Date.now();
+    await write({ '/t/new': '1' });
+    const now = vi.spyOn(Date, 'now').mockReturnValue(startMs + 60_000);
+    const { stdout } = await changes('--since', '1m').finally(() => now.mockRestore());
+    expect(stdout).toMatch(/^\d+ +20\d\d-\S+Z +created +\/t\/new +1\n$/);
+  });
+
+  it('leads to keys manifests under Kubernetes, and skips a terminating object', async () => {
+    await write({ [NODE.key]: NODE.value });
+    await putObject(NAMESPACE, 'Namespace', MARK);
+    const revision = await write({ [NAMESPACE]: null });
+    const { code, stderr } = await run(`revert ${revision} --yes`);
+    expect(stderr).toContain('bypass the Kubernetes API server');
+    expect(stderr).toContain('Recover such objects with raftdeck keys manifests');
+    expect([code, Object.keys(await stored())]).toEqual([1, [NODE.key]]);
+    const outside = await run(`revert ${await write({ '/app/a': '1' })} --yes`);
+    expect(outside.stderr).not.toContain('Kubernetes');
+  });
+
+  describe('if a replay is expensive', () => {
+    let first = 0;
+    beforeEach(async () => {
+      const cost = { revisions: 1e6, maxMemoryBytes: 1e9 };
+      const spies = [
+        vi.spyOn(guard, 'findSafeStart').mockResolvedValue(Number.POSITIVE_INFINITY),
+        vi
+          .spyOn(guard, 'planCheapReplay')
+          .mockImplementation(async (_, { upTo }) => ({ after: upTo })),
+        vi.spyOn(guard, 'estimateReplay').mockResolvedValue(cost),
+      ];
+      await write({ '/n/a': 'good', '/n/b': 'good' });
+      first = await write({ '/n/a': 'broken' });
+      await write({ '/n/a': null });
+      for (let i = 0; i < 40; i++) await write({ '/n/busy': String(i) });
+      await write({ '/n/b': 'broken' });
+      return () => spies.forEach((spy) => void spy.mockRestore());
+    });
+
+    it('reports net changes, and lists every change with --replay', async () => {
+      const net = await run(`changes /n/ --rev ${first}..`);
+      expect(revisionsIn(net.stdout)).toEqual([first + 42, first + 41, first + 1]);
+      expect(net.stderr).toContain(`up to revision ${first + 42}, these are only net changes`);
+      const preview = await run(`revert ${first}.. --dry-run --json`);
+      expect(JSON.parse(preview.stdout)).toMatchObject({ revisions: 3, netUpTo: first + 42 });
+      expect(preview.stderr).toContain('only net changes');
+
+      const all = await run(`changes /n/ --rev ${first}.. --replay`);
+      expect(revisionsIn(all.stdout)).toHaveLength(43);
+      expect(all.stderr).toMatch(/^Warning: .*memory/);
+      expect(all.stderr).not.toContain('net changes');
+      await run(`revert ${first}.. --replay --yes`);
+      expect(await stored()).toEqual({ '/n/a': 'good', '/n/b': 'good' });
+    });
+
+    it.each([
+      ['a short range', () => `${first}..${first + 1} ${first + 42}`],
+      ['single revisions', () => `${first + 42} ${first + 1} ${first}`],
+    ])('reads %s exactly', async (_, revisions) => {
+      const { code, stderr } = await run(`revert ${revisions()} --yes`);
+      expect(stderr).not.toContain('net changes');
+      expect([code, await stored()]).toEqual([
+        0,
+        { '/n/a': 'good', '/n/b': 'good', '/n/busy': '39' },
+      ]);
+    });
+  });
+
+  it('reverts only the permitted keys of a restricted user, and only on request', async () => {
+    const ctl = (...args: string[]) => etcdctl('--endpoints', servers.member.address, ...args);
+    await write({ '/app/a': '1', '/read/a': '1', '/hidden/a': '1' });
+    const revision = (await remove('/')).header?.revision;
+    enableAuth(ctl);
+    const asRoot = (line: string) => ctl('--user', 'root:secret', ...line.split(' '));
+    onTestFinished(() => void asRoot('auth disable'));
+    asRoot('role grant-permission app read /read/ --prefix');
+    const asUser = (line: string) => run(`${line} --user somebody:word`);
+    for (const line of ['changes', `revert ${revision} --yes`]) {
+      const stderr = expect.stringMatching(/can read only the prefix \/app\/.*--skip-forbidden/);
+      expect(await asUser(line)).toEqual({ code: 1, stdout: '', stderr });
+    }
+    const listed = await asUser('changes --deleted --skip-forbidden');
+    expect(withoutTimes(listed.stdout)).toBe(
+      `${revision} deleted  /app/a /read/a  (2 keys in /)\n`,
+    );
+    expect(listed.stderr).toContain('keys that this user may not read are left out');
+    const denied = await asUser(`revert ${revision} --prefix /read/ --yes`);
+    expect(denied).toMatchObject({ code: 1, stderr: expect.stringContaining('--skip-forbidden') });
+    const done = await asUser(`revert ${revision} --skip-forbidden --yes`);
+    expect(done).toMatchObject({ code: 0, stdout: '1 key reverted\n' });
+    expect(done.stderr).toContain('Left out 1 key that this user may not write');
+    expect(asRoot('get / --prefix').trim()).toBe('/app/a\n1');
+  });
+});

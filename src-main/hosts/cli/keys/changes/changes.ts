@@ -1,0 +1,117 @@
+/** Implements `raftdeck keys changes`. */
+import { type HistoryEntry, MAX_CHANGES_NAMED, MAX_SUMMARIES } from '#contract/history/history.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { countChanges, entryJson, formatTime, textLine } from './lines.ts';
+import { ChangeListing, countRevisions, describeOmissions } from './listing.ts';
+import { type FilterFlags, queryOf } from './query.ts';
+import { parseRevisions } from './revisions.ts';
+
+const TERMINAL_LINES = 50;
+const TERMINAL_KEYS = 3;
+const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
+const NO_SUMMARY = { left: null, right: null, lines: 0 };
+
+export interface ChangesFlags extends Omit<ClusterFlags, 'rev'>, FilterFlags {
+  rev?: string[];
+  limit?: number;
+  json?: true;
+}
+
+interface Printed {
+  lines: number;
+  /** The lines that cannot name all keys of their revision. */
+  shortened: number;
+  /** Set if the listing stopped early. The revisions up to `upTo` were not printed. */
+  cut?: { upTo: number; reason: 'limit' | 'closed' };
+}
+
+export function listChanges(
+  prefix: string | undefined,
+  { rev, ...flags }: ChangesFlags,
+  output: Output,
+): Promise<number> {
+  const query = queryOf(prefix, rev?.map(parseRevisions) ?? null, flags);
+  return withCluster(flags, output, async (target) => {
+    const listing = await ChangeListing.open(target, query, output);
+    const printed = await print(target, listing, flags, output);
+    if (printed.shortened > 0 && !process.stdout.isTTY) {
+      output.err(
+        `Warning: grep cannot see all keys of ${countRevisions(printed.shortened)}, because a line names at most ${MAX_CHANGES_NAMED}. --search finds the others too.\n`,
+      );
+    }
+    output.err(describeOmissions(listing.omissions) + describeReach(listing, printed));
+    // Every history ends at a compaction, which is a failure only if the user has asked for a certain start.
+    const hasStart = flags.since !== undefined || query.spans?.every(({ after }) => after > 0);
+    return hasStart && listing.compactedAt !== null && !printed.cut ? EXIT_FAILURE : EXIT_OK;
+  });
+}
+
+async function print(
+  target: Target,
+  listing: ChangeListing,
+  flags: ChangesFlags,
+  output: Output,
+): Promise<Printed> {
+  const isTerminal = process.stdout.isTTY === true;
+  const limit = flags.limit ?? (isTerminal ? TERMINAL_LINES : Number.POSITIVE_INFINITY);
+  const maxKeys = isTerminal ? TERMINAL_KEYS : MAX_CHANGES_NAMED;
+  const layout = { ...flags, maxKeys, revisionChars: String(listing.newest).length, timeChars: 0 };
+  const printed: Printed = { lines: 0, shortened: 0 };
+  for await (const page of listing.pages(limit)) {
+    const entries = page.entries.slice(0, limit - printed.lines);
+    for (const { atMs } of entries) {
+      layout.timeChars = Math.max(layout.timeChars, formatTime(atMs).length);
+    }
+    for (let first = 0; first < entries.length; first += MAX_SUMMARIES) {
+      const some = await withSummaries(target, entries.slice(first, first + MAX_SUMMARIES));
+      const lines = some.map((entry) => (flags.json ? entryJson(entry) : textLine(entry, layout)));
+      if (!(await output.write(lines.join('')))) {
+        return { ...printed, cut: { upTo: some[0]?.revision ?? 0, reason: 'closed' } };
+      }
+      printed.lines += some.length;
+      printed.shortened += some.filter((one) => countChanges(one) > one.changes.length).length;
+    }
+    if (printed.lines < limit) continue;
+    const upTo = page.entries[entries.length]?.revision ?? page.after;
+    const start = listing.compactedAt ?? listing.spans[0]?.after ?? 0;
+    return upTo > start ? { ...printed, cut: { upTo, reason: 'limit' } } : printed;
+  }
+  return printed;
+}
+
+/** Describes the revisions that changed one key. A large value would get only its size, so it is not downloaded. */
+async function withSummaries(
+  { client, clusterId }: Target,
+  entries: readonly HistoryEntry[],
+): Promise<HistoryEntry[]> {
+  const single = entries.filter((entry) => countChanges(entry) === 1);
+  const small = single.filter(({ valueBytes = 0 }) => valueBytes <= MAX_SUMMARY_VALUE_BYTES);
+  const changes = small.flatMap((entry) =>
+    entry.changes.map(({ key, revision }) => ({ key, revision })),
+  );
+  const summaries = await client.call('history.summaries', { clusterId, changes });
+  return entries.map((entry) => {
+    if (small.includes(entry))
+      return { ...entry, summary: summaries[small.indexOf(entry)] ?? null };
+    if (!single.includes(entry)) return entry;
+    const sizesBytes = [entry.valueBytes ?? 0];
+    return { ...entry, summary: { ...NO_SUMMARY, sizesBytes, isSame: false } };
+  });
+}
+
+function describeReach({ spans, compactedAt }: ChangeListing, { lines, cut }: Printed): string {
+  if (cut?.reason === 'closed') {
+    return `The reader closed the pipe, so the list stops before revision ${cut.upTo}.\n`;
+  }
+  const listed = lines === 0 ? 'Found no matching changes' : `Listed ${countRevisions(lines)}`;
+  if (cut !== undefined) {
+    return `${listed}. Revision ${cut.upTo} and earlier are not listed; raise --limit to see them.\n`;
+  }
+  if (compactedAt !== null) {
+    return `${listed}. Revision ${compactedAt} and earlier have been compacted; their values are only in backups.\n`;
+  }
+  const after = spans[0]?.after;
+  if (after === undefined) return `${listed}.\n`;
+  return `${listed}, reading back to ${after === 1 ? 'the start of the history' : `revision ${after + 1}`}.\n`;
+}

@@ -1,0 +1,265 @@
+/** Lists the changes that a query selects. `keys changes` prints them, and `keys revert` reverts them. */
+import { CodedError } from '#base/errors.ts';
+import { firstIndex } from '#base/first-index.ts';
+import { KeyAccess } from '#common/users/key-access.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import {
+  type HistoryEntry,
+  type HistoryPage,
+  MAX_PAGE_ENTRIES,
+  type RevisionSpan,
+} from '#contract/history/history.ts';
+import type { HistoryBounds } from '#contract/keys/past.ts';
+import { mapInParallel } from '#services/shared/parallel.ts';
+import type { Output } from '../../output/output.ts';
+import { ExplainedDenial, explainDenial } from '../denial-hint.ts';
+import { isExpensive } from '../expensive-replay.ts';
+import type { Target } from '../target/cluster.ts';
+import { type ChangeQuery, findPeriodStart } from './query.ts';
+
+/** Revision 1 is the empty store, and has no change. */
+const EMPTY_REVISION = 1;
+/** Spans that are closer together are read as one, which is cheaper than a request for each. */
+const MAX_GAP = 1_000;
+/** If the net changes lack at most this many revisions of a named span, each is read separately, which is exact. */
+const MAX_REREAD = 32;
+const CONCURRENT_REREADS = 8;
+
+export interface ListedPage extends RevisionSpan {
+  /** Newest first. */
+  entries: HistoryEntry[];
+}
+
+/** The reasons why a listing may lack changes, as --json prints them. */
+export interface Omissions {
+  /** The newest revision of the part that has only its net changes. */
+  netUpTo?: number;
+  /** The number of unlisted revisions with a value that the search could not read. */
+  unsearched?: number;
+  /** The server did not confirm that it has sent every event. */
+  isUnconfirmed?: true;
+}
+
+export class ChangeListing {
+  readonly omissions: Omissions = {};
+  readonly #target: Target;
+  readonly #query: ChangeQuery;
+  readonly #output: Output;
+  /** The selected revisions, oldest first and without overlaps. */
+  readonly spans: readonly RevisionSpan[];
+  #bounds: HistoryBounds;
+  #hasAgreedToReplay = false;
+
+  private constructor(
+    target: Target,
+    query: ChangeQuery,
+    output: Output,
+    start: { bounds: HistoryBounds; spans: RevisionSpan[] },
+  ) {
+    this.#target = target;
+    this.#query = query;
+    this.#output = output;
+    this.#bounds = start.bounds;
+    this.spans = start.spans;
+  }
+
+  /** Fixes the newest revision, so that later writes are not listed. Throws if a named revision does not exist yet. */
+  static async open(target: Target, query: ChangeQuery, output: Output): Promise<ChangeListing> {
+    const { client, clusterId } = target;
+    const { filter, periodMs } = query;
+    // Unlike `keys.bounds`, an empty page finds a key that the user may read.
+    const bounds = await client
+      .call('history.page', { clusterId, filter, upTo: EMPTY_REVISION })
+      .catch((error: unknown) => rethrow(error, target, query));
+    await warnIfUnreadable(target, query, output);
+    const { newest } = bounds;
+    for (const span of query.spans ?? []) requirePast(span, newest);
+    const start = periodMs === undefined ? 0 : await findPeriodStart(target, periodMs);
+    const spans = (query.spans ?? [{ after: 0, upTo: newest }]).map(({ after, upTo }) => ({
+      after: Math.max(after, start, EMPTY_REVISION),
+      upTo: Math.min(upTo, newest),
+    }));
+    return new ChangeListing(target, query, output, { bounds, spans: withoutOverlaps(spans) });
+  }
+
+  get newest(): number {
+    return this.#bounds.newest;
+  }
+
+  /** The compact revision if it has removed any selected revisions, and otherwise null. */
+  get compactedAt(): number | null {
+    const { compactedAt } = this.#bounds;
+    return compactedAt > (this.spans[0]?.after ?? compactedAt) ? compactedAt : null;
+  }
+
+  /** Yields the pages newest first. `limit` only makes them smaller. */
+  async *pages(limit = MAX_PAGE_ENTRIES): AsyncGenerator<ListedPage> {
+    const pageLimit = Math.min(limit, MAX_PAGE_ENTRIES);
+    try {
+      for (const group of joinClose(this.spans).reverse()) yield* this.#readGroup(group, pageLimit);
+    } catch (error) {
+      await rethrow(error, this.#target, this.#query);
+    }
+  }
+
+  /** Replays the newest revisions, and continues with net changes where that is expensive, as History does. */
+  async *#readGroup(group: RevisionSpan, limit: number): AsyncGenerator<ListedPage> {
+    const { after } = group;
+    let listedAt: number | undefined;
+    for (let { upTo } = group; upTo > Math.max(after, this.#bounds.compactedAt); ) {
+      const replayed = listedAt === undefined ? await this.#replay({ after, upTo }, limit) : null;
+      if (replayed === null) listedAt ??= upTo;
+      const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt));
+      const missed = replayed === null ? await this.#readMissed(page) : [];
+      const entries = [...page.entries.filter((entry) => this.#isSelected(entry)), ...missed];
+      entries.sort((a, b) => b.revision - a.revision);
+      yield { after: page.after, upTo, entries };
+      upTo = page.after;
+    }
+  }
+
+  /** Returns null if the replay is expensive, unless the user has requested it. */
+  async #replay(span: RevisionSpan, limit: number): Promise<HistoryPage | null> {
+    const rules = { limit, omitsSummaries: true, mayEndEarly: true, refusesLong: true };
+    const ifExpensive = this.#hasAgreedToReplay ? 'once' : 'refuse';
+    try {
+      const input = { ...this.#input, ...span, ...rules, ifExpensive } as const;
+      return this.#note(await this.#target.client.call('history.page', input));
+    } catch (error) {
+      if (!isExpensive(error) || this.#hasAgreedToReplay) throw error;
+      if (!this.#query.replaysAll) return null;
+      this.#output.err(`Warning: ${error.message}.\n`);
+      this.#hasAgreedToReplay = true;
+      return this.#replay(span, limit);
+    }
+  }
+
+  async #readNet(span: RevisionSpan, listedAt = span.upTo): Promise<HistoryPage> {
+    const input = { ...this.#input, ...span, listedAt, listsEarlier: true };
+    return this.#note(await this.#target.client.call('history.netPage', input));
+  }
+
+  /** Reads the named revisions that a page of net changes lacks, or notes that it may be incomplete. */
+  async #readMissed(page: HistoryPage): Promise<HistoryEntry[]> {
+    const listed = new Set(page.entries.map(({ revision }) => revision));
+    const missing: number[] = [];
+    for (const span of this.spans) {
+      const [after, upTo] = [Math.max(span.after, page.after), Math.min(span.upTo, page.upTo)];
+      // The net changes of a single revision are all of its changes.
+      if (after >= upTo || page.upTo - page.after === 1) continue;
+      const unlisted = findUnlisted({ after, upTo }, listed);
+      if (unlisted.length <= (this.#query.spans === null ? 0 : MAX_REREAD)) {
+        missing.push(...unlisted);
+      } else this.omissions.netUpTo = Math.max(this.omissions.netUpTo ?? 0, upTo);
+    }
+    const pages = await mapInParallel(missing, CONCURRENT_REREADS, (revision) =>
+      this.#readNet({ after: revision - 1, upTo: revision }),
+    );
+    return pages.flatMap(({ entries }) => entries);
+  }
+
+  #note(page: HistoryPage): HistoryPage {
+    const { newest, compactedAt } = this.#bounds;
+    if (page.newest < newest) {
+      throw new CodedError<ContractErrorCode>(
+        'FailedPrecondition',
+        `the cluster went back from revision ${newest} to ${page.newest} while its history was read`,
+        { hint: 'check whether it was restored or replaced, and list its changes again' },
+      );
+    }
+    this.#bounds = { newest, compactedAt: Math.max(compactedAt, page.compactedAt) };
+    const { omissions } = this;
+    if (page.unsearched) omissions.unsearched = (omissions.unsearched ?? 0) + page.unsearched;
+    if (!page.isConfirmed) omissions.isUnconfirmed = true;
+    return page;
+  }
+
+  #isSelected({ revision }: HistoryEntry): boolean {
+    const { spans } = this;
+    const index = firstIndex(0, spans.length, (i) => (spans[i] as RevisionSpan).upTo >= revision);
+    return (spans[index]?.after ?? revision) < revision;
+  }
+
+  get #input() {
+    const { filter, words } = this.#query;
+    const { compactedAt } = this.#bounds;
+    const search = { words, decodesKeys: true };
+    return { clusterId: this.#target.clusterId, filter, search, compactedAt };
+  }
+}
+
+export function describeOmissions({ netUpTo, unsearched, isUnconfirmed }: Omissions): string {
+  return [
+    netUpTo &&
+      `Warning: up to revision ${netUpTo}, these are only net changes. Earlier versions of busy or deleted keys, and short-lived keys, may be missing. To read every change, add --replay.\n`,
+    unsearched &&
+      `Warning: the values of ${countRevisions(unsearched)} were not searched, because they are masked, encrypted or too many. A longer prefix is searched more completely.\n`,
+    isUnconfirmed &&
+      'Warning: changes may be missing, because the server did not confirm the end of its history. Connect to a member instead of a proxy.\n',
+  ]
+    .filter(Boolean)
+    .join('');
+}
+
+export function countRevisions(count: number): string {
+  return count === 1 ? '1 revision' : `${count} revisions`;
+}
+
+/** Adds the user's readable keys to a denial, and the flag that lists them. */
+async function rethrow(error: unknown, target: Target, { filter }: ChangeQuery): Promise<never> {
+  const explained = await explainDenial(error, target, true);
+  if (!(explained instanceof ExplainedDenial) || filter.acceptsReadable) throw explained;
+  const hint = `${explained.hint}, or add --skip-forbidden to leave out the other keys`;
+  throw new ExplainedDenial(explained.code, explained.message, { cause: error, hint });
+}
+
+async function warnIfUnreadable(
+  { client, clusterId }: Target,
+  { filter }: ChangeQuery,
+  output: Output,
+): Promise<void> {
+  if (!filter.acceptsReadable) return;
+  // Without a known role, etcd either serves all keys or denies the request.
+  const user = await client.call('users.current', { clusterId }).catch(() => null);
+  if (new KeyAccess(user).canReadPrefix(filter.prefix)) return;
+  output.err('The changes of keys that this user may not read are left out.\n');
+}
+
+function requirePast({ after, upTo }: RevisionSpan, newest: number): void {
+  const last = Number.isFinite(upTo) ? upTo : after + 1;
+  if (last <= newest) return;
+  throw new CodedError<ContractErrorCode>(
+    'InvalidArgument',
+    `revision ${last} does not exist, because the cluster is at revision ${newest}`,
+    { hint: 'check the revision and the cluster; a range without an end reaches the newest one' },
+  );
+}
+
+/** Adjacent spans stay separate, so that a revision that was named by itself is always read exactly. */
+function withoutOverlaps(spans: readonly RevisionSpan[]): RevisionSpan[] {
+  const result: RevisionSpan[] = [];
+  for (const span of spans.toSorted((a, b) => a.after - b.after || a.upTo - b.upTo)) {
+    const after = Math.max(span.after, result.at(-1)?.upTo ?? 0);
+    if (after < span.upTo) result.push({ after, upTo: span.upTo });
+  }
+  return result;
+}
+
+function joinClose(spans: readonly RevisionSpan[]): RevisionSpan[] {
+  const groups: RevisionSpan[] = [];
+  for (const span of spans) {
+    const last = groups.at(-1);
+    if (last !== undefined && span.after - last.upTo <= MAX_GAP) last.upTo = span.upTo;
+    else groups.push({ ...span });
+  }
+  return groups;
+}
+
+/** Stops after it has found more revisions than are ever read separately. */
+function findUnlisted({ after, upTo }: RevisionSpan, listed: ReadonlySet<number>): number[] {
+  const unlisted: number[] = [];
+  for (let revision = upTo; revision > after && unlisted.length <= MAX_REREAD; revision--) {
+    if (!listed.has(revision)) unlisted.push(revision);
+  }
+  return unlisted;
+}

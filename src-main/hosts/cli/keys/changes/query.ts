@@ -1,0 +1,70 @@
+/** Converts the flags that `keys changes` and `keys revert` share to a query of the history. */
+import { CodedError } from '#base/errors.ts';
+import { typedWords } from '#common/changes/typed-words.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { HistoryFilter, RevisionSpan } from '#contract/history/history.ts';
+import { UsageError } from '../../output/output.ts';
+import { type EscapeOptions, parseArgument } from '../escaping.ts';
+import type { Target } from '../target/cluster.ts';
+import { formatTime } from './lines.ts';
+
+export interface FilterFlags extends EscapeOptions {
+  deleted?: true;
+  search?: string[];
+  /** The length of the period in milliseconds. */
+  since?: number;
+  replay?: true;
+  skipForbidden?: true;
+}
+
+export interface ChangeQuery {
+  filter: HistoryFilter;
+  words: string[];
+  /** The revisions that the user has named, in any order. Null selects the entire history. */
+  spans: readonly RevisionSpan[] | null;
+  periodMs: number | undefined;
+  /** Replays the history even if that is expensive. */
+  replaysAll: boolean;
+}
+
+/** Throws UsageError. */
+export function queryOf(
+  prefix: string | undefined,
+  spans: ChangeQuery['spans'],
+  flags: FilterFlags,
+): ChangeQuery {
+  const words = flags.search?.flatMap(typedWords);
+  if (words?.length === 0) throw new UsageError('--search is empty', 'check for an unset variable');
+  return {
+    filter: {
+      prefix: new Uint8Array(parseArgument(prefix ?? '', flags)),
+      isKey: false,
+      onlyDeletions: flags.deleted === true,
+      acceptsReadable: flags.skipForbidden === true,
+    },
+    words: (words ?? []).map((word) => new TextDecoder().decode(parseArgument(word, flags))),
+    spans,
+    periodMs: flags.since,
+    replaysAll: flags.replay === true,
+  };
+}
+
+/** Returns the revision after which a period starts. Throws if that is unknown, because a part would pass for the period. */
+export async function findPeriodStart(
+  { client, clusterId }: Target,
+  periodMs: number,
+): Promise<number> {
+  const timesMs = [Date.now() - periodMs];
+  const [start = null] = await client.call('history.revisions', { clusterId, timesMs });
+  if (start !== null) return start;
+  const later = { clusterId, acceptsLater: true };
+  const [seen = null] = await client.call('history.revisions', { ...later, timesMs });
+  const [seenAtMs = null] =
+    seen === null ? [] : await client.call('history.times', { ...later, revisions: [seen] });
+  const known = seenAtMs === null ? '' : `; at ${formatTime(seenAtMs)}, the revision was ${seen}`;
+  throw new CodedError<ContractErrorCode>(
+    'FailedPrecondition',
+    'the start of the period is unknown, because etcd records no times and Raftdeck was not following this cluster then',
+    { hint: `omit --since, and select the changes by their revisions${known}` },
+  );
+}

@@ -1,0 +1,207 @@
+/** Prints the preview of a revert, and the keys that it skips. */
+import {
+  MAX_SUMMARIES,
+  type RevertCheck,
+  type RevertedKey,
+  type RevertVerdict,
+} from '#contract/history/history.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { mapInParallel } from '#services/shared/parallel.ts';
+import { forbiddenJson } from '../bulk/denied-plan.ts';
+import { countKeys, outcomeText } from '../bulk/operation.ts';
+import { type EscapeOptions, formatBytes } from '../escaping.ts';
+import { jsonLine } from '../read.ts';
+import type { Target } from '../target/cluster.ts';
+import { summaryText } from './lines.ts';
+import { countRevisions, describeOmissions } from './listing.ts';
+import type { Selection } from './selection.ts';
+
+const CONCURRENT_PAGES = 4;
+const MAX_NAMED_REVISIONS = 10;
+
+/** What happens to a key, and why. */
+const VERDICTS: Readonly<Record<RevertVerdict, [action: string, reason?: string]>> = {
+  restore: ['restore'],
+  delete: ['delete'],
+  same: ['keep', 'already has its previous value'],
+  skipped: ['skip', 'has changed again'],
+  leased: ['skip', 'has or had a lease'],
+  terminating: ['skip', 'is marked for deletion'],
+  unwritable: ['skip', 'is forbidden for this user'],
+};
+
+interface ReportFlags extends EscapeOptions {
+  includeLeased?: true;
+  skipForbidden?: true;
+}
+
+export interface Preview {
+  selection: Selection;
+  check: RevertCheck;
+  /** The first keys of the check. Those that have changed again come first. */
+  keys: RevertedKey[];
+  /** Words or grep chose the revisions, so the user may expect only the matching keys to be reverted. */
+  isChosenByText: boolean;
+  /** Further lines for standard error. */
+  notices: string;
+}
+
+export async function readKeys(
+  { client, clusterId }: Target,
+  revision: number,
+  { checkedAt, digest, total }: RevertCheck,
+  wanted: number,
+): Promise<RevertedKey[]> {
+  const count = Math.min(wanted, total);
+  const offsets = Array.from(
+    { length: Math.ceil(count / MAX_SUMMARIES) },
+    (_, i) => i * MAX_SUMMARIES,
+  );
+  const input = { clusterId, revision, checkedAt, digest, startsWithChanged: true };
+  const pages = await mapInParallel(offsets, CONCURRENT_PAGES, (offset) => {
+    const limit = Math.min(MAX_SUMMARIES, count - offset);
+    return client.call('history.revertKeys', { ...input, offset, limit });
+  });
+  return pages.flat();
+}
+
+/** Returns a number above 0 if the revert leaves a selected change in place that no flag has excluded. */
+export function countSkipped(check: RevertCheck, { includeLeased }: ReportFlags): number {
+  const { skipped, partial = 0, terminating = 0, leased } = check;
+  return skipped + partial + terminating + (includeLeased ? 0 : leased);
+}
+
+export function previewText(preview: Preview, flags: ReportFlags): string {
+  const { check, keys, selection } = preview;
+  const { restores, deletes, total, checkedAt } = check;
+  const [newest, oldest] = [selection.revisions[0], selection.revisions.at(-1)];
+  const subject =
+    newest === oldest
+      ? `revision ${newest.revision}`
+      : `${countRevisions(selection.revisions.length)} from ${oldest?.revision} to ${newest.revision}`;
+  const effect = outcomeText(restores + deletes, 'restored', deletes, 'would be ');
+  const more =
+    total > keys.length ? `  … and ${total - keys.length} more; --dry-run lists all\n` : '';
+  const lines = keys.map((key) => keyLine(key, flags));
+  return `Reverting ${subject}: ${effect}, as of revision ${checkedAt}\n${lines.join('')}${more}`;
+}
+
+/** Lists the keys that have changed again after the outcome, because the one that matters may be among them. */
+export function skippedText({ check, keys }: Preview, flags: ReportFlags): string {
+  if (check.skipped === 0) return '';
+  const lines = keys.filter(isSkipped).map((key) => keyLine(key, flags));
+  const more = check.skipped - lines.length;
+  if (more > 0) lines.push(`  … and ${more} more; --dry-run lists all\n`);
+  return `Not reverted because of a later change: ${countKeys(check.skipped)}\n${lines.join('')}`;
+}
+
+export function notesOf(preview: Preview, flags: ReportFlags): string {
+  const { check, selection, notices } = preview;
+  const notes: [count: number | undefined, text: string][] = [
+    [
+      check.skipped,
+      'Skipped % with a later change. To revert such a key too, add --overwrite KEY.',
+    ],
+    [(check.changedAgain ?? 0) - check.skipped, 'This overwrites a later change of %.'],
+    [check.partial, 'Only partly reverted, because of a change between the selected ones: %.'],
+    [
+      flags.includeLeased ? 0 : check.leased,
+      'Skipped % with a lease. Add --include-leased to revert such keys too.',
+    ],
+    [
+      check.permanent,
+      'The lease of % is gone or cannot be attached, so such keys will never expire.',
+    ],
+    [
+      check.unwritable,
+      flags.skipForbidden
+        ? 'Left out % that this user may not write.'
+        : 'This user may not write %. Add --skip-forbidden to revert only the others.',
+    ],
+    [
+      check.terminating,
+      'Skipped % that Kubernetes had marked for deletion. Recover such objects with raftdeck keys manifests.',
+    ],
+    [
+      check.maybeTerminating,
+      'Warning: Kubernetes may have marked the encrypted value of % for deletion. raftdeck keys manifests is safer.',
+    ],
+    [check.same, 'Already reverted: %.'],
+  ];
+  return [
+    ...notes.map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : '')),
+    describeEntireRevisions(preview),
+    describeUnmatched(selection),
+    describeOmissions(selection.omissions),
+    notices,
+  ].join('');
+}
+
+export function previewJson(preview: Preview): string {
+  const { check, keys } = preview;
+  const { restores, deletes, checkedAt: revision } = check;
+  return jsonLine({
+    dryRun: true,
+    revision,
+    restores,
+    deletes,
+    ...outcomeDetails(preview),
+    keys: keys.map(keyJson),
+    ...forbiddenJson(check),
+  });
+}
+
+/** Returns the fields that --json has both for a dry run and for an outcome. */
+export function outcomeDetails({ check, keys, selection }: Preview): object {
+  const { skipped, same, partial, leased, permanent, unwritable, terminating } = check;
+  return {
+    revisions: selection.revisions.length,
+    skipped,
+    same,
+    partial,
+    leased,
+    permanent,
+    unwritable,
+    terminating,
+    skippedKeys: keys.filter(isSkipped).map(({ key }) => asText('key', key)),
+    ...selection.omissions,
+  };
+}
+
+function isSkipped({ verdict }: RevertedKey): boolean {
+  return verdict === 'skipped';
+}
+
+function keyLine(one: RevertedKey, flags: ReportFlags): string {
+  const { key, verdict, ifOverwritten, summary, losesLease } = one;
+  const [action, reason] = VERDICTS[verdict];
+  const effect = ifOverwritten === 'delete' ? 'delete it' : summary && summaryText(summary);
+  const details = isSkipped(one)
+    ? [reason, effect && `with --overwrite: ${effect}`]
+    : [
+        reason ?? (verdict === 'restore' && effect),
+        ifOverwritten && !reason && 'overwrites a later change',
+        losesLease && !reason && 'will never expire',
+      ];
+  const columns = [action.padEnd('restore'.length), formatBytes(key, flags)];
+  return `  ${[...columns, details.filter(Boolean).join('; ')].join('  ').trimEnd()}\n`;
+}
+
+function keyJson({ key, verdict, summary }: RevertedKey): object {
+  return { ...asText('key', key), verdict, summary: summary && summaryText(summary) };
+}
+
+function describeEntireRevisions({ selection, check, isChosenByText }: Preview): string {
+  const { revisions } = selection;
+  const hasSeveral =
+    check.total > revisions.length || revisions.some(({ keys }) => keys.length > 1);
+  if (!isChosenByText || !hasSeveral) return '';
+  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. Only --prefix and --deleted limit the keys.\n`;
+}
+
+function describeUnmatched({ unmatched }: Selection): string {
+  if (unmatched.length === 0) return '';
+  const named = unmatched.slice(0, MAX_NAMED_REVISIONS).join(', ');
+  const more = unmatched.length > MAX_NAMED_REVISIONS ? ', …' : '';
+  return `Left out ${countRevisions(unmatched.length)} without a matching change: ${named}${more}.\n`;
+}

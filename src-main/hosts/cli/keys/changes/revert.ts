@@ -1,0 +1,182 @@
+/** Implements `raftdeck keys revert`. */
+import { equalBytes } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { RevertCheck, RevertedKey, RevisionSpan } from '#contract/history/history.ts';
+import type { StreamInput } from '#contract/streams.ts';
+import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
+import { isOnTerminal, requireConsent } from '../../prompt.ts';
+import { readAtMost } from '../../read-input.ts';
+import { reportDenial, requirePermitted } from '../bulk/denied-plan.ts';
+import { countKeys, type OperationPlan, runOperation } from '../bulk/operation.ts';
+import { StatusLine } from '../bulk/status-line.ts';
+import { formatBytes, parseArgument } from '../escaping.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { describeOtherChanges } from './other-changes.ts';
+import { type FilterFlags, queryOf } from './query.ts';
+import {
+  countSkipped,
+  notesOf,
+  outcomeDetails,
+  type Preview,
+  previewJson,
+  previewText,
+  readKeys,
+  skippedText,
+} from './revert-report.ts';
+import { parseLines, parseRevisions } from './revisions.ts';
+import { type Selection, select } from './selection.ts';
+
+const STANDARD_INPUT = '-';
+const MAX_INPUT_BYTES = 256 * 1024 * 1024;
+/** The keys that a prompt lists, besides those that have changed again. */
+const PROMPT_KEYS = 20;
+/** A prompt and an outcome name at most this many keys that have changed again. */
+const MAX_CHANGED_KEYS = 200;
+
+export interface RevertFlags extends ClusterFlags, FilterFlags {
+  prefix?: string;
+  includeLeased?: true;
+  overwrite?: string[];
+  dryRun?: true;
+  yes?: true;
+  json?: true;
+}
+
+type RevertInput = StreamInput<'history.revertCheck'>;
+
+export async function revertChanges(
+  args: readonly string[],
+  flags: RevertFlags,
+  output: Output,
+): Promise<number> {
+  const overwrites = (flags.overwrite ?? []).map((word) => parseArgument(word, flags));
+  const query = queryOf(flags.prefix, await readSpans(args), flags);
+  const isPiped = args.includes(STANDARD_INPUT);
+  return withCluster({ ...flags, keeps: !flags.dryRun }, output, async (target) => {
+    const selection = await select(target, query, output);
+    const input = { ...(await inputOf(target, selection, flags)), overwrites };
+    const check = await checked(target, input, output);
+    const changedAgain = check.changedAgain ?? 0;
+    const read = (count: number) => readKeys(target, input.revision, check, count);
+    // Only the complete list can show that a named key is not in it.
+    const named = overwrites.length > 0 ? changedAgain : Math.min(changedAgain, MAX_CHANGED_KEYS);
+    const keys = await read(flags.dryRun ? check.total : named + (flags.yes ? 0 : PROMPT_KEYS));
+    const preview: Preview = {
+      selection,
+      check,
+      keys,
+      isChosenByText: isPiped || query.words.length > 0,
+      notices:
+        describeUnused(overwrites, keys, flags) +
+        (await describeOtherChanges(target, selection, flags)),
+    };
+    if (flags.dryRun) return printDryRun(preview, flags, output);
+    if (check.denial !== undefined) output.err(notesOf(preview, flags));
+    requirePermitted(check);
+    const total = check.restores + check.deletes;
+    const needsConsent = total > 0 && !flags.yes;
+    if (needsConsent) await confirm(preview, isPiped, flags, output);
+    else output.err(notesOf(preview, flags));
+    const plan: OperationPlan = {
+      total,
+      places: 1,
+      done: 'reverted',
+      skipped: countSkipped(check, flags),
+      details: outcomeDetails(preview),
+    };
+    const run = { ...input, checkedAt: check.checkedAt, digest: check.digest };
+    const code = await runOperation(target, 'history.revert', run, plan, flags, output);
+    output.err(skippedText(preview, flags));
+    return code;
+  });
+}
+
+async function readSpans(args: readonly string[]): Promise<RevisionSpan[]> {
+  const spans = args.filter((word) => word !== STANDARD_INPUT).map(parseRevisions);
+  if (!args.includes(STANDARD_INPUT)) return spans;
+  const input = await readAtMost(process.stdin, MAX_INPUT_BYTES, 'standard input');
+  return [...spans, ...parseLines(input.toString())];
+}
+
+/** Applies the same rules as the window's dialog. */
+async function inputOf(
+  { client, clusterId }: Target,
+  { filter, revisions }: Selection,
+  flags: RevertFlags,
+): Promise<RevertInput> {
+  const kubernetes = await client.call('kubernetesStore.find', { clusterId });
+  return {
+    clusterId,
+    filter,
+    revision: revisions[0].revision,
+    selection: revisions,
+    includesLeased: flags.includeLeased === true,
+    attachesLeases: true,
+    skipsUnwritable: flags.skipForbidden === true,
+    skipsTerminating: kubernetes !== null,
+  };
+}
+
+async function checked(
+  { client }: Target,
+  input: RevertInput,
+  output: Output,
+): Promise<RevertCheck> {
+  const status = new StatusLine(output);
+  let check: RevertCheck | undefined;
+  try {
+    await client.follow('history.revertCheck', { ...input, acceptsDenial: true }, (item) => {
+      check = item;
+      status.show(`Checking ${countKeys(item.total)}`, item.looked, item.total);
+      return false;
+    });
+  } finally {
+    status.clear();
+  }
+  if (check?.isDone) return check;
+  throw new CodedError<ContractErrorCode>(
+    'Unavailable',
+    'the preview ended before it was complete',
+  );
+}
+
+/** It is no error, because a repeated command finds that the key already has its previous value. */
+function describeUnused(
+  overwrites: readonly Uint8Array[],
+  keys: readonly RevertedKey[],
+  flags: RevertFlags,
+): string {
+  const changed = keys.filter(({ ifOverwritten }) => ifOverwritten !== undefined);
+  return overwrites
+    .filter((named) => !changed.some(({ key }) => equalBytes(key, named)))
+    .map(
+      (key) =>
+        `Warning: --overwrite has no effect on ${formatBytes(key, flags)}, which is not among the keys that have changed again.\n`,
+    )
+    .join('');
+}
+
+function printDryRun(preview: Preview, flags: RevertFlags, output: Output): number {
+  output.out(flags.json ? previewJson(preview) : previewText(preview, flags));
+  output.err(notesOf(preview, flags));
+  reportDenial(preview.check, flags, output);
+  return EXIT_OK;
+}
+
+/** Like a deletion of several keys, a revert requires --yes in a script too. */
+async function confirm(
+  preview: Preview,
+  isPiped: boolean,
+  flags: RevertFlags,
+  output: Output,
+): Promise<void> {
+  const text = previewText(preview, flags) + notesOf(preview, flags);
+  if (isOnTerminal() && !isPiped) return requireConsent(text, flags, output);
+  output.err(text);
+  const reason = isPiped ? 'standard input has the revisions' : 'there is no terminal';
+  throw new UsageError(
+    `cannot prompt, because ${reason}; nothing was changed`,
+    'add --yes to confirm',
+  );
+}

@@ -1,0 +1,61 @@
+/** Reads the revisions that the user names, in arguments or in the lines of `keys changes`. */
+import { displayText } from '#common/escapes.ts';
+import type { RevisionSpan } from '#contract/history/history.ts';
+import { UsageError } from '../../output/output.ts';
+import { revisionOfLine } from './lines.ts';
+
+const RANGE = /^(\d{1,15})?\.\.(\d{1,15})?$/;
+const MAX_QUOTED_CHARS = 60;
+
+/** A range without an end has an infinite `upTo`. Throws UsageError. */
+export function parseRevisions(word: string): RevisionSpan {
+  const span = spanOf(word);
+  if (span === null) {
+    const hint = 'write a revision such as 4121, or a range such as 4121..4282';
+    throw new UsageError(`${quoted(word)} is not a revision or a range of revisions`, hint);
+  }
+  if (span.after >= span.upTo) {
+    const hint = `write ${span.upTo}..${span.after + 1}`;
+    throw new UsageError(`the range ${word} ends before it starts`, hint);
+  }
+  return span;
+}
+
+/**
+ * Accepts a line of `keys changes`, or a line with only a revision. Any other line that starts with a number is
+ * rejected, because `grep -n`, `nl` and `uniq -c` put a number first that is not a revision. Throws UsageError.
+ */
+export function parseLines(text: string): RevisionSpan[] {
+  const spans = text.split('\n').flatMap((untrimmed, i) => {
+    const line = untrimmed.trim();
+    if (line === '') return [];
+    const span = singleSpan(revisionOfLine(line) ?? line);
+    if (span !== null) return span;
+    throw new UsageError(
+      `line ${i + 1} of standard input is not a line of keys changes: ${quoted(line)}`,
+      'pass its lines unchanged, or one revision per line',
+    );
+  });
+  if (spans.length > 0) return spans;
+  throw new UsageError(
+    'standard input has no revisions, so nothing was changed',
+    'check that the commands before this one in the pipe print any lines',
+  );
+}
+
+function spanOf(word: string): RevisionSpan | null {
+  const match = RANGE.exec(word);
+  // Two unset variables would produce a range without either end.
+  if (match === null || word === '..') return singleSpan(word);
+  const [first, last] = [Number(match[1] ?? 1), Number(match[2] ?? Number.POSITIVE_INFINITY)];
+  return first === 0 || last === 0 ? null : { after: first - 1, upTo: last };
+}
+
+function singleSpan(word: string): RevisionSpan | null {
+  return /^[1-9]\d{0,14}$/.test(word) ? { after: Number(word) - 1, upTo: Number(word) } : null;
+}
+
+function quoted(text: string): string {
+  const start = displayText(text.slice(0, MAX_QUOTED_CHARS));
+  return `"${start}${text.length > MAX_QUOTED_CHARS ? '…' : ''}"`;
+}

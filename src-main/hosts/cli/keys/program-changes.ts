@@ -1,0 +1,92 @@
+/** Defines the flags of `raftdeck keys changes` and `keys revert`. */
+import { type Command, InvalidArgumentError } from 'commander';
+import { durationMs, integer, nonEmpty, severalNonEmpty } from '../options.ts';
+import type { Output } from '../output/output.ts';
+import type { ChangesFlags } from './changes/changes.ts';
+import type { RevertFlags } from './changes/revert.ts';
+
+const CHANGES_HELP = `
+A line has the revision, its time if Raftdeck was following the cluster, the event, the key and what
+changed. In a pipe, the line of a transaction names up to 50 keys. --search finds the others too.
+
+Examples:
+  raftdeck keys changes /routes/ --deleted
+  raftdeck keys changes --rev 4121..4282 --search tenant-7`;
+
+const REVERT_HELP = `
+Reverts what keys changes lists for the same revisions and filters. Each key gets its own previous
+value, and a key that has changed again is skipped. --search and grep choose entire revisions, and
+only --prefix and --deleted limit the keys within a revision.
+
+Examples:
+  raftdeck keys revert 4121..4282 --prefix /routes/ --deleted
+  raftdeck keys changes /users/ | grep tenant-7 | raftdeck keys revert - --prefix /users/ --yes`;
+
+type Report = (exitCode: number) => void;
+
+/** `command` already has the flags that select a cluster. */
+export function addChanges(command: Command, output: Output, report: Report): void {
+  filtered(command)
+    .description('list the changes of a cluster, newest first, one line per revision')
+    .argument('[prefix]', 'only keys with this prefix')
+    .option(
+      '--rev <revisions>',
+      'a revision, or a range such as 4121..4282, 4121.. or ..4282; may be repeated',
+      severalNonEmpty,
+    )
+    .option(
+      '--limit <n>',
+      'maximum number of lines (default: 50 on a terminal, otherwise all)',
+      integer(1, Number.MAX_SAFE_INTEGER),
+    )
+    .option('--skip-forbidden', 'leave out the keys that the user may not read')
+    .addHelpText('after', CHANGES_HELP)
+    .action(async (prefix: string | undefined, flags: ChangesFlags) => {
+      const { listChanges } = await import('./changes/changes.ts');
+      report(await listChanges(prefix, flags, output));
+    });
+}
+
+/** `command` already has the flags that select a cluster. */
+export function addRevert(command: Command, output: Output, report: Report): void {
+  filtered(command)
+    .description('revert the changes of some revisions')
+    .argument(
+      '<revisions...>',
+      'revisions, ranges that include both ends, or - for the lines of keys changes on standard input',
+    )
+    .option('--prefix <prefix>', 'only keys with this prefix', onePrefix)
+    .option('--include-leased', 'also revert keys that have or had a lease')
+    .option('--skip-forbidden', 'leave out the keys that the user may not read or write')
+    .option(
+      '--overwrite <key>',
+      'revert this key even if it has changed again; may be repeated',
+      severalNonEmpty,
+    )
+    .option('--dry-run', 'show what would change, without writing')
+    .option('--yes', 'revert without prompting')
+    .addHelpText('after', REVERT_HELP)
+    .action(async (args: string[], flags: RevertFlags) => {
+      const { revertChanges } = await import('./changes/revert.ts');
+      report(await revertChanges(args, flags, output));
+    });
+}
+
+/** Adds the flags that both commands pass to the listing. */
+function filtered(command: Command): Command {
+  return command
+    .option('--deleted', 'only deletions')
+    .option(
+      '--search <text>',
+      'only revisions with all these words in a key or its value; may be repeated',
+      severalNonEmpty,
+    )
+    .option('--since <duration>', 'only the changes of this period, as in 10m or 1h', durationMs)
+    .option('--replay', 'read every change of a large history, instead of its net changes');
+}
+
+/** Other commands take several prefixes, so a second one must not silently replace the first. */
+function onePrefix(value: string, before: string | undefined): string {
+  if (before === undefined) return nonEmpty(value);
+  throw new InvalidArgumentError('Only one prefix can be given.');
+}

@@ -5,12 +5,15 @@ import type { StoredValue } from '#contract/values/decoded.ts';
 import { type HiddenKeys, isHiddenSpan } from '../clients/spans.ts';
 import { decodedKey, mayBeEncoded } from '../keys/percent-escapes.ts';
 import { isSensitive } from '../values/sensitive.ts';
-import { plainSummaryOf } from '../values/summary.ts';
+import type { plainSummaryOf } from '../values/summary.ts';
 import { isTooLarge } from '../values/summary-sizes.ts';
 import { isVerbatim } from '../values/verbatim.ts';
 import { type Change, SummarySearch } from './summary-search.ts';
 
 const ONE_KEY = new Uint8Array();
+
+/** Is loaded by the first search that needs it, because the window's first script must not contain its parsers. */
+let summarizePlain: typeof plainSummaryOf | undefined;
 
 export interface ChangeSearch extends HiddenKeys {
   words: readonly string[];
@@ -75,6 +78,9 @@ export class ChangeFilter {
 
   /** Searches the values as they are shown. Masked and encrypted values can remain undecided. */
   async testDecoded(changes: readonly FilteredChange[]): Promise<(boolean | null)[]> {
+    // If the import fails, the decoder makes the summaries.
+    summarizePlain ??= (await import('../values/summary.ts').catch(() => undefined))
+      ?.plainSummaryOf;
     const stored = changes.map((change) => this.#searchStored(change));
     const pending = stored.filter((result) => typeof result !== 'boolean');
     const unsummarized = await this.#searchSummaries(pending);
@@ -127,7 +133,10 @@ export class ChangeFilter {
       if (words.length === 0) return true;
       const isPlain =
         change === null || (isVerbatim(change.before) && !this.#decoder?.needs(key, change.before));
-      if (isPlain && isVerbatim(value)) return change !== null && areInPlainSummary(words, change);
+      if (isPlain && isVerbatim(value)) {
+        const isFound = change !== null && areInPlainSummary(words, change);
+        if (isFound !== null) return isFound;
+      }
     }
     // The revision of a deletion is not that of its value.
     const modRevision = after === null ? {} : { modRevision: revision };
@@ -148,8 +157,9 @@ export class ChangeFilter {
   }
 }
 
-function areInPlainSummary(words: readonly SummarySearch[], change: Change): boolean {
+/** Returns null if the parsers are needed, but not loaded yet. */
+function areInPlainSummary(words: readonly SummarySearch[], change: Change): boolean | null {
   if (!words.every((word) => word.mayBeInSummary(change))) return false;
-  const summary = plainSummaryOf(change.key, change);
-  return words.every((word) => word.isInSummary(summary));
+  const summary = summarizePlain?.(change.key, change);
+  return summary === undefined ? null : words.every((word) => word.isInSummary(summary));
 }

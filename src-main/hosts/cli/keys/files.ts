@@ -17,6 +17,7 @@ import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from './bulk/operation.ts';
 import { StatusLine } from './bulk/status-line.ts';
+import { summaryText } from './changes/lines.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
 import { warnOfJoin } from './join-warning.ts';
 import { warnOfTerminating } from './kubernetes-warning.ts';
@@ -230,10 +231,14 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
     [unreadable, 'not compared, because this user may not read them'],
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
-  const keys = check.sample.slice(0, MAX_SHOWN).map(({ key, value, what, isTruncated }) => {
-    const text = formatBytes(value, escaping) + (isTruncated ? '…' : '');
-    return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
-  });
+  const keys = check.sample
+    .slice(0, MAX_SHOWN)
+    .map(({ key, value, what, isTruncated, summary }) => {
+      const start = formatBytes(value, escaping) + (isTruncated ? '…' : '');
+      // The start of a long value rarely shows what the file changes.
+      const text = summary && isTruncated ? summaryText(summary) : start;
+      return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
+    });
   const total = adds + changes + kept + same + unreadable;
   const more = adds + changes + kept > keys.length ? '  …\n' : '';
   // The revision is 0 if no key was read.

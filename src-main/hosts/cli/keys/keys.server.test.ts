@@ -227,6 +227,14 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     expect(gone.stderr).toContain('hint: pass the same --endpoints');
   });
 
+  it('names the changed field of a long value in the preview of an import', async () => {
+    const [name, url] = ['checkout'.repeat(5), 'https://checkout.example.com/v2'];
+    await imported(file({ '/long': JSON.stringify({ name, url, env: 'staging' }) }));
+    const changed = file({ '/long': JSON.stringify({ url, name, env: 'prod' }) });
+    const { stdout } = await imported(changed, '--dry-run');
+    expect(stdout).toContain('exists  /long: env: "staging" -> "prod"\n');
+  });
+
   it('imports an exported file, and overwrites existing keys only on request', async () => {
     await imported(file({ '/f/a': '1', '/f/b': '2' }));
     const saved = join(dir, 'saved.yaml');

@@ -2,12 +2,14 @@
 import { structuredPatch } from 'diff';
 import { utf8Decode } from '#common/escapes.ts';
 import { toLeaseFields } from '#common/leases/deleted-leases.ts';
+import { plainSummaryOf } from '#common/values/summary.ts';
 import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { DecodedValue } from '#contract/values/decoded.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../output/output.ts';
+import { summaryText } from './changes/lines.ts';
 import { decodedJson, decoderFor, notesOf } from './decode.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { type EscapeOptions, formatBytes, valueLine } from './escaping.ts';
@@ -76,7 +78,7 @@ function toLines(
   const [type, key] = [event.type.toUpperCase(), formatBytes(event.key, flags)];
   if (flags.diff) {
     const lease = event.prevLease ? `, had lease ${formatLeaseId(event.prevLease)}` : '';
-    const head = `${type} ${key} (revision ${event.modRevision}${lease})\n`;
+    const head = `${type} ${key} (revision ${event.modRevision}${lease})${fieldsOf(event, before, after)}\n`;
     return [Buffer.from(head + diffOf(event, before, after))];
   }
   const entry = (version: Version | null) => [
@@ -107,6 +109,14 @@ function toJson(
     previous: fields(before) ?? undefined,
     diff: diff && diffOf(event, before, after),
   });
+}
+
+/** Names the changed fields, which reordered lines do not reveal. A script gets only the lines, whose format is released. */
+function fieldsOf({ key }: WatchEventView, before: Version | null, after: Version | null): string {
+  if (!process.stdout.isTTY || before === null || after === null) return '';
+  const values = { before: Buffer.from(textOf(before)), after: Buffer.from(textOf(after)) };
+  const summary = plainSummaryOf(key, values);
+  return summary.lines > 0 || summary.isReformatted ? `: ${summaryText(summary)}` : '';
 }
 
 /** Returns the hunks of a unified diff. */

@@ -1,4 +1,5 @@
 /** Implements `raftdeck keys changes`. */
+import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import { type HistoryEntry, MAX_CHANGES_NAMED, MAX_SUMMARIES } from '#contract/history/history.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
@@ -9,8 +10,6 @@ import { parseRevisions } from './revisions.ts';
 
 const TERMINAL_LINES = 50;
 const TERMINAL_KEYS = 3;
-const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
-const NO_SUMMARY = { left: null, right: null, lines: 0 };
 
 export interface ChangesFlags extends Omit<ClusterFlags, 'rev'>, FilterFlags {
   rev?: string[];

@@ -77,7 +77,7 @@ function withoutText(summary: ValueSummary): string {
   const { isMasked, isSame, isEncrypted, sizesBytes } = summary;
   if (isMasked) return '(masked)';
   if (isSame) return '(same value)';
-  if ('isReformatted' in summary) return '(only the formatting changed)';
+  if (summary.isReformatted) return '(only order or formatting differs)';
   if (isEncrypted) return '(encrypted)';
   return `(${sizesBytes.map((size) => formatSize(size)).join(' -> ')})`;
 }

@@ -20,6 +20,7 @@ export interface BenchArguments {
   production: boolean;
   idle: boolean;
   connections: boolean;
+  summaries: boolean;
   scale: Scale;
   idleScale: IdleScale;
   /** Selects the workloads whose id contains one of these strings, or all workloads if empty. */
@@ -55,8 +56,8 @@ export const HELP = `npm run bench -- [options]
                     --only takes get, list, export or backup-nearby
   --large           time scans, a backup and lists of leases on an etcd of 1 GB, each against its baseline.
                     --only takes scan-live, scan-file, backup, leases-all or leases-prefix
-  --incident        answer an operator's questions in the UI, on an etcd of 1 GB behind a slow link, beside writers.
-                    --only takes setting, restore, script, twice, three, writer or time-left
+  --incident        answer an operator's questions in the UI and in a shell, on an etcd of 1 GB behind a slow link, beside writers.
+                    --only takes setting, restore, script, twice, three, writer, time-left, or command for those in a shell
   --window          time clicks, keystrokes and the start in Chromium, against a plain page, with 50,000 keys and a million.
                     --only takes loopback, 100ms, start, key-first, key-click, key-arrow, edit, prefix, visit, return,
                     or one view, as in visit-leases or return-keys
@@ -68,8 +69,9 @@ export const HELP = `npm run bench -- [options]
   --all             with --remote, run every job on all twelve links
   --idle            measure the CPU time, wake-ups and memory of an idle cluster
   --connections     measure the app's CPU time with 1 and with 25 saved connections, of which 15 are unreachable
+  --summaries       time the summary of a change in 1.4 kB of JSON or YAML
   --before DIR      compare with another built checkout: its node, or with --commands, --large or --remote its commands,
-                    or with --connections or --window its app
+                    or with --connections, --summaries or --window its app
   --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH
   --node N          use this major version of Node if it can be installed; the default is ${APP_NODE}, as in the desktop app
   --no-etcd         skip etcd and measure only the node
@@ -119,6 +121,7 @@ export function parseArguments(args: string[]): BenchArguments {
       remote: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
       connections: { type: 'boolean', default: false },
+      summaries: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       rounds: { type: 'string' },
       seconds: { type: 'string' },
@@ -158,6 +161,7 @@ export function parseArguments(args: string[]): BenchArguments {
     production: values.production,
     idle: values.idle,
     connections: values.connections,
+    summaries: values.summaries,
     scale: {
       ...base,
       rounds: rounds ?? base.rounds,

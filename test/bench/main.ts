@@ -47,6 +47,7 @@ async function main(args: string[]): Promise<void> {
       !wanted.incident &&
       !wanted.window &&
       !wanted.connections &&
+      !wanted.summaries &&
       !wanted.production,
   );
   const etcd = noEtcd ? undefined : etcdEngine(wanted.etcd ?? go?.etcd);

@@ -81,6 +81,13 @@ export async function runMode(
     printResults(plan);
     return { tables: [tabulateProduction(plan.results)] };
   }
+  if (wanted.summaries) {
+    const checkouts = new Map([['raftdeck', process.cwd()]]);
+    if (wanted.before !== undefined) checkouts.set('before', wanted.before);
+    await (await import('./summaries.ts')).runSummaries(checkouts, plan.results);
+    plan.say(`\n${markdownTable(plan.results, [...checkouts.keys()])}`);
+    return { tables: [] };
+  }
   if (wanted.idle) {
     await runIdle({ ...plan, scale: wanted.idleScale });
     printResults(plan);

@@ -29,6 +29,7 @@ export function checkOptions(wanted: BenchArguments): void {
     '--tls': wanted.tls,
     '--idle': wanted.idle,
     '--connections': wanted.connections,
+    '--summaries': wanted.summaries,
     '--before': wanted.before !== undefined && !wanted.window,
     '--large and --keys': wanted.large && wanted.keys !== undefined,
     '--window and --keys': wanted.window && wanted.keys !== undefined,

@@ -5,15 +5,13 @@ import type { StoredValue } from '#contract/values/decoded.ts';
 import { type HiddenKeys, isHiddenSpan } from '../clients/spans.ts';
 import { decodedKey, mayBeEncoded } from '../keys/percent-escapes.ts';
 import { isSensitive } from '../values/sensitive.ts';
-import type { plainSummaryOf } from '../values/summary.ts';
 import { isTooLarge } from '../values/summary-sizes.ts';
 import { isVerbatim } from '../values/verbatim.ts';
 import { type Change, SummarySearch } from './summary-search.ts';
 
 const ONE_KEY = new Uint8Array();
 
-/** Is loaded by the first search that needs it, because the window's first script must not contain its parsers. */
-let summarizePlain: typeof plainSummaryOf | undefined;
+let plainSearch: typeof import('./plain-summary-search.ts') | undefined;
 
 export interface ChangeSearch extends HiddenKeys {
   words: readonly string[];
@@ -79,8 +77,7 @@ export class ChangeFilter {
   /** Searches the values as they are shown. Masked and encrypted values can remain undecided. */
   async testDecoded(changes: readonly FilteredChange[]): Promise<(boolean | null)[]> {
     // If the import fails, the decoder makes the summaries.
-    summarizePlain ??= (await import('../values/summary.ts').catch(() => undefined))
-      ?.plainSummaryOf;
+    plainSearch ??= await import('./plain-summary-search.ts').catch(() => undefined);
     const stored = changes.map((change) => this.#searchStored(change));
     const pending = stored.filter((result) => typeof result !== 'boolean');
     const unsummarized = await this.#searchSummaries(pending);
@@ -134,8 +131,8 @@ export class ChangeFilter {
       const isPlain =
         change === null || (isVerbatim(change.before) && !this.#decoder?.needs(key, change.before));
       if (isPlain && isVerbatim(value)) {
-        const isFound = change !== null && areInPlainSummary(words, change);
-        if (isFound !== null) return isFound;
+        if (change === null || !words.every((word) => word.mayBeInSummary(change))) return false;
+        if (plainSearch !== undefined) return plainSearch.areInPlainSummary(words, change);
       }
     }
     // The revision of a deletion is not that of its value.
@@ -155,11 +152,4 @@ export class ChangeFilter {
     }
     return new Set(summaries === undefined ? changed : []);
   }
-}
-
-/** Returns null if the parsers are needed, but not loaded yet. */
-function areInPlainSummary(words: readonly SummarySearch[], change: Change): boolean | null {
-  if (!words.every((word) => word.mayBeInSummary(change))) return false;
-  const summary = summarizePlain?.(change.key, change);
-  return summary === undefined ? null : words.every((word) => word.isInSummary(summary));
 }

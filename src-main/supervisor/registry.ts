@@ -22,7 +22,7 @@ import { CLUSTERS_FOLDER } from './file-names.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { nodePaths } from './layout.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { appBasePort, checkPorts, clientPortsFrom, findFreeBlock } from './ports/ports.ts';
+import { appBasePort, checkPorts, findFreeBlock, findPeerBase } from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
 
 /** The definition's name after a cluster was removed without its data. */
@@ -122,11 +122,15 @@ export class ClusterRegistry {
     }
     const { clusters } = await this.list();
     const saved = clusters.flatMap(portsOf);
-    const taken = new Set([...saved, ...clientPortsFrom(options.port, options.nodes)]);
     const id = freeId(options.name, new Set([...folders, ...(options.reservedIds ?? [])]));
     // Validate the other settings before probing any port.
     composeDefinition({ ...options, id, basePort: appBasePort(), port: undefined });
-    const basePort = options.basePort ?? (await findFreeBlock(options.nodes, appBasePort(), taken));
+    const { nodes, port } = options;
+    const findBase = () =>
+      port === undefined
+        ? findFreeBlock(nodes, appBasePort(), new Set(saved))
+        : findPeerBase(nodes, port, saved);
+    const basePort = options.basePort ?? (await findBase());
     const definition = composeDefinition({ ...options, id, basePort });
     // Saved clusters may take turns on a port, so only a start checks those.
     await checkPorts(definition, definition.nodes, saved);

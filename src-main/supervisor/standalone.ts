@@ -12,7 +12,7 @@ import {
 import type { SupervisorErrorCode } from './errors.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { checkPorts, clientPortsFrom, findFreeBlock, UP_BASE_PORT } from './ports/ports.ts';
+import { checkPorts, findFreeBlock, findPeerBase, UP_BASE_PORT } from './ports/ports.ts';
 
 /**
  * The timing that earlier releases stored for `--timing local`. The same command must still restart
@@ -94,8 +94,10 @@ async function create(options: StandaloneOptions): Promise<ClusterDefinition> {
       clientHost: options.clientHost,
       ...options.settings,
     });
-  const avoid = new Set(clientPortsFrom(options.port, nodes));
-  const composed = compose(options.basePort ?? (await findFreeBlock(nodes, UP_BASE_PORT, avoid)));
+  const { basePort, port } = options;
+  const findBase = () =>
+    port === undefined ? findFreeBlock(nodes, UP_BASE_PORT) : findPeerBase(nodes, port);
+  const composed = compose(basePort ?? (await findBase()));
   await checkPorts(composed);
   const definition = (await options.prepare?.(composed)) ?? composed;
   await writeDefinition(options.dataDir, definition);

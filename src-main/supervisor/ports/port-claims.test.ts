@@ -1,98 +1,42 @@
-import { writeFileSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { makeUnreadable } from '#base/testing/unreadable.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { freeBasePort } from '#base/testing/free-ports.ts';
+import { claimAsOther } from '../testing/claims.ts';
 import { CLAIM_MS, claimPorts } from './port-claims.ts';
+import { probePort } from './ports.ts';
 
-/** A different process that lives at least as long as this one. */
-const OTHER_PID = process.ppid;
-/** No system assigns a PID this large. */
-const DEAD_PID = 2 ** 30;
-
-let dir = '';
-
-beforeEach(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'claims-'));
-});
-afterEach(() => rm(dir, { recursive: true, force: true }));
-
-const claimedBy = (port: number | string, pid: number | '') =>
-  writeFile(join(dir, `${port}`), `${pid}`);
-
-test('unclaimed ports are claimed with the pid of this process', async () => {
-  expect(claimPorts([7001, 7002], dir)).not.toBeNull();
-  expect(await readdir(dir)).toEqual(['7001', '7002']);
-  expect(await readFile(join(dir, '7001'), 'utf8')).toMatch(new RegExp(`^${process.pid} `));
+test('a claim blocks other claims, but not the TCP port', async () => {
+  const port = await freeBasePort(1);
+  expect(await claimPorts([port])).not.toBeNull();
+  expect(await claimAsOther(port)).toBe(false);
+  expect(await probePort(port)).toBeNull();
 });
 
 test('no port is claimed if another process has claimed one of them', async () => {
-  await claimedBy(7002, OTHER_PID);
-  expect(claimPorts([7001, 7002], dir)).toBeNull();
-  expect(await readdir(dir)).toEqual(['7002']);
-  expect(await readFile(join(dir, '7002'), 'utf8')).toBe(String(OTHER_PID));
+  const port = await freeBasePort(2);
+  await claimAsOther(port + 1);
+  expect(await claimPorts([port, port + 1])).toBeNull();
+  expect(await claimAsOther(port)).toBe(true);
 });
 
-test('an empty claim file that is still being written blocks the port', async () => {
-  await claimedBy(7001, '');
-  expect(claimPorts([7001], dir)).toBeNull();
+test('concurrent claims of one process do not refuse each other', async () => {
+  const port = await freeBasePort(1);
+  expect(await Promise.all([claimPorts([port]), claimPorts([port])])).not.toContain(null);
 });
 
-test.each([
-  ['of a process that is gone', DEAD_PID, 0],
-  ['that is old', OTHER_PID, CLAIM_MS + 1_000],
-])('a claim %s is replaced', async (_what, pid, laterMs) => {
-  await claimedBy(7001, pid);
-  expect(claimPorts([7001], dir, () => Date.now() + laterMs)).not.toBeNull();
-  expect(await readFile(join(dir, '7001'), 'utf8')).toMatch(new RegExp(`^${process.pid} `));
+test('an earlier claim outlives the release of a later one', async () => {
+  const port = await freeBasePort(2);
+  await claimPorts([port]);
+  (await claimPorts([port, port + 1]))?.();
+  expect([await claimAsOther(port), await claimAsOther(port + 1)]).toEqual([false, true]);
 });
 
-test('claiming succeeds if the claims folder is not writable', async () => {
-  const file = join(dir, 'a-file');
-  await writeFile(file, '');
-  expect(claimPorts([7001], join(file, 'below'))).not.toBeNull();
-});
-
-test('an unreadable claim is not deleted as expired', () => {
-  const isInPlace = makeUnreadable(join(dir, '7001'));
-  claimPorts([7001], dir);
-  expect(isInPlace()).toBe(true);
-});
-
-test('a claim from another pid namespace is honoured, even if it has the pid of this process', async () => {
-  await writeFile(join(dir, '7001'), `${process.pid} elsewhere`);
-  expect(claimPorts([7001], dir)).toBeNull();
-});
-
-test('a claim of this process is renewed, and outlives the release of a later claim', async () => {
-  claimPorts([7001], dir);
-  const laterMs = Date.now() + CLAIM_MS / 2;
-  const release = claimPorts([7001, 7002], dir, () => laterMs);
-  expect(await readdir(dir)).toEqual(['7001', '7002']);
-  release?.();
-  expect(await readdir(dir)).toEqual(['7001']);
-  expect((await stat(join(dir, '7001'))).mtimeMs).toBeGreaterThan(laterMs - 2_000);
-});
-
-test('a stale claim that another process has just replaced is kept', async () => {
-  const file = join(dir, '7001');
-  await claimedBy(7001, DEAD_PID);
-  await utimes(file, 0, 0);
-  // The clock is read right after the age of the claim.
-  const replaceMeanwhile = () => {
-    writeFileSync(file, `${OTHER_PID}`);
-    return Date.now();
-  };
-  expect(claimPorts([7001], dir, replaceMeanwhile)).toBeNull();
-  expect(await readFile(file, 'utf8')).toBe(`${OTHER_PID}`);
-});
-
-test('a takeover by another process blocks the port until that process exits', async () => {
-  await claimedBy(7001, DEAD_PID);
-  await claimedBy('7001.takeover', OTHER_PID);
-  expect(claimPorts([7001], dir)).toBeNull();
-  await claimedBy('7001.takeover', DEAD_PID);
-  expect(claimPorts([7001], dir)).not.toBeNull();
-  expect(await readdir(dir)).toEqual(['7001']);
+test('a claim expires unless it is renewed', async () => {
+  const port = await freeBasePort(2);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  await claimPorts([port, port + 1]);
+  vi.advanceTimersByTime(CLAIM_MS - 1);
+  await claimPorts([port]);
+  vi.advanceTimersByTime(1);
+  expect([await claimAsOther(port), await claimAsOther(port + 1)]).toEqual([false, true]);
 });

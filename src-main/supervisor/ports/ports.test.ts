@@ -1,13 +1,10 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, Server } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort, freePorts } from '#base/testing/free-ports.ts';
 import { composeDefinition } from '../definition.ts';
-import { claimsDir } from './port-claims.ts';
+import { claimAsOther } from '../testing/claims.ts';
 import { findPortOwner } from './port-owner.ts';
-import { appBasePort, checkPorts, findFreeBlock, probePort } from './ports.ts';
+import { appBasePort, checkPorts, findFreeBlock, findPeerBase, probePort } from './ports.ts';
 
 async function occupy(port = 0): Promise<number> {
   const server: Server = createServer();
@@ -59,24 +56,14 @@ describe('port allocation', () => {
 
 describe('port allocation beside another Raftdeck process', () => {
   let basePort = 0;
-  const claimed = () => readdirSync(claimsDir()).map(Number);
-  const claimAsParent = (port: number) =>
-    writeFileSync(join(claimsDir(), `${port}`), `${process.ppid}`);
   const stored = () => composeDefinition({ id: 'x', name: 'x', nodes: 1, basePort });
 
   beforeEach(async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'claims-'));
-    for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, dir);
-    mkdirSync(claimsDir());
     basePort = await freeBasePort(12);
-    return () => {
-      vi.unstubAllEnvs();
-      rmSync(dir, { recursive: true });
-    };
   });
 
   it('does not bind a claimed port to probe it', async () => {
-    claimAsParent(basePort);
+    await claimAsOther(basePort);
     const listen = vi.spyOn(Server.prototype, 'listen');
     onTestFinished(() => listen.mockRestore());
     expect(await findFreeBlock(1, basePort)).toBe(basePort + 10);
@@ -87,20 +74,33 @@ describe('port allocation beside another Raftdeck process', () => {
   it('keeps no claim on a block that is in use', async () => {
     await occupy(basePort + 1);
     await findFreeBlock(1, basePort);
-    expect(claimed()).toEqual([basePort + 10, basePort + 11]);
+    expect(await claimAsOther(basePort)).toBe(true);
+    expect(await claimAsOther(basePort + 10)).toBe(false);
   });
 
-  it('claims the ports of a stored cluster before it starts', async () => {
-    await checkPorts(stored());
-    expect(claimed()).toEqual([basePort, basePort + 1]);
-  });
-
-  it('lets a stored cluster use a free port that is still claimed', async () => {
-    claimAsParent(basePort);
+  it('lets a stored cluster use a free port that is still claimed, and claims its others', async () => {
+    await claimAsOther(basePort);
     await expect(checkPorts(stored())).resolves.toBeUndefined();
-    expect(claimed()).toContain(basePort + 1);
+    expect(await claimAsOther(basePort + 1)).toBe(false);
   });
 });
+
+it.each([
+  [1, [2379, 2380, 2381, 2382, 2389, 2479, 3379, 4001, 12379, 12380, 22379, 23790, 32379]],
+  [7, [2379, 2380, 2479, 3379, 4001, 12379, 22379, 23790, 32379, 42379]],
+])(
+  'gives stopped clusters of %i nodes on different ports different peer ports',
+  async (nodes, chosen) => {
+    const peers = new Set<number>();
+    for (const port of chosen) {
+      const basePort = await findPeerBase(nodes, port);
+      const definition = composeDefinition({ id: 'x', name: 'x', nodes, basePort, port });
+      for (const { peerPort } of definition.nodes) peers.add(peerPort);
+    }
+    expect(peers.size).toBe(nodes * chosen.length);
+    expect([...peers].filter((port) => chosen.includes(port))).toEqual([]);
+  },
+);
 
 it('uses RAFTDECK_BASE_PORT as the base port only if it is valid', () => {
   expect(appBasePort({})).toBe(24_790);

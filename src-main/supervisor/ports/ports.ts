@@ -14,6 +14,10 @@ export const UP_BASE_PORT = 23_790;
 const BLOCK_STEP = 10;
 const MAX_BLOCKS_TRIED = 200;
 const SECOND_PROBE_AFTER_MS = 30;
+/** Derived peer ports lie below 22379, which etcd's examples use, and so below the default ports too. */
+const PEER_BASE_PORT = 20_100;
+/** A prime that keeps the usual choices apart, such as 2379, 3379, 12379 and 22379. */
+const PEER_SPAN = 1_931;
 
 /** Returns the default first port of the app's clusters. RAFTDECK_BASE_PORT overrides it, for users who need those ports. */
 export function appBasePort(
@@ -55,20 +59,46 @@ async function probeAt(host: string, port: number): Promise<string | null> {
  * Returns the first port of 2 * nodes consecutive free ports. It skips the ports in `avoid`, which belong to stopped
  * clusters, and ports that another Raftdeck process has claimed. Throws NoFreePorts.
  */
-export async function findFreeBlock(
+export function findFreeBlock(
   nodes: number,
   from: number,
   avoid: ReadonlySet<number> = new Set(),
+): Promise<number> {
+  return findFree(nodes, from, avoid, (base) =>
+    Array.from({ length: 2 * nodes }, (_, i) => base + i),
+  );
+}
+
+/**
+ * Returns the base port for the peers of a cluster whose first client port is `port`. The search starts at a number
+ * derived from that port, so that clusters on different ports get different peer ports, even if the others are stopped
+ * and in other data folders. Throws NoFreePorts.
+ */
+export function findPeerBase(
+  nodes: number,
+  port: number,
+  avoid: Iterable<number> = [],
+): Promise<number> {
+  const from = PEER_BASE_PORT + (port % PEER_SPAN);
+  const avoided = new Set([...avoid, ...clientPortsFrom(port, nodes)]);
+  return findFree(nodes, from, avoided, (base) => clientPortsFrom(base + 1, nodes));
+}
+
+async function findFree(
+  nodes: number,
+  from: number,
+  avoid: ReadonlySet<number>,
+  portsAt: (base: number) => number[],
 ): Promise<number> {
   const width = 2 * nodes;
   const step = Math.ceil(width / BLOCK_STEP) * BLOCK_STEP;
   for (let block = 0; block < MAX_BLOCKS_TRIED; block++) {
     const base = from + block * step;
     if (base + width > 65_536) break;
-    const ports = Array.from({ length: width }, (_, i) => base + i);
+    const ports = portsAt(base);
     if (ports.some((port) => avoid.has(port))) continue;
     // A probe binds the port, so it would make the node of another process fail if that node started just then.
-    const release = claimPorts(ports);
+    const release = await claimPorts(ports);
     if (release === null) continue;
     const problems = await Promise.all(ports.map(probePort));
     if (problems.every((problem) => problem === null)) return base;
@@ -81,7 +111,7 @@ export async function findFreeBlock(
   );
 }
 
-/** Returns the client ports of a cluster whose first one was chosen, so that its peer ports can avoid them. */
+/** Returns the client ports of a cluster whose first one was chosen. */
 export function clientPortsFrom(port: number | undefined, nodes: number): number[] {
   return port === undefined ? [] : Array.from({ length: nodes }, (_, i) => port + 2 * i);
 }
@@ -111,7 +141,7 @@ export async function checkPorts(
     ])
     .filter(({ port }) => !skipped.includes(port));
   // Another process's claim is no error, because it outlives a cluster that has already stopped.
-  for (const { port } of wanted) claimPorts([port]);
+  for (const { port } of wanted) await claimPorts([port]);
   const problems = await Promise.all(
     wanted.map(({ kind, port }) =>
       probeTwice(() =>

@@ -117,14 +117,14 @@ export class Peers {
     this.#changesSeen = state.memberChanges;
     const members = state.members();
     const seen = members
-      .map((member) => `${member.ID}${member.isLearner ? '~' : '='}${this.#peerUrlOf(member)}`)
+      .map((member) => `${member.ID}${member.isLearner ? '~' : '='}${this.#peerUrlsOf(member)}`)
       .join();
     if (seen === this.#membersSeen) return false;
     this.#membersSeen = seen;
     this.#isLearner = members.some(({ ID, isLearner }) => ID === identity.memberId && isLearner);
     const peers = members.flatMap((member): PeerAddress[] => {
-      const url = member.ID === identity.memberId ? undefined : this.#peerUrlOf(member);
-      const alternatives = this.#unappliedUrlsOf(member.ID).map(parseUrl);
+      const [url, ...others] = member.ID === identity.memberId ? [] : this.#peerUrlsOf(member);
+      const alternatives = [...others, ...this.#unappliedUrlsOf(member.ID)].map(parseUrl);
       return url === undefined ? [] : [{ id: member.ID, ...parseUrl(url), alternatives }];
     });
     this.transport.setPeers(peers);
@@ -158,7 +158,7 @@ export class Peers {
   #ownPeerUrl(): string {
     const { state, identity, config } = this.#deps;
     const own = state.members().find(({ ID }) => ID === identity.memberId);
-    const url = this.#unappliedUrlsOf(identity.memberId)[0] ?? (own && this.#peerUrlOf(own));
+    const url = this.#unappliedUrlsOf(identity.memberId)[0] ?? (own && this.#peerUrlsOf(own)[0]);
     return url ?? (config.initialAdvertisePeerUrls[0] as string);
   }
 
@@ -167,16 +167,17 @@ export class Peers {
     const { loggedUrls, state } = this.#deps;
     return loggedUrls
       .filter(({ memberId, index }) => memberId === id && index > state.appliedIndex)
-      .flatMap(({ peerUrls }) => this.#peerUrlOf({ peerURLs: peerUrls }) ?? []);
+      .flatMap(({ peerUrls }) => this.#peerUrlsOf({ peerURLs: peerUrls }));
   }
 
   /**
-   * Picks a member's peer URL. While TLS is being enabled or disabled, members have a URL for each scheme, and all of
-   * them listen on the same scheme as this one.
+   * Returns the URLs at which a member may listen. While it moves, it has one for each port. While TLS is being enabled
+   * or disabled, members have a URL for each scheme, and all of them listen on the same scheme as this one.
    */
-  #peerUrlOf({ peerURLs }: Pick<Member, 'peerURLs'>): string | undefined {
+  #peerUrlsOf({ peerURLs }: Pick<Member, 'peerURLs'>): string[] {
     const isTls = this.#deps.config.listenPeerUrls.some(isSecure);
-    return peerURLs.find((url) => isSecure(url) === isTls) ?? peerURLs[0];
+    const usable = peerURLs.filter((url) => isSecure(url) === isTls);
+    return usable.length > 0 ? usable : peerURLs.slice(0, 1);
   }
 
   #handler(): PeerHandler {

@@ -2,7 +2,9 @@
  * The protocol by which an owner controls a node process without signals, which Windows lacks. A supervised node serves
  * it on a private socket that outlives the app. A temporary node serves it, and more calls, over its IPC channel.
  */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { removePrivateSocket } from './fs/socket-folder.ts';
 
 export const CONTROL_FLAG = '--experimental-control-dir';
 
@@ -47,4 +49,14 @@ export function controlFiles(dir: string): { address: string; pause: string; lis
     pause: join(dir, 'paused'),
     listening: join(dir, 'listening'),
   };
+}
+
+/** The socket is outside the control folder if that has a long path. */
+export function removeSocketOfKilledNode(dir: string): void {
+  try {
+    const { path }: ControlAddress = JSON.parse(readFileSync(controlFiles(dir).address, 'utf8'));
+    removePrivateSocket(dir, path);
+  } catch {
+    // There was no node, or it did not get as far as writing its address.
+  }
 }

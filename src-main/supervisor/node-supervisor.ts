@@ -4,7 +4,7 @@ import { type Clock, settlesWithin } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { rotateIfLarger, sizeOf } from '#base/fs/log-rotation.ts';
 import type { Logger } from '#base/logger.ts';
-import { CONTROL_FLAG, controlFiles } from '#base/node-control.ts';
+import { CONTROL_FLAG, controlFiles, removeSocketOfKilledNode } from '#base/node-control.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
@@ -21,7 +21,7 @@ import { AdoptedChild } from './processes/adopted-child.ts';
 import { findOrphan, type Orphan, stateUnknown } from './processes/orphans.ts';
 import { removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
 import type { RestartPolicy } from './processes/restart-policy.ts';
-import { whenListening } from './readiness.ts';
+import { isListening, whenListening } from './readiness.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
@@ -275,7 +275,7 @@ export class NodeSupervisor {
       const launched = await launcher.launch(spec);
       this.#command = command;
       this.#hasControl = command.includes(CONTROL_FLAG);
-      this.#attach(launched, this.#hasControl ? controlFiles(paths.controlDir).listening : null);
+      this.#attach(launched, this.#reportFile());
       return launched;
     });
     await this.#tolerate(writePidFile(paths.pidFile, child.pid, command));
@@ -321,17 +321,24 @@ export class NodeSupervisor {
     const { paths, node, clock } = this.#options;
     const orphan = this.#orphan?.identity ? this.#orphan : await findOrphan(paths);
     if (orphan?.identity === null) throw stateUnknown(node.name, orphan.pid, paths);
-    this.#orphan = null;
+    this.#orphan = orphan;
     if (orphan === null) return this.#enter('stopped');
     this.#command = orphan.command;
     this.#hasControl = orphan.hasControl;
-    this.#enter('starting');
+    // Checked first, because a starting node is not dialled.
+    const adopted = { pid: orphan.pid, port: node.clientPort, reportFile: this.#reportFile() };
+    this.#enter((await isListening(adopted)) ? 'running' : 'starting');
+    this.#orphan = null;
     // A node of an earlier release does not report that it listens.
     this.#attach(new AdoptedChild(orphan.pid, orphan.identity, clock), null);
     this.#adopted = true;
     this.#paused = orphan.paused;
     this.#startedAtMs = orphan.launchedAtMs;
     this.#options.onChange();
+  }
+
+  #reportFile(): string | null {
+    return this.#hasControl ? controlFiles(this.#options.paths.controlDir).listening : null;
   }
 
   #attach(child: ChildHandle, reportFile: string | null): void {
@@ -353,7 +360,9 @@ export class NodeSupervisor {
       this.#servingSinceMs = clock.nowMs();
       if (this.#state === 'starting') this.#enter('running');
     };
-    this.#cancelReadiness = whenListening(node.clientPort, clock, onListening, reportFile);
+    const starting = { pid: child.pid, port: node.clientPort, reportFile };
+    if (this.#state === 'running') onListening();
+    else this.#cancelReadiness = whenListening(starting, clock, onListening);
     this.#options.onChange();
   }
 
@@ -374,6 +383,7 @@ export class NodeSupervisor {
       return;
     }
     this.#lastExit = { ...exit, cause, atMs: wallClockMs(), reason: '' };
+    if (exit.signal !== null) removeSocketOfKilledNode(paths.controlDir);
     const isDiskFull = cause === 'crash' && (await this.#options.isDiskFull(paths.nodeDir));
     if (cause === 'crash') {
       // On a full disk the node could not write its last output.

@@ -1,3 +1,4 @@
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -6,7 +7,8 @@ import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
-import { whenListening } from './readiness.ts';
+import { holdsPort } from './ports/port-owner.ts';
+import { isListening, whenListening } from './readiness.ts';
 import { tempDir } from './testing/fixtures.ts';
 
 async function startWaiting() {
@@ -15,7 +17,7 @@ async function startWaiting() {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const [file, clock, onListening] = [join(await tempDir(), 'listening'), new FakeClock(), vi.fn()];
-  onTestFinished(whenListening(port, clock, onListening, file));
+  onTestFinished(whenListening({ pid: process.pid, port, reportFile: file }, clock, onListening));
   await nextTick();
   return { server, file, clock, onListening };
 }
@@ -38,3 +40,32 @@ it('probes the port of a node whose report is overdue', async () => {
   });
   expect(onListening).toHaveBeenCalledOnce();
 });
+
+/** Starts a server under a shell that stays its parent, as a wrapper script of etcd may. */
+async function startWrapped(): Promise<{ pid: number; port: number }> {
+  const script = `const server = net.createServer().listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`;
+  const child = spawn('sh', ['-c', '"$0" -e "$1"; exit', process.execPath, script], {
+    detached: true,
+  });
+  const pid = child.pid ?? Number.NaN;
+  onTestFinished(() => void process.kill(-pid, 'SIGKILL'));
+  return { pid, port: Number(await once(child.stdout, 'data')) };
+}
+
+it.skipIf(process.platform === 'win32')(
+  "does not take another process's server for the node",
+  async () => {
+    const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
+    expect(await isListening({ ...node, reportFile: null })).toBe(true);
+    expect(await isListening({ pid: node.pid, port: other.port, reportFile: null })).toBe(false);
+  },
+);
+
+it.skipIf(spawnSync('lsof', ['-v']).error)(
+  'asks lsof for the holder of a port without /proc',
+  async () => {
+    const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
+    expect(await holdsPort(node.pid, node.port, 'darwin')).toBe(true);
+    expect(await holdsPort(node.pid, other.port, 'darwin')).toBe(false);
+  },
+);

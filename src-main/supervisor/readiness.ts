@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import type { Clock } from '#base/clock.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import { LOOPBACK } from './layout.ts';
+import { holdsPort } from './ports/port-owner.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
 const FIRST_INTERVAL_MS = 20;
@@ -12,24 +13,21 @@ const CONNECT_TIMEOUT_MS = 1_000;
 /** A node may be unable to create its report, as on a full disk, so its port is probed after this long. */
 const REPORT_DUE_MS = 10_000;
 
-/**
- * Calls back once when a node has created `reportFile` or, if it creates none, when `port` accepts connections. Returns a
- * function that cancels the wait.
- */
-export function whenListening(
-  port: number,
-  clock: Clock,
-  callback: () => void,
-  reportFile: string | null = null,
-): () => void {
+export interface StartingNode {
+  pid: number;
+  port: number;
+  /** The file that our node creates once it listens. etcd and the nodes of earlier releases create none. */
+  reportFile: string | null;
+}
+
+/** Calls back once when the node listens. Returns a function that cancels the wait. */
+export function whenListening(node: StartingNode, clock: Clock, callback: () => void): () => void {
   let cancelled = false;
   let cancelTimer = () => {};
   let intervalMs = FIRST_INTERVAL_MS;
-  const dueAtMs = clock.nowMs() + REPORT_DUE_MS;
-  const isListening = async (): Promise<boolean> =>
-    reportFile !== null && clock.nowMs() < dueAtMs ? existsSync(reportFile) : accepts(port);
+  const dueAtMs = clock.nowMs() + (node.reportFile === null ? 0 : REPORT_DUE_MS);
   const attempt = async () => {
-    const listening = await isListening();
+    const listening = clock.nowMs() < dueAtMs ? hasReported(node) : await isListening(node);
     if (cancelled) return;
     if (listening) {
       callback();
@@ -43,6 +41,19 @@ export function whenListening(
     cancelled = true;
     cancelTimer();
   };
+}
+
+/**
+ * Another server may take the port while a slow node starts, so the socket must be the node's. Only where the system
+ * cannot show that does an accepted connection decide.
+ */
+export async function isListening(node: StartingNode): Promise<boolean> {
+  if (hasReported(node)) return true;
+  return (await accepts(node.port)) && (await holdsPort(node.pid, node.port)) !== false;
+}
+
+function hasReported({ reportFile }: StartingNode): boolean {
+  return reportFile !== null && existsSync(reportFile);
 }
 
 /** Returns whether the loopback port accepts a connection. */

@@ -57,12 +57,16 @@ function allPids(): number[] {
   return existsSync('/proc/self') ? readdirSync('/proc').map(Number).filter(Boolean) : [];
 }
 
-/** Returns the members of a process group that started no earlier than this process, and have this NAME=value. */
-export function startedWith(variable: string, group: number | undefined): number[] {
+/** Returns the processes, of one group or of any, that started no earlier than this one and have this NAME=value. */
+export function startedWith(variable: string, group?: number): number[] {
   const ownTicks = Number(processStat(process.pid)?.startTicks);
   return allPids().filter((pid) => {
     const stat = processStat(pid);
-    if (stat === undefined || stat.group !== group || Number(stat.startTicks) < ownTicks)
+    if (
+      stat === undefined ||
+      stat.group !== (group ?? stat.group) ||
+      Number(stat.startTicks) < ownTicks
+    )
       return false;
     try {
       return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(variable);
@@ -72,12 +76,19 @@ export function startedWith(variable: string, group: number | undefined): number
   });
 }
 
-/** Sends SIGKILL to a process and, where /proc lists them, to its descendants. */
-export function killTree(root: number): void {
+/** Returns a process and, where /proc lists them, its descendants. */
+export function processTree(root: number): Set<number> {
   const parents = allPids().map((pid) => ({ pid, parent: processStat(pid)?.parent }));
   const tree = new Set([root]);
   for (const member of tree) {
     for (const { pid, parent } of parents) if (parent === member) tree.add(pid);
+  }
+  return tree;
+}
+
+/** Sends SIGKILL to the processes of `processTree`. */
+export function killTree(root: number): void {
+  for (const member of processTree(root)) {
     try {
       process.kill(member, 'SIGKILL');
     } catch {

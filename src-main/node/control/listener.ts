@@ -1,14 +1,19 @@
 /** The control channel of a supervised node. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { errorMessage } from '#base/errors.ts';
 import { holdGuard } from '#base/fs/process-guard.ts';
 import { privateSocketPath, removePrivateSocket } from '#base/fs/socket-folder.ts';
 import type { Logger } from '#base/logger.ts';
-import { type ControlAddress, type ControlRequest, controlFiles } from '#base/node-control.ts';
+import {
+  type ControlAddress,
+  type ControlRequest,
+  controlFiles,
+  removeSocketOfKilledNode,
+} from '#base/node-control.ts';
 import { LockFile } from '../storage/lock-file.ts';
 import { blockWhile, CONTROL_HANDLERS, respond } from './calls.ts';
 
@@ -22,7 +27,7 @@ export async function listenForControl(dir: string, logger: Logger): Promise<voi
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   LockFile.acquire(dir);
   const file = controlFiles(dir).address;
-  removeSocketOfKilledNode(dir, file);
+  removeSocketOfKilledNode(dir);
   try {
     const token = randomBytes(TOKEN_BYTES).toString('base64url');
     const address: ControlAddress = { path: privateSocketPath(dir), token };
@@ -57,14 +62,6 @@ export function reportListening(
   } catch (error) {
     // The supervisor probes the port of a node whose report is overdue.
     logger.warn('cannot notify the supervisor', { reason: errorMessage(error) });
-  }
-}
-
-function removeSocketOfKilledNode(dir: string, file: string): void {
-  try {
-    removePrivateSocket(dir, (JSON.parse(readFileSync(file, 'utf8')) as ControlAddress).path);
-  } catch {
-    // There was no earlier node, or it did not get as far as writing its address.
   }
 }
 

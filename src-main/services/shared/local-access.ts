@@ -17,11 +17,8 @@ export function localCertificates({
 
 /** Returns the settings with which the app connects to a local cluster. */
 export function localAccess(cluster: ClusterSupervisor): AccessSettings {
-  // An adopted node usually listens already, although the supervisor has yet to probe it.
   const isStarting = (url: string): boolean =>
-    cluster
-      .snapshot()
-      .nodes.some((node) => node.clientUrl === url && node.state === 'starting' && !node.adopted);
+    cluster.snapshot().nodes.some((node) => node.clientUrl === url && node.state === 'starting');
   const files = localCertificates(cluster);
   if (files === undefined) return { isStarting };
   const own = { kind: 'file', path: files.client } as const;

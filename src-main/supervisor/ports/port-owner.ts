@@ -1,4 +1,8 @@
+import { execFile } from 'node:child_process';
+import { access, constants } from 'node:fs/promises';
 import type { Socket } from 'node:net';
+import { systemErrorCode } from '#base/errors.ts';
+import { processTree } from '#base/fs/process-stat.ts';
 import {
   commandOf,
   heldSockets,
@@ -7,6 +11,8 @@ import {
   processIds,
   socketRows,
 } from '#base/processes/proc-net.ts';
+
+const LSOF_TIMEOUT_MS = 5_000;
 
 export interface PortOwner {
   pid: number;
@@ -19,16 +25,56 @@ export interface PortOwner {
  */
 export async function findPortOwner(port: number): Promise<PortOwner | null> {
   if (process.platform !== 'linux') return null;
-  const rows = await socketRows();
-  const isOwner = ([, from, , state]: string[]) =>
-    state === LISTEN_STATE && from?.endsWith(hexPort(port)) === true;
-  const inodes = new Set(rows.filter(isOwner).flatMap((columns) => columns[9] ?? []));
+  const inodes = await listeningSockets(port);
   if (inodes.size === 0) return null;
   for (const pid of processIds()) {
     const held = await heldSockets(pid, inodes);
     if (held.length > 0) return { pid, command: await commandOf(pid) };
   }
   return null;
+}
+
+/**
+ * Returns whether a node's process listens on a port that accepts connections, or null if that is unknown, as on
+ * Windows. Its children count too, because an etcd binary may be a wrapper script.
+ */
+export async function holdsPort(
+  pid: number,
+  port: number,
+  platform: NodeJS.Platform = process.platform,
+): Promise<boolean | null> {
+  if (platform === 'win32') return null;
+  if (platform !== 'linux') return groupHoldsPort(pid, port);
+  const inodes = await listeningSockets(port);
+  if (inodes.size === 0) return null;
+  if ((await heldSockets(pid, inodes)).length > 0) return true;
+  let isHidden = false;
+  for (const member of processTree(pid)) {
+    if ((await heldSockets(member, inodes)).length > 0) return true;
+    // The sockets of a program with file capabilities, or of another user, cannot be listed.
+    isHidden ||= await access(`/proc/${member}/fd`, constants.R_OK).then(
+      () => false,
+      (error: unknown) => systemErrorCode(error) === 'EACCES',
+    );
+  }
+  return isHidden ? null : false;
+}
+
+/** A node leads its own process group. lsof exits with 1 and prints nothing if no socket matches. */
+function groupHoldsPort(group: number, port: number): Promise<boolean | null> {
+  const args = ['-nPwt', '-a', `-g${group}`, `-iTCP:${port}`, '-sTCP:LISTEN'];
+  return new Promise((resolve) => {
+    execFile('lsof', args, { timeout: LSOF_TIMEOUT_MS }, (error, stdout, stderr) => {
+      if (stdout !== '') resolve(true);
+      else resolve(error?.code === 1 && stderr === '' ? false : null);
+    });
+  });
+}
+
+async function listeningSockets(port: number): Promise<Set<string>> {
+  const isOnPort = ([, from, , state]: string[]) =>
+    state === LISTEN_STATE && from?.endsWith(hexPort(port)) === true;
+  return new Set((await socketRows()).filter(isOnPort).flatMap((columns) => columns[9] ?? []));
 }
 
 /** Returns the uid at the other end of a loopback connection, or null if it is unknown. */

@@ -8,6 +8,8 @@ import { LocalMembers } from '#services/overview/member-list.ts';
 import { localAccess, unlistedTraits } from '#services/shared/local-access.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { clientUrl } from '#supervisor/layout.ts';
+import { holdsPort } from '#supervisor/ports/port-owner.ts';
+import { checkPorts as requireFree } from '#supervisor/ports/ports.ts';
 import { leaderBy } from './cluster-state.ts';
 
 /**
@@ -53,12 +55,23 @@ export async function waitForLeader(
       const overview = await monitor.until(isOver, withinMs);
       await checkPorts();
       portLost.signal.throwIfAborted();
+      if (!signal.aborted) await requireOwnPorts(supervisor);
       return overview;
     }, hint);
   } finally {
     changes.dispose();
     monitor.dispose();
     etcd.dispose();
+  }
+}
+
+/** Throws PortInUse if another process has a port of a node that is still starting after the wait. */
+async function requireOwnPorts(supervisor: ClusterSupervisor): Promise<void> {
+  const { definition, nodes } = supervisor.snapshot();
+  for (const node of definition.nodes) {
+    const { state, pid } = nodes.find(({ name }) => name === node.name) ?? {};
+    if (state !== 'starting' || !pid) continue;
+    if ((await holdsPort(pid, node.clientPort)) === false) await requireFree(definition, [node]);
   }
 }
 

@@ -4,6 +4,12 @@ import type { ControlCalls } from './node-control.ts';
 /** The first argument of a temporary node. The second is the cluster's folder. */
 export const TEMPORARY_MODE = '--temporary';
 
+/**
+ * After `guardNodes`, the owner sets this variable to the folder. On Linux it finds the processes whose pids the owner
+ * could no longer report.
+ */
+export const GUARDED_VARIABLE = 'RAFTDECK_THROW_AWAY';
+
 /** A pid or, until the process is spawned, a unique NAME=value of its environment. Null for no process. */
 export type Guarded = number | string | null;
 
@@ -76,6 +82,8 @@ export interface TemporaryCalls extends ControlCalls {
   withdraw(): void;
   /** Names a process that the node kills, with its descendants, if the owner dies. */
   guard(command: Guarded): void;
+  /** Like `guard`, for the supervised nodes whose data is in the folder. Each call replaces the list. */
+  guardNodes(pids: number[]): void;
 }
 
 /** Sent just before a client gets the error of a lost response. */

@@ -17,6 +17,7 @@ import { CONTROL_HANDLERS, type Handlers, respond } from '../control/calls.ts';
 import { withdrawLongTtls } from '../pause/withdrawal.ts';
 import type { NodeServer } from '../server/node-server.ts';
 import { Baseline } from './baseline.ts';
+import { killNodes } from './kill-nodes.ts';
 import { recordRequests } from './request-file.ts';
 import { RunningNode } from './running-node.ts';
 
@@ -30,11 +31,13 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
   const owner = process.ppid;
   const ownerGroup = processStat(owner)?.group;
   let guarded: Guarded = null;
+  let guardedNodes: number[] | undefined;
   // The node may also exit because the owner's end of stderr has closed.
   process.once('exit', () => {
     if (process.connected && process.ppid === owner) return;
     if (typeof guarded === 'number') killTree(guarded);
     if (typeof guarded === 'string') startedWith(guarded, ownerGroup).forEach(killTree);
+    if (guardedNodes !== undefined) killNodes(folder, guardedNodes);
     cleanUpSync(folder);
   });
   process.once('disconnect', async () => {
@@ -93,6 +96,9 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
       withdraw: withdrawLongTtls,
       guard: (command) => {
         guarded = command;
+      },
+      guardNodes: (pids) => {
+        guardedNodes = pids;
       },
     };
     const hasOwner = () => process.ppid === owner && isAlive(owner);

@@ -19,17 +19,26 @@ export interface EditJob {
   snapshot: string | undefined;
   /** A file that does not exist yet. */
   to: string;
-  /** The data folders of stopped nodes. The copy continues above their revisions, and has no history. */
-  above?: string[] | undefined;
+  /** The copy continues well above this revision and its own, and has no history. */
+  above?: number | undefined;
   /** Enables authentication with this password for root, unless the snapshot has it enabled. */
   rootPassword?: string | undefined;
 }
 
-export type DataJob = ConvertJob | EditJob;
+/** Reads the revision and the state of authentication from the data folders of stopped nodes. */
+export interface InspectJob {
+  kind: 'inspect';
+  dataDirs: string[];
+}
+
+export type DataJob = ConvertJob | EditJob | InspectJob;
 
 export interface DataJobResult {
   /** Whether root can log in with `rootPassword`. A snapshot that has authentication keeps its own passwords. */
   acceptsPassword?: boolean | undefined;
+  /** The revision of the inspected data or of a raised copy. It is 0 if there is no data. */
+  revision?: number | undefined;
+  isAuthEnabled?: boolean | undefined;
 }
 
 export type DataJobReply = { result: DataJobResult } | { error: string };

@@ -22,6 +22,10 @@ export const setupMessage = defineMessages('setup', {
     en: '{flag} cannot be used, because a local cluster generates its own certificates; enable them with --tls or "clusters secure"',
     zh: '不能使用 {flag}，因为本地集群自行生成证书；请用 --tls 或“clusters secure”启用',
   },
+  flagWithTls: {
+    en: '{flag} cannot be used, because a local cluster with TLS generates its own certificates, and requires one from every client; give your clients the generated ones instead',
+    zh: '不能使用 {flag}，因为启用 TLS 的本地集群自行生成证书，并要求每个客户端提供证书；请改为让客户端使用生成的证书',
+  },
   flagManaged: {
     en: {
       one: '{flag} cannot be used, because a local cluster manages its members, data and logs itself; remove it',
@@ -100,6 +104,22 @@ export const setupMessage = defineMessages('setup', {
   ownPeerPort: {
     en: 'the nodes of this cluster use port {port} for each other; choose another port',
     zh: '此集群的节点之间使用端口 {port} 通信；请选择其他端口',
+  },
+  peersMoveLaterHint: {
+    en: 'Stop that process, and start this cluster once. It then moves to other peer ports, and both can run together.',
+    zh: '请停止该进程，然后启动一次此集群。集群会改用其他对等端口，之后两者即可同时运行。',
+  },
+  peersNotMoved: {
+    en: 'the nodes keep their peer ports: {cause}. The next start tries again; it needs root or disabled authentication.',
+    zh: '节点保留原有的对等端口：{cause}。下次启动时会重试，届时需要 root 身份或关闭认证。',
+  },
+  peersNotRegistered: {
+    en: 'the nodes have moved to other peer ports, but the member list still has the old ones: {cause}. Before you add a member, correct it with "etcdctl member update".',
+    zh: '节点已改用其他对等端口，但成员列表中仍有旧端口：{cause}。添加成员前，请用“etcdctl member update”更正。',
+  },
+  revisionUnreadable: {
+    en: '{file} does not contain a revision; delete it, and restart the clients that watch keys',
+    zh: '{file} 中没有有效的修订版本；请删除该文件，并重启正在监听键的客户端',
   },
   busy: {
     en: 'another change of this cluster is not complete; start the cluster if it is stopped, and try again shortly',

@@ -63,6 +63,23 @@ it.each([
   ]);
 });
 
+it.each([
+  ['client-cert-auth', true, null],
+  ['client-cert-auth=true', true, null],
+  ['peer-client-cert-auth=1', true, null],
+  ['peer-client-cert-auth=false', true, null],
+  ['client-cert-auth=false', true, 'requires one from every client'],
+  ['cert-file=/a', true, 'give your clients the generated ones'],
+  ['client-cert-auth=true', false, '--tls'],
+  ['client-cert-auth=false', false, null],
+])('accepts %s only if it matches the cluster, with TLS %s', (flag, secure, reason) => {
+  const cluster = composeDefinition({ id: 'x', name: 'x', nodes: 1, basePort: 24_790, secure });
+  const change = () => withSetup(cluster, { flags: [flag] });
+  if (reason !== null) return expect(change).toThrow(reason);
+  expect(change().flags).toBeUndefined();
+  expect(Object.keys(droppedFlags([flag]))).toHaveLength(1);
+});
+
 it('disables the quota with a negative value, until another quota is set', () => {
   const unlimited = withSetup(dev, { flags: ['quota-backend-bytes=-1'] });
   const flags = [...(unlimited.flags ?? []), 'quota-backend-bytes=7'];

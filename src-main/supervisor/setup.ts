@@ -5,6 +5,7 @@ import type { Text } from '#base/message.ts';
 import { flagName, flagValue, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
 import { allRefusals, flagsByReason, setupMessage } from '#messages/setup.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
+import { isSecure } from './certificates.ts';
 import {
   type ClusterDefinition,
   checkDefinition,
@@ -20,6 +21,12 @@ export interface SetupChange {
   quotaBytes?: number | undefined;
   /** Replaces all flags. */
   flags?: readonly string[] | undefined;
+}
+
+/** The settings of the cluster that decide what a flag means. */
+export interface CurrentSettings {
+  autoCompaction?: AutoCompaction | undefined;
+  secure?: boolean | undefined;
 }
 
 type AutoCompaction = ClusterDefinition['autoCompaction'];
@@ -52,19 +59,25 @@ const HARMLESS = [
   /^--initial-cluster-token=/,
   /^--initial-cluster-state=new$/,
   /^--log-outputs?=((default|stdout|stderr)(,|$))+$/,
-  /^--((peer-)?(auto-tls|client-cert-auth)|force-new-cluster)=(0|f|false)$/i,
+  /^--((peer-)?auto-tls|peer-client-cert-auth|force-new-cluster)=(0|f|false)$/i,
   /^--((peer-)?(cert|key|trusted-ca)-file|listen-(metrics|client-http)-urls|discovery[\w-]*|wal-dir)=$/,
 ];
+/** A local cluster requires client certificates if, and only if, it has TLS. */
+const HARMLESS_WITH_TLS = /^--(peer-)?client-cert-auth(=(1|t|true))?$/i;
+const HARMLESS_WITHOUT_TLS = /^--client-cert-auth=(0|f|false)$/i;
 
-/** Returns the flags that `settingsOfFlags` leaves out, each with the reason. */
+/** Returns the flags that `settingsOfFlags` has left out, each with the reason. */
 export function droppedFlags(typed: readonly string[] = []): Record<string, string> {
   const reason = String(setupMessage('flagsDropped'));
-  const dropped = typed.map(normalizeFlag).filter(isHarmless);
+  const dropped = typed
+    .map(normalizeFlag)
+    .filter((flag) => isHarmless(flag, true) || isHarmless(flag, false));
   return Object.fromEntries(dropped.map((flag) => [`--${flagName(flag)}`, reason]));
 }
 
-function isHarmless(flag: string): boolean {
-  return HARMLESS.some((pattern) => pattern.test(flag));
+function isHarmless(flag: string, secure: boolean): boolean {
+  const matching = secure ? HARMLESS_WITH_TLS : HARMLESS_WITHOUT_TLS;
+  return [...HARMLESS, matching].some((pattern) => pattern.test(flag));
 }
 
 /** Returns null if the user has disabled the quota. */
@@ -75,7 +88,7 @@ export function quotaOf({ quotaBytes, flags = [] }: ClusterDefinition): number |
 /** Like `readFlags`, but throws DefinitionInvalid with all reasons. */
 export function settingsOfFlags(
   typed: readonly string[] | undefined,
-  current: AutoCompaction = null,
+  current: CurrentSettings = {},
 ): FlagSettings {
   if (typed === undefined) return {};
   const { settings, refusals } = readFlags(typed, current);
@@ -89,13 +102,16 @@ export function settingsOfFlags(
  */
 export function readFlags(
   typed: readonly string[],
-  current: AutoCompaction,
+  { autoCompaction = null, secure = false }: CurrentSettings,
 ): { settings: FlagSettings; refusals: Text[] } {
-  const all = typed.map(normalizeFlag).filter((flag) => !isHarmless(flag));
-  const refusals = reservedAmong(all);
+  const all = typed.map(normalizeFlag).filter((flag) => !isHarmless(flag, secure));
+  const refusals = reservedAmong(all, secure);
   const refuse = (reason: Text) => void refusals.push(reason);
   const usable = all.filter((flag) => reservedFor(flag) === undefined && checkFlag(flag, refuse));
-  const fields = { ...quotaIn(usable, refuse), ...autoCompactionIn(usable, current, refuse) };
+  const fields = {
+    ...quotaIn(usable, refuse),
+    ...autoCompactionIn(usable, autoCompaction, refuse),
+  };
   const byName = new Map(usable.map((flag) => [flagName(flag), flag]));
   for (const name of [MODE, RETENTION]) byName.delete(name);
   if (!NO_QUOTA.test(byName.get(QUOTA) ?? '')) byName.delete(QUOTA);
@@ -115,7 +131,7 @@ export function withSetup(definition: ClusterDefinition, change: SetupChange): C
       quotaBytes === undefined
         ? flags
         : flags.filter((flag) => !NO_QUOTA.test(normalizeFlag(flag))),
-      definition.autoCompaction,
+      { ...definition, secure: isSecure(definition) },
     ),
   });
   if (changed.engine.kind === 'database' && quotaOf(changed) !== quotaOf(definition)) {
@@ -146,9 +162,10 @@ function reservedFor(flag: string): (typeof RESERVED)[number][0] | undefined {
   return RESERVED.find(([, pattern]) => pattern.test(flagName(flag)))?.[0];
 }
 
-function reservedAmong(flags: readonly string[]): Text[] {
+function reservedAmong(flags: readonly string[], secure: boolean): Text[] {
   const reserved = flags.flatMap((flag) => {
-    const reason = reservedFor(flag);
+    const found = reservedFor(flag);
+    const reason = secure && found === 'flagTls' ? 'flagWithTls' : found;
     return reason === undefined ? [] : [[flagName(flag), reason] as const];
   });
   return flagsByReason(reserved).map(({ reason, ...names }) => setupMessage(reason, names));

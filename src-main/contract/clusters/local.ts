@@ -51,6 +51,8 @@ export interface ConfiguredCluster extends ClusterSummary {
   /** Set if the call has read a seed. */
   loadedSeed?: LoadedSeed | undefined;
   fullAlarm?: FullAlarm | undefined;
+  /** Set if a reset has replaced data that had authentication enabled with data that does not. */
+  hasDisabledAuth?: boolean | undefined;
 }
 
 export const localClusterInput = z

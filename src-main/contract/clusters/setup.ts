@@ -19,12 +19,16 @@ export interface FullAlarm {
   /** active: the data still does not fit. unknown: the alarm could not be checked or disarmed. */
   state: 'disarmed' | 'active' | 'unknown';
   cause?: string;
+  /** The cluster denied the request. */
+  needsRoot?: boolean;
 }
 
 /** The result of starting a cluster or a node. */
 export interface Started {
   /** Set if the quota was raised while the cluster was stopped, and there is an alarm or that is unknown. */
-  fullAlarm?: FullAlarm;
+  fullAlarm?: FullAlarm | undefined;
+  /** Set if the nodes run, but their move to other peer ports is incomplete. */
+  peerPortWarning?: string;
 }
 
 /** What `clusters.configure` and `clusters.reset` start from. */

@@ -17,7 +17,7 @@ import { BoltFile } from '../bolt/reader.ts';
 import { type BoltBucket, type BoltRow, writeBoltFile } from '../bolt/writer.ts';
 import { decodeUser, encodeUser } from '../storage/schema/access.ts';
 import { readU64, U64_BYTES, writeU64 } from '../storage/schema/numbers.ts';
-import { highestRevision, revisionOfFile } from './stored-revision.ts';
+import { revisionOfFile } from './inspect-data.ts';
 
 /** A node's database lags behind its log after a kill, and behind the leader, but by far fewer revisions than this. */
 const REVISION_MARGIN = 1_000_000;
@@ -34,8 +34,8 @@ export async function editSnapshot(job: EditJob): Promise<DataJobResult> {
   const target = await open(job.to, 'wx', 0o600);
   try {
     for (const name of (await source?.buckets()) ?? []) buckets.set(name, source?.rows(name) ?? []);
-    if (job.above !== undefined) await raiseRevision(buckets, source, job.above);
-    const { rootPassword: password } = job;
+    const { above, rootPassword: password } = job;
+    const revision = above === undefined ? undefined : await raiseRevision(buckets, source, above);
     const acceptsPassword =
       password === undefined ? undefined : await enableAuthentication(buckets, password);
     const names = [...buckets.keys()].sort();
@@ -43,7 +43,7 @@ export async function editSnapshot(job: EditJob): Promise<DataJobResult> {
       target,
       names.map((name) => ({ name, rows: buckets.get(name) ?? [] })),
     );
-    return { acceptsPassword };
+    return { acceptsPassword, revision };
   } finally {
     await target.close();
     await source?.close();
@@ -57,17 +57,16 @@ export async function editSnapshot(job: EditJob): Promise<DataJobResult> {
 async function raiseRevision(
   buckets: Buckets,
   source: BoltFile | undefined,
-  dataDirs: readonly string[],
-): Promise<void> {
+  above: number,
+): Promise<number> {
   const own = source === undefined ? 0 : await revisionOfFile(source);
-  const revision = etcdRevision(
-    Math.max(own, await highestRevision(dataDirs)) + REVISION_MARGIN,
-    0,
-  );
+  const raised = Math.max(own, above) + REVISION_MARGIN;
+  const revision = etcdRevision(raised, 0);
   const meta = await readRows(buckets, META_BUCKET);
   meta.set('finishedCompactRev', revision).set('scheduledCompactRev', revision);
   buckets.set(META_BUCKET, sortedRows(meta));
   if (source !== undefined) buckets.set('key', currentVersions(source));
+  return raised;
 }
 
 async function* currentVersions(source: BoltFile): AsyncGenerator<BoltRow> {

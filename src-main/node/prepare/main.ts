@@ -20,6 +20,7 @@ export async function prepareData(): Promise<number> {
 
 async function run(job: DataJob): Promise<DataJobResult> {
   if (job.kind === 'edit') return (await import('./edit-snapshot.ts')).editSnapshot(job);
+  if (job.kind === 'inspect') return (await import('./inspect-data.ts')).inspectData(job.dataDirs);
   const store = await LmdbStateStore.open(job.stateDir);
   await restoreState(store, job.snapshot);
   await store.close();

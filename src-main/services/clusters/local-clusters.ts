@@ -14,6 +14,7 @@ import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { type ClusterDefinition, portsOf, writeDefinition } from '#supervisor/definition.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
 import type { OrphanPolicy } from '#supervisor/node-supervisor.ts';
+import { nodesToMove } from '#supervisor/ports/peer-ports.ts';
 import { clientPortsFrom } from '#supervisor/ports/ports.ts';
 import type { CreateCluster } from '#supervisor/registry.ts';
 import { restoreData } from '#supervisor/restore/restore.ts';
@@ -39,7 +40,12 @@ import { tryFlags } from './setup/flag-trial.ts';
 import { disarmAfterRaise } from './setup/raised-quota.ts';
 import { deleteTrials, type TrialSite } from './setup/trial-node.ts';
 import { untilRestored } from './snapshot-file.ts';
-import { dropOldPorts, moveOffTakenPorts, requirePortsNotShared } from './taken-ports.ts';
+import {
+  dropOldPorts,
+  moveOffTakenPorts,
+  requirePortsNotShared,
+  startOnOtherPeerPorts,
+} from './taken-ports.ts';
 
 /** Settings of a cluster definition that the contract does not offer. */
 export type ExtraSettings = Pick<CreateCluster, 'jsonGateway' | 'snapshotCount' | 'v2Api'>;
@@ -174,14 +180,15 @@ export class LocalClusters {
   /** `otherPorts` moves nodes whose ports are in use to free ones. */
   async start(id: string, otherPorts = false): Promise<Started> {
     const cluster = this.#context.clusters.get(id);
-    const hasMoved = otherPorts && (await moveOffTakenPorts(cluster));
-    await this.#startNodes(id);
+    const moving = await nodesToMove(cluster.requireSupervisor());
+    const hasMoved = otherPorts && moving.length === 0 && (await moveOffTakenPorts(cluster));
+    const started = await startOnOtherPeerPorts(cluster, moving, () => this.#startNodes(id));
     await cluster.members.resumeForced();
     if (hasMoved) await dropOldPorts(cluster);
     const fullAlarm = await disarmAfterRaise(cluster);
     if (this.#supervisor(id).definition.securing !== undefined)
       void this.runTask(() => this.#security.resume(id)).catch(() => {});
-    return { ...(fullAlarm && { fullAlarm }) };
+    return { ...started, ...(fullAlarm && { fullAlarm }) };
   }
 
   /** Also completes a pending securing, which 0.9.0 left after it had reset a stopped cluster. */
@@ -237,8 +244,8 @@ export class LocalClusters {
   async reset(input: CallParsed<'clusters.reset'>): Promise<ConfiguredCluster> {
     const { clusters } = this.#context;
     const cluster = clusters.get(input.clusterId);
-    const loadedSeed = await this.runTask(() => this.#setup.reset(cluster, input));
-    return { ...clusters.changed(cluster), loadedSeed };
+    const outcome = await this.runTask(() => this.#setup.reset(cluster, input));
+    return { ...clusters.changed(cluster), ...outcome };
   }
 
   /** Enables or disables TLS and authentication. Throws NotFound, Unsupported, FailedPrecondition, Unavailable. */

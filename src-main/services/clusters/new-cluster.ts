@@ -35,7 +35,7 @@ export async function newCluster(
   );
   if (engine.kind === 'binary') await inspectEtcd(engine.path);
   const timed = timing === undefined ? {} : { timing: TIMINGS[timing] };
-  await requireAllowedFlags(site, { engine, ...timed }, input.flags);
+  await requireAllowedFlags(site, { engine, secure, ...timed }, input.flags);
   return {
     name,
     nodes,
@@ -53,7 +53,7 @@ export async function newCluster(
     ...(input.quotaBytes === undefined ? {} : { quotaBytes: input.quotaBytes }),
     ...(input.autoCompaction === undefined ? {} : { autoCompaction: input.autoCompaction }),
     ...(input.port === undefined ? {} : { port: input.port }),
-    ...settingsOfFlags(input.flags),
+    ...settingsOfFlags(input.flags, { secure }),
   };
 }
 

@@ -1,17 +1,28 @@
-import { existsSync } from 'node:fs';
+import { errorMessage } from '#base/errors.ts';
 import { isServed } from '#common/overview/served.ts';
+import type { Started } from '#contract/clusters/setup.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { requireAddress } from '#supervisor/client-host.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { type NodeDefinition, portsOf } from '#supervisor/definition.ts';
-import { nodePaths, peerUrl } from '#supervisor/layout.ts';
+import { peerUrl } from '#supervisor/layout.ts';
 import { portsOfSiblings } from '#supervisor/node-data.ts';
-import { appBasePort, findFreeBlock, probeClientPort, probePort } from '#supervisor/ports/ports.ts';
-import { failure } from '../shared/errors.ts';
+import { needsQuorum, recordPeersMoved } from '#supervisor/ports/peer-ports.ts';
+import {
+  appBasePort,
+  findFreeBlock,
+  findPeerBase,
+  probeClientPort,
+  probePort,
+} from '#supervisor/ports/ports.ts';
+import { failure, toContractError } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';
 
 const SERVES_WITHIN_MS = 30_000;
+/** Grace period per node. etcd waits several seconds to hand its leadership to a node that is stopping too. */
+const STOP_WITHIN_MS = 2_000;
 
 /** Saved clusters may take turns on a port. Throws PortInUse if a running node of a cluster other than `own` has one of these. */
 export function requirePortsNotShared(
@@ -39,7 +50,6 @@ export function requirePortsNotShared(
  * are not a quorum.
  */
 export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {
-  const { members } = cluster;
   const supervisor = cluster.requireSupervisor();
   const { nodes } = supervisor.definition;
   // Otherwise every port would appear to be taken.
@@ -47,10 +57,7 @@ export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {
   const taken = await withTakenPorts(supervisor);
   if (taken.length === 0) return false;
   const others = nodes.filter((node) => !taken.includes(node));
-  // Members that know each other cannot all change their peer ports, because none could tell the others.
-  const hasData = (node: NodeDefinition) =>
-    existsSync(nodePaths(supervisor.clusterDir, node).dataDir);
-  const keepsPeers = others.length === 0 && nodes.length > 1 && nodes.some(hasData);
+  const keepsPeers = others.length === 0 && needsQuorum(supervisor);
   const peerErrors = keepsPeers
     ? await Promise.all(nodes.map(({ peerPort }) => probePort(peerPort)))
     : [];
@@ -61,27 +68,76 @@ export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {
   }
   const avoid = await portsOfSiblings(supervisor.clusterDir);
   const base = await findFreeBlock(taken.length, appBasePort(), avoid);
-  const moved = new Map(
-    taken.map((node, i) => {
-      const clientPort = base + 2 * i;
-      return [
-        node.name,
-        { ...node, clientPort, peerPort: keepsPeers ? node.peerPort : clientPort + 1 },
-      ];
-    }),
-  );
-  if (others.length > 0) {
-    await Promise.all(others.map(({ name }) => supervisor.startNode(name)));
-    await untilServing(cluster, others);
+  const moved = taken.map((node, i) => {
+    const clientPort = base + 2 * i;
+    return { ...node, clientPort, peerPort: keepsPeers ? node.peerPort : clientPort + 1 };
+  });
+  await moveNodes(cluster, moved, others);
+  return true;
+}
+
+/** Calls `start` after giving the result of `nodesToMove` other peer ports. Their client ports stay. */
+export async function startOnOtherPeerPorts(
+  cluster: Cluster,
+  moving: readonly NodeDefinition[],
+  start: () => Promise<void>,
+): Promise<Started> {
+  if (moving.length === 0) return start().then(() => ({}));
+  const supervisor = cluster.requireSupervisor();
+  const { definition: before, clusterDir } = supervisor;
+  const { nodes } = before;
+  const avoid = [...portsOf(before), ...(await portsOfSiblings(clusterDir).catch(() => []))];
+  const base = await findPeerBase(nodes.length, nodes[0]?.clientPort ?? 0, avoid);
+  const moved = moving.map((node) => ({ ...node, peerPort: base + 2 * nodes.indexOf(node) + 1 }));
+  const taken = await withTakenPorts(supervisor);
+  const quorum = needsQuorum(supervisor) ? nodes.filter((node) => !taken.includes(node)) : [];
+  const warning = (id: 'peersNotMoved' | 'peersNotRegistered', error: unknown): Started => ({
+    peerPortWarning: String(setupMessage(id, { cause: errorMessage(error) })),
+  });
+  try {
+    await moveNodes(cluster, moved, quorum);
+  } catch (error) {
+    await start();
+    return warning('peersNotMoved', error);
+  }
+  await recordPeersMoved(clusterDir);
+  await start();
+  try {
+    await dropOldPorts(cluster);
+    return {};
+  } catch (error) {
+    const { code } = toContractError(error);
+    if (nodes.length > 1 || code === 'PermissionDenied' || code === 'Unauthenticated')
+      return warning('peersNotRegistered', error);
+    // A single node may have peers that Raftdeck does not run, which know only its old port.
+    await supervisor.stop(STOP_WITHIN_MS);
+    await supervisor.setNodes(nodes);
+    await start();
+    return warning('peersNotMoved', error);
+  }
+}
+
+/** Starts the `quorum` to register the peer URLs of the `moved` nodes, and then stops and redefines those. */
+async function moveNodes(
+  cluster: Cluster,
+  moved: readonly NodeDefinition[],
+  quorum: readonly NodeDefinition[],
+): Promise<void> {
+  const supervisor = cluster.requireSupervisor();
+  const { nodes } = supervisor.definition;
+  const after = (node: NodeDefinition) => moved.find(({ name }) => name === node.name) ?? node;
+  if (quorum.length > 0) {
+    await Promise.all(quorum.map(({ name }) => supervisor.startNode(name)));
+    await untilServing(cluster, quorum);
     // The old URLs stay registered, so that the node is still found if this is interrupted.
-    const urls = (node: NodeDefinition) => [node, moved.get(node.name) ?? node].map(peerUrl);
-    await members.readdress((node) => [...new Set(urls(node))], others);
+    const urls = (node: NodeDefinition) => [...new Set([node, after(node)].map(peerUrl))];
+    await cluster.members.readdress(urls, quorum);
   }
   // A node that is waiting to restart would otherwise keep its old ports.
-  await Promise.all(taken.map(({ name }) => supervisor.stopNode(name)));
-  await supervisor.setNodes(nodes.map((node) => moved.get(node.name) ?? node));
+  if (moved.length === nodes.length) await supervisor.stop(STOP_WITHIN_MS);
+  else await Promise.all(moved.map(({ name }) => supervisor.stopNode(name)));
+  await supervisor.setNodes(nodes.map(after));
   cluster.followNodes();
-  return true;
 }
 
 /** Waits until the cluster serves, then removes the old peer URLs. */
@@ -93,12 +149,14 @@ export async function dropOldPorts(cluster: Cluster): Promise<void> {
 
 async function untilServing({ monitor }: Cluster, nodes: readonly NodeDefinition[]): Promise<void> {
   const names = new Set(nodes.map(({ name }) => name));
-  await monitor.until(
-    (seen) =>
-      isServed(seen) &&
-      seen.nodes.every(({ name, version }) => version !== null || !names.has(name)),
-    SERVES_WITHIN_MS,
-  );
+  const isSettled = (seen: ClusterOverview): boolean => {
+    const own = seen.nodes.filter(({ name }) => names.has(name));
+    // Newer etcd versions reject Status without a login.
+    if (own.every(({ reach, process }) => reach === 'refuses' || process?.state === 'crashed'))
+      return true;
+    return isServed(seen) && own.every(({ version }) => version !== null);
+  };
+  await monitor.until(isSettled, SERVES_WITHIN_MS);
 }
 
 async function withTakenPorts(supervisor: ClusterSupervisor): Promise<NodeDefinition[]> {

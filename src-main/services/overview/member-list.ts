@@ -65,13 +65,17 @@ export class LocalMembers implements MemberSource {
 
   current(): MemberAddress[] {
     const { nodes } = this.#supervisor.snapshot();
-    const others = this.#listed.filter((one) => !nodes.some((node) => isSame(one, node)));
+    // The only member of a cluster may have moved to another port without a membership update.
+    const isAlone = nodes.length === 1 && this.#listed.length === 1;
+    const matches = (one: Listed, node: NodeSnapshot): boolean =>
+      isSame(one, node) || (isAlone && !hasNoPeers(one.member) && one.member.name === node.name);
+    const others = this.#listed.filter((one) => !nodes.some((node) => matches(one, node)));
     const isOnDatabase = can(
       { kind: 'local', engine: this.#supervisor.definition.engine.kind },
       'database',
     );
     const own = nodes.map((process): MemberAddress => {
-      const listed = this.#listed.find((one) => isSame(one, process))?.member;
+      const listed = this.#listed.find((one) => matches(one, process))?.member;
       const { name, clientUrl } = process;
       const peerUrl = isOnDatabase ? null : process.peerUrl;
       // A node that has not been added yet cannot vote.

@@ -4,7 +4,7 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import type { LoadedSeed } from '#contract/clusters/local.ts';
+import type { ConfiguredCluster } from '#contract/clusters/local.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import {
   IMPORT_ENCODINGS,
@@ -54,14 +54,15 @@ async function submit(): Promise<void> {
   const file = { seed, empty: null, file: { path: path.trim() } }[source];
   const from = file && { ...file, format: format || undefined, encoding: encoding || undefined };
   const input = { clusterId, from, raiseRevision };
-  report(clusterId, name, (await app.client.call('clusters.reset', input)).loadedSeed);
+  report(clusterId, name, await app.client.call('clusters.reset', input));
 }
 
 /** A result that the user may not expect stays until it is closed. */
-function report(clusterId: string, name: string, loaded: LoadedSeed | undefined): void {
-  const { keys, file } = loaded ?? {};
+function report(clusterId: string, name: string, result: ConfiguredCluster): void {
+  const { keys, file } = result.loadedSeed ?? {};
   const summary = keys === undefined ? w('doneEmpty', { name }) : w('done', { name, n: keys });
   const notes = file === undefined ? [] : notesOn(file);
+  if (result.hasDisabledAuth) notes.push(w('authDisabled'));
   const format = file?.format ? [w('readAs', { format: transfer(file.format) })] : [];
   const text = [summary, ...format, ...notes].join(' ');
   const action = { label: w('showKeys'), run: () => app.goTo(clusterId, 'keys') };

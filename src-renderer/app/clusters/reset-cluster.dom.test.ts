@@ -11,7 +11,7 @@ const seed = { path: '/shop/keys.yaml', format: 'yaml' } as const;
 const setup = { port: 2379, quotaBytes: 1, autoCompaction: null, flags: [], seed };
 const cluster = summary({ id: 'dev', setup });
 
-function openDialog(loadedSeed: LoadedSeed) {
+function openDialog(loadedSeed: LoadedSeed, hasDisabledAuth = false) {
   const fake = new FakeClient();
   const app = new AppState(fake.client, fakeHost('#/c/dev/keys'), null);
   onTestFinished(() => app.dispose());
@@ -19,7 +19,7 @@ function openDialog(loadedSeed: LoadedSeed) {
   const requests: unknown[] = [];
   fake.answer('clusters.reset', (input) => {
     requests.push(input);
-    return { ...cluster, loadedSeed };
+    return { ...cluster, loadedSeed, hasDisabledAuth };
   });
   app.dialog = 'reset';
   return { ...renderInApp(ResetClusterDialog, { app, cluster }, app), app, requests };
@@ -46,6 +46,13 @@ test('the notes on a seed stay until they are closed', async () => {
   await click('reset-do');
   await expect.poll(() => app.toasts.current?.kind).toBe('notice');
   expect(app.toasts.current?.text).toMatch(/2 keys.*WINDOWS-1252.*tls.*commas.*1 key had a lease/);
+});
+
+test('a reset that turns off authentication reports that until it is closed', async () => {
+  const { app, click } = openDialog({ keys: 2 }, true);
+  await click('reset-do');
+  await expect.poll(() => app.toasts.current?.kind).toBe('notice');
+  expect(app.toasts.current?.text).toContain('Authentication is now off');
 });
 
 test("the cluster's menu ends with its irreversible actions, in a red group", () => {

@@ -34,6 +34,8 @@ const en = {
     'The revision goes back, so watchers silently miss changes. Restart the applications that watch keys.',
   done: { one: 'Reset {name}. The seed has 1 key.', other: 'Reset {name}. The seed has {n} keys.' },
   doneEmpty: 'Reset {name}.',
+  authDisabled:
+    'Authentication is now off, so clients that log in may fail. Add the users and enable it again.',
   readAs: 'Read as {format}.',
   encoded: 'Encoding: {encoding}.',
   leftOut: 'Left out: {names}.',
@@ -76,6 +78,7 @@ const zh: Translation<typeof en> = {
   watchers: '修订版本会回退，监听方会在不知情的情况下错过变更。请重启正在监听键的应用。',
   done: '已重置 {name}。初始数据包含 {n} 个键。',
   doneEmpty: '已重置 {name}。',
+  authDisabled: '认证现已关闭，需要登录的客户端可能会失败。请重新添加用户并启用认证。',
   readAs: '已按 {format} 读取。',
   encoded: '编码：{encoding}。',
   leftOut: '未导入的内容：{names}。',

@@ -1,5 +1,5 @@
 /** What clients see of a reset: the login that it keeps, the revision that it raises, and the notes on its seed. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -114,6 +114,66 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       await putAsRoot();
     });
 
+    it('raises the revision above that of all earlier data', {
+      ...inFull,
+      timeout: 300_000,
+    }, async () => {
+      const { folder, ok } = await workspace();
+      const revision = async () =>
+        JSON.parse((await ok('clusters status shop --json')).stdout).revision;
+      const reset = (more = '') => ok(`clusters reset shop --yes${more}`);
+      const damage = async () => {
+        await ok('clusters stop shop');
+        const { nodes } = JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8'));
+        const snap = join(folder, nodes[0].dataDir, 'member', 'snap');
+        await mkdir(snap, { recursive: true });
+        await writeFile(join(snap, 'db'), 'damaged');
+      };
+      await ok(`clusters create shop --nodes 1 --engine ${engine}`);
+      await reset(' --raise-revision');
+      for (const before of [async () => {}, () => ok('nodes kill shop n1'), damage]) {
+        await ok('keys put /mode written');
+        const served = await revision();
+        await before();
+        await reset();
+        await reset();
+        await reset(' --raise-revision');
+        await ok('clusters start shop');
+        expect(await revision()).toBeGreaterThan(served + 900_000);
+      }
+    });
+
+    it.skipIf(!findProgram('etcdctl'))(
+      'reports that it turns off authentication',
+      inFull,
+      async () => {
+        const { dir, port, ok } = await workspace();
+        const enableAuth = () => {
+          for (const args of ['user add root:pw', 'auth enable']) {
+            execFileSync(
+              findProgram('etcdctl') ?? '',
+              ['--endpoints', url(port), ...args.split(' ')],
+              { stdio: 'ignore' },
+            );
+          }
+        };
+        const notes = async (more = '') => (await ok(`clusters reset shop --yes${more}`)).stderr;
+        const warning = 'the reset turned off authentication';
+        await ok(`clusters create shop --nodes 1 --engine ${engine} --port ${port}`);
+        expect(await notes()).not.toContain(warning);
+        enableAuth();
+        const { stderr } = await ok('clusters set shop --quota-backend-bytes 9000000000');
+        const [, disarm] = /run: \S*raftdeck (storage disarm .*)/.exec(stderr) ?? [];
+        for (const _ of [1, 2]) await ok(`${disarm}`, { ETCDCTL_PASSWORD: 'pw' });
+        await ok('clusters snapshot shop users.db --user root:pw');
+        expect(await notes(` --seed ${join(dir, 'users.db')}`)).not.toContain(warning);
+        expect(await notes(' --seed keys.json')).toContain(warning);
+        enableAuth();
+        await ok('clusters stop shop');
+        expect(await notes(' --raise-revision')).toContain(warning);
+      },
+    );
+
     it.skipIf(!goInformer())("makes etcd's Go client list again", inFull, async () => {
       const { dir, port, ok, fails } = await workspace();
       await writeFile(join(dir, 'config.json'), '{"/config/currency": "EUR"}');
@@ -183,6 +243,14 @@ it.skipIf(process.platform === 'win32')(
     }
   },
 );
+
+it.skipIf(!ENGINES.etcd)('names the program that a lone etcd binary lacks', inFull, async () => {
+  const { dir, ok, fails } = await workspace();
+  await writeFile(join(dir, 'etcd'), `#!/bin/sh\nexec '${ENGINES.etcd}' "$@"\n`, { mode: 0o755 });
+  await ok('clusters create shop --nodes 1 --engine ./etcd');
+  await fails('clusters reset shop --raise-revision --yes', 'hint: Install etcdutl');
+  await ok('clusters reset shop --yes');
+});
 
 it('prints the number of keys and the notes of an import for a seed', inFull, async () => {
   const { dir, ok } = await workspace();

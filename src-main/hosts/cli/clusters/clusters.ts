@@ -20,9 +20,10 @@ import {
   type ClusterFlags,
   engineOf,
   noteIgnoredVariables,
-  reportFullAlarm,
   reportSeed,
+  reportStart,
   savedFlagsOf,
+  savedTarget,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
@@ -148,8 +149,8 @@ export function startCluster(
   return onCluster(cluster, options, output, async (client, clusterId) => {
     const { clientHost: host, otherPorts } = options;
     if (host !== undefined) await client.call('clusters.setClientHost', { clusterId, host });
-    const { fullAlarm } = await client.call('clusters.start', { clusterId, otherPorts });
-    reportFullAlarm(fullAlarm, output);
+    const started = await client.call('clusters.start', { clusterId, otherPorts });
+    reportStart(started, savedTarget(clusterId, options), output);
     const overview = await waitForSecurity(client, clusterId, cluster);
     warnIfExposed(overview.cluster, output);
     return overview;
@@ -374,7 +375,7 @@ export function actOnNode(
 ): Promise<number> {
   return onCluster(cluster, options, output, async (client, clusterId) => {
     const result = await client.call(`nodes.${verb}`, { clusterId, node });
-    if ('fullAlarm' in result) reportFullAlarm(result.fullAlarm, output);
+    if ('fullAlarm' in result) reportStart(result, savedTarget(clusterId, options), output);
     return overviewOf(client, clusterId);
   });
 }

@@ -12,10 +12,11 @@ import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { warnIfExposed } from './client-host.ts';
 import {
   type ChangeableFlags,
-  reportFullAlarm,
   reportSeed,
+  reportStart,
   type SeedFlags,
   savedFlagsOf,
+  savedTarget,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
@@ -24,6 +25,9 @@ import { type CommonOptions, printStatus, warnAboutLogin } from './clusters.ts';
 
 const RESTART_WATCHERS =
   'Restart the clients that watch keys, because a reset lowers the revision. With --raise-revision they notice it.';
+const AUTH_DISABLED = `Warning: the reset turned off authentication, so clients that log in may fail.
+hint: run "etcdctl user add root" and "etcdctl auth enable" again, or seed from a snapshot that has the users
+`;
 
 export interface SetOptions extends CommonOptions, ChangeableFlags {
   removeFlag?: string[];
@@ -46,7 +50,7 @@ export async function setCluster(
     const flags = changesFlags ? [...keptFlags(cluster, removeFlag), ...added] : undefined;
     const changed = await client.call('clusters.configure', { clusterId: cluster.id, port, flags });
     warnOfIgnoredFlags(changed.ignoredFlags, output);
-    reportFullAlarm(changed.fullAlarm, output);
+    reportStart(changed, savedTarget(cluster.id, options), output);
     await afterRestart(client, cluster.id, wanted);
     return changed;
   });
@@ -99,7 +103,9 @@ export async function resetCluster(
   await requireConsent(`Resetting ${effect}.\n${note}`, options, output);
   const reset = async (client: ContractClient) => {
     const input = { clusterId: id, from, ...(raiseRevision && { raiseRevision }) };
-    reportSeed((await client.call('clusters.reset', input)).loadedSeed, output);
+    const { loadedSeed, hasDisabledAuth } = await client.call('clusters.reset', input);
+    reportSeed(loadedSeed, output);
+    if (hasDisabledAuth) output.err(AUTH_DISABLED);
     const after = await afterRestart(client, id, wanted);
     if (from !== null && runningEndpoints(after).length > 0)
       await warnAboutLogin(client, id, output);

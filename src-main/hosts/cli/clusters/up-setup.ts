@@ -8,6 +8,8 @@ import {
   recordRaisedQuota,
 } from '#services/clusters/setup/raised-quota.ts';
 import type { TrialSite } from '#services/clusters/setup/trial-node.ts';
+import { localCertificates } from '#services/shared/local-access.ts';
+import { isSecure } from '#supervisor/certificates.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import {
   type ClusterDefinition,
@@ -17,6 +19,8 @@ import {
   TIMINGS,
 } from '#supervisor/definition.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
+import { clientUrl } from '#supervisor/layout.ts';
+import { nodesToMove } from '#supervisor/ports/peer-ports.ts';
 import { checkPorts } from '#supervisor/ports/ports.ts';
 import { hasSameSetup, settingsOfFlags, withSetup } from '#supervisor/setup.ts';
 import { deleteUnusedSnapshots } from '#supervisor/snapshot-copies.ts';
@@ -25,8 +29,8 @@ import type { Output } from '../output/output.ts';
 import {
   type ClusterFlags,
   engineOf,
-  reportFullAlarm,
   reportSeed,
+  reportStart,
   savedFlagsOf,
   seedOf,
   warnOfIgnoredFlags,
@@ -47,14 +51,15 @@ export async function fixedSettings(options: ClusterFlags): Promise<StandaloneSe
 
 /** Names every refused flag before the cluster's folder is created. Throws DefinitionInvalid. */
 export async function checkFlags(
-  { dataDir, signal }: TrialSite,
+  site: TrialSite,
   settings: StandaloneSettings,
-  options: ClusterFlags,
+  options: ClusterFlags & { throwAway?: boolean },
 ): Promise<void> {
   // A stored cluster keeps its engine. If it cannot be read, opening the folder reports why.
-  const stored = await readDefinition(dataDir).catch(() => null);
-  const site = { dataDir: tmpdir(), signal };
-  await requireAllowedFlags(site, stored ?? settings, savedFlagsOf(options));
+  const stored = await readDefinition(site.dataDir).catch(() => null);
+  const current = stored === null ? settings : { ...stored, secure: isSecure(stored) };
+  const dataDir = options.throwAway ? site.dataDir : tmpdir();
+  await requireAllowedFlags({ ...site, dataDir }, current, savedFlagsOf(options));
 }
 
 /** Adds the flags and the seed to the definition of a new cluster. */
@@ -68,7 +73,8 @@ export async function prepareNew(
   const seed = seedOf(options);
   if (seed === undefined) return definition;
   const { initialData } = await import('#services/clusters/new-cluster.ts');
-  const chosen = { ...settingsOfFlags(savedFlagsOf(options)), engine: definition.engine };
+  const given = settingsOfFlags(savedFlagsOf(options), { secure: isSecure(definition) });
+  const chosen = { ...given, engine: definition.engine };
   const { loadedSeed, ...data } = await initialData(site, { seed }, chosen);
   reportSeed(loadedSeed, output);
   return { ...definition, ...data };
@@ -96,6 +102,25 @@ export async function updateStored(
   await supervisor.redefine(changed);
 }
 
+/** Starts the nodes, and moves them off peer ports that are in use. Throws PortInUse. */
+export async function startNodes(supervisor: ClusterSupervisor, output: Output): Promise<void> {
+  const moving = await nodesToMove(supervisor);
+  if (moving.length === 0) return supervisor.start();
+  const { unlistedCluster } = await import('#services/clusters/unlisted-cluster.ts');
+  const { startOnOtherPeerPorts } = await import('#services/clusters/taken-ports.ts');
+  const cluster = unlistedCluster(supervisor);
+  const started = startOnOtherPeerPorts(cluster, moving, () => supervisor.start());
+  reportStart(await started.finally(() => cluster.disconnect()), targetOf(supervisor), output);
+}
+
+/** Returns the flags with which another command reaches the cluster. */
+function targetOf(supervisor: ClusterSupervisor): string[] {
+  const endpoints = ['--endpoints', supervisor.definition.nodes.map(clientUrl).join()];
+  const files = localCertificates(supervisor);
+  if (files === undefined) return endpoints;
+  return [...endpoints, '--cacert', files.ca, '--cert', files.client, '--key', files.client];
+}
+
 /** Deletes the snapshot of a loaded seed, and disarms NOSPACE after a raise of the quota. Call it once there is a leader. */
 export async function completeSetup(supervisor: ClusterSupervisor, output: Output): Promise<void> {
   const { clusterDir, definition } = supervisor;
@@ -103,7 +128,8 @@ export async function completeSetup(supervisor: ClusterSupervisor, output: Outpu
   if (!isQuotaRaised(clusterDir)) return;
   const { unlistedCluster } = await import('#services/clusters/unlisted-cluster.ts');
   const cluster = unlistedCluster(supervisor);
-  reportFullAlarm(await disarmAfterRaise(cluster).finally(() => cluster.disconnect()), output);
+  const fullAlarm = await disarmAfterRaise(cluster).finally(() => cluster.disconnect());
+  reportStart({ fullAlarm }, targetOf(supervisor), output);
 }
 
 async function withOptions(

@@ -1,8 +1,5 @@
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
-import { cleanUp } from '#base/fs/clean-up.ts';
 import { isLeaseExpiryPaused, leasePauseFile } from '#base/lease-pause.ts';
 import { parseDatabaseUrl } from '#common/clusters/database-url.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -20,9 +17,17 @@ import { table } from '../output/table.ts';
 import { Shutdown } from '../shutdown.ts';
 import { clientHostJson, clientHostLines, warnIfExposed } from './client-host.ts';
 import { type ClusterFlags, nodeFlagsOf, noteIgnoredVariables } from './cluster-options.ts';
+import type { ThrowAway } from './throw-away.ts';
 import { serveUp, UP_CLUSTER } from './up-control.ts';
 import { pauseLeaseExpiryIn, pauseNotice, warnOfUntold } from './up-pause.ts';
-import { checkFlags, completeSetup, fixedSettings, prepareNew, updateStored } from './up-setup.ts';
+import {
+  checkFlags,
+  completeSetup,
+  fixedSettings,
+  prepareNew,
+  startNodes,
+  updateStored,
+} from './up-setup.ts';
 
 export interface UpOptions extends ClusterFlags {
   /** An absolute path. */
@@ -41,13 +46,14 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
   const { clientHost: typed } = options;
   const clientHost = typed === undefined ? undefined : await resolveClientHost(typed);
   const shutdown = new Shutdown();
-  const temporary =
-    options.throwAway === true ? await mkdtemp(join(tmpdir(), 'raftdeck-up-')) : null;
+  let temporary: ThrowAway | undefined;
   try {
-    const dataDir = temporary ?? options.dataDir ?? (await defaultUpDir());
+    if (options.throwAway) temporary = await (await import('./throw-away.ts')).createThrowAway();
+    const launcher = temporary?.launcher;
+    const dataDir = temporary?.folder ?? options.dataDir ?? (await defaultUpDir());
     const stopping = new AbortController();
     void shutdown.requested.then(() => stopping.abort());
-    const site = { dataDir, signal: stopping.signal };
+    const site = { dataDir, launcher, signal: stopping.signal };
     await checkFlags(site, settings, options);
     const { definition, lock, isNew } = await openStandalone({
       ...options,
@@ -64,6 +70,7 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
         definition,
         clusterDir: dataDir,
         followLogs: false,
+        ...(launcher && { launcher }),
         databasePassword: () => parseDatabaseUrl(options.databaseUrl ?? '')?.password,
       });
       if (!isNew) await updateStored(site, supervisor, options, output);
@@ -77,7 +84,7 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
     }
   } finally {
     shutdown.dispose();
-    if (temporary !== null) await cleanUp(temporary);
+    await temporary?.remove();
   }
 }
 
@@ -99,7 +106,10 @@ async function superviseUntilStopped(
   const stopping = new AbortController();
   let failure: unknown;
   try {
-    const [{ waitForLeader }] = await Promise.all([import('./leader.ts'), supervisor.start()]);
+    const [{ waitForLeader }] = await Promise.all([
+      import('./leader.ts'),
+      startNodes(supervisor, output),
+    ]);
     const isRequested = shutdown.requested.then(() => {
       stopping.abort();
       return null;

@@ -1,7 +1,8 @@
-import { errorMessage } from '#base/errors.ts';
+import type { DataJobResult } from '#base/data-jobs.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 import { sizeOf } from '#base/fs/log-rotation.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import type { ConfiguredCluster, LoadedSeed } from '#contract/clusters/local.ts';
+import type { ConfiguredCluster } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { isSecure, markSecured, wasSecured } from '#supervisor/certificates.ts';
 import { type ClusterDefinition, portsOf } from '#supervisor/definition.ts';
@@ -16,6 +17,7 @@ import {
   stageRootPassword,
   storedRootPassword,
 } from '#supervisor/root-password.ts';
+import { recordServedRevision } from '#supervisor/served-revision.ts';
 import { hasSameSetup, type SetupChange, withSetup } from '#supervisor/setup.ts';
 import { newSnapshotPath } from '#supervisor/snapshot-copies.ts';
 import { failure } from '../../shared/errors.ts';
@@ -39,6 +41,12 @@ interface NewData {
   rootPassword: string | undefined;
 }
 
+interface PreparedData {
+  definition: ClusterDefinition;
+  acceptsPassword: boolean;
+  hasDisabledAuth: boolean;
+}
+
 /**
  * Changes the settings of a local cluster, or replaces its data. Everything that can be checked is checked while the
  * nodes still run. New data is complete before one write of the definition makes the change.
@@ -59,7 +67,7 @@ export class ClusterSetup {
     change: SetupChange,
   ): Promise<Pick<ConfiguredCluster, 'ignoredFlags' | 'fullAlarm'>> {
     return this.#exclusively(cluster, async (before) => {
-      await requireAllowedFlags(this.#site, before, change.flags);
+      await requireAllowedFlags(this.#site, { ...before, secure: isSecure(before) }, change.flags);
       const after = withSetup(before, change);
       if (hasSameSetup(before, after)) {
         return { ignoredFlags: await tryFlags(this.#site, undefined, change.flags) };
@@ -79,20 +87,24 @@ export class ClusterSetup {
   reset(
     cluster: Cluster,
     { from, raiseRevision = false }: CallParsed<'clusters.reset'>,
-  ): Promise<LoadedSeed | undefined> {
+  ): Promise<Pick<ConfiguredCluster, 'loadedSeed' | 'hasDisabledAuth'>> {
     return this.#exclusively(cluster, async ({ engine }) => {
       requireOwnData(engine);
       const seed = from === null ? undefined : await snapshotOfSeed(this.#site, engine, from);
       await requireRemovable(this.#context, cluster.id);
-      await this.#replaceData(cluster, { snapshot: seed?.restoreFrom, raiseRevision });
+      const data = { snapshot: seed?.restoreFrom, raiseRevision };
+      const hasDisabledAuth = await this.#replaceData(cluster, data);
       // Without a certificate, the old data needed the login until now. A snapshot may have the same users.
       if (from === null) await this.#context.logins.forget(cluster.id);
-      return seed?.loadedSeed;
+      return { loadedSeed: seed?.loadedSeed, ...(hasDisabledAuth && { hasDisabledAuth }) };
     });
   }
 
-  /** After a kill at any point, the stored password and login open whichever data the definition names. */
-  async #replaceData(cluster: Cluster, data: Omit<NewData, 'rootPassword'>): Promise<void> {
+  /**
+   * Returns whether it has disabled authentication. After a kill at any point, the stored password and login open
+   * whichever data the definition names.
+   */
+  async #replaceData(cluster: Cluster, data: Omit<NewData, 'rootPassword'>): Promise<boolean> {
     const { logins, profiles } = this.#context;
     const { clusterDir, definition: before } = cluster.requireSupervisor();
     const isSecured = await this.#hasTlsAndAuth(cluster);
@@ -100,11 +112,11 @@ export class ClusterSetup {
     const oldPassword = await storedRootPassword(clusterDir);
     const oldLogin = isSecure(before) ? profiles.localSettings(cluster.id).user : undefined;
     const rootPassword = isSecured ? (oldPassword ?? newRootPassword()) : undefined;
+    let hasDisabledAuth = false;
     const change = async (current: ClusterDefinition) => {
-      const { definition, acceptsPassword } = await this.#prepare(current, clusterDir, {
-        ...data,
-        rootPassword,
-      });
+      const prepared = await this.#prepare(current, clusterDir, { ...data, rootPassword });
+      const { definition, acceptsPassword } = prepared;
+      hasDisabledAuth = prepared.hasDisabledAuth;
       if (isSecured)
         await stageRootPassword(clusterDir, definition, acceptsPassword ? rootPassword : undefined);
       // The root certificate opens both the old and the new data.
@@ -115,6 +127,7 @@ export class ClusterSetup {
       if (isSecured) await stageRootPassword(clusterDir, before, oldPassword);
       if (oldLogin !== undefined) await logins.switchTo(cluster.id, oldLogin);
     });
+    return hasDisabledAuth;
   }
 
   /** Builds the new data next to that of the stopped nodes, and returns the definition that uses it. */
@@ -122,13 +135,17 @@ export class ClusterSetup {
     before: ClusterDefinition,
     clusterDir: string,
     { snapshot, raiseRevision, rootPassword }: NewData,
-  ): Promise<{ definition: ClusterDefinition; acceptsPassword: boolean }> {
+  ): Promise<PreparedData> {
     const { dataDir, signal } = this.#site;
-    const oldData = before.nodes.map((node) => nodePaths(clusterDir, node).dataDir);
-    const above = raiseRevision ? oldData : undefined;
+    const old = await this.#recordOldData(before, clusterDir).catch((error: unknown) => {
+      // A plain reset is the way out for damaged data.
+      if (raiseRevision || signal.aborted) throw error;
+      return undefined;
+    });
+    const above = raiseRevision ? old?.revision : undefined;
     const to = newSnapshotPath(dataDir);
     const needsEdit = raiseRevision || rootPassword !== undefined;
-    const { acceptsPassword = false } = needsEdit
+    const { acceptsPassword = false, revision } = needsEdit
       ? await runDataJob({ kind: 'edit', snapshot, to, above, rootPassword }, signal)
       : {};
     const restoreFrom = needsEdit ? to : snapshot;
@@ -136,7 +153,23 @@ export class ClusterSetup {
     const quotaBytes = fittingQuota(snapshotBytes, before.quotaBytes);
     const planned = { ...withNewData(before), quotaBytes, restoreFrom };
     const definition = await restoreData(planned, clusterDir, signal);
-    return { definition, acceptsPassword };
+    // The next reset may find this data damaged.
+    if (revision !== undefined) await recordServedRevision(clusterDir, revision);
+    const mayDisableAuth = old?.isAuthEnabled === true && rootPassword === undefined;
+    const hasDisabledAuth =
+      mayDisableAuth && !(await this.#inspect(definition, clusterDir)).isAuthEnabled;
+    return { definition, acceptsPassword, hasDisabledAuth };
+  }
+
+  /** The returned revision is the highest that the cluster has served, also with earlier data. */
+  async #recordOldData(before: ClusterDefinition, clusterDir: string): Promise<DataJobResult> {
+    const { revision = 0, isAuthEnabled } = await this.#inspect(before, clusterDir);
+    return { revision: await recordServedRevision(clusterDir, revision), isAuthEnabled };
+  }
+
+  #inspect({ nodes }: ClusterDefinition, clusterDir: string): Promise<DataJobResult> {
+    const dataDirs = nodes.map((node) => nodePaths(clusterDir, node).dataDir);
+    return runDataJob({ kind: 'inspect', dataDirs }, this.#site.signal);
   }
 
   /**
@@ -195,7 +228,9 @@ export class ClusterSetup {
         await undo?.();
         return before;
       });
-      throw failure('FailedPrecondition', setupMessage(reason, { cause: errorMessage(error) }));
+      const message = setupMessage(reason, { cause: errorMessage(error) });
+      const hint = error instanceof CodedError ? error.hintText : undefined;
+      throw failure('FailedPrecondition', message, hint);
     } finally {
       await deleteReplacedData(clusterDir, supervisor.definition);
     }

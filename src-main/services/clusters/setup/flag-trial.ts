@@ -5,7 +5,7 @@ import { flagName } from '#common/clusters/node-flags.ts';
 import { allRefusals, setupMessage } from '#messages/setup.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
-import { droppedFlags, readFlags } from '#supervisor/setup.ts';
+import { type CurrentSettings, droppedFlags, readFlags } from '#supervisor/setup.ts';
 import { failure } from '../../shared/errors.ts';
 import { type TrialSettings, type TrialSite, withTrialNode } from './trial-node.ts';
 
@@ -26,10 +26,10 @@ type Ignored = Record<string, string>;
  */
 export async function requireAllowedFlags(
   site: TrialSite,
-  current: FlagSettings,
+  current: FlagSettings & CurrentSettings,
   typed: readonly string[] = [],
 ): Promise<void> {
-  const { settings, refusals } = readFlags(typed, current.autoCompaction ?? null);
+  const { settings, refusals } = readFlags(typed, current);
   if (refusals.length === 0) return;
   const { rejection } = await tryUntilAccepted(site, { ...current, ...settings });
   const message = allRefusals(rejection === undefined ? refusals : [...refusals, rejection]);

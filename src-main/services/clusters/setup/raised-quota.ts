@@ -48,14 +48,10 @@ async function disarm(cluster: Cluster): Promise<{ alarm?: FullAlarm; mayRetry?:
     return disarmed?.length ? { alarm: { state: 'disarmed' } } : {};
   } catch (error) {
     const code: unknown = error instanceof CodedError ? error.code : undefined;
-    const alarm = {
-      state: code === 'NoSpace' ? 'active' : 'unknown',
-      cause: errorMessage(error),
-    } as const;
-    return {
-      alarm,
-      mayRetry: code !== 'NoSpace' && code !== 'PermissionDenied' && code !== 'Unauthenticated',
-    };
+    const cause = errorMessage(error);
+    if (code === 'NoSpace') return { alarm: { state: 'active', cause } };
+    const needsRoot = code === 'PermissionDenied' || code === 'Unauthenticated';
+    return { alarm: { state: 'unknown', cause, needsRoot }, mayRetry: !needsRoot };
   }
 }
 

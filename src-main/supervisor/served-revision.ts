@@ -1,0 +1,23 @@
+/**
+ * The highest revision that a cluster served before one of its resets, as a decimal number in the file served-revision.
+ * Clients may still hold that revision, whatever the current data has.
+ */
+import { join } from 'node:path';
+import { CodedError } from '#base/errors.ts';
+import { setupMessage } from '#messages/setup.ts';
+import { writeFileAtomic } from './atomic-file.ts';
+import { readText } from './certificates.ts';
+import type { SupervisorErrorCode } from './errors.ts';
+
+/** Stores the revision unless a higher one is stored, and returns the higher one. Throws DefinitionCorrupt. */
+export async function recordServedRevision(clusterDir: string, revision: number): Promise<number> {
+  const file = join(clusterDir, 'served-revision');
+  const stored = (await readText(file))?.trim() ?? '0';
+  if (!/^\d{1,16}$/.test(stored)) {
+    const message = setupMessage('revisionUnreadable', { file });
+    throw new CodedError<SupervisorErrorCode>('DefinitionCorrupt', message);
+  }
+  if (revision <= Number(stored)) return Number(stored);
+  await writeFileAtomic(file, `${revision}\n`);
+  return revision;
+}

@@ -1,10 +1,11 @@
-/** Runs the examples of docs/command-line.md in order, and compares the output that the page shows. */
+/** Runs the examples of the README and of docs/command-line.md in order, and compares the output that the page shows. */
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { readExample } from '../support/manual-examples.ts';
+import { has, programPath } from '../support/programs/find.mjs';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 const CTRL_C = '^C';
@@ -12,6 +13,24 @@ const CTRL_C = '^C';
 const PROJECT = { scripts: { test: 'test -n "$ETCD_ENDPOINTS"' } };
 
 beforeAll(requireBuild);
+
+it.runIf(has('etcdctl'))(
+  'runs the example of the README',
+  { ...inFull, timeout: 120_000 },
+  async () => {
+    const env = { RAFTDECK_DATA_DIR: await tempDir() };
+    const steps = readExample('README.md', 'Example');
+    expect(steps.length).toBeGreaterThan(5);
+    for (const { command, shown } of steps) {
+      const args = command
+        .split(' ')
+        .map((word) => (word === 'etcdctl' ? programPath(word) : word));
+      const { code, stdout, stderr } = await raftdeck(args, env).exit;
+      expect(code, `${command}\n${stderr}`).toBe(0);
+      for (const line of shown) expect(stdout + stderr, command).toContain(line);
+    }
+  },
+);
 
 it('runs the everyday examples of the command line', { ...inFull, timeout: 300_000 }, async () => {
   const remote = await startMember();

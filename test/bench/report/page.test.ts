@@ -144,17 +144,14 @@ test('the README quotes the published ratios', () => {
       ?.[column]?.split(' ')[0];
   const recovery = `| ${ratio('incident', 'Bring back a deleted folder', 2)} s |`;
   expect(readFileSync('README.md', 'utf8')).toContain(recovery);
-  const getSeconds = (column: number) => Number(ratio('commands', 'get one key', column));
   const putRatio = ratio('development', 'put, 100 clients on 100 connections', 2);
-  const [, scanOnDisk] =
-    /disk, the scan .* took ([\d.]+) times/.exec(readFileSync(PAGE, 'utf8')) ?? [];
   expect(readFileSync('README.md', 'utf8').match(/\b[\d.]+x\b/g)).toEqual([
     ratio('window', 'open a key by click', 1),
-    `${scanOnDisk}x`,
+    ratio('large', 'scan what fills it', 5),
     ratio('remote-jobs', 'export 100,000 keys', 3),
     ratio('remote-jobs', 'delete 10,000 keys', 3),
     ratio('commands', 'list 100,000 keys', 5),
-    `${Math.round(getSeconds(1) / getSeconds(3))}x`,
+    ratio('commands', 'get one key', 4),
     // The README compares times, which are the inverse of the published throughput.
     `${(1 / Number.parseFloat(putRatio ?? '')).toFixed(2)}x`,
   ]);

@@ -26,3 +26,11 @@ export async function changeAllListed(
   await page.getByTestId('keys-marked-more').click();
   await page.getByTestId(`menu-bulk-${action}`).click();
 }
+
+/** Opens the preview of an import. */
+export async function importFrom(page: Page, path: string): Promise<void> {
+  await page.getByTestId('keys-more').click();
+  await page.getByTestId('menu-import').click();
+  await page.getByTestId('import-file').setInputFiles(path);
+  await expect(page.getByTestId('import-form')).toHaveAttribute('data-phase', 'checked');
+}

@@ -6,6 +6,7 @@ import { etcdctl } from '../../support/cluster.ts';
 import { expectAccessible } from '../a11y.ts';
 import { expect, goTo, putMany, runCode, screenshots, test } from '../fixtures.ts';
 import { savedBy } from '../saved.ts';
+import { importFrom } from './editing.ts';
 
 const KEYS = 150;
 
@@ -16,13 +17,6 @@ async function exportAs(page: Page, format: string): Promise<string> {
   const { path } = await savedBy(page, () => page.getByTestId('export-start').click());
   await expect(page.getByTestId('export-state')).toHaveAttribute('data-state', 'done');
   return path;
-}
-
-async function importFrom(page: Page, path: string): Promise<void> {
-  await page.getByTestId('keys-more').click();
-  await page.getByTestId('menu-import').click();
-  await page.getByTestId('import-file').setInputFiles(path);
-  await expect(page.getByTestId('import-form')).toHaveAttribute('data-phase', 'checked');
 }
 
 /** Drops a file onto the view without opening a dialog first. */

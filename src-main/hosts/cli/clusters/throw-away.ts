@@ -3,7 +3,7 @@
  * cluster kills the nodes and deletes the folder, however `up` exits.
  */
 import { randomBytes } from 'node:crypto';
-import { lstat, readdir } from 'node:fs/promises';
+import { access, lstat, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { cleanUp } from '#base/fs/clean-up.ts';
@@ -27,9 +27,11 @@ export interface ThrowAway {
   remove(): Promise<void>;
 }
 
-/** Throws Unavailable if the folder cannot be created. */
+/** Throws if the folder cannot be created. */
 export async function createThrowAway(): Promise<ThrowAway> {
   const parent = resolve(tmpdir());
+  // The standby would create a missing parent, and under /proc that never returns.
+  await access(parent);
   const folder = join(parent, `raftdeck-up-${process.pid}-${randomBytes(4).toString('hex')}`);
   const owner = { folder, timeoutMs: STANDBY_TIMEOUT_MS, onLost: () => {} };
   const standby = new NodeProcess('standby', owner);
@@ -62,7 +64,7 @@ async function sweep(parent: string): Promise<void> {
   for (const name of await readdir(parent).catch(() => [])) {
     const pid = FOLDER_NAME.exec(name)?.[1];
     if (pid === undefined || checkPid({ pid: Number(pid) }) !== 'exited') continue;
-    // The folder is in use in another container, or another process is deleting it.
+    // This fails if the folder is in use in another container, or another process is deleting it.
     await deleteAbandoned(join(parent, name)).catch(() => {});
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PACE_FACTOR } from '#common/changes/run-rules.ts';
+import { HEARTBEAT, PACE_FACTOR } from '#common/changes/run-rules.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { findContinuation } from './continuation.ts';
 import { addChange, emptyEntry } from './entry.ts';
@@ -19,7 +19,7 @@ function countAfter(kind: ChangeKind, size: number, steps: Step[], during: Step[
     if (typeof step === 'number') return [];
     const entry = emptyEntry();
     addChange(entry, { kind: step[0], key: Buffer.from(step[1]), revision });
-    return [entry];
+    return [{ ...entry, version: step[1].endsWith('alive') ? HEARTBEAT.version : 2 }];
   });
   const names = new Set(Array.from({ length: size }, (_, i) => `/users/selected${i}`));
   const end = {
@@ -35,6 +35,15 @@ function countAfter(kind: ChangeKind, size: number, steps: Step[], during: Step[
 it.each<[string, ChangeKind, Step[], number]>([
   ['heartbeats in its folder', 'changed', beats(30), 0],
   ['routine edits', 'deleted', many('changed', '/users/', 10), 0],
+  [
+    'repeated edits of one key',
+    'deleted',
+    [
+      ...many('changed', '/users/', 4),
+      ...many('changed', '/users/', 4).fill(['changed', '/users/x']),
+    ],
+    0,
+  ],
   ['a deletion behind two edits', 'deleted', [2, ['deleted', '/users/x']], 1],
   ['a distant deletion', 'deleted', [60, ['deleted', '/users/x']], 0],
   ['its other half after a pause', 'changed', [500, ...many('changed', '/users/', 20)], 20],

@@ -5,7 +5,6 @@ import {
   keyCount,
   MIN_BATCH_ENTRIES,
   MIN_RUN_ENTRIES,
-  PACE_FACTOR,
 } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
@@ -20,7 +19,7 @@ export interface SelectionEnd {
   hasSeveralKeys: boolean;
 }
 
-export interface SelectionShape {
+interface SelectionShape {
   names: ReadonlySet<string>;
   /** The largest distance between two changes that keeps the selection's pace, in revisions. */
   reach: number;
@@ -38,12 +37,13 @@ export function findContinuation(
     end.side === 'before' ? revision < end.revision : revision > end.revision;
   const groupOf = (entry: HistoryEntry) => `${kindOf(entry)} ${branchOf(entry, end.folder)}`;
   const entries = withoutHeartbeats(all);
-  const isClose = (entry: HistoryEntry) => isOutside(entry) && distanceOf(entry) <= MIN_RUN_ENTRIES;
   // Without heartbeats, edits that are days apart have consecutive revisions too.
-  const hasHeartbeats = all.filter(isClose).length > entries.filter(isClose).length;
+  const hasHeartbeats = all.some(
+    (entry) => isOutside(entry) && distanceOf(entry) <= MIN_RUN_ENTRIES && isHeartbeat(entry, 0),
+  );
   // A client that was already writing to another folder during the selection is not its script.
   const isDuring = (entry: HistoryEntry) =>
-    !isOutside(entry) && distanceOf(entry) <= PACE_FACTOR * reach;
+    !isOutside(entry) && distanceOf(entry) <= Math.max(reach, MIN_RUN_ENTRIES);
   const background = new Set(entries.filter((one) => isDuring(one) && !isOwn(one)).map(groupOf));
   // A script writes each key once, unless it is repeated immediately. The preview shows later writes to its keys.
   const mayContinue = (entry: HistoryEntry) =>
@@ -53,23 +53,19 @@ export function findContinuation(
     .sort((a, b) => distanceOf(a) - distanceOf(b));
   const nearestOwn = outward.find(isOwn);
 
-  const continues = (chain: Chain): boolean => {
+  const continues = (chain: Chain<HistoryEntry>): boolean => {
     const [first] = chain;
     const [kind, count] = [kindOf(first), keysIn(chain)];
-    const isConspicuous = kind === 'deleted' || hasHeartbeats;
+    const isSimilar = keyCount(first) > 1 === end.hasSeveralKeys;
+    const isConspicuous = kind === 'deleted' || (hasHeartbeats && isSimilar);
     const isBatch = count >= (isConspicuous ? MIN_BATCH_ENTRIES : MIN_RUN_ENTRIES);
     const keepsPace = distanceOf(first) <= reach;
     if (kind !== end.kind) return keepsPace && isBatch && isOwn(first) && kind !== 'created';
     if (!isOwn(first)) return keepsPace && isBatch;
-    const isSimilar = keyCount(first) > 1 === end.hasSeveralKeys;
-    if (keepsPace)
-      return (
-        isBatch ||
-        (isSimilar &&
-          (names.size >= MIN_BATCH_ENTRIES || (isConspicuous && distanceOf(first) === 1)))
-      );
-    const isRun = count >= MIN_RUN_ENTRIES || (isBatch && first === nearestOwn);
-    return isRun && names.size >= MIN_BATCH_ENTRIES;
+    const isScript = names.size >= MIN_BATCH_ENTRIES;
+    const isImmediate = isConspicuous && distanceOf(first) === 1;
+    if (keepsPace) return isBatch || (isSimilar && (isScript || isImmediate));
+    return isScript && (count >= MIN_RUN_ENTRIES || (isBatch && first === nearestOwn));
   };
   const chains = [...groupBy(outward.filter(mayContinue), groupOf).values()]
     .flatMap((group) => splitAtGaps(group, reach))
@@ -83,10 +79,13 @@ export function withoutHeartbeats(entries: readonly HistoryEntry[]): HistoryEntr
   return entries.filter((entry) => !isHeartbeat(entry, byKey.get(idOf(entry))?.length ?? 0));
 }
 
-type Chain = [HistoryEntry, ...HistoryEntry[]];
+type Chain<T> = [T, ...T[]];
 
-function splitAtGaps(entries: readonly HistoryEntry[], reach: number): Chain[] {
-  const chains: Chain[] = [];
+export function splitAtGaps<T extends { revision: number }>(
+  entries: readonly T[],
+  reach: number,
+): Chain<T>[] {
+  const chains: Chain<T>[] = [];
   for (const [i, entry] of entries.entries()) {
     const previous = entries[i - 1];
     if (previous && Math.abs(previous.revision - entry.revision) <= reach)

@@ -13,6 +13,10 @@ export interface RangeSource {
   access: Pick<ClusterAccess, 'current'>;
 }
 
+export function readableUnder(prefix: HistoryFilter['prefix']): HistoryFilter {
+  return { prefix, isKey: false, onlyDeletions: false, acceptsReadable: true };
+}
+
 export function rangeOfFilter({ prefix, isKey }: HistoryFilter): KeyRange {
   return listedRange({ prefix, rangeEnd: isKey ? successor(prefix) : prefixEnd(prefix) });
 }

@@ -11,21 +11,27 @@ import {
 } from '#contract/history/history.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
-import { groupRevisions } from './changed-keys.ts';
 import {
   findContinuation,
   keysIn,
   kindOf,
   type SelectionEnd,
+  splitAtGaps,
   withoutHeartbeats,
 } from './continuation.ts';
 import { readValues } from './entry.ts';
-import { listedRanges, rangeOfFilter } from './listed-ranges.ts';
+import { listedRanges, rangeOfFilter, readableUnder } from './listed-ranges.ts';
 import { readNetPage } from './net/net-page.ts';
 import { type PageSource, readPage } from './page.ts';
 
 /** The keys outside a filter are listed only up to this number, because the user has not asked for them. */
 export const MAX_OTHER_KEYS = 25_000;
+
+type Reader = (
+  folder: string,
+  span: RevisionSpan,
+  maxKeys?: number,
+) => Promise<HistoryEntry[] | undefined>;
 
 /** Revisions that name no key, such as those of an operation, have no neighbours. Throws Compacted. */
 export async function findNeighbours(
@@ -43,57 +49,51 @@ export async function findNeighbours(
   // The pace of a run is its longest gap that recurs. Fewer changes have none, because they may be far apart by chance.
   const [, pace = 1] = named.length < MIN_RUN_ENTRIES ? [] : gapsOf(named).sort((a, b) => b - a);
   const reach = Math.min(MAX_PAUSE, PACE_FACTOR * pace);
-  const read = async (folder: string, span: RevisionSpan, maxKeys?: number) => {
-    const entries = await readEntries(source, folder, span, signal, maxKeys);
-    return entries?.filter(({ revision }) => !selected.has(revision));
-  };
-
-  const readEnd = async (side: SelectionEnd['side'], { revision, keys }: SelectedRevision) => {
-    const { before, after } = await readValues(
-      source.etcd,
-      { key: keys[0] as Uint8Array, revision },
-      signal,
+  const read: Reader = async (folder, span, maxKeys) =>
+    (await readEntries(source, folder, span, signal, maxKeys))?.filter(
+      (one) => !selected.has(one.revision),
     );
+  const findAt = async (side: SelectionEnd['side'], { revision, keys }: SelectedRevision) => {
+    const change = { key: keys[0] as Uint8Array, revision };
+    const { before, after } = await readValues(source.etcd, change, signal);
     const kind = (after === null && 'deleted') || (before === null ? 'created' : 'changed');
     const folder = shared || sharedFolderOf(keys.map(nameOf));
     const end: SelectionEnd = { side, revision, kind, folder, hasSeveralKeys: keys.length > 1 };
-    const outside = {
-      after: revision - (side === 'before' ? MAX_PAUSE : 0),
-      upTo: revision + (side === 'after' ? MAX_PAUSE : 0),
+    return {
+      kind,
+      found: findContinuation(await readAround(read, end, reach), end, { names, reach }),
     };
-    const margin = Math.min(MAX_PAUSE, MIN_RUN_ENTRIES * PACE_FACTOR * pace);
-    const near = { after: revision - margin, upTo: revision + margin };
-    const parent = foldersOfName(folder).at(-2);
-    const [own = [], others = []] = await Promise.all([
-      folder === '' ? [] : read(folder, outside),
-      read('', near, MAX_OTHER_KEYS).then(
-        (all) => all ?? (parent ? read(parent, near, MAX_OTHER_KEYS) : []),
-      ),
-    ]);
-    const all = [...new Map([...others, ...own].map((one) => [one.revision, one])).values()];
-    return { end, found: findContinuation(all, end, { names, reach }) };
   };
-  const [before, after] = await Promise.all([readEnd('before', first), readEnd('after', last)]);
-
+  const [before, after] = await Promise.all([findAt('before', first), findAt('after', last)]);
   const among: HistoryEntry[] = [];
-  const keepsPace = ({ revision }: HistoryEntry): boolean => {
-    for (let distance = 1; distance <= reach; distance++) {
-      if (selected.has(revision - distance) || selected.has(revision + distance)) return true;
-    }
-    return false;
-  };
-  for (const { members, ...span } of shared === '' ? [] : groupRevisions(named)) {
-    if (span.upTo - span.after === members.length) continue;
-    const entries = withoutHeartbeats((await read(shared, span)) ?? []);
-    among.push(...entries.filter(keepsPace));
+  for (const part of shared === '' ? [] : splitAtGaps(named, reach)) {
+    const span = { after: (part.at(-1)?.revision ?? 0) - 1, upTo: part[0].revision };
+    if (span.upTo - span.after === part.length) continue;
+    among.push(...withoutHeartbeats((await read(shared, span)) ?? []));
   }
-  const alike = among.filter((one) => kindOf(one) === before.end.kind);
+  const alike = among.filter((one) => kindOf(one) === before.kind);
   const isRun = alike.length === 0 && among.length >= MIN_RUN_ENTRIES;
   const sides = { before: before.found, among: isRun ? among : alike, after: after.found };
   return (['before', 'among', 'after'] as const).flatMap((side) => {
     const change = sides[side][0]?.changes[0];
     return change === undefined ? [] : { side, change, count: keysIn(sides[side]) };
   });
+}
+
+/** Reads the folder as far as a script may have paused, and other keys only as far as a run at its pace would reach. */
+async function readAround(read: Reader, end: SelectionEnd, reach: number): Promise<HistoryEntry[]> {
+  const { side, revision, folder } = end;
+  const start = side === 'before' ? revision - MAX_PAUSE : revision;
+  const margin = Math.min(MAX_PAUSE, MIN_RUN_ENTRIES * reach);
+  const near = { after: revision - margin, upTo: revision + margin };
+  const parent = foldersOfName(folder).at(-2);
+  const [own = [], all] = await Promise.all([
+    folder === '' ? [] : read(folder, { after: start, upTo: start + MAX_PAUSE }),
+    read('', near, MAX_OTHER_KEYS),
+  ]);
+  const others =
+    all ?? (parent === undefined ? [] : await read(parent, near, MAX_OTHER_KEYS)) ?? [];
+  return [...new Map([...others, ...own].map((one) => [one.revision, one])).values()];
 }
 
 export function sharedFolderOf(names: readonly string[]): string {
@@ -109,12 +109,7 @@ async function readEntries(
   signal: AbortSignal,
   maxKeys?: number,
 ): Promise<HistoryEntry[] | null> {
-  const filter = {
-    prefix: keyOf(folder),
-    isKey: false,
-    onlyDeletions: false,
-    acceptsReadable: true,
-  };
+  const filter = readableUnder(keyOf(folder));
   const rules = { omitsSummaries: true, refusesLong: true, limit: MAX_PAGE_ENTRIES };
   const entries: HistoryEntry[] = [];
   const after = Math.max(1, span.after);

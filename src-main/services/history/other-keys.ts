@@ -1,7 +1,7 @@
 /** Finds what a revert leaves in place: keys outside its filter, the copies of a move, and neighbouring changes. */
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import type { HistoryFilter, OtherKeys } from '#contract/history/history.ts';
+import type { OtherKeys } from '#contract/history/history.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { revisionNow } from '../keys/keys.ts';
 import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
@@ -15,17 +15,12 @@ import {
 } from './changed-keys.ts';
 import { isCompacted } from './entry.ts';
 import { type HistorySource, passes } from './events.ts';
-import { listedRanges, rangeOfFilter } from './listed-ranges.ts';
+import { listedRanges, rangeOfFilter, readableUnder } from './listed-ranges.ts';
 import { findNeighbours, MAX_OTHER_KEYS, sharedFolderOf } from './neighbours.ts';
 import type { PageSource } from './page.ts';
 
 const MAX_LISTED_REVISIONS = 10_000;
-const ALL_READABLE: HistoryFilter = {
-  prefix: new Uint8Array(),
-  isKey: false,
-  onlyDeletions: false,
-  acceptsReadable: true,
-};
+const ALL_READABLE = readableUnder(new Uint8Array());
 const ALL = rangeOfFilter(ALL_READABLE);
 
 export async function findOtherChanges(

@@ -174,8 +174,8 @@ export const supervisorMessage = defineMessages('supervisor', {
     zh: '{step} 已被 pid {pid}（{command}）占用',
   },
   portInUseHint: {
-    en: 'Stop that process, or start the cluster on other ports.',
-    zh: '请停止该进程，或使用其他端口启动集群。',
+    en: 'Stop that process, or start the cluster on other ports: "up", "clusters create" and "clusters set" take --port.',
+    zh: '请停止该进程，或使用其他端口启动集群：“up”、“clusters create”和“clusters set”均支持 --port。',
   },
   noFreePorts: {
     en: 'cannot find {count} consecutive free ports starting at {from}',

@@ -3,6 +3,7 @@ import { settlesWithin } from '#base/clock.ts';
 import { displayText } from '#common/escapes.ts';
 import { type AffectedKeys, touchedPrefix } from '#common/kubernetes/store.ts';
 import type { CallName, CallParsed } from '#contract/calls.ts';
+import type { KubernetesStore } from '#contract/kubernetes/store.ts';
 import type { StreamName, StreamParsed } from '#contract/streams.ts';
 import type { ContractClient } from '../../control/client.ts';
 import type { Output } from '../output/output.ts';
@@ -30,11 +31,6 @@ function affectedBy(name: CallName | StreamName, input: unknown): AffectedKeys[]
     }
     case 'keys.importCheck':
       return [{ prefix: (input as StreamParsed<'keys.importCheck'>).prefix ?? new Uint8Array() }];
-    case 'history.revertCheck': {
-      const { filter, selection } = input as StreamParsed<'history.revertCheck'>;
-      const areNamed = selection?.every(({ hasAllKeys }) => hasAllKeys);
-      return [areNamed ? { keys: selection?.flatMap(({ keys }) => keys) } : filter];
-    }
     case 'keys.bulkUndo':
     case 'keys.goOn':
       return [EVERY_KEY];
@@ -56,15 +52,24 @@ export function warnBeforeWrites(client: ContractClient, output: Output): void {
     const { clusterId } = input as { clusterId: string };
     const warn = async (): Promise<void> => {
       const kubernetes = await client.call('kubernetesStore.find', { clusterId }).catch(() => null);
-      if (kubernetes === null) return;
-      const [prefix] = affected.flatMap((keys) => touchedPrefix({ kubernetes }, keys) ?? []);
-      if (prefix === undefined) return;
-      output.err(
-        `Warning: changes below ${displayText(prefix)} bypass the Kubernetes API server. To recover objects through kubectl, use raftdeck keys manifests.\n`,
-      );
+      warnOfStore(kubernetes, affected, output);
     };
     return settlesWithin(SEARCH_TIMEOUT_MS, warn());
   };
+}
+
+/** Like `warnBeforeWrites`, for a command that has already looked for the store. */
+export function warnOfStore(
+  kubernetes: KubernetesStore | null,
+  affected: readonly AffectedKeys[],
+  output: Output,
+): void {
+  if (kubernetes === null) return;
+  const [prefix] = affected.flatMap((keys) => touchedPrefix({ kubernetes }, keys) ?? []);
+  if (prefix === undefined) return;
+  output.err(
+    `Warning: changes below ${displayText(prefix)} bypass the Kubernetes API server. To recover objects through kubectl, use raftdeck keys manifests.\n`,
+  );
 }
 
 /** Warns if a command writes versions of Kubernetes objects that are, or may be, marked for deletion. */

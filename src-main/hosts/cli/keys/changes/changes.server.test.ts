@@ -230,6 +230,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(stderr).toContain('Recover such objects with raftdeck keys manifests');
     expect([code, Object.keys(await stored())]).toEqual([1, [NODE.key]]);
     const outside = await run(`revert ${await write({ '/app/a': '1' })} --yes`);
+    expect(outside.stderr).toContain('This deletes 1 key that these revisions created');
     expect(outside.stderr).not.toContain('Kubernetes');
   });
 
@@ -295,9 +296,8 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       expect(await asUser(line)).toEqual({ code: 1, stdout: '', stderr });
     }
     const listed = await asUser('changes --deleted --skip-forbidden');
-    expect(withoutTimes(listed.stdout)).toBe(
-      `${revision} deleted  /app/a /read/a  (2 keys in /)\n`,
-    );
+    expect(revisionsIn(listed.stdout)).toEqual([revision]);
+    expect(listed.stdout.match(/\/\w+\/a/g)?.sort()).toEqual(['/app/a', '/read/a']);
     expect(listed.stderr).toContain('keys that this user may not read are left out');
     const denied = await asUser(`revert ${revision} --prefix /read/ --yes`);
     expect(denied).toMatchObject({ code: 1, stderr: expect.stringContaining('--skip-forbidden') });

@@ -38,6 +38,8 @@ export interface Omissions {
   unsearched?: number;
   /** The server did not confirm that it has sent every event. */
   isUnconfirmed?: true;
+  /** The user may read only some keys with the prefix. */
+  isRestricted?: true;
 }
 
 export class ChangeListing {
@@ -54,13 +56,14 @@ export class ChangeListing {
     target: Target,
     query: ChangeQuery,
     output: Output,
-    start: { bounds: HistoryBounds; spans: RevisionSpan[] },
+    bounds: HistoryBounds,
+    spans: readonly RevisionSpan[],
   ) {
     this.#target = target;
     this.#query = query;
     this.#output = output;
-    this.#bounds = start.bounds;
-    this.spans = start.spans;
+    this.#bounds = bounds;
+    this.spans = spans;
   }
 
   /** Fixes the newest revision, so that later writes are not listed. Throws if a named revision does not exist yet. */
@@ -71,7 +74,6 @@ export class ChangeListing {
     const bounds = await client
       .call('history.page', { clusterId, filter, upTo: EMPTY_REVISION })
       .catch((error: unknown) => rethrow(error, target, query));
-    await warnIfUnreadable(target, query, output);
     const { newest } = bounds;
     for (const span of query.spans ?? []) requirePast(span, newest);
     const start = periodMs === undefined ? 0 : await findPeriodStart(target, periodMs);
@@ -79,7 +81,9 @@ export class ChangeListing {
       after: Math.max(after, start, EMPTY_REVISION),
       upTo: Math.min(upTo, newest),
     }));
-    return new ChangeListing(target, query, output, { bounds, spans: withoutOverlaps(spans) });
+    const listing = new ChangeListing(target, query, output, bounds, withoutOverlaps(spans));
+    if (await leavesOutKeys(target, query)) listing.omissions.isRestricted = true;
+    return listing;
   }
 
   get newest(): number {
@@ -188,8 +192,11 @@ export class ChangeListing {
   }
 }
 
-export function describeOmissions({ netUpTo, unsearched, isUnconfirmed }: Omissions): string {
+export function describeOmissions(omissions: Omissions): string {
+  const { netUpTo, unsearched, isUnconfirmed, isRestricted } = omissions;
   return [
+    isRestricted &&
+      'The keys that this user may not read are left out. Ask an administrator to check whether they changed too.\n',
     netUpTo &&
       `Warning: up to revision ${netUpTo}, these are only net changes. Earlier versions of busy or deleted keys, and short-lived keys, may be missing. To read every change, add --replay.\n`,
     unsearched &&
@@ -213,16 +220,14 @@ async function rethrow(error: unknown, target: Target, { filter }: ChangeQuery):
   throw new ExplainedDenial(explained.code, explained.message, { cause: error, hint });
 }
 
-async function warnIfUnreadable(
+async function leavesOutKeys(
   { client, clusterId }: Target,
   { filter }: ChangeQuery,
-  output: Output,
-): Promise<void> {
-  if (!filter.acceptsReadable) return;
+): Promise<boolean> {
+  if (!filter.acceptsReadable) return false;
   // Without a known role, etcd either serves all keys or denies the request.
   const user = await client.call('users.current', { clusterId }).catch(() => null);
-  if (new KeyAccess(user).canReadPrefix(filter.prefix)) return;
-  output.err('The changes of keys that this user may not read are left out.\n');
+  return !new KeyAccess(user).canReadPrefix(filter.prefix);
 }
 
 function requirePast({ after, upTo }: RevisionSpan, newest: number): void {

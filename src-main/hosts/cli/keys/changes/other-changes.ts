@@ -7,7 +7,7 @@ import type { Selection } from './selection.ts';
 
 export async function describeOtherChanges(
   { client, clusterId }: Target,
-  { filter, revisions: selection }: Selection,
+  { filter, revisions: selection, omissions }: Selection,
   escaping: EscapeOptions,
 ): Promise<string> {
   const input = { clusterId, filter, revision: selection[0].revision, selection };
@@ -21,7 +21,7 @@ export async function describeOtherChanges(
     lines.push(
       `These revisions also changed ${isComplete ? '' : 'at least '}${countKeys(count)} outside the filters. To revert all of their keys, omit --prefix and --deleted.\n`,
     );
-  } else if (!isComplete) {
+  } else if (!isComplete && !omissions.isRestricted) {
     lines.push(
       'It is unknown whether these revisions also changed other keys. To check, run keys changes for them without filters, as a user who can read all keys.\n',
     );

@@ -98,6 +98,7 @@ export function skippedText({ check, keys }: Preview, flags: ReportFlags): strin
 export function notesOf(preview: Preview, flags: ReportFlags): string {
   const { check, selection, notices } = preview;
   const notes: [count: number | undefined, text: string][] = [
+    [check.deletes, 'This deletes % that these revisions created.'],
     [
       check.skipped,
       'Skipped % with a later change. To revert such a key too, add --overwrite KEY.',

@@ -1,6 +1,8 @@
 /** Implements `raftdeck keys revert`. */
 import { equalBytes } from '#base/bytes.ts';
+import { settlesWithin } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
+import type { AffectedKeys } from '#common/kubernetes/store.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { RevertCheck, RevertedKey, RevisionSpan } from '#contract/history/history.ts';
 import type { StreamInput } from '#contract/streams.ts';
@@ -11,6 +13,7 @@ import { reportDenial, requirePermitted } from '../bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from '../bulk/operation.ts';
 import { StatusLine } from '../bulk/status-line.ts';
 import { formatBytes, parseArgument } from '../escaping.ts';
+import { warnOfStore } from '../kubernetes-warning.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { describeOtherChanges } from './other-changes.ts';
 import { type FilterFlags, queryOf } from './query.ts';
@@ -33,6 +36,10 @@ const MAX_INPUT_BYTES = 256 * 1024 * 1024;
 const PROMPT_KEYS = 20;
 /** A prompt and an outcome name at most this many keys that have changed again. */
 const MAX_CHANGED_KEYS = 200;
+/** On a large cluster, the search for other changes can take longer than the revert, which must not wait for a hint. */
+const OTHERS_TIMEOUT_MS = 5_000;
+const OTHERS_UNCHECKED =
+  'The search for related changes that are not selected has not finished. To wait for it, use --dry-run.\n';
 
 export interface RevertFlags extends ClusterFlags, FilterFlags {
   prefix?: string;
@@ -54,14 +61,24 @@ export async function revertChanges(
   const query = queryOf(flags.prefix, await readSpans(args), flags);
   const isPiped = args.includes(STANDARD_INPUT);
   return withCluster({ ...flags, keeps: !flags.dryRun }, output, async (target) => {
-    const selection = await select(target, query, output);
-    const input = { ...(await inputOf(target, selection, flags)), overwrites };
+    const [selection, kubernetes] = await Promise.all([
+      select(target, query, output),
+      // If it is unknown whether there is a store, objects that are marked for deletion are skipped too.
+      target.client
+        .call('kubernetesStore.find', { clusterId: target.clusterId })
+        .catch(() => undefined),
+    ]);
+    warnOfStore(kubernetes ?? null, [affectedBy(selection)], output);
+    const skipsTerminating = kubernetes !== null;
+    const input = { ...inputOf(target, selection, flags), overwrites, skipsTerminating };
+    const otherChanges = describeOtherChanges(target, selection, flags);
     const check = await checked(target, input, output);
     const changedAgain = check.changedAgain ?? 0;
     const read = (count: number) => readKeys(target, input.revision, check, count);
     // Only the complete list can show that a named key is not in it.
     const named = overwrites.length > 0 ? changedAgain : Math.min(changedAgain, MAX_CHANGED_KEYS);
     const keys = await read(flags.dryRun ? check.total : named + (flags.yes ? 0 : PROMPT_KEYS));
+    const areOthersKnown = flags.dryRun || (await settlesWithin(OTHERS_TIMEOUT_MS, otherChanges));
     const preview: Preview = {
       selection,
       check,
@@ -69,7 +86,7 @@ export async function revertChanges(
       isChosenByText: isPiped || query.words.length > 0,
       notices:
         describeUnused(overwrites, keys, flags) +
-        (await describeOtherChanges(target, selection, flags)),
+        (areOthersKnown ? await otherChanges : OTHERS_UNCHECKED),
     };
     if (flags.dryRun) return printDryRun(preview, flags, output);
     if (check.denial !== undefined) output.err(notesOf(preview, flags));
@@ -99,13 +116,17 @@ async function readSpans(args: readonly string[]): Promise<RevisionSpan[]> {
   return [...spans, ...parseLines(input.toString())];
 }
 
+function affectedBy({ filter, revisions }: Selection): AffectedKeys {
+  const areNamed = revisions.every(({ hasAllKeys }) => hasAllKeys);
+  return areNamed ? { keys: revisions.flatMap(({ keys }) => keys) } : filter;
+}
+
 /** Applies the same rules as the window's dialog. */
-async function inputOf(
-  { client, clusterId }: Target,
+function inputOf(
+  { clusterId }: Target,
   { filter, revisions }: Selection,
   flags: RevertFlags,
-): Promise<RevertInput> {
-  const kubernetes = await client.call('kubernetesStore.find', { clusterId });
+): RevertInput {
   return {
     clusterId,
     filter,
@@ -114,7 +135,6 @@ async function inputOf(
     includesLeased: flags.includeLeased === true,
     attachesLeases: true,
     skipsUnwritable: flags.skipForbidden === true,
-    skipsTerminating: kubernetes !== null,
   };
 }
 

@@ -90,7 +90,7 @@ export function importCommand(
   return keysCommand(target, 'import', options, [file]);
 }
 
-function keysCommand(
+export function keysCommand(
   { cluster, dataDir }: CommandTarget,
   verb: string,
   options: readonly KeysWord[],

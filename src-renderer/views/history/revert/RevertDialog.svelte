@@ -16,6 +16,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import { historyMessages } from '../messages.ts';
 import OtherChanges from './OtherChanges.svelte';
 import RevertedKeys from './RevertedKeys.svelte';
+import { revertCommand } from './revert-command.ts';
 import { RevertRun, type RevertTarget, UndoRun } from './revert-run.svelte.ts';
 
 interface Props {
@@ -77,6 +78,16 @@ const progressText = $derived.by(() => {
   if (run.isWriting) return w(run.progress?.transactions ? 'writing' : 'reading');
   return check === null ? w('reading') : w('checked', { looked: check.looked, total: check.total });
 });
+const commandTarget = $derived({
+  cluster,
+  dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null,
+});
+const command = $derived.by(() => {
+  if (revert === null || !('filter' in target) || !run.canRun) return null;
+  const { includesLeased, skipsUnwritable, overwrittenKeys: overwrites } = revert;
+  const skipsForbidden = skipsUnwritable || !access.canReadPrefix(target.filter.prefix);
+  return revertCommand(commandTarget, target, { includesLeased, skipsForbidden, overwrites });
+});
 </script>
 
 <ChangeDialog
@@ -86,7 +97,8 @@ const progressText = $derived.by(() => {
   intro={'operation' in target ? target.title : w('revertIntro')}
   {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
-  commandTarget={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}
+  {commandTarget}
+  {command}
   {places}
   verb={'operation' in target ? undoVerb : target.verb}
   onclose={() => onclose(run.progress?.id ?? null)}

@@ -60,6 +60,10 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
     this.startCheck();
   }
 
+  get overwrittenKeys(): HistoryFilter['prefix'][] {
+    return [...this.#overwrites.values()];
+  }
+
   overwrites({ key }: RevertedKey): boolean {
     return this.#overwrites.has(key.join());
   }
@@ -112,7 +116,7 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
     const { clusterId, includesLeased, skipsUnwritable, skipsTerminating } = this;
     const { revision, filter, keys, selection } = this.#target;
     const rules = { includesLeased, attachesLeases: true, skipsUnwritable, skipsTerminating };
-    const overwrites = [...this.#overwrites.values()];
+    const overwrites = this.overwrittenKeys;
     return { clusterId, revision, filter, keys, selection, overwrites, ...rules };
   }
 }

@@ -4,8 +4,12 @@ import type { PageTable } from '../report/publish.ts';
 import { type Results, withUnit } from '../report/table.ts';
 import type { Measurement } from '../workloads.ts';
 
+export type WindowQuestionId =
+  'setting' | 'restore' | 'script' | 'twice' | 'three' | 'writer' | 'time-left';
+export type CommandQuestionId = `command-${'setting' | 'three' | 'folder' | 'deletions'}`;
+
 export interface Question {
-  id: 'setting' | 'restore' | 'script' | 'twice' | 'three' | 'writer' | 'time-left';
+  id: WindowQuestionId | CommandQuestionId;
   title: string;
 }
 
@@ -15,6 +19,10 @@ export const QUESTIONS: readonly Question[] = [
   { id: 'three', title: 'Revert three overwritten configurations' },
   { id: 'restore', title: 'Bring back a deleted folder' },
   { id: 'script', title: 'Bring back 500 keys that were deleted one by one' },
+  { id: 'command-setting', title: 'In a shell: which setting changed?' },
+  { id: 'command-three', title: 'In a shell: revert three overwritten configurations' },
+  { id: 'command-folder', title: 'In a shell: bring back a deleted folder' },
+  { id: 'command-deletions', title: 'In a shell: bring back the 500 keys' },
   { id: 'writer', title: 'Who is filling the database?' },
   { id: 'time-left', title: 'How long is left?' },
 ];

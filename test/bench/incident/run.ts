@@ -1,4 +1,5 @@
-/** Answers each question of `--incident` in Chromium, with a newly started app, behind a slow link and beside writers. */
+/** Answers each question of `--incident` in Chromium or a shell, with a newly started app, behind a slow link and beside writers. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
 import { errorMessage } from '#base/errors.ts';
@@ -8,11 +9,18 @@ import { closeChromium, openChromium, openInBrowser, serve } from '../../e2e/hos
 import { removeDir, tempDir } from '../../support/tools.ts';
 import { authority } from '../client/call.ts';
 import { Cluster } from '../cluster.ts';
-import { addConnection } from '../command.ts';
+import { addConnection, runCommand, STDOUT_FILE } from '../command.ts';
 import { Relays } from '../relays.ts';
 import { rangeOf } from '../remote/data.ts';
 import type { RemotePlan } from '../remote/run.ts';
-import { FIGURE_NAMES, type Figure, measurementOf, type Question } from './rows.ts';
+import { COMMAND_JOBS, type CommandJob } from './commands.ts';
+import {
+  FIGURE_NAMES,
+  type Figure,
+  measurementOf,
+  type Question,
+  type WindowQuestionId,
+} from './rows.ts';
 import {
   deletedFolder,
   FILLED_FOLDER,
@@ -55,7 +63,7 @@ interface Job {
   answer(operator: Operator): Promise<void>;
 }
 
-const JOBS: Record<Question['id'], Job> = {
+const JOBS: Record<WindowQuestionId, Job> = {
   setting: {
     view: 'history',
     fills: false,
@@ -167,7 +175,7 @@ export async function runIncident(
   const etcd = new EtcdConnection([address], { timeoutMs: WRITE_TIMEOUT_MS });
   try {
     await stageIncidents(loader, plan.keys, plan.rounds * plan.builds.size);
-    await openChromium();
+    if (questions.some(({ id }) => isInWindow(id))) await openChromium();
     relays.setSpeed(LINK);
     const scene = { etcd, relays, url: cluster.clientUrls.join() };
     // The questions run in turn, because the later ones add changes that the earlier ones would list.
@@ -184,14 +192,49 @@ async function runRounds(plan: RemotePlan, question: Question, scene: Scene): Pr
   const runs = Array.from({ length: plan.rounds }, () => [...plan.builds]).flat();
   for (const [round, [name, command]] of runs.entries()) {
     const label = `run ${round + 1} ${question.id} ${name}`;
-    const figures = await measure(JOBS[question.id], command, scene, round).catch(
-      (error: unknown) => plan.fail(`${label} failed: ${errorMessage(error)}`),
+    const { id } = question;
+    const measuring = isInWindow(id)
+      ? measure(JOBS[id], command, scene, round)
+      : measureCommands(COMMAND_JOBS[id](round), command, scene);
+    const figures = await measuring.catch((error: unknown) =>
+      plan.fail(`${label} failed: ${errorMessage(error)}`),
     );
     if (figures) plan.say(`${label}: ${JSON.stringify(figures)}`);
     for (const figure of FIGURE_NAMES) {
       const value = figures?.[figure] ?? Number.NaN;
       plan.results.add(measurementOf(question, figure), name, { value });
     }
+  }
+}
+
+function isInWindow(id: Question['id']): id is WindowQuestionId {
+  return id in JOBS;
+}
+
+/** No app is running, so each command starts its own and has nothing cached. */
+async function measureCommands(
+  job: CommandJob,
+  command: string,
+  { etcd, url, relays }: Scene,
+): Promise<Record<Figure, number>> {
+  const dir = tempDir();
+  await addConnection(command, url, dir);
+  await job.prepare?.(etcd);
+  const { dbSize } = await etcd.read(MaintenanceService.status, {}, {});
+  const stopWriters = startWriters(etcd, false);
+  const bytesBefore = relays.deliveredBytes;
+  try {
+    const script = `raftdeck() { "$NODE" "$RAFTDECK" "$@"; }; ${job.line}`;
+    const args = ['-o', 'pipefail', '-c', script];
+    const programs = { NODE: process.execPath, RAFTDECK: command };
+    const seconds = await runCommand(['bash'], { args }, dir, programs);
+    const transferred = (100 * (relays.deliveredBytes - bytesBefore)) / dbSize;
+    const { slowestMs, failed } = await stopWriters();
+    await job.verify(etcd, readFileSync(join(dir, STDOUT_FILE), 'utf8'));
+    return { steps: 0, seconds, transferred, slowestWrite: slowestMs, failedWrites: failed };
+  } finally {
+    await stopWriters();
+    removeDir(dir);
   }
 }
 

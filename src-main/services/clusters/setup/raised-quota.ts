@@ -50,8 +50,9 @@ async function disarm(cluster: Cluster): Promise<{ alarm?: FullAlarm; mayRetry?:
     const code: unknown = error instanceof CodedError ? error.code : undefined;
     const cause = errorMessage(error);
     if (code === 'NoSpace') return { alarm: { state: 'active', cause } };
-    const needsRoot = code === 'PermissionDenied' || code === 'Unauthenticated';
-    return { alarm: { state: 'unknown', cause, needsRoot }, mayRetry: !needsRoot };
+    if (code === 'PermissionDenied' || code === 'Unauthenticated')
+      return { alarm: { state: 'unknown', cause, needsRoot: true } };
+    return { alarm: { state: 'unknown', cause }, mayRetry: true };
   }
 }
 

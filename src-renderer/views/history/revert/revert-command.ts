@@ -19,7 +19,7 @@ export function revertCommand(
 ): ShellText | null {
   if (filter.isKey || keys !== undefined) return null;
   const revisions = (selection?.map((one) => one.revision) ?? [revision]).sort((a, b) => a - b);
-  // Among net changes, only a revision that is named by itself is certain to be read exactly.
+  // Among net changes, only a revision that is named individually is certain to be read exactly.
   const words = isNet ? revisions.map(String) : asRanges(revisions);
   if (words.length + overwrites.length > MAX_COMMAND_KEYS) return null;
   const options = [

@@ -262,7 +262,8 @@ function rowOf(flags: EscapeOptions): (operation: KeyOperation) => string[] {
       ({ key, isPrefix }) => `${formatBytes(key, flags)}${isPrefix ? '…' : ''}`,
     );
     const more = placeCount > 1 ? ` and ${placeCount - 1} more` : '';
-    const verb = one.isRedo ? 'redo' : undoes === null ? (one.edit?.verb ?? kind) : kind;
+    const name = one.reverts === undefined ? (one.edit?.verb ?? kind) : 'revert';
+    const verb = one.isRedo ? 'redo' : undoes === null ? name : kind;
     const what =
       [verb, undoes ?? first ?? one.file].filter((part) => part !== undefined).join(' ') + more;
     const begun = new Date(startedAtMs).toISOString().slice(0, 19).replace('T', ' ');

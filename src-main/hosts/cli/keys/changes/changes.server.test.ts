@@ -1,14 +1,17 @@
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ContractClient } from '#hosts/control/client.ts';
 import { RequestOp } from '#proto/etcd/rpc.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import * as guard from '#services/keys/revisions/replay-guard.ts';
 import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects.ts';
+import { inFull } from '#test/support/full.ts';
 import { MARK, NAMESPACE, NODE, SECRET, useStore } from '#test/support/kubernetes-store.ts';
 import { runInProcess } from '../../testing/in-process.ts';
 import { runningApp } from '../../testing/running-app.ts';
+import { signalForLaterCommands } from '../../testing/signal.ts';
 
 describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   const { servers, dir, keys, remove, putObject } = useStore();
@@ -201,6 +204,33 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toEqual({ '/c/a': '1', '/c/b': '1' });
     const listed = await run(`changes --rev ${first}..${last}`);
     expect([listed.code, revisionsIn(listed.stdout)]).toEqual([1, [last]]);
+  });
+
+  it('is resumed after an interruption', inFull, async () => {
+    for (let batch = 0; batch < 50; batch++) {
+      await write(
+        Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`/i/${batch}-${i}`, 'v'])),
+      );
+    }
+    const before = await stored();
+    const revision = (await remove('/i/')).header?.revision;
+    const interrupt = signalForLaterCommands();
+    const { follow } = ContractClient.prototype;
+    const spy = vi.spyOn(ContractClient.prototype, 'follow').mockImplementation(function (
+      this: ContractClient,
+      name,
+      ...rest
+    ) {
+      if (name === 'history.revert') interrupt();
+      return follow.call(this, name, ...rest);
+    });
+    const { code, stderr } = await run(`revert ${revision} --yes`).finally(() => spy.mockRestore());
+    const [, id] = /To resume, run: .* keys resume (\w+)/.exec(stderr) ?? [];
+    expect(code).toBe(1);
+    expect((await run('operations')).stdout).toMatch(new RegExp(`${id} +revert .*interrupted`));
+    expect((await run(`resume ${id}`)).code).toBe(0);
+    expect((await run(`resume ${id}`)).stderr).toContain('nothing left to resume');
+    expect(await stored()).toEqual(before);
   });
 
   it('lists a period with its times if the app has followed the cluster', async () => {

@@ -240,7 +240,7 @@ function requirePast({ after, upTo }: RevisionSpan, newest: number): void {
   );
 }
 
-/** Adjacent spans stay separate, so that a revision that was named by itself is always read exactly. */
+/** Adjacent spans stay separate, so that a revision that was named individually is always read exactly. */
 function withoutOverlaps(spans: readonly RevisionSpan[]): RevisionSpan[] {
   const result: RevisionSpan[] = [];
   for (const span of spans.toSorted((a, b) => a.after - b.after || a.upTo - b.upTo)) {

@@ -22,7 +22,13 @@ import { CLUSTERS_FOLDER } from './file-names.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { nodePaths } from './layout.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { appBasePort, checkPorts, findFreeBlock, findPeerBase } from './ports/ports.ts';
+import {
+  appBasePort,
+  checkPorts,
+  clientPortsFrom,
+  findFreeBlock,
+  findPeerBase,
+} from './ports/ports.ts';
 import { requireStopped } from './processes/require-stopped.ts';
 
 /** The definition's name after a cluster was removed without its data. */
@@ -126,9 +132,11 @@ export class ClusterRegistry {
     // Validate the other settings before probing any port.
     composeDefinition({ ...options, id, basePort: appBasePort(), port: undefined });
     const { nodes, port } = options;
+    const taken = new Set([...saved, ...clientPortsFrom(port, nodes)]);
+    // A user who sets the variable has chosen the range of the peer ports too.
     const findBase = () =>
-      port === undefined
-        ? findFreeBlock(nodes, appBasePort(), new Set(saved))
+      port === undefined || process.env.RAFTDECK_BASE_PORT
+        ? findFreeBlock(nodes, appBasePort(), taken)
         : findPeerBase(nodes, port, saved);
     const basePort = options.basePort ?? (await findBase());
     const definition = composeDefinition({ ...options, id, basePort });

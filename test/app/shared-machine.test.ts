@@ -160,6 +160,17 @@ it(
   },
 );
 
+it('gives saved clusters in two data folders different peer ports', inFull, async () => {
+  const { dir, port, ok } = await workspace();
+  const peers: number[] = [];
+  for (const [i, folder] of ['one', 'two'].entries()) {
+    const line = `clusters create shop --no-start --port ${port + i} --data-dir ${folder}`;
+    await ok(line, { RAFTDECK_BASE_PORT: '' });
+    peers.push(...peerPortsIn(join(dir, folder, 'clusters', 'shop')));
+  }
+  expect(new Set(peers).size).toBe(6);
+});
+
 it.skipIf(!ETCD)('does not take another cluster on its port for a slow etcd', inFull, async () => {
   const { dir, port, start, ok } = await workspace();
   const held = join(dir, 'held');

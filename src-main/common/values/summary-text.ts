@@ -5,7 +5,16 @@ import { CHECKED_CHARS } from './preview.ts';
 import { NO_SUMMARY } from './summary-sizes.ts';
 import { type Difference, listDifferences } from './tree/differences.ts';
 import { readTrees, type ValueTree } from './tree/read.ts';
-import { type Field, isScalar, leavesOf, pathOf, printNode, rootField } from './tree/tree.ts';
+import { pathOfLine } from './tree/read-lines.ts';
+import {
+  type Field,
+  isScalar,
+  leavesOf,
+  lineageOf,
+  pathOf,
+  printNode,
+  rootField,
+} from './tree/tree.ts';
 
 const MAX_CHARS = 120;
 export const MASKED: DiffSummary = { ...NO_SUMMARY, isMasked: true };
@@ -22,8 +31,9 @@ const DATE_TIME = /^"?(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d[\d:.]*(?:Z| ?[+-][\d:]+)?)
 /** Unix time in seconds or a finer unit. It counts as a time only in a field with a name like `TIME_NAME`. */
 const UNIX_TIME = /^[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?$/;
 const TIME_NAME = /time|date|stamp|seen|beat|expir|modified|(?:at|ts|ms)$/i;
-/** A line that does not parse, from its start up to a value. */
-const FIELD = /^"?([^":]{1,60})"?: /;
+/** A line from its start up to a value. The group is the name. */
+const FIELD = /^\s*(?:- )?"?([^":]{1,60})"?: /;
+const JSON_START = /^\s*[{[]/;
 
 export interface TextOptions {
   /** A path in a Kubernetes object starts with its section, which distinguishes the desired from the observed state. */
@@ -33,10 +43,15 @@ export interface TextOptions {
 
 interface Sides extends TextOptions {
   trees: readonly ValueTree[];
+  texts: readonly string[];
+  outer: Outer;
+}
+
+/** The value that contains the compared texts. */
+interface Outer {
+  path: readonly string[];
   /** The texts that are checked for a change whose name does not reveal what it is part of. */
   texts: readonly string[];
-  /** The path of the field that contains the texts. */
-  outer: readonly string[];
 }
 
 /**
@@ -46,18 +61,20 @@ interface Sides extends TextOptions {
 export function summarizeTexts(
   texts: readonly [before: string, after: string],
   options: TextOptions,
-  outer: readonly string[] = [],
+  // A complete Kubernetes object nearly always mentions a secret, so its text is not checked.
+  outer: Outer = { path: [], texts: options.kind === 'plain' ? texts : [] },
+  format: 'wire' | 'lines' | undefined = options.kind === 'wire' ? 'wire' : undefined,
 ): DiffSummary | null {
-  const trees = readTrees(texts, options.kind === 'wire');
+  const trees = readTrees(texts, format);
   const ranked = listDifferences(...trees).map((change) => {
     const field = (change.to ?? change.from) as Field;
     const part = change.isComment ? Infinity : options.kind === 'object' ? rankOf(field) : 0;
     return { change, part, rank: isTimestamp(change) ? 2 : Number(!isInPlace(change)) };
   });
   const [best, ...rest] = ranked.sort((a, b) => a.part - b.part || a.rank - b.rank);
-  if (best === undefined) return null;
-  // A complete Kubernetes object nearly always mentions a secret, so its text is not checked.
-  const sides = { ...options, trees, texts: options.kind === 'plain' ? texts : [], outer };
+  if (best === undefined)
+    return !format && breaksJson(texts) ? summarizeTexts(texts, options, outer, 'lines') : null;
+  const sides = { ...options, trees, texts, outer };
   const first = describe(best.change, sides);
   if (first.isMasked) return first;
   const next = rest
@@ -72,14 +89,31 @@ export function summarizeTexts(
   return { ...first, lines: first.lines + rest.length, ...(others.length > 0 && { others }) };
 }
 
+/** Single quotes or a trailing comma leave the tree as it is, but a program that reads JSON fails. */
+function breaksJson(texts: readonly string[]): boolean {
+  const isValid = (text: string): boolean => {
+    try {
+      JSON.parse(text);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  return texts.every((text) => JSON_START.test(text)) && new Set(texts.map(isValid)).size > 1;
+}
+
 /** Only the left side names a field that both sides have. An item that has moved is named on both. */
 function describe(change: Difference, sides: Sides): DiffSummary {
   const { from, to, isMoved, isComment } = change;
   const field = (to ?? from) as Field;
-  const format = sides.trees[0]?.format;
-  const hasPath = format !== 'lines' && !isComment;
-  const path = [...sides.outer, ...(hasPath ? pathOf(field) : [])];
-  const nameOf = (one: Field) => [...sides.outer, ...(hasPath ? shortenPath(one, sides) : [])];
+  const hasPath = sides.trees[0]?.format !== 'lines' && !isComment;
+  const path = [...sides.outer.path, ...(hasPath ? pathOf(field) : pathOfLine(field.node))];
+  const placeOfLine = ({ node }: Field) =>
+    isMoved ? [`L${node.line}`] : pathOfLine(node).slice(-1);
+  const nameOf = (one: Field) => [
+    ...sides.outer.path,
+    ...(hasPath ? shortenPath(one, sides) : placeOfLine(one)),
+  ];
   const shown = nameOf(field);
   // The names below a field such as `tokens` may be secrets themselves.
   const names = shown.length > 1 || !field.node.name ? path : path.slice(-2);
@@ -88,10 +122,9 @@ function describe(change: Difference, sides: Sides): DiffSummary {
   if (inner !== null) return inner;
   const print = (one?: Field) => (one ? printNode(one.node, CHECKED_CHARS, sides.isSecret) : '');
   const [old, current] = [print(from), print(to)];
-  const [lead = '', lineName] = (!hasPath && FIELD.exec(old)) || [];
+  if ([old, current, ...contextOf(change, sides)].some(sides.isSecret)) return MASKED;
+  const [lead = '', lineName] = (!hasPath && !field.node.isQuoted && FIELD.exec(old)) || [];
   const isSameField = lineName !== undefined && current.startsWith(lead) && !isMoved;
-  const isNamed = isSameField || (format === 'yaml' && isInPlace(change) && field.node.name !== '');
-  if ([old, current, ...(isNamed ? [] : sides.texts)].some(sides.isSecret)) return MASKED;
   const label = (names: readonly string[], text: string) =>
     cut(names.length === 0 ? text : `${formatPath(names)}: ${text}`);
   if (from === undefined || to === undefined || isMoved) {
@@ -105,6 +138,21 @@ function describe(change: Difference, sides: Sides): DiffSummary {
   return { left: label(name, left || '""'), right: cut(right || '""'), lines: 1 };
 }
 
+/** Returns the texts that may reveal a change as a credential: its lines if they start with its name, or else everything. */
+function contextOf(change: Difference, { trees, texts, outer }: Sides): readonly string[] {
+  const { from, to, parents, isComment } = change;
+  const fields = [from ?? parents[0], to ?? parents[1]];
+  if (isComment || fields.some((one) => one && lineageOf(one).some(({ node }) => node.isAlias)))
+    return outer.texts;
+  if (trees[0]?.format === 'yaml' && texts.every((text) => JSON_START.test(text)))
+    return isInPlace(change) && to?.node.name ? [] : outer.texts;
+  const lines = fields.map((one, i) =>
+    one && one.node.line === one.node.lastLine ? texts[i]?.split('\n', one.node.line).at(-1) : '',
+  );
+  const [name, otherName] = lines.map((line) => FIELD.exec(line ?? '')?.[1]);
+  return name !== undefined && name === otherName ? (lines as string[]) : outer.texts;
+}
+
 /** Compares the content of a text with several lines, such as a file in a ConfigMap. */
 function describeInnerText(
   { from, to }: Difference,
@@ -112,10 +160,11 @@ function describeInnerText(
   name: string[],
 ): DiffSummary | null {
   const texts = [from?.node.value ?? '', to?.node.value ?? ''] as const;
-  if (sides.outer.length > 0 || !texts.every((text) => text.trimEnd().includes('\n'))) return null;
-  // A text can also be one secret, whatever its lines look like.
-  if (sides.kind === 'plain' && texts.some(sides.isSecret)) return MASKED;
-  return summarizeTexts(texts, { kind: 'plain', isSecret: sides.isSecret }, name);
+  if (sides.outer.path.length > 0 || !texts.every((text) => text.trimEnd().includes('\n')))
+    return null;
+  if (texts.some((text) => text.includes('PRIVATE KEY') && sides.isSecret(text))) return MASKED;
+  const outer = { ...sides.outer, path: name };
+  return summarizeTexts(texts, { kind: 'plain', isSecret: sides.isSecret }, outer);
 }
 
 /** Returns the shortest end of a field's path that no other field has, but all of a name such as `log.level`. */

@@ -145,9 +145,26 @@ it.each([
   ['a: !Ref x', 'a: !Sub x', 'a: !Ref x → !Sub x'],
   ['{"a":1,"b":[true,null]}', 'b:\r\n  - True\r\n  - ~\r\na: 1\r\n', 'reformatted'],
   ['{"a":"\\u00e9"}', '{"a":"é"}', 'reformatted'],
+  ['country: "NO"', 'country: NO', 'country: "NO" → NO'],
+  ['a: !!int "1"', 'a: 1', 'reformatted'],
+  ["A='$HOME'", 'A="$HOME"', `A: '$HOME' → "$HOME"`],
+  ['d=C:\\\\x', 'd=C:\\x', 'd: C:\\\\x → C:\\x'],
+  ['[m]\nskip-dns\nread only = a\n', '[m]\nread only=b\nskip-dns\n', 'm.read only: a → b'],
+  ['[o]\nuse =\n  a>=1\n  b\nn = 1\n', '[o]\nn = 2\nuse =\n\ta>=1\n\tb\n', 'o.n: 1 → 2'],
+  // A password in another field masks none of these.
+  ['[d]\npassword: p\nhost: a', '[d]\npassword: p\nhost: b', 'd.host: a → b'],
+  ['password: p\nto: [a]', 'password: p\nto: [a, b]', '+ to[1]: b'],
+  ['f: |\n  password: p\n  n: 1\n', 'f: |\n  password: p\n  n: 2\n', 'f.n: 1 → 2'],
   // These are compared by lines.
   ['a: 1\na: 2\nb: 3', 'a: 1\na: 5\nb: 3', 'a: 2 → 5'],
-  ['a=1\na=2', 'a=2\na=1', 'a=1 → a=1'],
+  ['a=1\na=2', 'a=2\na=1', 'L1: a=1 → L2: a=1'],
+  ['v: @x@\ndb:\n  port: 1', 'v: @x@\ndb:\n  port: 2', 'db.port: 1 → 2'],
+  ['[a]\nn=1\n[a]\nm=1', '[a]\nn=1\n[a]\nm=2', 'a: m=1 → m=2'],
+  ['{ // c\n"a": 1\n}', '{ // c\n"a": 2\n}', 'a: 1 → 2'],
+  ['if (a)\n  b()\n  c()', 'if (a)\n  b()\nc()', '"  c()" → "c()"'],
+  ['<a>\n  <b/>\n</a>', '<a>\r\n\t<b/>\r\n</a>', 'reformatted'],
+  ['{"a":1}', "{'a':1}", `{"a":1} → {'a':1}`],
+  ['[1]', '[1,]', '[1] → [1,]'],
   ['<a>\n<b>1</b>\n</a>', '<a>\n<c/>\n<b>1</b>\n</a>', '+ <c/>'],
   [
     'n {\n  listen 80;\n}',
@@ -206,6 +223,24 @@ it.each([
   });
 });
 
+it.each([
+  'v: @x@\nsecrets:\n  db: SECRET',
+  '{{ if .a }}\nsecrets:\n# old\n  db: SECRET\n{{ end }}',
+  'a: 1\na: 2\npassword:\n- SECRET',
+  '[secrets]\ndb: SECRET\n[secrets]',
+  'jwt:\n  secret: abc\n  key: |\n    AAAA\n    SECRET\n',
+  'token: abc\nsigning: |\n  SECRET\n',
+  'key: SECRET # secret: rotate',
+  'users: [{name: a, password: b, hash: SECRET}]',
+  'n: SECRET.length\npassword: &p SECRET\nlogin: *p',
+])('shows no part of the credential in %j', async (text) => {
+  const version = (secret: string) =>
+    text.replace('SECRET.length', String(secret.length)).replace('SECRET', secret);
+  const summary = await summaryOf('/app', version('zzzold'), version('zzznewer'));
+  expect(JSON.stringify(summary)).not.toContain('zzz');
+  expect(summary.isMasked || summary.left === 'n: 6').toBe(true);
+});
+
 it('describes further changes, with timestamps last and without credentials', async () => {
   const text = (n: number) => `ts: 179852129${n}\na: ${n}\ntoken: t${n}\nb: ${n}`;
   expect(await summaryOf('/app', text(1), text(2))).toMatchObject({
@@ -225,6 +260,10 @@ it('masks a changed credential in a Kubernetes object, but not its other fields'
   expect(await summarize(before, version({ password: 'two' }))).toMatchObject({ isMasked: true });
   const added = await summarize(before, version({ password: 'one', user: 'shop' }));
   expect(added.right).toBe('data.user: shop');
+  const file = (n: number) => version({ app: `password=one\npool=${n}\n` });
+  expect((await summarize(file(1), file(2))).left).toBe('data.app.pool: 1');
+  const pem = (body: string) => version({ tls: `-----BEGIN PRIVATE KEY-----\n${body}\n` });
+  expect(await summarize(pem('one'), pem('two'))).toMatchObject({ isMasked: true });
 });
 
 it('leaves a credential out of an added item of a Kubernetes object, and puts bookkeeping last', async () => {

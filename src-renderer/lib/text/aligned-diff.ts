@@ -24,13 +24,15 @@ export interface TextDiff {
 /** The position of each member's name, by the path of its object without indexes. */
 type Order = Map<string, Map<string, number>>;
 
+/** A few changed lines in a large value are readable as they are, and aligning a megabyte takes a second. */
+const MIN_CHANGED_SHARE = 0.001;
+
 export function diffTexts(from: readonly string[], to: readonly string[]): TextDiff {
   const stored = diffAsIs(from, to);
-  const texts =
-    stored.added === 0 || stored.removed === 0
-      ? []
-      : [from, to].map((lines) => indentJson(lines.join('\n')));
-  const [before, after] = texts;
+  const size = ({ added, removed }: TextDiff) => added + removed;
+  if (stored.added === 0 || stored.removed === 0 || size(stored) < from.length * MIN_CHANGED_SHARE)
+    return stored;
+  const [before, after] = [from, to].map((lines) => indentJson(lines.join('\n')));
   if (!before || !after) return stored;
   const trees = readTrees([before, after]);
   if (trees[0].format === 'lines') return stored;
@@ -39,7 +41,6 @@ export function diffTexts(from: readonly string[], to: readonly string[]): TextD
     sortMembers(root, lines, lines.length, '', order);
   const [old, current] = [splitLines(before), splitLines(after)];
   const aligned = diffAsIs(sort(trees[0].root, old), sort(trees[1].root, current));
-  const size = ({ added, removed }: TextDiff) => added + removed;
   return size(aligned) < size(diffAsIs(old, current)) ? { ...aligned, stored } : stored;
 }
 

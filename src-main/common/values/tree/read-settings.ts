@@ -7,10 +7,12 @@ const VARIABLE = /^[A-Z][A-Z\d_]*=/m;
 const SECTION = /^\[([^\]]+)\]\s*([#;].*)?$/;
 /** The groups are the name and the value. */
 const SETTING = /^(?:export +)?((?:[\p{L}\w.@/[\]-]|\\.){1,200})\s*(?:=(?!=)|:(?: |$))\s*(.*)$/su;
+/** In a section, a name may have spaces, as in smb.conf, or no value, as in my.cnf. */
+const SECTION_SETTING = /^([\w.-][\w .-]{0,200}(?==)|[\w.-]+$)=?\s*(.*)$/s;
 /** A token in base64, whose padding is no assignment. */
 const BASE64 = /^(?=.*[a-z])(?:[A-Za-z\d+/]{4})+[A-Za-z\d+/]{3}=$/;
-/** The escapes that Java writes into a properties file. */
-const ESCAPE = /\\(?:u([\da-f]{4})|([:=#! \\]))/gi;
+/** The escapes that Java writes into a properties file. Two backslashes stay, because other formats keep them. */
+const ESCAPE = /\\(?:u([\da-f]{4})|([:=#! ])|\\)/gi;
 
 export function readToml(text: string): Parsed {
   if (VARIABLE.test(text)) throw new Error('the text sets variables');
@@ -68,7 +70,9 @@ export function readToml(text: string): Parsed {
 export function readSettings(text: string): Parsed {
   const root = createNode('map', 1);
   const comments: ValueNode[] = [];
-  const lines = text.split('\n').map((line) => line.trim());
+  const stored = text.split('\n');
+  const lines = stored.map((line) => line.trim());
+  const indentOf = (line: number) => stored[line - 1]?.search(/\S/) ?? 0;
   let section = root;
   for (let at = 0; at < lines.length; at++) {
     const line = at + 1;
@@ -80,13 +84,12 @@ export function readSettings(text: string): Parsed {
       section = { ...createNode('map', line), name: heading.trim() };
       root.children.push(section);
     } else if (source !== '' && comment === undefined) {
-      // A backslash continues a property on the next line.
+      // A backslash continues a property on the next line, and so does more indentation in Python's INI.
       while (/(?<!\\)\\$/.test(lines[at] ?? '')) at++;
+      while (section !== root && indentOf(at + 2) > indentOf(line) && isText(lines[at + 1])) at++;
       const joined = lines.slice(line - 1, at + 1).join('\n');
-      section.children.push({
-        ...readSetting(joined.replaceAll('\\\n', ''), line),
-        lastLine: at + 1,
-      });
+      const setting = readSetting(joined.replaceAll('\\\n', ''), line, section !== root);
+      section.children.push({ ...setting, lastLine: at + 1 });
       section.lastLine = at + 1;
     }
   }
@@ -97,18 +100,22 @@ export function readSettings(text: string): Parsed {
   return { documents: [root], comments };
 }
 
-function readSetting(source: string, line: number): ValueNode {
-  const [, name, value = ''] = SETTING.exec(source) ?? [];
+function isText(line = ''): boolean {
+  return !/^[#;[]|^[\w .-]+=(?!=)/.test(line);
+}
+
+function readSetting(source: string, line: number, isInSection: boolean): ValueNode {
+  const match = SETTING.exec(source) ?? (isInSection ? SECTION_SETTING.exec(source) : null);
+  const [, name, value = ''] = match ?? [];
   if (name === undefined || BASE64.test(source)) throw new Error('a line is no assignment');
-  const quoted = /^(["'])(.*)\1$/s.exec(value)?.[2];
+  // Single quotes keep a variable from being expanded, so they are a part of such a value.
+  const quoted = /^'.*\$/s.test(value) ? undefined : /^(["'])(.*)\1$/s.exec(value)?.[2];
   const node = createNode('text', line, quoted ?? unescapeProperty(value));
-  return { ...node, name: unescapeProperty(name), isQuoted: quoted !== undefined };
+  return { ...node, name: unescapeProperty(name.trimEnd()), isQuoted: quoted !== undefined };
 }
 
 function unescapeProperty(text: string): string {
-  return text.replace(
-    ESCAPE,
-    (_, hex: string, character?: string) =>
-      character ?? String.fromCharCode(Number.parseInt(hex, 16)),
+  return text.replace(ESCAPE, (all, hex?: string, character?: string) =>
+    hex ? String.fromCharCode(Number.parseInt(hex, 16)) : (character ?? all),
   );
 }

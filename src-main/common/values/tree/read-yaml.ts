@@ -8,6 +8,8 @@ const NULL = /^(?:~|null|Null|NULL|)$/;
 const BOOLEAN = /^(?:true|True|TRUE|false|False|FALSE)$/;
 const NUMBER =
   /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?|0x[\da-f]+|0o[0-7]+|[-+]?\.(?:inf|nan))$/i;
+/** YAML 1.1, which many programs read, takes these for booleans and numbers, so their quotes matter. */
+const OLD_LITERAL = /^(?:yes|no|on|off|[1-9]\d*(?::[0-5]?\d)+)$/i;
 
 /** Throws if the text is invalid, or has something that a tree cannot represent. */
 export function readYaml(text: string): Parsed {
@@ -45,7 +47,7 @@ export function readYaml(text: string): Parsed {
       const node = anchors.get(anchor);
       aliasedSize += node === undefined ? Infinity : measure(node, open.length);
       if (node === undefined || aliasedSize > MAX_ALIASED_SIZE) throw new Error('unusable alias');
-      add({ ...node, line: lineAt(scalarEnd), lastLine: line });
+      add({ ...node, line: lineAt(scalarEnd), lastLine: line, isAlias: true });
     } else if (event.type === EVENT_ID.SCALAR) {
       readComments(event.valueStart);
       const node = readScalar(text, event, lineAt(event.valueStart));
@@ -67,12 +69,17 @@ export function readYaml(text: string): Parsed {
 function readScalar(text: string, event: ScalarEvent, line: number): ValueNode {
   const value = getScalarValue(text, event);
   const tag = event.tagStart < 0 ? '' : text.slice(event.tagStart, event.tagEnd);
-  if (tag !== '' && tag !== '!!str') return createNode('literal', line, `${tag} ${value}`);
-  if (tag !== '' || event.style !== SCALAR_STYLE.PLAIN)
+  if (!/^(?:|!!(?:str|int|float|bool|null))$/.test(tag))
+    return createNode('literal', line, `${tag} ${value}`);
+  if (tag === '' ? event.style !== SCALAR_STYLE.PLAIN : tag === '!!str')
     return { ...createNode('text', line, value), isQuoted: true };
   if (NULL.test(value)) return createNode('literal', line, 'null');
   if (BOOLEAN.test(value)) return createNode('literal', line, value.toLowerCase());
-  return createNode(NUMBER.test(value) ? 'literal' : 'text', line, value);
+  return createNode(
+    NUMBER.test(value) || OLD_LITERAL.test(value) ? 'literal' : 'text',
+    line,
+    value,
+  );
 }
 
 /** Turns the alternating names and values of a map into members, and adds those that `<<` merges into it. */
@@ -83,7 +90,9 @@ function close(node: ValueNode, lastLine: number): ValueNode {
   const merged: ValueNode[] = [];
   for (let i = 0; i < node.children.length; i += 2) {
     const [key, member] = [node.children[i], node.children[i + 1]] as [ValueNode, ValueNode];
-    if (!isScalar(key) || members.has(key.value)) throw new Error('a name is complex or repeated');
+    // A comment in JSON would become the first line of the next name.
+    if (!isScalar(key) || key.lastLine > key.line || members.has(key.value))
+      throw new Error('a name is complex or repeated');
     member.name = key.value;
     member.line = key.line;
     const isMerge = key.value === '<<' && !key.isQuoted;

@@ -1,4 +1,5 @@
 /** Reads versions of a value into trees. It accepts any text, and never fails. */
+import { readLines } from './read-lines.ts';
 import { readSettings, readToml } from './read-settings.ts';
 import { readYaml } from './read-yaml.ts';
 import { createNode, isScalar, type Parsed, type ValueNode } from './tree.ts';
@@ -20,18 +21,18 @@ const SETTINGS_START = /^(?:export +)?[^\s=:{[][^\s=:{]*\s*=|^\[[^,{:]+\]\s*(?:[
 
 /**
  * Reads all versions in the same format, because a text can be valid in several, with different meanings. If no format
- * fits them all, it reads their lines. `isWire` marks protobuf as `printWire` prints it.
+ * fits them all, it reads their lines. The format `wire`, protobuf as `printWire` prints it, must be `given`.
  */
 export function readTrees<const Texts extends readonly string[]>(
   texts: Texts,
-  isWire = false,
+  given?: 'wire' | 'lines',
 ): Trees<Texts> {
   const isSettings = texts.some(
     (text) => SETTINGS_START.test(FIRST_LINE.exec(text)?.[1] ?? '') && /[=:]/.test(text),
   );
   const formats = isSettings ? (['toml', 'settings', 'yaml'] as const) : (['yaml'] as const);
-  for (const format of isWire ? (['wire'] as const) : formats) {
-    const parsed = tryToRead(texts, READERS[format]);
+  for (const format of given ? [given] : formats) {
+    const parsed = format === 'lines' ? null : tryToRead(texts, READERS[format]);
     if (parsed === null) continue;
     const isStream = parsed.some(({ documents }) => documents.length > 1);
     return parsed.map(({ documents, comments }) => {
@@ -39,7 +40,7 @@ export function readTrees<const Texts extends readonly string[]>(
       return { format, root: isStream ? stream : documents[0], comments };
     }) as Trees<Texts>;
   }
-  return texts.map(readLines) as Trees<Texts>;
+  return readLines(texts).map((root) => ({ format: 'lines', root, comments: [] })) as Trees<Texts>;
 }
 
 function tryToRead(texts: readonly string[], read: (text: string) => Parsed): Parsed[] | null {
@@ -51,12 +52,6 @@ function tryToRead(texts: readonly string[], read: (text: string) => Parsed): Pa
   } catch {
     return null;
   }
-}
-
-function readLines(text: string): ValueTree {
-  const lines = text.split('\n').map((line, i) => createNode('text', i + 1, line.trim()));
-  const children = lines.filter(({ value }) => value !== '');
-  return { format: 'lines', root: { ...createNode('list', 1), children }, comments: [] };
 }
 
 /** Without a schema, any field may be repeated, so each is a list. */

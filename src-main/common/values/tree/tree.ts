@@ -14,6 +14,10 @@ export interface ValueNode {
   /** The 1-based numbers of the first line, which has the name, and of the last line with content. */
   line: number;
   lastLine: number;
+  /** The node repeats another one, whose name may reveal more about it. */
+  isAlias?: true;
+  /** The line that encloses a line of unparsed text, by its indentation or as its `[section]`. */
+  heading?: ValueNode | undefined;
 }
 
 /** What a reader returns. */
@@ -104,6 +108,11 @@ export function pathOf(field: Field): string[] {
       names.push(`${names.pop() ?? ''}[${step}]`);
   }
   return names;
+}
+
+/** Returns the lines that enclose a line of unparsed text, from the outermost. */
+export function headingsOf({ heading }: ValueNode): ValueNode[] {
+  return heading === undefined ? [] : [...headingsOf(heading), heading];
 }
 
 /** Prints a node on one line with its labels first, and stops soon after `maxChars`. A member that `isHidden` is printed as an ellipsis. */

@@ -69,8 +69,8 @@ const valueText = useMessages(valueMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
 
-/** A longer diff scrolls in its own box. */
-const MAX_INLINE_ROWS = 16;
+/** A longer diff scrolls in its own box. The lines that name the edited item must not push the edit out of that. */
+const MAX_INLINE_ROWS = { alone: 16, withItem: 40 };
 const TONES = { edit: 'plain', create: 'ok', delete: 'danger' } as const;
 
 const { save, bytes, latest } = $derived(draft);
@@ -137,6 +137,7 @@ const rows = $derived.by(() => {
     `(${valueText('maskedPreview')})`,
   );
 });
+const isInline = $derived(rows.length <= MAX_INLINE_ROWS[held === null ? 'alone' : 'withItem']);
 
 $effect(() => {
   if (!isDoubtful || isSaving) return;
@@ -222,8 +223,8 @@ function confirm(isOn: boolean): void {
         {detailMessages('issueLine', { language: kindLabel(detailMessages, draft.checkedAs), line, message })}
       </p>
     {/if}
-    <div class:long={rows.length > MAX_INLINE_ROWS}>
-      <DiffView {rows} label={name} isInline={rows.length <= MAX_INLINE_ROWS} isReview testid="change-diff" />
+    <div class:long={!isInline}>
+      <DiffView {rows} label={name} {isInline} isReview testid="change-diff" />
     </div>
   {:else if kind === 'delete'}
     <p class="deleted dim ell" data-testid="change-deleted">

@@ -3,12 +3,12 @@ import { listDifferences } from '#common/values/tree/differences.ts';
 import { readTrees } from '#common/values/tree/read.ts';
 import {
   type Field,
+  headingsOf,
   isLabel,
   isScalar,
   lineageOf,
   type ValueNode,
 } from '#common/values/tree/tree.ts';
-import { diffLines } from '#lib/text/line-diff.ts';
 
 /** The start of a name such as `nodes[0].weight` or `NODE_1_WEIGHT`, which its item's other fields share. */
 const NUMBERED = /^.*\d\]?[._]/;
@@ -16,16 +16,20 @@ const NUMBERED = /^.*\d\]?[._]/;
 /** Returns the 1-based lines of `after` with the enclosing headings, and each item's first field and labels. */
 export function findItemLines(before: readonly string[], after: readonly string[]): Set<number> {
   const trees = readTrees([before.join('\n'), after.join('\n')]);
-  if (trees[0].format === 'lines')
-    return new Set(diffLines(before, after).flatMap(({ bFrom }) => findHeadings(after, bFrom)));
-  const nodes = listDifferences(...trees).flatMap(
-    ({ from, to, parents: [, parent], isComment }) => {
-      if (parent === null || isComment) return [];
-      const prefix = NUMBERED.exec((to ?? from)?.node.name ?? '')?.[0];
-      const numbered = parent.node.children.filter(({ name }) => prefix && name.startsWith(prefix));
-      return [...lineageOf(parent).flatMap(listHeading), ...listLabels(numbered, true)];
-    },
-  );
+  const differences = listDifferences(...trees);
+  if (trees[0].format === 'lines') {
+    // The line after a heading often names its item, as in XML.
+    const headings = differences.flatMap(({ from, to }) =>
+      headingsOf(((to ?? from) as Field).node),
+    );
+    return new Set(headings.flatMap(({ line }) => [line, line + 1]));
+  }
+  const nodes = differences.flatMap(({ from, to, parents: [, parent], isComment }) => {
+    if (parent === null || isComment) return [];
+    const prefix = NUMBERED.exec((to ?? from)?.node.name ?? '')?.[0];
+    const numbered = parent.node.children.filter(({ name }) => prefix && name.startsWith(prefix));
+    return [...lineageOf(parent).flatMap(listHeading), ...listLabels(numbered, true)];
+  });
   return new Set(nodes.map(({ line }) => line));
 }
 
@@ -38,17 +42,4 @@ function listHeading({ node, step }: Field): ValueNode[] {
 
 function listLabels(members: readonly ValueNode[], isItem: boolean): ValueNode[] {
   return members.filter((node, i) => (isItem && i === 0) || (isScalar(node) && isLabel(node)));
-}
-
-/** In text that does not parse, such as XML, a heading is a line with less indentation. The next line is its first. */
-function findHeadings(lines: readonly string[], at: number): number[] {
-  const found: number[] = [];
-  let indent = lines[at]?.search(/\S/) ?? 0;
-  for (let i = at - 1; i >= 0 && indent > 0; i--) {
-    const own = lines[i]?.search(/\S/) ?? -1;
-    if (own < 0 || own >= indent) continue;
-    found.push(i + 1, i + 2);
-    indent = own;
-  }
-  return found;
 }

@@ -2,8 +2,10 @@
 import { mayBeCredential } from '#common/values/credentials.ts';
 import { type Difference, listDifferences } from '#common/values/tree/differences.ts';
 import { readTrees } from '#common/values/tree/read.ts';
+import { pathOfLine } from '#common/values/tree/read-lines.ts';
 import {
   type Field,
+  headingsOf,
   isLabel,
   leavesOf,
   lineageOf,
@@ -44,15 +46,21 @@ const NO_KEY = new Uint8Array();
 /** Returns the changes in the order of the value. An added, removed or moved item is one change. */
 export function describeChanges(key: Uint8Array, { baseText, text }: HeldVersion): ShownChange[] {
   const trees = readTrees([baseText, text]);
-  const lines = splitLines(text);
+  const [baseLines, lines] = [splitLines(baseText), splitLines(text)];
   const hasCredential = [baseText, text].some((one) => mayBeCredential(key, one));
+  const isLines = trees[0].format === 'lines';
+  // JSON may have any number of fields in a line.
+  const isJson = trees[0].format === 'yaml' && /^\s*[{[]/.test(text);
+  const isSecret = (one: Field | undefined, own: readonly string[]): boolean =>
+    one !== undefined &&
+    ((hasCredential && mayBePartOfCredential(one, isLines)) ||
+      showsCredential(key, one, isJson ? '' : (own[one.node.line - 1] ?? '')));
   return listDifferences(...trees).map(({ from, to, isMoved, isComment }) => {
     const field = (to ?? from) as Field;
-    const path = isComment || trees[0].format === 'lines' ? [] : pathOf(field);
+    const path = isComment || isLines ? pathOfLine(field.node) : pathOf(field);
     // The names below a field such as `tokens` may be secrets themselves.
     const secretAt = path.findIndex((name) => mayBeCredential(NO_KEY, `${name.split('[')[0]}:`));
-    const isSecret = (one?: Field) => one && showsCredential(key, one, hasCredential);
-    const isMasked = secretAt >= 0 || isSecret(from) || isSecret(to);
+    const isMasked = secretAt >= 0 || isSecret(from, baseLines) || isSecret(to, lines);
     const isItemMoved = isMoved && from?.node.value === to?.node.value;
     const firstWord = /\w+/.exec(field.node.value)?.[0] ?? '';
     const lastLine = leavesOf(field).at(-1)?.node.lastLine;
@@ -82,11 +90,16 @@ export function findNearest(
   return distances.reduce((best, distance, i) => (distance < (distances[best] ?? 0) ? i : best), 0);
 }
 
-function showsCredential(key: Uint8Array, { node }: Field, isInValue: boolean): boolean {
-  // A line of a private key does not reveal what it is part of.
-  if (isInValue && node.name === '' && /^[\w+/=-]{4,}$/.test(node.value) && !node.isQuoted)
-    return true;
-  const source = `${node.name} ${printNode(node, Number.POSITIVE_INFINITY)}`;
+/** Neither an alias nor a line of a private key reveals what it is part of. */
+function mayBePartOfCredential(field: Field, isLine: boolean): boolean {
+  const { value, line, lastLine } = field.node;
+  if (lineageOf(field).some(({ node }) => node.isAlias)) return true;
+  return (isLine || lastLine > line) && /^[\w+/=-]{4,}$/m.test(value);
+}
+
+function showsCredential(key: Uint8Array, { node }: Field, line: string): boolean {
+  const printed = `${node.name} ${printNode(node, Number.POSITIVE_INFINITY)}`;
+  const source = [...headingsOf(node).map(({ value }) => value), printed, line].join('\n');
   // The second spelling finds `password x` and `name="password" value="x"`.
   return mayBeCredential(key, `${source}\n${source.replace(/["'\s]+/g, ':')}`);
 }

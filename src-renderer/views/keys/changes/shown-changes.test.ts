@@ -217,10 +217,28 @@ test.each([
   'w 77\npassword SECRET',
   '<w>77</w>\n<property name="password" value="SECRET"/>',
   'w: 77\npem: |\n  -----BEGIN PRIVATE KEY-----\n  SECRETabcd\n  SECRET+=\n',
+  'w: 77\nv: @x@\nsecrets:\n  db: SECRET',
+  'w 77;\nsecrets {\n  db SECRET;\n}',
+  'w: 77\nx: 1\npassword: ab #SECRET',
+  'w: 77\nx: 1\npassword: &p SECRET\nlogin: *p',
+  'w: 77\ntoken: a\nsigning: |\n  SECRETabcd\n  more\n',
 ])('masks the credential in %j', (text) => {
   const { fields } = review(
     text.replaceAll('SECRET', 'zzzold'),
     text.replaceAll('SECRET', 'zzznew'),
   );
   expect([fields.length > 0, fields.join()]).toEqual([true, expect.not.stringContaining('zzz')]);
+});
+
+test('shows the items of a list beside a password', () => {
+  const file = (zone: string) => `w: 77\npassword: p\nzones:\n- ${zone}\n`;
+  expect(review(file('east'), file('west')).fields).toEqual(['zones[0]: east > west']);
+});
+
+test('ends a confirmation whenever the edited item gets another name, but not another trace ID', () => {
+  const file = (host: string, traceId = 'x', name = 'web') =>
+    JSON.stringify({ name, nodes: [{ host, traceId, check: 'ok', w: 77 }] });
+  expect(staysConfirmed(file('a'), file('b', 'y'), file('b', 'z'))).toBe(true);
+  expect(staysConfirmed(file('a'), file('b', 'y'), file('c', 'y'))).toBe(false);
+  expect(staysConfirmed(file('a'), file('b', 'y'), file('b', 'y', 'api'))).toBe(false);
 });

@@ -1,6 +1,7 @@
 /** Groups findings and gaps that differ only in their member, so that each text is shown once. */
 
 import { localize } from '#api/client.ts';
+import { groupBy } from '#common/group-by.ts';
 import type { Check, Finding, Gap, Phrase } from '#contract/diagnosis/findings.ts';
 
 export interface FindingGroup extends Pick<Finding, 'id' | 'severity' | 'title'> {
@@ -67,14 +68,4 @@ function membersOf(items: readonly { member: string | null }[]): string[] {
 
 function distinct(phrases: readonly Phrase[]): Phrase[] {
   return [...new Map(phrases.map((phrase) => [phrase.text, phrase])).values()];
-}
-
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, [T, ...T[]]> {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }

@@ -1,7 +1,15 @@
 /** Decides which later writes leave the user's check of another client's version valid. */
+import { groupBy } from '#common/group-by.ts';
 import { type Difference, listDifferences } from '#common/values/tree/differences.ts';
 import { readTrees, type ValueTree } from '#common/values/tree/read.ts';
-import { type Field, isScalar, leavesOf, lineageOf, rootField } from '#common/values/tree/tree.ts';
+import {
+  type Field,
+  isLabel,
+  isScalar,
+  leavesOf,
+  lineageOf,
+  rootField,
+} from '#common/values/tree/tree.ts';
 
 /** A version that the user has seen, and the ids of its fields that were shown as changing. */
 export interface SeenVersion {
@@ -46,6 +54,7 @@ export function isCovered(
     JSON.stringify(listEdits(later, merges[1])) !== JSON.stringify(edits)
   )
     return false;
+  if (changes.some((change) => edits.some((edit) => renamesItem(change, edit)))) return false;
   const near = changes.filter(
     (change) => edits.length === 0 || !edits.every((edit) => isOutside(change, edit)),
   );
@@ -70,6 +79,14 @@ function compare(before: string, after: string) {
 function listEdits(text: string, merged: string): Steps[] {
   const edits = compare(text, merged).changes.filter(({ isComment }) => !isComment);
   return edits.map(({ from, to }) => stepsOf(from ?? to));
+}
+
+/** Returns whether something that contains the edit has another `name` or `host`. A busy writer may well change a `traceId`. */
+function renamesItem({ from, to, parents }: Difference, edit: Steps): boolean {
+  if (!from || !to || !isLabel(to.node) || !/^(?:[A-Z]?[a-z]*|[A-Z]+)$/.test(to.node.name))
+    return false;
+  const item = stepsOf(parents[0]);
+  return isScalar(to.node) && countShared(item, edit) === item.length;
 }
 
 /** Returns whether a change is outside of the item that has the edit, and leaves that item at its index. */
@@ -114,18 +131,17 @@ function listIds(change: Difference, { format }: ValueTree): string[] {
  */
 function reordersItems(changes: readonly Difference[], { root }: ValueTree): boolean {
   const columnOf = (field?: Field) => field?.node.name.replace(/\d+/g, '');
-  const leaves = leavesOf(rootField(root));
-  return [...new Set(changes.map(({ to }) => columnOf(to)))].some((column) => {
-    const changed = changes.filter((change) => isInPlace(change) && columnOf(change.to) === column);
-    const former = new Set(changed.map(({ from }) => from?.node.value));
-    const holders = leaves.filter(
-      (leaf) => columnOf(leaf) === column && former.has(leaf.node.value),
-    );
-    const moved = new Set(
-      changed.map(({ to }) => to?.node.value).filter((value) => former.has(value)),
-    );
-    return moved.size > 0 && moved.size === changed.length && holders.length === changed.length;
-  });
+  const columns = groupBy(leavesOf(rootField(root)), columnOf);
+  return [...groupBy(changes.filter(isInPlace), ({ to }) => columnOf(to))].some(
+    ([column, changed]) => {
+      const former = new Set(changed.map(({ from }) => from?.node.value));
+      const holders = (columns.get(column) ?? []).filter(({ node }) => former.has(node.value));
+      const moved = new Set(
+        changed.map(({ to }) => to?.node.value).filter((value) => former.has(value)),
+      );
+      return moved.size > 0 && moved.size === changed.length && holders.length === changed.length;
+    },
+  );
 }
 
 function isInPlace({ from, to, isMoved }: Difference): boolean {

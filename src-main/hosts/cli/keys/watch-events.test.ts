@@ -17,6 +17,6 @@ it.each([
   const [key, before, after] = ['/route', prevValue, value].map((text) => Buffer.from(text));
   const event = { type: 'put', key, prevValue: before, value: after, modRevision: 7, version: 2 };
   const print = await eventPrinter({} as Target, { diff: true }, output, null);
-  await print([event as WatchEventView]);
+  await print([{ ...event, createRevision: 2, lease: '0', receivedAtMs: 0 } as WatchEventView]);
   expect(written).toEqual([`${heading}\n-${prevValue}\n+${value}\n`]);
 });

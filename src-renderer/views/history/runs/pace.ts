@@ -81,22 +81,30 @@ function isSharp(pauses: readonly number[], at: number): boolean {
   );
 }
 
-/** Leaves out the single changes that other writes separate from the ends of a chain, unless such gaps recur in it. */
-export function withoutLooseEnds(chain: readonly HistoryEntry[]): HistoryEntry[] {
+/** Separates the scattered changes at the ends of a chain from the script between them, unless their gap recurs in it. */
+export function splitAtLooseEnds(chain: readonly HistoryEntry[]): HistoryEntry[][] {
   const gaps = gapsOf(chain);
   const ends = [gaps, gaps.toReversed()].map(findLooseEnd);
   const inner = gaps.slice(ends[0]?.count, gaps.length - (ends[1]?.count ?? 0));
   const [newer = 0, older = 0] = ends.map(({ count, gap }) =>
     inner.filter((other) => other > 1 && isSimilar(other, gap)).length > 1 ? 0 : count,
   );
-  return chain.slice(newer, chain.length - older);
+  const loose = [chain.slice(0, newer), chain.slice(chain.length - older)];
+  const script = chain.slice(newer, chain.length - older);
+  return [script, ...loose.filter(({ length }) => length >= MIN_RUN_ENTRIES)];
 }
 
-/** Counts the few changes before the first gapless batch, and returns the gap that follows them. */
+/** Counts the scattered changes before a gapless run, or else the few before a gapless batch. Returns the gap after them. */
 function findLooseEnd(gaps: readonly number[]): { count: number; gap: number } {
-  const startsBatch = (at: number) => largestOf(gaps.slice(at, at + MIN_BATCH_ENTRIES - 1)) === 1;
-  const count = gaps.slice(0, MIN_BATCH_ENTRIES + 1).findIndex((_, at) => startsBatch(at));
-  return { count: Math.max(0, count), gap: gaps[count - 1] ?? 1 };
+  const startOf = (size: number) =>
+    Math.max(
+      0,
+      gaps.slice(size - 2).findIndex((_, at) => largestOf(gaps.slice(at, at + size - 1)) === 1),
+    );
+  const [run, batch] = [startOf(MIN_RUN_ENTRIES), startOf(MIN_BATCH_ENTRIES)];
+  const few = batch <= MIN_BATCH_ENTRIES ? batch : 0;
+  const count = usualOf(gaps.slice(0, run)) > 1 ? run : few;
+  return { count, gap: gaps[count - 1] ?? 1 };
 }
 
 /** Returns the number of revisions by which an earlier change can precede these and still belong to their run. */

@@ -83,6 +83,20 @@ describe('runs', () => {
       ['/app/dns/ 6-35'],
     ],
     [
+      'many single changes at both ends',
+      [
+        ...keys('/app/dns/x', 6).flatMap((key) => [key, 2]),
+        ...script,
+        ...keys('/app/dns/y', 6).flatMap((key) => [1, key]),
+      ],
+      ['/app/dns/ 20-49'],
+    ],
+    [
+      'a script after a long series of single changes',
+      [...keys('/app/dns/x', 20).flatMap((key) => [key, 1]), 10, ...script],
+      ['/app/dns/ 52-81', '/app/dns/ 2-40'],
+    ],
+    [
       'a single change before an interrupted script',
       ['/app/dns/x', 2, ...batches([20, 20], 2)],
       ['/app/dns/ 5-46'],
@@ -128,7 +142,9 @@ describe('runs', () => {
     ],
     [
       'a script beside a heartbeat in its folder',
-      script.flatMap((key, i) => (i < BUSY_KEY_ENTRIES ? [key, '/app/dns/alive'] : key)),
+      script.flatMap((key, i) =>
+        i % 3 === 1 && i < 3 * BUSY_KEY_ENTRIES ? [key, '/app/dns/alive'] : key,
+      ),
       ['/app/dns/ 2-39'],
     ],
     [

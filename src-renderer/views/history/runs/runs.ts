@@ -13,7 +13,7 @@ import {
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { type FolderScope, foldersOfEntry, nameOf } from '../folders.ts';
 import { kindOf } from '../list/rows.ts';
-import { largestOf, splitAtChangeOfPace, usualOf, withoutLooseEnds } from './pace.ts';
+import { largestOf, splitAtChangeOfPace, splitAtLooseEnds, usualOf } from './pace.ts';
 
 /** A key that is listed this often belongs to no run, and does not interrupt one. */
 export const BUSY_KEY_ENTRIES = 8;
@@ -44,7 +44,7 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
       const childOf = (entry: HistoryEntry) => folders.get(entry)?.[depth + 1] ?? entry;
       const chains = splitAtChangeOfPace(inside, firstKeyOf)
         .flatMap((chain) => splitAtRepeats(withoutLarge(chain)))
-        .map(withoutLooseEnds)
+        .flatMap(splitAtLooseEnds)
         .filter((chain) => isSpread(kind, chain, chain.map(childOf)));
       const taken = new Set(chains.flat());
       const rest = inside.filter((entry) => !taken.has(entry));

@@ -162,7 +162,7 @@ const en = {
   },
   othersFailed: 'Cannot check for related changes: {error}',
   neighbours:
-    'These unselected changes continue the selection. If they are wrong too, revert them as well.',
+    'These unselected changes may continue the selection. If they are wrong, revert them too.',
   neighbour_before: 'Before',
   neighbour_among: 'In between',
   neighbour_after: 'After',
@@ -203,6 +203,7 @@ const en = {
       '{n} keys have changed again, and are listed first. Each keeps its present value unless you choose Overwrite.',
   },
   overwriteDeletes: 'Overwrite deletes it',
+  notReverted: 'not reverted',
   kept: {
     one: '{n} key has changed again, and was not reverted.',
     other: '{n} keys have changed again, and were not reverted.',
@@ -376,7 +377,7 @@ const zh: Translation<typeof en> = {
   copies:
     '{folder} 下创建了 {n} 个与被删除的键同名的键，它们会保留。如果这是移动留下的副本，请同时还原其创建。',
   othersFailed: '无法检查相关变更：{error}',
-  neighbours: '以下未选择的变更延续了所选内容。如果它们也有误，请一并还原。',
+  neighbours: '以下未选择的变更可能延续了所选内容。如果它们也有误，请一并还原。',
   neighbour_before: '之前',
   neighbour_among: '其间',
   neighbour_after: '之后',
@@ -403,6 +404,7 @@ const zh: Translation<typeof en> = {
   skipUnwritable: '仅还原你的角色有权写入的键',
   changedAgain: '{n} 个键之后又有变更，已列在最前。除非选择“覆盖”，否则它们将保留当前值。',
   overwriteDeletes: '覆盖将删除此键',
+  notReverted: '未还原',
   kept: '{n} 个键之后又有变更，未被还原。',
   undoSkipped: '{n} 个键之后又有变更或租约已过期，将被跳过。',
   same: '{n} 个键已是之前的值。',

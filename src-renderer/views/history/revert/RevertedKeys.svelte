@@ -118,13 +118,16 @@ async function read(from: number, to: number): Promise<void> {
               {/if}
               {#if one.losesLease}<span class="t-warn nowrap">{w('neverExpires')}</span>{/if}
             </span>
-            {#if one.ifOverwritten}
+            {#if one.ifOverwritten && !run.isOver}
               <span role="gridcell" class="change">
-                <KeepOrOverwrite {name} overwrites={run.overwrites(one)} disabled={run.isOver} onchange={(isOn) => run.choose(one, isOn)} />
+                <KeepOrOverwrite {name} overwrites={run.overwrites(one)} onchange={(isOn) => run.choose(one, isOn)} />
               </span>
+            {:else if one.ifOverwritten && !run.overwrites(one)}
+              <span role="gridcell" class="t-warn nowrap">{w('notReverted')}</span>
             {/if}
           {:else}
-            <span role="gridcell" class="ell" class:t-danger={one.verdict === 'delete'} class:dim={one.verdict !== 'delete'}>{w(`verdict_${one.verdict}`)}</span>
+            {@const verdict = one.ifOverwritten ?? one.verdict}
+            <span role="gridcell" class={['ell', verdict === 'delete' ? 't-danger' : 'dim']}>{w(`verdict_${verdict}`)}</span>
           {/if}
         {/if}
       </div>
@@ -143,6 +146,9 @@ async function read(from: number, to: number): Promise<void> {
     overflow: hidden;
     border: 1px solid var(--line-1);
     border-radius: var(--r-2);
+  }
+  .rows {
+    container-type: inline-size;
   }
   .value {
     height: 140px;

@@ -1,6 +1,6 @@
 import { flushSync } from 'svelte';
 import { expect, test } from 'vitest';
-import type { RevertCheck } from '#contract/history/history.ts';
+import type { RevertCheck, RevertedKey } from '#contract/history/history.ts';
 import { renderInApp, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { bytesOf } from '../folders.ts';
@@ -24,13 +24,19 @@ test('shows "Reading" until the first transaction is written', async () => {
   }
 });
 
-function previewed(totals: Partial<RevertCheck>) {
+function previewed(totals: Partial<RevertCheck>, others: Partial<RevertedKey>[] = []) {
   const fake = new FakeClient();
   const change = { left: 'default', right: 'tuned', sizesBytes: [7, 5], isSame: false };
   const key = { key: bytesOf('/pg/config'), revision: 5, losesLease: false, summary: change };
   fake.answer(
     'history.revertKeys',
-    () => [{ ...key, verdict: 'skipped', ifOverwritten: 'restore' }] as never,
+    () =>
+      [{}, ...others].map((one) => ({
+        ...key,
+        verdict: 'skipped',
+        ifOverwritten: 'restore',
+        ...one,
+      })) as never,
   );
   const target = { revision: 5, filter: filterOf(queryOf({})), verb: 'restore' as const };
   const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
@@ -42,13 +48,13 @@ function previewed(totals: Partial<RevertCheck>) {
   return { fake, dialog };
 }
 
-test('overwrites a key that has changed again as it was previewed, and lists it in the outcome', async () => {
-  const { fake, dialog } = previewed({ total: 1, skipped: 1, changedAgain: 1 });
-  const overwrite = async () => {
-    await until(() => dialog.view.querySelector('[role=radio]') !== null, 'the choice');
-    return dialog.view.querySelectorAll<HTMLElement>('[role=radio]')[1];
-  };
-  (await overwrite())?.click();
+test('overwrites a key that has changed again as it was previewed, and marks the kept ones in the outcome', async () => {
+  const { fake, dialog } = previewed({ total: 3, skipped: 3, changedAgain: 3 }, [
+    { key: bytesOf('/pg/leader') },
+    { key: bytesOf('/shared/zone'), ifOverwritten: 'unwritable', summary: null },
+  ]);
+  await until(() => dialog.view.querySelector('[role=radio]') !== null, 'the choice');
+  dialog.view.querySelectorAll<HTMLElement>('[role=radio]')[1]?.click();
   flushSync();
   expect((await dialog.find('revert-run')).textContent).toContain('Restore 1 key');
   await dialog.click('revert-run');
@@ -57,7 +63,13 @@ test('overwrites a key that has changed again as it was previewed, and lists it 
   run.push({ id: 'b1', changed: 1, conflicts: 0, conflictSample: [], ended: 'done' } as never);
   run.end(null);
   flushSync();
-  expect((await overwrite())?.getAttribute('aria-checked')).toBe('true');
+  const rows = () => [...dialog.view.querySelectorAll('[data-testid=revert-key][data-verdict]')];
+  await until(() => rows().length === 3, 'the keys');
+  expect(rows().map((row) => row.lastElementChild?.textContent)).toEqual([
+    expect.stringContaining('tuned'),
+    'not reverted',
+    'your role may not write it',
+  ]);
 });
 
 test('explains keys that the role may not write in one message, and runs only without them', async () => {

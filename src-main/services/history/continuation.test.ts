@@ -45,6 +45,7 @@ it.each<[string, ChangeKind, Step[], number]>([
     0,
   ],
   ['a deletion behind two edits', 'deleted', [2, ['deleted', '/users/x']], 1],
+  ['a deletion behind ten edits', 'deleted', [10, ['deleted', '/users/x']], 1],
   ['a distant deletion', 'deleted', [60, ['deleted', '/users/x']], 0],
   ['its other half after a pause', 'changed', [500, ...many('changed', '/users/', 20)], 20],
   ['a short rest after a pause', 'deleted', [50, ...many('deleted', '/users/', 4)], 4],

@@ -65,7 +65,10 @@ export function findContinuation(
     const isScript = names.size >= MIN_BATCH_ENTRIES;
     const isImmediate = isConspicuous && distanceOf(first) === 1;
     if (keepsPace) return isBatch || (isSimilar && (isScript || isImmediate));
-    return isScript && (count >= MIN_RUN_ENTRIES || (isBatch && first === nearestOwn));
+    const isLooseEnd = kind === 'deleted' && isSimilar && distanceOf(first) <= MIN_RUN_ENTRIES;
+    return (
+      isScript && (isLooseEnd || count >= MIN_RUN_ENTRIES || (isBatch && first === nearestOwn))
+    );
   };
   const chains = [...groupBy(outward.filter(mayContinue), groupOf).values()]
     .flatMap((group) => splitAtGaps(group, reach))

@@ -117,6 +117,6 @@ export class KeyRevert {
   }
 }
 
-function isSameValue(a: KeyState | null, b: KeyState | null): boolean {
+export function isSameValue(a: KeyState | null, b: KeyState | null): boolean {
   return a === null || b === null ? a === b : a.value.equals(b.value);
 }

@@ -1,6 +1,12 @@
 /** Reads the unselected changes around a selection, whatever the caller's filter and search leave out. */
 import { CodedError } from '#base/errors.ts';
-import { gapsOf, MAX_PAUSE, MIN_RUN_ENTRIES, PACE_FACTOR } from '#common/changes/run-rules.ts';
+import {
+  gapsOf,
+  groupBy,
+  MAX_PAUSE,
+  MIN_RUN_ENTRIES,
+  PACE_FACTOR,
+} from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import {
   type HistoryEntry,
@@ -20,6 +26,7 @@ import {
   withoutHeartbeats,
 } from './continuation.ts';
 import { readValues } from './entry.ts';
+import { isSameValue } from './key-revert.ts';
 import { listedRanges, rangeOfFilter, readableUnder } from './listed-ranges.ts';
 import { readNetPage } from './net/net-page.ts';
 import { type PageSource, readPage } from './page.ts';
@@ -74,10 +81,35 @@ export async function findNeighbours(
   const alike = among.filter((one) => kindOf(one) === before.kind);
   const isRun = alike.length === 0 && among.length >= MIN_RUN_ENTRIES;
   const sides = { before: before.found, among: isRun ? among : alike, after: after.found };
-  return (['before', 'among', 'after'] as const).flatMap((side) => {
+  const neighbours: Neighbour[] = [];
+  for (const side of ['before', 'among', 'after'] as const) {
     const change = sides[side][0]?.changes[0];
-    return change === undefined ? [] : { side, change, count: keysIn(sides[side]) };
-  });
+    if (change === undefined || (await areReverted(source, sides[side], signal))) continue;
+    neighbours.push({ side, change, count: keysIn(sides[side]) });
+  }
+  return neighbours;
+}
+
+/** Recognises a part of the accident that was reverted earlier: its first and last key have their previous values. */
+async function areReverted(
+  { etcd }: PageSource,
+  entries: readonly HistoryEntry[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const oldestFirst = entries.toSorted((a, b) => a.revision - b.revision);
+  const byKey = [
+    ...groupBy(
+      oldestFirst.flatMap(({ changes }) => changes),
+      ({ key }) => nameOf(key),
+    ).values(),
+  ];
+  for (const { key, revision } of [byKey[0], byKey.at(-1)].flatMap((one) => one?.[0] ?? [])) {
+    const read = async (at: number) =>
+      (await etcd.range({ key: Buffer.from(key), revision: at }, { signal })).kvs[0] ?? null;
+    const [previous, present] = await Promise.all([read(revision - 1), read(0)]);
+    if (!isSameValue(previous, present)) return false;
+  }
+  return true;
 }
 
 /** Reads the folder as far as a script may have paused, and other keys only as far as a run at its pace would reach. */

@@ -121,8 +121,8 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     expect(await etcd.local('/pg/')).toEqual(broken);
   });
 
-  it('names the unselected changes that continue it, and no heartbeats', async () => {
-    const { scene, etcd, revisionOf } = await open();
+  it('names the unselected changes that continue it, but no heartbeats and no reverted ones', async () => {
+    const { scene, etcd, revisionOf, preview } = await open();
     const keysOf = (folder: string, length: number) =>
       Array.from({ length }, (_, i) => `${folder}${i}`);
     const keys = [...keysOf('/groups/', 6), ...keysOf('/users/', 20)];
@@ -149,6 +149,10 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       'among /users/4 1',
       'after /users/18 2',
     ]);
+    await etcd.put('/groups/5', 'v');
+    expect(await neighboursOf(selection.slice(6))).toEqual(['before /groups/5 6']);
+    await (await preview(selection.slice(0, 6).map(({ revision }) => revision))).run();
+    expect(await neighboursOf(selection.slice(6))).toEqual([]);
   });
 
   it('attaches a lease that still exists, and skips a key whose lease ends after the preview', async () => {

@@ -91,8 +91,9 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog): Promise<
     lines.map(({ text }) => text).join('\n'),
   );
   expect(stdout, `${label}: ${stderr}`).not.toBe('');
-  const { revisions, skipped, partial } = JSON.parse(stdout);
-  expect([revisions, code], label).toEqual([lines.length, skipped + partial > 0 ? 1 : 0]);
+  const { revisions, skipped, partial, netUpTo, unsearched } = JSON.parse(stdout);
+  const isComplete = skipped + partial === 0 && !netUpTo && !unsearched;
+  expect([revisions, code], label).toEqual([lines.length, isComplete ? 0 : 1]);
 
   const chosen = readable.filter(
     (one) =>

@@ -16,7 +16,8 @@ Examples:
 const REVERT_HELP = `
 Reverts what keys changes lists for the same revisions and filters. Each key gets its own previous
 value, and a key that has changed again is skipped. --search and grep choose entire revisions, and
-only --prefix and --deleted limit the keys within a revision.
+only --prefix and --deleted limit the keys within a revision, so give them to both commands.
+Reverting a creation deletes the key, and grep finds creations too, so try --dry-run first.
 
 Examples:
   raftdeck keys revert 4121..4282 --prefix /routes/ --deleted

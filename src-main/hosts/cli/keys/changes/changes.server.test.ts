@@ -152,6 +152,61 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(code).toBe(0);
   });
 
+  it.each(['', ' --json'])('writes no key that the lines of "changes%s" lack', async (format) => {
+    const many = (folder: string, value: string | null) =>
+      Object.fromEntries(Array.from({ length: 55 }, (_, i) => [`${folder}${i}`, value]));
+    await write({ '/u/a b': '/bill/a', '/u/b': '1', '/bill/a': '1', ...many('/m/', '1') });
+    const one = await write({ '/u/a b': null, '/u/b': 'intended', '/bill/a': 'intended' });
+    const large = await write({ ...many('/m/', null), '/m/new': 'intended' });
+    const before = await stored();
+    const list = async (prefix: string) =>
+      (await run(`changes ${prefix} --deleted${format}`)).stdout;
+    const refusals = [
+      ['/u/', '--prefix /u/', `revision ${one} also changed /u/b,`],
+      ['/u/', '--prefix /bill/', `revision ${one} also changed /bill/a,`],
+      ['/m/', '--prefix /m/', `revision ${large} also changed /m/`],
+    ] as const;
+    for (const [prefix, filters, text] of refusals) {
+      const refused = { code: 1, stdout: '', stderr: expect.stringContaining(text) };
+      expect(await pipe(await list(prefix), `revert - ${filters} --yes`)).toEqual(refused);
+    }
+    expect(await stored()).toEqual(before);
+
+    const lines = (await list('/u/')) + (await list('/m/'));
+    const done = await pipe(lines, 'revert - --deleted --yes');
+    expect(done).toMatchObject({ code: 0, stdout: '56 keys reverted\n' });
+    await pipe(`${one}\n`, 'revert - --yes');
+    expect(await stored()).toMatchObject({ '/u/b': '1', '/bill/a': '1' });
+  });
+
+  it('explains why a key stays deleted if grep has also chosen its creation', async () => {
+    await write({ '/u/a': '1' });
+    await write({ '/u/a': null });
+    const { stdout } = await run('changes /u/');
+    const advice = 'To restore such keys, add --deleted';
+    expect((await pipe(stdout, 'revert - --yes')).stderr).toContain(advice);
+    await pipe(stdout, 'revert - --yes --deleted');
+    expect(await stored()).toEqual({ '/u/a': '1' });
+    expect((await pipe(stdout, 'revert - --yes --deleted')).stderr).not.toContain(advice);
+  });
+
+  it('exits with 1 if the search could not read a selected revision', async () => {
+    const secret = storedObjects().find(({ key }) => key === SECRET)?.value ?? '';
+    await write({ '/s/a': 'acme', '/s/b': 'acme', [SECRET]: secret });
+    const first = await write({ '/s/a': null });
+    await write({ [SECRET]: null });
+    const last = await write({ '/s/b': null });
+    const partial = await run(`revert ${first}..${last} --search acme --yes`);
+    expect(partial).toMatchObject({ code: 1, stdout: '2 keys reverted\n' });
+    expect(partial.stderr).toContain('the values of 1 revision were not searched');
+    const complete = await run(`revert ${first} ${last} --search acme --yes`);
+    expect(complete).toMatchObject({ code: 0, stderr: expect.not.stringContaining('searched') });
+  });
+
+  it('points to --rev if a range is given as the prefix', async () => {
+    expect((await run('changes 4..7')).stderr).toContain('write --rev 4..7');
+  });
+
   it('skips and names a key that has changed again, unless --overwrite names it', async () => {
     await write({ '/p/config': 'tuned', '/p/leader': 'a', '/p/\xff': 'x' });
     const wipe = (await remove('/p/')).header?.revision;
@@ -297,6 +352,22 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       expect(all.stderr).not.toContain('net changes');
       await run(`revert ${first}.. --replay --yes`);
       expect(await stored()).toEqual({ '/n/a': 'good', '/n/b': 'good' });
+    });
+
+    it('exits with 1 after reverting only the net changes of a range', async () => {
+      const { code, stderr } = await run(`revert ${first}.. --yes`);
+      expect([code, (await stored())['/n/a']]).toEqual([1, 'broken']);
+      expect(stderr).toContain('add --replay');
+    });
+
+    it('accepts a line that lacks a key which has changed again', async () => {
+      await write({ '/w/config': 'tuned', '/w/other': '1' });
+      const wipe = await write({ '/w/config': null, '/w/other': null });
+      await write({ '/w/config': 'default' });
+      const line = `${wipe}  -  deleted  /w/other  1`;
+      expect((await pipe(line, 'revert - --yes')).stdout).toBe('1 key reverted\n');
+      expect((await pipe(line, 'revert - --yes --overwrite /w/config')).code).toBe(0);
+      expect(await stored()).toMatchObject({ '/w/config': 'tuned', '/w/other': '1' });
     });
 
     it.each([

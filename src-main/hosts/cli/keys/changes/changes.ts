@@ -6,7 +6,7 @@ import { type ClusterFlags, type Target, withCluster } from '../target/cluster.t
 import { countChanges, entryJson, formatTime, textLine } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions } from './listing.ts';
 import { type FilterFlags, queryOf } from './query.ts';
-import { parseRevisions } from './revisions.ts';
+import { parseRevisions, spanOf } from './revisions.ts';
 
 const TERMINAL_LINES = 50;
 const TERMINAL_KEYS = 3;
@@ -40,6 +40,9 @@ export function listChanges(
       );
     }
     output.err(describeOmissions(listing.omissions) + describeReach(listing, printed));
+    if (printed.lines === 0 && prefix !== undefined && spanOf(prefix) !== null) {
+      output.err(`${prefix} was taken as a prefix. To select revisions, write --rev ${prefix}.\n`);
+    }
     // Every history ends at a compaction, which is a failure only if the user has asked for a certain start.
     const hasStart = flags.since !== undefined || query.spans?.every(({ after }) => after > 0);
     return hasStart && listing.compactedAt !== null && !printed.cut ? EXIT_FAILURE : EXIT_OK;

@@ -1,4 +1,4 @@
-/** Formats an entry of the history as one line of `keys changes`, and recognises such a line again. */
+/** Formats an entry of the history as one line of `keys changes`. `piped-lines.ts` reads such a line again. */
 import { displayText } from '#common/escapes.ts';
 import { formatSize } from '#common/sizes.ts';
 import type { DiffSummary } from '#contract/diff/diff.ts';
@@ -8,8 +8,6 @@ import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
 
 const KINDS: readonly ChangeKind[] = ['created', 'changed', 'deleted'];
-const TEXT_LINE = /^(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(?:created|changed|deleted|mixed) /;
-const JSON_LINE = /^\{"revision":(\d+),.*\}$/;
 
 export interface LineLayout extends EscapeOptions {
   revisionChars: number;
@@ -48,11 +46,6 @@ export function entryJson(entry: HistoryEntry): string {
     summary: summary && summaryText(summary),
     isNet,
   });
-}
-
-/** Returns the digits of the revision, or null if `keys changes` does not print such a line. */
-export function revisionOfLine(line: string): string | null {
-  return (TEXT_LINE.exec(line) ?? JSON_LINE.exec(line))?.[1] ?? null;
 }
 
 /** Describes a write on one line, as the window's rows do. */

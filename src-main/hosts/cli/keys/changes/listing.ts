@@ -115,8 +115,15 @@ export class ChangeListing {
       if (replayed === null) listedAt ??= upTo;
       const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt));
       const missed = replayed === null ? await this.#readMissed(page) : [];
-      const entries = [...page.entries.filter((entry) => this.#isSelected(entry)), ...missed];
+      const pages = [page, ...missed];
+      const entries = pages.flatMap((one) => one.entries).filter((one) => this.#isSelected(one));
       entries.sort((a, b) => b.revision - a.revision);
+      // A page also searches the revisions between the selected ones.
+      const unsearched = Math.min(
+        pages.reduce((sum, one) => sum + (one.unsearched ?? 0), 0),
+        this.#countSelected(page) - entries.length,
+      );
+      if (unsearched > 0) this.omissions.unsearched = (this.omissions.unsearched ?? 0) + unsearched;
       yield { after: page.after, upTo, entries };
       upTo = page.after;
     }
@@ -144,7 +151,7 @@ export class ChangeListing {
   }
 
   /** Reads the named revisions that a page of net changes lacks, or notes that it may be incomplete. */
-  async #readMissed(page: HistoryPage): Promise<HistoryEntry[]> {
+  async #readMissed(page: HistoryPage): Promise<HistoryPage[]> {
     const listed = new Set(page.entries.map(({ revision }) => revision));
     const missing: number[] = [];
     for (const span of this.spans) {
@@ -156,10 +163,9 @@ export class ChangeListing {
         missing.push(...unlisted);
       } else this.omissions.netUpTo = Math.max(this.omissions.netUpTo ?? 0, upTo);
     }
-    const pages = await mapInParallel(missing, CONCURRENT_REREADS, (revision) =>
+    return mapInParallel(missing, CONCURRENT_REREADS, (revision) =>
       this.#readNet({ after: revision - 1, upTo: revision }),
     );
-    return pages.flatMap(({ entries }) => entries);
   }
 
   #note(page: HistoryPage): HistoryPage {
@@ -172,10 +178,14 @@ export class ChangeListing {
       );
     }
     this.#bounds = { newest, compactedAt: Math.max(compactedAt, page.compactedAt) };
-    const { omissions } = this;
-    if (page.unsearched) omissions.unsearched = (omissions.unsearched ?? 0) + page.unsearched;
-    if (!page.isConfirmed) omissions.isUnconfirmed = true;
+    if (!page.isConfirmed) this.omissions.isUnconfirmed = true;
     return page;
+  }
+
+  #countSelected(page: RevisionSpan): number {
+    const overlap = ({ after, upTo }: RevisionSpan) =>
+      Math.max(0, Math.min(upTo, page.upTo) - Math.max(after, page.after));
+    return this.spans.reduce((sum, span) => sum + overlap(span), 0);
   }
 
   #isSelected({ revision }: HistoryEntry): boolean {
@@ -192,6 +202,11 @@ export class ChangeListing {
   }
 }
 
+/** The keys that --skip-forbidden leaves out do not count, because the user has excluded them. */
+export function mayLackChanges({ netUpTo, unsearched, isUnconfirmed }: Omissions): boolean {
+  return Boolean(netUpTo || unsearched || isUnconfirmed);
+}
+
 export function describeOmissions(omissions: Omissions): string {
   const { netUpTo, unsearched, isUnconfirmed, isRestricted } = omissions;
   return [
@@ -200,7 +215,7 @@ export function describeOmissions(omissions: Omissions): string {
     netUpTo &&
       `Warning: up to revision ${netUpTo}, these are only net changes. Earlier versions of busy or deleted keys, and short-lived keys, may be missing. To read every change, add --replay.\n`,
     unsearched &&
-      `Warning: the values of ${countRevisions(unsearched)} were not searched, because they are masked, encrypted or too many. A longer prefix is searched more completely.\n`,
+      `Warning: the values of ${countRevisions(unsearched)} were not searched, because they are masked, encrypted or too many. Use a longer prefix or fewer revisions, or choose the lines of keys changes with grep.\n`,
     isUnconfirmed &&
       'Warning: changes may be missing, because the server did not confirm the end of its history. Connect to a member instead of a proxy.\n',
   ]

@@ -127,7 +127,11 @@ export function notesOf(preview: Preview, flags: ReportFlags): string {
       check.maybeTerminating,
       'Warning: Kubernetes may have marked the encrypted value of % for deletion. raftdeck keys manifests is safer.',
     ],
-    [check.same, 'Already reverted: %.'],
+    [check.same, 'Already as before these revisions: %.'],
+    [
+      selection.deletesAfterCreating ? check.same : 0,
+      'A key stays deleted if its creation is selected too. To restore such keys, add --deleted.',
+    ],
   ];
   return [
     ...notes.map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : '')),

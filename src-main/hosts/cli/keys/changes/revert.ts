@@ -4,9 +4,9 @@ import { settlesWithin } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import type { AffectedKeys } from '#common/kubernetes/store.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { RevertCheck, RevertedKey, RevisionSpan } from '#contract/history/history.ts';
+import type { RevertCheck, RevertedKey } from '#contract/history/history.ts';
 import type { StreamInput } from '#contract/streams.ts';
-import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { isOnTerminal, requireConsent } from '../../prompt.ts';
 import { readAtMost } from '../../read-input.ts';
 import { reportDenial, requirePermitted } from '../bulk/denied-plan.ts';
@@ -15,7 +15,9 @@ import { StatusLine } from '../bulk/status-line.ts';
 import { formatBytes, parseArgument } from '../escaping.ts';
 import { warnOfStore } from '../kubernetes-warning.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { mayLackChanges } from './listing.ts';
 import { describeOtherChanges } from './other-changes.ts';
+import { PipedLines } from './piped-lines.ts';
 import { type FilterFlags, queryOf } from './query.ts';
 import {
   countSkipped,
@@ -27,7 +29,7 @@ import {
   readKeys,
   skippedText,
 } from './revert-report.ts';
-import { parseLines, parseRevisions } from './revisions.ts';
+import { type NamedRevisions, parseLines, parseRevisions } from './revisions.ts';
 import { type Selection, select } from './selection.ts';
 
 const STANDARD_INPUT = '-';
@@ -58,7 +60,8 @@ export async function revertChanges(
   output: Output,
 ): Promise<number> {
   const overwrites = (flags.overwrite ?? []).map((word) => parseArgument(word, flags));
-  const query = queryOf(flags.prefix, await readSpans(args), flags);
+  const { spans, lines } = await readRevisions(args);
+  const query = queryOf(flags.prefix, spans, flags);
   const isPiped = args.includes(STANDARD_INPUT);
   return withCluster({ ...flags, keeps: !flags.dryRun }, output, async (target) => {
     const [selection, kubernetes] = await Promise.all([
@@ -77,7 +80,11 @@ export async function revertChanges(
     const read = (count: number) => readKeys(target, input.revision, check, count);
     // Only the complete list can show that a named key is not in it.
     const named = overwrites.length > 0 ? changedAgain : Math.min(changedAgain, MAX_CHANGED_KEYS);
-    const keys = await read(flags.dryRun ? check.total : named + (flags.yes ? 0 : PROMPT_KEYS));
+    const shownCount = flags.dryRun ? check.total : named + (flags.yes ? 0 : PROMPT_KEYS);
+    const piped = new PipedLines(lines, selection);
+    const compared = await read(piped.showsAll ? shownCount : check.total);
+    piped.requireShown(compared, flags);
+    const keys = compared.slice(0, shownCount);
     const areOthersKnown = flags.dryRun || (await settlesWithin(OTHERS_TIMEOUT_MS, otherChanges));
     const preview: Preview = {
       selection,
@@ -105,15 +112,16 @@ export async function revertChanges(
     const run = { ...input, checkedAt: check.checkedAt, digest: check.digest };
     const code = await runOperation(target, 'history.revert', run, plan, flags, output);
     output.err(skippedText(preview, flags));
-    return code;
+    return mayLackChanges(selection.omissions) ? EXIT_FAILURE : code;
   });
 }
 
-async function readSpans(args: readonly string[]): Promise<RevisionSpan[]> {
+async function readRevisions(args: readonly string[]): Promise<NamedRevisions> {
   const spans = args.filter((word) => word !== STANDARD_INPUT).map(parseRevisions);
-  if (!args.includes(STANDARD_INPUT)) return spans;
+  if (!args.includes(STANDARD_INPUT)) return { spans, lines: new Map() };
   const input = await readAtMost(process.stdin, MAX_INPUT_BYTES, 'standard input');
-  return [...spans, ...parseLines(input.toString())];
+  const piped = parseLines(input.toString());
+  return { ...piped, spans: [...spans, ...piped.spans] };
 }
 
 function affectedBy({ filter, revisions }: Selection): AffectedKeys {

@@ -39,7 +39,7 @@ describe('standard input', () => {
 
   it.each([line(null), line(Date.UTC(2026, 0, 2)), entryJson(entry), '42', '\n42\r\n\n'])(
     'has one revision in %j',
-    (text) => expect(parseLines(text)).toEqual([{ after: 41, upTo: 42 }]),
+    (text) => expect(parseLines(text).spans).toEqual([{ after: 41, upTo: 42 }]),
   );
 
   it.each([
@@ -50,6 +50,16 @@ describe('standard input', () => {
     ['head -c', entryJson(entry).slice(0, 13)],
   ])('is rejected after %s', (_, text) => {
     expect(() => parseLines(text)).toThrow('is not a line of keys changes');
+  });
+
+  it.each([
+    ['text', line(null)],
+    ['coloured text', line(null).replace('/a', '\x1b[01;31m\x1b[K/a\x1b[m\x1b[K')],
+    ['JSON', entryJson(entry)],
+  ])('shows only the key of a line of %s', (_, text) => {
+    const shown = parseLines(text).lines.get(42);
+    const keys = [key, Buffer.from('/a'), Buffer.from('b\r19')];
+    expect(keys.map((one) => shown?.names(one))).toEqual([true, false, false]);
   });
 
   it('is rejected if it is empty', () => {

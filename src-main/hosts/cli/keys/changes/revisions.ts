@@ -2,16 +2,23 @@
 import { displayText } from '#common/escapes.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { UsageError } from '../../output/output.ts';
-import { revisionOfLine } from './lines.ts';
+import { readLine, type ShownKeys } from './piped-lines.ts';
 
 const RANGE = /^(\d{1,15})?\.\.(\d{1,15})?$/;
 const MAX_QUOTED_CHARS = 60;
+
+export interface NamedRevisions {
+  spans: RevisionSpan[];
+  /** The keys that the line of a revision shows. */
+  lines: Map<number, ShownKeys>;
+}
 
 /** A range without an end has an infinite `upTo`. Throws UsageError. */
 export function parseRevisions(word: string): RevisionSpan {
   const span = spanOf(word);
   if (span === null) {
-    const hint = 'write a revision such as 4121, or a range such as 4121..4282';
+    const hint =
+      'write a revision such as 4121 or a range such as 4121..4282, and a prefix after --prefix';
     throw new UsageError(`${quoted(word)} is not a revision or a range of revisions`, hint);
   }
   if (span.after >= span.upTo) {
@@ -25,25 +32,28 @@ export function parseRevisions(word: string): RevisionSpan {
  * Accepts a line of `keys changes`, or a line with only a revision. Any other line that starts with a number is
  * rejected, because `grep -n`, `nl` and `uniq -c` put a number first that is not a revision. Throws UsageError.
  */
-export function parseLines(text: string): RevisionSpan[] {
+export function parseLines(text: string): NamedRevisions {
+  const lines = new Map<number, ShownKeys>();
   const spans = text.split('\n').flatMap((untrimmed, i) => {
     const line = untrimmed.trim();
     if (line === '') return [];
-    const span = singleSpan(revisionOfLine(line) ?? line);
+    const { digits, shown } = readLine(line) ?? { digits: line, shown: null };
+    const span = singleSpan(digits);
+    if (span !== null && shown !== null) lines.set(span.upTo, shown);
     if (span !== null) return span;
     throw new UsageError(
       `line ${i + 1} of standard input is not a line of keys changes: ${quoted(line)}`,
       'pass its lines unchanged, or one revision per line',
     );
   });
-  if (spans.length > 0) return spans;
+  if (spans.length > 0) return { spans, lines };
   throw new UsageError(
     'standard input has no revisions, so nothing was changed',
     'check that the commands before this one in the pipe print any lines',
   );
 }
 
-function spanOf(word: string): RevisionSpan | null {
+export function spanOf(word: string): RevisionSpan | null {
   const match = RANGE.exec(word);
   // Two unset variables would produce a range without either end.
   if (match === null || word === '..') return singleSpan(word);

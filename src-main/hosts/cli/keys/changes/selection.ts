@@ -2,6 +2,7 @@
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
+  type HistoryEntry,
   type HistoryFilter,
   MAX_SELECTED_REVISIONS,
   type SelectedRevision,
@@ -17,6 +18,10 @@ export interface Selection {
   filter: HistoryFilter;
   /** Newest first. */
   revisions: [SelectedRevision, ...SelectedRevision[]];
+  /** The number of keys that each revision is known to have changed. */
+  keyCounts: Map<number, number>;
+  /** A deletion follows a creation, so the two may cancel each other. */
+  deletesAfterCreating: boolean;
   /** The revisions that were named individually, and have no change that passes the filters. */
   unmatched: number[];
   omissions: Omissions;
@@ -30,33 +35,44 @@ export async function select(
 ): Promise<Selection> {
   const listing = await ChangeListing.open(target, query, output);
   requireUncompacted(listing);
-  const found = await readRevisions(listing, output);
+  const entries = await readEntries(listing, output);
   requireUncompacted(listing);
   const { omissions } = listing;
-  const [newest, ...others] = omissions.isUnconfirmed
-    ? found.map((one) => ({ ...one, hasAllKeys: false }))
-    : found;
+  const [newest, ...others] = entries.map((entry) => ({
+    revision: entry.revision,
+    keys: entry.changes.map(({ key }) => key),
+    // A net change only locates its revision, whose keys the revert reads itself.
+    hasAllKeys:
+      !entry.isNet && !omissions.isUnconfirmed && countChanges(entry) === entry.changes.length,
+  }));
   if (newest === undefined) {
     output.err(describeOmissions(omissions));
     const hint = 'check the cluster and the filters with raftdeck keys changes';
     throw failed('NotFound', 'these revisions have no matching changes', hint);
   }
-  const listed = new Set(found.map(({ revision }) => revision));
+  const keyCounts = new Map(entries.map((entry) => [entry.revision, countChanges(entry)]));
   const named = (query.spans ?? []).flatMap(({ after, upTo }) => (after + 1 === upTo ? upTo : []));
-  const unmatched = [...new Set(named)].filter((revision) => !listed.has(revision));
-  return { filter: query.filter, revisions: [newest, ...others], unmatched, omissions };
+  const unmatched = [...new Set(named)].filter((revision) => !keyCounts.has(revision));
+  const deletion = entries.find(({ counts }) => counts.deleted > 0)?.revision ?? 0;
+  return {
+    filter: query.filter,
+    revisions: [newest, ...others],
+    keyCounts,
+    deletesAfterCreating: entries.some((one) => one.counts.created > 0 && one.revision < deletion),
+    unmatched,
+    omissions,
+  };
 }
 
-async function readRevisions(listing: ChangeListing, output: Output): Promise<SelectedRevision[]> {
+async function readEntries(listing: ChangeListing, output: Output): Promise<HistoryEntry[]> {
   const status = new StatusLine(output);
-  const found: SelectedRevision[] = [];
+  const found: HistoryEntry[] = [];
   try {
     for await (const { entries } of listing.pages()) {
       for (const entry of entries) {
-        const keys = entry.changes.map(({ key }) => new Uint8Array(key));
-        // A net change only locates its revision, whose keys the revert reads itself.
-        const hasAllKeys = !entry.isNet && countChanges(entry) === keys.length;
-        found.push({ revision: entry.revision, keys, hasAllKeys });
+        // The copy keeps a key from retaining its response.
+        const changes = entry.changes.map((one) => ({ ...one, key: new Uint8Array(one.key) }));
+        found.push({ ...entry, changes });
       }
       if (found.length > MAX_SELECTED_REVISIONS) {
         const message = `more than ${MAX_SELECTED_REVISIONS} revisions are selected`;

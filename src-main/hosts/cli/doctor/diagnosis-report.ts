@@ -1,6 +1,7 @@
 /** Formats a diagnosis for a terminal and as JSON. */
 
 import { shownName } from '#common/escapes.ts';
+import { groupBy } from '#common/group-by.ts';
 import { areAlarmsHidden } from '#common/overview/alarms.ts';
 import {
   type CheckId,
@@ -107,9 +108,10 @@ export function findingsText(overview: ClusterOverview, route: Route): string {
 }
 
 function groupFindings(findings: readonly Finding[]): [Finding, ...Finding[]][] {
-  return groupBy(findings, ({ severity, title, consequence }) =>
+  const groups = groupBy(findings, ({ severity, title, consequence }) =>
     JSON.stringify([severity, title, consequence]),
   );
+  return [...groups.values()];
 }
 
 function evidenceLine({ member, evidence }: Finding): string {
@@ -123,7 +125,7 @@ export function skippedText({ diagnosis }: ClusterOverview): string {
     const n = new Set(gaps.map(({ id }) => id)).size;
     return `\nWithout a quorum, ${n} of the checks could not examine everything. --json lists them.\n`;
   }
-  const lines = groupBy(gaps, ({ reason }) => reason.text).map((group) => {
+  const lines = [...groupBy(gaps, ({ reason }) => reason.text).values()].map((group) => {
     const ids = new Set<CheckId>(group.map(({ id }) => id));
     const members = new Set(group.flatMap(({ member }) => member ?? []));
     const where = members.size === 0 ? '' : ` on ${[...members].join(', ')}`;
@@ -136,14 +138,4 @@ export function skippedText({ diagnosis }: ClusterOverview): string {
     lines.push('  To compare the data without a limit of size or time, add --hash.');
   }
   return `\nNot checked:\n${printable(lines)}\n`;
-}
-
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
 }

@@ -1,12 +1,11 @@
 // Takes the manual's screenshots. Each test has its own app, so `npm run pictures -- -g leases` retakes one picture.
-import { join } from 'node:path';
 import { EtcdConnection } from '#remote/connection.ts';
 import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { KEYS, openCompany } from '../e2e/company.ts';
 import { Examples } from '../e2e/examples.ts';
 import { addRemote, expect, goTo, healthy, ownApp } from '../e2e/fixtures.ts';
 import { quotaFlags } from '../e2e/runaway-key.ts';
-import { etcdctl, startMember } from '../support/cluster.ts';
+import { startMember } from '../support/cluster.ts';
 import { collectSamples, finding, inject, take, test } from './stage.ts';
 
 const QUOTA_BYTES = 64 * 1024 * 1024;
@@ -98,11 +97,19 @@ test('watch', ownApp, async ({ page, company: _ }) => {
   await take(page, 'watch', 720);
 });
 
-test('history', ownApp, async ({ page, company: _ }) => {
-  await collectSamples(page, 10);
+test('history', ownApp, async ({ page, target: { client }, company: _ }) => {
+  await collectSamples(page, 5);
+  const services = ['checkout', 'inventory', 'user-profile'];
+  for (const service of services) {
+    const key = `/config/production/eu-west-1/${service}/logging.yaml`;
+    const value = String((await client.get(key)).kvs[0]?.value);
+    await client.put(key, value.replace('collector.internal', 'localhost'));
+    await collectSamples(page, 1);
+  }
   await goTo(page, 'history');
-  await page.getByTestId('history-entry').first().click();
-  await page.getByTestId('history-values').waitFor();
+  const entries = page.getByTestId('history-entry').filter({ hasText: 'localhost' });
+  await expect(entries).toHaveCount(services.length);
+  for (const entry of await entries.all()) await entry.getByTestId('history-tick').check();
   await take(page, 'history', 720);
 });
 
@@ -255,33 +262,15 @@ test('storage and incident-quota', ownApp, async ({ page }) => {
 });
 
 // A Kubernetes store has keys of its own.
-test('kubernetes and snapshot', ownApp, async ({ page, dataDir }) => {
+test('kubernetes', ownApp, async ({ page }) => {
   const member = await startMember('etcd');
   const etcd = new EtcdConnection([member.clientUrl]);
   try {
     await fillStore(etcd);
-    const file = join(dataDir, 'last-night.db');
-    expect(etcdctl([member.address], 'snapshot', 'save', file).code).toBe(0);
     await addRemote(page, member.address, 'production');
     await goTo(page, 'kubernetes');
     await expect(page.getByTestId('kubernetes-summary')).toContainText('objects');
     await take(page, 'kubernetes', 640);
-
-    for (const kind of ['configmaps', 'deployments', 'secrets']) {
-      const folder = `/registry/${kind}/shop`;
-      await etcd.deleteRange({
-        key: Buffer.from(`${folder}/`),
-        rangeEnd: Buffer.from(`${folder}0`),
-      });
-    }
-    await page.getByTestId('add-cluster').click();
-    await page.getByTestId('add-snapshot').click();
-    await page.getByTestId('snapshot-path').fill(file);
-    await page.keyboard.press('Enter');
-    await page.getByTestId('snapshot-gone').click();
-    await expect(page.getByTestId('diff-say')).toContainText('gone from production');
-    await page.getByTestId('diff-row').first().click();
-    await take(page, 'snapshot', 640);
   } finally {
     etcd.dispose();
     await member.dispose();

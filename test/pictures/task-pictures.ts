@@ -5,10 +5,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import zk from 'node-zookeeper-client';
 import { field } from '#services/kubernetes-codec/testing/protobuf.ts';
-import { openCompany } from '../e2e/company.ts';
+import { KEYS, openCompany } from '../e2e/company.ts';
 import { addRemote, expect, goTo, ownApp } from '../e2e/fixtures.ts';
 import { changeAllListed } from '../e2e/keys/editing.ts';
-import { appEnv, ROOT, TestCluster } from '../support/cluster.ts';
+import { appEnv, etcdctl, ROOT, TestCluster } from '../support/cluster.ts';
 import { builtEtcd } from '../support/etcd-versions.mjs';
 import { TestPostgres } from '../support/postgres.ts';
 import { TestZooKeeper } from '../support/zookeeper.ts';
@@ -78,6 +78,40 @@ test('compare, import, backups and palette', ownApp, async ({ page, dataDir, com
   await page.getByTestId('palette-input').fill('lock');
   await expect(page.getByTestId('palette')).toContainText('nightly-reconciliation');
   await take(page, 'palette', 600);
+});
+
+test('review', ownApp, async ({ page, target: { client }, company: _ }) => {
+  const stored = String((await client.get(KEYS.yaml)).kvs[0]?.value);
+  await goTo(page, 'keys');
+  await page.getByTestId('keys-search').fill(KEYS.yaml);
+  await page.getByTestId('key-row').filter({ hasText: KEYS.yaml }).click();
+  await page.getByTestId('key-edit').click();
+  await expect(page.getByTestId('draft-input')).toBeFocused();
+  await page.keyboard.press('Control+A');
+  await page.keyboard.insertText(stored.replace('compress: true', 'compress: false'));
+  await page.getByTestId('changes-review').click();
+  await expect(page.getByTestId('change-diff')).toContainText('false');
+  const output = '  - type: file\n    path: /var/log/app.log\n';
+  const theirs = stored.replace('initial: 100', 'initial: 20').replace('outputs:\n', `$&${output}`);
+  await client.put(KEYS.yaml, theirs);
+  await expect(page.getByTestId('their-field')).toHaveCount(2);
+  await take(page, 'review', 720);
+});
+
+test('snapshot', ownApp, async ({ page, dataDir, target, company: _ }) => {
+  const file = join(dataDir, 'last-night.db');
+  const endpoints = target.nodes.slice(0, 1);
+  expect(etcdctl(endpoints, 'snapshot', 'save', file).code).toBe(0);
+  const folder = '/config/production/eu-west-1/checkout/';
+  expect(etcdctl(endpoints, 'del', '--prefix', folder).code).toBe(0);
+  await page.getByTestId('add-cluster').click();
+  await page.getByTestId('add-snapshot').click();
+  await page.getByTestId('snapshot-path').fill(file);
+  await page.keyboard.press('Enter');
+  await page.getByTestId('snapshot-gone').click();
+  await expect(page.getByTestId('diff-say')).toContainText('gone from dev');
+  await page.getByTestId('diff-row').filter({ hasText: 'logging.yaml' }).click();
+  await take(page, 'snapshot', 720);
 });
 
 test('values', ownApp, async ({ page, etcd3 }) => {

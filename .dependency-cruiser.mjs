@@ -28,6 +28,8 @@ const FOLDERS = [
     [...COMMON, ...main('base/protobuf-fields.ts')],
     ['@msgpack/msgpack'],
   ],
+  // The parsers are large, so the window imports this folder only dynamically.
+  ['src-main/common/values/tree/', COMMON, ['diff', 'js-yaml', 'toml-eslint-parser']],
 
   [
     'src-main/node/',
@@ -91,7 +93,7 @@ const FOLDERS = [
       ...main('remote/', 'proto/', 'node/main.ts', 'node/snapshot/(check|follow-download).ts'),
       ...main('node/config/variables.ts'),
     ],
-    ['node:*', 'commander', 'cross-spawn', 'diff', 'get-east-asian-width', '@grpc/grpc-js'],
+    ['node:*', 'commander', 'cross-spawn', 'diff', 'get-east-asian-width', '@grpc/grpc-js', 'zod'],
   ],
 
   [
@@ -121,7 +123,7 @@ const FOLDERS = [
 const TESTS = '\\.test\\.ts$|/testing/';
 const TEST_PACKAGES = [
   ...['vite', 'vitest', 'node:*', '@grpc/grpc-js', 'svelte', 'ws', '@msgpack/msgpack'],
-  ...['zod', 'ajv', 'js-yaml', 'yaml'],
+  ...['zod', 'ajv', 'js-yaml', 'smol-toml', 'yaml'],
 ];
 
 /**

@@ -3,13 +3,13 @@ import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { RevertedKey } from '#contract/history/history.ts';
+import { MAX_CHANGES_NAMED, type RevertedKey } from '#contract/history/history.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import type { Selection } from './selection.ts';
 
 const TEXT_LINE = /^(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(?:created|changed|deleted|mixed) +(.*)$/s;
-const SEVERAL_KEYS =
-  /^(.*?)( and \d+ more)? {2}\((at least )?(\d+) keys(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
+const SEVERAL_KEYS = /^(.*) {2}\((at least )?(\d+) keys(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
+const MORE_KEYS = / and \d+ more$/;
 const JSON_LINE = z.object({
   revision: z.number(),
   counts: z.record(z.string(), z.number()).optional(),
@@ -36,19 +36,30 @@ export function readLine(line: string): { digits: string; shown: ShownKeys | nul
 }
 
 function readText(text: string): ShownKeys {
-  // The line may have been printed with or without --escapes.
+  // The line may have been printed with or without --escapes, and has lost the spaces around it.
   const forms = (key: Uint8Array) => [formatBytes(key, {}), formatBytes(key, { escapes: true })];
-  const [, named, more, atLeast, count, folder = ''] = SEVERAL_KEYS.exec(text) ?? [];
+  const isOnlyKey = (name: string) =>
+    text === name.trim() || text.startsWith(`${name.replace(/^ +/, '')}  `);
+  const [, named, atLeast, count, folder = ''] = SEVERAL_KEYS.exec(text) ?? [];
   if (named === undefined) {
-    const names = (key: Uint8Array) =>
-      forms(key).some((name) => `${text}  `.startsWith(`${name.trim()}  `));
-    return { count: 1, isNet: false, names, counts: () => false };
+    return {
+      count: 1,
+      isNet: false,
+      names: (key) => forms(key).some(isOnlyKey),
+      counts: () => false,
+    };
   }
+  // A name can contain spaces, so it ends only where the folder of the next name starts.
+  const lists = [named, named.replace(MORE_KEYS, '')].map((list) => ` ${list} ${folder}`);
+  const isListed = (name: string) =>
+    lists.some((list) => list.includes(` ${name.replace(/^ +/, '')} ${folder}`));
+  const hasMore = MORE_KEYS.test(named);
   return {
     count: Number(count),
     isNet: atLeast !== undefined,
-    names: (key) => forms(key).some((name) => ` ${named} `.includes(` ${name.trim()} `)),
-    counts: (key) => more !== undefined && forms(key).some((name) => name.startsWith(folder)),
+    // The summary of a single key can look like a count.
+    names: (key) => forms(key).some((name) => isListed(name) || isOnlyKey(name)),
+    counts: (key) => hasMore && forms(key).some((name) => name.startsWith(folder)),
   };
 }
 
@@ -60,14 +71,26 @@ function readJson(line: string): ReturnType<typeof readLine> {
     return null;
   }
   const { revision, counts, keys, isNet = false } = parsed;
-  if (counts === undefined || keys === undefined) return { digits: String(revision), shown: null };
-  const count = Object.values(counts).reduce((sum, one) => sum + one, 0);
+  if (keys === undefined) return { digits: String(revision), shown: null };
+  const count = Object.values(counts ?? [keys.length]).reduce((sum, one) => sum + one, 0);
   const named = keys.map(({ key, keyBase64 = '' }) =>
     key === undefined ? Buffer.from(keyBase64, 'base64') : Buffer.from(key),
   );
   const names = (key: Uint8Array) => named.some((one) => one.equals(key));
-  const shown = { count, isNet, names, counts: () => count > named.length };
+  // Only net changes name fewer keys than they could. Any other short list has been filtered, as by jq.
+  const hasMore = count > named.length && (isNet || named.length === MAX_CHANGES_NAMED);
+  const shown = { count, isNet, names, counts: () => hasMore };
   return { digits: String(revision), shown };
+}
+
+/** Joins two lines of one revision, as the listings of two prefixes have them. */
+export function joinShown(a: ShownKeys, b: ShownKeys): ShownKeys {
+  return {
+    count: a.count + b.count,
+    isNet: a.isNet || b.isNet,
+    names: (key) => a.names(key) || b.names(key),
+    counts: (key) => a.counts(key) || b.counts(key),
+  };
 }
 
 /** Compares the lines with the selection, which has other keys if the two commands differ in their filters or cluster. */
@@ -101,7 +124,7 @@ export class PipedLines {
       'FailedPrecondition',
       `revision ${unshown.revision} also changed ${formatBytes(unshown.key, escaping)}, which its line does not show; nothing was changed`,
       {
-        hint: 'give both commands the same cluster, prefix and --deleted; to revert such keys too, pass only the revisions',
+        hint: 'give both commands the same cluster, prefix and --deleted, and pass the lines unchanged; to revert such keys too, pass only the revisions',
       },
     );
   }

@@ -2,7 +2,7 @@
 import { displayText } from '#common/escapes.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { UsageError } from '../../output/output.ts';
-import { readLine, type ShownKeys } from './piped-lines.ts';
+import { joinShown, readLine, type ShownKeys } from './piped-lines.ts';
 
 const RANGE = /^(\d{1,15})?\.\.(\d{1,15})?$/;
 const MAX_QUOTED_CHARS = 60;
@@ -34,16 +34,21 @@ export function parseRevisions(word: string): RevisionSpan {
  */
 export function parseLines(text: string): NamedRevisions {
   const lines = new Map<number, ShownKeys>();
+  const seen = new Set<string>();
   const spans = text.split('\n').flatMap((untrimmed, i) => {
     const line = untrimmed.trim();
-    if (line === '') return [];
+    if (line === '' || seen.has(line)) return [];
+    seen.add(line);
     const { digits, shown } = readLine(line) ?? { digits: line, shown: null };
     const span = singleSpan(digits);
-    if (span !== null && shown !== null) lines.set(span.upTo, shown);
+    if (span !== null && shown !== null) {
+      const earlier = lines.get(span.upTo);
+      lines.set(span.upTo, earlier ? joinShown(earlier, shown) : shown);
+    }
     if (span !== null) return span;
     throw new UsageError(
       `line ${i + 1} of standard input is not a line of keys changes: ${quoted(line)}`,
-      'pass its lines unchanged, or one revision per line',
+      'pass its lines unchanged (jq needs -c), or one revision per line',
     );
   });
   if (spans.length > 0) return { spans, lines };

@@ -138,19 +138,22 @@ function describe(change: Difference, sides: Sides): DiffSummary {
   return { left: label(name, left || '""'), right: cut(right || '""'), lines: 1 };
 }
 
-/** Returns the texts that may reveal a change as a credential: its lines if they start with its name, or else everything. */
+/** Returns the texts that may reveal a change as a credential: its lines and their heading if they start with a name, or else everything. */
 function contextOf(change: Difference, { trees, texts, outer }: Sides): readonly string[] {
   const { from, to, parents, isComment } = change;
   const fields = [from ?? parents[0], to ?? parents[1]];
   if (isComment || fields.some((one) => one && lineageOf(one).some(({ node }) => node.isAlias)))
-    return outer.texts;
+    return [...outer.texts, ...texts];
   if (trees[0]?.format === 'yaml' && texts.every((text) => JSON_START.test(text)))
     return isInPlace(change) && to?.node.name ? [] : outer.texts;
   const lines = fields.map((one, i) =>
     one && one.node.line === one.node.lastLine ? texts[i]?.split('\n', one.node.line).at(-1) : '',
   );
   const [name, otherName] = lines.map((line) => FIELD.exec(line ?? '')?.[1]);
-  return name !== undefined && name === otherName ? (lines as string[]) : outer.texts;
+  if (name === undefined || name !== otherName) return outer.texts;
+  const field = (to ?? from) as Field;
+  const heading = lineageOf(field).findLast(({ node }) => node.name && node.line < field.node.line);
+  return lines.map((line) => `${heading?.node.name ?? ''}: ${line}`);
 }
 
 /** Compares the content of a text with several lines, such as a file in a ConfigMap. */
@@ -162,7 +165,10 @@ function describeInnerText(
   const texts = [from?.node.value ?? '', to?.node.value ?? ''] as const;
   if (sides.outer.path.length > 0 || !texts.every((text) => text.trimEnd().includes('\n')))
     return null;
-  if (texts.some((text) => text.includes('PRIVATE KEY') && sides.isSecret(text))) return MASKED;
+  // A text that is written in one line, as in JSON, is masked as one value.
+  const isOneLine = [from, to].some((one) => one?.node.line === one?.node.lastLine);
+  if (texts.some((text) => (isOneLine || text.includes('PRIVATE KEY')) && sides.isSecret(text)))
+    return MASKED;
   const outer = { ...sides.outer, path: name };
   return summarizeTexts(texts, { kind: 'plain', isSecret: sides.isSecret }, outer);
 }

@@ -151,6 +151,12 @@ it.each([
   ['d=C:\\\\x', 'd=C:\\x', 'd: C:\\\\x → C:\\x'],
   ['[m]\nskip-dns\nread only = a\n', '[m]\nread only=b\nskip-dns\n', 'm.read only: a → b'],
   ['[o]\nuse =\n  a>=1\n  b\nn = 1\n', '[o]\nn = 2\nuse =\n\ta>=1\n\tb\n', 'o.n: 1 → 2'],
+  ['["--level=info"]', '["--level=warn"]', '[0]: "--level=info" → "--level=warn"'],
+  ['[h."a:1"]\nx = 1\ny = 1', '[h."a:1"]\ny = 2\nx = 1', 'a:1.y: 1 → 2'],
+  ['"a b" = 1\nn = 1', 'n = 2\n"a b" = 1', 'n: 1 → 2'],
+  [`A="it's \\"on\\"\\!"`, `A='it\\'s "on"!'`, 'reformatted'],
+  ['PORT=80 # public', 'PORT="80" # public', 'reformatted'],
+  ['A=a #b', 'A="a #b"', 'A: a → "a #b" · − #b'],
   // A password in another field masks none of these.
   ['[d]\npassword: p\nhost: a', '[d]\npassword: p\nhost: b', 'd.host: a → b'],
   ['password: p\nto: [a]', 'password: p\nto: [a, b]', '+ to[1]: b'],
@@ -231,6 +237,11 @@ it.each([
   'jwt:\n  secret: abc\n  key: |\n    AAAA\n    SECRET\n',
   'token: abc\nsigning: |\n  SECRET\n',
   'key: SECRET # secret: rotate',
+  'credentials:\n  prod: {alice: SECRET}',
+  '{"file":"password: p\\nsalt: SECRET\\n"}',
+  'file: "password: p\\nsalt: SECRET\\n"',
+  'KEY=SECRET # secret: rotate',
+  'TOKEN=a #SECRET',
   'users: [{name: a, password: b, hash: SECRET}]',
   'n: SECRET.length\npassword: &p SECRET\nlogin: *p',
 ])('shows no part of the credential in %j', async (text) => {
@@ -262,6 +273,8 @@ it('masks a changed credential in a Kubernetes object, but not its other fields'
   expect(added.right).toBe('data.user: shop');
   const file = (n: number) => version({ app: `password=one\npool=${n}\n` });
   expect((await summarize(file(1), file(2))).left).toBe('data.app.pool: 1');
+  const noted = (old: string) => version({ app: `a: 1\npassword: p # was ${old}\n` });
+  expect(await summarize(noted('one'), noted('two'))).toMatchObject({ isMasked: true });
   const pem = (body: string) => version({ tls: `-----BEGIN PRIVATE KEY-----\n${body}\n` });
   expect(await summarize(pem('one'), pem('two'))).toMatchObject({ isMasked: true });
 });

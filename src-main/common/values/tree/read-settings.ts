@@ -4,6 +4,9 @@ import { createNode, MAX_DEPTH, type Parsed, type ValueNode } from './tree.ts';
 
 /** A line of a `.env` file. It may be valid TOML too, in which quotes would change the type of a value. */
 const VARIABLE = /^[A-Z][A-Z\d_]*=/m;
+/** The groups are a variable and the comment after its value. */
+const COMMENTED_VARIABLE =
+  /^((?:export +)?[A-Z][A-Z\d_]*=(?:"[^"]*"|'[^']*'|[^\s"'#][^#]*(?<! ))) +(#.*)$/;
 const SECTION = /^\[([^\]]+)\]\s*([#;].*)?$/;
 /** The groups are the name and the value. */
 const SETTING = /^(?:export +)?((?:[\p{L}\w.@/[\]-]|\\.){1,200})\s*(?:=(?!=)|:(?: |$))\s*(.*)$/su;
@@ -13,6 +16,8 @@ const SECTION_SETTING = /^([\w.-][\w .-]{0,200}(?==)|[\w.-]+$)=?\s*(.*)$/s;
 const BASE64 = /^(?=.*[a-z])(?:[A-Za-z\d+/]{4})+[A-Za-z\d+/]{3}=$/;
 /** The escapes that Java writes into a properties file. Two backslashes stay, because other formats keep them. */
 const ESCAPE = /\\(?:u([\da-f]{4})|([:=#! ])|\\)/gi;
+/** The escapes that encoders of `.env` write between quotes. Two backslashes stay here too. */
+const QUOTED_ESCAPE = /\\(["'!])|(\\\\)/g;
 
 export function readToml(text: string): Parsed {
   if (VARIABLE.test(text)) throw new Error('the text sets variables');
@@ -76,7 +81,9 @@ export function readSettings(text: string): Parsed {
   let section = root;
   for (let at = 0; at < lines.length; at++) {
     const line = at + 1;
-    const source = lines[at] ?? '';
+    const [, source = lines[at] ?? '', note] = COMMENTED_VARIABLE.exec(lines[at] ?? '') ?? [];
+    if (note !== undefined) comments.push(createNode('text', line, note));
+    lines[at] = source;
     const [, heading, remark] = SECTION.exec(source) ?? [];
     const comment = /^[#;!]/.test(source) ? source : remark;
     if (comment !== undefined) comments.push(createNode('text', line, comment));
@@ -110,7 +117,11 @@ function readSetting(source: string, line: number, isInSection: boolean): ValueN
   if (name === undefined || BASE64.test(source)) throw new Error('a line is no assignment');
   // Single quotes keep a variable from being expanded, so they are a part of such a value.
   const quoted = /^'.*\$/s.test(value) ? undefined : /^(["'])(.*)\1$/s.exec(value)?.[2];
-  const node = createNode('text', line, quoted ?? unescapeProperty(value));
+  const node = createNode(
+    'text',
+    line,
+    quoted?.replace(QUOTED_ESCAPE, '$1$2') ?? unescapeProperty(value),
+  );
   return { ...node, name: unescapeProperty(name.trimEnd()), isQuoted: quoted !== undefined };
 }
 

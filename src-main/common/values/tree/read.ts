@@ -16,8 +16,10 @@ type Trees<Texts> = { [Index in keyof Texts]: ValueTree };
 const READERS = { toml: readToml, settings: readSettings, yaml: readYaml, wire: readWire };
 /** The first line that is no comment. */
 const FIRST_LINE = /^[ \t\ufeff]*([^\s#;!].*)/m;
-/** An assignment, or a section that is not a list in JSON. */
-const SETTINGS_START = /^(?:export +)?[^\s=:{[][^\s=:{]*\s*=|^\[[^,{:]+\]\s*(?:[#;].*)?$/;
+/** An assignment or a section. */
+const SETTINGS_START = /^(?:export +)?(?:"[^"]*"|[^\s=:{[][^\s=:{]*)\s*=|^\[[^{]+\]\s*(?:[#;].*)?$/;
+/** A line with a value. A list in JSON looks like a section, but has no such line. */
+const VALUE_LINE = /^[ \t]*[^\s[].*[=:]/m;
 
 /**
  * Reads all versions in the same format, because a text can be valid in several, with different meanings. If no format
@@ -28,7 +30,7 @@ export function readTrees<const Texts extends readonly string[]>(
   given?: 'wire' | 'lines',
 ): Trees<Texts> {
   const isSettings = texts.some(
-    (text) => SETTINGS_START.test(FIRST_LINE.exec(text)?.[1] ?? '') && /[=:]/.test(text),
+    (text) => SETTINGS_START.test(FIRST_LINE.exec(text)?.[1] ?? '') && VALUE_LINE.test(text),
   );
   const formats = isSettings ? (['toml', 'settings', 'yaml'] as const) : (['yaml'] as const);
   for (const format of given ? [given] : formats) {

@@ -82,7 +82,7 @@ function centreNearest(list: HTMLElement): void {
         <span class:name={hasNames}>{displayText(isHidden ? maskedName : name)}</span>
         <span class="values">
           {#if isHidden}<span class="note faint">{valueText('maskedPreview')}</span>
-          {:else if isMoved}{displayText(to ?? '')} <span class="note faint">{w('fieldMoved')}</span>
+          {:else if isMoved}<span class="note faint">{w('fieldMoved')}</span> {displayText(to ?? '')}
           {:else}
             {#if from === null}<span class="note faint">{w('fieldAdded')}</span>
             {:else}<span class="from">{displayText(from) || '""'}</span>{/if}

@@ -156,6 +156,19 @@ test('names the field that a merge would change instead, once the sections are r
   expect([write('abc'), write('cba')]).toEqual([null, { from: 'a.w', to: 'c.w' }]);
 });
 
+test('names the item that a merge would change instead, once the edited item has moved', () => {
+  const file = (names: string[]) =>
+    stringify({ routes: names.map((name) => ({ name, x: 1, y: 1, w: 1, z: 1 })) });
+  const find = (...names: string[]) => {
+    const draft = new Draft(detail(file(['a', 'b', 'c']), 1));
+    draft.type(draft.text.replace(/(name: c.*?w: )1/s, '$10'));
+    draft.latest = { theirs: detail(file(names), 2) };
+    return findDisplacedEdit(draft.text, holdVersion(draft, null) as HeldVersion);
+  };
+  expect(find('c', 'a', 'b')).toEqual({ from: 'routes[c].w', to: 'routes[b].w' });
+  expect([find('new', 'a', 'b', 'c'), find('a', 'b', 'renamed')]).toEqual([null, null]);
+});
+
 test('ends a confirmation if a parallel list or numbered properties are reordered', () => {
   const lists = (hosts: string) => JSON.stringify({ hosts: [...hosts], weights: [1, 77, 2] });
   expect(staysConfirmed(lists('abc'), lists('abd'), lists('abe'))).toBe(true);

@@ -11,6 +11,8 @@ import {
   lineageOf,
   pathOf,
   printNode,
+  rootField,
+  type ValueNode,
 } from '#common/values/tree/tree.ts';
 import {
   type DiffGap,
@@ -117,22 +119,35 @@ function shorten({ node }: Field, other: Field | undefined): string {
 
 /**
  * Returns a field that the user has edited and one that the merge changes instead, or null if they are the same. Lines
- * can end up in another section if the other client has reordered the sections, which is no change of a field.
+ * can end up in another section or item if the other client has reordered those.
  */
 export function findDisplacedEdit(
   mine: string,
   held: HeldVersion,
 ): { from: string; to: string } | null {
+  const [known, kept] = readTrees([held.baseText, held.text]).map(
+    ({ root }) => new Set(leavesOf(rootField(root)).map(({ node }) => node.value)),
+  );
+  // An item is named by a label that both versions have, because a new one may be volatile or a credential.
+  const labelOf = ({ children }: ValueNode) =>
+    children
+      .filter((one) => isLabel(one) && one.value && known?.has(one.value) && kept?.has(one.value))
+      .sort((a, b) => a.name.localeCompare(b.name))[0]?.value ?? '…';
   const nameOf = ({ from, to }: Difference) =>
-    lineageOf((to ?? from) as Field)
-      .flatMap(({ node }) => node.name || [])
-      .join('.');
+    lineageOf((from ?? to) as Field)
+      .map(({ node, step }) => (typeof step === 'string' ? `.${step}` : `[${labelOf(node)}]`))
+      .join('')
+      .replace(/^\./, '');
   const listNames = (before: string, after: string) =>
-    new Set(listDifferences(...readTrees([before, after])).map(nameOf));
+    new Set(
+      listDifferences(...readTrees([before, after]))
+        .map(nameOf)
+        .filter((name) => /[^[…\]]/.test(name)),
+    );
   const edited = listNames(held.baseText, mine);
   const merged = listNames(held.text, held.proposal?.text ?? held.text);
-  const from = [...edited].find((name) => name !== '' && !merged.has(name));
-  const to = [...merged].find((name) => name !== '' && !edited.has(name));
+  const from = [...edited].find((name) => !merged.has(name));
+  const to = [...merged].find((name) => !edited.has(name));
   return from === undefined || to === undefined ? null : { from, to };
 }
 

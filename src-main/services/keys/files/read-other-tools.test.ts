@@ -73,7 +73,7 @@ describe.each([
   ['lines', desktopExport],
   ['a list', webExport],
 ])('hexadecimal keys and values as %s', (_, write) => {
-  it.each(['/a', '/配置/端口', 'app/db', 'db.host', 'timeout'])(
+  it.each(['/a', '/配置/端口', 'app/db', 'db.host', 'timeout', 'DB_HOST', '测试'])(
     'decodes the only key %s',
     (key) => {
       const file = read(write([[key, '']]));
@@ -85,12 +85,20 @@ describe.each([
   it.each<[string, Entries]>([
     ['a key with unusual characters', [['#user|7', '1']]],
     ['one short name', [['host', '1']]],
-    ['a name that is also a number', [['app', '1']]],
+    ['a short name with a short value', [['foo', 'bar']]],
     ['binary keys with text values', [[Buffer.from([0, 0xff]), '{"on":true}']]],
   ])('offers both readings of %s', (_, entries) => {
     const { choices } = read(write(entries));
     expect(choices).toContain('workbench');
     expect(choices.length).toBeGreaterThan(1);
+  });
+
+  it('decodes short names if their values are text too', () => {
+    const entries: Entries = [
+      ['db', 'localhost'],
+      ['k1', '8080'],
+    ];
+    expect(pairs(read(write(entries)))).toEqual(entries);
   });
 
   it('never takes a truncated export for plain keys, and reports its last entry', () => {
@@ -117,6 +125,16 @@ describe('an etcdctl dump with hexadecimal keys', () => {
     ['lower case', [['2f617070', '6f6e']]],
     ['values with an odd count of digits', [['2F617070', '1']]],
     ['a short number that also spells letters', [['4142', '50']]],
+    ['a number that also spells a short name', [['617070', '31']]],
+    ['an ID that decodes to four characters', [['69684973', '6760']]],
+    ['an ID that starts like a path', [['2F41', '53C8DD7B']]],
+    [
+      'numbers that all decode to letters',
+      [
+        ['6161', '7070'],
+        ['6162', '7071'],
+      ],
+    ],
     ['a value of many 20s', [['00FF', `${'20'.repeat(100)}00`]]],
     ['hashes as values', hashes.map((key) => [key, digest(key)])],
     [
@@ -130,6 +148,13 @@ describe('an etcdctl dump with hexadecimal keys', () => {
     const file = read(`${entries.flat().join('\n')}\n`);
     expect(file).toMatchObject({ format: 'lines', choices: [], faults: [] });
     expect(pairs(file)).toEqual(entries);
+  });
+
+  it('keeps its reading with any of many random IDs', () => {
+    for (let i = 0; i < 500; i++) {
+      const [key, value] = [digest(`key ${i}`).slice(0, 8), digest(`value ${i}`).slice(0, 8)];
+      expect(read(`${key}\n${value}\n`), key).toMatchObject({ format: 'lines', choices: [] });
+    }
   });
 
   it('names the other reading if all keys and values could be binary', () => {

@@ -10,35 +10,51 @@ export type WorkbenchVerdict = 'no' | 'possible' | 'unclear' | 'yes';
 const LINES = /^[\dA-F\s]+$/;
 const LIST = /^\s*[\da-f]+,[\da-f,;]*\s*$/;
 const PATH = /^[\p{L}\p{N}_.-]*\/[\p{L}\p{N}_./-]/u;
-const NAME = /^[\p{L}_][\p{L}\p{N}_.:@ -]{2,}$/u;
-/** A sample of a value may end in the middle of a character. */
-const BINARY = /[^\P{C}\s]|\ufffd./su;
-/** Shorter hexadecimal IDs often decode to text by chance. */
-const MIN_TEXT_CHARS = 4;
-/** A single ID of up to ten digits can still decode to a name, or start like a path. */
-const CLEAR_ONLY_KEY = /^(?:\/[\w./-]+$|[\p{L}\p{N}_/.:@ -]{6})/u;
+const NAME = /^[\p{L}_/][\p{L}\p{N}_/.:@ -]*$/u;
+/** A sample of a long value may end in the middle of a character. */
+const BINARY = /[^\P{C}\s]|\ufffd.|^.{0,60}\ufffd/su;
+/** The characters that are common in keys and values, and rare in random bytes. */
+const COMMON = /[\p{Ll}\p{Lo}\d/.]/gu;
+/** Also has the characters of names such as DB_HOST, which are together less rare. */
+const WORD = /[\w./-]/g;
+/** Random digits decode to this much text about once in 10,000 times. */
+const UNLIKELY_BITS = 14;
+/** Random digits practically never decode to this much text. */
+const CERTAIN_BITS = 28;
 
+/** Without evidence that chance cannot explain, a file keeps its reading as text, on which scripts rely. */
 export function judgeWorkbench(file: TextFile): WorkbenchVerdict {
   if (!LINES.test(file.head) && !LIST.test(file.head)) return 'no';
   let faultCount = 0;
   const pairs = firstPairs(readWorkbench(file), () => faultCount++);
-  const hasNames = isMost(pairs, isClearName);
+  const isText = pairs.every(({ key, value }) => !BINARY.test(key) && !BINARY.test(value));
+  const bits = pairs.reduce((sum, pair) => sum + bitsOf(pair), 0);
+  const hasPaths = isMost(pairs, ({ key }) => PATH.test(key));
+  const hasClearNames = isMost(
+    pairs,
+    ({ key }) => NAME.test(key) && textBits(key) >= UNLIKELY_BITS,
+  );
+  // Consecutive numbers, such as ports, can all decode to letters.
+  const hasEvidence = /[a-f]/i.test(file.head) && bits >= UNLIKELY_BITS;
+  const hasNames = hasEvidence && (hasPaths || hasClearNames);
   // This is a damaged export, or a dump in which some values are numbers with an odd count of digits.
   if (faultCount > 0) return hasNames && faultCount <= pairs.length ? 'unclear' : 'no';
   if (pairs.length === 0) return 'no';
-  const isEnough = pairs.length > 1 || CLEAR_ONLY_KEY.test(pairs[0]?.key ?? '');
-  if (hasNames && isEnough) return 'yes';
-  const hasText = isMost(pairs, ({ key, value }) => isClearText(key) || isClearText(value));
-  const isReadable = pairs.every(({ key, value }) => NAME.test(key) && !BINARY.test(value));
-  return hasText || isReadable || hasNames ? 'unclear' : 'possible';
+  if (hasNames || (isText && isMost(pairs, ({ key }) => /^\/[\w./-]+$/.test(key)))) return 'yes';
+  if (!hasEvidence) return 'possible';
+  if (isText && bits >= CERTAIN_BITS && isMost(pairs, ({ key }) => NAME.test(key))) return 'yes';
+  return isText || isMost(pairs, (pair) => bitsOf(pair) >= UNLIKELY_BITS) ? 'unclear' : 'possible';
 }
 
-function isClearName({ key }: Pair): boolean {
-  return PATH.test(key) || (isClearText(key) && (key.startsWith('/') || NAME.test(key)));
+function bitsOf({ key, value }: Pair): number {
+  return textBits(key) + textBits(value);
 }
 
-/** Returns whether decoded bytes are text, and not just by chance. Many decimal numbers decode to letters. */
-function isClearText(text: string): boolean {
+/** Returns about -log2 of the chance that random digits decode to such text. Decimal digits do so more often. */
+function textBits(text: string): number {
+  if (BINARY.test(text)) return 0;
   const wasDecimal = /^\d*$/.test(Buffer.from(text).toString('hex'));
-  return !BINARY.test(text) && text.length >= MIN_TEXT_CHARS && !wasDecimal;
+  const bytes = (pattern: RegExp) => Buffer.byteLength(text.match(pattern)?.join('') ?? '');
+  const wordBits = wasDecimal ? 1 : 2;
+  return Math.max(bytes(WORD) * wordBits, bytes(COMMON) * (wordBits + 1));
 }

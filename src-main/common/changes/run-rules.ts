@@ -24,14 +24,3 @@ export function keyCount({ counts }: HistoryEntry): number {
 export function gapsOf(changes: readonly Pick<HistoryEntry, 'revision'>[]): number[] {
   return changes.slice(1).map(({ revision }, i) => (changes[i]?.revision ?? revision) - revision);
 }
-
-export function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}

@@ -1,11 +1,11 @@
 /** Decides which unselected changes continue a selection, and may therefore belong to the same accident. */
 import {
-  groupBy,
   isHeartbeat,
   keyCount,
   MIN_BATCH_ENTRIES,
   MIN_RUN_ENTRIES,
 } from '#common/changes/run-rules.ts';
+import { groupBy } from '#common/group-by.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { nameOf } from '../keys/key-lookup.ts';

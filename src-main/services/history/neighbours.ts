@@ -1,12 +1,6 @@
 /** Reads the unselected changes around a selection, whatever the caller's filter and search leave out. */
 import { CodedError } from '#base/errors.ts';
-import {
-  gapsOf,
-  groupBy,
-  MAX_PAUSE,
-  MIN_RUN_ENTRIES,
-  PACE_FACTOR,
-} from '#common/changes/run-rules.ts';
+import { gapsOf, MAX_PAUSE, MIN_RUN_ENTRIES, PACE_FACTOR } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import {
   type HistoryEntry,
@@ -15,7 +9,7 @@ import {
   type RevisionSpan,
   type SelectedRevision,
 } from '#contract/history/history.ts';
-import { nameOf } from '../keys/key-lookup.ts';
+import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
 import {
   findContinuation,
@@ -90,26 +84,24 @@ export async function findNeighbours(
   return neighbours;
 }
 
-/** Recognises a part of the accident that was reverted earlier: its first and last key have their previous values. */
+/** Recognises a part that was reverted earlier: all its keys were written since, and the first and last have their previous values. */
 async function areReverted(
   { etcd }: PageSource,
   entries: readonly HistoryEntry[],
   signal: AbortSignal,
 ): Promise<boolean> {
-  const oldestFirst = entries.toSorted((a, b) => a.revision - b.revision);
-  const byKey = [
-    ...groupBy(
-      oldestFirst.flatMap(({ changes }) => changes),
-      ({ key }) => nameOf(key),
-    ).values(),
-  ];
-  for (const { key, revision } of [byKey[0], byKey.at(-1)].flatMap((one) => one?.[0] ?? [])) {
-    const read = async (at: number) =>
-      (await etcd.range({ key: Buffer.from(key), revision: at }, { signal })).kvs[0] ?? null;
-    const [previous, present] = await Promise.all([read(revision - 1), read(0)]);
-    if (!isSameValue(previous, present)) return false;
-  }
-  return true;
+  const changes = entries.flatMap((one) => one.changes).sort((a, b) => a.revision - b.revision);
+  const keys = changes.map(({ key }) => key);
+  const present = await new KeyLookup(etcd, { keysOnly: true }).find(keys, 0, { signal });
+  const hasUntouched = changes.some(({ kind, revision }, i) =>
+    kind === 'deleted' ? present[i] === null : present[i]?.modRevision === revision,
+  );
+  if (hasUntouched) return false;
+  const ends = keys.filter((_, i) => i === 0 || i === keys.length - 1);
+  const lookup = new KeyLookup(etcd, { keysOnly: false });
+  const previous = await lookup.find(ends, (changes[0]?.revision ?? 1) - 1, { signal });
+  const now = await lookup.find(ends, 0, { signal });
+  return now.every((version, i) => isSameValue(version, previous[i] ?? null));
 }
 
 /** Reads the folder as far as a script may have paused, and other keys only as far as a run at its pace would reach. */

@@ -149,10 +149,19 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       'among /users/4 1',
       'after /users/18 2',
     ]);
-    await etcd.put('/groups/5', 'v');
+    for (const key of ['/groups/0', '/groups/5']) await etcd.put(key, 'v');
     expect(await neighboursOf(selection.slice(6))).toEqual(['before /groups/5 6']);
     await (await preview(selection.slice(0, 6).map(({ revision }) => revision))).run();
     expect(await neighboursOf(selection.slice(6))).toEqual([]);
+
+    // The first and the last key of the unselected part already had the script's value.
+    const flags = keysOf('/flags/', 20);
+    for (const [i, key] of flags.entries()) await etcd.put(key, i % 9 === 0 ? 'off' : 'on');
+    const script: SelectedRevision[] = [];
+    for (const key of flags) {
+      script.push({ revision: await revisionOf(etcd.put(key, 'off')), keys: [bytes(key)] });
+    }
+    expect(await neighboursOf(script.slice(10))).toEqual(['before /flags/9 10']);
   });
 
   it('attaches a lease that still exists, and skips a key whose lease ends after the preview', async () => {

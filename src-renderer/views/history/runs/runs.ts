@@ -4,12 +4,12 @@
  */
 import {
   gapsOf,
-  groupBy,
   isHeartbeat,
   keyCount,
   MIN_RUN_ENTRIES,
   PACE_FACTOR,
 } from '#common/changes/run-rules.ts';
+import { groupBy } from '#common/group-by.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { type FolderScope, foldersOfEntry, nameOf } from '../folders.ts';
 import { kindOf } from '../list/rows.ts';

@@ -116,8 +116,7 @@ function describe(change: Difference, sides: Sides): DiffSummary {
   ];
   const shown = nameOf(field);
   // The names below a field such as `tokens` may be secrets themselves.
-  const names = shown.length > 1 || !field.node.name ? path : path.slice(-2);
-  if (names.some((name) => sides.isSecret(`${name.replace(/\[\d+\]/g, '')}:`))) return MASKED;
+  if (path.some((name) => sides.isSecret(`${name.replace(/\[\d+\]/g, '')}:`))) return MASKED;
   const inner = describeInnerText(change, sides, shown);
   if (inner !== null) return inner;
   const print = (one?: Field) => (one ? printNode(one.node, CHECKED_CHARS, sides.isSecret) : '');
@@ -138,7 +137,7 @@ function describe(change: Difference, sides: Sides): DiffSummary {
   return { left: label(name, left || '""'), right: cut(right || '""'), lines: 1 };
 }
 
-/** Returns the texts that may reveal a change as a credential: its lines and their heading if they start with a name, or else everything. */
+/** Returns the texts that may reveal a change as a credential: its lines if they start with a name, or else everything. */
 function contextOf(change: Difference, { trees, texts, outer }: Sides): readonly string[] {
   const { from, to, parents, isComment } = change;
   const fields = [from ?? parents[0], to ?? parents[1]];
@@ -150,10 +149,7 @@ function contextOf(change: Difference, { trees, texts, outer }: Sides): readonly
     one && one.node.line === one.node.lastLine ? texts[i]?.split('\n', one.node.line).at(-1) : '',
   );
   const [name, otherName] = lines.map((line) => FIELD.exec(line ?? '')?.[1]);
-  if (name === undefined || name !== otherName) return outer.texts;
-  const field = (to ?? from) as Field;
-  const heading = lineageOf(field).findLast(({ node }) => node.name && node.line < field.node.line);
-  return lines.map((line) => `${heading?.node.name ?? ''}: ${line}`);
+  return name !== undefined && name === otherName ? (lines as string[]) : outer.texts;
 }
 
 /** Compares the content of a text with several lines, such as a file in a ConfigMap. */

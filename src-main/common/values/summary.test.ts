@@ -238,6 +238,7 @@ it.each([
   'token: abc\nsigning: |\n  SECRET\n',
   'key: SECRET # secret: rotate',
   'credentials:\n  prod: {alice: SECRET}',
+  '{"db":{"port":1},"secrets":{"prod":{"db":"SECRET"}}}',
   '{"file":"password: p\\nsalt: SECRET\\n"}',
   'file: "password: p\\nsalt: SECRET\\n"',
   'KEY=SECRET # secret: rotate',

@@ -196,9 +196,9 @@ function confirm(isOn: boolean): void {
     <p class="t-danger">{w('invalid')}</p>
   {/if}
   {#if isDoubtful}
-    <Notice tone="warn" testid="change-doubtful">
-      {w('checkItem')}
-      {#if displaced}{w('displaced', { from: displayText(displaced.from), to: displayText(displaced.to) })}{/if}
+    <Notice tone={displaced ? 'danger' : 'warn'} testid="change-doubtful">
+      {#if displaced}{w('displaced', { from: displayText(displaced.from), to: displayText(displaced.to) })}
+      {:else}{w('checkItem')}{/if}
       {#snippet action()}
         <Checkbox checked={isConfirmed} disabled={isSaving} testid="change-confirm" onchange={confirm}>{w('confirmItem')}</Checkbox>
       {/snippet}

@@ -1,7 +1,9 @@
 /** Reads the lines of `keys changes` again, so that `keys revert -` writes only the keys that they show. */
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
+import { startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { sharedFolder } from '#common/keys/folders.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { MAX_CHANGES_NAMED, type RevertedKey } from '#contract/history/history.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
@@ -23,7 +25,7 @@ export interface ShownKeys {
   /** The revision may have changed more than `count` keys that pass the filters. */
   isNet: boolean;
   names(key: Uint8Array): boolean;
-  /** Returns whether the key can be one of those that the line only counts. */
+  /** Returns whether the key can be one of those that the line only counts, or that net changes cannot see. */
   counts(key: Uint8Array): boolean;
 }
 
@@ -53,10 +55,11 @@ function readText(text: string): ShownKeys {
   const lists = [named, named.replace(MORE_KEYS, '')].map((list) => ` ${list} ${folder}`);
   const isListed = (name: string) =>
     lists.some((list) => list.includes(` ${name.replace(/^ +/, '')} ${folder}`));
-  const hasMore = MORE_KEYS.test(named);
+  const isNet = atLeast !== undefined;
+  const hasMore = isNet || MORE_KEYS.test(named);
   return {
     count: Number(count),
-    isNet: atLeast !== undefined,
+    isNet,
     // The summary of a single key can look like a count.
     names: (key) => forms(key).some((name) => isListed(name) || isOnlyKey(name)),
     counts: (key) => hasMore && forms(key).some((name) => name.startsWith(folder)),
@@ -79,7 +82,11 @@ function readJson(line: string): ReturnType<typeof readLine> {
   const names = (key: Uint8Array) => named.some((one) => one.equals(key));
   // Only net changes name fewer keys than they could. Any other short list has been filtered, as by jq.
   const hasMore = count > named.length && (isNet || named.length === MAX_CHANGES_NAMED);
-  const shown = { count, isNet, names, counts: () => hasMore };
+  // Like its text, a net change of several keys stands for their folder.
+  const folder =
+    isNet && named.length > 1 ? named.reduce<Uint8Array>(sharedFolder, named[0] as Buffer) : null;
+  const isCounted = (key: Uint8Array) => hasMore || (folder !== null && startsWith(key, folder));
+  const shown = { count, isNet, names, counts: isCounted };
   return { digits: String(revision), shown };
 }
 

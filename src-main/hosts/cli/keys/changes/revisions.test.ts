@@ -107,6 +107,14 @@ describe('standard input', () => {
     expect(parseLines(a + b + a).lines.get(42)?.count).toBe(2);
   });
 
+  it.each([lineOf, entryJson])(
+    'shows the entire folder of a net change of several keys',
+    (print) => {
+      const text = print({ ...deletion('/d/a', '/d/b', '/d/c'), isNet: true });
+      expect(allowed(text, ['/d/short-lived', '/other'])).toEqual(['/d/short-lived']);
+    },
+  );
+
   it('does not show the keys that jq has removed from a line', () => {
     const { keys, ...others } = JSON.parse(entryJson(deletion('/a', '/b')));
     for (const fields of [others, { revision: 42 }]) {

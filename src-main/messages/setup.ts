@@ -113,6 +113,10 @@ export const setupMessage = defineMessages('setup', {
     en: 'the nodes keep their peer ports: {cause}. The next start tries again; it needs root or disabled authentication.',
     zh: '节点保留原有的对等端口：{cause}。下次启动时会重试，届时需要 root 身份或关闭认证。',
   },
+  peersNotMovedHint: {
+    en: 'The nodes could not move to other peer ports: {cause}. Stop that process, or disable authentication for the next start, which tries again.',
+    zh: '节点无法改用其他对等端口：{cause}。请停止该进程，或在下次启动前关闭认证，启动时会重试。',
+  },
   peersNotRegistered: {
     en: 'the nodes have moved to other peer ports, but the member list still has the old ones: {cause}. Before you add a member, correct it with "etcdctl member update".',
     zh: '节点已改用其他对等端口，但成员列表中仍有旧端口：{cause}。添加成员前，请用“etcdctl member update”更正。',

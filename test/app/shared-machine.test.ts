@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TEMPORARY_MODE } from '#base/temporary-node.ts';
 import { until } from '#base/testing/wait.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { inFull } from '#test/support/full.ts';
 import { findProgram } from '#test/support/programs/find.mjs';
 import { nodePids, type Raftdeck, requireBuild, tempDir } from './raftdeck.ts';
@@ -86,6 +87,24 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         const status = JSON.parse(stdout);
         expect(status).toMatchObject({ health: 'healthy', nodeCount: count });
         expect(status.endpoints[0]).toBe(`http://127.0.0.1:${port}`);
+        expect(await mode()).toBe('seeded');
+      },
+    );
+
+    it.skipIf(!findProgram('etcdctl'))(
+      'name authentication if it keeps them on a peer port',
+      inFull,
+      async () => {
+        const { folder, port, ok, fails, mode } = await workspace();
+        // The first node is down while its peer port is in use.
+        const ctl = (...args: string[]) => etcdctl(`--endpoints=127.0.0.1:${port + 2}`, ...args);
+        await ok(`clusters create shop --port ${port} --seed keys.json --engine ${engine}`);
+        enableAuth(ctl);
+        await ok('clusters stop shop');
+        await occupy(peerPortsIn(folder).slice(0, 1));
+        await fails('clusters start shop', 'disable authentication for the next start');
+        ctl('--user=root:secret', 'auth', 'disable');
+        expect((await ok('clusters start shop')).stdout).toContain('3 of 3 nodes up');
         expect(await mode()).toBe('seeded');
       },
     );

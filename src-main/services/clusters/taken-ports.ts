@@ -1,4 +1,4 @@
-import { errorMessage } from '#base/errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 import { isServed } from '#common/overview/served.ts';
 import type { Started } from '#contract/clusters/setup.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -97,7 +97,12 @@ export async function startOnOtherPeerPorts(
   try {
     await moveNodes(cluster, moved, quorum);
   } catch (error) {
-    await start();
+    await start().catch((failed: unknown) => {
+      if (!(failed instanceof CodedError) || failed.code !== 'PortInUse') throw failed;
+      // The usual hint names --port, which would not change the peer ports.
+      const hint = setupMessage('peersNotMovedHint', { cause: errorMessage(error) });
+      throw failure('PortInUse', failed.text, hint);
+    });
     return warning('peersNotMoved', error);
   }
   await recordPeersMoved(clusterDir);

@@ -198,6 +198,8 @@ class List {
     await this.#page.getByTestId('history-detail').getByRole('button', { name: 'Close' }).click();
     const chosen: ChosenRow[] = [];
     for (let tries = 2 + random.below(8); tries > 0; tries--) {
+      // A tick can scroll the list, which replaces its rows in the next frame.
+      await scrollBy(this.#page, 0);
       const rows = (await this.#listed()).filter(
         ({ revision, isRun }) => !isRun && !chosen.some(({ last }) => last === revision),
       );

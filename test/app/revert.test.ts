@@ -55,17 +55,19 @@ it('recovers with the commands of the History page, each run twice', inFull, asy
   const { client, start, onTerminal, put } = await openScene();
   const page = readFileSync(join(import.meta.dirname, '../../docs/diff.md'), 'utf8');
   const [list = '', range = '', pipe = ''] = page.match(/raftdeck keys (changes|revert) .+/g) ?? [];
-  const keys = ['/routes/a', '/routes/b', '/routes/c', '/users/tenant-7/a', '/users/tenant-8/a'];
+  const keys = ['/routes/a', '/routes/b', '/routes/c', '/users/tenant-7/a', '/users/tenant-70/a'];
   for (const key of keys) await put(key, 'good');
-  await client.compact(await put('/users/tenant-7/b', 'good'));
+  await put('/users/tenant-7/b', 'good');
   const nothing = await start(pipe).exit;
   expect(nothing.stderr).toContain('standard input has no revisions');
 
-  const first = await put('/users/tenant-7/a', 'broken');
+  const first = await put('/users/tenant-70/b', 'obsolete');
+  await client.delete('/users/tenant-70/b');
+  await client.delete('/users/tenant-7/a');
   await client.delete('/routes/a');
   await put('/routes/b', 'intended');
   await client.delete('/routes/c');
-  const last = await put('/users/tenant-8/a', 'intended');
+  const last = await put('/users/tenant-70/a', 'intended');
   await client.delete('/users/tenant-7/b');
   const damaged = await client.local('/');
   const revert = range.replace('4121..4282', `${first}..${last}`);
@@ -83,10 +85,9 @@ it('recovers with the commands of the History page, each run twice', inFull, asy
   expect(Object.fromEntries(await client.local('/'))).toEqual({
     ...Object.fromEntries([...keys, '/users/tenant-7/b'].map((key) => [key, 'good'])),
     '/routes/b': 'intended',
-    '/users/tenant-8/a': 'intended',
+    '/users/tenant-70/a': 'intended',
   });
   const recovered = await client.local('/');
-  // The lines now include the revert itself, and reverting it together with the accident has no effect.
   expect(await start(pipe).exit).toMatchObject({ code: 0, stdout: '0 keys reverted\n' });
   expect(await client.local('/')).toEqual(recovered);
 

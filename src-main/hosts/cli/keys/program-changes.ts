@@ -21,7 +21,8 @@ Reverting a creation deletes the key, and grep finds creations too, so try --dry
 
 Examples:
   raftdeck keys revert 4121..4282 --prefix /routes/ --deleted
-  raftdeck keys changes /users/ | grep tenant-7 | raftdeck keys revert - --prefix /users/ --yes`;
+  raftdeck keys changes /users/ --deleted | grep tenant-7/ |
+    raftdeck keys revert - --prefix /users/ --deleted --yes`;
 
 type Report = (exitCode: number) => void;
 

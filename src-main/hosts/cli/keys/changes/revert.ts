@@ -39,7 +39,7 @@ const PROMPT_KEYS = 20;
 /** A prompt and an outcome name at most this many keys that have changed again. */
 const MAX_CHANGED_KEYS = 200;
 /** On a large cluster, the search for other changes can take longer than the revert, which must not wait for a hint. */
-const OTHERS_TIMEOUT_MS = 5_000;
+const OTHERS_TIMEOUT_MS = 10_000;
 const OTHERS_UNCHECKED =
   'The search for related changes that are not selected has not finished. To wait for it, use --dry-run.\n';
 
@@ -75,6 +75,7 @@ export async function revertChanges(
     const skipsTerminating = kubernetes !== null;
     const input = { ...inputOf(target, selection, flags), overwrites, skipsTerminating };
     const otherChanges = describeOtherChanges(target, selection, flags);
+    const othersDeadlineMs = performance.now() + OTHERS_TIMEOUT_MS;
     const check = await checked(target, input, output);
     const changedAgain = check.changedAgain ?? 0;
     const read = (count: number) => readKeys(target, input.revision, check, count);
@@ -85,7 +86,8 @@ export async function revertChanges(
     const compared = await read(piped.showsAll ? shownCount : check.total);
     piped.requireShown(compared, flags);
     const keys = compared.slice(0, shownCount);
-    const areOthersKnown = flags.dryRun || (await settlesWithin(OTHERS_TIMEOUT_MS, otherChanges));
+    const remainingMs = Math.max(0, othersDeadlineMs - performance.now());
+    const areOthersKnown = flags.dryRun || (await settlesWithin(remainingMs, otherChanges));
     const preview: Preview = {
       selection,
       check,

@@ -15,6 +15,8 @@ export const READING_COMMANDS: ReadingCommand[] = [
   { line: 'backup --to backups', cost: 'store' },
   { line: 'clusters status', cost: 'store' },
   { line: 'doctor --no-hash', cost: 'store' },
+  { line: 'keys changes --deleted', cost: 'store' },
+  { line: 'keys changes /app/ --rev $edit..', cost: 'result' },
   { line: 'keys copy --prefix /app/ --to /large/ --dry-run', cost: 'result' },
   { line: 'keys delete --prefix /app/ --dry-run', cost: 'result' },
   { line: 'keys diff /app/ --to-rev $edit', cost: 'result', exitCode: 1 },
@@ -29,6 +31,7 @@ export const READING_COMMANDS: ReadingCommand[] = [
   { line: 'keys manifests --namespace shop', cost: 'store' },
   { line: 'keys move --prefix /app/ --to /large/ --dry-run', cost: 'result' },
   { line: 'keys restore /app/gone --dry-run', cost: 'store' },
+  { line: 'keys revert $deletion --prefix /app/ --include-leased --dry-run', cost: 'store' },
   { line: 'keys search --values limit', cost: 'store' },
   { line: 'keys usage', cost: 'store' },
   {

@@ -4,7 +4,7 @@ import { batchOf, event, utf8 } from '../testing/bench.ts';
 import { EventFilter } from './event-filter.ts';
 import { EventLog } from './event-log.ts';
 
-function search(text: string): number[] {
+async function search(text: string): Promise<number[]> {
   const log = new EventLog();
   const events = [
     event(1, { name: '/a' }),
@@ -17,7 +17,7 @@ function search(text: string): number[] {
   ];
   log.push(batchOf(...events), 0, 1);
   const filter = new EventFilter('all', text, undefined, [describeHidden(utf8('/hidden'), 'key')]);
-  filter.scanNewEvents(log, () => true);
+  while (!filter.scanNewEvents(log, () => true)) await filter.decodeNext(log);
   return Array.from({ length: filter.length }, (_, i) => filter.seqAt(i));
 }
 
@@ -36,10 +36,13 @@ test.each([
   ['unknown', [5]],
   ['earlier', [1]],
   ['same deleted', []],
-])('the filter %s finds the rows that show it', (text, rows) => {
-  expect(search(text)).toEqual(rows);
+])('the filter %s finds the rows that show it', async (text, rows) => {
+  expect(await search(text)).toEqual(rows);
 });
 
-test.each(['let', 'de', 'ame'])('the filter %s is too little of a label to match it', (text) => {
-  expect(search(text)).toEqual([]);
-});
+test.each(['let', 'de', 'ame'])(
+  'the filter %s is too little of a label to match it',
+  async (text) => {
+    expect(await search(text)).toEqual([]);
+  },
+);

@@ -29,10 +29,12 @@ it.each([
 });
 
 it('shows both readings of an unclear hexadecimal seed, and reads it in either', async () => {
-  const content = '617070\n31\n';
+  const content = '666F6F\n626172\n';
   await expect(seededKeys(content)).rejects.toMatchObject({
-    hint: expect.stringMatching(/--seed-format lines .*617070 = 31.*-format workbench .*app = 1/s),
+    hint: expect.stringMatching(
+      /--seed-format lines .*666F6F = 626172.*-format workbench .*foo = bar/s,
+    ),
   });
-  expect(await seededKeys(content, 'lines')).toEqual(['617070=31']);
-  expect(await seededKeys(content, 'workbench')).toEqual(['app=1']);
+  expect(await seededKeys(content, 'lines')).toEqual(['666F6F=626172']);
+  expect(await seededKeys(content, 'workbench')).toEqual(['foo=bar']);
 });

@@ -1,6 +1,6 @@
 /** Counts the kinds of step and the branches that the chains of a run have taken. */
 
-const KINDS = ['delete', 'copy', 'move', 'import', 'lease', 'apply', 'save'];
+const KINDS = ['delete', 'copy', 'move', 'import', 'lease', 'revert', 'save'];
 
 /** A step counts only if it has written keys. */
 const REQUIRED = [

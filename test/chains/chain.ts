@@ -170,7 +170,7 @@ export class Chain {
     const command = revertCommand(request, expected, { namesKeys: world.random.below(3) === 0 });
     const isReadable = commit.revision > world.cluster.compactedAt;
     if (!isReadable) reach('revert: compacted');
-    await this.#begin({ kind: 'apply', rows: expected.rows }, command, isReadable);
+    await this.#begin({ kind: 'revert', rows: expected.rows }, command, isReadable);
   }
 
   async #begin(change: Change, command: Command, isOffered = true): Promise<void> {

@@ -11,8 +11,8 @@ export type Change =
   | { kind: 'copy' | 'move'; from: string; to: string; overwrite: boolean }
   | { kind: 'import'; values: Record<string, string>; overwrite: boolean }
   | { kind: 'lease'; from: string; lease: bigint }
-  /** A save, or a revert, which the list calls `apply`. Their results are known in advance. */
-  | { kind: 'save' | 'apply'; rows: ReadonlyMap<string, Row> };
+  /** The results of a save and of a revert are known in advance. */
+  | { kind: 'save' | 'revert'; rows: ReadonlyMap<string, Row> };
 
 /** What the user counts as one key. An operation and all its undos share it. */
 export interface Unit {

@@ -40,6 +40,9 @@ const ON_KEYS: Row[] = [
   ['keys usage', '/app/', INCOMPLETE],
   ['keys diff', '/app/ --to /none/', INCOMPLETE],
   ['keys watch', '--all --rev 1', INCOMPLETE],
+  ['keys changes', '/app/', INCOMPLETE],
+  ['keys revert', '4 --dry-run', INCOMPLETE],
+  ['keys revert', '4 --yes', CHANGED],
   ['keys restore', '/app/a --rev 2', CHANGED],
   ['keys export', '--prefix /app/', INCOMPLETE],
   ['keys export', '--prefix /app/ -o DIR/keys.jsonl', CHANGED],
@@ -147,6 +150,7 @@ beforeAll(async () => {
   vi.unstubAllEnvs();
   await member.client.put('/app/a', '1');
   await member.client.put('/app/long', 'x'.repeat(3_000));
+  await member.client.put('/app/unwanted', '1');
   await member.client.grant(600);
   const metadata = { name: 'settings', namespace: 'shop' };
   const object = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata });

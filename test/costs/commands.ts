@@ -16,7 +16,7 @@ export const READING_COMMANDS: ReadingCommand[] = [
   { line: 'clusters status', cost: 'store' },
   { line: 'doctor --no-hash', cost: 'store' },
   { line: 'keys changes --deleted', cost: 'store' },
-  { line: 'keys changes /app/ --rev $edit..', cost: 'result' },
+  { line: 'keys changes /app/ --rev $edit..', cost: 'store' },
   { line: 'keys copy --prefix /app/ --to /large/ --dry-run', cost: 'result' },
   { line: 'keys delete --prefix /app/ --dry-run', cost: 'result' },
   { line: 'keys diff /app/ --to-rev $edit', cost: 'result', exitCode: 1 },

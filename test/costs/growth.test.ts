@@ -39,6 +39,7 @@ const STILL_CONSTANT: Record<string, (keyof Spent)[]> = {
   'leases.follow': LISTS_LEASE_IDS,
   'clusters status': LISTS_LEASE_IDS,
   'doctor --no-hash': LISTS_LEASE_IDS,
+  'keys changes /app/ --rev $edit..': LISTS_LEASE_IDS,
   'storage defragment --dry-run': LISTS_LEASE_IDS,
   'storage growth': LISTS_LEASE_IDS,
   'storage reclaim --dry-run': LISTS_LEASE_IDS,

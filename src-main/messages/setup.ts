@@ -114,8 +114,8 @@ export const setupMessage = defineMessages('setup', {
     zh: '节点保留原有的对等端口：{cause}。下次启动时会重试，届时需要 root 身份或关闭认证。',
   },
   peersNotMovedHint: {
-    en: 'The nodes could not move to other peer ports: {cause}. Stop that process, or disable authentication for the next start, which tries again.',
-    zh: '节点无法改用其他对等端口：{cause}。请停止该进程，或在下次启动前关闭认证，启动时会重试。',
+    en: 'The peer ports cannot move: {cause}. Stop that process, or disable authentication for the next start.',
+    zh: '无法更改对等端口：{cause}。请停止该进程，或在下次启动前关闭认证。',
   },
   peersNotRegistered: {
     en: 'the nodes have moved to other peer ports, but the member list still has the old ones: {cause}. Before you add a member, correct it with "etcdctl member update".',

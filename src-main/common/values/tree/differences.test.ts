@@ -190,7 +190,7 @@ describe.each(Object.entries(ENCODERS))('two encoders of %s', (format, encoders)
       const before = encode();
       const expected = change(value, random, make, hasTypes);
       const after = encode();
-      // TOML writes each table of a list by itself, so the removal of the entire list is one change for each.
+      // TOML writes each table of a list separately, so the removal of the entire list is one change for each.
       if (format === 'TOML' && expected.some((one) => /: \(.*\(.* > none$/.test(one))) continue;
       expect(compare(before, after).sort(), `seed ${seed}\n${before}\n${after}`).toEqual(
         expected.sort(),

@@ -49,7 +49,7 @@ function compareFields(
   if (from && isIdentical(from.node, to?.node)) return;
   const field = from ?? to;
   if (field?.node.isImplicit && !(from && to)) {
-    // Each member of such a container is written by itself, so each is a change.
+    // Each member of such a container is written separately, so each is a change.
     const empty = { ...field, node: createNode(field.node.kind, field.node.line) };
     const [old, current] = [
       from ?? { ...empty, parent: parents[0] },

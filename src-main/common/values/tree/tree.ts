@@ -8,7 +8,7 @@ export interface ValueNode {
   /** A text without its quotes and escapes, or a literal with every digit. */
   value: string;
   isQuoted: boolean;
-  /** The container is not written by itself, like `a` in TOML's `a.b = 1`, or the list of its `[[a]]` tables. */
+  /** The container has no text of its own, like `a` in TOML's `a.b = 1`, or the list of its `[[a]]` tables. */
   isImplicit: boolean;
   children: ValueNode[];
   /** The 1-based numbers of the first line, which has the name, and of the last line with content. */

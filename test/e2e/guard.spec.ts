@@ -60,7 +60,7 @@ test(
   'a second connection to a guarded cluster requires its name, also for an undo',
   inFull,
   async ({ page, target }) => {
-    await target.client.put('/old/a', 'v');
+    for (const key of ['/old/a', '/old/b']) await target.client.put(key, 'v');
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-guard').click();
     await addRemote(page, target.nodes[0] ?? '');
@@ -76,7 +76,7 @@ test(
       await page.getByTestId('guard-name').fill('dev');
       await page.getByTestId('guard-do').click();
     }
-    await expect(page.getByTestId('bulk-outcome')).toContainText('Undone: 1 key deleted.');
+    await expect(page.getByTestId('bulk-outcome')).toContainText('Undone: 2 keys deleted.');
     await page.getByTestId('bulk-close').click();
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-distinct').click();

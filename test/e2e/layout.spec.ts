@@ -136,7 +136,7 @@ test.describe('nothing is clipped in', inFull, () => {
     for (const key of HARD_KEYS) await client.put(key, '{"failureRatePercent":50}');
     await goTo(page, 'history');
     await page.getByTestId('history-prefix').fill('.json');
-    await openRow(page, 'history-entry', 'failureRatePercent', 'history-values');
+    await openRow(page, 'history-entry', 'errorRatePercent', 'history-values');
     await expectReadable(page, 'history-entries');
     await page.getByTestId('history-prefix').fill('/config/ circuit-breaker');
     await page.keyboard.press('Enter');

@@ -119,6 +119,8 @@ export interface ClusterOverview {
   /** Highest revision seen on any member. */
   revision: number | null;
   leader: string | null;
+  /** A read has reached a quorum, but the members do not name their leader to this user. */
+  isLeaderHidden?: true;
   term: number | null;
   /** When the leader was first observed. For nodes on a database, when the database was first reachable. */
   leaderSinceMs: number | null;

@@ -157,7 +157,7 @@ export class ClusterState {
   }
 
   #recordOutage(members: readonly MemberFacts[], nowMs: number): void {
-    if (this.#sampler.hasProcesses) {
+    if (this.#sampler.hasProcesses && !this.#sampler.isLeaderHidden) {
       if (members.some(isAlive)) this.outage.failing(nowMs);
       else this.outage.stopped();
     } else if (this.#sampler.isServed() === false) {

@@ -60,6 +60,7 @@ export function composeOverview(
     clusterIdHex: state.clusterIdHex,
     revision: state.revision,
     leader: leader?.name || null,
+    ...(leader === null && sampler.isLeaderHidden ? { isLeaderHidden: true as const } : {}),
     // A partitioned member may campaign in a higher term than the leader's.
     term: terms.length === 0 ? null : (leader?.term ?? Math.max(...terms)),
     leaderSinceMs: isOnDatabase ? state.outage.servedSinceMs : (tenure?.sinceMs ?? null),

@@ -3,8 +3,9 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { etcdctl, startMember, TestCluster } from '#test/support/cluster.ts';
+import { builtEtcd } from '#test/support/etcd-versions.mjs';
 import { inFull } from '#test/support/full.ts';
-import { openApp, TestClient } from '../testing/client.ts';
+import { hasLeader, openApp, openAppOn, TestClient } from '../testing/client.ts';
 
 it.runIf(hasEtcd)('reports a required login only while it is required', inFull, async () => {
   const [member, app] = await Promise.all([startMember('etcd'), tempDir().then(openApp)]);
@@ -49,3 +50,38 @@ it.runIf(hasEtcd)('reports a lost quorum to a user who can read no key', inFull,
   await Promise.all([cluster.at(1).kill(), cluster.at(2).kill()]);
   await expect.poll(health, { timeout: 30_000 }).toBe('noQuorum');
 });
+
+// etcd 3.7 rejects Status without a login, and 3.6.11 for every user but root.
+it.for([
+  { version: '3.7.4', name: null },
+  { version: '3.6.11', name: 'somebody' },
+])(
+  'follows the quorum of local etcd $version nodes that reject Status',
+  inFull,
+  async ({ version, name }, { skip }) => {
+    const path = builtEtcd(version) ?? skip();
+    const app = await openAppOn(await tempDir(), { kind: 'binary', path });
+    const client = new TestClient(app);
+    const clusterId = 'dev';
+    onTestFinished(() => client.call('clusters.stop', { clusterId }).then(() => app.close()));
+    await client.createDev();
+    const { nodes } = await client.overviewWhere(clusterId, hasLeader, 'a leader');
+    enableAuth((...args) => etcdctl([nodes[0]?.clientUrl ?? ''], ...args));
+    if (name !== null) await client.call('users.logIn', { clusterId, name, password: 'word' });
+    const { items } = client.open('cluster.overview', { clusterId });
+    const state = () => {
+      const { leader, isLeaderHidden = false, cluster } = items.at(-1) ?? {};
+      return { leader, isLeaderHidden, health: cluster?.health };
+    };
+    const becomes = (isLeaderHidden: boolean, health: string) =>
+      expect
+        .poll(state, { timeout: 30_000 })
+        .toEqual({ leader: null, isLeaderHidden, health: name === null ? 'unreachable' : health });
+
+    await becomes(true, 'healthy');
+    for (const node of ['n2', 'n3']) await client.call('nodes.kill', { clusterId, node });
+    await becomes(false, 'noQuorum');
+    await client.call('nodes.start', { clusterId, node: 'n2' });
+    await becomes(true, 'degraded');
+  },
+);

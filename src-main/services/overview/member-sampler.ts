@@ -63,9 +63,9 @@ export class MemberSampler implements Disposable {
     return areOnDatabase(this.#options.members.current());
   }
 
-  /** A local Raft cluster needs no read probe, because its processes report more, and sooner. */
+  /** A local Raft cluster needs no read probe while its nodes report their status, which shows more, and sooner. */
   get isProbed(): boolean {
-    return !this.hasProcesses || this.isOnDatabase;
+    return !this.hasProcesses || this.isOnDatabase || this.#isStatusRejected();
   }
 
   /** False while only the addresses that the user entered are known. */
@@ -94,6 +94,11 @@ export class MemberSampler implements Disposable {
   /** Returns whether the read probe succeeds; null if that is unknown or the cluster is not probed. */
   isServed(): boolean | null {
     return this.isProbed ? this.probe.isServed(this.#options.wallClockMs()) : null;
+  }
+
+  /** Members reject Status, as newer etcd versions do without a login, and only the read probe shows a quorum. */
+  get isLeaderHidden(): boolean {
+    return this.#isStatusRejected() && this.isServed() === true;
   }
 
   /** Returns the address at which a member responds; null if it is not routable. */
@@ -214,6 +219,10 @@ export class MemberSampler implements Disposable {
     this.#disposed = true;
     this.toCluster.dispose();
     this.toMembers.dispose();
+  }
+
+  #isStatusRejected(): boolean {
+    return this.facts().some(({ reach }) => reach === 'refuses');
   }
 
   /** Returns the listed members or, without a member list, those that respond. */

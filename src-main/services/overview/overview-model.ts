@@ -188,7 +188,7 @@ export function availabilityOf(
     const isStopped = members.every(({ process }) => (process?.state ?? 'stopped') === 'stopped');
     return isStopped ? 'stopped' : 'noQuorum';
   }
-  if (leader !== null) return 'served';
+  if (leader !== null || service.isServed) return 'served';
   if (alive.every(({ process }) => process?.paused)) return 'noQuorum';
   const quorum = quorumSize(members);
   // One restarting node does not make the whole cluster "starting".

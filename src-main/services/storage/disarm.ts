@@ -90,10 +90,7 @@ function typesIn(alarms: Alarms): AlarmType[] {
 async function activeAlarms({ etcd, nodes, signal }: ExaminedCluster): Promise<Alarms> {
   const voters = nodes.filter(({ reach, isLearner }) => reach === 'answers' && !isLearner);
   const member = voters.find(({ isWorking }) => isWorking) ?? voters[0];
-  if (member === undefined) {
-    const reason = nodes.find(({ error }) => error !== null)?.error;
-    throw failure('Unavailable', reason ?? featuresMessage('noMemberResponds'));
-  }
+  if (member === undefined) throw noStatus(nodes);
   const line = new MemberClient(etcd, member);
   try {
     const limits = { timeoutMs: READ_TIMEOUT_MS, requireLeader: true, signal };
@@ -110,6 +107,15 @@ async function activeAlarms({ etcd, nodes, signal }: ExaminedCluster): Promise<A
   } finally {
     line.dispose();
   }
+}
+
+/** Explains why no voter reports its status. A rejection without an error is a missing permission. */
+function noStatus(nodes: readonly NodeView[]): Error {
+  const rejecting = nodes.find(({ reach }) => reach === 'refuses');
+  if (rejecting?.error) return failure('Unauthenticated', rejecting.error);
+  if (rejecting !== undefined) return failure('PermissionDenied', featuresMessage('statusDenied'));
+  const reason = nodes.find(({ error }) => error !== null)?.error;
+  return failure('Unavailable', reason ?? featuresMessage('noMemberResponds'));
 }
 
 /** In etcd 3.5, disarming NOSPACE also lifts the restrictions of CORRUPT, although that alarm stays listed. */

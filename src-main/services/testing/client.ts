@@ -7,19 +7,19 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
 import type { ServerFrame } from '#contract/wire.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
+import type { Engine } from '#supervisor/definition.ts';
 import { builtNodes } from '#test/support/built-nodes.ts';
 import { type App, createApp } from '../app/app.ts';
 
 /** Opens an app whose new local clusters run the real etcd, or our node if there is none or TEST_APP_ENGINE is `raftdeck`. */
 export function openApp(dataDir: string): Promise<App> {
   const usesEtcd = hasEtcd && process.env.TEST_APP_ENGINE !== 'raftdeck';
-  return createApp({
-    dataDir,
-    hostKind: 'browser',
-    logger: silentLogger,
-    launcher: builtNodes,
-    engine: usesEtcd ? { kind: 'binary', path: ETCD } : { kind: 'bundled' },
-  });
+  return openAppOn(dataDir, usesEtcd ? { kind: 'binary', path: ETCD } : { kind: 'bundled' });
+}
+
+export function openAppOn(dataDir: string, engine: Engine): Promise<App> {
+  const launcher = builtNodes;
+  return createApp({ dataDir, hostKind: 'browser', logger: silentLogger, launcher, engine });
 }
 
 export const bytes = (text: string) => new Uint8Array(Buffer.from(text));

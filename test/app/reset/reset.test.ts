@@ -162,14 +162,11 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         await ok(`clusters create shop --nodes 1 --engine ${engine} --port ${port}`);
         expect(await notes()).not.toContain(warning);
         enableAuth();
-        // etcd 3.7 names its leader only after a login, so a command cannot confirm a start with authentication.
-        if (engine !== builtEtcd(NEWEST)) {
-          const { stderr } = await ok('clusters set shop --quota-backend-bytes 9000000000');
-          const [, disarm] = /run: \S*raftdeck (storage disarm .*)/.exec(stderr) ?? [];
-          for (const _ of [1, 2]) await ok(`${disarm}`, { ETCDCTL_PASSWORD: 'pw' });
-          await ok('clusters snapshot shop users.db --user root:pw');
-          expect(await notes(` --seed ${join(dir, 'users.db')}`)).not.toContain(warning);
-        }
+        const { stderr } = await ok('clusters set shop --quota-backend-bytes 9000000000');
+        const [, disarm] = /run: \S*raftdeck (storage disarm .*)/.exec(stderr) ?? [];
+        for (const _ of [1, 2]) await ok(`${disarm}`, { ETCDCTL_PASSWORD: 'pw' });
+        await ok('clusters snapshot shop users.db --user root:pw');
+        expect(await notes(` --seed ${join(dir, 'users.db')}`)).not.toContain(warning);
         expect(await notes(' --seed keys.json')).toContain(warning);
         enableAuth();
         await ok('clusters stop shop');

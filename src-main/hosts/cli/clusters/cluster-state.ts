@@ -207,11 +207,11 @@ export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<
   const overview = await waitFor((now) => {
     const crashed = now.nodes.filter((node) => node.process?.state === 'crashed');
     if (now.nodes.length - crashed.length < now.quorum) return true;
-    if (!isServed(now)) return false;
+    if (!hasQuorum(now)) return false;
     ledSinceMs ??= performance.now();
     return isUp(now) || performance.now() - ledSinceMs > RESPONSE_TIMEOUT_MS;
   }, LEADER_WAIT_MS);
-  if (isServed(overview)) return overview;
+  if (hasQuorum(overview)) return overview;
   const ends = overview.nodes.flatMap(({ name, process }) =>
     process?.lastExit ? [`${name} ${process.lastExit.replaceAll('\n', ' ')}`] : [],
   );
@@ -245,12 +245,19 @@ export async function overviewWhere(
   );
 }
 
+function hasQuorum(overview: ClusterOverview): boolean {
+  return isServed(overview) || overview.isLeaderHidden === true;
+}
+
 /** Returns whether every running node serves requests. */
 function isUp({ nodes }: ClusterOverview): boolean {
-  return nodes.every(({ process, term }) => !process?.pid || term !== null);
+  return nodes.every(
+    ({ process, term, reach }) => !process?.pid || term !== null || reach === 'refuses',
+  );
 }
 
 function hasVerdict({ cluster }: ClusterOverview): boolean {
+  if (isLockedOut(cluster)) return true;
   return cluster.health === 'healthy' || cluster.findings !== undefined;
 }
 
@@ -348,7 +355,14 @@ function noteOf({ process, reach, isWorking, isStale }: NodeView): string {
   return reach === 'answers' && isWorking === false ? 'makes no progress' : '';
 }
 
-function healthText({ health, isLeaderUnknown }: ClusterSummary): string {
+/** Returns whether the members report nothing without a login. */
+function isLockedOut({ health, needsLogin }: ClusterSummary): boolean {
+  return health === 'unreachable' && needsLogin === true;
+}
+
+function healthText(cluster: ClusterSummary): string {
+  const { health, isLeaderUnknown } = cluster;
+  if (isLockedOut(cluster)) return 'unreachable without a login';
   return health === 'noQuorum' && isLeaderUnknown ? 'not responding' : HEALTH_LABELS[health];
 }
 

@@ -59,7 +59,7 @@ async function disarm(cluster: Cluster): Promise<{ alarm?: FullAlarm; mayRetry?:
 /** A member that demands a login will not report more later. */
 function hasSettled(overview: ClusterOverview): boolean {
   const { nodes } = overview;
-  if (nodes.every(({ reach }) => reach === 'refuses')) return true;
+  if (overview.isLeaderHidden) return true;
   return (
     isServed(overview) && nodes.every(({ process, reach }) => !process?.pid || reach === 'answers')
   );

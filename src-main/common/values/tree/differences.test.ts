@@ -238,4 +238,14 @@ describe('the limits', () => {
       new Set([': moved']),
     );
   });
+
+  it.each([20, 2_000])('find an edit and a removal in a reversed list of %i items', (length) => {
+    const list = Array.from({ length }, (_, i) => ({ name: `node-${i}`, weight: 1 }));
+    const edited = list.with(5, { name: 'node-5', weight: 2 }).toSpliced(9, 1).toReversed();
+    const found = compare(JSON.stringify(list), JSON.stringify(edited));
+    expect(found.filter((one) => one !== ': moved').sort()).toEqual([
+      `: ${print(list[9] as Value)} > none`,
+      'weight: 1 > 2',
+    ]);
+  });
 });

@@ -101,6 +101,15 @@ describe.each([
     expect(pairs(read(write(entries)))).toEqual(entries);
   });
 
+  it('decodes paths that end in a binary ID, although no value is text', () => {
+    const key = Buffer.from('/sessions/\x00\xff', 'latin1');
+    const file = read(write([[key, BINARY_VALUE]]));
+    expect(file).toMatchObject({ format: 'workbench', choices: [] });
+    expect(pairs(file)).toEqual([
+      [key.toString('base64'), `base64 ${BINARY_VALUE.toString('base64')}`],
+    ]);
+  });
+
   it('never takes a truncated export for plain keys, and reports its last entry', () => {
     const truncated = write(ENTRIES.slice(0, 3)).trimEnd().slice(0, -1);
     expect(read(truncated).choices).toContain('workbench');
@@ -134,6 +143,10 @@ describe('an etcdctl dump with hexadecimal keys', () => {
         ['6161', '7070'],
         ['6162', '7071'],
       ],
+    ],
+    [
+      'consecutive IDs that start like a folder',
+      Array.from({ length: 9 }, (_, i) => [`612F41000${i}`, 'FF00']),
     ],
     ['a value of many 20s', [['00FF', `${'20'.repeat(100)}00`]]],
     ['hashes as values', hashes.map((key) => [key, digest(key)])],
@@ -227,4 +240,11 @@ it("finds the columns of dbx's table after a spreadsheet has moved them", () => 
   const file = read('Lease;Note;Value Encoding;Key;Value;Revision;\n0.0;x;base64;/a;MQ==;5;\n');
   expect(file).toMatchObject({ leased: 0, leftOut: ['Note'] });
   expect(pairs(file)).toEqual([['/a', '1']]);
+});
+
+it.each(['\t', ';', '|'])("keeps a value of dbx's table that is a table with %j", (delimiter) => {
+  const value = 'Limits\nkey,value\ncpu,2'.replaceAll(',', delimiter);
+  const header = 'Key,Value,Value Encoding,Revision,Version,Lease';
+  const file = read(`${header}\r\n/limits,"${value}",utf8,5,1,0`);
+  expect(pairs(file)).toEqual([['/limits', value]]);
 });

@@ -74,8 +74,10 @@ function detectShape(file: TextFile): TableShape | null {
     );
   const isMostly = (rows: Row[]) =>
     rows.filter(({ cells }) => cells.length > 1).length * 2 > rows.length;
+  // A quoted value may hold another table, whose header is a row only with the wrong delimiter.
+  const topHeaderLine = Math.min(...samples.map(({ rows }) => headerLine(rows) ?? Infinity));
   const sample =
-    samples.find(({ rows }) => named !== null || rows.some(isCertainHeader)) ??
+    samples.find(({ rows }) => named !== null || headerLine(rows) === topHeaderLine) ??
     samples.find(({ rows }) => isMostly(rows));
   if (sample === undefined) return null;
   // The first row is the most likely to have unquoted cells.
@@ -94,6 +96,10 @@ function shapeOf(delimiter: string, rows: readonly Row[], isNamed: boolean): Tab
   );
   const isRegular = isNamed || certain !== undefined || isEven;
   return { delimiter, isRegular, header, verdict: header ? judgeHeader(header, rows) : 'entry' };
+}
+
+function headerLine(rows: readonly Row[]): number | undefined {
+  return rows.find(isCertainHeader)?.line;
 }
 
 function keyLength(rows: readonly Row[]): number {

@@ -10,6 +10,7 @@ export type WorkbenchVerdict = 'no' | 'possible' | 'unclear' | 'yes';
 const LINES = /^[\dA-F\s]+$/;
 const LIST = /^\s*[\da-f]+,[\da-f,;]*\s*$/;
 const PATH = /^[\p{L}\p{N}_.-]*\/[\p{L}\p{N}_./-]/u;
+const FOLDER = /^[\w./-]*\//;
 const NAME = /^[\p{L}_/][\p{L}\p{N}_/.:@ -]*$/u;
 /** A sample of a long value may end in the middle of a character. */
 const BINARY = /[^\P{C}\s]|\ufffd.|^.{0,60}\ufffd/su;
@@ -47,7 +48,14 @@ export function judgeWorkbench(file: TextFile): WorkbenchVerdict {
 }
 
 function bitsOf({ key, value }: Pair): number {
-  return textBits(key) + textBits(value);
+  return keyBits(key) + textBits(value);
+}
+
+/** A key that ends in a binary ID counts by its folder, unless that is short enough to be chance. */
+function keyBits(key: string): number {
+  if (!BINARY.test(key)) return textBits(key);
+  const bits = textBits(FOLDER.exec(key)?.[0] ?? '');
+  return bits >= UNLIKELY_BITS ? bits : 0;
 }
 
 /** Returns about -log2 of the chance that random digits decode to such text. Decimal digits do so more often. */

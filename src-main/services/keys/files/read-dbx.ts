@@ -56,10 +56,12 @@ export function dbxRowEntry({ line, cells }: Row, columns: DbxColumns): ParsedEn
   const isBinary = !isUtf8(Buffer.from(packed, 'base64'));
   // A row that was added by hand may name no encoding.
   const encoding = cells[columns.encoding]?.trim().toLowerCase() || 'utf8';
+  // A spreadsheet reformats the ID for its locale, as in 7,58788E+18.
+  const lease = /[1-9]/.test(cells[columns.lease] ?? '');
   return entryOf(line, {
     key: isBinary ? { encoding: 'base64', data: packed } : { encoding: 'utf8', data: name },
     value: { encoding, data: cells[columns.value] },
-    metadata: { modRevision: cells[columns.revision], lease: Number(cells[columns.lease]) },
+    metadata: { modRevision: cells[columns.revision], lease },
   });
 }
 

@@ -248,3 +248,13 @@ it.each(['\t', ';', '|'])("keeps a value of dbx's table that is a table with %j"
   const file = read(`${header}\r\n/limits,"${value}",utf8,5,1,0`);
   expect(pairs(file)).toEqual([['/limits', value]]);
 });
+
+it.each([
+  ['7.58788E+18', 1],
+  ['7,58788E+18', 1],
+  ['7 587 883 211 442 340 000', 1],
+  ['0,00E+00', 0],
+])("counts the leases in dbx's table after a spreadsheet has written %s", (lease, leased) => {
+  const file = read(`Key;Value;Value Encoding;Revision;Lease\n/lock;me;utf8;5;${lease}\n`);
+  expect(file).toMatchObject({ count: 1, leased });
+});

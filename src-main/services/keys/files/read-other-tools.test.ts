@@ -258,3 +258,11 @@ it.each([
   const file = read(`Key;Value;Value Encoding;Revision;Lease\n/lock;me;utf8;5;${lease}\n`);
   expect(file).toMatchObject({ count: 1, leased });
 });
+
+it("reads dbx's table with CR between its rows and LF inside a value", () => {
+  const file = read('Key,Value,Value Encoding\r/motd,"one\n""two""",utf8\r/port,80,utf8\r');
+  expect(pairs(file)).toEqual([
+    ['/motd', 'one\n"two"'],
+    ['/port', '80'],
+  ]);
+});

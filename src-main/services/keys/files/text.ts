@@ -102,8 +102,11 @@ function textFile(
     head += part;
     if (head.length >= HEAD_CHARS) break;
   }
-  // Some spreadsheets still end lines with CR, as classic Mac OS did.
-  if (head.includes('\n') || !head.includes('\r')) return { head, encoding, isPacked, text };
+  // Some spreadsheets still end lines with CR, as classic Mac OS did. They write LF inside a quoted cell.
+  const unquoted = head.replace(/"[^"]*(?:"|$)/g, '');
+  const hasCrLines =
+    !unquoted.includes('\n') && (head.includes('\n') ? unquoted : head).includes('\r');
+  if (!hasCrLines) return { head, encoding, isPacked, text };
   const ended = (part: string) => part.replaceAll('\r', '\n');
   const endedText = function* () {
     for (const part of text()) yield ended(part);

@@ -80,6 +80,8 @@ it.for([
 
     await becomes(true, 'healthy');
     for (const node of ['n2', 'n3']) await client.call('nodes.kill', { clusterId, node });
+    const killed = await client.overviewWhere(clusterId, () => true, 'the current overview');
+    expect(killed.isLeaderHidden).toBeUndefined();
     await becomes(false, 'noQuorum');
     await client.call('nodes.start', { clusterId, node: 'n2' });
     await becomes(true, 'degraded');

@@ -7,7 +7,7 @@ import { areOnDatabase } from './database-nodes.ts';
 import { type Election, electionIn } from './election.ts';
 import type { MemberAddress, MemberSource } from './member-list.ts';
 import { MemberStatuses } from './member-statuses.ts';
-import type { Leadership, MemberFacts } from './overview-model.ts';
+import { canElect, type Leadership, type MemberFacts } from './overview-model.ts';
 import { ServiceProbe } from './service-probe.ts';
 
 export interface SamplerOptions {
@@ -93,7 +93,10 @@ export class MemberSampler implements Disposable {
 
   /** Returns whether the read probe succeeds; null if that is unknown or the cluster is not probed. */
   isServed(): boolean | null {
-    return this.isProbed ? this.probe.isServed(this.#options.wallClockMs()) : null;
+    if (!this.isProbed) return null;
+    // The exit of a local node is known before the next read fails.
+    if (this.hasProcesses && !this.isOnDatabase && !canElect(this.facts())) return false;
+    return this.probe.isServed(this.#options.wallClockMs());
   }
 
   /** Members reject Status, as newer etcd versions do without a login, and only the read probe shows a quorum. */

@@ -35,3 +35,22 @@ it.each(['crashed', 'backoff', 'starting'])('a start fails if a node stays %s', 
     'dev is running, but n3 does not listen (exited with code 2)',
   );
 });
+
+it('a start fails if the leader of its first overview is outdated', async () => {
+  const nodes = ['n1', 'n2', 'n3'].map((name) => ({
+    name,
+    term: 2,
+    process: { state: 'running' },
+  }));
+  const cluster = { name: 'dev', kind: 'local', engine: 'bundled' };
+  const overviews = [
+    { cluster: { ...cluster, health: 'starting' }, leader: 'n1', quorum: 2, nodes },
+    { cluster: { ...cluster, health: 'noQuorum', findings: [] }, leader: null, quorum: 2, nodes },
+  ];
+  const follow = async (_name: string, _input: object, isLast: (item: unknown) => boolean) => {
+    isLast(overviews.length > 1 ? overviews.shift() : overviews[0]);
+  };
+  await expect(waitForStart({ follow } as unknown as ContractClient, 'dev', 'dev')).rejects.toThrow(
+    'dev has no leader',
+  );
+});

@@ -135,8 +135,11 @@ export async function waitForLeader(
 ): Promise<ClusterOverview> {
   const waitFor: WaitForOverview = (holds, withinMs) =>
     overviewWhere(client, clusterId, withinMs, holds);
-  const led = await leaderBy(waitFor, statusHint(client, name));
-  return hasVerdict(led) ? led : waitFor(hasVerdict, RESPONSE_TIMEOUT_MS);
+  const hint = statusHint(client, name);
+  const led = await leaderBy(waitFor, hint);
+  const judged = hasVerdict(led) ? led : await waitFor(hasVerdict, RESPONSE_TIMEOUT_MS);
+  // An app that was not following the cluster first reports the leader that it saw last.
+  return hasQuorum(judged) ? judged : leaderBy(waitFor, hint);
 }
 
 /** Like `waitForLeader`, but throws Unavailable unless every node that was started listens, because a quorum hides that. */

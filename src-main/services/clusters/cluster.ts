@@ -22,6 +22,7 @@ import { ClientInspector } from '../clients/inspector.ts';
 import { OwnNodes } from '../clients/own-nodes.ts';
 import { DatabaseInspector } from '../database/database.ts';
 import { ListCache } from '../history/net/list-cache.ts';
+import { PreviewedKeys } from '../history/previewed-keys.ts';
 import { RecentGrowth } from '../history/recent-growth.ts';
 import { RevisionTimes } from '../history/revision-times.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
@@ -90,6 +91,7 @@ export class Cluster implements Disposable {
   readonly members: MemberAdmin;
   readonly bulk: BulkOperations;
   readonly revisionTimes: RevisionTimes;
+  readonly previewed: PreviewedKeys;
   readonly growth: RecentGrowth;
   readonly lists: ListCache;
   readonly values: ValueDecoder;
@@ -204,6 +206,7 @@ export class Cluster implements Disposable {
       monitor.observeRevisions((overview) => this.revisionTimes.observe(overview)),
     );
     this.lists = this.#disposables.add(new ListCache());
+    this.previewed = this.#disposables.add(new PreviewedKeys());
     this.growth = new RecentGrowth(times.wallClockMs);
     this.#disposables.add(monitor.observeRevisions((overview) => this.growth.observe(overview)));
     this.raft = this.#disposables.add(

@@ -11,7 +11,7 @@ import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
 import { findOtherChanges } from './other-keys.ts';
 import { type PageSource, readPage } from './page.ts';
-import { PreviewedKeys } from './previewed-keys.ts';
+import type { PreviewedKeys } from './previewed-keys.ts';
 import { checkRevert, revertChanges } from './revert.ts';
 import type { RevisionTimes } from './revision-times.ts';
 import { readSummaries } from './summaries.ts';
@@ -21,6 +21,7 @@ interface HistoryCluster extends PageSource {
   access: ClusterAccess;
   bulk: BulkOperations;
   monitor: ClusterMonitor;
+  previewed: PreviewedKeys;
   revisionTimes: RevisionTimes;
 }
 
@@ -29,7 +30,6 @@ export function historyHandlers(
 ): FeatureHandlers<`history.${string}`> {
   const knownTimes: ClusterLookup<Promise<RevisionTimes>> = (input) =>
     cluster(input).revisionTimes.ready(cluster(input).monitor);
-  const previewed = new PreviewedKeys();
   return {
     calls: {
       'history.page': (input, { signal }) =>
@@ -38,7 +38,8 @@ export function historyHandlers(
         withTimes(readNetPage(cluster(input), input, signal), knownTimes(input)),
       'history.entry': (input, { signal }) => readEntry(cluster(input), input, signal),
       'history.otherKeys': (input, { signal }) => findOtherChanges(cluster(input), input, signal),
-      'history.revertKeys': (input, { signal }) => previewed.list(cluster(input), input, signal),
+      'history.revertKeys': (input, { signal }) =>
+        cluster(input).previewed.list(cluster(input), input, signal),
       'history.summaries': (input, { signal }) =>
         readSummaries(cluster(input), input.changes, input.changes.length, signal),
       'history.operation': (input, { signal }) =>
@@ -62,9 +63,10 @@ export function historyHandlers(
       'history.revertCheck': {
         mode: 'latest',
         open: (input, sink) =>
-          pausable(sink, (signal) =>
-            checkRevert(cluster(input), input, previewed, signal, cluster(input).access),
-          ),
+          pausable(sink, (signal) => {
+            const target = cluster(input);
+            return checkRevert(target, input, target.previewed, signal, target.access);
+          }),
       },
       'history.revert': {
         mode: 'latest',
@@ -76,7 +78,7 @@ export function historyHandlers(
           const source = { name: target.name, prefix, revision: oldest - 1 };
           const revertCount = selection.length > 1 ? selection.length : undefined;
           const work = { prefix, revision: checkedAt, source, reverts: revision, revertCount };
-          const changes = revertChanges(target, input, previewed, target.access);
+          const changes = revertChanges(target, input, target.previewed, target.access);
           return target.bulk.runChanges({ work, stays }, changes, sink);
         },
       },

@@ -1,3 +1,4 @@
+import type { Disposable } from '#base/disposable.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { KeyChange, RevertedKey, RevertVerdict } from '#contract/history/history.ts';
@@ -7,7 +8,7 @@ import { mapInParallel } from '../shared/parallel.ts';
 import type { HistorySource } from './events.ts';
 import type { UsableLeases } from './usable-leases.ts';
 
-/** Frees the keys of a preview that is never run. A later run reads the history again. */
+/** Frees the keys of a preview, which stay listed after its run. A later run reads the history again. */
 const KEEP_MS = 30 * 60_000;
 const CONCURRENT_SUMMARIES = 20;
 
@@ -38,14 +39,14 @@ interface Preview {
   digest: string;
 }
 
-/** Keeps the last previewed revert for its list and its run, because finding the keys again can take a list of all keys. */
-export class PreviewedKeys {
+/** Keeps a cluster's last previewed revert for its list and its run, because finding the keys again can take a list of all keys. */
+export class PreviewedKeys implements Disposable {
   #last: KeptPreview | null = null;
   #timer: NodeJS.Timeout | undefined;
 
   keep(preview: Preview, plan: RevertPlan, keys: readonly PlannedKey[]): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => (this.#last = null), KEEP_MS).unref();
+    this.dispose();
+    this.#timer = setTimeout(() => this.dispose(), KEEP_MS).unref();
     const rank = ({ ifOverwritten }: PlannedKey) => (ifOverwritten === null ? 1 : 0);
     const changedFirst = keys.toSorted((a, b) => rank(a) - rank(b));
     this.#last = { id: idOf(preview), plan, keys, changedFirst };
@@ -85,6 +86,11 @@ export class PreviewedKeys {
       ]);
       return { ...planned, ...offer, summary: await summaryOf(values, key, { before, after }) };
     });
+  }
+
+  dispose(): void {
+    clearTimeout(this.#timer);
+    this.#last = null;
   }
 }
 

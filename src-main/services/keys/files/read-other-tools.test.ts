@@ -266,3 +266,15 @@ it("reads dbx's table with CR between its rows and LF inside a value", () => {
     ['/port', '80'],
   ]);
 });
+
+it.each([
+  ['a variable', '# 27" screen\nb="y\rz"\n', 'b'],
+  ['a cell', 'Monitors 27"\nkey,value\n"/tv/27""",x\n/b,"y\rz"\n"/tv/32""",w\n', '/b'],
+])('keeps a CR in %s after an unpaired quote', (_, text, key) => {
+  expect(pairs(read(text))).toContainEqual([key, 'y\rz']);
+});
+
+it.each(['\t', ';'])('skips a title that names the columns of a table with %j', (delimiter) => {
+  const file = read(`# key, value\nkey${delimiter}value\n/a${delimiter}x,y\n`);
+  expect(pairs(file)).toEqual([['/a', 'x,y']]);
+});

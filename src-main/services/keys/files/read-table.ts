@@ -16,7 +16,7 @@ import {
   widthOf,
 } from './table-header.ts';
 import { type Row, rowsOf } from './table-rows.ts';
-import { linesOf, ParseError, type TextFile } from './text.ts';
+import { countBreaks, linesOf, ParseError, type TextFile } from './text.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
 /** The rows that determine the delimiter and the header, which may follow a title. */
@@ -75,9 +75,10 @@ function detectShape(file: TextFile): TableShape | null {
   const isMostly = (rows: Row[]) =>
     rows.filter(({ cells }) => cells.length > 1).length * 2 > rows.length;
   // A quoted value may hold another table, whose header is a row only with the wrong delimiter.
-  const topHeaderLine = Math.min(...samples.map(({ rows }) => headerLine(rows) ?? Infinity));
+  const isOwnHeader = (row: Row) =>
+    isCertainHeader(row) && !samples.some(({ rows }) => isInCell(row.line, rows));
   const sample =
-    samples.find(({ rows }) => named !== null || headerLine(rows) === topHeaderLine) ??
+    samples.find(({ rows }) => named !== null || rows.some(isOwnHeader)) ??
     samples.find(({ rows }) => isMostly(rows));
   if (sample === undefined) return null;
   // The first row is the most likely to have unquoted cells.
@@ -98,8 +99,12 @@ function shapeOf(delimiter: string, rows: readonly Row[], isNamed: boolean): Tab
   return { delimiter, isRegular, header, verdict: header ? judgeHeader(header, rows) : 'entry' };
 }
 
-function headerLine(rows: readonly Row[]): number | undefined {
-  return rows.find(isCertainHeader)?.line;
+/** Returns whether the line continues a quoted cell below the header of these rows. */
+function isInCell(line: number, rows: readonly Row[]): boolean {
+  const above = rows.filter((row) => row.line < line);
+  const last = above.pop();
+  if (last === undefined || !above.some(isCertainHeader)) return false;
+  return line <= last.line + countBreaks(last.cells.join());
 }
 
 function keyLength(rows: readonly Row[]): number {

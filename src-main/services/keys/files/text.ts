@@ -54,6 +54,8 @@ export interface TextFile extends FileEncoding {
 /** The start of a Raftdeck export. Its values may be as repetitive as those in a cluster. */
 const OWN_EXPORT =
   /^(?:(?:\[\n)?\{"key(?:Base64)?":"|- key(?:Base64)?: |\xef\xbb\xbfkey,value,base64\r)/;
+/** The last cell may be cut off by the end of the head. */
+const QUOTED_CELL = /(?<=^|[\r,;\t])"[^"]*(?:""[^"]*)*(?:"(?=[\r,;\t]|$)|$)/g;
 const HEAD_CHARS = 64 * 1024;
 /** The gzip trailer: a checksum and a length. */
 const GZIP_END_BYTES = 8;
@@ -102,16 +104,20 @@ function textFile(
     head += part;
     if (head.length >= HEAD_CHARS) break;
   }
-  // Some spreadsheets still end lines with CR, as classic Mac OS did. They write LF inside a quoted cell.
-  const unquoted = head.replace(/"[^"]*(?:"|$)/g, '');
-  const hasCrLines =
-    !unquoted.includes('\n') && (head.includes('\n') ? unquoted : head).includes('\r');
-  if (!hasCrLines) return { head, encoding, isPacked, text };
+  if (!hasCrLines(head)) return { head, encoding, isPacked, text };
   const ended = (part: string) => part.replaceAll('\r', '\n');
   const endedText = function* () {
     for (const part of text()) yield ended(part);
   };
   return { head: ended(head), encoding, isPacked, text: endedText };
+}
+
+/** Some spreadsheets still end lines with CR, as classic Mac OS did. They write LF only inside a quoted cell. */
+function hasCrLines(head: string): boolean {
+  if (!head.includes('\r') || head.includes('\r\n')) return false;
+  if (!head.includes('\n')) return true;
+  const unquoted = head.replace(QUOTED_CELL, '');
+  return unquoted.includes('\r') && !unquoted.includes('\n');
 }
 
 function unpack(packed: Pieces): { isPacked: boolean; pieces: Pieces } {

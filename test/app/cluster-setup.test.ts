@@ -144,9 +144,12 @@ for (const engine of ['bundled', 'etcd']) {
       };
       await fill();
       await ok(`clusters set shop ${quota(1)}`);
-      expect((await ok(`clusters set shop ${quota(2)}`)).stderr).toContain('still blocks writes');
+      const { stderr } = await ok(`clusters set shop ${quota(2)}`);
+      expect(stderr).toContain('still blocks writes');
       expect(await put('small')).toBe('full');
-      expect((await ok(`clusters set shop ${quota(8)}`)).stderr).toContain('was disarmed');
+      // etcd checks its quota against the last commit, so a fast client exceeds it by a varying amount.
+      const fittingMib = Math.ceil(Number(/still uses ([\d.]+) MiB/.exec(stderr)?.[1])) + 2;
+      expect((await ok(`clusters set shop ${quota(fittingMib)}`)).stderr).toContain('was disarmed');
       expect(await put('small')).toBe('written');
 
       await fill();

@@ -13,6 +13,7 @@ import type { ContractClient } from '#hosts/control/client.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { historyHandlers } from '#services/history/handlers.ts';
 import { ListCache } from '#services/history/net/list-cache.ts';
+import { PreviewedKeys } from '#services/history/previewed-keys.ts';
 import { RecentGrowth } from '#services/history/recent-growth.ts';
 import { BulkOperations } from '#services/keys/bulk/bulk-operations.ts';
 import { bulkHandlers } from '#services/keys/bulk/handlers.ts';
@@ -46,6 +47,7 @@ export class Terminal {
   #folder = join(this.scratch, 'operations');
   #bulk: BulkOperations;
   readonly #storage: { openCopy: OpenCopy };
+  readonly #previewed = new PreviewedKeys();
   readonly #services = () =>
     ({
       etcd: this.#etcd,
@@ -54,6 +56,7 @@ export class Terminal {
       times: { clock: this.clock },
       growth: new RecentGrowth(() => this.clock.nowMs()),
       lists: new ListCache(),
+      previewed: this.#previewed,
       name: 'c',
     }) as never;
   readonly #bulkHandlers = bulkHandlers(this.#services, this.#services) as unknown as Handlers;
@@ -135,6 +138,7 @@ export class Terminal {
 
   dispose(): void {
     for (const spy of this.#spies) spy.mockRestore();
+    this.#previewed.dispose();
     rmSync(this.scratch, { recursive: true, force: true });
   }
 

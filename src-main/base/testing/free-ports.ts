@@ -1,4 +1,6 @@
+import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
+import { systemErrorCode } from '../errors.ts';
 
 /**
  * The ports of test servers. They lie below the ephemeral ranges of Linux and macOS, so that no outgoing connection can
@@ -6,7 +8,8 @@ import { createServer } from 'node:net';
  */
 const FROM = 10_240;
 const TO = 20_000;
-const MAX_ATTEMPTS = 50;
+/** Enough to cross a worker's entire range. */
+const MAX_ATTEMPTS = 250;
 /** Left unused after each block, because a member that the app adds takes the next free ports. */
 const SPARE_PORTS = 4;
 /** The most workers that a test runner may run concurrently. */
@@ -34,7 +37,7 @@ export async function freeBasePort(count: number): Promise<number> {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const base: number = nextPort + count > to ? from : nextPort;
     nextPort = base + count + SPARE_PORTS;
-    const free = await Promise.all(inARow(base, count).map(isFree));
+    const free = await Promise.all(inARow(base, count).map(isPortFree));
     if (free.every(Boolean)) return base;
   }
   throw new Error(`no ${count} free ports in a row`);
@@ -54,7 +57,24 @@ function inARow(base: number, count: number): number[] {
   return Array.from({ length: count }, (_, i) => base + i);
 }
 
-function isFree(port: number): Promise<boolean> {
+/**
+ * A port is not free while the supervisor claims it with a UDP socket. A claim outlives its test, and
+ * `vi.resetModules` makes this module forget which ports it has handed out.
+ */
+export async function isPortFree(port: number): Promise<boolean> {
+  return (await isUnclaimed(port)) && canListen(port);
+}
+
+function isUnclaimed(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = createSocket('udp4');
+    const finish = (result: boolean) => socket.close(() => resolve(result));
+    socket.once('error', (error) => finish(systemErrorCode(error) !== 'EADDRINUSE'));
+    socket.bind(port, '127.0.0.1', () => finish(true));
+  });
+}
+
+function canListen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer()
       .once('error', () => resolve(false))

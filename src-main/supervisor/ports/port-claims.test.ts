@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { freeBasePort } from '#base/testing/free-ports.ts';
+import { freeBasePort, isPortFree } from '#base/testing/free-ports.ts';
 import { claimAsOther } from '../testing/claims.ts';
 import { CLAIM_MS, claimPorts } from './port-claims.ts';
 import { probePort } from './ports.ts';
@@ -9,6 +9,12 @@ test('a claim blocks other claims, but not the TCP port', async () => {
   expect(await claimPorts([port])).not.toBeNull();
   expect(await claimAsOther(port)).toBe(false);
   expect(await probePort(port)).toBeNull();
+});
+
+test('a port that an earlier test has claimed is not free for another test', async () => {
+  const port = await freeBasePort(2);
+  await claimPorts([port]);
+  expect([await isPortFree(port), await isPortFree(port + 1)]).toEqual([false, true]);
 });
 
 test('no port is claimed if another process has claimed one of them', async () => {

@@ -5,11 +5,23 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { processStat } from '#base/fs/process-stat.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
 import { holdsPort } from './ports/port-owner.ts';
 import { isListening, whenListening } from './readiness.ts';
 import { tempDir } from './testing/fixtures.ts';
+
+const isLinux = process.platform === 'linux';
+const isRoot = process.getuid?.() === 0;
+const NOBODY = 65_534;
+
+/** Runs an action without the permissions of root, who may inspect every process. */
+async function withoutRoot<T>(action: () => Promise<T>): Promise<T> {
+  if (!isRoot) return action();
+  process.seteuid?.(NOBODY);
+  return action().finally(() => process.seteuid?.(0));
+}
 
 async function startWaiting() {
   const server = createServer((socket) => socket.destroy());
@@ -60,6 +72,34 @@ it.skipIf(process.platform === 'win32')(
     expect(await isListening({ pid: node.pid, port: other.port, reportFile: null })).toBe(false);
   },
 );
+
+it.runIf(isLinux)("does not take another process's probe of the port for the node", async () => {
+  const node = await startWrapped();
+  const probe = createServer((socket) => {
+    probe.close();
+    socket.destroy();
+  });
+  await once(probe.listen(0, '127.0.0.1'), 'listening');
+  const { port } = probe.address() as AddressInfo;
+  expect(await isListening({ pid: node.pid, port, reportFile: null })).toBe(false);
+  expect(probe.listening).toBe(false);
+});
+
+it.runIf(isLinux)('does not take an exited child of the node for a hidden server', async () => {
+  const other = await startWrapped();
+  // `sleep` never reaps the child that it inherits.
+  const script = 'sleep 0.1 & echo $!; exec sleep 600';
+  const node = spawn('sh', ['-c', script], isRoot ? { uid: NOBODY, gid: NOBODY, cwd: '/' } : {});
+  onTestFinished(() => void node.kill('SIGKILL'));
+  const child = Number(await once(node.stdout, 'data'));
+  await until('the child has exited', () => processStat(child)?.isZombie === true);
+  expect(await withoutRoot(() => holdsPort(node.pid ?? Number.NaN, other.port))).toBe(false);
+});
+
+it.runIf(isLinux && isRoot)("cannot see the sockets of another user's process", async () => {
+  const node = await startWrapped();
+  expect(await withoutRoot(() => holdsPort(node.pid, node.port))).toBeNull();
+});
 
 it.skipIf(spawnSync('lsof', ['-v']).error)(
   'asks lsof for the holder of a port without /proc',

@@ -44,8 +44,8 @@ export function whenListening(node: StartingNode, clock: Clock, callback: () => 
 }
 
 /**
- * Another server may take the port while a slow node starts, so the socket must be the node's. Only where the system
- * cannot show that does an accepted connection decide.
+ * Another process may probe or take the port while a slow node starts, so the socket must be the node's. Only where the
+ * system cannot show that does an accepted connection decide.
  */
 export async function isListening(node: StartingNode): Promise<boolean> {
   if (hasReported(node)) return true;

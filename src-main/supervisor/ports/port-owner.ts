@@ -1,9 +1,11 @@
 import { execFile } from 'node:child_process';
-import { access, constants } from 'node:fs/promises';
-import type { Socket } from 'node:net';
+import { once } from 'node:events';
+import { readdir } from 'node:fs/promises';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
 import {
+  argumentsOf,
   commandOf,
   heldSockets,
   hexPort,
@@ -11,6 +13,7 @@ import {
   processIds,
   socketRows,
 } from '#base/processes/proc-net.ts';
+import { LOOPBACK } from '../layout.ts';
 
 const LSOF_TIMEOUT_MS = 5_000;
 
@@ -35,8 +38,8 @@ export async function findPortOwner(port: number): Promise<PortOwner | null> {
 }
 
 /**
- * Returns whether a node's process listens on a port that accepts connections, or null if that is unknown, as on
- * Windows. Its children count too, because an etcd binary may be a wrapper script.
+ * Returns whether a node's process listens on a port, or null if the system cannot show that, as on Windows. Its
+ * children count too, because an etcd binary may be a wrapper script.
  */
 export async function holdsPort(
   pid: number,
@@ -46,18 +49,37 @@ export async function holdsPort(
   if (platform === 'win32') return null;
   if (platform !== 'linux') return groupHoldsPort(pid, port);
   const inodes = await listeningSockets(port);
-  if (inodes.size === 0) return null;
+  if (inodes.size === 0) return (await listsSockets()) ? false : null;
   if ((await heldSockets(pid, inodes)).length > 0) return true;
   let isHidden = false;
   for (const member of processTree(pid)) {
     if ((await heldSockets(member, inodes)).length > 0) return true;
-    // The sockets of a program with file capabilities, or of another user, cannot be listed.
-    isHidden ||= await access(`/proc/${member}/fd`, constants.R_OK).then(
-      () => false,
-      (error: unknown) => systemErrorCode(error) === 'EACCES',
-    );
+    isHidden ||= await hidesSockets(member);
   }
   return isHidden ? null : false;
+}
+
+/** Returns whether the system lists a socket that certainly listens. WSL 1 and some sandboxes list none. */
+async function listsSockets(): Promise<boolean> {
+  const server = createServer();
+  try {
+    await once(server.listen(0, LOOPBACK), 'listening');
+    return (await listeningSockets((server.address() as AddressInfo).port)).size > 0;
+  } catch {
+    return false;
+  } finally {
+    server.close();
+  }
+}
+
+/** The sockets of a program with file capabilities, or of another user, cannot be listed. */
+async function hidesSockets(pid: number): Promise<boolean> {
+  const isDenied = await readdir(`/proc/${pid}/fd`).then(
+    () => false,
+    (error: unknown) => systemErrorCode(error) === 'EACCES',
+  );
+  // Access to an exiting process is denied too. It has no command line, and will not serve.
+  return isDenied && (await argumentsOf(pid)).join('') !== '';
 }
 
 /** A node leads its own process group. lsof exits with 1 and prints nothing if no socket matches. */

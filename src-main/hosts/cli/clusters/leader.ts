@@ -65,13 +65,15 @@ export async function waitForLeader(
   }
 }
 
-/** Throws PortInUse if another process has a port of a node that is still starting after the wait. */
+/** Throws PortInUse if another process has the client port of a node that is still starting after the wait. */
 async function requireOwnPorts(supervisor: ClusterSupervisor): Promise<void> {
   const { definition, nodes } = supervisor.snapshot();
   for (const node of definition.nodes) {
     const { state, pid } = nodes.find(({ name }) => name === node.name) ?? {};
     if (state !== 'starting' || !pid) continue;
-    if ((await holdsPort(pid, node.clientPort)) === false) await requireFree(definition, [node]);
+    if ((await holdsPort(pid, node.clientPort)) !== false) continue;
+    // The node may already have bound its peer port.
+    await requireFree(definition, [node], [node.peerPort]);
   }
 }
 

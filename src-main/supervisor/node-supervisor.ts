@@ -21,7 +21,7 @@ import { AdoptedChild } from './processes/adopted-child.ts';
 import { findOrphan, type Orphan, stateUnknown } from './processes/orphans.ts';
 import { removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
 import type { RestartPolicy } from './processes/restart-policy.ts';
-import { isListening, whenListening } from './readiness.ts';
+import { isListening, type StartingNode, whenListening } from './readiness.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
@@ -326,7 +326,7 @@ export class NodeSupervisor {
     this.#command = orphan.command;
     this.#hasControl = orphan.hasControl;
     // Checked first, because a starting node is not dialled.
-    const adopted = { pid: orphan.pid, port: node.clientPort, reportFile: this.#reportFile() };
+    const adopted = this.#startingNode(orphan.pid, this.#reportFile());
     this.#enter((await isListening(adopted)) ? 'running' : 'starting');
     this.#orphan = null;
     // A node of an earlier release does not report that it listens.
@@ -341,8 +341,13 @@ export class NodeSupervisor {
     return this.#hasControl ? controlFiles(this.#options.paths.controlDir).listening : null;
   }
 
+  #startingNode(pid: number, reportFile: string | null): StartingNode {
+    const { node, paths } = this.#options;
+    return { pid, port: node.clientPort, dataDir: paths.dataDir, reportFile };
+  }
+
   #attach(child: ChildHandle, reportFile: string | null): void {
-    const { clock, node, wallClockMs } = this.#options;
+    const { clock, wallClockMs } = this.#options;
     this.#child = child;
     this.#adopted = false;
     this.#paused = false;
@@ -360,7 +365,7 @@ export class NodeSupervisor {
       this.#servingSinceMs = clock.nowMs();
       if (this.#state === 'starting') this.#enter('running');
     };
-    const starting = { pid: child.pid, port: node.clientPort, reportFile };
+    const starting = this.#startingNode(child.pid, reportFile);
     if (this.#state === 'running') onListening();
     else this.#cancelReadiness = whenListening(starting, clock, onListening);
     this.#options.onChange();

@@ -2,14 +2,14 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { processStat } from '#base/fs/process-stat.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
 import { holdsPort } from './ports/port-owner.ts';
-import { isListening, whenListening } from './readiness.ts';
+import { isListening, type StartingNode, whenListening } from './readiness.ts';
 import { tempDir } from './testing/fixtures.ts';
 
 const isLinux = process.platform === 'linux';
@@ -29,7 +29,8 @@ async function startWaiting() {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const [file, clock, onListening] = [join(await tempDir(), 'listening'), new FakeClock(), vi.fn()];
-  onTestFinished(whenListening({ pid: process.pid, port, reportFile: file }, clock, onListening));
+  const node = { pid: process.pid, port, dataDir: '/data', reportFile: file };
+  onTestFinished(whenListening(node, clock, onListening));
   await nextTick();
   return { server, file, clock, onListening };
 }
@@ -54,22 +55,38 @@ it('probes the port of a node whose report is overdue', async () => {
 });
 
 /** Starts a server under a shell that stays its parent, as a wrapper script of etcd may. */
-async function startWrapped(): Promise<{ pid: number; port: number }> {
+async function startWrapped(): Promise<StartingNode> {
+  const dataDir = await tempDir();
   const script = `const server = net.createServer().listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`;
-  const child = spawn('sh', ['-c', '"$0" -e "$1"; exit', process.execPath, script], {
-    detached: true,
-  });
+  const child = spawn(
+    'sh',
+    ['-c', '"$0" -e "$1" -- --data-dir "$2"; exit', process.execPath, script, dataDir],
+    {
+      detached: true,
+    },
+  );
   const pid = child.pid ?? Number.NaN;
   onTestFinished(() => void process.kill(-pid, 'SIGKILL'));
-  return { pid, port: Number(await once(child.stdout, 'data')) };
+  return { pid, port: Number(await once(child.stdout, 'data')), dataDir, reportFile: null };
 }
 
 it.skipIf(process.platform === 'win32')(
   "does not take another process's server for the node",
   async () => {
     const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
-    expect(await isListening({ ...node, reportFile: null })).toBe(true);
-    expect(await isListening({ pid: node.pid, port: other.port, reportFile: null })).toBe(false);
+    expect(await isListening(node)).toBe(true);
+    expect(await isListening({ ...node, port: other.port })).toBe(false);
+  },
+);
+
+it.runIf(isLinux)(
+  'recognizes a server that is no child of the node by its data folder',
+  async () => {
+    const [wrapper, server] = await Promise.all([startWrapped(), startWrapped()]);
+    expect(await isListening({ ...server, pid: wrapper.pid })).toBe(true);
+    expect(
+      await isListening({ ...server, pid: wrapper.pid, dataDir: dirname(server.dataDir) }),
+    ).toBe(false);
   },
 );
 
@@ -81,7 +98,7 @@ it.runIf(isLinux)("does not take another process's probe of the port for the nod
   });
   await once(probe.listen(0, '127.0.0.1'), 'listening');
   const { port } = probe.address() as AddressInfo;
-  expect(await isListening({ pid: node.pid, port, reportFile: null })).toBe(false);
+  expect(await isListening({ ...node, port })).toBe(false);
   expect(probe.listening).toBe(false);
 });
 
@@ -93,19 +110,20 @@ it.runIf(isLinux)('does not take an exited child of the node for a hidden server
   onTestFinished(() => void node.kill('SIGKILL'));
   const child = Number(await once(node.stdout, 'data'));
   await until('the child has exited', () => processStat(child)?.isZombie === true);
-  expect(await withoutRoot(() => holdsPort(node.pid ?? Number.NaN, other.port))).toBe(false);
+  const onOtherPort = { pid: node.pid ?? Number.NaN, port: other.port, dataDir: '/data' };
+  expect(await withoutRoot(() => holdsPort(onOtherPort))).toBe(false);
 });
 
 it.runIf(isLinux && isRoot)("cannot see the sockets of another user's process", async () => {
   const node = await startWrapped();
-  expect(await withoutRoot(() => holdsPort(node.pid, node.port))).toBeNull();
+  expect(await withoutRoot(() => holdsPort(node))).toBeNull();
 });
 
 it.skipIf(spawnSync('lsof', ['-v']).error)(
   'asks lsof for the holder of a port without /proc',
   async () => {
     const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
-    expect(await holdsPort(node.pid, node.port, 'darwin')).toBe(true);
-    expect(await holdsPort(node.pid, other.port, 'darwin')).toBe(false);
+    expect(await holdsPort(node, 'darwin')).toBe(true);
+    expect(await holdsPort({ ...node, port: other.port }, 'darwin')).toBe(false);
   },
 );

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import type { Clock } from '#base/clock.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import { LOOPBACK } from './layout.ts';
-import { holdsPort } from './ports/port-owner.ts';
+import { holdsPort, type NodeOnPort } from './ports/port-owner.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
 const FIRST_INTERVAL_MS = 20;
@@ -13,9 +13,7 @@ const CONNECT_TIMEOUT_MS = 1_000;
 /** A node may be unable to create its report, as on a full disk, so its port is probed after this long. */
 const REPORT_DUE_MS = 10_000;
 
-export interface StartingNode {
-  pid: number;
-  port: number;
+export interface StartingNode extends NodeOnPort {
   /** The file that our node creates once it listens. etcd and the nodes of earlier releases create none. */
   reportFile: string | null;
 }
@@ -49,7 +47,7 @@ export function whenListening(node: StartingNode, clock: Clock, callback: () => 
  */
 export async function isListening(node: StartingNode): Promise<boolean> {
   if (hasReported(node)) return true;
-  return (await accepts(node.port)) && (await holdsPort(node.pid, node.port)) !== false;
+  return (await accepts(node.port)) && (await holdsPort(node)) !== false;
 }
 
 function hasReported({ reportFile }: StartingNode): boolean {

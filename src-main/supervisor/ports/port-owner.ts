@@ -22,6 +22,12 @@ export interface PortOwner {
   command: string;
 }
 
+export interface NodeOnPort {
+  pid: number;
+  port: number;
+  dataDir: string;
+}
+
 /**
  * Returns the process that listens on a port, or null if it is not visible. That requires Linux, and the same user or
  * root.
@@ -37,26 +43,36 @@ export async function findPortOwner(port: number): Promise<PortOwner | null> {
   return null;
 }
 
-/**
- * Returns whether a node's process listens on a port, or null if the system cannot show that, as on Windows. Its
- * children count too, because an etcd binary may be a wrapper script.
- */
+/** Returns whether a node listens on its port, or null if the system cannot show that, as on Windows. */
 export async function holdsPort(
-  pid: number,
-  port: number,
+  node: NodeOnPort,
   platform: NodeJS.Platform = process.platform,
 ): Promise<boolean | null> {
+  const { pid, port } = node;
   if (platform === 'win32') return null;
   if (platform !== 'linux') return groupHoldsPort(pid, port);
   const inodes = await listeningSockets(port);
   if (inodes.size === 0) return (await listsSockets()) ? false : null;
   if ((await heldSockets(pid, inodes)).length > 0) return true;
   let isHidden = false;
-  for (const member of processTree(pid)) {
+  for (const member of await processesOf(node)) {
     if ((await heldSockets(member, inodes)).length > 0) return true;
     isHidden ||= await hidesSockets(member);
   }
   return isHidden ? null : false;
+}
+
+/**
+ * An etcd binary may be a wrapper script. Its server is then a child, or, if a container runtime or a service manager
+ * starts it, any process that has the node's data folder.
+ */
+async function processesOf({ pid, dataDir }: NodeOnPort): Promise<Set<number>> {
+  const found = processTree(pid);
+  for (const other of processIds()) {
+    const args = await argumentsOf(other);
+    if (args.some((arg, i) => arg === dataDir && args[i - 1] === '--data-dir')) found.add(other);
+  }
+  return found;
 }
 
 /** Returns whether the system lists a socket that certainly listens. WSL 1 and some sandboxes list none. */

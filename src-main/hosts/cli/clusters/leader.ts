@@ -69,9 +69,9 @@ export async function waitForLeader(
 async function requireOwnPorts(supervisor: ClusterSupervisor): Promise<void> {
   const { definition, nodes } = supervisor.snapshot();
   for (const node of definition.nodes) {
-    const { state, pid } = nodes.find(({ name }) => name === node.name) ?? {};
+    const { state, pid, dataDir = '' } = nodes.find(({ name }) => name === node.name) ?? {};
     if (state !== 'starting' || !pid) continue;
-    if ((await holdsPort(pid, node.clientPort)) !== false) continue;
+    if ((await holdsPort({ pid, port: node.clientPort, dataDir })) !== false) continue;
     // The node may already have bound its peer port.
     await requireFree(definition, [node], [node.peerPort]);
   }

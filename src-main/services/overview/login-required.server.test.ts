@@ -79,6 +79,11 @@ it.for([
         .toEqual({ leader: null, isLeaderHidden, health: name === null ? 'unreachable' : health });
 
     await becomes(true, 'healthy');
+    await expect(
+      client.call('storage.disarm', { clusterId, type: 'NOSPACE' }),
+    ).rejects.toMatchObject({
+      code: name === null ? 'Unauthenticated' : 'PermissionDenied',
+    });
     for (const node of ['n2', 'n3']) await client.call('nodes.kill', { clusterId, node });
     const killed = await client.overviewWhere(clusterId, () => true, 'the current overview');
     expect(killed.isLeaderHidden).toBeUndefined();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ContractClient } from '../../control/client.ts';
-import { waitForStart } from './cluster-state.ts';
+import { listTable, waitForStart } from './cluster-state.ts';
 
 /** Returns a client whose cluster has a quorum, while its third node passes through these states. */
 function clientWith(states: string[]): ContractClient {
@@ -54,3 +54,16 @@ it('a start fails if the leader of its first overview is outdated', async () => 
     'dev has no leader',
   );
 });
+
+it.each([
+  ['unreachable', true, 'unreachable without a login'],
+  ['unreachable', undefined, 'unreachable'],
+  ['stopped', true, 'stopped'],
+])(
+  'a cluster with the health %s and needsLogin %s is listed as "%s"',
+  (health, needsLogin, text) => {
+    const cluster = { id: 'dev', name: 'dev', health, needsLogin, endpoints: [] };
+    const [, row] = listTable([{ cluster, leader: null }]).split('\n');
+    expect(row.split(/ {2,}/)[1]).toBe(text);
+  },
+);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { listTable, waitForStart } from './cluster-state.ts';
 
@@ -63,7 +64,9 @@ it.each([
   'a cluster with the health %s and needsLogin %s is listed as "%s"',
   (health, needsLogin, text) => {
     const cluster = { id: 'dev', name: 'dev', health, needsLogin, endpoints: [] };
-    const [, row] = listTable([{ cluster, leader: null }]).split('\n');
-    expect(row.split(/ {2,}/)[1]).toBe(text);
+    const [, row] = listTable([{ cluster, leader: null } as unknown as ClusterOverview]).split(
+      '\n',
+    );
+    expect(row?.split(/ {2,}/)[1]).toBe(text);
   },
 );

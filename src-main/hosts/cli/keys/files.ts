@@ -2,6 +2,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { temporaryFile } from '#base/fs/temporary-file.ts';
+import { formatNamedBy } from '#common/keys/named-format.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import {
   type ImportCheck,
@@ -28,7 +29,7 @@ import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts
 export interface ImportFlags extends ClusterFlags, ScopeFlags {
   json?: true;
   dryRun?: true;
-  /** By default, the format is detected from the content. */
+  /** By default, the format is detected. */
   format?: ImportFormat;
   /** A prefix for every key. */
   to?: string;
@@ -51,7 +52,8 @@ export async function importKeys(
     const keeps = flags.dryRun !== true;
     return await withCluster({ ...flags, keeps }, output, async (target) => {
       const { client, clusterId } = target;
-      const { id } = await client.call('keys.importOpen', { clusterId, format: flags.format });
+      const format = flags.format ?? formatNamedBy(file ?? '');
+      const { id } = await client.call('keys.importOpen', { clusterId, format });
       try {
         for await (const bytes of chunksOf(handle)) {
           await client.call('keys.importChunk', { clusterId, id, bytes });

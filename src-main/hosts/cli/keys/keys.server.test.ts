@@ -196,6 +196,15 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
       .map(([key, value]) => `${JSON.stringify({ key, value })}\n`)
       .join('');
 
+  it('decodes short keys in a file with the extension of etcd-workbench, unless --format is given', async () => {
+    const path = join(dir, 'keys.ewkv');
+    await writeFile(path, '61\n31\n62\n32\n');
+    await keys('import', path, '--to', '/ewkv/');
+    await keys('import', path, '--to', '/lines/', '--format', 'lines');
+    expect(await below('/ewkv/')).toEqual({ '/ewkv/a': '1', '/ewkv/b': '2' });
+    expect(await below('/lines/')).toEqual({ '/lines/61': '31', '/lines/62': '32' });
+  });
+
   it('copies, moves, deletes and undoes', async () => {
     const old = { '/m/a': '1', '/m/b': '2', '/m/c': '3' };
     expect((await imported(file(old))).stdout).toBe('3 keys written\n');

@@ -236,10 +236,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     '--format <format>',
     'file format (default: from the extension, else jsonl)',
   );
-  const imported = new Option(
-    '--format <format>',
-    'file format (default: detected from the content)',
-  );
+  const imported = new Option('--format <format>', 'file format (default: detected)');
   decoding(scoped(common(keys.command('export'))))
     .description('export keys and values to a file (default: all keys)')
     .option(

@@ -4,10 +4,14 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { prepareSeed } from './seed.ts';
 
-async function seededKeys(content: string, seedFormat?: string): Promise<string[]> {
+async function seededKeys(
+  content: string,
+  seedFormat?: string,
+  name = 'export',
+): Promise<string[]> {
   const folder = await mkdtemp(join(tmpdir(), 'raftdeck-seed-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const path = join(folder, 'export');
+  const path = join(folder, name);
   await writeFile(path, content);
   const { pages = [] } = await prepareSeed(path, { seedFormat }, folder);
   const keys: string[] = [];
@@ -38,3 +42,12 @@ it('shows both readings of an unclear hexadecimal seed, and reads it in either',
   expect(await seededKeys(content, 'lines')).toEqual(['666F6F=626172']);
   expect(await seededKeys(content, 'workbench')).toEqual(['foo=bar']);
 });
+
+it.each(['keys.ewkv', 'KEYS.EWKV'])(
+  'decodes even short keys if the seed is named %s',
+  async (name) => {
+    expect(await seededKeys('61\n31\n62\n32\n', undefined, name)).toEqual(['a=1', 'b=2']);
+    expect(await seededKeys('61\n31\n', 'lines', name)).toEqual(['61=31']);
+    expect(await seededKeys('61\n31\n', undefined, `${name}.txt`)).toEqual(['61=31']);
+  },
+);

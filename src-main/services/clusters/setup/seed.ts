@@ -2,6 +2,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
+import { formatNamedBy } from '#common/keys/named-format.ts';
 import { formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
@@ -48,7 +49,7 @@ export async function prepareSeed(
     return { pages: [pairs] };
   }
   const path = resolve(seed);
-  const format = IMPORT_FORMATS.find((one) => one === formatName) ?? null;
+  const format = IMPORT_FORMATS.find((one) => one === (formatName ?? formatNamedBy(path))) ?? null;
   if (format === null && formatName !== undefined) {
     throw new CodedError(
       'InvalidArgument',

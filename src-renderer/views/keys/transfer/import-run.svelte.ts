@@ -1,4 +1,5 @@
 import type { StreamHandlers } from '#api/client.ts';
+import { formatNamedBy } from '#common/keys/named-format.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
@@ -15,7 +16,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** Whether existing keys are overwritten. The keys in `except` get the opposite treatment. */
   overwrite = $state(false);
   except = $state.raw<readonly Uint8Array[]>([]);
-  /** The format that the user chose, or null to detect it. */
+  /** The format that the user chose or the file's name establishes, or null to detect it. */
   format = $state<ImportFormat | null>(null);
   encoding = $state<ImportEncoding | undefined>();
   skipLeased = $state(false);
@@ -81,7 +82,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     this.fileName = file.name;
     this.size = file.size;
     this.sent = 0;
-    this.format = null;
+    this.format = formatNamedBy(file.name) ?? null;
     this.encoding = undefined;
     this.skipLeased = false;
     this.found = null;

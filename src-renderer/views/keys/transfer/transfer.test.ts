@@ -112,6 +112,16 @@ const file = (name: string, size: number) =>
   Object.assign(new Blob([new Uint8Array(size)]), { name });
 
 describe('an import', () => {
+  it("is read as etcd-workbench's only if the file has its extension", async () => {
+    const { fake, run } = setup();
+    await run.uploadFile(file('keys.ewkv', 6));
+    await run.uploadFile(file('keys.txt', 6));
+    expect(fake.streams).toMatchObject([
+      { input: { format: 'workbench' } },
+      { input: { format: undefined } },
+    ]);
+  });
+
   it('is uploaded in chunks, checked, written and undone', async () => {
     const { fake, run, checked, wrote } = setup();
     await run.uploadFile(file('keys.YAML', 1_048_577));

@@ -278,3 +278,19 @@ it.each(['\t', ';'])('skips a title that names the columns of a table with %j', 
   const file = read(`# key, value\nkey${delimiter}value\n/a${delimiter}x,y\n`);
   expect(pairs(file)).toEqual([['/a', 'x,y']]);
 });
+
+describe.each([',', ', ', ';', '\t', '|'])('a table with the delimiter %j', (delimiter) => {
+  it.each([',', ';', '\t', '|'])('keeps a table with %j inside its cell', (inner) => {
+    const value = ['id', `key${inner}value`, `x${inner}1`, `y${inner}2`].join('\n');
+    const rows = [`key${delimiter}value`, `/a${delimiter}1`, `/t${delimiter}"${value}"`];
+    for (const ending of ['\n', '\r\n', '\r']) {
+      for (const lines of [rows, rows.slice(1)]) {
+        const text = lines.join(ending) + ending;
+        expect(pairs(read(text)), JSON.stringify(text)).toEqual([
+          ['/a', '1'],
+          ['/t', value],
+        ]);
+      }
+    }
+  });
+});

@@ -16,7 +16,7 @@ import {
   widthOf,
 } from './table-header.ts';
 import { type Row, rowsOf } from './table-rows.ts';
-import { countBreaks, linesOf, ParseError, type TextFile } from './text.ts';
+import { linesInsideCells, linesOf, ParseError, type TextFile } from './text.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
 /** The rows that determine the delimiter and the header, which may follow a title. */
@@ -63,8 +63,11 @@ function detectShape(file: TextFile): TableShape | null {
     if (aligned.hasHeader) shape.verdict = 'header';
     return shape;
   }
+  const continued = linesInsideCells(file.head);
   const samples = (named === null ? DELIMITERS.filter((one) => file.head.includes(one)) : [named])
-    .map((delimiter) => ({ delimiter, rows: firstRows(file, delimiter) }))
+    .map((delimiter) => sampleOf(file, delimiter))
+    // A quoted value may hold another table, whose lines are rows only with the wrong delimiter.
+    .filter(({ rows }) => named !== null || !rows.some(({ line }) => continued.has(line)))
     // Values contain other delimiters far more often than keys do, so the one that comes first is the most likely.
     // Tabs are rare in both.
     .sort(
@@ -74,19 +77,20 @@ function detectShape(file: TextFile): TableShape | null {
     );
   const isMostly = (rows: Row[]) =>
     rows.filter(({ cells }) => cells.length > 1).length * 2 > rows.length;
-  // A quoted value may hold another table, whose header is a row only with the wrong delimiter.
-  const isOwnHeader = (row: Row) =>
-    isCertainHeader(row) && !samples.some(({ rows }) => isInCell(row.line, rows));
   const sample =
-    samples.find(({ rows }) => named !== null || rows.some(isOwnHeader)) ??
+    samples.find(({ rows }) => named !== null || rows.some(isCertainHeader)) ??
     samples.find(({ rows }) => isMostly(rows));
-  if (sample === undefined) return null;
+  return sample === undefined ? null : shapeOf(sample.delimiter, sample.rows, named !== null);
+}
+
+/** Returns the first rows, and the delimiter with the space that follows it, if any. */
+function sampleOf(file: TextFile, delimiter: string): { delimiter: string; rows: Row[] } {
+  const rows = firstRows(file, delimiter);
   // The first row is the most likely to have unquoted cells.
-  const others = sample.rows[0]?.cells.slice(1) ?? [];
+  const others = rows[0]?.cells.slice(1) ?? [];
   const isSpaced = others.length > 0 && others.every((cell) => /^ ./.test(cell));
-  const delimiter = sample.delimiter + (isSpaced ? ' ' : '');
-  const rows = isSpaced ? firstRows(file, delimiter) : sample.rows;
-  return shapeOf(delimiter, rows, named !== null);
+  if (!isSpaced) return { delimiter, rows };
+  return { delimiter: `${delimiter} `, rows: firstRows(file, `${delimiter} `) };
 }
 
 function shapeOf(delimiter: string, rows: readonly Row[], isNamed: boolean): TableShape {
@@ -97,14 +101,6 @@ function shapeOf(delimiter: string, rows: readonly Row[], isNamed: boolean): Tab
   );
   const isRegular = isNamed || certain !== undefined || isEven;
   return { delimiter, isRegular, header, verdict: header ? judgeHeader(header, rows) : 'entry' };
-}
-
-/** Returns whether the line continues a quoted cell below the header of these rows. */
-function isInCell(line: number, rows: readonly Row[]): boolean {
-  const above = rows.filter((row) => row.line < line);
-  const last = above.pop();
-  if (last === undefined || !above.some(isCertainHeader)) return false;
-  return line <= last.line + countBreaks(last.cells.join());
 }
 
 function keyLength(rows: readonly Row[]): number {

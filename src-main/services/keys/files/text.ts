@@ -54,8 +54,8 @@ export interface TextFile extends FileEncoding {
 /** The start of a Raftdeck export. Its values may be as repetitive as those in a cluster. */
 const OWN_EXPORT =
   /^(?:(?:\[\n)?\{"key(?:Base64)?":"|- key(?:Base64)?: |\xef\xbb\xbfkey,value,base64\r)/;
-/** The last cell may be cut off by the end of the head. */
-const QUOTED_CELL = /(?<=^|[\r,;\t])"[^"]*(?:""[^"]*)*(?:"(?=[\r,;\t]|$)|$)/g;
+/** A cell that is quoted from one delimiter or line ending to the next. The last may be cut off by the end of the head. */
+const QUOTED_CELL = /(?<=^|[\r\n]|[,;\t|] ?)"[^"]*(?:""[^"]*)*(?:("(?=[\r\n,;\t|]|$))|$)/g;
 const HEAD_CHARS = 64 * 1024;
 /** The gzip trailer: a checksum and a length. */
 const GZIP_END_BYTES = 8;
@@ -118,6 +118,19 @@ function hasCrLines(head: string): boolean {
   if (!head.includes('\n')) return true;
   const unquoted = head.replace(QUOTED_CELL, '');
   return unquoted.includes('\r') && !unquoted.includes('\n');
+}
+
+/** Returns the numbers of the lines that continue a quoted cell, whatever the delimiter is. */
+export function linesInsideCells(head: string): Set<number> {
+  const lines = new Set<number>();
+  let [line, at] = [1, 0];
+  for (const { 0: cell, 1: closingQuote, index } of head.matchAll(QUOTED_CELL)) {
+    if (closingQuote === undefined) break;
+    line += countBreaks(head.slice(at, index));
+    for (let breaks = countBreaks(cell); breaks > 0; breaks--) lines.add(++line);
+    at = index + cell.length;
+  }
+  return lines;
 }
 
 function unpack(packed: Pieces): { isPacked: boolean; pieces: Pieces } {

@@ -1,11 +1,12 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { processStat } from '#base/fs/process-stat.ts';
+import { argumentsOf } from '#base/processes/proc-net.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
 import { holdsPort } from './ports/port-owner.ts';
@@ -54,20 +55,22 @@ it('probes the port of a node whose report is overdue', async () => {
   expect(onListening).toHaveBeenCalledOnce();
 });
 
-/** Starts a server under a shell that stays its parent, as a wrapper script of etcd may. */
-async function startWrapped(): Promise<StartingNode> {
-  const dataDir = await tempDir();
-  const script = `const server = net.createServer().listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`;
-  const child = spawn(
-    'sh',
-    ['-c', '"$0" -e "$1" -- --data-dir "$2"; exit', process.execPath, script, dataDir],
-    {
-      detached: true,
-    },
-  );
+/** Starts a script in its own process group, as nobody if `isUnprivileged` is set and the tests run as root. */
+async function startScript(script: string, args: string[] = [], isUnprivileged = false) {
+  const user = isUnprivileged && isRoot ? { uid: NOBODY, gid: NOBODY, cwd: '/' } : {};
+  const child = spawn('sh', ['-c', script, ...args], { detached: true, ...user });
   const pid = child.pid ?? Number.NaN;
   onTestFinished(() => void process.kill(-pid, 'SIGKILL'));
-  return { pid, port: Number(await once(child.stdout, 'data')), dataDir, reportFile: null };
+  return { pid, printed: Number(await once(child.stdout, 'data')) };
+}
+
+/** Starts a server under a shell that stays its parent, as a wrapper script of etcd may. */
+async function startWrapped(separator = ' '): Promise<StartingNode> {
+  const dataDir = await tempDir();
+  const server = `const server = net.createServer().listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`;
+  const script = `"$0" -e "$1" -- --data-dir${separator}"$2"; exit`;
+  const { pid, printed } = await startScript(script, [process.execPath, server, dataDir]);
+  return { pid, port: printed, dataDir, reportFile: null };
 }
 
 it.skipIf(process.platform === 'win32')(
@@ -79,14 +82,16 @@ it.skipIf(process.platform === 'win32')(
   },
 );
 
-it.runIf(isLinux)(
-  'recognizes a server that is no child of the node by its data folder',
-  async () => {
-    const [wrapper, server] = await Promise.all([startWrapped(), startWrapped()]);
-    expect(await isListening({ ...server, pid: wrapper.pid })).toBe(true);
-    expect(
-      await isListening({ ...server, pid: wrapper.pid, dataDir: dirname(server.dataDir) }),
-    ).toBe(false);
+it.runIf(isLinux).each([' ', '='])(
+  'recognizes a detached server by "--data-dir%sDIR", under any name of that folder',
+  async (separator) => {
+    const [wrapper, server] = await Promise.all([startWrapped(), startWrapped(separator)]);
+    const link = join(wrapper.dataDir, 'link');
+    symlinkSync(server.dataDir, link);
+    const hasFolder = (dataDir: string) => isListening({ ...server, pid: wrapper.pid, dataDir });
+    expect(await hasFolder(server.dataDir)).toBe(true);
+    expect(await hasFolder(link)).toBe(true);
+    expect(await hasFolder(dirname(server.dataDir))).toBe(false);
   },
 );
 
@@ -103,21 +108,36 @@ it.runIf(isLinux)("does not take another process's probe of the port for the nod
 });
 
 it.runIf(isLinux)('does not take an exited child of the node for a hidden server', async () => {
-  const other = await startWrapped();
-  // `sleep` never reaps the child that it inherits.
-  const script = 'sleep 0.1 & echo $!; exec sleep 600';
-  const node = spawn('sh', ['-c', script], isRoot ? { uid: NOBODY, gid: NOBODY, cwd: '/' } : {});
-  onTestFinished(() => void node.kill('SIGKILL'));
-  const child = Number(await once(node.stdout, 'data'));
+  const { port } = await startWrapped();
+  const { pid, printed: child } = await startScript(
+    'sleep 600 & echo $!; exec sleep 600',
+    [],
+    true,
+  );
+  // Unlike the shell, `sleep` never reaps the child.
+  await until('the shell is replaced', async () => (await argumentsOf(pid))[0] === 'sleep');
+  process.kill(child, 'SIGKILL');
   await until('the child has exited', () => processStat(child)?.isZombie === true);
-  const onOtherPort = { pid: node.pid ?? Number.NaN, port: other.port, dataDir: '/data' };
-  expect(await withoutRoot(() => holdsPort(onOtherPort))).toBe(false);
+  const node = { pid, port, dataDir: await tempDir() };
+  expect(await withoutRoot(() => holdsPort(node))).toBe(false);
 });
 
 it.runIf(isLinux && isRoot)("cannot see the sockets of another user's process", async () => {
   const node = await startWrapped();
   expect(await withoutRoot(() => holdsPort(node))).toBeNull();
 });
+
+it.runIf(isLinux && isRoot)(
+  "does not take a visible server for another user's process",
+  async () => {
+    const node = await startWrapped();
+    const server = createServer();
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    expect(await withoutRoot(() => holdsPort({ ...node, port }))).toBe(false);
+  },
+);
 
 it.skipIf(spawnSync('lsof', ['-v']).error)(
   'asks lsof for the holder of a port without /proc',

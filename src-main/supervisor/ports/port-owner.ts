@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir } from 'node:fs/promises';
+import { readdir, realpath } from 'node:fs/promises';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
@@ -16,6 +16,8 @@ import {
 import { LOOPBACK } from '../layout.ts';
 
 const LSOF_TIMEOUT_MS = 5_000;
+/** Finds an absolute data folder in arguments that are separated by NUL. */
+const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
 
 export interface PortOwner {
   pid: number;
@@ -59,7 +61,7 @@ export async function holdsPort(
     if ((await heldSockets(member, inodes)).length > 0) return true;
     isHidden ||= await hidesSockets(member);
   }
-  return isHidden ? null : false;
+  return isHidden && (await findPortOwner(port)) === null ? null : false;
 }
 
 /**
@@ -68,9 +70,11 @@ export async function holdsPort(
  */
 async function processesOf({ pid, dataDir }: NodeOnPort): Promise<Set<number>> {
   const found = processTree(pid);
+  const resolved = (path: string) => realpath(path).catch(() => path);
+  const own = await resolved(dataDir);
   for (const other of processIds()) {
-    const args = await argumentsOf(other);
-    if (args.some((arg, i) => arg === dataDir && args[i - 1] === '--data-dir')) found.add(other);
+    const named = DATA_DIR_ARGUMENT.exec((await argumentsOf(other)).join('\0'))?.[1];
+    if (named !== undefined && (await resolved(named)) === own) found.add(other);
   }
   return found;
 }

@@ -294,3 +294,21 @@ describe.each([',', ', ', ';', '\t', '|'])('a table with the delimiter %j', (del
     }
   });
 });
+
+describe.each(['\t', '|'])('a table with %j that does not escape quotes', (delimiter) => {
+  it.each([
+    ['', '{"prefix":"Hello, "}'],
+    ['', '{"sep":";"}'],
+    ['', 'awk -F","'],
+    [`key${delimiter}value\n`, '{"sep":","}'],
+    [`key${delimiter}value\n`, 'Hello, "world'],
+  ])('keeps its rows after the header %j and the value %s', (header, value) => {
+    const entries = [
+      ['/app/first', value],
+      ['/app/mode', 'on'],
+      ['/app/screen', '27"'],
+    ];
+    const text = header + entries.map((entry) => `${entry.join(delimiter)}\n`).join('');
+    expect(pairs(read(text))).toEqual(entries);
+  });
+});

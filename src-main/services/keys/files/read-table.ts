@@ -67,7 +67,7 @@ function detectShape(file: TextFile): TableShape | null {
   const samples = (named === null ? DELIMITERS.filter((one) => file.head.includes(one)) : [named])
     .map((delimiter) => sampleOf(file, delimiter))
     // A quoted value may hold another table, whose lines are rows only with the wrong delimiter.
-    .filter(({ rows }) => named !== null || !rows.some(({ line }) => continued.has(line)))
+    .filter(({ rows }) => named !== null || !splitsCell(rows, continued))
     // Values contain other delimiters far more often than keys do, so the one that comes first is the most likely.
     // Tabs are rare in both.
     .sort(
@@ -101,6 +101,12 @@ function shapeOf(delimiter: string, rows: readonly Row[], isNamed: boolean): Tab
   );
   const isRegular = isNamed || certain !== undefined || isEven;
   return { delimiter, isRegular, header, verdict: header ? judgeHeader(header, rows) : 'entry' };
+}
+
+/** Returns whether a row starts on one of these lines, and no header above it confirms the delimiter. */
+function splitsCell(rows: readonly Row[], continued: ReadonlySet<number>): boolean {
+  const first = rows.find((row) => continued.has(row.line) || isCertainHeader(row));
+  return first !== undefined && continued.has(first.line);
 }
 
 function keyLength(rows: readonly Row[]): number {

@@ -120,13 +120,17 @@ function hasCrLines(head: string): boolean {
   return unquoted.includes('\r') && !unquoted.includes('\n');
 }
 
-/** Returns the numbers of the lines that continue a quoted cell, whatever the delimiter is. */
+/**
+ * Returns the numbers of the lines that continue a quoted cell, whatever the delimiter is. It stops at a quote outside
+ * a cell, because a file that does not escape its quotes may have them anywhere.
+ */
 export function linesInsideCells(head: string): Set<number> {
   const lines = new Set<number>();
   let [line, at] = [1, 0];
   for (const { 0: cell, 1: closingQuote, index } of head.matchAll(QUOTED_CELL)) {
-    if (closingQuote === undefined) break;
-    line += countBreaks(head.slice(at, index));
+    const unquoted = head.slice(at, index);
+    if (closingQuote === undefined || unquoted.includes('"')) break;
+    line += countBreaks(unquoted);
     for (let breaks = countBreaks(cell); breaks > 0; breaks--) lines.add(++line);
     at = index + cell.length;
   }

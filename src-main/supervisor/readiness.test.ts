@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setImmediate as nextTick } from 'node:timers/promises';
@@ -55,7 +55,7 @@ it('probes the port of a node whose report is overdue', async () => {
   expect(onListening).toHaveBeenCalledOnce();
 });
 
-/** Starts a script in its own process group, as nobody if `isUnprivileged` is set and the tests run as root. */
+/** Starts a script in its own process group, and with `isUnprivileged` not as root. */
 async function startScript(script: string, args: string[] = [], isUnprivileged = false) {
   const user = isUnprivileged && isRoot ? { uid: NOBODY, gid: NOBODY, cwd: '/' } : {};
   const child = spawn('sh', ['-c', script, ...args], { detached: true, ...user });
@@ -71,6 +71,14 @@ async function startWrapped(separator = ' '): Promise<StartingNode> {
   const script = `"$0" -e "$1" -- --data-dir${separator}"$2"; exit`;
   const { pid, printed } = await startScript(script, [process.execPath, server, dataDir]);
   return { pid, port: printed, dataDir, reportFile: null };
+}
+
+/** Returns the port of a server in the test's own process. */
+async function listenHere(): Promise<number> {
+  const server = createServer((socket) => socket.destroy());
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return (server.address() as AddressInfo).port;
 }
 
 it.skipIf(process.platform === 'win32')(
@@ -94,6 +102,17 @@ it.runIf(isLinux).each([' ', '='])(
     expect(await hasFolder(dirname(server.dataDir))).toBe(false);
   },
 );
+
+it.runIf(isLinux)('recognizes a detached server by its open database', async () => {
+  const [node, port] = await Promise.all([startWrapped(), listenHere()]);
+  const database = join(node.dataDir, 'member', 'snap', 'db');
+  mkdirSync(dirname(database), { recursive: true });
+  writeFileSync(database, '');
+  expect(await isListening({ ...node, port })).toBe(false);
+  const fd = openSync(database, 'r');
+  onTestFinished(() => closeSync(fd));
+  expect(await isListening({ ...node, port })).toBe(true);
+});
 
 it.runIf(isLinux)("does not take another process's probe of the port for the node", async () => {
   const node = await startWrapped();
@@ -130,11 +149,7 @@ it.runIf(isLinux && isRoot)("cannot see the sockets of another user's process", 
 it.runIf(isLinux && isRoot)(
   "does not take a visible server for another user's process",
   async () => {
-    const node = await startWrapped();
-    const server = createServer();
-    onTestFinished(() => void server.close());
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const { port } = server.address() as AddressInfo;
+    const [node, port] = await Promise.all([startWrapped(), listenHere()]);
     expect(await withoutRoot(() => holdsPort({ ...node, port }))).toBe(false);
   },
 );

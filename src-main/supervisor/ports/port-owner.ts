@@ -2,11 +2,13 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, realpath } from 'node:fs/promises';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
 import {
   argumentsOf,
   commandOf,
+  hasOpen,
   heldSockets,
   hexPort,
   LISTEN_STATE,
@@ -16,6 +18,8 @@ import {
 import { LOOPBACK } from '../layout.ts';
 
 const LSOF_TIMEOUT_MS = 5_000;
+/** etcd keeps this file of its data folder open. */
+const DATABASE_FILE = 'member/snap/db';
 /** Finds an absolute data folder in arguments that are separated by NUL. */
 const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
 
@@ -61,7 +65,10 @@ export async function holdsPort(
     if ((await heldSockets(member, inodes)).length > 0) return true;
     isHidden ||= await hidesSockets(member);
   }
-  return isHidden && (await findPortOwner(port)) === null ? null : false;
+  const owner = await findPortOwner(port);
+  // A wrapper may also pass the data folder in a variable or a file, or mount it at another path.
+  if (owner !== null) return hasOpen(owner.pid, join(node.dataDir, DATABASE_FILE));
+  return isHidden ? null : false;
 }
 
 /**

@@ -8,6 +8,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { processStat } from '#base/fs/process-stat.ts';
 import { argumentsOf } from '#base/processes/proc-net.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { holdsPort } from './ports/port-owner.ts';
 import { isListening, type StartingNode, whenListening } from './readiness.ts';
@@ -15,6 +16,8 @@ import { tempDir } from './testing/fixtures.ts';
 
 const isLinux = process.platform === 'linux';
 const isRoot = process.getuid?.() === 0;
+const hasLsof = spawnSync('lsof', ['-v']).error === undefined;
+const canUnshare = spawnSync('unshare', ['-rn', 'true']).status === 0;
 const NOBODY = 65_534;
 
 /** Runs an action without the permissions of root, who may inspect every process. */
@@ -103,15 +106,29 @@ it.runIf(isLinux).each([' ', '='])(
   },
 );
 
-it.runIf(isLinux)('recognizes a detached server by its open database', async () => {
-  const [node, port] = await Promise.all([startWrapped(), listenHere()]);
-  const database = join(node.dataDir, 'member', 'snap', 'db');
-  mkdirSync(dirname(database), { recursive: true });
-  writeFileSync(database, '');
-  expect(await isListening({ ...node, port })).toBe(false);
-  const fd = openSync(database, 'r');
-  onTestFinished(() => closeSync(fd));
-  expect(await isListening({ ...node, port })).toBe(true);
+it.for(['linux', 'darwin'] as const)(
+  'recognizes a detached server by its open database, as on %s',
+  async (platform, { skip }) => {
+    if (platform === 'linux' ? !isLinux : !hasLsof) skip();
+    const [node, port] = await Promise.all([startWrapped(), listenHere()]);
+    const database = join(node.dataDir, 'member', 'snap', 'db');
+    mkdirSync(dirname(database), { recursive: true });
+    writeFileSync(database, '');
+    expect(await holdsPort({ ...node, port }, platform)).toBe(false);
+    const fd = openSync(database, 'r');
+    onTestFinished(() => closeSync(fd));
+    expect(await holdsPort({ ...node, port }, platform)).toBe(true);
+  },
+);
+
+it.runIf(canUnshare)('lets the port decide if the node runs in a network namespace', async () => {
+  const [{ pid }, proxy] = await Promise.all([
+    startScript("unshare -rn sh -c 'echo 1; exec sleep 600'; exit"),
+    listenHere(),
+  ]);
+  const node = { pid, dataDir: await tempDir(), reportFile: null };
+  expect(await isListening({ ...node, port: proxy })).toBe(true);
+  expect(await isListening({ ...node, port: await freeBasePort(1) })).toBe(false);
 });
 
 it.runIf(isLinux)("does not take another process's probe of the port for the node", async () => {
@@ -154,11 +171,8 @@ it.runIf(isLinux && isRoot)(
   },
 );
 
-it.skipIf(spawnSync('lsof', ['-v']).error)(
-  'asks lsof for the holder of a port without /proc',
-  async () => {
-    const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
-    expect(await holdsPort(node, 'darwin')).toBe(true);
-    expect(await holdsPort({ ...node, port: other.port }, 'darwin')).toBe(false);
-  },
-);
+it.runIf(hasLsof)('asks lsof for the holder of a port without /proc', async () => {
+  const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
+  expect(await holdsPort(node, 'darwin')).toBe(true);
+  expect(await holdsPort({ ...node, port: other.port }, 'darwin')).toBe(false);
+});

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir, realpath } from 'node:fs/promises';
+import { readdir, readlink, realpath } from 'node:fs/promises';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
@@ -56,19 +56,26 @@ export async function holdsPort(
 ): Promise<boolean | null> {
   const { pid, port } = node;
   if (platform === 'win32') return null;
-  if (platform !== 'linux') return groupHoldsPort(pid, port);
+  if (platform !== 'linux') return holdsPortByLsof(node);
   const inodes = await listeningSockets(port);
-  if (inodes.size === 0) return (await listsSockets()) ? false : null;
   if ((await heldSockets(pid, inodes)).length > 0) return true;
   let isHidden = false;
   for (const member of await processesOf(node)) {
     if ((await heldSockets(member, inodes)).length > 0) return true;
+    // A container's port is published by a proxy or a NAT rule, which does not show where it leads.
+    if (await isInOtherNetwork(member)) return null;
     isHidden ||= await hidesSockets(member);
   }
   const owner = await findPortOwner(port);
   // A wrapper may also pass the data folder in a variable or a file, or mount it at another path.
   if (owner !== null) return hasOpen(owner.pid, join(node.dataDir, DATABASE_FILE));
-  return isHidden ? null : false;
+  return isHidden || (inodes.size === 0 && !(await listsSockets())) ? null : false;
+}
+
+async function isInOtherNetwork(pid: number): Promise<boolean> {
+  const networkOf = (id: number) => readlink(`/proc/${id}/ns/net`).catch(() => null);
+  const [own, other] = await Promise.all([networkOf(process.pid), networkOf(pid)]);
+  return own !== null && other !== null && own !== other;
 }
 
 /**
@@ -109,13 +116,25 @@ async function hidesSockets(pid: number): Promise<boolean> {
   return isDenied && (await argumentsOf(pid)).join('') !== '';
 }
 
-/** A node leads its own process group. lsof exits with 1 and prints nothing if no socket matches. */
-function groupHoldsPort(group: number, port: number): Promise<boolean | null> {
-  const args = ['-nPwt', '-a', `-g${group}`, `-iTCP:${port}`, '-sTCP:LISTEN'];
+/** The server is in the process group that the node leads, or has the node's database open. */
+async function holdsPortByLsof({ pid, port, dataDir }: NodeOnPort): Promise<boolean | null> {
+  const listening = [`-iTCP:${port}`, '-sTCP:LISTEN'];
+  const inGroup = await lsof(`-g${pid}`, ...listening);
+  if (inGroup === null) return null;
+  if (inGroup.length > 0) return true;
+  const servers = (await lsof(...listening)) ?? [];
+  if (servers.length === 0) return false;
+  const users = await lsof(`-p${servers.join()}`, '--', join(dataDir, DATABASE_FILE));
+  return users !== null && users.length > 0;
+}
+
+/** Returns the pids that match all filters, or null after an error. lsof exits with 1 and prints nothing if none does. */
+function lsof(...filters: string[]): Promise<string[] | null> {
+  const args = ['-nPwt', '-a', ...filters];
   return new Promise((resolve) => {
     execFile('lsof', args, { timeout: LSOF_TIMEOUT_MS }, (error, stdout, stderr) => {
-      if (stdout !== '') resolve(true);
-      else resolve(error?.code === 1 && stderr === '' ? false : null);
+      if (stdout !== '') resolve(stdout.trim().split('\n'));
+      else resolve(error?.code === 1 && stderr === '' ? [] : null);
     });
   });
 }

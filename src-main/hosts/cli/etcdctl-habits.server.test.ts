@@ -92,7 +92,8 @@ describe.skipIf(!hasEtcd)("a command line in etcdctl's style", () => {
     for (const count of [1, 2]) {
       const args = ['--endpoints', member.clientUrl, 'lock', '/locks/job'];
       const child = spawn(programPath('etcdctl'), args, { env: { ETCDCTL_API: '3' } });
-      onTestFinished(() => void child.kill());
+      // After SIGTERM, etcdctl keeps trying to unlock, even once its server has stopped.
+      onTestFinished(() => void child.kill('SIGKILL'));
       await expect.poll(() => ctl('get', '/locks/', '--prefix').match(/job/g)?.length).toBe(count);
     }
     const { code, stdout } = await run('leases');

@@ -258,7 +258,7 @@ const commands: RowCommands = {
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />
   {/if}
-  <div bind:clientWidth={widths.splitPx} class="split" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
+  <div bind:clientWidth={widths.splitPx} class="split" role="presentation" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
     <section bind:this={root} bind:clientWidth={widths.listPx} class="pane" class:selecting={selection.count > 0} style:--key-columns={template} aria-label={w('listLabel')}>
       {#if pages.problem !== null && pages.loaded && !isCompacted}
         {@const error = errorText(pages.problem)}

@@ -41,7 +41,7 @@ function onkeydowncapture(event: KeyboardEvent): void {
 }
 </script>
 
-<div class="value mono" data-mode="hex" {onkeydowncapture} onpaste={ontype}>
+<div class="value mono" role="presentation" data-mode="hex" {onkeydowncapture} onpaste={ontype}>
   {#key start}
     <VirtualList count={hexRowCount(value.length)} {label} rowPx={ROW_PX} kind="listbox" selected={matchRow} scroll={start} {testid}>
       {#snippet row(index)}

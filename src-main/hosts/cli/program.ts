@@ -19,6 +19,7 @@ import { addExec, addLeases, addRequests } from './program-cluster-tools.ts';
 import { addCompletion } from './program-completion.ts';
 import { addOpen, noSandboxOption } from './program-open.ts';
 import { addRun } from './run/program.ts';
+import { addStatus } from './status/program.ts';
 import { addStorage } from './storage/program.ts';
 import { StrictCommand } from './strict-command.ts';
 import { usageError } from './usage-hints.ts';
@@ -33,6 +34,7 @@ Examples:
   raftdeck run -- npm test          run a command with a fresh temporary cluster
   raftdeck node --name n1           run one node with etcd's flags
   raftdeck clusters                 list the local clusters
+  raftdeck status prod              show the health and the members of a cluster
   raftdeck keys list /app/          list keys in a local or remote cluster
   raftdeck connections add prod --endpoints 10.0.0.1:2379 --ssh bastion
   raftdeck exec --cluster prod -- etcdctl member list
@@ -89,7 +91,7 @@ export function buildProgram(
     .configureOutput({
       writeOut: output.out,
       writeErr: output.err,
-      outputError: (text, write) => write(usageError(text, args, helpFor(program, args[0]))),
+      outputError: (text, write) => write(usageError(text, args, helpFor(program, args))),
     })
     .addHelpText('after', () => `${EXAMPLES}\n\nManual: ${pathToFileURL(manualFile())}`);
   const definitions: Record<string, typeof addKeys> = {
@@ -98,6 +100,7 @@ export function buildProgram(
     serve: addServe,
     up: addUp,
     run: addRun,
+    status: addStatus,
     clusters: (...parts) => addClusters(...parts, isNoCommand(args[1])),
     nodes: addNodes,
     connections: (...parts) => addConnections(...parts, isNoCommand(args[1])),
@@ -195,7 +198,8 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
   });
 }
 
-function helpFor(program: Command, first: string | undefined): string {
-  const isCommand = program.commands.some((command) => command.name() === first);
-  return isCommand ? `raftdeck ${first} --help` : 'raftdeck --help';
+/** Returns the command that shows the help of the innermost command that the arguments name. */
+function helpFor(command: Command, [name = '', ...rest]: readonly string[]): string {
+  const below = command.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
+  return `${command.name()} ${below === undefined ? '--help' : helpFor(below, rest)}`;
 }

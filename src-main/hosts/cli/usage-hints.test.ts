@@ -9,3 +9,15 @@ it("names every subcommand of members in the hints for etcdctl's commands", asyn
   for (const command of ['member', 'move-leader']) hints += (await runInProcess([command])).stderr;
   for (const name of names) expect(hints).toContain(name);
 });
+
+it.each([
+  ['health', 'use raftdeck status'],
+  ['endpoint status', 'use raftdeck status'],
+  ['endpoint health', 'use raftdeck status'],
+  ['leases revoke 694d', 'use raftdeck exec --cluster NAME -- etcdctl lease revoke …'],
+  ['members add etcd-2', 'see raftdeck members add --help'],
+  ['keys del /a --bogus', 'see raftdeck keys delete --help'],
+])('answers "%s" with "%s"', async (line, hint) => {
+  const { code, stderr } = await runInProcess(line.split(' '));
+  expect([code, stderr.split('\n')[1]]).toEqual([2, `hint: ${hint}`]);
+});

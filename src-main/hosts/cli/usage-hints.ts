@@ -2,13 +2,15 @@
 
 const KEYS_COMMANDS = ['get', 'put', 'del', 'watch'];
 const THROUGH_EXEC = ['auth', 'check', 'elect', 'lock', 'make-mirror', 'role', 'txn', 'user'];
+const LEASE_COMMANDS = ['grant', 'keep-alive', 'revoke', 'timetolive'];
 const COMMAND_HINTS: Readonly<Record<string, string>> = {
-  alarm: 'use raftdeck doctor to see the alarms, and raftdeck storage disarm to clear one',
+  alarm: 'use raftdeck status to see the alarms, and raftdeck storage disarm to clear one',
   compaction: 'use raftdeck storage reclaim, which compacts, defragments and disarms',
   defrag: 'use raftdeck storage defragment',
-  endpoint: 'use raftdeck clusters status, or raftdeck doctor',
+  endpoint: 'use raftdeck status',
+  health: 'use raftdeck status',
   lease: `use raftdeck leases to list them, or: ${throughExec('lease')}`,
-  member: `use raftdeck members add, promote, update or remove, or: ${throughExec('member')}`,
+  member: `use raftdeck members list, add, promote, update or remove, or: ${throughExec('member')}`,
   'move-leader': 'use raftdeck members move-leader',
   snapshot: 'use raftdeck backup --to DIR, or raftdeck clusters restore FILE NAME',
   version: 'use raftdeck --version',
@@ -51,6 +53,9 @@ function etcdctlHint(message: string, [group, name = '']: readonly string[]): st
     if (KEYS_COMMANDS.includes(command)) return `use raftdeck keys ${command}`;
     if (THROUGH_EXEC.includes(command)) return `use ${throughExec(command)}`;
     return Object.hasOwn(COMMAND_HINTS, command) ? COMMAND_HINTS[command] : undefined;
+  }
+  if (group === 'leases' && LEASE_COMMANDS.includes(name)) {
+    return `use ${throughExec(`lease ${name}`)}`;
   }
   if (group !== 'keys') return undefined;
   if (name === 'lease' && /value '(grant|revoke|list|timetolive|keep-alive)'/.test(message)) {

@@ -1,4 +1,5 @@
 import { asSentence } from '#api/errors.ts';
+import { entriesBehind } from '#common/overview/lag.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { overviewMessages } from './messages.ts';
@@ -37,11 +38,9 @@ export function refusalOf({ nodes }: ClusterOverview): string | null {
   return error && asSentence(error);
 }
 
-/** Returns how far a node's applied index is behind the highest known commit index, or 0 if that is unknown. */
+/** Returns 0 if the lag is unknown. */
 export function lagOf(node: NodeView, overview: ClusterOverview): number {
-  if (node.appliedIndex === null) return 0;
-  const commits = overview.nodes.map((other) => other.commitIndex ?? 0);
-  return Math.max(0, Math.max(...commits) - node.appliedIndex);
+  return entriesBehind(node, overview) ?? 0;
 }
 
 export function isLagging(node: NodeView, overview: ClusterOverview): boolean {

@@ -109,11 +109,12 @@ export function overviewOfMembers(
 export function examined(
   client: ContractClient,
   cluster: ClusterSummary,
+  withinMs?: number,
 ): Promise<ClusterOverview> {
   const { id: clusterId, health } = cluster;
   const isLiveEtcd = can(cluster, 'etcd') && can(cluster, 'live');
   if (!isLiveEtcd || health === 'stopped') return overviewOf(client, clusterId);
-  return client.call('diagnosis.run', { clusterId, depth: 'status' });
+  return client.call('diagnosis.run', { clusterId, depth: 'status', withinMs });
 }
 
 /** Returns what the app knows now, without waiting for the nodes. */
@@ -359,7 +360,7 @@ function noteOf({ process, reach, isWorking, isStale }: NodeView): string {
 }
 
 /** Returns whether the members report nothing without a login. */
-function isLockedOut({ health, needsLogin }: ClusterSummary): boolean {
+export function isLockedOut({ health, needsLogin }: ClusterSummary): boolean {
   return health === 'unreachable' && needsLogin === true;
 }
 
@@ -379,7 +380,7 @@ function pauseNote({ isLeaseExpiryPaused }: ClusterSummary): string {
   return isLeaseExpiryPaused ? ', lease expiry paused' : '';
 }
 
-function tlsNote({ skipsTlsVerification }: ClusterSummary): string {
+export function tlsNote({ skipsTlsVerification }: ClusterSummary): string {
   return skipsTlsVerification ? ' (TLS not verified)' : '';
 }
 

@@ -29,12 +29,10 @@ import {
 } from './cluster-options.ts';
 import {
   examined,
-  findCluster,
   findLocal,
   listJson,
   listTable,
   overviewOf,
-  sharedNameWarning,
   statusJson,
   statusTable,
   waitForSecurity,
@@ -92,47 +90,6 @@ export function printStatus(
   const { dataDir } = options;
   const route = given ?? { cluster: cluster.id, dataDir, credentials: [], protectedAs: cluster };
   output.out(options.json ? jsonLine(statusJson(overview, route)) : statusTable(overview, route));
-}
-
-export interface StatusOptions extends CommonOptions, CredentialFlags {
-  endpoints?: string;
-}
-
-export async function showStatus(
-  cluster: string | undefined,
-  options: StatusOptions,
-  output: Output,
-): Promise<number> {
-  if ((cluster === undefined) === (options.endpoints === undefined)) {
-    const hint = 'for example: raftdeck clusters status dev';
-    throw new UsageError('give either the name of a cluster or --endpoints', hint);
-  }
-  const statusOf = async (client: ContractClient, wanted: string) => {
-    const clusters = await client.call('clusters.list', {});
-    const warning = sharedNameWarning(clusters, wanted, client);
-    if (warning !== '') output.err(warning);
-    return examined(client, findCluster(clusters, wanted));
-  };
-  const hasOwnAccess = [
-    options.user,
-    options.cert,
-    options.cacert,
-    options.insecureSkipTlsVerify,
-  ].some(Boolean);
-  if (cluster !== undefined && !hasOwnAccess) {
-    printStatus(
-      await withSharedFolder(options, (client) => statusOf(client, cluster)),
-      options,
-      output,
-    );
-    return EXIT_OK;
-  }
-  const { withCluster } = await import('../keys/target/cluster.ts');
-  const flags = cluster === undefined ? options : { ...options, cluster };
-  await withCluster(flags, output, async ({ client, clusterId, route }) =>
-    printStatus(await statusOf(client, clusterId), options, output, route),
-  );
-  return EXIT_OK;
 }
 
 export interface StartOptions extends CommonOptions {

@@ -17,6 +17,7 @@ import {
 } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import { entryOption } from '../program-open.ts';
+import type { StatusOptions } from '../status/cluster-status.ts';
 import { addClusterOptions, changeableOptions, seedOptions } from './cluster-options.ts';
 import type {
   CommonOptions,
@@ -26,7 +27,6 @@ import type {
   RemoveOptions,
   SnapshotOptions,
   StartOptions,
-  StatusOptions,
 } from './clusters.ts';
 import type { SecureOptions } from './security.ts';
 import type { ResetOptions, SetOptions } from './setup.ts';
@@ -90,7 +90,8 @@ export function addClusters(
     .argument('[cluster]', 'id or name of a local or remote cluster')
     .option('--endpoints <list>', 'comma-separated addresses of any etcd', nonEmpty)
     .action(async (cluster: string | undefined, options: StatusOptions) => {
-      report(await (await load()).showStatus(cluster, options, output));
+      const { showClusterStatus } = await import('../status/cluster-status.ts');
+      report(await showClusterStatus(cluster, options, output));
     });
   common(clusters.command('start'))
     .description('start the stopped nodes and wait for a leader')
@@ -109,7 +110,7 @@ export function addClusters(
   common(clusters.command('remove'))
     .description('remove a cluster and delete its data')
     .argument('<cluster>', CLUSTER_HELP)
-    .option('--yes', 'confirm; without it, only show what would be deleted')
+    .option('-y, --yes', 'confirm; without it, only show what would be deleted')
     .option('--keep-data', 'keep the data files of the nodes')
     .action(async (cluster: string, options: RemoveOptions) => {
       report(await (await load()).removeCluster(cluster, options, output));
@@ -118,7 +119,7 @@ export function addClusters(
     .description('keep one node after a permanent loss of the quorum')
     .argument('<cluster>', CLUSTER_HELP)
     .option('--node <name>', 'the node to keep (default: the running node with the newest data)')
-    .option('--yes', 'confirm; without it, only show what would happen')
+    .option('-y, --yes', 'confirm; without it, only show what would happen')
     .action(async (cluster: string, options: RecoverOptions) => {
       report(await (await import('../backup/recover.ts')).recoverCluster(cluster, options, output));
     });
@@ -149,7 +150,7 @@ function addSetup(clusters: Command, output: Output, report: Report): void {
       '--raise-revision',
       'continue above the old revision, so that watchers list again; a snapshot loses its history',
     )
-    .option('--yes', 'confirm without a prompt')
+    .option('-y, --yes', 'confirm without a prompt')
     .action(async (cluster: string, options: ResetOptions) => {
       report(await (await import('./setup.ts')).resetCluster(cluster, options, output));
     });
@@ -181,7 +182,7 @@ function addSecurity(clusters: Command, output: Output, report: Report): void {
     common(clusters.command(verb))
       .description(description)
       .argument('<cluster>', CLUSTER_HELP)
-      .option('--yes', 'confirm; without it, only show what would happen')
+      .option('-y, --yes', 'confirm; without it, only show what would happen')
       .action(async (cluster: string, options: SecureOptions) => {
         const { setSecure } = await import('./security.ts');
         report(await setSecure(cluster, verb === 'secure', options, output));

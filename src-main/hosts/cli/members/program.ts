@@ -2,8 +2,9 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { parsePeerUrls } from '#contract/members/peer-url.ts';
 import { deploymentOption } from '../doctor/program.ts';
-import { addConnection, nonEmpty } from '../options.ts';
+import { addConnection, addSelection, nonEmpty } from '../options.ts';
 import type { Output } from '../output/output.ts';
+import type { StatusFlags } from '../status/status.ts';
 import type { MemberFlags } from './members.ts';
 
 const MEMBER_HELP = 'name, ID or peer URL of the member';
@@ -48,7 +49,7 @@ export function addMembers(program: Command, output: Output, report: (code: numb
   const members = program
     .command('members')
     .description(
-      'add, promote, update and remove the members of any cluster, with a check of the quorum',
+      'list, add, promote, update and remove the members of any cluster, with a check of the quorum',
     );
   const define = (name: string, description: string, help: string) =>
     addConnection(members.command(name))
@@ -59,6 +60,13 @@ export function addMembers(program: Command, output: Output, report: (code: numb
     (name: 'promoteMember' | 'removeMember' | 'updateMember' | 'moveLeader') =>
     async (member: string, flags: MemberFlags) =>
       report(await (await import('./members.ts'))[name](member, flags, output));
+  addSelection(members.command('list'))
+    .description('list the members, as raftdeck status does')
+    .option('--json', 'print one line of JSON per member')
+    .action(async (flags: StatusFlags) => {
+      const { listMembers } = await import('../status/status.ts');
+      report(await listMembers(flags, output));
+    });
   define('add', 'add a member as a learner', ADD_HELP)
     .option('--peer-urls <list>', 'comma-separated peer URLs of the new member', peerUrls)
     .option('--name <name>', 'its name in the printed settings (default: a new name)', memberName)
@@ -74,7 +82,7 @@ export function addMembers(program: Command, output: Output, report: (code: numb
     .action(onMember('promoteMember'));
   define('remove', 'remove a member permanently', REMOVE_HELP)
     .argument('<member>', MEMBER_HELP, nonEmpty)
-    .option('--yes', 'do not prompt on a terminal')
+    .option('-y, --yes', 'do not prompt on a terminal')
     .option('--force', 'proceed although the quorum or the right data may be lost')
     .option('--prepared', "the member is not stale, or doctor's restarts are done")
     .action(onMember('removeMember'));

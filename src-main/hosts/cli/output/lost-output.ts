@@ -6,7 +6,7 @@ import { EXIT_FAILURE, EXIT_OK, EXIT_WARNING, type Output, printError } from './
 
 /** The commands that change a cluster, a file or a setting, and then print a report. */
 const CHANGING = [
-  /^(fault|backup|members .+|nodes .+)$/,
+  /^(fault|backup|members (?!list$).+|nodes .+)$/,
   /^storage (?!growth$)/,
   /^clusters (?!list$|status$)/,
   /^connections (?!list$|test$|export$)/,

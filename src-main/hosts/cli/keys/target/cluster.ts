@@ -58,6 +58,8 @@ export interface ClusterFlags
   onSaved?: (cluster: ClusterSummary) => void;
   /** The command reports the cluster's identity itself, before its work instead of afterwards. */
   reportsIdentity?: boolean;
+  /** See `AccessRequest`. */
+  skipsLoginTest?: boolean;
   /** The command may add or remove nodes, so on a local cluster it needs the data folder's lock. */
   changesNodes?: boolean;
   /** The operation that the command works on, which selects the list. */
@@ -198,7 +200,11 @@ async function onSaved<T>(
   };
   const again = routeArguments(route);
   const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
-  const access = await separateAccess({ ...request, cluster: { ...cluster, endpoints } });
+  const access = await separateAccess({
+    ...request,
+    skipsLoginTest: flags.skipsLoginTest,
+    cluster: { ...cluster, endpoints },
+  });
   const otherList = () => describeOtherList(flags.dataDir ?? defaultDataDir(), id, access !== null);
   const naming = { again, route, product, otherList };
   if (access !== null) {

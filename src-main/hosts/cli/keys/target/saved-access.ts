@@ -23,6 +23,8 @@ export interface AccessRequest {
   isOwn: boolean;
   /** The command reads or adds to the list of operations. */
   usesOperations: boolean;
+  /** A given user gets a separate connection without a test of the login, which waits for every member. */
+  skipsLoginTest?: boolean | undefined;
   output: Output;
 }
 
@@ -35,6 +37,7 @@ export async function separateAccess(request: AccessRequest): Promise<AccessInpu
   const { user } = given;
   if (cluster.product !== undefined) return storeAccess(request);
   const access = await mergedAccess(client, cluster, given);
+  if (request.skipsLoginTest && user !== undefined && !needsSavedSecret(access)) return access;
   if (isSameTls(cluster, given)) {
     if (user !== undefined && (await canShareLogin(request, access, user))) return null;
     // A certificate without a user is the identity, so the saved user must not log in on top of it.

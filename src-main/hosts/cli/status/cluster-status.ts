@@ -1,0 +1,95 @@
+/** Implements `raftdeck clusters status`. Unlike `raftdeck status`, it exits with 0 whatever the health is. */
+import { errorMessage } from '#base/errors.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { ContractClient } from '#hosts/control/client.ts';
+import { examined, findCluster, sharedNameWarning } from '../clusters/cluster-state.ts';
+import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
+import { withSharedFolder } from '../data-folder.ts';
+import type { CredentialFlags } from '../keys/target/credentials.ts';
+import type { Route } from '../keys/target/route.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+
+export interface StatusOptions extends CommonOptions, CredentialFlags {
+  endpoints?: string;
+}
+
+interface Examined {
+  overview: ClusterOverview;
+  route?: Route | undefined;
+}
+
+export async function showClusterStatus(
+  cluster: string | undefined,
+  options: StatusOptions,
+  output: Output,
+): Promise<number> {
+  if ((cluster === undefined) === (options.endpoints === undefined)) {
+    const hint = 'for example: raftdeck clusters status dev';
+    throw new UsageError('give either the name of a cluster or --endpoints', hint);
+  }
+  const { user, cert, cacert, insecureSkipTlsVerify } = options;
+  const hasOwnAccess = [user, cert, cacert, insecureSkipTlsVerify].some(Boolean);
+  const { overview, route } = await (cluster === undefined || hasOwnAccess
+    ? withCredentials(cluster, options, output)
+    : withSavedConnection(cluster, options, output));
+  printStatus(overview, options, output, route);
+  return EXIT_OK;
+}
+
+async function withCredentials(
+  cluster: string | undefined,
+  options: StatusOptions,
+  output: Output,
+): Promise<Examined> {
+  const { withCluster } = await import('../keys/target/cluster.ts');
+  const flags = cluster === undefined ? options : { ...options, cluster };
+  return withCluster(flags, output, async ({ client, clusterId, route }) => ({
+    overview: await examineNamed(client, clusterId, output),
+    route,
+  }));
+}
+
+/**
+ * Logs in as ETCDCTL_USER if the saved connection cannot see everything. The variable may be meant for another cluster,
+ * so a failed login is only a warning.
+ */
+async function withSavedConnection(
+  cluster: string,
+  options: StatusOptions,
+  output: Output,
+): Promise<Examined> {
+  const saved = await withSharedFolder(options, (client) => examineNamed(client, cluster, output));
+  const { id, needsLogin, refusedUser, areAlarmsHidden } = saved.cluster;
+  const lacksLogin = needsLogin || refusedUser !== undefined || areAlarmsHidden;
+  if (!process.env.ETCDCTL_USER || !lacksLogin) return { overview: saved };
+  try {
+    const { overview, route } = await withCredentials(id, options, output);
+    return { overview: withSavedIdentity(overview, saved), route };
+  } catch (error) {
+    output.err(`Warning: cannot log in as ETCDCTL_USER: ${errorMessage(error)}.\n`);
+    return { overview: saved };
+  }
+}
+
+async function examineNamed(
+  client: ContractClient,
+  wanted: string,
+  output: Output,
+): Promise<ClusterOverview> {
+  const clusters = await client.call('clusters.list', {});
+  const warning = sharedNameWarning(clusters, wanted, client);
+  if (warning !== '') output.err(warning);
+  return examined(client, findCluster(clusters, wanted));
+}
+
+/** Another login uses a separate connection, which knows neither the saved cluster nor its processes. */
+function withSavedIdentity(seen: ClusterOverview, saved: ClusterOverview): ClusterOverview {
+  const { id, kind, engine, endpoints, certificates, clientHost, test } = saved.cluster;
+  const { isLeaseExpiryPaused } = saved.cluster;
+  const identity = { id, kind, engine, endpoints, certificates, clientHost, test };
+  const nodes = seen.nodes.map((node) => ({
+    ...node,
+    process: saved.nodes.find(({ name }) => name === node.name)?.process ?? null,
+  }));
+  return { ...seen, cluster: { ...seen.cluster, ...identity, isLeaseExpiryPaused }, nodes };
+}

@@ -1,0 +1,29 @@
+/** Defines the flags of `raftdeck status`. */
+import type { Command } from 'commander';
+import { addSelection, nonEmpty } from '../options.ts';
+import type { Output } from '../output/output.ts';
+import type { StatusFlags } from './status.ts';
+
+const STATUS_HELP = `
+Without a cluster or --endpoints, it uses etcdctl's variables, or else the only saved cluster.
+BEHIND counts the log entries that a member has not applied yet, and "-" means unknown.
+It waits 3 s for a member that does not respond; --dial-timeout changes that.
+
+Examples:
+  raftdeck status prod
+  raftdeck status --endpoints 10.0.0.1:2379 --json
+
+Exit codes: 0 the cluster serves writes, as far as this user can see; 1 it does not, or it cannot
+be reached or logged in to; 2 invalid usage.`;
+
+export function addStatus(program: Command, output: Output, report: (code: number) => void): void {
+  addSelection(program.command('status'))
+    .description('show the health, the members and the alarms of any cluster')
+    .argument('[name]', 'the same as --cluster', nonEmpty)
+    .option('--json', 'print one line of JSON')
+    .addHelpText('after', STATUS_HELP)
+    .action(async (cluster: string | undefined, flags: StatusFlags) => {
+      const { showStatus } = await import('./status.ts');
+      report(await showStatus(cluster, flags, output));
+    });
+}

@@ -1,0 +1,113 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
+import { addLearner, TestCluster } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { MutualTls } from '#test/support/mutual-tls.ts';
+import { raftdeck, type Variables } from '../testing/shell.ts';
+
+const ROOT = { ETCDCTL_USER: 'root:secret' };
+/** A busy machine must not turn a member that responds into an unknown one. */
+const PATIENT = ['--dial-timeout', '20s'];
+
+async function openScene(count: number, flags: string[] = []) {
+  const dir = await mkdtemp(join(tmpdir(), 'raftdeck-status-'));
+  const all = ['--bcrypt-cost', '4', ...flags];
+  const cluster = await TestCluster.prepare({ engine: 'etcd', count, flags: all });
+  onTestFinished(async () => {
+    await cluster.dispose();
+    await rm(dir, { recursive: true, force: true });
+  });
+  const tls = new MutualTls(dir);
+  const urls: string[] = [];
+  for (const member of cluster.members) urls.push(await tls.addListener(member));
+  await cluster.start();
+  const leader = await cluster.leader();
+  const ctl = (...args: string[]) => etcdctl('--endpoints', leader.address, ...args);
+  const run = (args: string[], env: Variables = {}) => raftdeck(join(dir, 'data'), args, env);
+  return { cluster, leader, urls, certificates: tls.client('nobody').flags, ctl, run };
+}
+
+describe.runIf(hasEtcd)('raftdeck status', inFull, () => {
+  it('follows three members with TLS and a login until they lose their quorum', async () => {
+    const { cluster, leader, urls, certificates, ctl, run } = await openScene(3);
+    const ids = [...ctl('member', 'list').matchAll(/^\w+/gm)].map(([id]) => id);
+    enableAuth(ctl);
+    const env = { ...ROOT, ETCDCTL_ENDPOINTS: urls.join() };
+    const flags = [...certificates, ...PATIENT];
+    const status = (...args: string[]) => run(['status', ...flags, ...args], env);
+
+    const healthy = await status();
+    const [sentence, rows = '', alarms] = healthy.stdout.split('\n\n');
+    expect(sentence).toMatch(new RegExp(`: 3 of 3 members respond, and ${leader.name} leads\\.$`));
+    expect([healthy.code, alarms]).toEqual([0, expect.stringMatching(/^Alarms: none\n/)]);
+    expect(rows).toMatch(/^NAME +ID +ROLE +ADDRESS +VERSION +SIZE +BEHIND\n/);
+    for (const id of ids) {
+      const row = `${id} +(leader|follower) +127\\S+ +3\\.\\S+ +\\d+ KiB +\\d+$`;
+      expect(rows).toMatch(new RegExp(row, 'm'));
+    }
+    const listed = await run(['members', 'list', ...flags], env);
+    const withoutFigures = (text: string) => text.trim().replace(/ +\d+ KiB +\d+$/gm, '');
+    expect(withoutFigures(listed.stdout)).toBe(withoutFigures(rows));
+    expect(await status('--user', 'somebody:word')).toMatchObject({ code: 0 });
+    const rejected = { code: 1, stdout: expect.stringContaining('without a valid login') };
+    expect(await status('--user', 'root:wrong')).toMatchObject(rejected);
+
+    const [first, second] = cluster.others(leader);
+    await first?.kill();
+    const degraded = await status('--json');
+    const { members, ...verdict } = JSON.parse(degraded.stdout);
+    expect([degraded.code, verdict]).toMatchObject([0, { servesWrites: true, alarms: [] }]);
+    const down = { name: first?.name, role: 'down', version: null, entriesBehind: null };
+    expect(members).toContainEqual(expect.objectContaining(down));
+
+    await second?.kill();
+    const lost = await run(['status', ...certificates, '--json'], env);
+    expect([lost.code, JSON.parse(lost.stdout).servesWrites]).toEqual([1, false]);
+  }, 120_000);
+
+  it('exits with 1 and names the alarm if the database is full', async () => {
+    const scene = await openScene(3, ['--quota-backend-bytes', '1000000']);
+    const { leader, urls, certificates, ctl, run } = scene;
+    const fill = async () => {
+      for (let i = 0; i < 100; i++) await leader.client.put(`/${i}`, 'x'.repeat(200_000));
+    };
+    await expect(fill()).rejects.toThrow('space exceeded');
+    enableAuth(ctl);
+    const args = ['status', '--endpoints', urls.join(), ...certificates, ...PATIENT];
+    const { code, stdout } = await run(args, ROOT);
+    expect(stdout).toMatch(/cannot serve writes because of NOSPACE.*\nAlarms: NOSPACE on \w/s);
+    expect(code).toBe(1);
+  }, 120_000);
+
+  it('does not take the address of a learner for an outage', async () => {
+    const { cluster, run } = await openScene(1);
+    const learner = await addLearner(cluster.members);
+    onTestFinished(() => learner.dispose());
+    for (const { clientUrl } of [cluster.at(0), learner]) {
+      const { code, stdout } = await run(['status', '--endpoints', clientUrl, ...PATIENT]);
+      expect([code, stdout]).toEqual([0, expect.stringMatching(/ learner +127/)]);
+    }
+  }, 120_000);
+
+  it('uses ETCDCTL_USER for a saved connection, as clusters status does', async () => {
+    const { cluster, leader, ctl, run } = await openScene(1);
+    enableAuth(ctl);
+    await run(['connections', 'add', 'prod', '--endpoints', leader.clientUrl], ROOT);
+    const saved = JSON.parse((await run(['clusters', 'status', 'prod', '--json'])).stdout);
+    const old = await run(['clusters', 'status', 'prod', '--json'], ROOT);
+    expect(JSON.parse(old.stdout)).toMatchObject({ id: saved.id, leader: leader.name });
+    expect((await run(['status', 'prod', ...PATIENT], ROOT)).stdout).toMatch(/^prod .* leads\./);
+    const wrong = await run(['clusters', 'status', 'prod'], { ETCDCTL_USER: 'other:cluster' });
+    expect(wrong).toMatchObject({ code: 0, stderr: expect.stringContaining('cannot log in') });
+
+    await cluster.kill();
+    expect((await run(['clusters', 'status', 'prod'], ROOT)).code).toBe(0);
+    const unreachable = { code: 1, stdout: expect.stringMatching(/^prod cannot be reached\./) };
+    expect(await run(['status', 'prod'], ROOT)).toMatchObject(unreachable);
+    expect((await run(['members', 'list'], ROOT)).code).toBe(1);
+  }, 120_000);
+});

@@ -1,0 +1,116 @@
+/** Implements `raftdeck status` and `raftdeck members list`. */
+import { CodedError } from '#base/errors.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { ContractClient } from '#hosts/control/client.ts';
+import { examined, findCluster, isLockedOut, statusJson } from '../clusters/cluster-state.ts';
+import { withSharedFolder } from '../data-folder.ts';
+import { type ClusterFlags, withCluster } from '../keys/target/cluster.ts';
+import { type Route, routeArguments } from '../keys/target/route.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { suggest } from '../suggested-command.ts';
+import { hasProvenQuorum, healthOf, problemLines } from './health.ts';
+import { memberJson, memberTable } from './member-rows.ts';
+
+/** The same as the timeout of the first request to a member. */
+const DIAL_TIMEOUT_MS = 3_000;
+/** The part of the dial timeout that is left for the process itself. */
+const START_AND_EXIT_MS = 500;
+/** The members that work have responded by then, even if connecting has used up the timeout. */
+const MIN_EXAMINATION_MS = 800;
+
+export interface StatusFlags extends ClusterFlags {
+  json?: true;
+}
+
+interface Examined {
+  overview: ClusterOverview;
+  route: Route;
+}
+
+export async function showStatus(
+  cluster: string | undefined,
+  flags: StatusFlags,
+  output: Output,
+): Promise<number> {
+  if (cluster !== undefined && (flags.cluster ?? flags.endpoints) !== undefined) {
+    throw new UsageError('the cluster was given twice', 'omit the name, --cluster or --endpoints');
+  }
+  const named = cluster === undefined ? flags : { ...flags, cluster };
+  const { overview, route } = await examine(named, output);
+  const { sentence, servesWrites, alarms } = healthOf(overview);
+  if (flags.json) {
+    const members = overview.nodes.map((node) => memberJson(node, overview));
+    const status = { ...statusJson(overview, route), servesWrites, alarms, members };
+    output.out(`${JSON.stringify(status)}\n`);
+  } else {
+    const problems = problemLines(overview).map((line) => `${line}\n`);
+    output.out(`${sentence}\n\n${memberTable(overview)}\n${problems.join('')}`);
+    output.err(nextStep(overview.cluster, route));
+  }
+  // Without a login nothing was examined, which a monitoring script must notice.
+  return servesWrites === false || isLockedOut(overview.cluster) ? EXIT_FAILURE : EXIT_OK;
+}
+
+/** Succeeds whatever the health is, but throws if the list may lack members. */
+export async function listMembers(flags: StatusFlags, output: Output): Promise<number> {
+  const { overview, route } = await examine(flags, output);
+  const { cluster, nodes } = overview;
+  const lines = nodes.map((node) => `${JSON.stringify(memberJson(node, overview))}\n`);
+  output.out(flags.json ? lines.join('') : memberTable(overview));
+  if (cluster.isMemberListKnown || cluster.kind === 'local') return EXIT_OK;
+  const message = 'the cluster did not list its members, so these rows are only its addresses';
+  const hint = `to see why, run: ${suggest(['status'], routeArguments(route))}`;
+  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+}
+
+async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
+  const timeoutMs = flags.dialTimeout ?? DIAL_TIMEOUT_MS;
+  const deadlineMs = performance.now() + timeoutMs - START_AND_EXIT_MS;
+  const examineIn = async (client: ContractClient, clusterId: string) => {
+    const cluster = findCluster(await client.call('clusters.list', {}), clusterId);
+    const leftMs = Math.max(MIN_EXAMINATION_MS, Math.round(deadlineMs - performance.now()));
+    const overview = await examined(client, cluster, leftMs);
+    // An election or a slow connection must not be reported as an outage.
+    return isOutageInDoubt(overview) ? examined(client, cluster, timeoutMs) : overview;
+  };
+  let savedId: string | undefined;
+  const onSaved = ({ id }: ClusterSummary): void => {
+    savedId = id;
+  };
+  // The client of a dry run cannot write.
+  const rules = { dryRun: true, mayConflict: true, skipsLoginTest: true, onSaved } as const;
+  try {
+    return await withCluster({ ...flags, ...rules }, output, async (target) => ({
+      overview: await examineIn(target.client, target.clusterId),
+      route: target.route ?? { credentials: [], endpoints: flags.endpoints },
+    }));
+  } catch (error) {
+    // A stopped cluster has a status too.
+    const cluster = savedId;
+    const isDown = error instanceof CodedError && error.code === 'Unavailable';
+    if (cluster === undefined || !isDown) throw error;
+    const overview = await withSharedFolder(flags, (client) => examineIn(client, cluster));
+    return { overview, route: { cluster, dataDir: flags.dataDir, credentials: [] } };
+  }
+}
+
+/** Returns whether only missing responses or a missing leader suggest an outage so far. */
+function isOutageInDoubt(overview: ClusterOverview): boolean {
+  const { cluster, nodes } = overview;
+  if (hasProvenQuorum(overview)) return false;
+  if (cluster.health === 'starting' || cluster.health === 'degraded') return true;
+  const isWaiting = cluster.upCount === 0 && nodes.some(({ role }) => role === 'unknown');
+  return cluster.health === 'unreachable' && isWaiting;
+}
+
+function nextStep({ id, health, needsLogin }: ClusterSummary, route: Route): string {
+  if (health === 'stopped') {
+    const again = routeArguments({ dataDir: route.dataDir, credentials: [] });
+    return `To start it, run: ${suggest(['clusters', 'start', id], again)}\n`;
+  }
+  if (needsLogin) return 'Give a valid login in --user, or in ETCDCTL_USER and ETCDCTL_PASSWORD.\n';
+  if (health === 'healthy') return '';
+  return `For the causes and the next steps, run: ${suggest(['doctor'], routeArguments(route))}\n`;
+}

@@ -64,7 +64,15 @@ function isPart(then: string, now: string): boolean {
     isWider &&
     Number(fromNow || -Infinity) <= Number(from || -Infinity) &&
     Number(toNow || Infinity) >= Number(to || Infinity) &&
-    (patternNow === undefined || inOrder(patternNow) === inOrder(pattern ?? ''))
+    (patternNow === undefined || inOrder(patternNow) === inOrder(widened(pattern ?? '')))
+  );
+}
+
+/** Since 4.7, zod accepts the highest UUID in upper case too. */
+function widened(pattern: string): string {
+  return pattern.replace(
+    '|ffffffff-ffff-ffff-ffff-ffffffffffff)',
+    '|[fF]{8}-[fF]{4}-[fF]{4}-[fF]{4}-[fF]{12})',
   );
 }
 

@@ -24,6 +24,7 @@ import { inFull } from '../support/full.ts';
 import { unpack, withPaths } from './data-folder.ts';
 import { backupCommand, backupFolder, readLaterData } from './later-data.ts';
 import { LOSSY_KEYS, lossyFlags, readLossyKeys, startLossyCluster } from './lossy-data.ts';
+import { movedCommand, peerPortsOf, SERVED_REVISION } from './moved-data.ts';
 import { distantFlags, OVERLAPPED, readKeptFolder } from './overlap-data.ts';
 import { AppProgram, command, type Reply, startCommand, startUp } from './program.ts';
 import {
@@ -57,6 +58,8 @@ import {
 } from './staged-data.ts';
 import { RELEASES } from './transcripts/recordings.ts';
 
+/** `--raise-revision` adds at least this much. */
+const RAISE = 1_000_000;
 const HERE = import.meta.dirname;
 
 /** The gate opens the oldest data, which needs every migration, and the newest, which has every format. */
@@ -319,6 +322,31 @@ function describeData(release: string): void {
         ...['--cacert', ca, '--cert', program, '--key', program, '--data-dir', join(home, 'cli')],
       ]);
       expect(value).toBe('EUR');
+    });
+  });
+
+  describe.runIf(Number(release) >= 11)('clusters whose peer ports were taken', () => {
+    const run = (...args: string[]) => movedCommand(ROOT, home, ...args);
+    const start = async (id: string) => {
+      onTestFinished(() => run('clusters', 'stop', id));
+      await until(() => run('clusters', 'start', id));
+    };
+
+    it('starts on the moved port, and resets above the revision that was served', async () => {
+      await start('moved');
+      expect((await run('keys', 'get', '/after-reset', '--cluster', 'moved')).value).toBe('kept');
+      await run('clusters', 'reset', 'moved', '--raise-revision', '--yes');
+      await run('keys', 'put', '/new', 'yes', '--cluster', 'moved');
+      const { mod_revision } = await run('keys', 'get', '/new', '--cluster', 'moved');
+      expect(Number(mod_revision)).toBeGreaterThan(RAISE + SERVED_REVISION);
+    });
+
+    it('completes a move that waited for a quorum', async () => {
+      const before = await peerPortsOf(home, 'waiting');
+      await start('waiting');
+      const after = await peerPortsOf(home, 'waiting');
+      expect(after.filter((port) => before.includes(port))).toEqual([]);
+      expect((await run('keys', 'get', '/before-move', '--cluster', 'waiting')).value).toBe('kept');
     });
   });
 

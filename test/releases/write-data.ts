@@ -8,6 +8,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeLaterData } from './later-data.ts';
 import { writeLossyJournals } from './lossy-data.ts';
+import { writeMovedData } from './moved-data.ts';
 import { writeKeptFolder } from './overlap-data.ts';
 import { AppProgram, command, type Reply, startUp } from './program.ts';
 import { writeProgressData } from './progress-data.ts';
@@ -34,6 +35,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   await writeLossyJournals(checkout, home);
   await writeSetups(checkout, home);
   await writeStagedData(checkout, home);
+  await writeMovedData(checkout, home);
   const inApp = (...args: string[]) => command(checkout, [...args, '--data-dir', dataDir]);
   await inApp('clusters', 'create', 'Orders', '--base-port', String(PORTS.orders));
   const app = await AppProgram.start(checkout, dataDir);

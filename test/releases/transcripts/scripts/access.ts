@@ -146,4 +146,11 @@ export const ACCESS: Record<string, Script> = {
       raftdeck keys get /a --endpoints $URL0 --cacert ca.pem --data-dir .other
       differs from 2 in code stdout: 0.2.0 used plain text although the command asked to verify the server`,
   },
+  'access-11': {
+    since: 11,
+    steps: `${SECURED_NODE}
+      raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
+      put /a 1
+      ${each(['changes', 'revert 2 --yes'], (command) => `raftdeck keys ${command} ${LOGIN} ${COMMON} ${LIMITS} ${DISTINCT}`)}`,
+  },
 };

@@ -1,5 +1,6 @@
 import type { Script } from '../script.ts';
 import { ACCESS } from './access.ts';
+import { CHANGES } from './changes.ts';
 import { CLUSTERS } from './clusters.ts';
 import { CONNECTIONS } from './connections.ts';
 import { FILES } from './files.ts';
@@ -12,6 +13,7 @@ import { URLS } from './urls.ts';
 
 export const SCRIPTS: Record<string, Script> = {
   ...KEYS,
+  ...CHANGES,
   ...FILES,
   ...ACCESS,
   ...CONNECTIONS,

@@ -69,7 +69,6 @@ export function resume({ child, controlDir }: NodeProcess): void {
  */
 export function prepareControl(controlDir: string): void {
   clearPause(controlDir);
-  rmSync(controlFiles(controlDir).listening, { force: true });
   removeReleasedLock(controlDir);
 }
 

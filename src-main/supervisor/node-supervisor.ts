@@ -4,7 +4,7 @@ import { type Clock, settlesWithin } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { rotateIfLarger, sizeOf } from '#base/fs/log-rotation.ts';
 import type { Logger } from '#base/logger.ts';
-import { CONTROL_FLAG, controlFiles, removeSocketOfKilledNode } from '#base/node-control.ts';
+import { CONTROL_FLAG, removeSocketOfKilledNode } from '#base/node-control.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
@@ -21,7 +21,14 @@ import { AdoptedChild } from './processes/adopted-child.ts';
 import { findOrphan, type Orphan, stateUnknown } from './processes/orphans.ts';
 import { removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
 import type { RestartPolicy } from './processes/restart-policy.ts';
-import { isListening, type StartingNode, whenListening } from './readiness.ts';
+import {
+  clearReport,
+  isListening,
+  REPORT_DUE_MS,
+  reportFileOf,
+  type StartingNode,
+  whenListening,
+} from './readiness.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
@@ -272,10 +279,12 @@ export class NodeSupervisor {
         const message = supervisorMessage('startDuringShutdown', { node: node.name });
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
+      this.#hasControl = command.includes(CONTROL_FLAG);
+      const reportFile = reportFileOf(paths, this.#hasControl);
+      const canReport = clearReport(reportFile);
       const launched = await launcher.launch(spec);
       this.#command = command;
-      this.#hasControl = command.includes(CONTROL_FLAG);
-      this.#attach(launched, this.#reportFile());
+      this.#attach(launched, canReport ? reportFile : null);
       return launched;
     });
     await this.#tolerate(writePidFile(paths.pidFile, child.pid, command));
@@ -318,32 +327,32 @@ export class NodeSupervisor {
 
   /** Throws NodeStateUnknown, because a process that may not be the node must be neither signalled nor ignored. */
   async #adoptOrphan(): Promise<void> {
-    const { paths, node, clock } = this.#options;
+    const { paths, node, clock, cluster, wallClockMs } = this.#options;
     const orphan = this.#orphan?.identity ? this.#orphan : await findOrphan(paths);
     if (orphan?.identity === null) throw stateUnknown(node.name, orphan.pid, paths);
     this.#orphan = orphan;
     if (orphan === null) return this.#enter('stopped');
     this.#command = orphan.command;
     this.#hasControl = orphan.hasControl;
+    const reportFile = reportFileOf(paths, orphan.hasControl);
+    // Only an etcd that was just launched must still report. Our nodes of earlier releases never do.
+    const isNew = Math.abs(wallClockMs() - (orphan.launchedAtMs ?? 0)) < REPORT_DUE_MS;
+    const mustReport = isNew && cluster().engine.kind === 'binary';
     // Checked first, because a starting node is not dialled.
-    const adopted = this.#startingNode(orphan.pid, this.#reportFile());
-    this.#enter((await isListening(adopted)) ? 'running' : 'starting');
+    const listens = await isListening(this.#startingNode(reportFile), mustReport ? 0 : Infinity);
+    this.#enter(listens ? 'running' : 'starting');
     this.#orphan = null;
-    // A node of an earlier release does not report that it listens.
-    this.#attach(new AdoptedChild(orphan.pid, orphan.identity, clock), null);
+    const child = new AdoptedChild(orphan.pid, orphan.identity, clock);
+    this.#attach(child, mustReport ? reportFile : null);
     this.#adopted = true;
     this.#paused = orphan.paused;
     this.#startedAtMs = orphan.launchedAtMs;
     this.#options.onChange();
   }
 
-  #reportFile(): string | null {
-    return this.#hasControl ? controlFiles(this.#options.paths.controlDir).listening : null;
-  }
-
-  #startingNode(pid: number, reportFile: string | null): StartingNode {
-    const { node, paths } = this.#options;
-    return { pid, port: node.clientPort, dataDir: paths.dataDir, reportFile };
+  #startingNode(reportFile: string | null): StartingNode {
+    const { node, paths, cluster } = this.#options;
+    return { port: node.clientPort, token: cluster().token, stateDir: paths.stateDir, reportFile };
   }
 
   #attach(child: ChildHandle, reportFile: string | null): void {
@@ -365,9 +374,8 @@ export class NodeSupervisor {
       this.#servingSinceMs = clock.nowMs();
       if (this.#state === 'starting') this.#enter('running');
     };
-    const starting = this.#startingNode(child.pid, reportFile);
     if (this.#state === 'running') onListening();
-    else this.#cancelReadiness = whenListening(starting, clock, onListening);
+    else this.#cancelReadiness = whenListening(this.#startingNode(reportFile), clock, onListening);
     this.#options.onChange();
   }
 

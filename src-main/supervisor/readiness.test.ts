@@ -1,178 +1,115 @@
-import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { processStat } from '#base/fs/process-stat.ts';
-import { argumentsOf } from '#base/processes/proc-net.ts';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
-import { freeBasePort } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
-import { holdsPort } from './ports/port-owner.ts';
-import { isListening, type StartingNode, whenListening } from './readiness.ts';
+import {
+  clearReport,
+  isListening,
+  OTHER_SERVER_DELAY_MS,
+  REPORT_DUE_MS,
+  whenListening,
+} from './readiness.ts';
 import { tempDir } from './testing/fixtures.ts';
 
-const isLinux = process.platform === 'linux';
-const isRoot = process.getuid?.() === 0;
-const hasLsof = spawnSync('lsof', ['-v']).error === undefined;
-const canUnshare = spawnSync('unshare', ['-rn', 'true']).status === 0;
-const NOBODY = 65_534;
+const TOKEN = 'dev-5f0c';
+const etcdPage = (...flags: string[]) => JSON.stringify({ cmdline: ['etcd', ...flags] });
 
-/** Runs an action without the permissions of root, who may inspect every process. */
-async function withoutRoot<T>(action: () => Promise<T>): Promise<T> {
-  if (!isRoot) return action();
-  process.seteuid?.(NOBODY);
-  return action().finally(() => process.seteuid?.(0));
-}
-
-async function startWaiting() {
-  const server = createServer((socket) => socket.destroy());
+/** Returns a node that has not reported, and a server on its port that responds with `debugVars`, or else with 404. */
+async function startingNode(debugVars?: string) {
+  const server = createServer((_, response) => {
+    response.writeHead(debugVars === undefined ? 404 : 200, { connection: 'close' }).end(debugVars);
+  });
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  const [file, clock, onListening] = [join(await tempDir(), 'listening'), new FakeClock(), vi.fn()];
-  const node = { pid: process.pid, port, dataDir: '/data', reportFile: file };
-  onTestFinished(whenListening(node, clock, onListening));
-  await nextTick();
-  return { server, file, clock, onListening };
+  const dir = await tempDir();
+  const node = { port, token: TOKEN, stateDir: dir, reportFile: join(dir, 'report') };
+  return { node, close: () => new Promise((resolve) => server.close(resolve)) };
 }
 
-it('waits for the report of a node without dialling its port', async () => {
-  const { server, file, clock, onListening } = await startWaiting();
-  server.close();
-  expect(onListening).not.toHaveBeenCalled();
-  writeFileSync(file, '');
-  await clock.advance(100);
-  await nextTick();
-  expect(onListening).toHaveBeenCalledOnce();
-});
+/** Returns a path that even root cannot examine, because its folder is a link to itself. */
+async function unreadableFile(): Promise<string> {
+  const loop = join(await tempDir(), 'loop');
+  symlinkSync(loop, loop, 'junction');
+  return join(loop, 'report');
+}
 
-it('probes the port of a node whose report is overdue', async () => {
-  const { clock, onListening } = await startWaiting();
-  await until('the node counts as listening', async () => {
-    await clock.advance(5_000);
-    return onListening.mock.calls.length > 0;
+describe('whenListening', () => {
+  async function startWaiting() {
+    const { node, close } = await startingNode();
+    const [clock, onListening] = [new FakeClock(), vi.fn()];
+    onTestFinished(whenListening(node, clock, onListening));
+    await nextTick();
+    return { node, close, clock, onListening };
+  }
+
+  it('waits for the report of a node without dialling its port', async () => {
+    const { node, close, clock, onListening } = await startWaiting();
+    await close();
+    expect(onListening).not.toHaveBeenCalled();
+    writeFileSync(node.reportFile, '');
+    await clock.advance(100);
+    await nextTick();
+    expect(onListening).toHaveBeenCalledOnce();
   });
-  expect(onListening).toHaveBeenCalledOnce();
-});
 
-/** Starts a script in its own process group, and with `isUnprivileged` not as root. */
-async function startScript(script: string, args: string[] = [], isUnprivileged = false) {
-  const user = isUnprivileged && isRoot ? { uid: NOBODY, gid: NOBODY, cwd: '/' } : {};
-  const child = spawn('sh', ['-c', script, ...args], { detached: true, ...user });
-  const pid = child.pid ?? Number.NaN;
-  onTestFinished(() => void process.kill(-pid, 'SIGKILL'));
-  return { pid, printed: Number(await once(child.stdout, 'data')) };
-}
-
-/** Starts a server under a shell that stays its parent, as a wrapper script of etcd may. */
-async function startWrapped(separator = ' '): Promise<StartingNode> {
-  const dataDir = await tempDir();
-  const server = `const server = net.createServer().listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`;
-  const script = `"$0" -e "$1" -- --data-dir${separator}"$2"; exit`;
-  const { pid, printed } = await startScript(script, [process.execPath, server, dataDir]);
-  return { pid, port: printed, dataDir, reportFile: null };
-}
-
-/** Returns the port of a server in the test's own process. */
-async function listenHere(): Promise<number> {
-  const server = createServer((socket) => socket.destroy());
-  onTestFinished(() => void server.close());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}
-
-it.skipIf(process.platform === 'win32')(
-  "does not take another process's server for the node",
-  async () => {
-    const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
-    expect(await isListening(node)).toBe(true);
-    expect(await isListening({ ...node, port: other.port })).toBe(false);
-  },
-);
-
-it.runIf(isLinux).each([' ', '='])(
-  'recognizes a detached server by "--data-dir%sDIR", under any name of that folder',
-  async (separator) => {
-    const [wrapper, server] = await Promise.all([startWrapped(), startWrapped(separator)]);
-    const link = join(wrapper.dataDir, 'link');
-    symlinkSync(server.dataDir, link);
-    const hasFolder = (dataDir: string) => isListening({ ...server, pid: wrapper.pid, dataDir });
-    expect(await hasFolder(server.dataDir)).toBe(true);
-    expect(await hasFolder(link)).toBe(true);
-    expect(await hasFolder(dirname(server.dataDir))).toBe(false);
-  },
-);
-
-it.for(['linux', 'darwin'] as const)(
-  'recognizes a detached server by its open database, as on %s',
-  async (platform, { skip }) => {
-    if (platform === 'linux' ? !isLinux : !hasLsof) skip();
-    const [node, port] = await Promise.all([startWrapped(), listenHere()]);
-    const database = join(node.dataDir, 'member', 'snap', 'db');
-    mkdirSync(dirname(database), { recursive: true });
-    writeFileSync(database, '');
-    expect(await holdsPort({ ...node, port }, platform)).toBe(false);
-    const fd = openSync(database, 'r');
-    onTestFinished(() => closeSync(fd));
-    expect(await holdsPort({ ...node, port }, platform)).toBe(true);
-  },
-);
-
-it.runIf(canUnshare)('lets the port decide if the node runs in a network namespace', async () => {
-  const [{ pid }, proxy] = await Promise.all([
-    startScript("unshare -rn sh -c 'echo 1; exec sleep 600'; exit"),
-    listenHere(),
-  ]);
-  const node = { pid, dataDir: await tempDir(), reportFile: null };
-  expect(await isListening({ ...node, port: proxy })).toBe(true);
-  expect(await isListening({ ...node, port: await freeBasePort(1) })).toBe(false);
-});
-
-it.runIf(isLinux)("does not take another process's probe of the port for the node", async () => {
-  const node = await startWrapped();
-  const probe = createServer((socket) => {
-    probe.close();
-    socket.destroy();
+  it('probes the port of a node whose report is overdue', async () => {
+    const { clock, onListening } = await startWaiting();
+    await until('the node counts as listening', async () => {
+      await clock.advance(5_000);
+      return onListening.mock.calls.length > 0;
+    });
+    expect(onListening).toHaveBeenCalledOnce();
   });
-  await once(probe.listen(0, '127.0.0.1'), 'listening');
-  const { port } = probe.address() as AddressInfo;
-  expect(await isListening({ ...node, port })).toBe(false);
-  expect(probe.listening).toBe(false);
 });
 
-it.runIf(isLinux)('does not take an exited child of the node for a hidden server', async () => {
-  const { port } = await startWrapped();
-  const { pid, printed: child } = await startScript(
-    'sleep 600 & echo $!; exec sleep 600',
-    [],
-    true,
-  );
-  // Unlike the shell, `sleep` never reaps the child.
-  await until('the shell is replaced', async () => (await argumentsOf(pid))[0] === 'sleep');
-  process.kill(child, 'SIGKILL');
-  await until('the child has exited', () => processStat(child)?.isZombie === true);
-  const node = { pid, port, dataDir: await tempDir() };
-  expect(await withoutRoot(() => holdsPort(node))).toBe(false);
+describe('a node without a report', () => {
+  it.each([
+    ['has no /debug/vars', undefined, REPORT_DUE_MS],
+    ["shows the cluster's token", etcdPage('--initial-cluster-token', TOKEN), REPORT_DUE_MS],
+    ['shows another token', etcdPage('--initial-cluster-token=shop-77'), OTHER_SERVER_DELAY_MS],
+    ['shows no arguments', '{"memstats":{}}', OTHER_SERVER_DELAY_MS],
+  ])('is delayed, but not rejected, if the server on its port %s', async (_, page, delayMs) => {
+    const { node } = await startingNode(page);
+    expect(await isListening(node, delayMs - 1)).toBe(false);
+    expect(await isListening(node, delayMs)).toBe(true);
+  });
+
+  it('does not count as listening while its port is closed', async () => {
+    const { node, close } = await startingNode();
+    await close();
+    for (const waitedMs of [0, REPORT_DUE_MS, OTHER_SERVER_DELAY_MS]) {
+      expect(await isListening(node, waitedMs)).toBe(false);
+    }
+  });
+
+  it('is judged by its port immediately if its folder is unreadable', async () => {
+    const { node, close } = await startingNode(etcdPage());
+    const hidden = { ...node, reportFile: await unreadableFile() };
+    expect(await isListening(hidden, 0)).toBe(true);
+    await close();
+    expect(await isListening(hidden, 0)).toBe(false);
+  });
 });
 
-it.runIf(isLinux && isRoot)("cannot see the sockets of another user's process", async () => {
-  const node = await startWrapped();
-  expect(await withoutRoot(() => holdsPort(node))).toBeNull();
-});
+describe('clearReport', () => {
+  it('removes the report of a killed process, and accepts that there is none', async () => {
+    const file = join(await tempDir(), 'report');
+    writeFileSync(file, '');
+    expect(clearReport(file)).toBe(true);
+    expect(existsSync(file)).toBe(false);
+    expect(clearReport(file)).toBe(true);
+  });
 
-it.runIf(isLinux && isRoot)(
-  "does not take a visible server for another user's process",
-  async () => {
-    const [node, port] = await Promise.all([startWrapped(), listenHere()]);
-    expect(await withoutRoot(() => holdsPort({ ...node, port }))).toBe(false);
-  },
-);
-
-it.runIf(hasLsof)('asks lsof for the holder of a port without /proc', async () => {
-  const [node, other] = await Promise.all([startWrapped(), startWrapped()]);
-  expect(await holdsPort(node, 'darwin')).toBe(true);
-  expect(await holdsPort({ ...node, port: other.port }, 'darwin')).toBe(false);
+  it('returns false if an old report may remain', async () => {
+    const folder = join(await tempDir(), 'report');
+    mkdirSync(join(folder, 'content'), { recursive: true });
+    expect(clearReport(folder)).toBe(false);
+    expect(clearReport(await unreadableFile())).toBe(false);
+  });
 });

@@ -1,21 +1,55 @@
-import { existsSync } from 'node:fs';
+/**
+ * Decides when a node listens. A node reports that with a file, because an accepted connection may come from another
+ * server that took the port meanwhile. A missing report delays the start, but never rejects it.
+ */
+import { rmSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
+import { controlFiles } from '#base/node-control.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
-import { LOOPBACK } from './layout.ts';
-import { holdsPort, type NodeOnPort } from './ports/port-owner.ts';
+import { folderLock } from './folder-lock.ts';
+import { LOOPBACK, type NodePaths } from './layout.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
 const FIRST_INTERVAL_MS = 20;
 const MAX_INTERVAL_MS = 500;
 const INTERVAL_GROWTH = 1.1;
 const CONNECT_TIMEOUT_MS = 1_000;
-/** A node may be unable to create its report, as on a full disk, so its port is probed after this long. */
-const REPORT_DUE_MS = 10_000;
+/** The port is probed after this long, because the disk may be full, or a container may keep etcd's data elsewhere. */
+export const REPORT_DUE_MS = 10_000;
+/** A server that seems to belong to another cluster delays the start for this long. Commands wait for a minute. */
+export const OTHER_SERVER_DELAY_MS = 45_000;
 
-export interface StartingNode extends NodeOnPort {
-  /** The file that our node creates once it listens. etcd and the nodes of earlier releases create none. */
+export interface StartingNode {
+  port: number;
+  /** The cluster's --initial-cluster-token. */
+  token: string;
+  stateDir: string;
+  /** null if an accepted connection decides. */
   reportFile: string | null;
+}
+
+/**
+ * Returns the file that a node creates once it listens. etcd 3.4 to 3.7 bind their ports before they open their data
+ * folder, and then prepare the next segment of the write-ahead log, even without a quorum.
+ */
+export function reportFileOf(paths: NodePaths, hasControl: boolean): string {
+  if (hasControl) return controlFiles(paths.controlDir).listening;
+  return join(paths.dataDir, 'member', 'wal', '0.tmp');
+}
+
+/**
+ * Removes the report of a killed process, and returns false if that fails, as when root runs etcd. Call it only while the
+ * node's ports are free, because a running etcd needs its file.
+ */
+export function clearReport(reportFile: string): boolean {
+  try {
+    rmSync(reportFile, { force: true });
+    return hasReported(reportFile) === false;
+  } catch {
+    return false;
+  }
 }
 
 /** Calls back once when the node listens. Returns a function that cancels the wait. */
@@ -23,9 +57,9 @@ export function whenListening(node: StartingNode, clock: Clock, callback: () => 
   let cancelled = false;
   let cancelTimer = () => {};
   let intervalMs = FIRST_INTERVAL_MS;
-  const dueAtMs = clock.nowMs() + (node.reportFile === null ? 0 : REPORT_DUE_MS);
+  const startMs = clock.nowMs();
   const attempt = async () => {
-    const listening = clock.nowMs() < dueAtMs ? hasReported(node) : await isListening(node);
+    const listening = await isListening(node, clock.nowMs() - startMs);
     if (cancelled) return;
     if (listening) {
       callback();
@@ -41,17 +75,40 @@ export function whenListening(node: StartingNode, clock: Clock, callback: () => 
   };
 }
 
-/**
- * Another process may probe or take the port while a slow node starts, so the socket must be the node's. Only where the
- * system cannot show that does an accepted connection decide.
- */
-export async function isListening(node: StartingNode): Promise<boolean> {
-  if (hasReported(node)) return true;
-  return (await accepts(node.port)) && (await holdsPort(node)) !== false;
+/** Returns whether a node counts as listening once its report has been awaited for `waitedMs`. */
+export async function isListening(node: StartingNode, waitedMs: number): Promise<boolean> {
+  const reported = node.reportFile === null ? null : hasReported(node.reportFile);
+  if (reported === true) return true;
+  if (reported === null || waitedMs >= OTHER_SERVER_DELAY_MS) return accepts(node.port);
+  if (waitedMs < REPORT_DUE_MS) return false;
+  return (await accepts(node.port)) && !(await seemsOtherServer(node));
 }
 
-function hasReported({ reportFile }: StartingNode): boolean {
-  return reportFile !== null && existsSync(reportFile);
+/** Returns null if the folder is unreadable. */
+function hasReported(reportFile: string): boolean | null {
+  try {
+    return statSync(reportFile, { throwIfNoEntry: false }) !== undefined;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Returns whether the server on the port responds like etcd, but does not show the token. etcd lists its arguments in
+ * /debug/vars. Our node omits them, and locks its state instead.
+ */
+async function seemsOtherServer({ port, token, stateDir }: StartingNode): Promise<boolean> {
+  try {
+    if (folderLock(stateDir)?.isHeld) return false;
+    const response = await fetch(`http://${LOOPBACK}:${port}/debug/vars`, {
+      redirect: 'manual',
+      signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS),
+    });
+    const page = await response.text();
+    return response.ok && !page.includes(token);
+  } catch {
+    return false;
+  }
 }
 
 /** Returns whether the loopback port accepts a connection. */

@@ -76,19 +76,12 @@ export function startedWith(variable: string, group?: number): number[] {
   });
 }
 
-/** Returns a process and, where /proc lists them, its descendants. */
-export function processTree(root: number): Set<number> {
+/** Sends SIGKILL to a process and, where /proc lists them, to its descendants. */
+export function killTree(root: number): void {
   const parents = allPids().map((pid) => ({ pid, parent: processStat(pid)?.parent }));
   const tree = new Set([root]);
   for (const member of tree) {
     for (const { pid, parent } of parents) if (parent === member) tree.add(pid);
-  }
-  return tree;
-}
-
-/** Sends SIGKILL to the processes of `processTree`. */
-export function killTree(root: number): void {
-  for (const member of processTree(root)) {
     try {
       process.kill(member, 'SIGKILL');
     } catch {

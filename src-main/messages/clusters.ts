@@ -23,6 +23,18 @@ export const clustersMessage = defineMessages('clusters', {
     en: 'cluster {name} is of a type that lacks this feature',
     zh: '集群 {name} 的类型不支持此功能',
   },
+  needsOwnNodes: {
+    en: 'this needs Raftdeck nodes on this machine, which cluster {name} does not run',
+    zh: '此操作需要本机上的 Raftdeck 节点，而集群 {name} 未运行此类节点',
+  },
+  needsOwnRaft: {
+    en: "this needs Raftdeck's own Raft nodes on this machine, which cluster {name} does not run",
+    zh: '此操作需要本机上 Raftdeck 自带的 Raft 节点，而集群 {name} 未运行此类节点',
+  },
+  needsOwnNodesHint: {
+    en: 'Use a local cluster with the default engine.',
+    zh: '请使用采用默认引擎的本地集群。',
+  },
   needsDatabase: {
     en: 'this cluster does not store its keys in a SQL database',
     zh: '此集群的键不存储在 SQL 数据库中',

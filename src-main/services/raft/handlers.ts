@@ -1,7 +1,10 @@
 import type { Clock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import { unsupported } from '../session/protection.ts';
 import type { Login } from '../users/users.ts';
 import { followReads } from './consistency.ts';
 import type { RaftInspector } from './raft.ts';
@@ -21,7 +24,11 @@ export function raftHandlers(
     calls: {
       'faults.set': (input) => done(cluster(input).raft.setFaults(input)),
       'faults.trigger': (input) =>
-        cluster(input).withRaftAs(input.user, (raft) => raft.trigger(input)),
+        cluster(input)
+          .withRaftAs(input.user, (raft) => raft.trigger(input))
+          .catch((error: unknown) => {
+            throw explained(error, cluster(input));
+          }),
       'faults.heal': (input) =>
         cluster(input).withRaftAs(input.user, (raft) =>
           done(input.startNodes ? raft.healAll() : raft.heal()),
@@ -42,4 +49,12 @@ export function raftHandlers(
       },
     },
   };
+}
+
+/** An etcd binary rejects the call of our nodes as unknown, and that error would blame its version. */
+function explained(error: unknown, { monitor }: RaftCluster): unknown {
+  const summary = monitor.summary();
+  const isUnsupported = error instanceof CodedError && error.code === 'Unsupported';
+  const hasOtherNodes = can(summary, 'processes') && !can(summary, 'faults');
+  return isUnsupported && hasOtherNodes ? unsupported(summary.name, 'faults') : error;
 }

@@ -157,6 +157,11 @@ export function protectClusters(
 
 /** Returns the error for a cluster that lacks a capability. */
 export function unsupported(name: string, capability: Capability): Error {
+  if (capability === 'leasePause' || capability === 'faults') {
+    const key = capability === 'faults' ? 'needsOwnRaft' : 'needsOwnNodes';
+    const hint = clustersMessage('needsOwnNodesHint');
+    return failure('Unsupported', clustersMessage(key, { name }), hint);
+  }
   const key = capability === 'processes' ? 'needsProcesses' : 'needsCapability';
   return failure('Unsupported', clustersMessage(key, { name }));
 }

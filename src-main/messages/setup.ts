@@ -110,12 +110,12 @@ export const setupMessage = defineMessages('setup', {
     zh: '请停止该进程，然后启动一次此集群。集群会改用其他对等端口，之后两者即可同时运行。',
   },
   peersNotMoved: {
-    en: 'the nodes keep their peer ports: {cause}. The next start tries again; it needs root or disabled authentication.',
-    zh: '节点保留原有的对等端口：{cause}。下次启动时会重试，届时需要 root 身份或关闭认证。',
+    en: 'the nodes keep their peer ports: {cause}. The next start tries again. If authentication is enabled, run "etcdctl auth disable" first.',
+    zh: '节点保留原有的对等端口：{cause}。下次启动时会重试。如果已启用身份认证，请先运行“etcdctl auth disable”。',
   },
   peersNotMovedHint: {
-    en: 'The peer ports cannot move: {cause}. Stop that process, or disable authentication for the next start.',
-    zh: '无法更改对等端口：{cause}。请停止该进程，或在下次启动前关闭认证。',
+    en: 'The peer ports cannot move: {cause}. Stop that process, or run "etcdctl auth disable" before the next start.',
+    zh: '无法更改对等端口：{cause}。请停止该进程，或在下次启动前运行“etcdctl auth disable”。',
   },
   peersNotRegistered: {
     en: 'the nodes have moved to other peer ports, but the member list still has the old ones: {cause}. Before you add a member, correct it with "etcdctl member update".',

@@ -173,6 +173,10 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: '{step} is in use by pid {pid} ({command})',
     zh: '{step} 已被 pid {pid}（{command}）占用',
   },
+  peerPortInUseHint: {
+    en: 'Stop that process, or use other ports: "clusters start" takes --other-ports, and a new cluster takes --base-port.',
+    zh: '请停止该进程，或使用其他端口：“clusters start”支持 --other-ports，新集群支持 --base-port。',
+  },
   portInUseHint: {
     en: 'Stop that process, or start the cluster on other ports: "up", "clusters create" and "clusters set" take --port.',
     zh: '请停止该进程，或使用其他端口启动集群：“up”、“clusters create”和“clusters set”均支持 --port。',

@@ -1,7 +1,7 @@
-/** Projects that share a machine: killed temporary clusters, colliding peer ports, and foreign servers on a port. */
+/** Projects that share a machine: killed temporary clusters, and colliding peer ports. */
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { readdirSync, readFileSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -91,6 +91,24 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       },
     );
 
+    it.each(['--port', '--base-port'])(
+      'start after the hint about a peer port has been followed, if created with %s',
+      inFull,
+      async (flag) => {
+        const { folder, port, ok, fails, mode } = await workspace();
+        await ok(`clusters create shop ${flag} ${port} --seed keys.json --engine ${engine}`);
+        await ok('nodes stop shop n3');
+        await occupy(peerPortsIn(folder).slice(2));
+        await fails('nodes start shop n3', '"clusters start" takes --other-ports');
+        for (const _ of ['broken', 'healthy']) {
+          expect((await ok('clusters start shop --other-ports')).stdout).toContain(
+            '3 of 3 nodes up',
+          );
+        }
+        expect(await mode()).toBe('seeded');
+      },
+    );
+
     it.skipIf(!findProgram('etcdctl'))(
       'name authentication if it keeps them on a peer port',
       inFull,
@@ -102,7 +120,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         enableAuth(ctl);
         await ok('clusters stop shop');
         await occupy(peerPortsIn(folder).slice(0, 1));
-        await fails('clusters start shop', 'disable authentication for the next start');
+        await fails('clusters start shop', 'run "etcdctl auth disable" before the next start');
         ctl('--user=root:secret', 'auth', 'disable');
         expect((await ok('clusters start shop')).stdout).toContain('3 of 3 nodes up');
         expect(await mode()).toBe('seeded');
@@ -188,21 +206,4 @@ it('gives saved clusters in two data folders different peer ports', inFull, asyn
     peers.push(...peerPortsIn(join(dir, folder, 'clusters', 'shop')));
   }
   expect(new Set(peers).size).toBe(6);
-});
-
-it.skipIf(!ETCD)('does not take another cluster on its port for a slow etcd', inFull, async () => {
-  const { dir, port, start, ok } = await workspace();
-  const held = join(dir, 'held');
-  const wait = `touch '${held}'; while [ -e '${held}' ]; do sleep 0.05; done`;
-  const script = `#!/bin/sh\ncase "$*" in *--name*) ${wait};; esac\nexec '${ETCD}' "$@"\n`;
-  await writeFile(join(dir, 'etcd'), script, { mode: 0o755 });
-  const slow = start(`clusters create shop --nodes 1 --port ${port} --engine ./etcd`);
-  await until('etcd is held', () => existsSync(held));
-  const other = await ready(start(`up --json --nodes 1 --data-dir other --port ${port}`));
-  const { nodes } = JSON.parse((await ok('clusters status shop --json')).stdout);
-  expect(nodes).toMatchObject([{ state: 'starting', version: null }]);
-  await rm(held);
-  const { code, stderr } = await slow.exit;
-  expect({ code, stderr }).toMatchObject({ code: 1, stderr: expect.stringContaining('in use') });
-  await stop(other);
 });

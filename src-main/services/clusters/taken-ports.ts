@@ -99,7 +99,7 @@ export async function startOnOtherPeerPorts(
   } catch (error) {
     await start().catch((failed: unknown) => {
       if (!(failed instanceof CodedError) || failed.code !== 'PortInUse') throw failed;
-      // The usual hint names --port, which would not change the peer ports.
+      // The usual hint names --other-ports, which would fail in the same way.
       const hint = setupMessage('peersNotMovedHint', { cause: errorMessage(error) });
       throw failure('PortInUse', failed.text, hint);
     });

@@ -165,7 +165,7 @@ export async function checkPorts(
         ? supervisorMessage('portInUse', { step })
         : supervisorMessage('portInUseBy', { step, ...owner });
     throw new CodedError<SupervisorErrorCode>('PortInUse', message, {
-      hint: supervisorMessage('portInUseHint'),
+      hint: supervisorMessage(kind === 'peerPort' ? 'peerPortInUseHint' : 'portInUseHint'),
     });
   }
 }

@@ -73,7 +73,29 @@ async function followLinks(electron: ElectronApplication, page: Page): Promise<v
   expect(page.url()).toBe(before);
 }
 
-async function openManual(electron: ElectronApplication, page: Page): Promise<void> {
+/** The main process reads its platform when the manual opens, so Linux can show what the other systems do. */
+async function openManualInBrowser(electron: ElectronApplication): Promise<void> {
+  const opened = await electron.evaluateHandle(({ shell }) => {
+    const state = { paths: [] as string[], platform: process.platform };
+    shell.openPath = async (path) => {
+      state.paths.push(path);
+      return '';
+    };
+    if (process.platform === 'linux')
+      Object.defineProperty(process, 'platform', { value: 'darwin' });
+    return state;
+  });
+  await clickMenu(electron, 'Raftdeck manual');
+  const paths = await opened.evaluate(({ paths, platform }) => {
+    Object.defineProperty(process, 'platform', { value: platform });
+    return paths;
+  });
+  expect(paths.map((path) => readFileSync(path, 'utf8'))).toEqual([
+    expect.stringContaining('The Raftdeck manual'),
+  ]);
+}
+
+async function openManualWindow(electron: ElectronApplication, page: Page): Promise<void> {
   const countWindows = () =>
     electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length);
   const opened = await electron.evaluateHandle(({ shell }) => {
@@ -91,6 +113,13 @@ async function openManual(electron: ElectronApplication, page: Page): Promise<vo
   await expect(manual).toHaveURL(/#.*README/);
   await manual.evaluate(`document.querySelector('a[href^="https://etcd.io"]').click()`);
   await expect.poll(() => opened.jsonValue()).toEqual([expect.stringContaining('etcd.io')]);
+  await manual.keyboard.press('Control+=');
+  const zoomLevels = () =>
+    electron.evaluate(({ BrowserWindow }) =>
+      BrowserWindow.getAllWindows().map(({ webContents }) => webContents.zoomLevel),
+    );
+  await expect.poll(async () => Math.max(...(await zoomLevels()))).toBeGreaterThan(0);
+  await manual.keyboard.press('Control+0');
   await clickMenu(electron, 'Raftdeck manual');
   expect(await countWindows()).toBe(2);
   await electron.evaluate(({ BrowserWindow }) =>
@@ -295,7 +324,10 @@ test('the window supports menus, the clipboard and external links', async ({ app
   await test.step('context bridge', () => sendProxy(page));
   await test.step('no dictionary', () => checkDictionaries(electron));
   await test.step('Ctrl+W', () => closeTab(page));
-  await test.step('manual', () => openManual(electron, page));
+  await test.step('manual in a browser', () => openManualInBrowser(electron));
+  if (process.platform === 'linux') {
+    await test.step('manual in a window', () => openManualWindow(electron, page));
+  }
   await test.step('links', () => followLinks(electron, page));
 });
 

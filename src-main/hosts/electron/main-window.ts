@@ -8,7 +8,6 @@ import type { RecentClusters } from '../desktop/recent-clusters.ts';
 import { type WindowState, windowStateSchema } from '../desktop/window-state.ts';
 import type { Bridge } from './bridge.ts';
 import { recoverPage } from './page-process.ts';
-import { addPageTools } from './page-tools.ts';
 import type { Start } from './start.ts';
 import { createWindow, type OpenWindow, stateOf } from './window.ts';
 
@@ -78,7 +77,7 @@ export class MainWindow {
   }
 
   #create(): OpenWindow {
-    const open = createWindow(this.#iconPath, this.#saved);
+    const open = createWindow(this.#iconPath, this.#saved, this.messages);
     const { window } = open;
     const { id } = window.webContents;
     this.#start.watch(window);
@@ -86,7 +85,6 @@ export class MainWindow {
       this.#logger.error('the renderer process exited', { reason });
       this.#services?.bridge.drop(id);
     });
-    addPageTools(window, this.messages);
     window.webContents.on('did-navigate-in-page', (_event, url) =>
       this.#services?.recents.note(url),
     );

@@ -2,7 +2,8 @@ import { app, Menu } from 'electron';
 import type { AppCommand } from '#contract/app/app.ts';
 import { appMenu } from '../desktop/menus.ts';
 import type { NativeMessages } from '../desktop/messages.ts';
-import { openExternal, openManual } from './window.ts';
+import { openExternal } from './page-tools.ts';
+import { openManual } from './window.ts';
 
 const ETCD_DOCS = 'https://etcd.io/docs/';
 
@@ -15,7 +16,7 @@ export function installMenu(
     command,
     isMac: process.platform === 'darwin',
     isPackaged: app.isPackaged,
-    openManual,
+    openManual: () => void openManual(() => messages),
     openDocs: () => openExternal(ETCD_DOCS),
   });
   Menu.setApplicationMenu(Menu.buildFromTemplate(template));

@@ -1,10 +1,15 @@
-import { type BrowserWindow, clipboard, Menu } from 'electron';
+import { type BrowserWindow, clipboard, Menu, shell } from 'electron';
 import { contextMenu } from '../desktop/context-menu.ts';
 import type { NativeMessages } from '../desktop/messages.ts';
 import { nextZoom, type ZoomStep, zoomStepOf } from '../desktop/zoom.ts';
-import { openExternal } from './window.ts';
+import { externalUrl } from '../security/window-policy.ts';
 
 const isMac = process.platform === 'darwin';
+
+export function openExternal(url: string): void {
+  const allowed = externalUrl(url);
+  if (allowed !== null) void shell.openExternal(allowed);
+}
 
 /** Adds the context menu and the zoom shortcuts, which a browser provides but an Electron window lacks. */
 export function addPageTools(window: BrowserWindow, messages: () => NativeMessages): void {

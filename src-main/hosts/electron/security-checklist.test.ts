@@ -135,8 +135,8 @@ describe('Electron’s security checklist', () => {
     for (const event of ['will-navigate', 'will-frame-navigate', 'will-redirect']) {
       expect(window).toContain(`on('${event}', (event) => guard(event, event.url))`);
     }
-    expect(window).toContain('confine(window.webContents, isAllowedNavigation)');
-    expect(window).toContain('confine(manual.webContents, () => false)');
+    expect(window).toContain('confine(window.webContents, isAllowedNavigation, messages)');
+    expect(window).toContain('confine(manual.webContents, () => false, messages)');
     expect(isAllowedNavigation('https://etcd.io/')).toBe(false);
   });
 
@@ -154,12 +154,14 @@ describe('Electron’s security checklist', () => {
 
   it('15. Do not use shell.openExternal with untrusted content', () => {
     expect(all.match(/openExternal\(allowed\)/g)).toHaveLength(1);
-    // The app only ever opens its own data folder, regardless of the caller.
+    // The app only ever opens its own data folder and manual, regardless of the caller.
     expect(all.match(/shell\.\w+\(\w+\)/g)?.sort()).toEqual([
       'shell.openExternal(allowed)',
       'shell.openPath(dataDir)',
+      'shell.openPath(file)',
     ]);
-    expect(all.match(/shell\.\w+/g)).toHaveLength(2);
+    expect(source('window.ts')).toContain('const file = manualFile();');
+    expect(all.match(/shell\.\w+/g)).toHaveLength(3);
     expect(externalUrl('file:///etc/passwd')).toBeNull();
     expect(externalUrl('https://evil.example/')).toBeNull();
   });

@@ -1,16 +1,18 @@
 import { join } from 'node:path';
-import { BrowserWindow, nativeTheme, screen, shell, type WebContents } from 'electron';
+import { BrowserWindow, dialog, nativeTheme, screen, shell, type WebContents } from 'electron';
 import { systemClock } from '#base/clock.ts';
+import { manualFile } from '#services/app/manual-file.ts';
 import { packageRoot } from '#services/app/package-root.ts';
+import type { NativeMessages } from '../desktop/messages.ts';
 import { GROUND, WindowFront } from '../desktop/window-front.ts';
 import { MIN_SIZE, placeWindow, type WindowState } from '../desktop/window-state.ts';
 import {
   APP_URL,
-  externalUrl,
   isAllowedNavigation,
   MANUAL_URL,
   WEB_PREFERENCES,
 } from '../security/window-policy.ts';
+import { addPageTools, openExternal } from './page-tools.ts';
 
 /** The preload script is a separate file, because Electron loads it without this bundle. */
 const PRELOAD = join(packageRoot(), 'dist', 'main', 'app', 'preload.cjs');
@@ -18,16 +20,19 @@ const MANUAL_SIZE = { width: 960, height: 720 };
 
 let manual: BrowserWindow | null = null;
 
-export function openExternal(url: string): void {
-  const allowed = externalUrl(url);
-  if (allowed !== null) void shell.openExternal(allowed);
+/**
+ * Opens the manual in the user's browser, which can search it. On Linux it gets a window instead, because a sandboxed
+ * browser, such as Ubuntu's Firefox, cannot read a file below /opt or in an AppImage.
+ */
+export async function openManual(messages: () => NativeMessages): Promise<void> {
+  if (process.platform === 'linux') return showManualWindow(messages);
+  const file = manualFile();
+  const error = await shell.openPath(file);
+  if (error !== '') dialog.showErrorBox('Raftdeck', `${error}\n${file}`);
 }
 
-/**
- * Shows the manual in a window of its own, which has no preload script and so cannot call the app. A sandboxed browser,
- * such as Ubuntu's Firefox, could not read the file below /opt or in an AppImage.
- */
-export function openManual(): void {
+/** The window has no preload script, and so cannot call the app. */
+function showManualWindow(messages: () => NativeMessages): void {
   if (manual !== null) {
     if (manual.isMinimized()) manual.restore();
     manual.focus();
@@ -42,16 +47,21 @@ export function openManual(): void {
   manual.once('closed', () => {
     manual = null;
   });
+  addPageTools(manual, messages);
   // Links within the manual change only the fragment, which fires no navigation event.
-  confine(manual.webContents, () => false);
+  confine(manual.webContents, () => false, messages);
   manual.webContents.on('will-frame-navigate', (event) => openExternal(event.url));
   void manual.loadURL(MANUAL_URL);
 }
 
 /** Keeps a page from opening windows, and from navigating to a URL that `isAllowed` rejects. */
-function confine(webContents: WebContents, isAllowed: (url: string) => boolean): void {
+function confine(
+  webContents: WebContents,
+  isAllowed: (url: string) => boolean,
+  messages: () => NativeMessages,
+): void {
   webContents.setWindowOpenHandler(({ url }) => {
-    if (url === MANUAL_URL) openManual();
+    if (url === MANUAL_URL) void openManual(messages);
     else openExternal(url);
     return { action: 'deny' };
   });
@@ -73,7 +83,11 @@ export interface OpenWindow {
   front: WindowFront;
 }
 
-export function createWindow(iconPath: string, saved: WindowState | null): OpenWindow {
+export function createWindow(
+  iconPath: string,
+  saved: WindowState | null,
+  messages: () => NativeMessages,
+): OpenWindow {
   const main = screen.getPrimaryDisplay();
   const others = screen.getAllDisplays().filter((display) => display.id !== main.id);
   const areas = [main, ...others].map((display) => display.workArea);
@@ -92,9 +106,10 @@ export function createWindow(iconPath: string, saved: WindowState | null): OpenW
   const onTheme = () => window.setBackgroundColor(ground());
   nativeTheme.on('updated', onTheme);
   window.once('closed', () => nativeTheme.off('updated', onTheme));
-  // Outside macOS, the app quits with its last window, and an open manual must not keep it running.
+  // The app quits with its last window, and an open manual must not keep it running.
   window.once('closed', () => manual?.close());
-  confine(window.webContents, isAllowedNavigation);
+  confine(window.webContents, isAllowedNavigation, messages);
+  addPageTools(window, messages);
   void window.loadURL(APP_URL);
   return { window, front };
 }

@@ -36,11 +36,11 @@ const isOwnPast = z.boolean().optional();
 
 export const KEY_TRANSFER_CALLS = {
   /**
-   * Starts staging a file and deletes an earlier one of this cluster. The format is detected unless it is given. The
-   * file is deleted at the latest when the caller disconnects.
+   * Starts staging a file and deletes an earlier one of this cluster. The format is detected unless it is given, with
+   * `fileName` as evidence. The file is deleted at the latest when the caller disconnects.
    */
   'keys.importOpen': {
-    input: inCluster({ format: importFormat.optional() }),
+    input: inCluster({ format: importFormat.optional(), fileName: z.string().optional() }),
     output: gives<{ id: string }>(),
     effect: 'app',
   },

@@ -51,7 +51,7 @@ describe('a server with custom request limits', () => {
     }
     await etcd.deleteRange(ALL);
     const bulk = newBulk(etcd);
-    const id = bulk.imports.open('jsonl');
+    const id = bulk.imports.open({ format: 'jsonl' });
     await bulk.imports.add(id, Buffer.from(text));
     const file = { id, overwrite: false };
     const checked = await lastItem<ImportCheck>((sink) => bulk.checkImport(file, sink));

@@ -42,7 +42,7 @@ describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
   it('imports a file whose keys are not adjacent', async () => {
     for (const key of ['/app/b', '/app/c', '/app/d']) await put(key);
     const lines = ['/app/a', '/app/b', '/app/e'].map((key) => `{"key":"${key}","value":"file"}`);
-    const id = bulk.imports.open('jsonl');
+    const id = bulk.imports.open({ format: 'jsonl' });
     await bulk.imports.add(id, Buffer.from(lines.join('\n')));
     const file = { id, overwrite: true };
     const checked = await lastItem<ImportCheck>((sink) => bulk.checkImport(file, sink));

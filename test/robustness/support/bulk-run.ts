@@ -240,7 +240,7 @@ export class BulkTrial {
       const steps = keys.map((key) => new Map([[key, 'of the file @0']]));
       const file = keys.map((key) => JSON.stringify({ key, value: 'of the file' })).join('\n');
       const begin: Plan['begin'] = async (operations, sink) => {
-        const id = operations.imports.open('jsonl');
+        const id = operations.imports.open({ format: 'jsonl' });
         await operations.imports.add(id, Buffer.from(file));
         return operations.runImport({ id, overwrite: true, except: [], revision }, sink);
       };

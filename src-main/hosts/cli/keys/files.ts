@@ -2,7 +2,6 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { temporaryFile } from '#base/fs/temporary-file.ts';
-import { formatNamedBy } from '#common/keys/named-format.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import {
   type ImportCheck,
@@ -52,8 +51,8 @@ export async function importKeys(
     const keeps = flags.dryRun !== true;
     return await withCluster({ ...flags, keeps }, output, async (target) => {
       const { client, clusterId } = target;
-      const format = flags.format ?? formatNamedBy(file ?? '');
-      const { id } = await client.call('keys.importOpen', { clusterId, format });
+      const source = { format: flags.format, fileName: file };
+      const { id } = await client.call('keys.importOpen', { clusterId, ...source });
       try {
         for await (const bytes of chunksOf(handle)) {
           await client.call('keys.importChunk', { clusterId, id, bytes });

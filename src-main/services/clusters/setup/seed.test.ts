@@ -51,3 +51,20 @@ it.each(['keys.ewkv', 'KEYS.EWKV'])(
     expect(await seededKeys('61\n31\n', undefined, `${name}.txt`)).toEqual(['61=31']);
   },
 );
+
+it.each([
+  ['JSON Lines', '{"key":"/a","value":"1"}\n', ['/a=1']],
+  ['YAML', '/a: one\n/b: two\n', ['/a=one', '/b=two']],
+  ['properties', 'db.host=pg\ndb.port=5432\n', ['db.host=pg', 'db.port=5432']],
+  ['a table', 'key,value\n10,20\n30,40\n', ['10=20', '30=40']],
+  ["etcdctl's lines", '/a\n10\n/b\n20\n', ['/a=10', '/b=20']],
+])('reads a file named .ewkv that has %s', async (_, content, keys) => {
+  expect(await seededKeys(content, undefined, 'keys.ewkv')).toEqual(keys);
+});
+
+it.each(['61\n313', '61\n31\n62\n', '61\n31\n62\n3x\n'])(
+  'rejects the damaged export %j instead of importing its digits',
+  async (content) => {
+    await expect(seededKeys(content, undefined, 'keys.ewkv')).rejects.toThrow(/hexadecimal|value/);
+  },
+);

@@ -2,7 +2,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
-import { formatNamedBy } from '#common/keys/named-format.ts';
 import { formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
@@ -49,7 +48,7 @@ export async function prepareSeed(
     return { pages: [pairs] };
   }
   const path = resolve(seed);
-  const format = IMPORT_FORMATS.find((one) => one === (formatName ?? formatNamedBy(path))) ?? null;
+  const format = IMPORT_FORMATS.find((one) => one === formatName) ?? null;
   if (format === null && formatName !== undefined) {
     throw new CodedError(
       'InvalidArgument',
@@ -67,7 +66,14 @@ export async function prepareSeed(
   if (snapshot !== undefined) return { snapshot };
 
   const staged = join(folder, 'seed.jsonl');
-  const job = { from: path, to: staged, format, encoding, prefix: new Uint8Array() };
+  const job = {
+    from: path,
+    fileName: path,
+    to: staged,
+    format,
+    encoding,
+    prefix: new Uint8Array(),
+  };
   const { faults, faultCount: _, count: __, ...file } = readKeyFile(job, () => {});
   const { question } = file;
   if (question !== undefined) {

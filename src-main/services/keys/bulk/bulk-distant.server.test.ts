@@ -92,7 +92,7 @@ const resume = (id = 'b1') => follow((sink) => bulk.resume({ id }, sink));
 /** Each prepares an operation, and returns the function that runs it and the keys before and after. */
 const OPERATIONS = {
   async import() {
-    const id = bulk.imports.open('jsonl');
+    const id = bulk.imports.open({ format: 'jsonl' });
     const lines = Object.entries(VALUES).map(([key, value]) => JSON.stringify({ key, value }));
     await bulk.imports.add(id, Buffer.from(lines.join('\n')));
     const file = { id, overwrite: true, except: [] };

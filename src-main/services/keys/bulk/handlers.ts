@@ -35,7 +35,7 @@ export function bulkHandlers(
   return {
     calls: {
       'keys.importOpen': (input, { sessionEnded }) => ({
-        id: cluster(input).bulk.imports.open(input.format, sessionEnded),
+        id: cluster(input).bulk.imports.open(input, sessionEnded),
       }),
       'keys.importChunk': (input) => done(cluster(input).bulk.imports.add(input.id, input.bytes)),
       'keys.importClose': (input) => done(cluster(input).bulk.imports.close(input.id)),

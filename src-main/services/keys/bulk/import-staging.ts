@@ -29,11 +29,16 @@ export interface StagedKeys extends ReadFile {
   isNew?: Uint8Array;
 }
 
-interface Staged {
+/** What the caller knows about a file before it is read. */
+interface FileFacts {
+  format?: ImportFormat | undefined;
+  fileName?: string | undefined;
+}
+
+interface Staged extends FileFacts {
   id: string;
   /** Identifies the owner. */
   ownerGone: AbortSignal | undefined;
-  format: ImportFormat | undefined;
   folder: ScratchFolder;
   size: number;
   /** Serializes writing, reading and deleting the files, so that nothing is written after the deletion. */
@@ -65,7 +70,7 @@ export class ImportStaging implements Disposable {
   }
 
   /** Returns the id of a new, empty file, which is closed when `ownerGone` is aborted. */
-  open(format?: ImportFormat, ownerGone?: AbortSignal): string {
+  open({ format, fileName }: FileFacts = {}, ownerGone?: AbortSignal): string {
     for (const one of this.#staged.values()) {
       if (one.ownerGone === ownerGone) this.#closeLater(one.id);
     }
@@ -76,6 +81,7 @@ export class ImportStaging implements Disposable {
       id,
       ownerGone,
       format,
+      fileName,
       folder,
       lifetime,
       sequencer: new Sequencer(),
@@ -215,7 +221,8 @@ async function readKeys(
   if (staged.read?.as === as) return staged.read.keys;
   signal.throwIfAborted();
   const to = join(staged.folder.path, `keys-${++staged.readings}`);
-  const job = { from: join(staged.folder.path, 'file'), to, format, prefix, encoding, skipLeased };
+  const from = join(staged.folder.path, 'file');
+  const job = { from, fileName: staged.fileName, to, format, prefix, encoding, skipLeased };
   const file = await readInThread(job, signal, (bytes) => onRead(bytes / staged.size));
   if (staged.read !== null) await cleanUp(staged.read.keys.path);
   staged.read = { as, keys: { ...file, path: to } };

@@ -30,7 +30,7 @@ describe.each([
     const dataDir = newFolder();
     const staging = new ImportStaging(join(dataDir, list));
     onTestFinished(() => staging.dispose());
-    const id = staging.open('jsonl');
+    const id = staging.open({ format: 'jsonl' });
     await staging.add(id, Buffer.from('{'));
     await sweepLeftovers(dataDir, silentLogger);
     await expect(staging.add(id, Buffer.from('}'))).resolves.toBeUndefined();

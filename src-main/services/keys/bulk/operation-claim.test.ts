@@ -113,9 +113,9 @@ it('gives concurrent edits different ids, and follows what the other process add
 it('keeps a staged import when another client opens one, and when another process exits', async () => {
   const dir = newFolder();
   const staging = new ImportStaging(dir);
-  const id = staging.open('jsonl', new AbortController().signal);
+  const id = staging.open({ format: 'jsonl' }, new AbortController().signal);
   await staging.add(id, Buffer.from('{'));
-  await staging.close(staging.open('jsonl', new AbortController().signal));
+  await staging.close(staging.open({ format: 'jsonl' }, new AbortController().signal));
   new ImportStaging(dir).dispose();
   await expect(staging.add(id, Buffer.from('}'))).resolves.toBeUndefined();
 });

@@ -6,6 +6,7 @@ import { exportsMessage } from '#messages/exports.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { chooseFormat, encodingQuestion, mayHaveBase64Values } from './detect/choose-reading.ts';
 import { readAs } from './detect/recognize.ts';
+import { isNamedExport } from './detect/workbench-evidence.ts';
 import type { FileEntry } from './entry.ts';
 import { EntryWriter } from './entry-writer.ts';
 import { jsonShape } from './json-layout.ts';
@@ -20,6 +21,8 @@ const MAX_NAMED = 20;
 
 export interface ReadingJob {
   from: string;
+  /** The name that the user's file has, if any. */
+  fileName?: string | undefined;
   /** The output file, which must not exist yet. */
   to: string;
   /** Null detects the format from the content. */
@@ -58,11 +61,12 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     if (isDecodedExport(file.head)) {
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
     }
-    found.question = encodingQuestion(files, job.format) ?? undefined;
+    const known = job.format ?? (isNamedExport(file, job.fileName) ? 'workbench' : null);
+    found.question = encodingQuestion(files, known) ?? undefined;
     if (found.question !== undefined) throw unknownEncoding(file.invalidLine ?? 1);
     if (file.ambiguity)
       notes.warnings.add(importsMessage('otherEncoding', { ...file.ambiguity }).text);
-    const format = job.format ?? detect(file, found, notes);
+    const format = known ?? detect(file, found, notes);
     found.format = format;
     detector = new KeysOnlyDetector(format === 'lines');
     for (const one of readAs(file, format)) {

@@ -1,5 +1,4 @@
 import type { StreamHandlers } from '#api/client.ts';
-import { formatNamedBy } from '#common/keys/named-format.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
@@ -16,7 +15,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** Whether existing keys are overwritten. The keys in `except` get the opposite treatment. */
   overwrite = $state(false);
   except = $state.raw<readonly Uint8Array[]>([]);
-  /** The format that the user chose or the file's name establishes, or null to detect it. */
+  /** The format that the user chose, or null to detect it. */
   format = $state<ImportFormat | null>(null);
   encoding = $state<ImportEncoding | undefined>();
   skipLeased = $state(false);
@@ -82,14 +81,14 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     this.fileName = file.name;
     this.size = file.size;
     this.sent = 0;
-    this.format = formatNamedBy(file.name) ?? null;
+    this.format = null;
     this.encoding = undefined;
     this.skipLeased = false;
     this.found = null;
     this.skipFaults = false;
     const { clusterId } = this;
     try {
-      const { id } = await this.client.call('keys.importOpen', { clusterId });
+      const { id } = await this.client.call('keys.importOpen', { clusterId, fileName: file.name });
       this.#id = id;
       for (let at = 0; at < file.size; at += MAX_IMPORT_CHUNK_BYTES) {
         const part = file.slice(at, at + MAX_IMPORT_CHUNK_BYTES);

@@ -112,14 +112,14 @@ const file = (name: string, size: number) =>
   Object.assign(new Blob([new Uint8Array(size)]), { name });
 
 describe('an import', () => {
-  it("is read as etcd-workbench's only if the file has its extension", async () => {
+  it("passes the file's name to the detection of its format", async () => {
     const { fake, run } = setup();
     await run.uploadFile(file('keys.ewkv', 6));
-    await run.uploadFile(file('keys.txt', 6));
-    expect(fake.streams).toMatchObject([
-      { input: { format: 'workbench' } },
-      { input: { format: undefined } },
-    ]);
+    expect(fake.calls[0]).toMatchObject({
+      name: 'keys.importOpen',
+      input: { fileName: 'keys.ewkv' },
+    });
+    expect(fake.streams).toMatchObject([{ input: { format: undefined } }]);
   });
 
   it('is uploaded in chunks, checked, written and undone', async () => {

@@ -9,6 +9,10 @@ export type WorkbenchVerdict = 'no' | 'possible' | 'unclear' | 'yes';
 /** The desktop app writes upper case, and the web version lower case. */
 const LINES = /^[\dA-F\s]+$/;
 const LIST = /^\s*[\da-f]+,[\da-f,;]*\s*$/;
+const EXTENSION = /\.ewkv(\.gz)?$/i;
+const ENCODED_START = /^\s*(?:(?:[\da-f]{2})+\b|$)/i;
+/** A table has commas in several lines, and the web version's export has only one line. */
+const COMMA_ROWS = /^\s*\w*,.*[\r\n]\s*\S/;
 const PATH = /^[\p{L}\p{N}_.-]*\/[\p{L}\p{N}_./-]/u;
 const FOLDER = /^[\w./-]*\//;
 const NAME = /^[\p{L}_/][\p{L}\p{N}_/.:@ -]*$/u;
@@ -22,6 +26,18 @@ const WORD = /[\w./-]/g;
 const UNLIKELY_BITS = 14;
 /** Random digits practically never decode to this much text. */
 const CERTAIN_BITS = 28;
+
+/**
+ * Returns whether a file has etcd-workbench's extension and could be its export, even a damaged one. Without the name, an
+ * export of a few short keys is indistinguishable from a dump of numbers.
+ */
+export function isNamedExport(file: TextFile, fileName = ''): boolean {
+  if (!EXTENSION.test(fileName)) return false;
+  if (LINES.test(file.head) || LIST.test(file.head)) return ENCODED_START.test(file.head);
+  let faultCount = 0;
+  const pairs = firstPairs(readWorkbench(file), () => faultCount++);
+  return pairs.length > 0 && pairs.length >= faultCount && !COMMA_ROWS.test(file.head);
+}
 
 /** Without evidence that chance cannot explain, a file keeps its reading as text, on which scripts rely. */
 export function judgeWorkbench(file: TextFile): WorkbenchVerdict {

@@ -19,8 +19,16 @@ const shared = {
   setupFiles: ['test/support/pending-imports.ts'],
 };
 
+/** From Node 25 on, Node's own web storage would hide happy-dom's. Node 20 lacks the flag. */
+const withoutWebStorage = ['--no-experimental-webstorage'].filter((flag) =>
+  process.allowedNodeEnvironmentFlags.has(flag),
+);
+
 /** The workers keep every core busy, so collecting garbage in parallel only adds work. */
-const inProcess = { ...shared, execArgv: ['--single-threaded-gc', '--max-semi-space-size=64'] };
+const inProcess = {
+  ...shared,
+  execArgv: ['--single-threaded-gc', '--max-semi-space-size=64', ...withoutWebStorage],
+};
 
 /** Colocated tests that start etcd or a Raftdeck node. */
 const SERVER_TESTS = 'src-*/**/*.server.test.ts';

@@ -43,7 +43,7 @@ test('a second start reuses the cache, and different V8 flags get separate cache
   const first = inodes();
   expect(first).toHaveLength(2);
   expect([start(), inodes()]).toEqual(['one.js', first]);
-  expect([start('--max-semi-space-size=8'), cached().length]).toEqual(['one.js', 4]);
+  expect([start('--no-opt'), cached().length]).toEqual(['one.js', 4]);
 });
 
 test('a changed source file invalidates the cache even if its length is the same', () => {

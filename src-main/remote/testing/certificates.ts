@@ -7,6 +7,8 @@ import { findProgram, has } from '#test/support/programs/find.mjs';
 export const OPENSSL: string = findProgram('openssl') ?? 'openssl';
 export const hasOpenssl: boolean = has('openssl');
 
+const DAY_MS = 24 * 3_600_000;
+
 export interface Pair {
   cert: string;
   key: string;
@@ -38,18 +40,45 @@ export class Authority {
     usages = 'serverAuth,clientAuth',
   ): Promise<Pair> {
     const base = join(this.#dir, `${commonName}-${++this.#serial}`);
-    const [cert, key, request, extensions] = ['.crt', '.key', '.csr', '.ext'].map(
-      (ending) => base + ending,
-    ) as [string, string, string, string];
-    await writeFile(extensions, `subjectAltName=${names}\nextendedKeyUsage=${usages}\n`);
+    const [cert, key, request] = [`${base}.crt`, `${base}.key`, `${base}.csr`];
+    await writeFile(`${base}.index`, '');
+    await writeFile(`${base}.cnf`, signingConfig(base, names, usages));
     openssl('req', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', [
       ...['-keyout', key, '-out', request, '-subj', `/CN=${commonName}`],
     ]);
-    openssl('x509', '-req', '-in', request, '-CA', this.ca, '-CAkey', this.#key, [
-      ...['-CAcreateserial', '-days', String(days), '-extfile', extensions, '-out', cert],
+    // Unlike `x509`, `ca` accepts dates in the past in every version of OpenSSL.
+    const dates = ['-startdate', dateIn(days < 0 ? days - 1 : 0), '-enddate', dateIn(days)];
+    openssl('ca', '-batch', '-notext', '-preserveDN', '-create_serial', '-config', `${base}.cnf`, [
+      ...['-cert', this.ca, '-keyfile', this.#key, '-outdir', this.#dir],
+      ...['-in', request, '-out', cert, ...dates],
     ]);
     return { cert, key };
   }
+}
+
+/** Returns a configuration for `openssl ca`, whose files start with `base`. */
+function signingConfig(base: string, names: string, usages: string): string {
+  const path = base.replaceAll('\\', '/');
+  return `
+[ca]
+default_ca = signing
+[signing]
+database = "${path}.index"
+serial = "${path}.serial"
+default_md = sha256
+policy = subject
+x509_extensions = extensions
+[subject]
+commonName = supplied
+[extensions]
+subjectAltName = ${names}
+extendedKeyUsage = ${usages}
+`;
+}
+
+/** Returns the time this many days from now, as YYYYMMDDHHMMSSZ. */
+function dateIn(days: number): string {
+  return new Date(Date.now() + days * DAY_MS).toISOString().replace(/[-:T]|\.\d+/g, '');
 }
 
 export function openssl(...args: (string | string[])[]): void {

@@ -97,14 +97,15 @@ describe('with third-party clients, the server', () => {
           '-H',
           h,
         ]);
-        // Sends padded headers that span several frames, with a priority tree.
+        // Sends padded headers that span several frames, with a priority.
         const args = ['-v', '-b', '100', '--weight=99', '--continuation', '-d', join(dir, 'body')];
         const url = `http://127.0.0.1:${port}${Say.path}`;
         const { stdout } = await run(programPath('nghttp'), [...args, ...headers, url]);
         // nghttp logs the size of the entire block. The bytes beyond one frame were sent in CONTINUATION frames.
         const sent = Number(/send HEADERS frame <length=(\d+)/.exec(stdout)?.[1]);
         expect(sent).toBeGreaterThan(MAX_FRAME_BYTES);
-        expect(stdout).toContain('PRIORITY');
+        // Current versions send the priority as a header instead of a frame.
+        expect(stdout).toMatch(/PRIORITY|priority: u=/);
         expect(stdout).toContain('grpc-status: 0');
         expect(stdout).toContain('padded');
       } finally {

@@ -4,7 +4,7 @@ import { copyFile, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import type { AccessInput, EndpointTest } from '#contract/clusters/profiles.ts';
@@ -40,19 +40,31 @@ async function tested(input: AccessInput & { clusterId?: string }): Promise<Endp
 }
 
 describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
-  beforeAll(async () => {
+  beforeEach(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-app-'));
     etcd = await SecureEtcd.start();
     app = await openApp(join(dir, 'data'));
     client = new TestClient(app);
   });
-  afterAll(async () => {
+  afterEach(async () => {
     await app?.close();
     await etcd?.dispose();
     await rm(dir, { recursive: true, force: true });
   });
 
   const trusted = () => ({ ca: file(etcd.authority.ca), skipVerify: false });
+  const withCertificate = () => ({
+    endpoints: [etcd.url],
+    tls: { ...trusted(), cert: file(etcd.client.cert), key: file(etcd.client.key) },
+  });
+
+  /** Makes etcd require a client certificate and a login, and returns the id of a connection that has the certificate. */
+  async function addSecured(user?: { name: string; password: string }): Promise<string> {
+    await etcd.restart({ demandsCertificate: true });
+    etcd.enableAuth();
+    const profile = { name: 'safe', ...withCertificate(), ...(user && { user }) };
+    return (await client.call('clusters.addRemote', profile)).id;
+  }
 
   it('distinguishes a trusted certificate from each kind of TLS failure', async () => {
     const endpoints = [etcd.url];
@@ -115,7 +127,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
     const endpoints = [etcd.url];
     expect(await tested({ endpoints, tls: trusted() })).toMatchObject({
       problem: 'certificateDemanded',
-      error: expect.stringMatching(/^[\w ]* alert [\w ]*$/),
+      error: expect.stringMatching(/^[\w/ ]* alert [\w ]*$/),
     });
     const key = await readFile(etcd.client.key, 'utf8');
     const tls = {
@@ -162,9 +174,13 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
   });
 
   it('asks for the key to be pasted again if the secrets file is missing', async () => {
-    const [safe] = await client.call('clusters.list', {});
-    const clusterId = safe?.id ?? '';
-    const { secretsFile, endpoints, name } = await client.call('profiles.get', { clusterId });
+    await etcd.restart({ demandsCertificate: true });
+    const key = { kind: 'pem', pem: await readFile(etcd.client.key, 'utf8') } as const;
+    const tls = { ...trusted(), cert: file(etcd.client.cert), key };
+    const profile = { name: 'safe', endpoints: [etcd.url], tls };
+    await client.call('secrets.keep', { keeping: 'passphrase', passphrase: 'open sesame' });
+    const { id: clusterId } = await client.call('clusters.addRemote', profile);
+    const { secretsFile } = await client.call('profiles.get', { clusterId });
     await app.close();
     await rm(secretsFile);
     app = await openApp(join(dir, 'data'));
@@ -174,23 +190,15 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
       lost,
     );
     await client.overviewWhere(clusterId, lacksKey('lost'), 'the key is reported as lost');
-    const key = { kind: 'pem', pem: await readFile(etcd.client.key, 'utf8') } as const;
-    const tls = { ...trusted(), cert: file(etcd.client.cert), key };
-    await client.call('profiles.edit', { clusterId, name, endpoints, tls });
+    await client.call('profiles.edit', { clusterId, ...profile });
     await client.overviewWhere(clusterId, hasLeader, 'there is a leader again');
   });
 
   it('logs in, resumes a watch after a server restart, and reports denied permission', async () => {
-    etcd.enableAuth();
-    const [cluster] = await client.call('clusters.list', {});
-    const clusterId = cluster?.id ?? '';
+    const clusterId = await addSecured();
     const put = (key: string, value: string) =>
       client.call('keys.put', { clusterId, key: bytes(key), value: bytes(value) });
-    const { cert, key } = etcd.client;
-    const profile = {
-      endpoints: [etcd.url],
-      tls: { ...trusted(), cert: file(cert), key: file(key) },
-    };
+    const profile = withCertificate();
     const as = (name: string, password: string) => ({ ...profile, user: { name, password } });
     expect(await tested(profile)).toMatchObject({ ok: true, problem: 'certificateUser' });
     expect(await tested(as('root', 'wrong'))).toMatchObject({ problem: 'authFailed' });
@@ -223,16 +231,8 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
   });
 
   it('reports a wrong password, and recovers after an edit or a new login', async () => {
-    const [cluster] = await client.call('clusters.list', {});
-    const clusterId = cluster?.id ?? '';
-    const base = await client.call('profiles.get', { clusterId });
-    const { cert, key } = etcd.client;
-    const profile = {
-      clusterId,
-      name: base.name,
-      endpoints: base.endpoints,
-      tls: { ...trusted(), cert: file(cert), key: file(key) },
-    };
+    const clusterId = await addSecured({ name: 'somebody', password: 'word' });
+    const profile = { clusterId, name: 'safe', ...withCertificate() };
     await client.call('profiles.edit', { ...profile, user: { name: 'root', password: 'no' } });
     await client.overviewWhere(
       clusterId,
@@ -258,8 +258,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
   });
 
   it('deletes the stored password when the connection is removed', async () => {
-    const [cluster] = await client.call('clusters.list', {});
-    const clusterId = cluster?.id ?? '';
+    const clusterId = await addSecured({ name: 'root', password: 'secret' });
     // Choosing a passphrase writes the password, which was only in memory, to disk.
     await client.call('secrets.keep', { keeping: 'passphrase', passphrase: 'open sesame' });
     const { secretsFile, hasPassword } = await client.call('profiles.get', { clusterId });
@@ -275,6 +274,8 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
   });
 
   it('reloads a renewed CA certificate automatically', async () => {
+    await etcd.restart({ demandsCertificate: true });
+    etcd.enableAuth();
     const trust = join(dir, 'trust.crt');
     await copyFile(etcd.authority.ca, trust);
     const { id } = await client.call('clusters.addRemote', {
@@ -293,6 +294,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
   });
 
   it('reports a required login and an expired certificate', async () => {
+    etcd.enableAuth();
     const renewed = await etcd.authority.sign('renewed', 'IP:127.0.0.1');
     await etcd.restart({ server: renewed, demandsCertificate: false });
     expect(await tested({ endpoints: [etcd.url], tls: trusted() })).toMatchObject({

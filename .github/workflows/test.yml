@@ -17,9 +17,9 @@ jobs:
     runs-on: ubuntu-24.04
     # The tests unpack etcd, PostgreSQL, sshd and Chromium from Debian's packages.
     container:
-      image: node:22-bookworm
+      image: buildpack-deps:bookworm
       options: --init
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/test-tools
@@ -51,9 +51,10 @@ jobs:
           - { part: robustness, minutes: 40 }
           - { part: unit, minutes: 30 }
           - { part: kills, minutes: 30 }
+          - { part: runtimes, minutes: 75 }
     runs-on: ubuntu-24.04
     container:
-      image: node:22-bookworm
+      image: buildpack-deps:bookworm
       options: --init
     timeout-minutes: ${{ matrix.minutes }}
     steps:
@@ -75,7 +76,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version-file: .nvmrc
       - run: npm ci
       - run: npm test
       - run: npm run test:integration -- --no-download
@@ -89,7 +90,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version-file: .nvmrc
       - run: npm audit --package-lock-only --include=dev --include=optional --audit-level=moderate
 
   planted-bugs:
@@ -100,7 +101,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version-file: .nvmrc
       - run: npm ci
       - run: npm run sim -- --plant all
 
@@ -108,7 +109,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     container:
-      image: node:24-bookworm
+      image: buildpack-deps:bookworm
       options: --init
     timeout-minutes: 120
     steps:
@@ -124,7 +125,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     container:
-      image: node:22-bookworm
+      image: buildpack-deps:bookworm
       options: --init
     timeout-minutes: 120
     steps:
@@ -154,7 +155,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version-file: .nvmrc
       - run: npm ci
       - run: npm run test:windows
       - uses: actions/upload-artifact@v4
@@ -181,7 +182,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version-file: .nvmrc
       - run: ${{ matrix.display }} node test/packages/first-start.mjs 'npm ci && npm start'
         env:
           RAFTDECK_DATA_DIR: ${{ runner.temp }}/raftdeck
@@ -208,7 +209,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version-file: .nvmrc
       - run: npm ci
       # Without the binary the test would use the stand-in, so a failed download must fail the job.
       - run: npx install-electron

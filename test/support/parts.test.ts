@@ -22,7 +22,7 @@ const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
 describe('the parts of test:all', () => {
   test('contain every second-tier file exactly once, apart from the repeated ones', () => {
-    const parts = select().filter(({ repeats }) => repeats === undefined);
+    const parts = select().filter(({ paths }) => paths !== undefined);
     expect(parts.flatMap(({ files }) => files).sort()).toEqual([...FILES].sort());
     expect(parts.filter(({ files }) => files.length === 0)).toEqual([]);
   });

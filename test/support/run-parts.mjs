@@ -2,12 +2,13 @@
 // It also takes prepare.mjs's options --no-download and --require-programs.
 import '../../bin/needs-node.js';
 import { parseArgs } from 'node:util';
-import { spawnFile } from './commands.mjs';
+import { spawnFile, spawnScript } from './commands.mjs';
 import { etcdVersions } from './etcd-versions.mjs';
+import { environmentOfNode } from './node-versions.mjs';
 import { summarizeParts } from './part-summary.mjs';
 import { PARTS, SERIAL, selectParts } from './parts.mjs';
 import { ALL_PROGRAMS, PREPARE_OPTIONS } from './prepare.mjs';
-import { combine } from './reports.mjs';
+import { combine, failedCheck } from './reports.mjs';
 import { buildEtcds, buildIfNeeded, check, finish, playwright, provide, vitest } from './steps.mjs';
 import { surroundings } from './surroundings.mjs';
 
@@ -54,16 +55,29 @@ function runFiles(title, files, workers, part, sharedEnv) {
   return runner(title, files, options);
 }
 
-async function runPart(part, env) {
+/** Runs `npm test` on conda-forge's build of a Node version. */
+async function testOnNode(major, flags) {
+  const title = `npm test on Node ${major}`;
+  let env;
+  try {
+    env = await environmentOfNode(major, { mayDownload: !flags['no-download'] });
+  } catch (error) {
+    return flags['require-programs'] ? failedCheck(error.message) : { notRun: [title] };
+  }
+  return check(title, (options) => spawnScript('test', { ...options, env }));
+}
+
+async function runPart(part, env, flags) {
   const startedMs = Date.now();
   const { name, args, files, workers } = part;
   const serial = files.filter((file) => SERIAL.includes(file));
   const concurrent = files.filter((file) => !SERIAL.includes(file));
-  const result = combine([
+  const results = [
     await runFiles(name, concurrent, workers, part, env),
     await runFiles(`${name}, one file at a time`, serial, 1, part, env),
-  ]);
-  return { name, args, result, ms: Date.now() - startedMs };
+  ];
+  for (const major of part.nodeVersions ?? []) results.push(await testOnNode(major, flags));
+  return { name, args, result: combine(results), ms: Date.now() - startedMs };
 }
 
 async function runParts({ flags, parts }) {
@@ -73,7 +87,7 @@ async function runParts({ flags, parts }) {
   if (setUp.failed > 0) return finish(setUp);
   const servers = await buildServers(flags, env);
   const finished = [];
-  for (const part of parts) finished.push(await runPart(part, env));
+  for (const part of parts) finished.push(await runPart(part, env, flags));
   const total = combine([setUp, servers, ...finished.map(({ result }) => result)]);
   finish(total, summarizeParts(finished, Date.now() - startedMs));
 }

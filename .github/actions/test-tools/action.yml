@@ -6,7 +6,10 @@ runs:
     - name: Let Git read a checkout that another user owns
       run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: bash
-    # Go builds the other versions of etcd. micromamba provides Consul, PowerShell and Kubernetes.
+    - uses: actions/setup-node@v4
+      with:
+        node-version-file: .nvmrc
+    # Go builds the other versions of etcd. micromamba provides Node, Consul, PowerShell and Kubernetes.
     - uses: actions/setup-go@v5
       with:
         go-version: stable

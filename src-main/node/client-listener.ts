@@ -3,7 +3,6 @@ import { followLeasePause, leasePauseStartMs } from '#base/lease-pause.ts';
 import type { Logger } from '#base/logger.ts';
 import type { Backend } from './api/backend.ts';
 import type { ApiDeps } from './api/deps.ts';
-import { createOwnServices } from './api/inspect.ts';
 import { withPrivateRpcs } from './api/private-rpcs.ts';
 import { createServices } from './api/services.ts';
 import type { Secrets } from './auth/types.ts';
@@ -77,7 +76,7 @@ export async function listenForClients(
   const secure = { files, logger, protocols: ['http/1.1', 'h2'] };
   const recorder = node.requests;
   counters.calls.observer = recorder;
-  const all = createServices(node, deps, member && createOwnServices(member));
+  const all = createServices(node, deps, member);
   const services = config.privateRpcs ? withPrivateRpcs(all) : all;
   const maxReceiveBytes = config.maxRequestBytes + GRPC_OVERHEAD_BYTES;
   const gateway = (calls?: JsonCalls, v2?: V2Api) =>

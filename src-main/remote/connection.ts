@@ -351,9 +351,9 @@ export class EtcdConnection extends FailOver {
   inspectRaft(
     endpoint: string,
     afterEvent: number,
-    options: CallOptions = {},
+    { newestEntries = 0, ...options }: CallOptions & { newestEntries?: number } = {},
   ): Promise<RaftResponse> {
-    return this.at(endpoint, InspectService.raft, { afterEvent }, options);
+    return this.at(endpoint, InspectService.raft, { afterEvent, newestEntries }, options);
   }
 
   /** Reads one node's recorded requests. Throws Unsupported for etcd and for nodes of earlier releases. */

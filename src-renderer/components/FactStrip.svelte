@@ -1,15 +1,15 @@
 <!-- Labelled facts in a row that wraps. A fact without a text is omitted. -->
 <script lang="ts">
 interface Props {
-  facts: readonly { label: string; text: string | null; isCode?: boolean }[];
+  facts: readonly { label: string; text: string | null; hint?: string; isCode?: boolean }[];
 }
 
 const { facts }: Props = $props();
 </script>
 
 <dl>
-  {#each facts as { label, text, isCode }}
-    {#if text}<div><dt>{label}</dt><dd class:mono={isCode}>{text}</dd></div>{/if}
+  {#each facts as { label, text, hint, isCode }}
+    {#if text}<div title={hint}><dt>{label}</dt><dd class:mono={isCode}>{text}</dd></div>{/if}
   {/each}
 </dl>
 

@@ -83,7 +83,7 @@ function grpcMethods(): Record<string, Accepted> {
   const deps = { logger: silentLogger, clock: { now: () => 0 }, secrets: TEST_SECRETS };
   const services = [
     ...createServices(backend, deps as never),
-    ...createOwnServices({ inspectRaft() {}, faults: {} } as never),
+    ...createOwnServices({ inspectRaft() {}, faults: {} } as never, () => true),
   ];
   const methods = services.flatMap((service) => service.methods);
   return Object.fromEntries(methods.map(({ path, kind }) => [path, kind]));

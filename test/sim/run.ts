@@ -7,6 +7,7 @@ import type { History, KvHash } from './history.ts';
 import { checkLiveness } from './liveness.ts';
 import { checkHistory } from './oracles/index.ts';
 import type { Violation } from './recorder.ts';
+import { ShownLogs } from './shown-logs.ts';
 import type { SimMember } from './sim-member.ts';
 import { Workload } from './workload.ts';
 
@@ -45,6 +46,7 @@ export interface RunResult {
 
 const OBSERVE_EVERY_STEPS = 64;
 const LOGS_EVERY_STEPS = 4_096;
+const SHOWN_LOGS_EVERY_STEPS = 256;
 const HASH_EVERY_MS = 3_000;
 /** The hash interval while a compaction is in progress on some member. */
 const HASH_IN_COMPACTION_MS = 100;
@@ -118,6 +120,7 @@ function cpuMs(): number {
 /** Samples the members round-robin during the run. */
 function watchClosely(cluster: SimCluster): void {
   const { world, recorder } = cluster;
+  const shownLogs = new ShownLogs();
   let next = 0;
   world.afterStep = () => {
     if (world.steps % OBSERVE_EVERY_STEPS === 0) {
@@ -125,6 +128,7 @@ function watchClosely(cluster: SimCluster): void {
       const member = running[next++ % Math.max(running.length, 1)];
       if (member !== undefined) recorder.observe(member);
     }
+    if (world.steps % SHOWN_LOGS_EVERY_STEPS === 0) shownLogs.observe(cluster);
     if (world.steps % LOGS_EVERY_STEPS === 0) recorder.observeLogs(cluster.running());
   };
 }

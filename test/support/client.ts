@@ -87,7 +87,12 @@ export class TestClient {
   /** Returns the Raft state that etcd's Status call does not report. */
   inspect(afterEvent = 0, timeoutMs = TIMEOUT_MS): Promise<RaftResponse> {
     return call((done) =>
-      this.inspector.raft({ afterEvent }, new Metadata(), within(timeoutMs), done),
+      this.inspector.raft(
+        { afterEvent, newestEntries: 0 },
+        new Metadata(),
+        within(timeoutMs),
+        done,
+      ),
     );
   }
 

@@ -111,6 +111,8 @@ export interface RaftEventView {
     | 'snapshotFailed'
     | 'snapshotInstalled'
     | 'faults'
+    | 'voteRefused'
+    | 'entriesReplaced'
     | 'killed'
     | 'crashed'
     | 'stopped'
@@ -120,11 +122,15 @@ export interface RaftEventView {
     | 'reachable';
   term: number;
   role: 'follower' | 'preCandidate' | 'candidate' | 'leader';
-  /** The leader, or the recipient of a snapshot; null if neither applies. */
+  /** The leader, the recipient of a snapshot, or the refused candidate; null if none applies. */
   member: string | null;
   index: number;
   /** For `faults`: what changed, if the node reports it. `reduced` leaves other faults active. */
   faultChange?: 'injected' | 'reduced' | 'healed';
+  /** For `voteRefused`: how often the vote was refused. For `entriesReplaced`: the number of entries from `index` on. */
+  count?: number;
+  /** For a won election: the other members whose votes decided it, if the node reports them. */
+  voters?: string[];
   /** For a won election: the preceding time without a leader, as in the overview. */
   noLeaderMs?: number;
   /** For a won election: an upper bound for the time without a leader, if that was not measured. */
@@ -137,8 +143,60 @@ export interface RaftEventView {
   cause?: 'defragmentation';
 }
 
+export type EntryActionName =
+  | 'other'
+  | 'startTerm'
+  | 'put'
+  | 'delete'
+  | 'deleteRange'
+  | 'transaction'
+  | 'compact'
+  | 'grantLease'
+  | 'revokeLease'
+  | 'checkpointLeases'
+  | 'changeAlarm'
+  | 'publishMember'
+  | 'setVersion'
+  | 'changeMembers'
+  | 'changeAccess'
+  | 'logIn';
+
+/** What a log entry does. Its index and term identify it on every node. */
+export interface LogEntryView {
+  index: number;
+  term: number;
+  action: EntryActionName;
+  /** The first key that it may write. Null if there is none, or if authentication is enabled and the user is not root. */
+  key: Uint8Array | null;
+  /** `key` is only the start of a long key. */
+  isKeyCut: boolean;
+}
+
+/** The end of one node's log. */
+export interface NodeLogView {
+  node: string;
+  /** The first index of each of the newest terms, oldest first. Earlier entries are compacted or not reported. */
+  terms: { index: number; term: number }[];
+  lastIndex: number;
+  /** The node knows the entries up to this index as committed. */
+  commit: number;
+  /** The entries from this index on conflict with the leader's log; null if none is known to. */
+  conflictIndex: number | null;
+  /** When the node last responded, if it no longer does; otherwise null. */
+  staleSinceMs: number | null;
+}
+
+export interface LogsView {
+  /** Only the members that have reported a log. */
+  nodes: NodeLogView[];
+  /** The newest entries of all nodes, each listed once. */
+  entries: LogEntryView[];
+}
+
 export interface RaftView {
   members: RaftMemberView[];
+  /** Absent for etcd, database nodes and nodes before 0.12.0. */
+  logs?: LogsView;
   leader: string | null;
   /** As in ClusterSummary. */
   isLeaderUnknown?: boolean;

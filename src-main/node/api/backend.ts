@@ -7,7 +7,7 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '#proto/etcd/rpc.ts';
-import type { RaftResponse } from '#proto/raftdeck/inspect.ts';
+import type { LogTail, RaftResponse } from '#proto/raftdeck/inspect.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
 import type {
   ApplyResponses,
@@ -208,6 +208,8 @@ export interface Backend {
 export interface InspectBackend {
   /** Returns this member's Raft state and the events after the given event number. */
   inspectRaft(afterEvent: number): RaftResponse;
+  /** Describes the newest `count` entries of this member's log. */
+  inspectLog(count: number, showsKeys: boolean): LogTail;
   /** Undefined without --experimental-fault-lab. */
   readonly faults: Faults | undefined;
   readonly failures: ClientFailures;

@@ -1,13 +1,14 @@
-import type { ServiceImplementation } from '../rpc/service.ts';
+import type { CallContext, ServiceImplementation } from '../rpc/service.ts';
 import { authService } from './auth.ts';
 import { Authenticator } from './authenticator.ts';
-import type { Backend } from './backend.ts';
+import type { Backend, InspectBackend } from './backend.ts';
 import { clusterService } from './cluster.ts';
 import { MAX_WAITING_CALLS, WaitingCalls } from './concurrency/waiting-calls.ts';
 import type { ApiDeps } from './deps.ts';
 import { electionService } from './election.ts';
 import { Guard } from './guard.ts';
 import { healthService } from './health.ts';
+import { createOwnServices } from './inspect.ts';
 import { kvService } from './kv/kv.ts';
 import { leaseService } from './lease.ts';
 import { lockService } from './lock.ts';
@@ -16,17 +17,18 @@ import { recorderService } from './recorder.ts';
 import { secured } from './secured.ts';
 import { watchService } from './watch/watch.ts';
 
-/** Creates etcd's gRPC services for a node, adds `others`, and wraps them all in the auth check. */
+/** Creates etcd's gRPC services for a node, adds those of a Raft `member`, and wraps them all in the auth check. */
 export function createServices(
   backend: Backend,
   deps: ApiDeps,
-  others: readonly ServiceImplementation[] = [],
+  member?: InspectBackend,
 ): ServiceImplementation[] {
   const guard = new Guard(backend, deps);
   const authenticator = new Authenticator(backend, deps);
   const waiting = new WaitingCalls(MAX_WAITING_CALLS, deps.stopping);
   const { requests } = backend;
   if (requests !== undefined) requests.userOf = (context) => authenticator.of(context)?.user;
+  const isRoot = (context: CallContext) => backend.state.access.isRoot(authenticator.of(context));
   const services = [
     kvService(backend, guard, authenticator),
     watchService(backend, guard, authenticator, deps),
@@ -38,7 +40,7 @@ export function createServices(
     electionService(backend, guard, authenticator, deps, waiting),
     healthService(() => deps.leaseUse?.check()),
     ...(requests === undefined ? [] : [recorderService(backend, requests)]),
-    ...others,
+    ...(member === undefined ? [] : createOwnServices(member, isRoot)),
   ];
   return secured(services, authenticator, backend);
 }

@@ -20,6 +20,12 @@ interface Write {
   stableTo: number;
 }
 
+/** The part of the log that can be used without changing it. */
+export type LogReader = Pick<
+  RaftLog,
+  'firstIndex' | 'lastIndex' | 'commit' | 'term' | 'entry' | 'isUpToDate'
+>;
+
 /**
  * The in-memory log, starting after its base. These invariants always hold:
  *   base <= applied <= handedOut <= commit <= last
@@ -113,6 +119,11 @@ export class RaftLog {
   term(index: number): number | undefined {
     if (index === this.#baseIndex) return this.#baseTerm;
     return this.#entries[index - this.firstIndex]?.term;
+  }
+
+  /** Returns undefined for an index that is compacted or beyond the end of the log. */
+  entry(index: number): Entry | undefined {
+    return this.#entries[index - this.firstIndex];
   }
 
   matches(index: number, term: number): boolean {

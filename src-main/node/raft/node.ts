@@ -33,7 +33,7 @@ import {
   tickLeader,
   transferLeader,
 } from './leader.ts';
-import { ENTRY_OVERHEAD_BYTES } from './log.ts';
+import { ENTRY_OVERHEAD_BYTES, type LogReader } from './log.ts';
 import { applyConfChange, switchTo } from './membership.ts';
 import { localRead } from './readindex.ts';
 import {
@@ -99,6 +99,9 @@ export class RaftNode {
   }
   get lastIndex(): number {
     return this.#core.log.lastIndex;
+  }
+  get log(): LogReader {
+    return this.#core.log;
   }
   get confState(): ConfState {
     return confStateOf(this.#core.configuration);

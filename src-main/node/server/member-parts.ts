@@ -67,7 +67,7 @@ function createCore(
     state,
     loggedUrls: loggedUrls(opened.restore.entries, state.appliedIndex),
     group: () => group,
-    received: (from, messages) => inspector.received(from, messages),
+    received: (from, messages) => inspector.received(from, messages, group.raft.log),
     membersChanged: () =>
       inspector.events.add(EventKind.CONF_CHANGE, { index: state.appliedIndex }),
     handlePeerCall: replyToPeer,

@@ -1,6 +1,6 @@
 import { idToHex } from '#base/bytes.ts';
 import type { Member, ResponseHeader } from '#proto/etcd/rpc.ts';
-import type { RaftResponse } from '#proto/raftdeck/inspect.ts';
+import type { LogTail, RaftResponse } from '#proto/raftdeck/inspect.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
 import type {
   Backend,
@@ -27,6 +27,7 @@ import type { RaftStatus, Role } from '../raft/types.ts';
 import { RequestRecorder } from '../requests/recorder.ts';
 import type { StateView, StoreSize } from '../storage/types.ts';
 import type { RaftGroup } from './group/group.ts';
+import { tailOf } from './inspect/log-tail.ts';
 import { createParts, type MemberDeps, type MemberParts } from './member-parts.ts';
 import { nodeStatus } from './node-status.ts';
 import { LinkProbe } from './peers/link-probe.ts';
@@ -248,6 +249,11 @@ export class NodeServer implements Backend, InspectBackend {
       { raft, peers, isLearner, isInstalling, appliedIndex },
       afterEvent,
     );
+  }
+
+  inspectLog(count: number, showsKeys: boolean): LogTail {
+    const events = this.#parts.inspector.logEvents.all;
+    return { ...tailOf(this.#group.raft.log, count, showsKeys), events };
   }
 
   raftStatus(): RaftStatus {

@@ -26,6 +26,46 @@ export namespace Role {
   export type LEADER = typeof Role.LEADER;
 }
 
+export const EntryAction = {
+  OTHER: 0,
+  START_TERM: 1,
+  PUT: 2,
+  DELETE: 3,
+  DELETE_RANGE: 4,
+  TRANSACTION: 5,
+  COMPACT_HISTORY: 6,
+  GRANT_LEASE: 7,
+  REVOKE_LEASE: 8,
+  CHECKPOINT_LEASES: 9,
+  CHANGE_ALARM: 10,
+  PUBLISH_MEMBER: 11,
+  SET_VERSION: 12,
+  CHANGE_MEMBERS: 13,
+  CHANGE_ACCESS: 14,
+  LOG_IN: 15,
+} as const;
+
+export type EntryAction = typeof EntryAction[keyof typeof EntryAction];
+
+export namespace EntryAction {
+  export type OTHER = typeof EntryAction.OTHER;
+  export type START_TERM = typeof EntryAction.START_TERM;
+  export type PUT = typeof EntryAction.PUT;
+  export type DELETE = typeof EntryAction.DELETE;
+  export type DELETE_RANGE = typeof EntryAction.DELETE_RANGE;
+  export type TRANSACTION = typeof EntryAction.TRANSACTION;
+  export type COMPACT_HISTORY = typeof EntryAction.COMPACT_HISTORY;
+  export type GRANT_LEASE = typeof EntryAction.GRANT_LEASE;
+  export type REVOKE_LEASE = typeof EntryAction.REVOKE_LEASE;
+  export type CHECKPOINT_LEASES = typeof EntryAction.CHECKPOINT_LEASES;
+  export type CHANGE_ALARM = typeof EntryAction.CHANGE_ALARM;
+  export type PUBLISH_MEMBER = typeof EntryAction.PUBLISH_MEMBER;
+  export type SET_VERSION = typeof EntryAction.SET_VERSION;
+  export type CHANGE_MEMBERS = typeof EntryAction.CHANGE_MEMBERS;
+  export type CHANGE_ACCESS = typeof EntryAction.CHANGE_ACCESS;
+  export type LOG_IN = typeof EntryAction.LOG_IN;
+}
+
 export const ProgressState = { PROBE: 0, REPLICATE: 1, SNAPSHOT: 2 } as const;
 
 export type ProgressState = typeof ProgressState[keyof typeof ProgressState];
@@ -133,6 +173,8 @@ export namespace FailureStep {
 export interface RaftRequest {
   /** The number of the caller's last event; 0 for none. */
   afterEvent: number;
+  /** The number of entries to describe in RaftResponse.tail, of which at most 256 are. With 0, there is no tail. */
+  newestEntries: number;
 }
 
 export interface RaftResponse {
@@ -173,6 +215,67 @@ export interface RaftResponse {
   nowMs: number;
   /** Whether this member serves the fault lab. */
   faultLab: boolean;
+  /** Set if the request has newest_entries. Nodes before 0.12.0 never set it. */
+  tail: LogTail | undefined;
+}
+
+/** The end of a member's log, read from memory. */
+export interface LogTail {
+  /** The newest terms in the log, oldest first. Each lasts until the next one, or until last_index. */
+  terms: TermStart[];
+  lastIndex: number;
+  /** The commit index of this log. RaftResponse.commit can already be that of a snapshot which is replacing the log. */
+  commit: number;
+  /** The newest entries, oldest first. There are fewer than requested if they are large. */
+  entries: LogEntry[];
+  /** The latest events that concern the log, oldest first. */
+  events: LogEvent[];
+}
+
+export interface TermStart {
+  /** The first entry of this term that is still in the log. */
+  index: number;
+  term: number;
+}
+
+/** What an entry does. It never has a value, a user name or a password. */
+export interface LogEntry {
+  index: number;
+  term: number;
+  action: EntryAction;
+  /** The first key that the entry may write. While authentication is enabled, it is empty unless the caller is root. */
+  key: Buffer;
+  /** True if key is only the start of a long key. */
+  isKeyCut: boolean;
+}
+
+export interface LogEvent {
+  /** Identifies the event within this process. A repeated refusal keeps its number. */
+  number: number;
+  /** Unix milliseconds, by this member's clock. For a repeated refusal, the time of the latest one. */
+  atMs: number;
+  kind: LogEvent_Kind;
+  term: number;
+  /** The candidate, or the leader. */
+  member: bigint;
+  /** The candidate's last entry, or the first entry that was replaced. */
+  index: number;
+  /** The number of refusals, or of replaced entries. */
+  count: number;
+}
+
+export const LogEvent_Kind = {
+  /** VOTE_REFUSED - This member refused its vote or pre-vote to a candidate whose log is behind its own. */
+  VOTE_REFUSED: 0,
+  /** ENTRIES_REPLACED - The leader's entries replaced entries of this member. */
+  ENTRIES_REPLACED: 1,
+} as const;
+
+export type LogEvent_Kind = typeof LogEvent_Kind[keyof typeof LogEvent_Kind];
+
+export namespace LogEvent_Kind {
+  export type VOTE_REFUSED = typeof LogEvent_Kind.VOTE_REFUSED;
+  export type ENTRIES_REPLACED = typeof LogEvent_Kind.ENTRIES_REPLACED;
 }
 
 export interface Progress {
@@ -228,7 +331,11 @@ export interface Event {
   /** For LEADER_LOST, the last contact with the leader in Unix milliseconds; 0 if this member was the leader. */
   heardMs: number;
   /** Set for FAULTS. */
-  faultChange?: FaultChange | undefined;
+  faultChange?:
+    | FaultChange
+    | undefined;
+  /** For a won election, the other members whose votes had arrived. */
+  voters: bigint[];
 }
 
 export interface FaultGetRequest {
@@ -276,7 +383,7 @@ export interface StepResponse {
 }
 
 function createBaseRaftRequest(): RaftRequest {
-  return { afterEvent: 0 };
+  return { afterEvent: 0, newestEntries: 0 };
 }
 
 export const RaftRequest: MessageFns<RaftRequest> = {
@@ -286,6 +393,9 @@ export const RaftRequest: MessageFns<RaftRequest> = {
         throw new globalThis.Error("value provided for field BigInt(message.afterEvent) of type uint64 too large");
       }
       writer.uint32(8).uint64(BigInt(message.afterEvent));
+    }
+    if (message.newestEntries !== 0) {
+      writer.uint32(16).uint32(message.newestEntries);
     }
     return writer;
   },
@@ -311,6 +421,14 @@ export const RaftRequest: MessageFns<RaftRequest> = {
             message.afterEvent = longToNumber(reader.uint64());
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.newestEntries = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -329,6 +447,7 @@ export const RaftRequest: MessageFns<RaftRequest> = {
   fromPartial(object: DeepPartial<RaftRequest>): RaftRequest {
     const message = createBaseRaftRequest();
     message.afterEvent = object.afterEvent ?? 0;
+    message.newestEntries = object.newestEntries ?? 0;
     return message;
   },
 };
@@ -359,6 +478,7 @@ function createBaseRaftResponse(): RaftResponse {
     startMs: 0,
     nowMs: 0,
     faultLab: false,
+    tail: undefined,
   };
 }
 
@@ -476,6 +596,9 @@ export const RaftResponse: MessageFns<RaftResponse> = {
     }
     if (message.faultLab !== false) {
       writer.uint32(192).bool(message.faultLab);
+    }
+    if (message.tail !== undefined) {
+      LogTail.encode(message.tail, writer.uint32(202).fork()).join();
     }
     return writer;
   },
@@ -685,6 +808,14 @@ export const RaftResponse: MessageFns<RaftResponse> = {
             message.faultLab = reader.bool();
             continue;
           }
+          case 25: {
+            if (tag !== 202) {
+              break;
+            }
+
+            message.tail = LogTail.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -730,6 +861,440 @@ export const RaftResponse: MessageFns<RaftResponse> = {
     message.startMs = object.startMs ?? 0;
     message.nowMs = object.nowMs ?? 0;
     message.faultLab = object.faultLab ?? false;
+    message.tail = (object.tail !== undefined && object.tail !== null) ? LogTail.fromPartial(object.tail) : undefined;
+    return message;
+  },
+};
+
+function createBaseLogTail(): LogTail {
+  return { terms: [], lastIndex: 0, commit: 0, entries: [], events: [] };
+}
+
+export const LogTail: MessageFns<LogTail> = {
+  encode(message: LogTail, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.terms) {
+      TermStart.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.lastIndex !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.lastIndex)) !== BigInt(message.lastIndex)) {
+        throw new globalThis.Error("value provided for field BigInt(message.lastIndex) of type uint64 too large");
+      }
+      writer.uint32(16).uint64(BigInt(message.lastIndex));
+    }
+    if (message.commit !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.commit)) !== BigInt(message.commit)) {
+        throw new globalThis.Error("value provided for field BigInt(message.commit) of type uint64 too large");
+      }
+      writer.uint32(24).uint64(BigInt(message.commit));
+    }
+    for (const v of message.entries) {
+      LogEntry.encode(v!, writer.uint32(34).fork()).join();
+    }
+    for (const v of message.events) {
+      LogEvent.encode(v!, writer.uint32(42).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogTail {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 1000) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogTail();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.terms.push(TermStart.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.lastIndex = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.commit = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.entries.push(LogEntry.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.events.push(LogEvent.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<LogTail>): LogTail {
+    return LogTail.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LogTail>): LogTail {
+    const message = createBaseLogTail();
+    message.terms = object.terms?.map((e) => TermStart.fromPartial(e)) || [];
+    message.lastIndex = object.lastIndex ?? 0;
+    message.commit = object.commit ?? 0;
+    message.entries = object.entries?.map((e) => LogEntry.fromPartial(e)) || [];
+    message.events = object.events?.map((e) => LogEvent.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseTermStart(): TermStart {
+  return { index: 0, term: 0 };
+}
+
+export const TermStart: MessageFns<TermStart> = {
+  encode(message: TermStart, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.index !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.index)) !== BigInt(message.index)) {
+        throw new globalThis.Error("value provided for field BigInt(message.index) of type uint64 too large");
+      }
+      writer.uint32(8).uint64(BigInt(message.index));
+    }
+    if (message.term !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.term)) !== BigInt(message.term)) {
+        throw new globalThis.Error("value provided for field BigInt(message.term) of type uint64 too large");
+      }
+      writer.uint32(16).uint64(BigInt(message.term));
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TermStart {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 1000) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTermStart();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.index = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.term = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<TermStart>): TermStart {
+    return TermStart.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TermStart>): TermStart {
+    const message = createBaseTermStart();
+    message.index = object.index ?? 0;
+    message.term = object.term ?? 0;
+    return message;
+  },
+};
+
+function createBaseLogEntry(): LogEntry {
+  return { index: 0, term: 0, action: 0, key: Buffer.alloc(0), isKeyCut: false };
+}
+
+export const LogEntry: MessageFns<LogEntry> = {
+  encode(message: LogEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.index !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.index)) !== BigInt(message.index)) {
+        throw new globalThis.Error("value provided for field BigInt(message.index) of type uint64 too large");
+      }
+      writer.uint32(8).uint64(BigInt(message.index));
+    }
+    if (message.term !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.term)) !== BigInt(message.term)) {
+        throw new globalThis.Error("value provided for field BigInt(message.term) of type uint64 too large");
+      }
+      writer.uint32(16).uint64(BigInt(message.term));
+    }
+    if (message.action !== 0) {
+      writer.uint32(24).int32(message.action);
+    }
+    if (message.key.length !== 0) {
+      writer.uint32(34).bytes(message.key);
+    }
+    if (message.isKeyCut !== false) {
+      writer.uint32(40).bool(message.isKeyCut);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 1000) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.index = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.term = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.action = reader.int32() as any;
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.key = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.isKeyCut = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<LogEntry>): LogEntry {
+    return LogEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LogEntry>): LogEntry {
+    const message = createBaseLogEntry();
+    message.index = object.index ?? 0;
+    message.term = object.term ?? 0;
+    message.action = object.action ?? 0;
+    message.key = object.key ?? Buffer.alloc(0);
+    message.isKeyCut = object.isKeyCut ?? false;
+    return message;
+  },
+};
+
+function createBaseLogEvent(): LogEvent {
+  return { number: 0, atMs: 0, kind: 0, term: 0, member: 0n, index: 0, count: 0 };
+}
+
+export const LogEvent: MessageFns<LogEvent> = {
+  encode(message: LogEvent, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.number !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.number)) !== BigInt(message.number)) {
+        throw new globalThis.Error("value provided for field BigInt(message.number) of type uint64 too large");
+      }
+      writer.uint32(8).uint64(BigInt(message.number));
+    }
+    if (message.atMs !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.atMs)) !== BigInt(message.atMs)) {
+        throw new globalThis.Error("value provided for field BigInt(message.atMs) of type uint64 too large");
+      }
+      writer.uint32(16).uint64(BigInt(message.atMs));
+    }
+    if (message.kind !== 0) {
+      writer.uint32(24).int32(message.kind);
+    }
+    if (message.term !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.term)) !== BigInt(message.term)) {
+        throw new globalThis.Error("value provided for field BigInt(message.term) of type uint64 too large");
+      }
+      writer.uint32(32).uint64(BigInt(message.term));
+    }
+    if (message.member !== 0n) {
+      if (BigInt.asUintN(64, message.member) !== message.member) {
+        throw new globalThis.Error("value provided for field message.member of type uint64 too large");
+      }
+      writer.uint32(40).uint64(message.member);
+    }
+    if (message.index !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.index)) !== BigInt(message.index)) {
+        throw new globalThis.Error("value provided for field BigInt(message.index) of type uint64 too large");
+      }
+      writer.uint32(48).uint64(BigInt(message.index));
+    }
+    if (message.count !== 0) {
+      writer.uint32(56).uint32(message.count);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogEvent {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 1000) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogEvent();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.number = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.atMs = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.kind = reader.int32() as any;
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.term = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.member = reader.uint64() as bigint;
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.index = longToNumber(reader.uint64());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.count = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<LogEvent>): LogEvent {
+    return LogEvent.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LogEvent>): LogEvent {
+    const message = createBaseLogEvent();
+    message.number = object.number ?? 0;
+    message.atMs = object.atMs ?? 0;
+    message.kind = object.kind ?? 0;
+    message.term = object.term ?? 0;
+    message.member = (object.member !== undefined && object.member !== null) ? BigInt(object.member) : 0n;
+    message.index = object.index ?? 0;
+    message.count = object.count ?? 0;
     return message;
   },
 };
@@ -1159,7 +1724,18 @@ export const Log: MessageFns<Log> = {
 };
 
 function createBaseEvent(): Event {
-  return { number: 0, atMs: 0, kind: 0, term: 0, role: 0, member: 0n, index: 0, heardMs: 0, faultChange: undefined };
+  return {
+    number: 0,
+    atMs: 0,
+    kind: 0,
+    term: 0,
+    role: 0,
+    member: 0n,
+    index: 0,
+    heardMs: 0,
+    faultChange: undefined,
+    voters: [],
+  };
 }
 
 export const Event: MessageFns<Event> = {
@@ -1208,6 +1784,16 @@ export const Event: MessageFns<Event> = {
     }
     if (message.faultChange !== undefined) {
       writer.uint32(72).int32(message.faultChange);
+    }
+    if (message.voters.length !== 0) {
+      writer.uint32(82).fork();
+      for (const v of message.voters) {
+        if (BigInt.asUintN(64, v) !== v) {
+          throw new globalThis.Error("a value provided in array field voters of type uint64 is too large");
+        }
+        writer.uint64(v);
+      }
+      writer.join();
     }
     return writer;
   },
@@ -1297,6 +1883,24 @@ export const Event: MessageFns<Event> = {
             message.faultChange = reader.int32() as any;
             continue;
           }
+          case 10: {
+            if (tag === 80) {
+              message.voters.push(reader.uint64() as bigint);
+
+              continue;
+            }
+
+            if (tag === 82) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.voters.push(reader.uint64() as bigint);
+              }
+
+              continue;
+            }
+
+            break;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1323,6 +1927,7 @@ export const Event: MessageFns<Event> = {
     message.index = object.index ?? 0;
     message.heardMs = object.heardMs ?? 0;
     message.faultChange = object.faultChange ?? undefined;
+    message.voters = object.voters?.map((e) => BigInt(e)) || [];
     return message;
   },
 };

@@ -15,6 +15,8 @@ import {
   EventKind,
   FaultChange,
   FaultSet,
+  type LogEvent,
+  LogEvent_Kind,
   ProgressState,
   type RaftResponse,
   Role,
@@ -177,6 +179,23 @@ export function eventOf(event: Event, startMs: number, node: string): RaftEventV
     member: member === 0n ? null : idToHex(member),
     index,
     ...(event.faultChange ? { faultChange: FAULT_CHANGES[event.faultChange] } : {}),
+    ...(event.voters.length > 0 ? { voters: event.voters.map(idToHex) } : {}),
+  };
+}
+
+/** Converts an event of the log. A repeated refusal has the id of the first one. */
+export function logEventOf(event: LogEvent, startMs: number, node: string): RaftEventView {
+  const { number, atMs, kind, term, member, index, count } = event;
+  return {
+    id: `${node}-${startMs}-log-${number}`,
+    atMs,
+    node,
+    kind: kind === LogEvent_Kind.VOTE_REFUSED ? 'voteRefused' : 'entriesReplaced',
+    term,
+    role: 'follower',
+    member: member === 0n ? null : idToHex(member),
+    index,
+    count,
   };
 }
 

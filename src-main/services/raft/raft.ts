@@ -6,7 +6,7 @@ import type { FailureResult } from '#contract/raft/failures.ts';
 import type { RaftEventView, RaftView } from '#contract/raft/raft.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import { featuresMessage } from '#messages/features.ts';
-import type { RaftResponse } from '#proto/raftdeck/inspect.ts';
+import type { LogTail, RaftResponse } from '#proto/raftdeck/inspect.ts';
 import { EventKind, FaultSet, Role } from '#proto/raftdeck/inspect.ts';
 import type { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -19,9 +19,19 @@ import { Poller } from '../shared/poller.ts';
 import { type FailureTarget, triggerFailure } from './failures.ts';
 import { watchFaults } from './fault-stream.ts';
 import { InjectedFaults } from './injected-faults.ts';
+import { leadershipOf } from './leader.ts';
+import { logsOf, type ReportedLog } from './logs.ts';
 import { observedEvents, withDurations } from './observed-events.ts';
 import { RaftMetrics } from './raft-metrics.ts';
-import { eventOf, faultSetOf, faultsOf, inspectedMember, memberOf, namesOf } from './raft-model.ts';
+import {
+  eventOf,
+  faultSetOf,
+  faultsOf,
+  inspectedMember,
+  logEventOf,
+  memberOf,
+  namesOf,
+} from './raft-model.ts';
 
 const POLL_MS = 500;
 /** A round waits only this long, so that a hung member does not delay the others. */
@@ -34,10 +44,16 @@ const INSPECT_REJECTIONS: ReadonlySet<string> = new Set(['Unsupported', 'Permiss
 /** A server without the Inspect service is tried again after this time, because it may have been replaced. */
 const INSPECT_RETRY_MS = 30_000;
 const MAX_EVENTS = 500;
+/** More entries than the view has columns, because busy members are read a few entries apart. */
+const TAIL = { newestEntries: 64 };
+/** A log counts as stale once its member has missed two polls. */
+const STALE_MS = 2 * POLL_MS;
 
 /** The latest state reported by one member. */
 interface MemberReport {
   raft: RaftResponse | null;
+  /** The last log that the member reported, which is kept while it does not respond. */
+  log: { tail: LogTail; atMs: number } | null;
   /** Read once, and again after a FAULTS event. Null if unknown. */
   faults: { set: FaultSet; atMs: number } | null;
   lastEvent: number;
@@ -97,8 +113,9 @@ export class RaftInspector implements Disposable {
   /** Reconnects after the credentials or the route have changed. */
   reconnect(endpoints: readonly string[]): void {
     this.#connection.reconnect(endpoints);
-    // The new user may have permission to inspect.
+    // The new user may have permission to inspect, or none to see the keys in a log.
     for (const report of this.#reports.values()) report.notBeforeMs = Number.NEGATIVE_INFINITY;
+    this.#forgetLogs();
   }
 
   follow(sink: StreamSink<RaftView>): StreamSource {
@@ -111,6 +128,7 @@ export class RaftInspector implements Disposable {
         if (this.#poller.hasListeners) return;
         // A member keeps only its latest events, so a fault change may be missed while nothing polls.
         for (const report of this.#reports.values()) report.faults = null;
+        this.#forgetLogs();
         this.#monitorInterest?.dispose();
         this.#monitorInterest = null;
       },
@@ -212,8 +230,14 @@ export class RaftInspector implements Disposable {
     return node?.process?.pid === null;
   }
 
+  #forgetLogs(): void {
+    for (const report of this.#reports.values()) report.log = null;
+  }
+
   async #round(): Promise<void> {
     const { nodes } = this.#monitor.latest();
+    // A stopped cluster may be restored, after which its indexes mean other entries.
+    if (nodes.every(({ process }) => process?.pid === null)) this.#forgetLogs();
     for (const name of this.#reports.keys()) {
       if (nodes.some((node) => node.name === name)) continue;
       this.#reports.delete(name);
@@ -243,18 +267,20 @@ export class RaftInspector implements Disposable {
     report.isPolling = true;
     try {
       const url = this.#urlOf(node.name);
-      const raft = await this.#connection.inspectRaft(url, report.lastEvent);
+      const raft = await this.#connection.inspectRaft(url, report.lastEvent, TAIL);
       const isChanged = raft.events.some(({ kind }) => kind === EventKind.FAULTS);
       if (isChanged || raft.startMs !== report.startMs) report.faults = null;
       if (raft.faultLab && report.faults === null) {
         report.faults = { set: await this.#connection.faults(url), atMs: this.#wallClockMs() };
       }
       report.raft = raft;
+      report.log = raft.tail === undefined ? null : { tail: raft.tail, atMs: this.#wallClockMs() };
       await this.#take(node.name, report, raft);
     } catch (error) {
       report.raft = null;
       // With authentication enabled only root may inspect, but metrics need no login.
       if (error instanceof RemoteError && INSPECT_REJECTIONS.has(error.code)) {
+        report.log = null;
         report.notBeforeMs = this.#clock.nowMs() + INSPECT_RETRY_MS;
       }
     } finally {
@@ -272,8 +298,12 @@ export class RaftInspector implements Disposable {
     }
     report.lastEvent = events.at(-1)?.number ?? report.lastEvent;
     report.reportsSinceMs ??= events[0]?.atMs ?? null;
-    const added = events.map((event) => eventOf(event, raft.startMs, name));
-    const all = [...added.toReversed(), ...this.#events];
+    const added = [
+      ...events.map((event) => eventOf(event, raft.startMs, name)),
+      ...(raft.tail?.events ?? []).map((event) => logEventOf(event, raft.startMs, name)),
+    ];
+    const ids = new Set(added.map(({ id }) => id));
+    const all = [...added.toReversed(), ...this.#events.filter(({ id }) => !ids.has(id))];
     this.#events = all.sort(newestFirst).slice(0, MAX_EVENTS);
   }
 
@@ -281,9 +311,11 @@ export class RaftInspector implements Disposable {
     const { cluster, nodes, leader, term, quorum, events: changes } = this.#monitor.latest();
     const names = namesOf(nodes);
     const seen = observedEvents(changes, (name) => this.#reports.get(name)?.reportsSinceMs ?? null);
+    const nameOf = (id: string) => names.get(id) ?? id;
     const report = withDurations(this.#events, changes).map((event) => ({
       ...event,
-      member: event.member && (names.get(event.member) ?? event.member),
+      member: event.member && nameOf(event.member),
+      ...(event.voters && { voters: event.voters.map(nameOf).sort() }),
     }));
     const events = [...report, ...seen.toReversed()].sort(newestFirst).slice(0, MAX_EVENTS);
     const sorted = nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
@@ -299,10 +331,12 @@ export class RaftInspector implements Disposable {
       return inspectedMember(node, raft, inForce, names);
     });
     const timing = [...this.#reports.values()].find(({ raft }) => raft !== null)?.raft?.timing;
+    const leadership = leadershipOf(members, { leader, term });
+    const logs = sorted.flatMap(({ name }) => this.#logOf(name) ?? []);
     return {
       members,
-      leader,
-      term,
+      ...(logs.length > 0 ? { logs: logsOf(logs, leadership.leader) } : {}),
+      ...leadership,
       quorum,
       events,
       ...(cluster.isLeaderUnknown ? { isLeaderUnknown: true } : {}),
@@ -314,6 +348,13 @@ export class RaftInspector implements Disposable {
       atMs: this.#wallClockMs(),
     };
   }
+
+  #logOf(node: string): ReportedLog | null {
+    const { raft = null, log = null } = this.#reports.get(node) ?? {};
+    if (log === null) return null;
+    const isStale = raft === null || this.#wallClockMs() - log.atMs > STALE_MS;
+    return { node, tail: log.tail, staleSinceMs: isStale ? log.atMs : null };
+  }
 }
 
 /** The sort is stable, so events with the same time must already be newest first. */
@@ -324,6 +365,7 @@ function newestFirst(a: RaftEventView, b: RaftEventView): number {
 function emptyReport(): MemberReport {
   return {
     raft: null,
+    log: null,
     faults: null,
     lastEvent: 0,
     startMs: 0,

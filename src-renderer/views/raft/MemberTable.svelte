@@ -1,43 +1,46 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import Meter from '#components/Meter.svelte';
+import FactStrip from '#components/FactStrip.svelte';
+import Icon from '#components/Icon.svelte';
 import RoleMark from '#components/RoleMark.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
-import type { RaftLogView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
+import type { RaftMemberView, RaftView } from '#contract/raft/raft.ts';
 import { useMessages, useT } from '#lib/context.ts';
-import { formatBytes } from '#lib/format.ts';
+import { formatLatency } from '#lib/format.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import { entriesBehind, factsOf, roundTripOf, tripsText } from './member-facts.ts';
 import { raftMessages } from './messages.ts';
-import { stateOf } from './status-text.ts';
+import { BEHIND_ENTRIES, stateOf } from './status-text.ts';
 
 const { view }: { view: RaftView } = $props();
 const t = useT();
 const w = useMessages(raftMessages);
 
+const kept = useKeptState<{ open: string | null }>('members', { open: null });
+const opened = $derived(view.members.find(({ name }) => name === kept.open));
+
 /** False for etcd, which reports only role, term and indexes and would leave the other columns empty. */
-const hasDetails = $derived(view.members.some(({ source }) => source === 'inspect'));
+const isInspected = $derived(view.members.some(({ source }) => source === 'inspect'));
+const hasMetrics = $derived(!isInspected && view.members.some(({ metrics }) => metrics !== null));
 
-/** The index of the persisted state from which a restart replays the log. */
-const snapshotIndex = ({ compactedIndex, snapshotIndex: installed }: RaftLogView) =>
-  Math.max(compactedIndex, installed);
-
-function snapshotTitle({ log }: RaftMemberView): string | undefined {
-  if (log === null) return undefined;
-  return log.snapshotIndex === 0
-    ? w('snapshotTitle2')
-    : w('snapshotInstalledTitle', { index: log.snapshotIndex });
+function behind(member: RaftMemberView): number | string {
+  return entriesBehind(member, view) ?? (member.name === view.leader ? '' : '–');
 }
 
-function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | undefined {
-  if (log === null) return undefined;
-  const [first, last] = [firstIndex ?? 0, lastIndex ?? 0];
-  return w('logTitle', { segments: log.walSegments, first, last });
+function roundTrip(member: RaftMemberView): string {
+  return roundTripOf(member, view) ?? (member.name === view.leader ? '' : '–');
 }
 
-function lastEntry({ lastIndex, lastTerm }: RaftMemberView): string {
-  return lastIndex === null
-    ? ''
-    : w('lastEntry', { index: lastIndex, term: String(lastTerm ?? 0) });
+function electionIn({ election, role }: RaftMemberView): string {
+  if (election === null || role === 'learner') return '';
+  const leftMs = Math.max(0, election.deadlineMs - election.elapsedMs);
+  return w('electionLeft', { s: (leftMs / 1_000).toFixed(1) });
+}
+
+function electionTitle({ election }: RaftMemberView): string | undefined {
+  if (election === null) return undefined;
+  return w('electionTitle', { elapsed: election.elapsedMs, deadline: election.deadlineMs });
 }
 
 function stateClass(member: RaftMemberView): string {
@@ -46,42 +49,68 @@ function stateClass(member: RaftMemberView): string {
 }
 
 const columns: Columns<RaftMemberView> = $derived([
-  { label: w('colNode'), kind: 'name', width: grow(84), cell: nameCell },
+  {
+    label: w('colNode'),
+    hint: w('hintNode'),
+    kind: 'name',
+    width: 'minmax(60px, max-content)',
+    cell: nameCell,
+  },
   {
     label: w('colRole'),
-    width: '68px',
-    value: ({ role }) => t(`role.${role}`),
-    class: ({ role }) => `t-${role}`,
+    hint: w('hintRole'),
+    kind: 'inline',
+    width: 'minmax(84px, max-content)',
+    cell: roleCell,
   },
   numeric(w('colTerm'), ({ term }) => term, {
+    hint: w('hintTerm'),
+    width: 'max-content',
     class: ({ source }) => ({ faint: source === null }),
   }),
-  hasDetails && {
+  isInspected && {
     label: w('colVote'),
-    hideBelow: 700,
+    hint: w('hintVote'),
+    hideBelow: 560,
     value: ({ vote, source }) => vote ?? (source === 'inspect' ? w('voteNobody') : ''),
     class: ({ vote }) => ({ faint: vote === null }),
   },
-  numeric(w('colCommit'), ({ commit }) => commit),
-  numeric(w('colApplied'), ({ applied }) => applied, { hideBelow: hasDetails ? 520 : 0 }),
-  hasDetails && numeric(w('colLast'), lastEntry, { hint: w('lastEntryTitle'), hideBelow: 620 }),
-  hasDetails && { label: w('colElection'), kind: 'inline', cell: electionCell },
-  hasDetails &&
-    numeric(w('colSnapshot'), ({ log }) => log && snapshotIndex(log), {
-      hint: w('snapshotTitle2'),
-      hideBelow: 1000,
-      title: snapshotTitle,
-      testid: 'snapshot-at',
+  isInspected &&
+    numeric(w('colBehind'), behind, {
+      hint: w('hintBehind'),
+      width: 'minmax(40px, max-content)',
+      class: (member) => ({ 't-warn': (entriesBehind(member, view) ?? 0) > BEHIND_ENTRIES }),
     }),
-  hasDetails &&
-    numeric(w('colLog'), ({ log }) => log && formatBytes(log.walBytes), {
-      hideBelow: 1000,
-      title: logTitle,
-      testid: 'wal',
+  isInspected &&
+    numeric(w('colRoundTrip'), roundTrip, {
+      hint: w('hintRoundTrip'),
+      width: 'max-content',
+      hideBelow: 640,
     }),
+  isInspected &&
+    numeric(w('colElection'), electionIn, {
+      hint: w('hintElection'),
+      width: 'max-content',
+      title: electionTitle,
+    }),
+  !isInspected && numeric(w('colCommit'), ({ commit }) => commit, { hint: w('hintCommit') }),
+  !isInspected && numeric(w('colApplied'), ({ applied }) => applied, { hint: w('hintApplied') }),
+  hasMetrics &&
+    numeric(w('colSync'), ({ metrics }) => metrics?.walSyncMs, {
+      hint: w('hintSync'),
+      format: formatLatency,
+    }),
+  hasMetrics && {
+    label: w('colTrips'),
+    hint: w('hintTrips'),
+    width: grow(64, 2),
+    value: (member) => tripsText(member, w),
+    class: ({ metrics }) => ({ 't-warn': (metrics?.disconnected.length ?? 0) > 0 }),
+  },
   {
     label: w('colState'),
-    width: grow(92, 2),
+    hint: w('hintState'),
+    width: grow(112),
     value: (member) => stateOf(member, view, w).text,
     class: stateClass,
     title: ({ error }) => localize(error ?? ''),
@@ -90,47 +119,58 @@ const columns: Columns<RaftMemberView> = $derived([
 ]);
 </script>
 
-{#snippet nameCell(member: RaftMemberView)}
-  <RoleMark role={member.role} label="" />
-  <span class="med ell" title={member.memberId ?? undefined}>{member.name}</span>
+{#snippet nameCell({ name }: RaftMemberView)}
+  {@const isOpen = name === kept.open}
+  <button
+    type="button"
+    aria-expanded={isOpen}
+    title={w('detailsOf', { name })}
+    onclick={() => {
+      kept.open = isOpen ? null : name;
+    }}
+  ><span class="med ell">{name}</span><Icon name={isOpen ? 'down' : 'right'} size={12} /></button>
 {/snippet}
 
-{#snippet electionCell(member: RaftMemberView)}
-  {#if member.election !== null}
-    {@const { elapsedMs, deadlineMs } = member.election}
-    {@const leftMs = Math.max(0, deadlineMs - elapsedMs)}
-    <span
-      class="left"
-      title={w('electionTitle', { elapsed: elapsedMs, deadline: deadlineMs })}
-    >{w('electionLeft', { ms: leftMs })}</span>
-    <Meter
-      value={deadlineMs === 0 ? 0 : leftMs / deadlineMs}
-      tone="plain"
-      width="36px"
-      label={w('colElection')}
-      valueText={w('electionLeft', { ms: leftMs })}
-    />
-  {:else if member.role === 'leader'}
-    <span class="faint">{w('electionLeader')}</span>
-  {/if}
+{#snippet roleCell({ role }: RaftMemberView)}
+  <RoleMark {role} label="" />
+  <span class="t-{role}">{t(`role.${role}`)}</span>
 {/snippet}
 
 <Table
   label={w('members')}
   {columns}
   rows={view.members}
-  rowAttributes={({ name, role, source }) => ({ 'data-testid': `raft-${name}`, 'data-role': role, 'data-source': source ?? 'none' })}
+  key={({ name }) => name}
+  rowAttributes={({ name, role, source }) => ({ class: { on: name === kept.open }, 'data-testid': `raft-${name}`, 'data-role': role, 'data-source': source ?? 'none' })}
   testid="raft-members"
 />
+{#if opened !== undefined}
+  <section aria-label={w('detailsOf', { name: opened.name })} data-testid="member-details">
+    <FactStrip facts={factsOf(opened, view, w)} />
+  </section>
+{/if}
 
 <style>
-  .left {
-    min-width: 72px;
-    text-align: right;
+  button {
+    display: flex;
+    align-items: center;
+    gap: 2px;
+    max-width: 160px;
+    min-height: 24px;
+    padding: 0;
+    border: 0;
+    border-radius: var(--r-1);
+    background: none;
+    color: inherit;
   }
-  @container pane (max-width: 700px) {
-    .left + :global(*) {
-      display: none;
-    }
+  button :global(svg) {
+    flex: none;
+    color: var(--fg-3);
+  }
+  section {
+    flex: none;
+    padding-top: var(--s-2);
+    border-bottom: 1px solid var(--line-1);
+    background: var(--bg-1);
   }
 </style>

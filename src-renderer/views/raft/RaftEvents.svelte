@@ -12,6 +12,7 @@ const w = useMessages(raftMessages);
 const BAD = new Set<RaftEventView['kind']>([
   'leaderLost',
   'snapshotFailed',
+  'entriesReplaced',
   'killed',
   'crashed',
   'unreachable',

@@ -179,6 +179,15 @@ export function activeFaults({ members }: { members: readonly FaultedMember[] })
   return [...found.values()];
 }
 
+/** Returns the members whose links are all cut. With two members, that is just one cut link. */
+export function isolatedIn(members: readonly FaultedMember[]): string[] {
+  const cuts = activeFaults({ members }).filter(({ kind }) => kind === 'cutBoth');
+  const cutsOf = (name: string) => cuts.filter(({ node, peer }) => node === name || peer === name);
+  return members
+    .map(({ name }) => name)
+    .filter((name) => members.length > 2 && cutsOf(name).length === members.length - 1);
+}
+
 /** Returns the size of the largest fully connected group of members after this fault is injected. */
 export function reachableAfter(view: RaftView, { kind, node }: FaultRequest): number {
   const up = view.members.filter(({ source, process }) => source !== null && process !== 'paused');

@@ -13,12 +13,11 @@ import type { ViewProps } from '#lib/view.ts';
 import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { keepFields, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import FaultLab from './FaultLab.svelte';
-import FollowerTable from './FollowerTable.svelte';
 import { activeFaults } from './fault-plan.ts';
 import MemberTable from './MemberTable.svelte';
-import MetricsTable from './MetricsTable.svelte';
 import { raftMessages } from './messages.ts';
 import RaftEvents from './RaftEvents.svelte';
+import RaftLog from './RaftLog.svelte';
 import RaftTimeline from './RaftTimeline.svelte';
 import { LAB_TABS, type LabTab, RaftModel } from './raft-model.svelte.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
@@ -78,9 +77,6 @@ const isStatusOnly = $derived(
     view.members.some(({ source }) => source === 'status'),
 );
 const hasMetrics = $derived(view?.members.some(({ metrics }) => metrics !== null) ?? false);
-/** Only a leader tracks the progress of the followers. */
-const hasFollowers = $derived(view?.members.some(({ followers }) => followers.length > 0) ?? false);
-const hasDetails = $derived(view?.members.some(({ source }) => source === 'inspect') ?? false);
 
 onMount(() => {
   model.followRaft();
@@ -165,8 +161,7 @@ async function heal(): Promise<void> {
         {/if}
       {:else}
         <MemberTable {view} />
-        {#if hasDetails && hasFollowers}<FollowerTable {view} />{/if}
-        {#if hasMetrics}<MetricsTable {view} />{/if}
+        {#if view.logs !== undefined}<RaftLog {view} />{/if}
         <RaftTimeline {view} />
         <RaftEvents events={view.events} />
       {/if}

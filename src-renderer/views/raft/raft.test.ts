@@ -3,16 +3,9 @@ import type { FaultsView, RaftEventView, RaftMemberView, RaftView } from '#contr
 import { utf8Encode } from '#lib/bytes.ts';
 import { fill } from '#lib/i18n/catalogue.ts';
 import { activeFaults, type FaultRequest, planOf, planWithout } from './fault-plan.ts';
-import { raftMessages } from './messages.ts';
+import { type RaftTranslate, raftMessages } from './messages.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
-import {
-  consequences,
-  eventText,
-  faultTexts,
-  type RaftTranslate,
-  sentenceOf,
-  stateOf,
-} from './status-text.ts';
+import { consequences, eventText, faultTexts, sentenceOf, stateOf } from './status-text.ts';
 import { lanesOf, spanOf } from './timeline.ts';
 
 const w = ((key: keyof typeof raftMessages.en, params?: Record<string, string | number>) =>
@@ -70,7 +63,10 @@ const request = (changes: Partial<FaultRequest>): FaultRequest => ({
 
 describe('the sentence', () => {
   test('names the leader, and members that lag or do not follow', () => {
-    expect(sentenceOf(view(), w)).toMatchObject({ tone: 'plain', lead: 'n1 is leader, term 4.' });
+    expect(sentenceOf(view(), w)).toMatchObject({
+      tone: 'plain',
+      lead: 'n1 is the leader in term 4.',
+    });
     const [n1, n2] = view().members as [RaftMemberView, RaftMemberView];
     const notFollowing = view({
       members: [n1, n2, member('n3', { leader: null, role: 'candidate' })],
@@ -145,6 +141,19 @@ describe('the state of a member', () => {
     expect(stateIn(silent)).toEqual({ text: 'Unreachable', tone: 'danger' });
     expect(stateIn({ ...silent, process: 'stopped' }).text).toBe('Not running');
     expect(stateIn({ process: 'paused' }, false).text).toBe('Paused');
+  });
+
+  test('names the cut links of an isolated member only in its own row', () => {
+    const cutFrom = (name: string, ...peers: string[]) => {
+      const links = peers.map((peer) => ({ ...link, peer, cutOutgoing: true, cutIncoming: true }));
+      return member(name, { faults: { ...none, links } });
+    };
+    const members = [cutFrom('n1', 'n3'), cutFrom('n2', 'n3'), cutFrom('n3', 'n1', 'n2')];
+    expect(members.map((one) => stateOf(one, view({ members }), w).text)).toEqual([
+      'Following',
+      'Following',
+      'Cut off from n1 and n2',
+    ]);
   });
 
   test('shows lag and a missing leader', () => {
@@ -383,6 +392,19 @@ test('event texts distinguish a node that gains or loses leadership from one tha
   expect(eventText({ ...event, kind: 'role', member: null, noLeaderMs: 56 }, w, 'en')).toBe(
     'won the election of term 4, after 56 ms without a leader',
   );
+});
+
+test.each([
+  [{ kind: 'role', voters: ['n2'] }, 'won the election of term 4 with the vote of n2'],
+  [
+    { kind: 'role', voters: ['n2', 'n3', 'n4'] },
+    'won the election of term 4 with the votes of n2, n3 and n4',
+  ],
+  [{ kind: 'voteRefused', count: 3 }, 'refused 3 times to vote for n2, whose log is behind'],
+  [{ kind: 'entriesReplaced', count: 2 }, 'replaced its entries 18 to 19 with the log of n2'],
+])('describes the event %j', (details, text) => {
+  const event = { id: '1', atMs: 0, node: 'n1', term: 4, role: 'leader', index: 18, member: 'n2' };
+  expect(eventText({ ...event, ...details } as RaftEventView, w, 'en')).toBe(text);
 });
 
 test.each([

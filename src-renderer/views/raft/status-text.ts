@@ -1,20 +1,28 @@
 // Formats the Raft status, member states, events and the expected effects of faults.
 import type { RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
-import { formatGap, type Language } from '#lib/format.ts';
-import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import { formatGap, joinSentences, type Language } from '#lib/format.ts';
 import {
   type ActiveFault,
   activeFaults,
   type FaultedMember,
   type FaultRequest,
+  isolatedIn,
   reachableAfter,
 } from './fault-plan.ts';
-import type { raftMessages } from './messages.ts';
-
-export type RaftTranslate = MessageLookup<(typeof raftMessages)['en']>;
+import { progressOf } from './member-facts.ts';
+import type { RaftTranslate } from './messages.ts';
 
 /** The lag that is normal under write load. */
-const BEHIND_ENTRIES = 100;
+export const BEHIND_ENTRIES = 100;
+/** A member that is cut off from all others names at most this many of them. */
+const MAX_NAMED_PEERS = 2;
+
+/** Joins names as in “n1, n2 and n3”. */
+export function listOf(names: readonly string[], w: RaftTranslate): string {
+  const last = names.at(-1) ?? '';
+  if (names.length < 2) return last;
+  return w('listEnd', { first: names.slice(0, -1).join(w('listSeparator')), last });
+}
 
 /** Returns the number of committed entries that the member has not applied, or 0 if that is unknown. */
 function lagOf({ applied }: RaftMemberView, { members }: RaftView): number {
@@ -33,9 +41,20 @@ export function behind(view: RaftView): string[] {
  * Returns whether the leader reports this member as inactive. The leader detects that within an election timeout, long
  * before the app's own request times out.
  */
-function isMissed({ name }: RaftMemberView, { members }: RaftView): boolean {
-  const seen = members.flatMap(({ followers }) => followers).find((one) => one.name === name);
-  return seen?.recentActive === false;
+function isMissed(member: RaftMemberView, view: RaftView): boolean {
+  return progressOf(member, view)?.recentActive === false;
+}
+
+/** Reports the entries that can never be committed, because the leader has committed another one in their place. */
+function conflictsText({ logs, leader }: RaftView, w: RaftTranslate): string {
+  const nodes = logs?.nodes ?? [];
+  const commit = nodes.find(({ node }) => node === leader)?.commit ?? 0;
+  const texts = nodes.flatMap(({ node, conflictIndex, lastIndex }) =>
+    conflictIndex === null || conflictIndex > commit
+      ? []
+      : w('summaryConflicts', { node, n: lastIndex - conflictIndex + 1 }),
+  );
+  return joinSentences(...texts);
 }
 
 /** Summarizes the Raft state in one sentence. */
@@ -60,6 +79,8 @@ export function sentenceOf(
     };
   }
   const lead = w('summaryLeader', { leader: view.leader, term: String(view.term ?? 0) });
+  const conflicts = conflictsText(view, w);
+  if (conflicts !== '') return { lead, rest: conflicts, tone: 'warn' };
   const late = behind(view);
   if (late.length > 0) {
     return { lead, rest: w('summaryBehind', { names: late.join(', ') }), tone: 'warn' };
@@ -106,7 +127,7 @@ export function stateOf(member: RaftMemberView, view: RaftView, w: RaftTranslate
   const hasEnded = process !== null && process !== 'running';
   if (source === null)
     return hasEnded ? plain(w('stopped')) : { text: w('stateUnreachable'), tone: 'danger' };
-  const faults = activeFaults({ members: [member] }).map((fault) => activeText(fault, w));
+  const faults = memberFaultTexts(member, view, w);
   if (faults.length > 0) return warn(faults.join(', '));
   if (isMissed(member, view)) return { text: w('stateUnreachable'), tone: 'danger' };
   if (role === 'leader') return plain(w('stateLeads'));
@@ -116,8 +137,38 @@ export function stateOf(member: RaftMemberView, view: RaftView, w: RaftTranslate
   return n > BEHIND_ENTRIES ? warn(w('stateBehind', { n })) : plain(w('stateFollows'));
 }
 
+/** Describes a member's faults. The links of an isolated member are listed only for that member. */
+function memberFaultTexts(
+  member: RaftMemberView,
+  { members }: RaftView,
+  w: RaftTranslate,
+): string[] {
+  const isolated = isolatedIn(members);
+  const faults = activeFaults({ members: [member] });
+  const others = faults
+    .filter(({ kind }) => kind !== 'cutBoth')
+    .map((fault) => activeText(fault, w));
+  const isIsolated = isolated.includes(member.name);
+  const peers = faults
+    .filter(({ kind, peer }) => kind === 'cutBoth' && (isIsolated || !isolated.includes(peer)))
+    .map(({ peer }) => peer);
+  if (peers.length === 0) return others;
+  if (isIsolated && peers.length > MAX_NAMED_PEERS) return [w('stateIsolated'), ...others];
+  return [w('stateCutOff', { names: listOf(peers.sort(), w) }), ...others];
+}
+
 export function eventText(event: RaftEventView, w: RaftTranslate, language: Language): string {
-  const { kind, role, index, node, noLeaderMs, withinMs, electedWithinMs } = event;
+  const {
+    kind,
+    role,
+    index,
+    node,
+    noLeaderMs,
+    withinMs,
+    electedWithinMs,
+    voters = [],
+    count: n = 1,
+  } = event;
   const term = String(event.term);
   const member = event.member ?? '';
   switch (kind) {
@@ -130,12 +181,14 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
         candidate: 'evRoleCandidate',
         leader: 'evRoleLeader',
       } as const;
-      const lasting = (ms: number) => ({ term, for: formatGap(ms, language) });
+      const votes =
+        voters.length === 0 ? '' : w('evVotes', { n: voters.length, names: listOf(voters, w) });
+      const lasting = (ms: number) => ({ term, votes, for: formatGap(ms, language) });
       if (noLeaderMs !== undefined) return w('evRoleLeaderAfter', lasting(noLeaderMs));
       if (withinMs !== undefined) return w('evRoleLeaderWithin', lasting(withinMs));
       if (electedWithinMs !== undefined)
         return w('evRoleLeaderUnobserved', lasting(electedWithinMs));
-      return w(labels[role], { term });
+      return w(labels[role], { term, votes });
     }
     case 'leaderKnown':
       if (event.isReplaced) return w('evLeaderReplaced', { term });
@@ -143,6 +196,10 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
     case 'leaderLost':
       if (event.member === null) return w('evReportsNoLeader');
       return member === node ? w('evLeadsNoMore') : w('evLeaderLost', { member });
+    case 'voteRefused':
+      return w('evVoteRefused', { member, n });
+    case 'entriesReplaced':
+      return w('evReplaced', { member, n, index: String(index), last: String(index + n - 1) });
     case 'confChange':
       return w('evConfChange', { index });
     case 'snapshotSent':
@@ -243,14 +300,11 @@ export function activeText({ kind, node, peer, amount }: ActiveFault, w: RaftTra
  */
 export function faultTexts(members: readonly FaultedMember[], w: RaftTranslate): string[] {
   const faults = activeFaults({ members }).filter(({ kind }) => kind !== 'down');
-  const cuts = (name: string) =>
-    faults.filter(({ kind, node, peer }) => kind === 'cutBoth' && [node, peer].includes(name));
-  const isolated = members
-    .map(({ name }) => name)
-    .filter((name) => members.length > 2 && cuts(name).length === members.length - 1);
-  const covered = new Set(isolated.flatMap(cuts));
+  const isolated = isolatedIn(members);
+  const isCovered = ({ kind, node, peer }: ActiveFault) =>
+    kind === 'cutBoth' && (isolated.includes(node) || isolated.includes(peer));
   return [
     ...isolated.map((node) => w('actIsolated', { node })),
-    ...faults.filter((fault) => !covered.has(fault)).map((fault) => activeText(fault, w)),
+    ...faults.filter((fault) => !isCovered(fault)).map((fault) => activeText(fault, w)),
   ];
 }

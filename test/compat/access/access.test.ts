@@ -4,7 +4,6 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
-import { createOwnServices } from '#node/api/inspect.ts';
 import { createServices } from '#node/api/services.ts';
 import { TestBackend } from '#node/api/testing/backend.ts';
 import { TEST_SECRETS } from '#node/api/testing/secrets.ts';
@@ -114,7 +113,7 @@ it('the permission table has a row for every method that a node serves', () => {
     secrets: TEST_SECRETS,
     watchProgressIntervalMs: 600_000,
   };
-  const own = createOwnServices({ inspectRaft() {}, faults: {} } as never);
+  const own = { faults: {} } as never;
   const served = createServices(new TestBackend(), deps, own).flatMap(({ methods }) => methods);
   const asked = new Set([...ROWS, ...OWN_ROWS].map(({ path }) => path));
   expect(served.map(({ path }) => path).filter((path) => !asked.has(path))).toEqual([]);

@@ -269,7 +269,7 @@ function userRows(): Row[] {
 
 /** Methods that only our nodes implement. */
 export const OWN_ROWS: readonly Row[] = [
-  row('', InspectService.raft, { afterEvent: 0 }),
+  row('', InspectService.raft, { afterEvent: 0, newestEntries: 8 }),
   row('', RecorderService.requests, { reader: 'test', holdMs: 0, from: 0 }),
   row('', RecorderService.clients, { key: bytes('') }),
   row('', FaultLabService.get, {}),

@@ -38,11 +38,11 @@ test('the Raft view shows the members, the replication state of the followers, a
   await goTo(page, 'raft');
   const leader = await leaderOf(page);
   await expect(members(page, 'follower')).toHaveCount(2);
-  await expect(page.getByTestId('raft-sentence')).toContainText(`${leader} is leader`);
-  const followers = page.getByTestId('raft-followers');
-  await expect(followers.getByText('replicate', { exact: true })).toHaveCount(2);
+  await expect(page.getByTestId('raft-sentence')).toContainText(`${leader} is the leader`);
   // Heartbeat responses provide the round-trip time.
-  await expect(followers.getByText(/\d+(\.\d+)? ms/)).toHaveCount(2);
+  await expect(page.getByTestId('raft-members').getByText(/\d+(\.\d+)? ms/)).toHaveCount(2);
+  await members(page, 'follower').first().getByRole('button').click();
+  await expect(page.getByTestId('member-details')).toContainText('replicate');
   await expect(page.getByTestId('raft-events')).toContainText('won the election of term');
   await screenshots(page, 'raft');
   await page.keyboard.press('Control+k');
@@ -82,8 +82,8 @@ test('a killed leader is shown as crashed in the timeline, is replaced, and can 
 }, async ({ page }) => {
   await goTo(page, 'raft');
   const leader = await leaderOf(page);
-  await expect(page.getByTestId(`raft-${leader}`).getByTestId('snapshot-at')).toHaveText(/\d/);
-  await expect(page.getByTestId(`raft-${leader}`).getByTestId('wal')).toHaveText(/B$/);
+  await page.getByTestId(`raft-${leader}`).getByRole('button').click();
+  await expect(page.getByTestId('member-details')).toContainText(/Snapshot at\s*\d+\s*WAL.*B in/);
   await page.getByTestId('open-lab').click();
   await choose(page, 'kill', leader);
   await expect(page.getByTestId('fault-consequence')).toContainText(
@@ -205,9 +205,9 @@ test(
     await choose(page, 'pause', follower);
     await page.getByTestId('fault-inject').click();
     await expect(page.getByTestId('faults-active')).toContainText(`${follower} paused`);
-    await expect(page.getByTestId(`follower-${follower}`)).toContainText('inactive');
+    await expect(page.getByTestId(`log-${follower}`)).toContainText('this row is old');
     await page.getByTestId('fault-heal').click();
-    await expect(page.getByTestId(`follower-${follower}`)).not.toContainText('inactive');
+    await expect(page.getByTestId(`log-${follower}`)).not.toContainText('this row is old');
     await choose(page, 'brokenDisk', leader);
     await expect(page.getByTestId('fault-consequence')).toContainText('the node crashes');
     await page.getByTestId('fault-inject').click();
@@ -320,8 +320,9 @@ test.describe('a remote etcd of three members', inFull, () => {
       'need Raftdeck’s built-in nodes',
     );
     await expect(page.getByTestId('open-lab')).toHaveCount(0);
+    await expect(page.getByTestId('raft-log')).toHaveCount(0);
     const leader = await leaderOf(page);
-    const metrics = page.getByTestId(`metrics-${leader}`);
+    const metrics = page.getByTestId(`raft-${leader}`);
     // The leader reports its log sync time and the round-trip time to both peers.
     await expect(metrics).toContainText(/\d ms/);
     for (const name of ['m0', 'm1', 'm2'].filter((one) => one !== leader)) {
@@ -339,7 +340,7 @@ test.describe('a remote etcd of three members', inFull, () => {
     const lane = page.getByTestId(`lane-${leader}`);
     await expect(lane.locator('.unknown')).not.toHaveCount(0);
     await expect(lane.locator('.down')).toHaveCount(0);
-    await expect(page.getByTestId(`metrics-${next}`)).toContainText(`${leader} disconnected`);
+    await expect(page.getByTestId(`raft-${next}`)).toContainText(`${leader} disconnected`);
     await screenshots(page, 'raft-remote-lost');
   });
 });

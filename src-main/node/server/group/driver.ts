@@ -71,6 +71,8 @@ export class RaftDriver {
   onHeartbeatDue: (lateMs: number) => void = () => {};
   /** Called while this member or another voter is busy with a large write. */
   onStall: (stalledMs: number) => void = () => {};
+  /** Called when the leader's entries replace `count` entries of this member, starting at `index`. */
+  onReplaced: (index: number, count: number) => void = () => {};
   readonly #o: DriverOptions;
   readonly #stall: StallGuard;
   readonly #applier: EntryApplier;
@@ -88,12 +90,15 @@ export class RaftDriver {
   #outgoing: Message[] = [];
   /** The latest hard state that has not been passed to the log yet. */
   #hardState: HardState | undefined;
+  /** The index of the last entry that was passed to the log. */
+  #loggedIndex: number;
   #leader = 0n;
   #role: Role = 'follower';
   #term = 0;
 
   constructor(options: DriverOptions) {
     this.#o = options;
+    this.#loggedIndex = options.raft.lastIndex;
     this.reads = new ReadBatcher(
       (context) => options.raft.readIndex(context),
       Math.max(50, options.electionTimeoutMs / 2),
@@ -318,12 +323,20 @@ export class RaftDriver {
 
   #take(ready: Ready): void {
     this.#send(ready.messages);
+    this.#noticeReplaced(ready.entries);
     this.#pushToLog(ready);
     if (ready.snapshot !== undefined) this.#install(ready.snapshot);
     if (ready.committed.length > 0) this.#queue.push(ready.committed);
     for (const { context, index } of ready.readStates) {
       this.reads.confirmed(context, index, this.#o.state.appliedIndex);
     }
+  }
+
+  #noticeReplaced(entries: readonly Entry[]): void {
+    const first = entries[0]?.index;
+    if (first === undefined) return;
+    if (first <= this.#loggedIndex) this.onReplaced(first, this.#loggedIndex - first + 1);
+    this.#loggedIndex = first + entries.length - 1;
   }
 
   #pushToLog(ready: Ready): void {
@@ -429,6 +442,7 @@ export class RaftDriver {
     this.#hardState = undefined;
     await this.persist({ batch, messages: [] });
     raft.snapshotInstalled(meta);
+    this.#loggedIndex = raft.lastIndex;
     this.#installing = false;
     this.reads.applied(index);
     this.#o.onApplied(index);

@@ -87,6 +87,10 @@ export class RaftGroup {
       events: deps.inspector.events,
     });
     this.driver = this.#makeDriver(tickMs);
+    this.driver.onReplaced = (index, count) => {
+      const { term, leader } = this.raft;
+      deps.inspector.logEvents.replaced({ term, member: leader, index, count });
+    };
     this.history = new HistoryCompactor(
       state,
       () => this.driver.isInstalling,

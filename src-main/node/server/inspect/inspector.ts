@@ -9,9 +9,11 @@ import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import type { Faults } from '../../faults/faults.ts';
 import type { NodeIo } from '../../io.ts';
 import type { PeerNetwork } from '../../peer/types.ts';
+import type { LogReader } from '../../raft/log.ts';
 import { raftTiming } from '../../raft/timing.ts';
 import type { ProgressView, RaftStatus, Role } from '../../raft/types.ts';
 import type { WriteAheadLog } from '../../wal/types.ts';
+import { LogEvents } from './log-events.ts';
 import { RaftEvents, roleName } from './raft-events.ts';
 import { RoundTrips } from './round-trips.ts';
 
@@ -42,6 +44,7 @@ const STATES: Readonly<Record<ProgressView['state'], ProgressState>> = {
 /** Records the data for the app's Raft view that Raft itself does not keep. */
 export class Inspector {
   readonly events: RaftEvents;
+  readonly logEvents: LogEvents;
   readonly roundTrips: RoundTrips;
   /** Counts of APPEND messages, including probes without entries. */
   readonly appends = { sent: 0, received: 0 };
@@ -51,11 +54,14 @@ export class Inspector {
   /** The time of the leader's last message in Unix milliseconds, or 0 if this member is the leader. */
   #lastContactMs = 0;
   #installedIndex = 0;
+  /** The latest term in which each other member voted for this one. */
+  readonly #votedInTerm = new Map<bigint, number>();
 
   constructor(deps: InspectorDeps) {
     const { clock, unixMs, config, faults } = deps;
     this.#deps = deps;
     this.events = new RaftEvents(unixMs);
+    this.logEvents = new LogEvents(unixMs);
     this.roundTrips = new RoundTrips(() => clock.nowMs(), config.electionTimeoutMs);
     this.#tickMs = raftTiming(config.heartbeatIntervalMs, config.electionTimeoutMs).tickMs;
     this.events.add(EventKind.STARTED);
@@ -63,20 +69,48 @@ export class Inspector {
   }
 
   sent(messages: readonly Message[]): void {
-    this.appends.sent += appendsIn(messages);
+    for (const message of messages) {
+      switch (message.type) {
+        case MessageType.APPEND:
+          this.appends.sent++;
+          break;
+        case MessageType.VOTE_RESPONSE:
+        case MessageType.PRE_VOTE_RESPONSE:
+          this.logEvents.voteResponded(message);
+          break;
+        default:
+      }
+    }
     this.roundTrips.sent(messages);
   }
 
-  received(from: bigint, messages: readonly Message[]): void {
-    this.appends.received += appendsIn(messages);
+  /** Call this before Raft handles the messages. */
+  received(from: bigint, messages: readonly Message[], log: LogReader): void {
+    for (const message of messages) {
+      switch (message.type) {
+        case MessageType.APPEND:
+          this.appends.received++;
+          break;
+        case MessageType.VOTE:
+        case MessageType.PRE_VOTE:
+          this.logEvents.voteRequested(message, log);
+          break;
+        case MessageType.VOTE_RESPONSE:
+          if (!message.reject) this.#votedInTerm.set(from, message.term);
+          break;
+        default:
+      }
+    }
     this.roundTrips.received(from, messages);
     if (from === this.#before.leader) this.#lastContactMs = this.#deps.unixMs();
   }
 
   leadership(leader: bigint, role: Role, term: number): void {
+    const voters = [...this.#votedInTerm].filter(([, at]) => at === term).map(([id]) => id);
     this.events.leadership(
       { ...this.#before, heardMs: this.#lastContactMs },
       { leader, role, term },
+      role === 'leader' ? voters : [],
     );
     if (role !== 'leader') this.roundTrips.forget();
     if (leader !== this.#before.leader)
@@ -124,6 +158,7 @@ export class Inspector {
       startMs,
       nowMs: unixMs(),
       faultLab: faults !== undefined,
+      tail: undefined,
     };
   }
 
@@ -153,10 +188,4 @@ export class Inspector {
 function progressOf(view: ProgressView): Progress {
   const { id, match, next, state, inflight, recentActive, learner } = view;
   return { id, match, next, state: STATES[state], inflight, recentActive, learner };
-}
-
-function appendsIn(messages: readonly Message[]): number {
-  let count = 0;
-  for (const { type } of messages) if (type === MessageType.APPEND) count++;
-  return count;
 }

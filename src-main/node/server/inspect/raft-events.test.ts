@@ -20,6 +20,7 @@ test('numbers events, and returns those after a given number', () => {
         member: 3n,
         index: 70,
         heardMs: 0,
+        voters: [],
       },
     ],
     lost: false,

@@ -39,6 +39,7 @@ export class RaftEvents {
       index,
       heardMs,
       faultChange: details.faultChange,
+      voters: details.voters ?? [],
     });
     if (this.#events.length > MAX_EVENTS) this.#events.shift();
   }
@@ -47,6 +48,7 @@ export class RaftEvents {
   leadership(
     before: { leader: bigint; role: Role; heardMs: number },
     { leader, role, term }: { leader: bigint; role: Role; term: number },
+    voters: bigint[] = [],
   ): void {
     const details = { term, role: roleName(role) };
     if (before.leader !== 0n && leader === 0n) {
@@ -56,7 +58,7 @@ export class RaftEvents {
         heardMs: before.heardMs,
       });
     }
-    if (role !== before.role) this.add(EventKind.ROLE, details);
+    if (role !== before.role) this.add(EventKind.ROLE, { ...details, voters });
     if (leader !== 0n && leader !== before.leader) {
       this.add(EventKind.LEADER_KNOWN, { ...details, member: leader });
     }

@@ -1,11 +1,6 @@
 /** The conditions that a scenario can wait for, evaluated on the members' Raft state. */
-import type { RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
-
-/** Returns the member that reports itself as leader in the highest term. */
-export function leaderIn({ members }: Pick<RaftView, 'members'>): RaftMemberView | null {
-  const leaders = members.filter(({ role, source }) => role === 'leader' && source !== null);
-  return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0))[0] ?? null;
-}
+import type { RaftEventView, RaftView } from '#contract/raft/raft.ts';
+import { leaderIn } from '../leader.ts';
 
 /** Returns the leader if its term is newer than the old leader's and a quorum follows it. */
 export function successorOf(view: RaftView, old: { name: string; term: number }) {

@@ -5,12 +5,12 @@ import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
+import { leaderIn } from '../leader.ts';
 import {
   allFollow,
   caughtUp,
   hasInspectedMember,
   lagOf,
-  leaderIn,
   snapshotInstalled,
   splitVote,
   successorOf,

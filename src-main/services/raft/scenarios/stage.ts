@@ -10,8 +10,8 @@ import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { ClusterMonitor } from '../../overview/cluster-monitor.ts';
 import { failure } from '../../shared/errors.ts';
 import { inParallel } from '../../shared/parallel.ts';
+import { leaderIn } from '../leader.ts';
 import type { RaftInspector } from '../raft.ts';
-import { leaderIn } from './conditions.ts';
 import type { Action } from './schema.ts';
 
 /** The prefix of all scenario keys, which are deleted at the end. */

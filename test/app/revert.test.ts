@@ -80,8 +80,9 @@ it('recovers with the commands of the History page, each run twice', inFull, asy
   const confirmed = await answer(onTerminal(revert), 'yes');
   expect(confirmed.stdout).toMatch(/restore +\/routes\/a +good.*2 keys reverted/s);
   expect(await start(revert).exit).toMatchObject({ code: 0, stdout: '0 keys reverted\n' });
-  const piped = await start(pipe).exit;
-  expect(piped).toMatchObject({ code: 0, stdout: '2 keys reverted\n' });
+  expect(await start(pipe).exit).toMatchObject({ code: 2, stdout: '' });
+  const piped = await answer(onTerminal(pipe), 'yes');
+  expect(piped).toMatchObject({ code: 0, stdout: expect.stringContaining('2 keys reverted') });
   expect(Object.fromEntries(await client.local('/'))).toEqual({
     ...Object.fromEntries([...keys, '/users/tenant-7/b'].map((key) => [key, 'good'])),
     '/routes/b': 'intended',
@@ -91,7 +92,7 @@ it('recovers with the commands of the History page, each run twice', inFull, asy
   expect(await start(pipe).exit).toMatchObject({ code: 0, stdout: '0 keys reverted\n' });
   expect(await client.local('/')).toEqual(recovered);
 
-  for (const printed of [piped.stderr, confirmed.stdout]) {
+  for (const printed of [piped.stdout, confirmed.stdout]) {
     const [, undo = ''] = /To undo, run: (.+)/.exec(printed) ?? [];
     expect((await start(undo).exit).code).toBe(0);
     const undone = await client.local('/');
@@ -113,6 +114,9 @@ it('limits the list only on a terminal, and reports a closed pipe', inFull, asyn
     stdout: expect.stringMatching(/^3001 /),
     stderr: expect.stringContaining('The reader closed the pipe'),
   });
-  const unconfirmed = await onTerminal('echo 3001 | raftdeck keys revert -').exit;
+  const declined = await answer(onTerminal('echo 3001 | raftdeck keys revert -'), 'no');
+  expect(declined).toMatchObject({ code: 1, stdout: expect.stringContaining('nothing was') });
+  // Like cron, setsid leaves the command without a controlling terminal.
+  const unconfirmed = await onTerminal('echo 3001 | setsid -w raftdeck keys revert -').exit;
   expect(unconfirmed).toMatchObject({ code: 2, stdout: expect.stringContaining('add --yes') });
 });

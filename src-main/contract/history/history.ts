@@ -13,7 +13,17 @@ export const MAX_PAGE_ENTRIES = 1_000;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
 export const MAX_SELECTED_REVISIONS = 100_000;
-const MAX_ENTRY_CHANGES = 100_000;
+export const MAX_ENTRY_CHANGES = 100_000;
+
+const REVERT_VERDICTS = [
+  'restore',
+  'delete',
+  'same',
+  'skipped',
+  'leased',
+  'terminating',
+  'unwritable',
+] as const;
 
 const filter = z
   .object({
@@ -33,14 +43,17 @@ const search = z
   .object({ words: searchWords, decodesKeys, hiddenKeys: hidden, hiddenPrefixes: hidden })
   .strict();
 
+/** An entry names more than MAX_CHANGES_NAMED changes, as far as they fit into the page. */
+const namesAll = z.boolean().optional();
+
 /** Revision 1 is the empty store, so the first change has revision 2. */
 const changeRevision = revision.refine((r) => r > 1, 'expected a revision above 1');
 const selectedRevision = z
   .object({
     revision: changeRevision,
     /** The keys that its entry names. */
-    keys: z.array(nonEmptyKey).max(MAX_CHANGES_NAMED),
-    /** The entry is exact and names all keys that pass the filter, so the revision need not be read again. */
+    keys: z.array(nonEmptyKey).max(MAX_ENTRY_CHANGES),
+    /** Exactly these keys are reverted, so the revision need not be read again. They may be a part of its keys. */
     hasAllKeys: z.boolean().optional(),
   })
   .strict();
@@ -86,6 +99,7 @@ export const HISTORY_CALLS = {
       limit: z.number().int().min(1).max(MAX_PAGE_ENTRIES).optional(),
       /** Leaves every `summary` null, which saves two reads per entry. Use `history.summaries` for them. */
       omitsSummaries: z.boolean().optional(),
+      namesAll,
       /** Lets a slow page end with its first entries, before it is full. */
       mayEndEarly: z.boolean().optional(),
       /** The page ends before the revisions that are expensive to read, and fails only if it starts with them. */
@@ -113,6 +127,7 @@ export const HISTORY_CALLS = {
       listedAt: revision.optional(),
       /** Also lists the earlier versions of rarely written keys. */
       listsEarlier: z.boolean().optional(),
+      namesAll,
       compactedAt: revision.default(0),
     }),
     output: gives<HistoryPage>(),
@@ -156,6 +171,8 @@ export const HISTORY_CALLS = {
       ...preview,
       /** Lists the keys that have changed again first, each with `ifOverwritten` and the summary of that write. */
       startsWithChanged: z.boolean().optional(),
+      /** Lists only the keys with these verdicts. */
+      verdicts: z.array(z.enum(REVERT_VERDICTS)).optional(),
       offset: z.number().int().min(0),
       limit: z.number().int().min(1).max(MAX_SUMMARIES),
     }),
@@ -340,8 +357,7 @@ export interface Neighbour {
 }
 
 /** What a revert does to a key. Only `restore` and `delete` write it. The others are named like the counts of RevertCheck. */
-export type RevertVerdict =
-  'restore' | 'delete' | 'same' | 'skipped' | 'leased' | 'terminating' | 'unwritable';
+export type RevertVerdict = (typeof REVERT_VERDICTS)[number];
 
 export interface RevertedKey {
   key: Uint8Array;
@@ -375,6 +391,8 @@ export interface RevertCheck extends UndoCheck {
   terminating?: number;
   /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */
   maybeTerminating?: number;
+  /** Restored keys that may have been deleted again on purpose, because the later history is too expensive to read. */
+  unchecked?: number;
   /** Keys that have or had a lease. They are reverted only with `includesLeased`. */
   leased: number;
   /** The revision and the hash of the finished preview, to pass to `history.revert`. */

@@ -13,7 +13,10 @@ function consentIn(members: Record<string, unknown>, flags: { yes?: true } = {})
   const properties = Object.entries(members).map(([name, value]) => [name, { value }]);
   vi.stubGlobal('process', Object.create(process, Object.fromEntries(properties)));
   const output = { out: vi.fn(), err: vi.fn(), write: vi.fn() };
-  return { consent: requireConsent(PLAN, flags, output), printed: output.err.mock.calls };
+  return {
+    consent: requireConsent({ plan: PLAN, question: 'This compacts prod.' }, flags, output),
+    printed: output.err.mock.calls,
+  };
 }
 
 function terminal(reply: string) {

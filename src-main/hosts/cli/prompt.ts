@@ -1,7 +1,21 @@
 /** Prompts on the terminal. */
-import { Writable } from 'node:stream';
+import { closeSync, openSync } from 'node:fs';
+import { type Readable, Writable } from 'node:stream';
 import { CodedError } from '#base/errors.ts';
 import { type Output, UsageError } from './output/output.ts';
+import { cutItems } from './output/terminal.ts';
+
+/** The terminal of this process, wherever its standard input comes from. */
+const TERMINAL = process.platform === 'win32' ? '\\\\.\\CONIN$' : '/dev/tty';
+
+export interface Consent {
+  /** Complete lines. The indented ones are cut to the terminal's width. */
+  plan: string;
+  /** One sentence with the totals and the cluster, because the plan may scroll away. */
+  question: string;
+  /** Standard input had the command's data, and `canPromptAfterInput` holds. */
+  followsInput?: boolean;
+}
 
 /** On Windows, Electron is a GUI program, which receives no input from the console. */
 function lacksConsoleInput(): boolean {
@@ -18,16 +32,28 @@ export function canPrompt(): boolean {
   return isOnTerminal() && !lacksConsoleInput();
 }
 
+/** Like `canPrompt`, for a command that has read its standard input. cron and CI have no terminal to open. */
+export function canPromptAfterInput(): boolean {
+  if (process.stderr.isTTY !== true || lacksConsoleInput()) return false;
+  try {
+    closeSync(openSync(TERMINAL, 'r'));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** Resolves with the line that the user typed, or null after Ctrl-C or Ctrl-D. A secret is not echoed. */
 export async function prompt(
   question: string,
   output: Output,
   isSecret = false,
+  input: Readable = process.stdin,
 ): Promise<string | null> {
   const { createInterface } = await import('node:readline');
   // In terminal mode, readline turns off the echo and prints the input itself.
   const discard = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const lines = createInterface({ input: process.stdin, output: discard, terminal: isSecret });
+  const lines = createInterface({ input, output: discard, terminal: isSecret });
   output.err(question);
   try {
     for await (const line of lines) return line;
@@ -43,20 +69,27 @@ export async function prompt(
  * script needs no consent.
  */
 export async function requireConsent(
-  plan: string,
+  { plan, question, followsInput }: Consent,
   flags: { yes?: true },
   output: Output,
 ): Promise<void> {
-  if (!needsPrompt(flags)) return;
-  if (!canPrompt()) {
+  if (followsInput ? flags.yes : !needsPrompt(flags)) return;
+  if (!followsInput && !canPrompt()) {
     output.err(plan);
     const message = 'cannot read a reply from the terminal, so nothing was changed';
     throw new UsageError(message, 'add --yes to confirm');
   }
-  const response = await prompt(`${plan}Continue? (yes/no) `, output);
+  const text = `${cutItems(plan, process.stderr)}${question} Continue? (yes/no) `;
+  const response = await (followsInput ? promptOnTerminal : prompt)(text, output);
   if (!/^y(es)?$/i.test(response?.trim() ?? '')) {
     throw new CodedError('Cancelled', 'nothing was changed');
   }
+}
+
+async function promptOnTerminal(question: string, output: Output): Promise<string | null> {
+  const { ReadStream } = await import('node:tty');
+  const terminal = new ReadStream(openSync(TERMINAL, 'r'));
+  return prompt(question, output, false, terminal).finally(() => terminal.destroy());
 }
 
 /** Returns whether `requireConsent` lets the user decline. */

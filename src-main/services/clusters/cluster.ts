@@ -200,7 +200,11 @@ export class Cluster implements Disposable {
     );
     const { monitor } = this;
     this.revisionTimes = this.#disposables.add(
-      new RevisionTimes(join(operationsDir, 'revision-times.json'), times.wallClockMs),
+      new RevisionTimes(
+        join(operationsDir, 'revision-times.json'),
+        times.wallClockMs,
+        times.isOnDemand,
+      ),
     );
     this.#disposables.add(
       monitor.observeRevisions((overview) => this.revisionTimes.observe(overview)),

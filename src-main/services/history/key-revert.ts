@@ -11,6 +11,8 @@ export interface RevertRules {
   attachesLeases?: boolean | undefined;
   /** Reverts a change even if the key has changed again. */
   isForced?: boolean;
+  /** The key is absent, but was created and deleted again after its newest selected change. */
+  isDeletedAgain?: boolean;
   /** Returns whether a version must not be written again, because it is marked for deletion. */
   isTerminating(version: KeyValue): boolean;
 }
@@ -60,7 +62,8 @@ export class KeyRevert {
     const hasPreviousValue = isSameValue(state, before);
     // A key that was deleted and created again is not the one that this revision created.
     const isOtherKey = before === null && state?.createRevision !== after?.createRevision;
-    const hasChangedAgain = isOtherKey || !(hasPreviousValue || isSameValue(state, after));
+    const hasOtherValue = !(hasPreviousValue || isSameValue(state, after));
+    const hasChangedAgain = isOtherKey || hasOtherValue || this.#rules.isDeletedAgain === true;
     if (hasPreviousValue && !restoresLease) this.#obstacle = null;
     else if (hasChangedAgain && !this.#rules.isForced) this.#obstacle ??= 'skipped';
     else if (before !== null && this.#rules.isTerminating(before)) this.#obstacle ??= 'terminating';

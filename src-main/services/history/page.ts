@@ -4,6 +4,7 @@ import type { HistoryPage } from '#contract/history/history.ts';
 import { requestBounds } from '../keys/revisions/history-bounds.ts';
 import type { ReplayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
+import { AllChanges } from './all-changes.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { listedRanges } from './listed-ranges.ts';
 import { nextWindow, type PageQuery, refusePage } from './page-windows.ts';
@@ -90,7 +91,12 @@ async function readWindows(
       accepts,
       receivesPuts,
     };
-    const end = await replayChanges(source, replayed, found, signal);
+    const all = query.namesAll ? new AllChanges() : null;
+    const add: WindowSearch['add'] = (change, written) => {
+      found.add(change, written);
+      all?.add(change);
+    };
+    const end = await replayChanges(source, replayed, { add }, signal);
     if (end.kind === 'late') break;
     // A window that a compaction has shortened is read again.
     if (end.kind !== 'compacted' || end.revision <= page.compactedAt) index += 1;
@@ -98,8 +104,9 @@ async function readWindows(
       page.compactedAt = end.revision;
       continue;
     }
-    const { entries, lastDropped, unsearched } = await found.finish(source, signal);
-    page.entries.push(...entries);
+    const { entries, unsearched, ...searched } = await found.finish(source, signal);
+    const lastDropped = all?.complete(entries) ?? searched.lastDropped;
+    page.entries.push(...entries.filter(({ revision }) => revision > (lastDropped ?? 0)));
     page.after = lastDropped ?? after;
     if (unsearched > 0) page.unsearched = (page.unsearched ?? 0) + unsearched;
     page.isConfirmed &&= end.kind === 'done';

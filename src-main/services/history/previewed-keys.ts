@@ -6,6 +6,7 @@ import { historyMessage } from '#messages/history.ts';
 import { failure } from '../shared/errors.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import type { HistorySource } from './events.ts';
+import type { LaterDeletions } from './later-deletions.ts';
 import type { UsableLeases } from './usable-leases.ts';
 
 /** Frees the keys of a preview, which stay listed after its run. A later run reads the history again. */
@@ -22,6 +23,7 @@ export interface RevertPlan {
   changes: readonly ChangedKey[];
   /** Remembers which leases existed, so that an expiry after the preview skips one key instead of failing the run. */
   leases: UsableLeases;
+  laterDeletions: LaterDeletions;
 }
 
 interface KeptPreview {
@@ -63,13 +65,14 @@ export class PreviewedKeys implements Disposable {
   /** Throws FailedPrecondition if the preview is no longer kept, and Compacted. */
   async list(
     { etcd, values }: HistorySource,
-    { offset, limit, startsWithChanged, ...preview }: CallParsed<'history.revertKeys'>,
+    { offset, limit, startsWithChanged, verdicts, ...preview }: CallParsed<'history.revertKeys'>,
     signal: AbortSignal,
   ): Promise<RevertedKey[]> {
     if (this.#last?.id !== idOf(preview))
       throw failure('FailedPrecondition', historyMessage('previewOutdated'));
     const keys = this.#last[startsWithChanged ? 'changedFirst' : 'keys'];
-    const page = keys.slice(offset, offset + limit);
+    const wanted = verdicts ? keys.filter(({ verdict }) => verdicts.includes(verdict)) : keys;
+    const page = wanted.slice(offset, offset + limit);
     return mapInParallel(page, CONCURRENT_SUMMARIES, async ({ ifOverwritten, ...planned }) => {
       const offer = startsWithChanged && ifOverwritten !== null ? { ifOverwritten } : null;
       const isWritable = offer?.ifOverwritten === 'restore' || offer?.ifOverwritten === 'delete';

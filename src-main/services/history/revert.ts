@@ -18,8 +18,8 @@ import type { ClusterAccess } from '../users/access.ts';
 import { RoleCheck } from '../users/role-check.ts';
 import { findChangedKeys, findSelectedKeys } from './changed-keys.ts';
 import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
-import type { HistorySource } from './events.ts';
 import { KeyRevert, mayRestoreLease, type Versions } from './key-revert.ts';
+import { LaterDeletions, type RevertSource } from './later-deletions.ts';
 import { listedRanges } from './listed-ranges.ts';
 import type { ChangedKey, PlannedKey, PreviewedKeys, RevertPlan } from './previewed-keys.ts';
 import { UsableLeases } from './usable-leases.ts';
@@ -34,10 +34,12 @@ interface KeyPlan {
   reverted: KeyRevert;
   /** Set for a key that has changed again. It is the same as `reverted` if the caller overwrites the key. */
   forced: KeyRevert | null;
+  /** It is unknown whether the key was deleted again. */
+  isUnchecked: boolean;
 }
 
 export async function* checkRevert(
-  source: HistorySource,
+  source: RevertSource,
   input: StreamParsed<'history.revertCheck'>,
   previewed: PreviewedKeys,
   signal: AbortSignal,
@@ -59,6 +61,7 @@ export async function* checkRevert(
     unwritable: 0,
     terminating: 0,
     maybeTerminating: 0,
+    unchecked: 0,
     uncertain: 0,
   };
   const sample: RevertCheck['sample'] = [];
@@ -72,7 +75,7 @@ export async function* checkRevert(
     (verdict === 'restore' || verdict === 'delete') && !role.keys.canWrite(key)
       ? 'unwritable'
       : verdict;
-  for await (const { reverted, forced } of revertKeys(source, revert, plan, signal)) {
+  for await (const { reverted, forced, isUnchecked } of revertKeys(source, revert, plan, signal)) {
     if (keys.length % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
     const { key, value } = reverted;
     const { revision, losesLease } = forced ?? reverted;
@@ -85,6 +88,7 @@ export async function* checkRevert(
     if (change === null || (verdict === 'unwritable' && input.skipsUnwritable)) continue;
     role.noteWrite(key);
     if (losesLease) counts.permanent += 1;
+    if (isUnchecked) counts.unchecked += 1;
     if (reverted.isPartial) counts.partial += 1;
     if (input.skipsTerminating && value && source.values.decrypt({ key, value }) === null)
       counts.maybeTerminating += 1;
@@ -101,7 +105,7 @@ export async function* checkRevert(
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */
 export async function* revertChanges(
-  source: HistorySource,
+  source: RevertSource,
   input: StreamParsed<'history.revert'>,
   previewed: PreviewedKeys,
   access?: ClusterAccess,
@@ -121,7 +125,7 @@ export async function* revertChanges(
 }
 
 async function startPlan(
-  source: HistorySource,
+  source: RevertSource,
   revert: Revert,
   role: RoleCheck,
   signal = new AbortController().signal,
@@ -132,11 +136,12 @@ async function startPlan(
   const changes = [...distinct.values()].sort(
     (a, b) => compareBytes(a.key, b.key) || b.revision - a.revision,
   );
-  return { changes, leases: new UsableLeases(source.etcd, role.keys) };
+  const laterDeletions = new LaterDeletions(source, changes, revert.checkedAt);
+  return { changes, leases: new UsableLeases(source.etcd, role.keys), laterDeletions };
 }
 
 async function findChanges(
-  source: HistorySource,
+  source: RevertSource,
   { filter, revision, keys, selection }: Revert,
   signal: AbortSignal,
 ): Promise<ChangedKey[]> {
@@ -154,9 +159,9 @@ async function findChanges(
 
 /** Yields each key once all its changes have been reverted. */
 async function* revertKeys(
-  source: HistorySource,
+  source: RevertSource,
   revert: Revert,
-  { changes, leases }: RevertPlan,
+  { changes, leases, laterDeletions }: RevertPlan,
   signal?: AbortSignal,
 ): AsyncGenerator<KeyPlan> {
   const isTerminating = (version: KeyValue) =>
@@ -165,10 +170,11 @@ async function* revertKeys(
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
   const forcedRules = { ...rules, isForced: true, includesLeased: true };
   const overwritten = new Set(revert.overwrites?.map(nameOf));
+  let isUnchecked = false;
   const choose = ([kept, forced]: [KeyRevert, KeyRevert]): KeyPlan =>
     kept.verdict === 'skipped'
-      ? { reverted: overwritten.has(nameOf(kept.key)) ? forced : kept, forced }
-      : { reverted: kept, forced: null };
+      ? { reverted: overwritten.has(nameOf(kept.key)) ? forced : kept, forced, isUnchecked }
+      : { reverted: kept, forced: null, isUnchecked };
   let current: [KeyRevert, KeyRevert] | undefined;
   for (let first = 0; first < changes.length; first += LOOKUP_KEYS) {
     const some = changes.slice(first, first + LOOKUP_KEYS);
@@ -178,13 +184,20 @@ async function* revertKeys(
     ]);
     const restorable = versions.filter((one) => mayRestoreLease(one, revert));
     await leases.read(restorable.map(({ before }) => before?.lease ?? 0n));
-    for (const [i, { key }] of some.entries()) {
+    for (const [i, { key, revision }] of some.entries()) {
+      const one = versions[i] as Omit<Versions, 'hasLiveLease'>;
       if (!current?.[0].key.equals(key)) {
         if (current !== undefined) yield choose(current);
         const [copy, present] = [Buffer.from(key), presents[i] ?? null];
-        current = [new KeyRevert(copy, present, rules), new KeyRevert(copy, present, forcedRules)];
+        const looksUntouched = present === null && one.after === null;
+        const isDeletedAgain =
+          looksUntouched && (await laterDeletions.follow({ key, revision }, signal));
+        isUnchecked = isDeletedAgain === null;
+        current = [
+          new KeyRevert(copy, present, { ...rules, isDeletedAgain: isDeletedAgain === true }),
+          new KeyRevert(copy, present, forcedRules),
+        ];
       }
-      const one = versions[i] as Omit<Versions, 'hasLiveLease'>;
       const hasLiveLease = mayRestoreLease(one, revert) && leases.has(one.before?.lease ?? 0n);
       for (const way of current) way.add({ ...one, hasLiveLease });
     }

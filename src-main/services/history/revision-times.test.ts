@@ -44,6 +44,25 @@ it('gives both ends of a short gap, which a restart leaves', () => {
   ]);
 });
 
+it.each([
+  ['a command follows the app', false, true],
+  ['the app follows a command', true, false],
+])('does not date the changes between two runs if %s', (_, isFirstCommand, isSecondCommand) => {
+  const runAt = (atMs: number, revision: number, isCommand: boolean) => {
+    const times = new RevisionTimes(file, () => atMs, isCommand);
+    times.record(at(atMs, revision));
+    times.record(at(atMs + 3_000, revision + 1));
+    times.dispose();
+    return times;
+  };
+  runAt(HOUR_MS, 20, isFirstCommand);
+  const second = runAt(HOUR_MS + 60_000, 30, isSecondCommand);
+  for (const times of [second, restarted(at(HOUR_MS + 70_000, 31))]) {
+    expect(times.timesOf([21, 22, 31])).toEqual([HOUR_MS + 3_000, null, HOUR_MS + 63_000]);
+    expect(times.revisionsAt([HOUR_MS + 1_000, HOUR_MS + 40_000])).toEqual([20, null]);
+  }
+});
+
 it('knows the revision within a gap only if nothing was written during the gap', () => {
   const timesMs = [0, 6_000, HOUR_MS / 2];
   expect(restarted(at(HOUR_MS, 12)).revisionsAt(timesMs)).toEqual([null, 12, 12]);

@@ -32,12 +32,18 @@ const stored = z.object({
   schemaVersion: z.literal(1),
   last: position,
   samples: z.array(z.tuple([z.number(), z.number()])),
+  breaksMs: z.array(z.number()).default([]),
+  /** A command has made the last observation. */
+  isCommand: z.boolean().default(false),
 });
 
 export class RevisionTimes implements Disposable {
   readonly #file: string;
   readonly #wallClockMs: () => number;
+  readonly #isCommand: boolean;
   #timeline = new RevisionTimeline();
+  /** The times of the observations that began or followed a command's run, ascending. Nothing followed the cluster before them. */
+  #breaksMs: number[] = [];
   /** Null until the cluster has been observed. Saved times are not used before that. */
   #last: Position | null = null;
   #firstAtMs = Number.POSITIVE_INFINITY;
@@ -45,7 +51,8 @@ export class RevisionTimes implements Disposable {
   #hasUnsavedRevisions = false;
   #firstObservation: Promise<unknown> | null = null;
 
-  constructor(file: string, wallClockMs: () => number) {
+  constructor(file: string, wallClockMs: () => number, isCommand = false) {
+    this.#isCommand = isCommand;
     this.#file = file;
     this.#wallClockMs = wallClockMs;
   }
@@ -70,7 +77,7 @@ export class RevisionTimes implements Disposable {
 
   record(now: Position): void {
     this.#firstAtMs = Math.min(this.#firstAtMs, now.atMs);
-    let last = this.#last ?? this.#load();
+    let last = this.#last ?? this.#load(now.atMs);
     if (last !== null && isOtherHistory(last, now)) {
       this.#timeline = new RevisionTimeline();
       this.#hasUnsavedRevisions = true;
@@ -117,7 +124,8 @@ export class RevisionTimes implements Disposable {
       const index = firstWith(samples, revision);
       const afterMs = samples[index - 1]?.atMs;
       const atMs = samples[index]?.atMs ?? this.#wallClockMs();
-      return afterMs !== undefined && atMs - afterMs <= MAX_GAP_MS ? { afterMs, atMs } : null;
+      if (afterMs === undefined || this.#hasBreak(afterMs, atMs)) return null;
+      return atMs - afterMs <= MAX_GAP_MS ? { afterMs, atMs } : null;
     });
   }
 
@@ -130,9 +138,10 @@ export class RevisionTimes implements Disposable {
       // Nothing was written before the store was seen empty.
       if (before === undefined)
         return samples[0]?.revision === EMPTY_REVISION ? EMPTY_REVISION : later;
-      const isKnown =
-        atMs - before.atMs <= MAX_GAP_MS || samples[index]?.revision === before.revision;
-      return isKnown ? before.revision : later;
+      const next = samples[index];
+      const isFollowed =
+        atMs - before.atMs <= MAX_GAP_MS && !this.#hasBreak(before.atMs, next?.atMs ?? atMs);
+      return isFollowed || next?.revision === before.revision ? before.revision : later;
     });
   }
 
@@ -146,9 +155,17 @@ export class RevisionTimes implements Disposable {
     return this.#last === null ? [] : [...this.#timeline.entries(), this.#last];
   }
 
-  #load(): Position | null {
+  #hasBreak(afterMs: number, upToMs: number): boolean {
+    const breaksMs = this.#breaksMs;
+    const index = firstIndex(0, breaksMs.length, (i) => (breaksMs[i] ?? 0) > afterMs);
+    return (breaksMs[index] ?? Number.POSITIVE_INFINITY) <= upToMs;
+  }
+
+  #load(nowMs: number): Position | null {
     try {
-      const { last, samples } = stored.parse(JSON.parse(readFileSync(this.#file, 'utf8')));
+      const saved = stored.parse(JSON.parse(readFileSync(this.#file, 'utf8')));
+      const { last, samples, breaksMs, isCommand } = saved;
+      this.#breaksMs = isCommand || this.#isCommand ? [...breaksMs, nowMs] : breaksMs;
       for (const [atMs, revision] of samples) this.#timeline.append({ atMs, revision });
       return last;
     } catch {
@@ -163,12 +180,14 @@ export class RevisionTimes implements Disposable {
     if (last === null || !this.#hasUnsavedRevisions) return;
     this.#savedAtMs = last.atMs;
     const samples = this.#timeline.entries().map(({ atMs, revision }) => [atMs, revision]);
+    // One break between two samples is enough, so there are never more breaks than samples.
+    const timesMs = this.#samples().map(({ atMs }) => atMs);
+    const breaksMs = timesMs.filter((atMs, i) => this.#hasBreak(timesMs[i - 1] ?? atMs, atMs));
+    const saved = { schemaVersion: 1, last, samples, breaksMs, isCommand: this.#isCommand };
     const temporary = `${this.#file}.new`;
     try {
       mkdirSync(dirname(this.#file), { recursive: true, mode: 0o700 });
-      writeFileSync(temporary, JSON.stringify({ schemaVersion: 1, last, samples }), {
-        mode: 0o600,
-      });
+      writeFileSync(temporary, JSON.stringify(saved), { mode: 0o600 });
       renameSync(temporary, this.#file);
       this.#hasUnsavedRevisions = false;
     } catch {

@@ -212,6 +212,11 @@ const en = {
     one: '{n} key is skipped, because it has changed again or its lease has expired.',
     other: '{n} keys are skipped, because they have changed again or their leases have expired.',
   },
+  unchecked: {
+    one: 'Raftdeck could not check whether {n} key was deleted again on purpose, because the later history is too large or cannot be read.',
+    other:
+      'Raftdeck could not check whether {n} keys were deleted again on purpose, because the later history is too large or cannot be read.',
+  },
   same: {
     one: '{n} key already has its previous value.',
     other: '{n} keys already have their previous values.',
@@ -407,6 +412,7 @@ const zh: Translation<typeof en> = {
   notReverted: '未还原',
   kept: '{n} 个键之后又有变更，未被还原。',
   undoSkipped: '{n} 个键之后又有变更或租约已过期，将被跳过。',
+  unchecked: '之后的历史过大或无法读取，Raftdeck 未能检查这 {n} 个键是否又被有意删除。',
   same: '{n} 个键已是之前的值。',
   uncertain: '另有 {n} 个键可能已被写入，将先行检查。',
   includeLeased: '包括 {n} 个带租约的键',

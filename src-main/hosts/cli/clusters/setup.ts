@@ -100,7 +100,8 @@ export async function resetCluster(
     throw new UsageError(`resetting ${effect}`, 'add --yes to confirm');
   const { raiseRevision } = options;
   const note = raiseRevision ? '' : `${RESTART_WATCHERS}\n`;
-  await requireConsent(`Resetting ${effect}.\n${note}`, options, output);
+  const question = `This deletes all data of ${id}.`;
+  await requireConsent({ plan: `Resetting ${effect}.\n${note}`, question }, options, output);
   const reset = async (client: ContractClient) => {
     const input = { clusterId: id, from, ...(raiseRevision && { raiseRevision }) };
     const { loadedSeed, hasDisabledAuth } = await client.call('clusters.reset', input);

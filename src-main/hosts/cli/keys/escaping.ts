@@ -32,6 +32,13 @@ export function formatBytes(bytes: Uint8Array, { escapes }: EscapeOptions): stri
   return escapes === true ? text : text.replaceAll('\\\\', '\\');
 }
 
+/** Returns the words that pass a key to a suggested command. `escaped` is its form with --escapes. */
+export function keyArgument(escaped: string): string[] {
+  // A key that starts with a dash would be read as a flag.
+  const word = escaped.replace(/^-/, '\\x2d');
+  return word.includes('\\') ? [word, '--escapes'] : [word];
+}
+
 /** Formats each key with `formatBytes`, on its own line. */
 export function formatLines(rows: readonly { key: Uint8Array }[], escaping: EscapeOptions): string {
   return joinPlainKeys(rows) ?? rows.map(({ key }) => `${formatBytes(key, escaping)}\n`).join('');

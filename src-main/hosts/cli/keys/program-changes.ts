@@ -6,30 +6,31 @@ import type { ChangesFlags } from './changes/changes.ts';
 import type { RevertFlags } from './changes/revert.ts';
 
 const CHANGES_HELP = `
-A line has the revision, its time if Raftdeck was following the cluster, the event, the key and what
-changed. In a pipe, the line of a transaction names up to 50 keys. --search finds the others too.
+A line has the revision, its time if the app was following the cluster, the event, the key and what
+changed. On a terminal, a transaction has one line. In a pipe, each of its keys has a line, without
+the values, so that grep can choose keys for keys revert.
 
 Examples:
   raftdeck keys changes /routes/ --deleted
   raftdeck keys changes --rev 4121..4282 --search tenant-7`;
 
 const REVERT_HELP = `
-Reverts what keys changes lists for the same revisions and filters. Each key gets its own previous
-value, and a key that has changed again is skipped. --search and grep choose entire revisions, and
-only --prefix and --deleted limit the keys within a revision, so give them to both commands.
-Reverting a creation deletes the key, and grep finds creations too, so try --dry-run first.
+Reverts what keys changes lists for the same revisions and filters, in up to 100000 revisions. Each
+key gets its own previous value, and a key that has changed again is skipped. With -, it reverts
+exactly the keys of the piped lines. --search chooses entire revisions. Reverting a creation deletes
+the key, so limit a pipe with --rev or --deleted. The command shows its plan, and prompts.
 
 Examples:
+  raftdeck keys revert 4121 --prefix /users/tenant-7/
   raftdeck keys revert 4121..4282 --prefix /routes/ --deleted
-  raftdeck keys changes /users/ --deleted | grep tenant-7/ |
-    raftdeck keys revert - --prefix /users/ --deleted --yes`;
+  raftdeck keys changes /users/ --rev 4121..4282 | grep -v tenant-7/ | raftdeck keys revert -`;
 
 type Report = (exitCode: number) => void;
 
 /** `command` already has the flags that select a cluster. */
 export function addChanges(command: Command, output: Output, report: Report): void {
   filtered(command)
-    .description('list the changes of a cluster, newest first, one line per revision')
+    .description('list the changes of a cluster, newest first')
     .argument('[prefix]', 'only keys with this prefix')
     .option(
       '--rev <revisions>',
@@ -38,7 +39,7 @@ export function addChanges(command: Command, output: Output, report: Report): vo
     )
     .option(
       '--limit <n>',
-      'maximum number of lines (default: 50 on a terminal, otherwise all)',
+      'maximum number of revisions (default: 50 on a terminal, otherwise all)',
       integer(1, Number.MAX_SAFE_INTEGER),
     )
     .option('--skip-forbidden', 'leave out the keys that the user may not read')
@@ -66,7 +67,7 @@ export function addRevert(command: Command, output: Output, report: Report): voi
       severalNonEmpty,
     )
     .option('--dry-run', 'show what would change, without writing')
-    .option('--yes', 'revert without prompting')
+    .option('-y, --yes', 'revert without prompting')
     .addHelpText('after', REVERT_HELP)
     .action(async (args: string[], flags: RevertFlags) => {
       const { revertChanges } = await import('./changes/revert.ts');

@@ -12,7 +12,12 @@ import { overviewWhere } from '../clusters/cluster-state.ts';
 import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
-import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
+import {
+  type ClusterFlags,
+  clusterName,
+  type Target,
+  withCluster,
+} from '../keys/target/cluster.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { isOnTerminal, requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
@@ -67,7 +72,9 @@ export function promoteMember(wanted: string, flags: MemberFlags, output: Output
 export function removeMember(wanted: string, flags: MemberFlags, output: Output): Promise<number> {
   return onMember(wanted, flags, output, async (target, member, nodes) => {
     const { name, memberId: id, isLearner } = member;
-    await requireConsent(`Would remove ${name} (ID ${id}) permanently\n`, flags, output);
+    const plan = `Would remove ${name} (ID ${id}) permanently\n`;
+    const question = `This removes 1 of ${nodes.length} members from ${clusterName(target)}.`;
+    await requireConsent({ plan, question }, flags, output);
     if (!flags.force && !isLearner) await compareData(target, nodes, output);
     const input = {
       clusterId: target.clusterId,

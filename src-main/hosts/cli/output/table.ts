@@ -17,7 +17,7 @@ export function table(cells: readonly (readonly string[])[], indent = ''): strin
 }
 
 /** Returns the terminal columns of a text. The package string-width does too, but adds 100 ms to a command's start. */
-function widthOf(text: string): number {
+export function widthOf(text: string): number {
   if (ASCII.test(text)) return text.length;
   const characters = [...text.replace(ZERO_WIDTH, '')];
   return characters.reduce((sum, one) => sum + eastAsianWidth(one.codePointAt(0) ?? 0), 0);

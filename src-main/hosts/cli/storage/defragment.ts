@@ -4,10 +4,15 @@ import type { ReclaimPlan, ResizedMember } from '#contract/storage/reclaim.ts';
 import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
-import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
+import {
+  type ClusterFlags,
+  clusterName,
+  type Target,
+  withCluster,
+} from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { requireConsent } from '../prompt.ts';
-import { defragmentStep, requireEqualData, resizedLine } from './reclaim.ts';
+import { countMembers, defragmentStep, requireEqualData, resizedLine } from './reclaim.ts';
 
 export interface DefragmentFlags extends ClusterFlags {
   /** Default: all members. */
@@ -34,7 +39,8 @@ export function defragmentStorage(flags: DefragmentFlags, output: Output): Promi
       output.out(flags.json ? jsonLine({ dryRun: true, members: names, skipped }) : steps);
       return code;
     }
-    if (names.length > 0) await requireConsent(steps, flags, output);
+    const question = `This defragments ${countMembers(names.length)} of ${clusterName(target)}.`;
+    if (names.length > 0) await requireConsent({ plan: steps, question }, flags, output);
     else if (skipped.length === 0) output.err('There is nothing to defragment.\n');
     const resized: ResizedMember[] = [];
     try {

@@ -10,7 +10,12 @@ import { storageMessage } from '#messages/storage.ts';
 import { checkEqualData } from '#services/storage/equal-data.ts';
 import { reportDenial } from '../keys/bulk/denied-plan.ts';
 import { jsonLine } from '../keys/read.ts';
-import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
+import {
+  type ClusterFlags,
+  clusterName,
+  type Target,
+  withCluster,
+} from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { needsPrompt, requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
@@ -53,7 +58,11 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
       reportDenial(plan, {}, output);
       return code;
     }
-    await requireConsent(planText(plan), flags, output);
+    await requireConsent(
+      { plan: planText(plan), question: questionOf(plan, target) },
+      flags,
+      output,
+    );
     const events: ReclaimEvent[] = [];
     try {
       await run(target, plan, flags, (event) => {
@@ -144,6 +153,11 @@ function planText({ compactTo, members, isFull, obstacle }: Plan): string {
   return steps.map((step) => `Would ${step}\n`).join('') || 'There is nothing to reclaim.\n';
 }
 
+function questionOf({ compactTo, members }: Plan, target: Target): string {
+  const compacts = compactTo === null ? '' : `compacts to revision ${compactTo} and `;
+  return `This ${compacts}defragments ${countMembers(members.length)} of ${clusterName(target)}.`;
+}
+
 /** Returns null for an event that is not printed. */
 function eventLine(event: ReclaimEvent): string | null {
   switch (event.kind) {
@@ -179,4 +193,8 @@ function withCommandHint(error: unknown, last: ReclaimEvent | undefined, again: 
   }
   if (last?.kind !== 'confirming') return error;
   return withHint(`find the member that is full: ${suggest(['doctor'], again)}`);
+}
+
+export function countMembers(count: number): string {
+  return count === 1 ? '1 member' : `${count} members`;
 }

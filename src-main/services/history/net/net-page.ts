@@ -25,6 +25,8 @@ import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-s
 /** A page takes many round trips, so it has more entries than a replayed one. */
 export const NET_PAGE_WRITES = 400;
 export const NET_PAGE_DELETIONS = 550;
+/** With `namesAll`, this covers the transactions of an etcd with the default --max-txn-ops. */
+const MAX_NAMED_CHANGES = 128;
 /** After this time, a page ends with its next batch of deletions. */
 const DELETIONS_TIMEOUT_MS = 15_000;
 /** A page starts again this often if a compaction removes the revisions that it reads. */
@@ -113,7 +115,8 @@ async function readPage(
     break;
   }
   const covered = newestFirst(revisions).filter(({ revision }) => revision > after);
-  const found = await searchRevisions(source.etcd, covered, changeFilter, signal);
+  const maxNamed = wanted.namesAll ? MAX_NAMED_CHANGES : undefined;
+  const found = await searchRevisions(source.etcd, covered, changeFilter, signal, maxNamed);
   const unsearched = found.unsearched + undecidedKeys.skipped;
   return { ...page, after, entries: found.entries, ...(unsearched > 0 && { unsearched }) };
 }

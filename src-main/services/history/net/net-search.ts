@@ -42,6 +42,7 @@ export async function searchRevisions(
   revisions: readonly NetRevision[],
   filter: ChangeFilter,
   signal: AbortSignal,
+  maxNamed?: number,
 ): Promise<SearchResult> {
   const matches = new Map<number, Candidate>();
   const candidates: Candidate[] = [];
@@ -67,7 +68,7 @@ export async function searchRevisions(
   });
   const entries = revisions.flatMap((one) => {
     const match = matches.get(one.revision);
-    return match === undefined ? [] : toEntry(one, match);
+    return match === undefined ? [] : toEntry(one, match, maxNamed);
   });
   const open = new Set([...undecided].map(({ revision }) => revision));
   return { entries, unsearched: [...open].filter((revision) => !matches.has(revision)).length };
@@ -97,9 +98,9 @@ function toChange({ key, kind, revision }: Candidate): KeyChange {
   return { key: keyOf(key.name), kind, revision };
 }
 
-function toEntry(one: NetRevision, match: Candidate): HistoryEntry {
+function toEntry(one: NetRevision, match: Candidate, maxNamed?: number): HistoryEntry {
   const entry: HistoryEntry = { ...emptyEntry(), isNet: true };
-  for (const change of changesOf(one)) addChange(entry, toChange(change));
+  for (const change of changesOf(one)) addChange(entry, toChange(change), maxNamed);
   entry.counts.deleted = one.deletedCount;
   markMatch(entry, toChange(match), {
     valueBytes: ASSUMED_VALUE_BYTES,

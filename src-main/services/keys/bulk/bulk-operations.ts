@@ -287,6 +287,21 @@ export class BulkOperations implements Disposable {
     return this.#folder.withJournal(id, read);
   }
 
+  /** Returns the revisions that undos have written since a revision. A redo does not count. */
+  async undoRevisions(after: number): Promise<Set<number>> {
+    const revisions = new Set<number>();
+    for (const { id, header, isRedo, progress } of await this.#folder.all()) {
+      if (header.work.kind !== 'undo' || isRedo || progress.revision <= after) continue;
+      await this.readJournal(id, async (journal) => {
+        for await (const { steps, revision } of journal.done()) {
+          // A transaction that writes nothing reports the revision of an earlier write.
+          if (steps.length > 0) revisions.add(revision);
+        }
+      });
+    }
+    return revisions;
+  }
+
   skippedKeys(id: string, sink: StreamSink<LeftKey[]>): StreamSource {
     const folder = this.#folder;
     return pausable(sink, async function* () {

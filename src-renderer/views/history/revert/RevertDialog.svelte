@@ -105,12 +105,13 @@ const command = $derived.by(() => {
 >
   {#if 'omission' in target && target.omission}<p class="t-warn" data-testid="revert-omission">{target.omission}</p>{/if}
   {#if revert?.check && 'filter' in target && (run.phase === 'checked' || run.phase === 'ended')}
-    {@const { total, changedAgain, skipped, same, partial, terminating, maybeTerminating, leased, permanent, unwritable } = revert.check}
+    {@const { total, changedAgain, skipped, same, partial, terminating, maybeTerminating, leased, permanent, unwritable, unchecked } = revert.check}
     {#if run.isOver ? skipped : changedAgain}
       <p class="t-warn" data-testid="revert-skipped">{run.isOver ? w('kept', { n: skipped }) : w('changedAgain', { n: changedAgain ?? 0 })}</p>
     {/if}
     {#if run.isOver ? changedAgain : total}<RevertedKeys run={revert} revision={target.revision} check={revert.check} />{/if}
     {#if partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: partial })}</p>{/if}
+    {#if unchecked}<p class="t-warn" data-testid="revert-unchecked">{w('unchecked', { n: unchecked })}</p>{/if}
     {#if terminating}<p class="t-warn">{kubernetesText('skipsTerminating', { n: terminating })}</p>{/if}
     {#if maybeTerminating}<p class="t-warn">{kubernetesText('maybeTerminating', { n: maybeTerminating })}</p>{/if}
     {#if same && !run.isOver}<p>{w('same', { n: same })}</p>{/if}

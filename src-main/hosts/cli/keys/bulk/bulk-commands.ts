@@ -4,10 +4,10 @@ import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { isOnTerminal, requireConsent } from '../../prompt.ts';
 import { suggest } from '../../suggested-command.ts';
-import { formatBytes, parseArgument } from '../escaping.ts';
+import { formatBytes, keyArgument, parseArgument } from '../escaping.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { type ScopeFlags, scopeOf } from '../scope.ts';
-import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 import { hasSecondCluster } from '../target/two-clusters.ts';
 import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
 import { countKeys, runOperation } from './operation.ts';
@@ -93,16 +93,10 @@ export function deleteKeys(
     const { deleted, revision } = await client.call('keys.delete', { clusterId, keys: [key] });
     if (deleted === 0) throw noSuchKey([key], flags);
     output.out(flags.json === true ? jsonLine({ changed: 1, revision }) : '1 key deleted\n');
-    output.err(`To undo, run: ${restoreCommand(key, again)}\n`);
+    const words = keyArgument(formatBytes(key, { escapes: true }));
+    output.err(`To undo, run: ${suggest(['keys', 'restore', ...words], again)}\n`);
     return EXIT_OK;
   });
-}
-
-function restoreCommand(key: Uint8Array, again: string): string {
-  const text = formatBytes(key, { escapes: true });
-  // A key that starts with a dash would be read as a flag.
-  const word = text.replace(/^-/, '\\x2d');
-  return suggest(['keys', 'restore', word, ...(word.includes('\\') ? ['--escapes'] : [])], again);
 }
 
 function named(args: readonly string[], flags: ScopeFlags): BulkScope {
@@ -130,7 +124,7 @@ async function changeKeys(
     const plan: Plan = { kind: action.kind, scope, check, join, leased };
     const run = reviewPlan(plan, flags, output);
     if (run === null) return EXIT_OK;
-    if (check.changes > 1 && action.kind === 'delete') await confirmed(plan, flags, output);
+    if (check.changes > 1 && action.kind === 'delete') await confirmed(place, plan, flags, output);
     output.err(notesOf(plan));
     const input = { clusterId: place.clusterId, scope, action, revision: check.revision };
     return runOperation(place, 'keys.bulkRun', input, run, flags, output);
@@ -156,8 +150,15 @@ async function checked(
 }
 
 /** Unlike other changes, a deletion of several keys requires --yes in a script too. */
-async function confirmed(plan: Plan, flags: BulkFlags, output: Output): Promise<void> {
+async function confirmed(
+  target: Target,
+  plan: Plan,
+  flags: BulkFlags,
+  output: Output,
+): Promise<void> {
   if (flags.yes === true) return;
-  if (isOnTerminal()) return requireConsent(planText(plan, flags), flags, output);
-  throw new UsageError(`${countKeys(plan.check.changes)} would be deleted`, 'add --yes to confirm');
+  const keys = countKeys(plan.check.changes);
+  if (!isOnTerminal()) throw new UsageError(`${keys} would be deleted`, 'add --yes to confirm');
+  const question = `This deletes ${keys} in ${clusterName(target)}.`;
+  await requireConsent({ plan: planText(plan, flags), question }, flags, output);
 }

@@ -42,7 +42,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   const revisionsIn = (stdout: string) => (stdout.match(/^\d+/gm) ?? []).map(Number);
   const withoutTimes = (stdout: string) => stdout.replace(/^(\d+) +\S+ +/gm, '$1 ');
 
-  it('lists one line for each revision, newest first', async () => {
+  it('lists one line for each key in a pipe, newest first', async () => {
     const first = await write({ '/app/config': '{"level":"info","port":80}' });
     await write({ '/app/config': '{"level":"debug","port":80}' });
     await write({ '/app/a': '1', '/app/b': '2', '/other': '3' });
@@ -53,8 +53,10 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(withoutTimes(stdout).split('\n')).toEqual([
       expect.stringMatching(/^\d+ created {2}\/app\/large {2}\(\d[\d.]* \w+\)$/),
       expect.stringContaining(`${first + 4} created  /app/two\\nlines\\xff  x`),
-      `${first + 3} mixed    /app/a /app/b  (2 keys in /app/: 1 changed, 1 deleted)`,
-      `${first + 2} created  /app/a /app/b  (2 keys in /app/)`,
+      `${first + 3} deleted  /app/a  (1 of 2)`,
+      `${first + 3} changed  /app/b  (2 of 2)`,
+      `${first + 2} created  /app/a  (1 of 2)`,
+      `${first + 2} created  /app/b  (2 of 2)`,
       `${first + 1} changed  /app/config  level: "info" -> "debug"`,
       expect.stringContaining(`${first} created  /app/config  `),
       '',
@@ -95,10 +97,11 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const first = await write(many);
     for (let i = 0; i < 120; i++) await write({ '/m/counter': String(i) });
     const all = await run('changes /m/');
-    expect(revisionsIn(all.stdout)).toHaveLength(121);
-    expect(all.stdout).toContain(' and 10 more  (60 keys in /m/)\n');
-    expect(all.stderr).toContain('grep cannot see all keys of 1 revision');
-    expect(revisionsIn((await run('changes --search /m/59')).stdout)).toEqual([first]);
+    expect(revisionsIn(all.stdout)).toHaveLength(180);
+    expect(all.stderr).not.toContain('grep');
+    const found = await run('changes --search /m/59 --json');
+    expect(JSON.parse(found.stdout).revision).toBe(first);
+    expect(found.stderr).toContain('grep cannot see all keys of 1 revision');
     const limited = await run('changes /m/ --limit 2');
     expect(revisionsIn(limited.stdout)).toEqual([first + 120, first + 119]);
     expect(limited.stderr).toContain(`Revision ${first + 118} and earlier are not listed`);
@@ -134,7 +137,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toEqual(before);
   });
 
-  it.each(['', ' --json'])('takes revisions from the lines of "keys changes%s"', async (format) => {
+  it.each(['', ' --json'])('reverts the chosen lines of "keys changes%s"', async (format) => {
     await write({ '/u/t7/a': '1', '/u/t7/b': '1', '/u/t8/a': '1', '/u/t8/b': '1' });
     await write({ '/u/t7/a': '2' });
     await write({ '/u/t8/a': '2' });
@@ -142,12 +145,15 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const { stdout } = await run(`changes /u/ --rev ${first}..${format}`);
     const lines = stdout.split('\n').filter((line) => line.includes('t7'));
     const { code, stderr } = await pipe(lines.join('\n'), 'revert - --prefix /u/ --yes');
-    expect(stderr).toContain('reverted together even if only one matched: 3 keys in 2 revisions');
+    const [note, other] = format
+      ? ['reverted together even if only one matched: 3 keys in 2 revisions', '1']
+      : ['Not on any line, and so not reverted: 1 key', '2'];
+    expect(stderr).toContain(note);
     expect(await stored()).toEqual({
       '/u/t7/a': '1',
       '/u/t7/b': '1',
       '/u/t8/a': '2',
-      '/u/t8/b': '1',
+      '/u/t8/b': other,
     });
     expect(code).toBe(0);
   });
@@ -157,24 +163,20 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       Object.fromEntries(Array.from({ length: 55 }, (_, i) => [`${folder}${i}`, value]));
     await write({ '/u/a b': '/bill/a', '/u/b': '1', '/bill/a': '1', ...many('/m/', '1') });
     const one = await write({ '/u/a b': null, '/u/b': 'intended', '/bill/a': 'intended' });
-    const large = await write({ ...many('/m/', null), '/m/new': 'intended' });
+    await write({ ...many('/m/', null), '/m/new': 'intended' });
     const before = await stored();
     const list = async (prefix: string) =>
       (await run(`changes ${prefix} --deleted${format}`)).stdout;
-    const refusals = [
-      ['/u/', '--prefix /u/', `revision ${one} also changed /u/b,`],
-      ['/u/', '--prefix /bill/', `revision ${one} also changed /bill/a,`],
-      ['/m/', '--prefix /m/', `revision ${large} also changed /m/`],
-    ] as const;
-    for (const [prefix, filters, text] of refusals) {
-      const refused = { code: 1, stdout: '', stderr: expect.stringContaining(text) };
-      expect(await pipe(await list(prefix), `revert - ${filters} --yes`)).toEqual(refused);
-    }
+    const refused = { code: 1, stdout: '', stderr: expect.stringContaining('nothing was changed') };
+    expect(await pipe(await list('/u/'), 'revert - --prefix /bill/ --yes')).toEqual(refused);
+    const foreign = (await list('/m/')) + (await list('/u/')).replace('/u/a b', '/u/c');
+    expect(await pipe(foreign, 'revert - --yes')).toEqual(refused);
     expect(await stored()).toEqual(before);
 
     const lines = (await list('/u/')) + (await list('/m/'));
-    const done = await pipe(lines, 'revert - --deleted --yes');
+    const done = await pipe(lines, 'revert - --yes');
     expect(done).toMatchObject({ code: 0, stdout: '56 keys reverted\n' });
+    expect(await stored()).toMatchObject({ '/u/b': 'intended', '/m/new': 'intended' });
     await pipe(`${one}\n`, 'revert - --yes');
     expect(await stored()).toMatchObject({ '/u/b': '1', '/bill/a': '1' });
   });
@@ -223,6 +225,21 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(stderr).toContain('--overwrite has no effect on /p/typo');
     expect(JSON.parse((await run(line)).stdout)).toMatchObject({ changed: 0, same: 2 });
     expect(await stored()).toEqual({ '/p/config': 'tuned', '/p/leader': 'b', '/p/\xff': 'x' });
+  });
+
+  it('skips a key that was deleted again, and suggests a command for only that key', async () => {
+    await write({ '/tokens/t1': '1', '/tokens/t2': '2', '/tokens/t22': '3', '/tokens/t3': '4' });
+    const revert = `revert ${(await remove('/tokens/')).header?.revision} --yes`;
+    const undone = await run(revert);
+    await run(`undo ${/keys undo (\w+)/.exec(undone.stderr)?.[1]}`);
+    expect(await run(revert)).toMatchObject({ code: 0, stdout: '4 keys reverted\n' });
+    await write({ '/tokens/t2': null, '/tokens/t22': null, '/tokens/t3': null });
+    const { code, stdout, stderr } = await run(revert);
+    expect([code, stdout]).toEqual([1, '0 keys reverted\n']);
+    const [, advice = ''] = /run: .* keys (restore \/tokens\/t2 --rev \d+)/.exec(stderr) ?? [];
+    for (const _ of [1, 2]) expect((await run(advice)).code).toBe(0);
+    await run(`${revert} --overwrite /tokens/t3`);
+    expect(await stored()).toEqual({ '/tokens/t1': '1', '/tokens/t2': '2', '/tokens/t3': '4' });
   });
 
   it('restores a leased key only on request, and with its lease', async () => {
@@ -302,8 +319,28 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const startMs = Date.now();
     await write({ '/t/new': '1' });
     const now = vi.spyOn(Date, 'now').mockReturnValue(startMs + 60_000);
-    const { stdout } = await changes('--since', '1m').finally(() => now.mockRestore());
+    const { stdout, stderr } = await changes('--since', '1m').finally(() => now.mockRestore());
     expect(stdout).toMatch(/^\d+ +20\d\d-\S+Z +created +\/t\/new +1\n$/);
+    expect(stderr).toMatch(/revision \d+ may be up to \d+ s older than --since/);
+  });
+
+  it('does not take the samples of two commands for a followed period', async () => {
+    const dataDir = join(dir, 'commands');
+    const command = (line: string) => runInProcess([...line.split(' '), '--data-dir', dataDir]);
+    await command(`connections add saved --endpoints ${servers.member.clientUrl}`);
+    for (const key of ['/t/a', '/t/b']) {
+      await write({ [key]: '1' });
+      await command('keys changes /t/');
+    }
+    await write({ '/t/a': null });
+    const startMs = Date.now();
+    await write({ '/t/b': null });
+    expect((await command('keys changes /t/ --deleted')).stdout).toMatch(/^(\d+ +- .*\n){2}$/);
+    const now = vi.spyOn(Date, 'now').mockReturnValue(startMs + 20_000);
+    const revert = command('keys revert 2.. --deleted --since 20s --yes');
+    const { code, stderr } = await revert.finally(() => now.mockRestore());
+    expect(stderr).toContain('the start of the period is unknown');
+    expect([code, await stored()]).toEqual([1, {}]);
   });
 
   it('leads to keys manifests under Kubernetes, and skips a terminating object', async () => {
@@ -360,6 +397,12 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       expect(stderr).toContain('add --replay');
     });
 
+    it('restores a deleted key, and reports that later deletions were not checked', async () => {
+      const { code, stdout, stderr } = await run(`revert ${first + 1} --yes --json`);
+      expect([code, JSON.parse(stdout)]).toMatchObject([0, { changed: 1, unchecked: 1 }]);
+      expect(stderr).toContain('Not checked: whether anybody deleted 1 key again');
+    });
+
     it('accepts a line that lacks a key which has changed again', async () => {
       await write({ '/w/config': 'tuned', '/w/other': '1' });
       const wipe = await write({ '/w/config': null, '/w/other': null });
@@ -397,7 +440,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       expect(await asUser(line)).toEqual({ code: 1, stdout: '', stderr });
     }
     const listed = await asUser('changes --deleted --skip-forbidden');
-    expect(revisionsIn(listed.stdout)).toEqual([revision]);
+    expect(revisionsIn(listed.stdout)).toEqual([revision, revision]);
     expect(listed.stdout.match(/\/\w+\/a/g)?.sort()).toEqual(['/app/a', '/read/a']);
     expect(listed.stderr).toContain('keys that this user may not read are left out');
     const denied = await asUser(`revert ${revision} --prefix /read/ --yes`);

@@ -1,15 +1,28 @@
 /** Implements `raftdeck keys changes`. */
 import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
-import { type HistoryEntry, MAX_CHANGES_NAMED, MAX_SUMMARIES } from '#contract/history/history.ts';
+import {
+  type HistoryEntry,
+  MAX_CHANGES_NAMED,
+  MAX_ENTRY_CHANGES,
+  MAX_SUMMARIES,
+} from '#contract/history/history.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
+import { columnsOf } from '../../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
-import { countChanges, entryJson, formatTime, textLine } from './lines.ts';
+import { withAllKeys } from './all-keys.ts';
+import {
+  countChanges,
+  entryJson,
+  formatTime,
+  namesAllKeys,
+  pipeLines,
+  terminalLine,
+} from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions } from './listing.ts';
-import { type FilterFlags, queryOf } from './query.ts';
+import { type ChangeQuery, type FilterFlags, queryOf } from './query.ts';
 import { parseRevisions, spanOf } from './revisions.ts';
 
 const TERMINAL_LINES = 50;
-const TERMINAL_KEYS = 3;
 
 export interface ChangesFlags extends Omit<ClusterFlags, 'rev'>, FilterFlags {
   rev?: string[];
@@ -18,6 +31,7 @@ export interface ChangesFlags extends Omit<ClusterFlags, 'rev'>, FilterFlags {
 }
 
 interface Printed {
+  /** The number of revisions. */
   lines: number;
   /** The lines that cannot name all keys of their revision. */
   shortened: number;
@@ -30,16 +44,22 @@ export function listChanges(
   { rev, ...flags }: ChangesFlags,
   output: Output,
 ): Promise<number> {
-  const query = queryOf(prefix, rev?.map(parseRevisions) ?? null, flags);
+  const namesAll = !flags.json && !process.stdout.isTTY;
+  const query = { ...queryOf(prefix, rev?.map(parseRevisions) ?? null, flags), namesAll };
   return withCluster(flags, output, async (target) => {
     const listing = await ChangeListing.open(target, query, output);
-    const printed = await print(target, listing, flags, output);
+    const printed = await print(target, listing, query, flags, output);
     if (printed.shortened > 0 && !process.stdout.isTTY) {
-      output.err(
-        `Warning: grep cannot see all keys of ${countRevisions(printed.shortened)}, because a line names at most ${MAX_CHANGES_NAMED}. --search finds the others too.\n`,
-      );
+      const reason = flags.json
+        ? `all keys of ${countRevisions(printed.shortened)}, because --json names at most ${MAX_CHANGES_NAMED}. Without --json, each key has a line`
+        : `the keys of ${countRevisions(printed.shortened)} with more than ${MAX_ENTRY_CHANGES} keys. Such a line stands for all of them, so choose among them with a longer prefix`;
+      output.err(`Warning: grep cannot see ${reason}.\n`);
     }
-    output.err(describeOmissions(listing.omissions) + describeReach(listing, printed));
+    output.err(
+      describeOmissions(listing.omissions) +
+        listing.describePeriod() +
+        describeReach(listing, printed),
+    );
     if (printed.lines === 0 && prefix !== undefined && spanOf(prefix) !== null) {
       output.err(`${prefix} was taken as a prefix. To select revisions, write --rev ${prefix}.\n`);
     }
@@ -52,27 +72,34 @@ export function listChanges(
 async function print(
   target: Target,
   listing: ChangeListing,
+  { filter, namesAll }: ChangeQuery,
   flags: ChangesFlags,
   output: Output,
 ): Promise<Printed> {
   const isTerminal = process.stdout.isTTY === true;
   const limit = flags.limit ?? (isTerminal ? TERMINAL_LINES : Number.POSITIVE_INFINITY);
-  const maxKeys = isTerminal ? TERMINAL_KEYS : MAX_CHANGES_NAMED;
-  const layout = { ...flags, maxKeys, revisionChars: String(listing.newest).length, timeChars: 0 };
+  const layout = { ...flags, revisionChars: String(listing.newest).length, timeChars: 0 };
+  const format = (entry: HistoryEntry): string => {
+    if (flags.json) return entryJson(entry);
+    if (isTerminal) return terminalLine(entry, layout, columnsOf(process.stdout));
+    return pipeLines(entry, layout);
+  };
   const printed: Printed = { lines: 0, shortened: 0 };
   for await (const page of listing.pages(limit)) {
-    const entries = page.entries.slice(0, limit - printed.lines);
+    const listed = page.entries.slice(0, limit - printed.lines);
+    const entries = namesAll
+      ? await withAllKeys(target, filter, listed, (entry) => countChanges(entry) > 1)
+      : listed;
     for (const { atMs } of entries) {
       layout.timeChars = Math.max(layout.timeChars, formatTime(atMs).length);
     }
     for (let first = 0; first < entries.length; first += MAX_SUMMARIES) {
       const some = await withSummaries(target, entries.slice(first, first + MAX_SUMMARIES));
-      const lines = some.map((entry) => (flags.json ? entryJson(entry) : textLine(entry, layout)));
-      if (!(await output.write(lines.join('')))) {
+      if (!(await output.write(some.map(format).join('')))) {
         return { ...printed, cut: { upTo: some[0]?.revision ?? 0, reason: 'closed' } };
       }
       printed.lines += some.length;
-      printed.shortened += some.filter((one) => countChanges(one) > one.changes.length).length;
+      printed.shortened += some.filter((one) => !namesAllKeys(one)).length;
     }
     if (printed.lines < limit) continue;
     const upTo = page.entries[entries.length]?.revision ?? page.after;

@@ -1,37 +1,67 @@
-/** Formats an entry of the history as one line of `keys changes`. `piped-lines.ts` reads such a line again. */
+/** Formats an entry of the history as lines of `keys changes`. `piped-lines.ts` reads such a line again. */
 import { displayText } from '#common/escapes.ts';
 import { formatSize } from '#common/sizes.ts';
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import type { ChangeKind, HistoryEntry, ValueSummary } from '#contract/history/history.ts';
 import { asText } from '#services/keys/files/as-text.ts';
+import { widthOf } from '../../output/table.ts';
+import { cutLine } from '../../output/terminal.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
 
 const KINDS: readonly ChangeKind[] = ['created', 'changed', 'deleted'];
+const MAX_TERMINAL_KEYS = 3;
 
 export interface LineLayout extends EscapeOptions {
   revisionChars: number;
   timeChars: number;
-  /** The most keys that a line names. */
-  maxKeys: number;
 }
 
 export function countChanges({ counts }: HistoryEntry): number {
   return counts.created + counts.changed + counts.deleted;
 }
 
+export function namesAllKeys(entry: HistoryEntry): boolean {
+  return entry.changes.length === countChanges(entry);
+}
+
 export function formatTime(atMs: number | null): string {
   return atMs === null ? '-' : `${new Date(atMs).toISOString().slice(0, 19)}Z`;
 }
 
-export function textLine(entry: HistoryEntry, layout: LineLayout): string {
-  const columns = [
-    String(entry.revision).padEnd(layout.revisionChars),
-    formatTime(entry.atMs).padEnd(layout.timeChars),
-    eventOf(entry).padEnd('changed'.length),
-    ...(countChanges(entry) === 1 ? describeOne(entry, layout) : describeSeveral(entry, layout)),
-  ];
-  return `${columns.join('  ')}\n`;
+/** Returns one line for the revision. A transaction names as many of its keys as fit before their count. */
+export function terminalLine(entry: HistoryEntry, layout: LineLayout, columns: number): string {
+  let line = revisionLine(entry, layout, MAX_TERMINAL_KEYS);
+  for (let keys = MAX_TERMINAL_KEYS - 1; keys >= 0 && widthOf(line) > columns; keys--) {
+    line = revisionLine(entry, layout, keys);
+  }
+  return `${cutLine(line, columns)}\n`;
+}
+
+/**
+ * Returns one line for each key, so that grep chooses keys. Something always follows the key, which shows where it ends.
+ * If the entry lacks keys, its line names none, because a match of one would choose all.
+ */
+export function pipeLines(entry: HistoryEntry, layout: LineLayout): string {
+  const total = countChanges(entry);
+  if (total === 1 || !namesAllKeys(entry)) return `${revisionLine(entry, layout, 0)}\n`;
+  const start = startOf(entry, layout);
+  const lines = entry.changes.map(
+    ({ key, kind }, i) =>
+      `${start}  ${kind}  ${formatBytes(key, layout)}  (${i + 1} of ${total})\n`,
+  );
+  return lines.join('');
+}
+
+function revisionLine(entry: HistoryEntry, layout: LineLayout, maxKeys: number): string {
+  const isSingle = countChanges(entry) === 1;
+  const keys = isSingle ? describeOne(entry, layout) : describeSeveral(entry, layout, maxKeys);
+  return [startOf(entry, layout), eventOf(entry).padEnd('changed'.length), ...keys].join('  ');
+}
+
+function startOf({ revision, atMs }: HistoryEntry, layout: LineLayout): string {
+  const time = formatTime(atMs).padEnd(layout.timeChars);
+  return `${String(revision).padEnd(layout.revisionChars)}  ${time}`;
 }
 
 export function entryJson(entry: HistoryEntry): string {
@@ -89,14 +119,14 @@ function describeOne({ changes, summary }: HistoryEntry, escaping: EscapeOptions
   return summary === null ? names : [...names, summaryText(summary)];
 }
 
-/** Names the keys in full, so that grep finds each of them. */
-function describeSeveral(entry: HistoryEntry, layout: LineLayout): string[] {
+function describeSeveral(entry: HistoryEntry, layout: LineLayout, maxKeys: number): string[] {
   const { changes, counts, isNet } = entry;
-  const names = changes.slice(0, layout.maxKeys).map(({ key }) => formatBytes(key, layout));
+  const names = changes.slice(0, maxKeys).map(({ key }) => formatBytes(key, layout));
   const total = countChanges(entry);
   const more = total > names.length ? ` and ${total - names.length} more` : '';
   const kinds = kindsOf(entry).map((kind) => `${counts[kind]} ${kind}`);
   const parts = kinds.length > 1 ? `: ${kinds.join(', ')}` : '';
-  const folder = entry.folder?.length ? ` in ${formatBytes(entry.folder, layout)}` : '';
-  return [names.join(' ') + more, `(${isNet ? 'at least ' : ''}${total} keys${folder}${parts})`];
+  const folder = formatBytes(entry.folder ?? new Uint8Array(), layout);
+  const summary = `${isNet ? 'at least ' : ''}${total} keys${folder && ` in ${folder}`}${parts}`;
+  return [maxKeys === 0 ? `${folder}…` : names.join(' ') + more, `(${summary})`];
 }

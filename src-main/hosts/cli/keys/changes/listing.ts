@@ -15,7 +15,7 @@ import type { Output } from '../../output/output.ts';
 import { ExplainedDenial, explainDenial } from '../denial-hint.ts';
 import { isExpensive } from '../expensive-replay.ts';
 import type { Target } from '../target/cluster.ts';
-import { type ChangeQuery, findPeriodStart } from './query.ts';
+import { type ChangeQuery, findPeriodStart, type PeriodStart } from './query.ts';
 
 /** Revision 1 is the empty store, and has no change. */
 const EMPTY_REVISION = 1;
@@ -50,6 +50,9 @@ export class ChangeListing {
   /** The selected revisions, oldest first and without overlaps. */
   readonly spans: readonly RevisionSpan[];
   #bounds: HistoryBounds;
+  #period: PeriodStart | null = null;
+  /** The listed revisions that may be older than the period, newest first. */
+  readonly #maybeOlder: number[] = [];
   #hasAgreedToReplay = false;
 
   private constructor(
@@ -76,12 +79,13 @@ export class ChangeListing {
       .catch((error: unknown) => rethrow(error, target, query));
     const { newest } = bounds;
     for (const span of query.spans ?? []) requirePast(span, newest);
-    const start = periodMs === undefined ? 0 : await findPeriodStart(target, periodMs);
+    const period = periodMs === undefined ? null : await findPeriodStart(target, periodMs);
     const spans = (query.spans ?? [{ after: 0, upTo: newest }]).map(({ after, upTo }) => ({
-      after: Math.max(after, start, EMPTY_REVISION),
+      after: Math.max(after, period?.after ?? 0, EMPTY_REVISION),
       upTo: Math.min(upTo, newest),
     }));
     const listing = new ChangeListing(target, query, output, bounds, withoutOverlaps(spans));
+    listing.#period = period;
     if (await leavesOutKeys(target, query)) listing.omissions.isRestricted = true;
     return listing;
   }
@@ -94,6 +98,15 @@ export class ChangeListing {
   get compactedAt(): number | null {
     const { compactedAt } = this.#bounds;
     return compactedAt > (this.spans[0]?.after ?? compactedAt) ? compactedAt : null;
+  }
+
+  /** Returns a warning if the listed revisions may reach further back than --since, and otherwise an empty string. */
+  describePeriod(): string {
+    const [newest, oldest] = [this.#maybeOlder[0], this.#maybeOlder.at(-1)];
+    const seconds = Math.ceil((this.#period?.earlyMs ?? 0) / 1_000);
+    if (newest === undefined || seconds === 0) return '';
+    const which = newest === oldest ? `revision ${newest}` : `revisions ${oldest} to ${newest}`;
+    return `Warning: ${which} may be up to ${seconds} s older than --since, because etcd records no times. The revisions from ${newest + 1} on are within the period.\n`;
   }
 
   /** Yields the pages newest first. `limit` only makes them smaller. */
@@ -118,6 +131,9 @@ export class ChangeListing {
       const pages = [page, ...missed];
       const entries = pages.flatMap((one) => one.entries).filter((one) => this.#isSelected(one));
       entries.sort((a, b) => b.revision - a.revision);
+      for (const { revision } of entries) {
+        if (revision <= (this.#period?.upTo ?? 0)) this.#maybeOlder.push(revision);
+      }
       // A page also searches the revisions between the selected ones.
       const unsearched = Math.min(
         pages.reduce((sum, one) => sum + (one.unsearched ?? 0), 0),
@@ -195,10 +211,10 @@ export class ChangeListing {
   }
 
   get #input() {
-    const { filter, words } = this.#query;
+    const { filter, words, namesAll } = this.#query;
     const { compactedAt } = this.#bounds;
     const search = { words, decodesKeys: true };
-    return { clusterId: this.#target.clusterId, filter, search, compactedAt };
+    return { clusterId: this.#target.clusterId, filter, search, compactedAt, namesAll };
   }
 }
 

@@ -9,6 +9,7 @@ export async function describeOtherChanges(
   { client, clusterId }: Target,
   { filter, revisions: selection, omissions }: Selection,
   escaping: EscapeOptions,
+  isPiped: boolean,
 ): Promise<string> {
   const input = { clusterId, filter, revision: selection[0].revision, selection };
   // A hint must not prevent the revert.
@@ -19,7 +20,7 @@ export async function describeOtherChanges(
   const lines = neighbours.map((one) => describeNeighbour(one, escaping));
   if (count > 0) {
     lines.push(
-      `These revisions also changed ${isComplete ? '' : 'at least '}${countKeys(count)} outside the filters. To revert all of their keys, omit --prefix and --deleted.\n`,
+      `These revisions also changed ${isComplete ? '' : 'at least '}${countKeys(count)} outside the filters. To revert all of their keys, ${isPiped ? 'pass the revisions without' : 'omit'} --prefix and --deleted.\n`,
     );
   } else if (!isComplete && !omissions.isRestricted) {
     lines.push(

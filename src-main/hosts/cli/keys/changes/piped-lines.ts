@@ -1,68 +1,82 @@
-/** Reads the lines of `keys changes` again, so that `keys revert -` writes only the keys that they show. */
+/**
+ * Reads the lines of `keys changes` again. `line-keys.ts` then finds the keys that they stand for.
+ *
+ * Input:  `42  -  deleted  /a  b  (2 of 75)`
+ * Result: revision 42, the event `deleted`, and the text `/a  b  (2 of 75)`.
+ * Reason: a key can contain spaces, so only the real keys of the revision can show where its name ends.
+ *
+ * A line can also stand for several keys: with --json, on a terminal, from version 0.11.0, or if they are too many.
+ */
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 import { startsWith } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
 import { sharedFolder } from '#common/keys/folders.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
-import { MAX_CHANGES_NAMED, type RevertedKey } from '#contract/history/history.ts';
-import { type EscapeOptions, formatBytes } from '../escaping.ts';
-import type { Selection } from './selection.ts';
+import { MAX_CHANGES_NAMED } from '#contract/history/history.ts';
+import { formatBytes } from '../escaping.ts';
 
-const TEXT_LINE = /^(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(?:created|changed|deleted|mixed) +(.*)$/s;
+/** Further spaces after the event belong to the key. */
+const TEXT_LINE =
+  /^\s*(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(created|changed|deleted|mixed {0,2}) {1,2}(.*?)\r?$/s;
 const SEVERAL_KEYS = /^(.*) {2}\((at least )?(\d+) keys(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
+const ONE_OF_SEVERAL = / {2}\(\d+ of \d+\)$/;
 const MORE_KEYS = / and \d+ more$/;
 const JSON_LINE = z.object({
   revision: z.number(),
+  event: z.string().optional(),
   counts: z.record(z.string(), z.number()).optional(),
   keys: z.array(z.object({ key: z.string(), keyBase64: z.string() }).partial()).optional(),
   isNet: z.boolean().optional(),
 });
 
-/** The keys that one line shows. */
-export interface ShownKeys {
+export interface PipedLine {
+  event: string;
+  /** The key and what follows it. It is empty for JSON. */
+  text: string;
+  several?: SeveralKeys;
+}
+
+export interface SeveralKeys {
   count: number;
-  /** The revision may have changed more than `count` keys that pass the filters. */
+  /** The revision may have changed more than `count` keys. */
   isNet: boolean;
+  /** The folder of all keys, as it was printed. It is empty if that is unknown. */
+  folder: string;
   names(key: Uint8Array): boolean;
-  /** Returns whether the key can be one of those that the line only counts, or that net changes cannot see. */
-  counts(key: Uint8Array): boolean;
+  /** Set if the line only counts some keys. Returns whether a key can be one of those. */
+  counts?: (key: Uint8Array) => boolean;
 }
 
 /** `shown` is null if the line has no keys. Returns null if `keys changes` does not print such a line. */
-export function readLine(line: string): { digits: string; shown: ShownKeys | null } | null {
-  if (line.startsWith('{')) return readJson(line);
+export function readLine(line: string): { digits: string; shown: PipedLine | null } | null {
+  if (line.trimStart().startsWith('{')) return readJson(line);
   // grep can colour its matches.
-  const [, digits, rest] = TEXT_LINE.exec(stripVTControlCharacters(line)) ?? [];
-  return digits === undefined || rest === undefined ? null : { digits, shown: readText(rest) };
+  const [, digits, event = '', text = ''] = TEXT_LINE.exec(stripVTControlCharacters(line)) ?? [];
+  if (digits === undefined) return null;
+  const several = readSeveral(text.trim());
+  return { digits, shown: { event: event.trim(), text, ...(several && { several }) } };
 }
 
-function readText(text: string): ShownKeys {
-  // The line may have been printed with or without --escapes, and has lost the spaces around it.
-  const forms = (key: Uint8Array) => [formatBytes(key, {}), formatBytes(key, { escapes: true })];
-  const isOnlyKey = (name: string) =>
-    text === name.trim() || text.startsWith(`${name.replace(/^ +/, '')}  `);
+/** A line may have been printed with or without --escapes. */
+export function printedForms(key: Uint8Array): string[] {
+  return [...new Set([formatBytes(key, {}), formatBytes(key, { escapes: true })])];
+}
+
+function readSeveral(text: string): SeveralKeys | null {
   const [, named, atLeast, count, folder = ''] = SEVERAL_KEYS.exec(text) ?? [];
-  if (named === undefined) {
-    return {
-      count: 1,
-      isNet: false,
-      names: (key) => forms(key).some(isOnlyKey),
-      counts: () => false,
-    };
-  }
+  if (named === undefined || ONE_OF_SEVERAL.test(text)) return null;
   // A name can contain spaces, so it ends only where the folder of the next name starts.
   const lists = [named, named.replace(MORE_KEYS, '')].map((list) => ` ${list} ${folder}`);
   const isListed = (name: string) =>
     lists.some((list) => list.includes(` ${name.replace(/^ +/, '')} ${folder}`));
   const isNet = atLeast !== undefined;
-  const hasMore = isNet || MORE_KEYS.test(named);
+  const hasMore = isNet || MORE_KEYS.test(named) || named === `${folder}…`.trimStart();
+  const counts = (key: Uint8Array) => printedForms(key).some((name) => name.startsWith(folder));
   return {
     count: Number(count),
     isNet,
-    // The summary of a single key can look like a count.
-    names: (key) => forms(key).some((name) => isListed(name) || isOnlyKey(name)),
-    counts: (key) => hasMore && forms(key).some((name) => name.startsWith(folder)),
+    folder,
+    names: (key) => printedForms(key).some(isListed),
+    ...(hasMore && { counts }),
   };
 }
 
@@ -73,77 +87,21 @@ function readJson(line: string): ReturnType<typeof readLine> {
   } catch {
     return null;
   }
-  const { revision, counts, keys, isNet = false } = parsed;
+  const { revision, event = 'mixed', counts, keys, isNet = false } = parsed;
   if (keys === undefined) return { digits: String(revision), shown: null };
-  const count = Object.values(counts ?? [keys.length]).reduce((sum, one) => sum + one, 0);
+  const total = Object.values(counts ?? [keys.length]).reduce((sum, one) => sum + one, 0);
   const named = keys.map(({ key, keyBase64 = '' }) =>
     key === undefined ? Buffer.from(keyBase64, 'base64') : Buffer.from(key),
   );
   const names = (key: Uint8Array) => named.some((one) => one.equals(key));
-  // Only net changes name fewer keys than they could. Any other short list has been filtered, as by jq.
-  const hasMore = count > named.length && (isNet || named.length === MAX_CHANGES_NAMED);
-  // Like its text, a net change of several keys stands for their folder.
-  const folder =
-    isNet && named.length > 1 ? named.reduce<Uint8Array>(sharedFolder, named[0] as Buffer) : null;
-  const isCounted = (key: Uint8Array) => hasMore || (folder !== null && startsWith(key, folder));
-  const shown = { count, isNet, names, counts: isCounted };
-  return { digits: String(revision), shown };
-}
-
-/** Joins two lines of one revision, as the listings of two prefixes have them. */
-export function joinShown(a: ShownKeys, b: ShownKeys): ShownKeys {
-  return {
-    count: a.count + b.count,
-    isNet: a.isNet || b.isNet,
-    names: (key) => a.names(key) || b.names(key),
-    counts: (key) => a.counts(key) || b.counts(key),
-  };
-}
-
-/** Compares the lines with the selection, which has other keys if the two commands differ in their filters or cluster. */
-export class PipedLines {
-  readonly #lines: ReadonlyMap<number, ShownKeys>;
-  readonly #selection: Selection;
-
-  constructor(lines: ReadonlyMap<number, ShownKeys>, selection: Selection) {
-    this.#lines = lines;
-    this.#selection = selection;
-  }
-
-  /** If this is false, `requireShown` needs all keys of the preview, because the revert may skip the others anyway. */
-  get showsAll(): boolean {
-    return this.#selection.revisions.every(
-      ({ revision, keys }) =>
-        !this.#hasMore(revision) && keys.every((key) => this.#shows(key, revision)),
-    );
-  }
-
-  /** Throws if the revert would write a key for a change that no line shows, unless --overwrite names the key. */
-  requireShown(keys: readonly RevertedKey[], escaping: EscapeOptions): void {
-    const unshown = keys.find(
-      ({ key, verdict, revision, ifOverwritten }) =>
-        (verdict === 'restore' || verdict === 'delete') &&
-        ifOverwritten === undefined &&
-        !this.#shows(key, revision),
-    );
-    if (unshown === undefined) return;
-    throw new CodedError<ContractErrorCode>(
-      'FailedPrecondition',
-      `revision ${unshown.revision} also changed ${formatBytes(unshown.key, escaping)}, which its line does not show; nothing was changed`,
-      {
-        hint: 'give both commands the same cluster, prefix and --deleted, and pass the lines unchanged; to revert such keys too, pass only the revisions',
-      },
-    );
-  }
-
-  #shows(key: Uint8Array, revision: number): boolean {
-    const line = this.#lines.get(revision);
-    if (line === undefined || line.names(key)) return true;
-    return line.counts(key) && (line.isNet || !this.#hasMore(revision));
-  }
-
-  #hasMore(revision: number): boolean {
-    const shown = this.#lines.get(revision)?.count ?? Number.POSITIVE_INFINITY;
-    return (this.#selection.keyCounts.get(revision) ?? 0) > shown;
-  }
+  // Any other short list has been filtered, as by jq.
+  const hasMore = total > named.length && named.length === MAX_CHANGES_NAMED;
+  const folder = named.reduce<Uint8Array>(sharedFolder, named[0] ?? new Uint8Array());
+  const several: SeveralKeys = { count: named.length, isNet, folder: '', names };
+  if (hasMore) Object.assign(several, { count: total, counts: () => true });
+  else if (isNet && total > 1 && total === named.length) {
+    // Like its text, a net change of several keys stands for their folder.
+    several.counts = (key) => startsWith(key, folder);
+  } else if (named.length > 0) several.folder = formatBytes(folder, {});
+  return { digits: String(revision), shown: { event, text: '', several } };
 }

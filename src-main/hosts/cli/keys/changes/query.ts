@@ -25,6 +25,8 @@ export interface ChangeQuery {
   periodMs: number | undefined;
   /** Replays the history even if that is expensive. */
   replaysAll: boolean;
+  /** The entries name all keys of a transaction, as far as the pages can hold them. */
+  namesAll?: boolean;
 }
 
 /** Throws UsageError. */
@@ -49,14 +51,27 @@ export function queryOf(
   };
 }
 
-/** Returns the revision after which a period starts. Throws if that is unknown, because a part would pass for the period. */
+/** The revisions between the two samples around the start of a period may be older than the period. */
+export interface PeriodStart extends RevisionSpan {
+  /** How long before the period the earlier sample was taken. */
+  earlyMs: number;
+}
+
+/** The period starts after the revision `after`. Throws if that is unknown, because a part would pass for the period. */
 export async function findPeriodStart(
   { client, clusterId }: Target,
   periodMs: number,
-): Promise<number> {
-  const timesMs = [Date.now() - periodMs];
+): Promise<PeriodStart> {
+  const startMs = Date.now() - periodMs;
+  const timesMs = [startMs];
   const [start = null] = await client.call('history.revisions', { clusterId, timesMs });
-  if (start !== null) return start;
+  if (start !== null) {
+    const samples = await client.call('storage.timeline', { clusterId });
+    const before = samples.findLast(({ atMs }) => atMs <= startMs);
+    const next = samples.find(({ atMs }) => atMs > startMs);
+    const upTo = next?.revision ?? Number.POSITIVE_INFINITY;
+    return { after: start, upTo, earlyMs: startMs - (before?.atMs ?? startMs) };
+  }
   const later = { clusterId, acceptsLater: true };
   const [seen = null] = await client.call('history.revisions', { ...later, timesMs });
   const [seenAtMs = null] =

@@ -7,9 +7,10 @@ import {
 } from '#contract/history/history.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
+import { suggest } from '../../suggested-command.ts';
 import { forbiddenJson } from '../bulk/denied-plan.ts';
 import { countKeys, outcomeText } from '../bulk/operation.ts';
-import { type EscapeOptions, formatBytes } from '../escaping.ts';
+import { type EscapeOptions, formatBytes, keyArgument } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
 import type { Target } from '../target/cluster.ts';
 import { summaryText } from './lines.ts';
@@ -18,6 +19,7 @@ import type { Selection } from './selection.ts';
 
 const CONCURRENT_PAGES = 4;
 const MAX_NAMED_REVISIONS = 10;
+const MAX_SUGGESTED_COMMANDS = 10;
 
 /** What happens to a key, and why. */
 const VERDICTS: Readonly<Record<RevertVerdict, [action: string, reason?: string]>> = {
@@ -30,7 +32,7 @@ const VERDICTS: Readonly<Record<RevertVerdict, [action: string, reason?: string]
   unwritable: ['skip', 'is forbidden for this user'],
 };
 
-interface ReportFlags extends EscapeOptions {
+export interface ReportFlags extends EscapeOptions {
   includeLeased?: true;
   skipForbidden?: true;
 }
@@ -40,7 +42,7 @@ export interface Preview {
   check: RevertCheck;
   /** The first keys of the check. Those that have changed again come first. */
   keys: RevertedKey[];
-  /** Words or grep chose the revisions, so the user may expect only the matching keys to be reverted. */
+  /** Words or grep chose entire revisions, so the user may expect only the matching keys to be reverted. */
   isChosenByText: boolean;
   /** Further lines for standard error. */
   notices: string;
@@ -51,13 +53,14 @@ export async function readKeys(
   revision: number,
   { checkedAt, digest, total }: RevertCheck,
   wanted: number,
+  verdicts?: RevertVerdict[],
 ): Promise<RevertedKey[]> {
   const count = Math.min(wanted, total);
   const offsets = Array.from(
     { length: Math.ceil(count / MAX_SUMMARIES) },
     (_, i) => i * MAX_SUMMARIES,
   );
-  const input = { clusterId, revision, checkedAt, digest, startsWithChanged: true };
+  const input = { clusterId, revision, checkedAt, digest, startsWithChanged: true, verdicts };
   const pages = await mapInParallel(offsets, CONCURRENT_PAGES, (offset) => {
     const limit = Math.min(MAX_SUMMARIES, count - offset);
     return client.call('history.revertKeys', { ...input, offset, limit });
@@ -71,43 +74,67 @@ export function countSkipped(check: RevertCheck, { includeLeased }: ReportFlags)
   return skipped + partial + terminating + (includeLeased ? 0 : leased);
 }
 
-export function previewText(preview: Preview, flags: ReportFlags): string {
-  const { check, keys, selection } = preview;
-  const { restores, deletes, total, checkedAt } = check;
+export function headingOf({ check, selection }: Preview): string {
+  const { restores, deletes, checkedAt } = check;
   const [newest, oldest] = [selection.revisions[0], selection.revisions.at(-1)];
   const subject =
     newest === oldest
       ? `revision ${newest.revision}`
       : `${countRevisions(selection.revisions.length)} from ${oldest?.revision} to ${newest.revision}`;
   const effect = outcomeText(restores + deletes, 'restored', deletes, 'would be ');
-  const more =
-    total > keys.length ? `  … and ${total - keys.length} more; --dry-run lists all\n` : '';
-  const lines = keys.map((key) => keyLine(key, flags));
-  return `Reverting ${subject}: ${effect}, as of revision ${checkedAt}\n${lines.join('')}${more}`;
+  return `Reverting ${subject}: ${effect}, as of revision ${checkedAt}\n`;
+}
+
+/** Lists the first of `total` keys. */
+export function keyList(keys: readonly RevertedKey[], total: number, flags: ReportFlags): string {
+  const more = total - keys.length;
+  const end = more > 0 ? `  … and ${more} more; --dry-run lists all\n` : '';
+  return keys.map((key) => keyLine(key, flags)).join('') + end;
 }
 
 /** Lists the keys that have changed again after the outcome, because the one that matters may be among them. */
 export function skippedText({ check, keys }: Preview, flags: ReportFlags): string {
   if (check.skipped === 0) return '';
-  const lines = keys.filter(isSkipped).map((key) => keyLine(key, flags));
-  const more = check.skipped - lines.length;
-  if (more > 0) lines.push(`  … and ${more} more; --dry-run lists all\n`);
-  return `Not reverted because of a later change: ${countKeys(check.skipped)}\n${lines.join('')}`;
+  const list = keyList(keys.filter(isSkipped), check.skipped, flags);
+  return `Not reverted because of a later change: ${countKeys(check.skipped)}\n${list}`;
 }
 
-export function notesOf(preview: Preview, flags: ReportFlags): string {
+/** Suggests a command for each skipped key. Repeating the revert would also write the other keys again. */
+export function skippedAdvice({ keys }: Preview, again: string): string {
+  const commands = keys.filter(isSkipped).flatMap(({ key, ifOverwritten, revision }) => {
+    const words = keyArgument(formatBytes(key, { escapes: true }));
+    if (ifOverwritten === 'delete') return suggest(['keys', 'delete', ...words], again);
+    if (ifOverwritten !== 'restore') return [];
+    return suggest(['keys', 'restore', ...words, '--rev', String(revision - 1)], again);
+  });
+  const which = commands.length === 1 ? 'that key' : 'one of them';
+  const lines = commands
+    .slice(0, MAX_SUGGESTED_COMMANDS)
+    .map((command) => `To revert only ${which}, run: ${command}\n`);
+  if (commands.length > lines.length) {
+    lines.push('For another key, raftdeck keys history shows the revision to restore.\n');
+  }
+  return lines.join('');
+}
+
+/** `isPreview` means that the user can still change the command. */
+export function notesOf(preview: Preview, flags: ReportFlags, isPreview = false): string {
   const { check, selection, notices } = preview;
   const notes: [count: number | undefined, text: string][] = [
     [check.deletes, 'This deletes % that these revisions created.'],
     [
-      check.skipped,
-      'Skipped % with a later change. To revert such a key too, add --overwrite KEY.',
+      isPreview ? check.skipped : 0,
+      'This skips % with a later change. To revert one too, add --overwrite KEY.',
+    ],
+    [
+      check.unchecked,
+      'Not checked: whether anybody deleted % again on purpose, because the later history is too large or cannot be read.',
     ],
     [(check.changedAgain ?? 0) - check.skipped, 'This overwrites a later change of %.'],
     [check.partial, 'Only partly reverted, because of a change between the selected ones: %.'],
     [
       flags.includeLeased ? 0 : check.leased,
-      'Skipped % with a lease. Add --include-leased to revert such keys too.',
+      'This skips % with a lease. Add --include-leased to revert such keys too.',
     ],
     [
       check.permanent,
@@ -121,12 +148,13 @@ export function notesOf(preview: Preview, flags: ReportFlags): string {
     ],
     [
       check.terminating,
-      'Skipped % that Kubernetes had marked for deletion. Recover such objects with raftdeck keys manifests.',
+      'This skips % that Kubernetes had marked for deletion. Recover such objects with raftdeck keys manifests.',
     ],
     [
       check.maybeTerminating,
       'Warning: Kubernetes may have marked the encrypted value of % for deletion. raftdeck keys manifests is safer.',
     ],
+    [selection.unpiped, 'Not on any line, and so not reverted: % of these revisions.'],
     [check.same, 'Already as before these revisions: %.'],
     [
       selection.deletesAfterCreating ? check.same : 0,
@@ -137,7 +165,9 @@ export function notesOf(preview: Preview, flags: ReportFlags): string {
     ...notes.map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : '')),
     describeEntireRevisions(preview),
     describeUnmatched(selection),
+    describeFilteredLines(selection),
     describeOmissions(selection.omissions),
+    selection.periodWarning,
     notices,
   ].join('');
 }
@@ -168,6 +198,7 @@ export function outcomeDetails({ check, keys, selection }: Preview): object {
     permanent,
     unwritable,
     terminating,
+    unchecked: check.unchecked || undefined,
     skippedKeys: keys.filter(isSkipped).map(({ key }) => asText('key', key)),
     ...selection.omissions,
   };
@@ -201,7 +232,12 @@ function describeEntireRevisions({ selection, check, isChosenByText }: Preview):
   const hasSeveral =
     check.total > revisions.length || revisions.some(({ keys }) => keys.length > 1);
   if (!isChosenByText || !hasSeveral) return '';
-  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. Only --prefix and --deleted limit the keys.\n`;
+  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. To choose keys, use --prefix, or pipe the plain lines of keys changes.\n`;
+}
+
+function describeFilteredLines({ filteredLines: count }: Selection): string {
+  if (count === 0) return '';
+  return `Left out ${count} ${count === 1 ? 'line' : 'lines'} outside the filters.\n`;
 }
 
 function describeUnmatched({ unmatched }: Selection): string {

@@ -6,8 +6,8 @@ import type { AffectedKeys } from '#common/kubernetes/store.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { RevertCheck, RevertedKey } from '#contract/history/history.ts';
 import type { StreamInput } from '#contract/streams.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
-import { isOnTerminal, requireConsent } from '../../prompt.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
+import { cutItems } from '../../output/terminal.ts';
 import { readAtMost } from '../../read-input.ts';
 import { reportDenial, requirePermitted } from '../bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from '../bulk/operation.ts';
@@ -17,16 +17,18 @@ import { warnOfStore } from '../kubernetes-warning.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { mayLackChanges } from './listing.ts';
 import { describeOtherChanges } from './other-changes.ts';
-import { PipedLines } from './piped-lines.ts';
 import { type FilterFlags, queryOf } from './query.ts';
+import { confirmRevert } from './revert-prompt.ts';
 import {
   countSkipped,
+  headingOf,
+  keyList,
   notesOf,
   outcomeDetails,
   type Preview,
   previewJson,
-  previewText,
   readKeys,
+  skippedAdvice,
   skippedText,
 } from './revert-report.ts';
 import { type NamedRevisions, parseLines, parseRevisions } from './revisions.ts';
@@ -34,9 +36,7 @@ import { type Selection, select } from './selection.ts';
 
 const STANDARD_INPUT = '-';
 const MAX_INPUT_BYTES = 256 * 1024 * 1024;
-/** The keys that a prompt lists, besides those that have changed again. */
-const PROMPT_KEYS = 20;
-/** A prompt and an outcome name at most this many keys that have changed again. */
+/** An outcome names at most this many keys that have changed again. */
 const MAX_CHANGED_KEYS = 200;
 /** On a large cluster, the search for other changes can take longer than the revert, which must not wait for a hint. */
 const OTHERS_TIMEOUT_MS = 10_000;
@@ -63,9 +63,11 @@ export async function revertChanges(
   const { spans, lines } = await readRevisions(args);
   const query = queryOf(flags.prefix, spans, flags);
   const isPiped = args.includes(STANDARD_INPUT);
+  const hasRevisionLines = [...lines.values()].some((some) => some.some((line) => line.several));
+  const isChosenByText = lines.size > 0 ? hasRevisionLines : isPiped || query.words.length > 0;
   return withCluster({ ...flags, keeps: !flags.dryRun }, output, async (target) => {
     const [selection, kubernetes] = await Promise.all([
-      select(target, query, output),
+      select(target, query, { ...flags, lines, overwrites }, output),
       // If it is unknown whether there is a store, objects that are marked for deletion are skipped too.
       target.client
         .call('kubernetesStore.find', { clusterId: target.clusterId })
@@ -74,48 +76,60 @@ export async function revertChanges(
     warnOfStore(kubernetes ?? null, [affectedBy(selection)], output);
     const skipsTerminating = kubernetes !== null;
     const input = { ...inputOf(target, selection, flags), overwrites, skipsTerminating };
-    const otherChanges = describeOtherChanges(target, selection, flags);
-    const othersDeadlineMs = performance.now() + OTHERS_TIMEOUT_MS;
-    const check = await checked(target, input, output);
-    const changedAgain = check.changedAgain ?? 0;
-    const read = (count: number) => readKeys(target, input.revision, check, count);
-    // Only the complete list can show that a named key is not in it.
-    const named = overwrites.length > 0 ? changedAgain : Math.min(changedAgain, MAX_CHANGED_KEYS);
-    const shownCount = flags.dryRun ? check.total : named + (flags.yes ? 0 : PROMPT_KEYS);
-    const piped = new PipedLines(lines, selection);
-    const compared = await read(piped.showsAll ? shownCount : check.total);
-    piped.requireShown(compared, flags);
-    const keys = compared.slice(0, shownCount);
-    const remainingMs = Math.max(0, othersDeadlineMs - performance.now());
-    const areOthersKnown = flags.dryRun || (await settlesWithin(remainingMs, otherChanges));
-    const preview: Preview = {
-      selection,
-      check,
-      keys,
-      isChosenByText: isPiped || query.words.length > 0,
-      notices:
-        describeUnused(overwrites, keys, flags) +
-        (areOthersKnown ? await otherChanges : OTHERS_UNCHECKED),
-    };
+    const otherChanges = describeOtherChanges(target, selection, flags, lines.size > 0);
+    const found = await readPreview(target, input, otherChanges, flags, output);
+    const preview: Preview = { ...found, selection, isChosenByText };
     if (flags.dryRun) return printDryRun(preview, flags, output);
+    const { check } = preview;
     if (check.denial !== undefined) output.err(notesOf(preview, flags));
     requirePermitted(check);
-    const total = check.restores + check.deletes;
-    const needsConsent = total > 0 && !flags.yes;
-    if (needsConsent) await confirm(preview, isPiped, flags, output);
+    const needsConsent = check.restores + check.deletes > 0 && !flags.yes;
+    if (needsConsent) await confirmRevert(target, preview, isPiped, flags, output);
     else output.err(notesOf(preview, flags));
-    const plan: OperationPlan = {
-      total,
-      places: 1,
-      done: 'reverted',
-      skipped: countSkipped(check, flags),
-      details: outcomeDetails(preview),
-    };
-    const run = { ...input, checkedAt: check.checkedAt, digest: check.digest };
-    const code = await runOperation(target, 'history.revert', run, plan, flags, output);
-    output.err(skippedText(preview, flags));
-    return mayLackChanges(selection.omissions) ? EXIT_FAILURE : code;
+    return run(target, input, preview, flags, output);
   });
+}
+
+async function readPreview(
+  target: Target,
+  input: RevertInput,
+  otherChanges: Promise<string>,
+  flags: RevertFlags,
+  output: Output,
+): Promise<Pick<Preview, 'check' | 'keys' | 'notices'>> {
+  const othersDeadlineMs = performance.now() + OTHERS_TIMEOUT_MS;
+  const check = await checked(target, input, output);
+  const { overwrites = [] } = input;
+  const changedAgain = check.changedAgain ?? 0;
+  // Only the complete list can show that a named key is not in it.
+  const named = overwrites.length > 0 ? changedAgain : Math.min(changedAgain, MAX_CHANGED_KEYS);
+  const keys = await readKeys(target, input.revision, check, flags.dryRun ? check.total : named);
+  const remainingMs = Math.max(0, othersDeadlineMs - performance.now());
+  const areOthersKnown = flags.dryRun || (await settlesWithin(remainingMs, otherChanges));
+  const others = areOthersKnown ? await otherChanges : OTHERS_UNCHECKED;
+  return { check, keys, notices: describeUnused(overwrites, keys, flags) + others };
+}
+
+async function run(
+  target: Target,
+  input: RevertInput,
+  preview: Preview,
+  flags: RevertFlags,
+  output: Output,
+): Promise<number> {
+  const { check, selection } = preview;
+  const plan: OperationPlan = {
+    total: check.restores + check.deletes,
+    places: 1,
+    done: 'reverted',
+    skipped: countSkipped(check, flags),
+    details: outcomeDetails(preview),
+  };
+  const checkedInput = { ...input, checkedAt: check.checkedAt, digest: check.digest };
+  const code = await runOperation(target, 'history.revert', checkedInput, plan, flags, output);
+  output.err(cutItems(skippedText(preview, flags), process.stderr));
+  output.err(skippedAdvice(preview, target.again));
+  return mayLackChanges(selection.omissions) ? EXIT_FAILURE : code;
 }
 
 async function readRevisions(args: readonly string[]): Promise<NamedRevisions> {
@@ -188,25 +202,12 @@ function describeUnused(
 }
 
 function printDryRun(preview: Preview, flags: RevertFlags, output: Output): number {
-  output.out(flags.json ? previewJson(preview) : previewText(preview, flags));
-  output.err(notesOf(preview, flags));
+  // The notes count the keys that stay as they are.
+  const keys = preview.keys.filter(({ verdict }) => !process.stdout.isTTY || verdict !== 'same');
+  const text = () =>
+    cutItems(headingOf(preview) + keyList(keys, keys.length, flags), process.stdout);
+  output.out(flags.json ? previewJson(preview) : text());
+  output.err(notesOf(preview, flags, true));
   reportDenial(preview.check, flags, output);
   return EXIT_OK;
-}
-
-/** Like a deletion of several keys, a revert requires --yes in a script too. */
-async function confirm(
-  preview: Preview,
-  isPiped: boolean,
-  flags: RevertFlags,
-  output: Output,
-): Promise<void> {
-  const text = previewText(preview, flags) + notesOf(preview, flags);
-  if (isOnTerminal() && !isPiped) return requireConsent(text, flags, output);
-  output.err(text);
-  const reason = isPiped ? 'standard input has the revisions' : 'there is no terminal';
-  throw new UsageError(
-    `cannot prompt, because ${reason}; nothing was changed`,
-    'add --yes to confirm',
-  );
 }

@@ -2,15 +2,15 @@
 import { displayText } from '#common/escapes.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { UsageError } from '../../output/output.ts';
-import { joinShown, readLine, type ShownKeys } from './piped-lines.ts';
+import { type PipedLine, readLine } from './piped-lines.ts';
 
 const RANGE = /^(\d{1,15})?\.\.(\d{1,15})?$/;
 const MAX_QUOTED_CHARS = 60;
 
 export interface NamedRevisions {
   spans: RevisionSpan[];
-  /** The keys that the line of a revision shows. */
-  lines: Map<number, ShownKeys>;
+  /** The lines of each revision that show keys. */
+  lines: Map<number, PipedLine[]>;
 }
 
 /** A range without an end has an infinite `upTo`. Throws UsageError. */
@@ -33,25 +33,26 @@ export function parseRevisions(word: string): RevisionSpan {
  * rejected, because `grep -n`, `nl` and `uniq -c` put a number first that is not a revision. Throws UsageError.
  */
 export function parseLines(text: string): NamedRevisions {
-  const lines = new Map<number, ShownKeys>();
+  const lines = new Map<number, PipedLine[]>();
+  const spans = new Map<number, RevisionSpan>();
   const seen = new Set<string>();
-  const spans = text.split('\n').flatMap((untrimmed, i) => {
-    const line = untrimmed.trim();
-    if (line === '' || seen.has(line)) return [];
+  for (const [i, line] of text.split('\n').entries()) {
+    if (line.trim() === '' || seen.has(line)) continue;
     seen.add(line);
-    const { digits, shown } = readLine(line) ?? { digits: line, shown: null };
+    const { digits, shown } = readLine(line) ?? { digits: line.trim(), shown: null };
     const span = singleSpan(digits);
-    if (span !== null && shown !== null) {
-      const earlier = lines.get(span.upTo);
-      lines.set(span.upTo, earlier ? joinShown(earlier, shown) : shown);
+    if (span === null) {
+      throw new UsageError(
+        `line ${i + 1} of standard input is not a line of keys changes: ${quoted(line.trim())}`,
+        'pass its lines unchanged (jq needs -c), or one revision per line',
+      );
     }
-    if (span !== null) return span;
-    throw new UsageError(
-      `line ${i + 1} of standard input is not a line of keys changes: ${quoted(line)}`,
-      'pass its lines unchanged (jq needs -c), or one revision per line',
-    );
-  });
-  if (spans.length > 0) return { spans, lines };
+    spans.set(span.upTo, span);
+    if (shown === null) continue;
+    if (!lines.has(span.upTo)) lines.set(span.upTo, []);
+    lines.get(span.upTo)?.push(shown);
+  }
+  if (spans.size > 0) return { spans: [...spans.values()], lines };
   throw new UsageError(
     'standard input has no revisions, so nothing was changed',
     'check that the commands before this one in the pipe print any lines',

@@ -2,8 +2,10 @@
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
+  type ChangeKind,
   type HistoryEntry,
   type HistoryFilter,
+  MAX_CHANGES_NAMED,
   MAX_SELECTED_REVISIONS,
   type SelectedRevision,
 } from '#contract/history/history.ts';
@@ -12,55 +14,70 @@ import { StatusLine } from '../bulk/status-line.ts';
 import type { Target } from '../target/cluster.ts';
 import { countChanges } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions, type Omissions } from './listing.ts';
+import { choosePiped, type NamedKeys } from './piped-keys.ts';
 import type { ChangeQuery } from './query.ts';
 
 export interface Selection {
   filter: HistoryFilter;
   /** Newest first. */
   revisions: [SelectedRevision, ...SelectedRevision[]];
-  /** The number of keys that each revision is known to have changed. */
-  keyCounts: Map<number, number>;
   /** A deletion follows a creation, so the two may cancel each other. */
   deletesAfterCreating: boolean;
   /** The revisions that were named individually, and have no change that passes the filters. */
   unmatched: number[];
+  /** The number of changes in these revisions that no piped line stands for. */
+  unpiped: number;
+  /** The number of piped lines that the filters leave out, although their revision has a matching change. */
+  filteredLines: number;
   omissions: Omissions;
+  /** See `ChangeListing.describePeriod`. */
+  periodWarning: string;
 }
 
-/** Throws if there is nothing to revert, or if only a part of the revisions can be read. */
+/** Throws if there is nothing to revert, if only a part of the revisions can be read, or if a line does not match. */
 export async function select(
   target: Target,
   query: ChangeQuery,
+  named: NamedKeys,
   output: Output,
 ): Promise<Selection> {
-  const listing = await ChangeListing.open(target, query, output);
+  const namesAll = named.lines.size > 0;
+  const listing = await ChangeListing.open(target, { ...query, namesAll }, output);
   requireUncompacted(listing);
   const entries = await readEntries(listing, output);
   requireUncompacted(listing);
   const { omissions } = listing;
-  const [newest, ...others] = entries.map((entry) => ({
-    revision: entry.revision,
-    keys: entry.changes.map(({ key }) => key),
+  const { filter } = query;
+  const piped = entries.filter(({ revision }) => named.lines.has(revision));
+  const { parts, ...counts } = await choosePiped(target, piped, named, { filter, omissions });
+  const chosen = entries.filter(({ revision }) => parts.get(revision)?.length !== 0);
+  const [newest, ...others] = chosen.map((entry) => {
+    const part = parts.get(entry.revision);
+    const keys = (part ?? entry.changes.slice(0, MAX_CHANGES_NAMED)).map(({ key }) => key);
     // A net change only locates its revision, whose keys the revert reads itself.
-    hasAllKeys:
-      !entry.isNet && !omissions.isUnconfirmed && countChanges(entry) === entry.changes.length,
-  }));
+    const isExact = !entry.isNet && !omissions.isUnconfirmed && countChanges(entry) === keys.length;
+    return { revision: entry.revision, keys, hasAllKeys: part !== undefined || isExact };
+  });
   if (newest === undefined) {
     output.err(describeOmissions(omissions));
     const hint = 'check the cluster and the filters with raftdeck keys changes';
     throw failed('NotFound', 'these revisions have no matching changes', hint);
   }
-  const keyCounts = new Map(entries.map((entry) => [entry.revision, countChanges(entry)]));
-  const named = (query.spans ?? []).flatMap(({ after, upTo }) => (after + 1 === upTo ? upTo : []));
-  const unmatched = [...new Set(named)].filter((revision) => !keyCounts.has(revision));
-  const deletion = entries.find(({ counts }) => counts.deleted > 0)?.revision ?? 0;
+  const listed = new Set(entries.map(({ revision }) => revision));
+  const singles = (query.spans ?? []).flatMap(({ after, upTo }) =>
+    after + 1 === upTo ? upTo : [],
+  );
+  const has = ({ revision, counts }: HistoryEntry, kind: ChangeKind) =>
+    parts.get(revision)?.some((change) => change.kind === kind) ?? counts[kind] > 0;
+  const deletion = chosen.find((entry) => has(entry, 'deleted'))?.revision ?? 0;
   return {
-    filter: query.filter,
+    filter,
     revisions: [newest, ...others],
-    keyCounts,
-    deletesAfterCreating: entries.some((one) => one.counts.created > 0 && one.revision < deletion),
-    unmatched,
+    deletesAfterCreating: chosen.some((one) => has(one, 'created') && one.revision < deletion),
+    unmatched: [...new Set(singles)].filter((revision) => !listed.has(revision)),
+    ...counts,
     omissions,
+    periodWarning: listing.describePeriod(),
   };
 }
 
@@ -76,7 +93,8 @@ async function readEntries(listing: ChangeListing, output: Output): Promise<Hist
       }
       if (found.length > MAX_SELECTED_REVISIONS) {
         const message = `more than ${MAX_SELECTED_REVISIONS} revisions are selected`;
-        throw failed('TooLarge', message, 'add --prefix, or revert them in parts, newest first');
+        const newest = `${found[MAX_SELECTED_REVISIONS - 1]?.revision}..${found[0]?.revision}`;
+        throw failed('TooLarge', message, `revert them in parts, starting with ${newest}`);
       }
       status.show(`Found ${countRevisions(found.length)}`, 0, undefined);
     }

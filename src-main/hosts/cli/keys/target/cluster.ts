@@ -1,6 +1,7 @@
 /** Connects a command to the cluster that it names, with the credentials that it gives. */
 
 import { CodedError } from '#base/errors.ts';
+import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { productOf, type StoreProduct } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -81,6 +82,12 @@ export interface Target {
   otherList?: () => Promise<string | undefined>;
   /** The command's time limits, which also apply to a second cluster. */
   deadlines?: ClusterFlags['deadlines'];
+}
+
+/** Names the cluster in a question. An unsaved one is named by its first address. */
+export function clusterName({ route, byAddress, clusterId }: Target): string {
+  const [address] = byAddress?.split(',') ?? [];
+  return address?.replace(/^https?:\/\//, '') ?? shownName(route?.protectedAs?.name ?? clusterId);
 }
 
 interface Command<T> {

@@ -6,7 +6,7 @@ import { hasHidden, utf8Decode } from '../escapes.ts';
 import type { Command, Word } from './command-types.ts';
 
 /** The length limit of a command line. */
-const MAX_CHARS = 8_191;
+export const MAX_CMD_CHARS = 8_191;
 const PLAIN = /^[A-Za-z0-9_/.:=,@+-]+$/;
 
 /** Returns null for a command with input or variables, because cmd would parse that line twice. */
@@ -14,7 +14,7 @@ export function toCmd({ words, env, input }: Command): string | null {
   if (env || input) return null;
   const quoted = words.map(cmdWord);
   const line = quoted.join(' ');
-  return quoted.includes(null) || line.length > MAX_CHARS ? null : line;
+  return quoted.includes(null) || line.length > MAX_CMD_CHARS ? null : line;
 }
 
 export function cmdSetting(name: string, value: string): string | null {

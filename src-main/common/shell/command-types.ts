@@ -8,6 +8,8 @@ export interface Command {
   env?: Readonly<Record<string, Word>>;
   /** The lines of standard input. The program must accept both LF and CRLF. */
   input?: readonly string[];
+  /** Standard input comes from the previous command of a pipeline. */
+  isPiped?: boolean;
   /** Keeps standard input open after the lines, because the program exits at end of file. */
   readsOn?: boolean;
   /**

@@ -8,7 +8,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { findProgram } from '#test/support/programs/find.mjs';
 import { utf8Encode } from '../escapes.ts';
-import { type Command, commandFor, type Shell, settingFor, type Word } from './command.ts';
+import {
+  type Command,
+  commandFor,
+  pipelineFor,
+  type Shell,
+  settingFor,
+  type Word,
+} from './command.ts';
 
 /** Each of these is special to one of the shells, or to how arguments are passed to a program. */
 const ODD = [
@@ -126,6 +133,13 @@ describe.each(PASTED_INTO)('pasted into %s', (_, shell, args, before) => {
       hexOf('', `"it's" $x`),
     ]);
   });
+
+  it.skipIf(!path)('a pipeline passes its output through commands that need quoting', () => {
+    const pipeline = [['printf', '%s\\n', 'a"b'], ['tr', '"', "'"], [join(dir, 'lines')]];
+    expect(paste([String(pipelineFor(shell, pipeline))])).toEqual([
+      Buffer.from("a'b\n").toString('hex'),
+    ]);
+  });
 });
 
 describe('for Git Bash', () => {
@@ -175,6 +189,12 @@ it('special arguments and variables are double-quoted for cmd', () => {
     'etcdctl put /a "x & ^calc|" "C:\\my files\\\\" "" --rev=5',
   );
   expect(settingFor('cmd', 'ETCDCTL_ENDPOINTS', 'a:1,b:2')).toBe('set "ETCDCTL_ENDPOINTS=a:1,b:2"');
+});
+
+it('limits an entire pipeline to the length of a line in cmd', () => {
+  const words = ['a', 'b'.repeat(5_000)];
+  expect(pipelineFor('cmd', [words, ['c', 'd|e']])).toBe(`${words.join(' ')} | c "d|e"`);
+  expect(pipelineFor('cmd', [words, words])).toBeNull();
 });
 
 function program(name: string, script: string): void {

@@ -4,7 +4,7 @@
  */
 
 import type { ChosenShell } from '#contract/app/shells.ts';
-import { cmdSetting, cmdWord, toCmd } from './cmd.ts';
+import { cmdSetting, cmdWord, MAX_CMD_CHARS, toCmd } from './cmd.ts';
 import type { Command, Word } from './command-types.ts';
 import { fishSetting, fishWord, toFish } from './fish.ts';
 import { toGitBash } from './git-bash.ts';
@@ -35,6 +35,13 @@ const WRITERS: Readonly<Record<Shell, Writer>> = {
 /** Renders a command. Returns null if the shell cannot express it exactly. */
 export function commandFor(shell: Shell, command: Command): string | null {
   return WRITERS[shell].command(command);
+}
+
+/** Renders programs that each read the output of the one before. Returns null if the shell cannot express them exactly. */
+export function pipelineFor(shell: Shell, pipeline: readonly (readonly Word[])[]): string | null {
+  const commands = pipeline.map((words, i) => commandFor(shell, { words, isPiped: i > 0 }));
+  const line = commands.join(' | ');
+  return commands.includes(null) || (shell === 'cmd' && line.length > MAX_CMD_CHARS) ? null : line;
 }
 
 /**

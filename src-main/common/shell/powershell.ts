@@ -16,7 +16,8 @@ const MAX_CHARS = 32_000;
 const PLAIN = /^(?:[A-Za-z/][\w/.:=-]*|--?[a-z][\w/=-]*|[1-9]\d{0,8})$/;
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '`n', '\r': '`r', '\t': '`t' };
 
-export function toPowershell({ words, env = {}, input, readsOn, needs }: Command): string | null {
+export function toPowershell(command: Command): string | null {
+  const { words, env = {}, input, isPiped, readsOn, needs } = command;
   const texts = words.map(textOf);
   const values = Object.values(env).map(textOf);
   if (!texts.every(isText) || !values.every(isText)) return null;
@@ -35,7 +36,8 @@ export function toPowershell({ words, env = {}, input, readsOn, needs }: Command
   const unset = names.map((name) => `$env:${name} = $null`).join('; ');
   const check = needs ? `if (!$env:${needs}) { throw 'set $env:${needs} first' }; ` : '';
   const whole = check + (set ? `${set}try { ${piped} } finally { ${unset} }` : piped);
-  if (texts.some(isMangled)) return `& { ${LEGACY}; ${whole} }`;
+  // A script block does not pass its input on to a program.
+  if (texts.some(isMangled)) return `& { ${LEGACY}; ${isPiped ? '$input | ' : ''}${whole} }`;
   return whole;
 }
 

@@ -169,24 +169,16 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '申领将保持 Pending，因为其卷已不存在。请恢复各个卷，或删除 spec.volumeName 以获得空卷',
   },
   stillTerminating: {
-    en: 'Still terminating in the cluster. Wait until it is gone before you apply the file',
-    zh: '在集群中仍处于终止状态。请等待其删除完成后再应用该文件',
+    en: 'Still terminating in the cluster, and can be created again only once it is gone',
+    zh: '在集群中仍处于终止状态，删除完成后才能重新创建',
   },
-  managedByHelm: {
-    en: 'Upgrade with helm upgrade --force-conflicts, or with --server-side=false if the chart changes a port or drops a field, because the fields of these objects can get another manager',
-    zh: '请使用 helm upgrade --force-conflicts 升级；如果 chart 更改了端口或移除了字段，请改用 --server-side=false，因为这些对象的字段可能由另一个管理者管理',
+  changedSince: {
+    en: 'These objects still exist but have changed, and keep their present content',
+    zh: '这些对象仍然存在但已被更改，将保持其当前内容',
   },
-  keptLastApplied: {
-    en: "Kept kubectl's copy of the applied manifest, which your next kubectl apply compares with",
-    zh: '已保留 kubectl 保存的已应用清单副本，供下一次 kubectl apply 比较',
-  },
-  chartAppliedByKubectl: {
-    en: "Kept kubectl's copy of the applied manifest in objects that have Helm's label",
-    zh: '已在带有 Helm 标签的对象中保留 kubectl 保存的已应用清单副本',
-  },
-  hasDuplicates: {
-    en: 'These objects repeat a variable or a port, which kubectl apply --server-side rejects',
-    zh: '这些对象包含重复的变量或端口，kubectl apply --server-side 会拒绝它们',
+  chargesQuota: {
+    en: 'For up to five minutes, kubectl create charges a quota also for objects that exist. If one of these is nearly used up, export only the missing objects',
+    zh: 'kubectl create 也会为已存在的对象计入配额，最长持续五分钟。如果以下配额即将用尽，请只导出缺失的对象',
   },
   skippedReinstalled: {
     en: 'Skipped the old records of Helm releases that have been installed again',
@@ -204,14 +196,6 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'Kept addresses and nodes that the cluster may have assigned. Remove those that are no longer available',
     zh: '已保留可能由集群分配的地址和节点。请删除其中已不可用的项',
   },
-  hasNulls: {
-    en: 'Null values need kubectl apply --server-side, or they are dropped',
-    zh: 'null 值需要使用 kubectl apply --server-side，否则会被丢弃',
-  },
-  defaultAccount: {
-    en: 'The default service account needs kubectl apply --server-side, because the cluster creates it too',
-    zh: '默认服务账号需要使用 kubectl apply --server-side，因为集群也会创建它',
-  },
   recreated: {
     en: 'Deleted and created again, so its objects may differ from the earlier ones',
     zh: '曾被删除后重新创建，其中的对象可能与原有对象不同',
@@ -225,38 +209,35 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '集群中必须存在这些自定义资源定义，文件中未包含它们',
   },
   runsAgain: {
-    en: 'Finished Jobs and Pods run again when they are applied',
-    zh: '已结束的 Job 和 Pod 在应用后会再次运行',
-  },
-  needsServerSide: {
-    en: 'Large objects need kubectl apply --server-side',
-    zh: '较大的对象需要使用 kubectl apply --server-side',
+    en: 'Finished Jobs and Pods run again when they are created',
+    zh: '已结束的 Job 和 Pod 在创建后会再次运行',
   },
   addedNamespace: { en: 'Added the namespace of the objects', zh: '已添加对象所在的命名空间' },
-  addedDefinition: {
-    en: 'Added custom resource definitions. Remove those that the cluster has, because an older one erases newer fields in every namespace; for the others, run kubectl apply twice',
-    zh: '已添加自定义资源定义。请删除集群中已有的定义，因为旧定义会清除所有命名空间中的新字段；如有缺失的定义，需运行两次 kubectl apply',
-  },
+  addedDefinition: { en: 'Added custom resource definitions', zh: '已添加自定义资源定义' },
   clearSecret: { en: 'Secrets are in clear text', zh: 'Secret 为明文' },
 
   stepWait: {
     en: 'Wait for a deletion that is still in progress. A timeout changes nothing, and means that a finalizer blocks the deletion or that the definition exists again',
     zh: '等待仍在进行的删除完成。超时不会造成任何更改，它表示终结器阻止了删除，或该定义已重新创建',
   },
-  stepDiff: {
-    en: 'Objects that still exist get the older content of the file. Review the differences, and remove from the file what must stay as it is. "Not found" for a deleted namespace is harmless. After any other error nothing has been compared, so remove the rejected object from the file and repeat this step',
-    zh: '仍然存在的对象将被改为文件中较旧的内容。请查看差异，并从文件中删除应保持现状的对象。已删除的命名空间会报告“not found”，这没有影响。出现其他错误时不会比较任何对象，请从文件中删除被拒绝的对象并重复此步骤',
+  stepAccount: {
+    en: 'Give a re-created default service account its settings back, before any Pod needs them. "Already exists", "no objects passed" and "The request is invalid" are harmless',
+    zh: '在 Pod 需要之前，为重新创建的默认服务账号恢复其设置。报告“already exists”、“no objects passed”和“The request is invalid”没有影响',
   },
-  stepApply: {
-    en: 'Apply the file. A rejected object is not changed, and does not stop the others',
-    zh: '应用该文件。被拒绝的对象不会被更改，也不会影响其他对象',
-  },
-  stepKeepFields: {
-    en: "Remove kubectl's copy of the file, or a later kubectl apply deletes the fields that its manifest lacks",
-    zh: '移除 kubectl 保存的文件副本，否则之后的 kubectl apply 会删除其清单中没有的字段',
+  stepCreate: {
+    en: 'Create the missing objects. Those that still exist keep their present content, so AlreadyExists, "already allocated" for an existing Service, and "no objects passed to patch" are harmless. Run the steps a second time if the file has a definition and its objects, or if something was still terminating',
+    zh: '创建缺失的对象。仍然存在的对象会保持其当前内容，因此报告 AlreadyExists、现有 Service 的“already allocated”以及“no objects passed to patch”都没有影响。如果文件同时包含定义及其对象，或有对象当时仍在终止中，请再运行一次这些步骤',
   },
   stepBind: {
     en: 'Free each volume that its deleted claim has released. For any other volume, "The request is invalid" is harmless. If a claim stays Pending, check its volume and repeat the command',
     zh: '解除已删除的申领对其已释放卷的占用。对于其他卷，报告“The request is invalid”没有影响。如果申领一直处于 Pending，请检查其卷并重新运行该命令',
+  },
+  stepDeploy: {
+    en: 'Deploy once without a change, because the first deployment after a recovery removes nothing. If Helm reports "no deployed releases", use helm rollback with the last revision instead',
+    zh: '不做任何更改地部署一次，因为恢复后的第一次部署不会移除任何内容。如果 Helm 报告“no deployed releases”，请改用 helm rollback 回滚到最后一个版本',
+  },
+  olderContent: {
+    en: 'To give an existing object its older content, export it alone and use kubectl replace -f, which is like a manual edit.',
+    zh: '如需让现有对象回到较旧的内容，请单独导出该对象并使用 kubectl replace -f，其效果等同于手动编辑。',
   },
 });

@@ -61,7 +61,7 @@ test(
     expect(saved.name).toMatch(/^shop-with-secrets-.*\.yaml$/);
     expect(readFileSync(saved.path, 'utf8')).toMatch(/^kind: Namespace$.*^kind: Secret$/ms);
     await expect(page.getByTestId('manifests-steps')).toContainText(
-      /older content.*kubectl diff.*kubectl apply/s,
+      /present content.*kubectl\s+create.*Deploy once.*kubectl replace/s,
     );
     await screenshots(page, 'kubernetes-steps');
     await page.keyboard.press('Escape');

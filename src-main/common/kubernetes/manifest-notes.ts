@@ -1,68 +1,68 @@
-/** Turns the notes of an export as manifests into text and into kubectl commands. */
+/** Turns the report of an export as manifests into text and into kubectl commands. */
 
-import type { ManifestNote, ManifestReport, RecoveryStep } from '#contract/kubernetes/manifests.ts';
+import {
+  APPLY_NOTES,
+  type ChangeNote,
+  type ManifestNote,
+  type ManifestReport,
+  type Pipeline,
+  type RecoveryStep,
+  type SkipNote,
+} from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 
-/** kubectl keeps the applied manifest in this annotation. Its next apply removes the fields that only this copy has. */
-export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
-
-/** A later kubectl apply --server-side takes over the fields of kubectl's default managers, and would prune them. */
 export const RECOVERY_MANAGER = 'recovery';
-const FIELD_MANAGER = `--field-manager=${RECOVERY_MANAGER}`;
-/** With --force-conflicts, both kinds of apply update the objects that still exist. */
-const SERVER_SIDE = ['--server-side', '--force-conflicts'];
-/** Helm gives this label the value Helm on each object of a release. */
-export const MANAGED_BY = 'app.kubernetes.io/managed-by';
+
+/**
+ * Leaves the objects of its input without an owner, so that the next deployment adopts its fields without a conflict.
+ * One entry must remain, for a label that does not exist: without any, the next apply would give all fields to
+ * `before-first-apply`. The API server drops an entry that has only `metadata.name`, or another API version.
+ */
+export const DISOWN: string[] = [
+  ...['kubectl', 'patch', '-f', '-', '--type=json', '-p'],
+  `[{op: add, path: /metadata/managedFields, value: [{manager: ${RECOVERY_MANAGER}, operation: Update, fieldsType: FieldsV1, fieldsV1: {f:metadata: {f:labels: {f:${RECOVERY_MANAGER}: {}}}}}]}, {op: copy, from: /apiVersion, path: /metadata/managedFields/0/apiVersion}]`,
+];
+
+export type ShownNote = ManifestNote & { id: SkipNote | ChangeNote };
 
 interface Step {
-  id: RecoveryStep['id'] | 'stepDiff' | 'stepApply' | 'stepKeepFields';
-  commands: string[][];
+  id: RecoveryStep['id'] | 'stepAccount' | 'stepCreate' | 'stepDeploy';
+  pipelines: Pipeline[];
+}
+
+export function shownNotes(notes: Iterable<ManifestNote>): ShownNote[] {
+  return [...notes].filter((note): note is ShownNote => !APPLY_NOTES.some((id) => id === note.id));
 }
 
 /** Returns a note as one line of English text, with at most `limit` objects. */
-export function describeNote({ id, count, objects }: ManifestNote, limit: number): string {
+export function describeNote({ id, count, objects }: ShownNote, limit: number): string {
   const shown = objects.slice(0, limit);
   const more = count > shown.length ? `, and ${count - shown.length} more` : '';
   return `${kubernetesMessage(id)}${count === 0 ? '' : `: ${shown.join(', ')}${more}`}.`;
 }
 
 /** Returns all steps that recover the objects of an export from its file, in order. */
-export function listSteps({ notes, steps = [] }: ManifestReport, file: string): Step[] {
-  const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
+export function listSteps({ steps = [], accountPipelines }: ManifestReport, file: string): Step[] {
   // kubectl reads the value of -f as a line of CSV.
   const path = /[,"]/.test(file) ? `"${file.replaceAll('"', '""')}"` : file;
-  const onFile = (id: Step['id'], ...argLists: string[][]): Step => ({
-    id,
-    commands: argLists.map((args) => ['kubectl', ...args, '-f', path]),
-  });
-  const { applies, clientSide } = planApplies(has);
-  return [
-    ...steps.filter(({ id }) => id === 'stepWait'),
-    onFile('stepDiff', ...applies.map((flags) => ['diff', FIELD_MANAGER, ...flags])),
-    onFile('stepApply', ...applies.map((flags) => ['apply', FIELD_MANAGER, ...flags])),
-    ...(clientSide
-      ? [onFile('stepKeepFields', ['annotate', ...clientSide, `${LAST_APPLIED}-`])]
-      : []),
-    ...steps.filter(({ id }) => id !== 'stepWait'),
+  // kubectl passes on only the objects that it has created.
+  const create = (...flags: string[]): Pipeline => [
+    ['kubectl', 'create', '-f', path, ...flags, '-o', 'yaml'],
+    DISOWN,
   ];
-}
-
-/**
- * Returns the flags of each apply, and those of the one that runs on the client. Each kind of apply disturbs the healthy
- * objects of the other: the client overwrites kubectl's copy of the user's manifest, and the server makes the recovery
- * an owner of Helm's fields. One command is preferred, because it keeps the order of the objects.
- */
-function planApplies(has: (...ids: ManifestNote['id'][]) => boolean): {
-  applies: string[][];
-  clientSide: string[] | null;
-} {
-  const onServer = { applies: [SERVER_SIDE], clientSide: null };
-  if (has('needsServerSide', 'hasNulls', 'defaultAccount')) return onServer;
-  // A client-side apply removes the UID of a volume's claim if the cluster's copy of the manifest has it.
-  const prefersServer = has('keptLastApplied', 'chartAppliedByKubectl', 'removedClaimUid');
-  if (!prefersServer || has('hasDuplicates')) return { applies: [[]], clientSide: [] };
-  if (!has('managedByHelm') || has('chartAppliedByKubectl')) return onServer;
-  const ofHelm = [`--selector=${MANAGED_BY}=Helm`];
-  const others = [...SERVER_SIDE, `--selector=${MANAGED_BY} notin (Helm)`];
-  return { applies: [others, ofHelm], clientSide: ofHelm };
+  const reported = (wanted: RecoveryStep['id']): Step[] =>
+    steps
+      .filter(({ id }) => id === wanted)
+      .map(({ id, commands }) => ({ id, pipelines: commands.map((words) => [words]) }));
+  // A Pod gets the settings of its account only when it is created, so the accounts must be ready before the workloads.
+  const namespaces = create('--selector=kubernetes.io/metadata.name');
+  return [
+    ...reported('stepWait'),
+    ...(accountPipelines
+      ? [{ id: 'stepAccount' as const, pipelines: [namespaces, ...accountPipelines] }]
+      : []),
+    { id: 'stepCreate', pipelines: [create()] },
+    ...reported('stepBind'),
+    { id: 'stepDeploy', pipelines: [] },
+  ];
 }

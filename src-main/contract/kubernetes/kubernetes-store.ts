@@ -53,7 +53,7 @@ export const KUBERNETES_STORE_STREAMS = {
     cost: 'store',
   },
   /**
-   * Exports objects as YAML for `kubectl apply`. Without a revision, a deleted key or namespace is read as it was before
+   * Exports objects as YAML for kubectl. Without a revision, a deleted key or namespace is read as it was before
    * its deletion. Closing the stream cancels the export.
    */
   'kubernetesStore.manifests': {

@@ -1,4 +1,4 @@
-/** The result of an export as manifests. Each note is the id of a message in messages/kubernetes.ts. */
+/** The result of an export as manifests. Each SkipNote and ChangeNote is the id of a message in messages/kubernetes.ts. */
 
 /** Why an object was not exported. */
 export type SkipNote =
@@ -22,7 +22,7 @@ export type SkipNote =
   | 'skippedFinished'
   | 'skippedReinstalled';
 
-/** How an exported object differs from the stored one, or what to check before applying it. */
+/** How an exported object differs from the stored one, or what to check before creating it. */
 export type ChangeNote =
   | 'removedOwners'
   | 'removedDeletion'
@@ -36,27 +36,34 @@ export type ChangeNote =
   | 'keptVolumeName'
   | 'missingVolume'
   | 'stillTerminating'
-  | 'managedByHelm'
-  | 'keptLastApplied'
-  | 'chartAppliedByKubectl'
-  | 'hasDuplicates'
+  | 'changedSince'
+  | 'chargesQuota'
   | 'beforeUninstall'
   | 'stillUninstalled'
   | 'keptAssigned'
-  | 'hasNulls'
-  | 'defaultAccount'
   | 'recreated'
   | 'uncheckedDeletion'
   | 'needsNamespace'
   | 'needsDefinition'
   | 'runsAgain'
-  | 'needsServerSide'
   | 'addedNamespace'
   | 'addedDefinition'
   | 'clearSecret';
 
+/** Scripts for 0.10.0 and 0.11.0 choose the flags of `kubectl apply` by these notes. They have no text, and are not shown. */
+export const APPLY_NOTES = [
+  'managedByHelm',
+  'keptLastApplied',
+  'chartAppliedByKubectl',
+  'needsServerSide',
+  'defaultAccount',
+  'hasNulls',
+  'hasDuplicates',
+] as const;
+export type ApplyNote = (typeof APPLY_NOTES)[number];
+
 export interface ManifestNote {
-  id: SkipNote | ChangeNote;
+  id: SkipNote | ChangeNote | ApplyNote;
   count: number;
   /** The first few objects, such as `Pod shop/web-1`. */
   examples: string[];
@@ -70,6 +77,9 @@ export interface RecoveryStep {
   /** The arguments of each command. A rejected command changes nothing, and the others must still run. */
   commands: string[][];
 }
+
+/** The arguments of commands that each read the output of the one before. */
+export type Pipeline = string[][];
 
 export interface ManifestReport {
   objects: number;
@@ -86,6 +96,8 @@ export interface ManifestReport {
   notes: ManifestNote[];
   /** Absent if there are none. */
   steps?: RecoveryStep[];
+  /** Give re-created default service accounts their settings back. Absent if no exported one has any. */
+  accountPipelines?: Pipeline[];
 }
 
 export type ManifestItem =

@@ -1,13 +1,17 @@
 /** Turns a stored object into one that the API server accepts as new. */
-import { LAST_APPLIED, MANAGED_BY, RECOVERY_MANAGER } from '#common/kubernetes/manifest-notes.ts';
+import { RECOVERY_MANAGER } from '#common/kubernetes/manifest-notes.ts';
 import type { ChangeNote } from '#contract/kubernetes/manifests.ts';
 import { isObject, type Json, type JsonObject } from '../kubernetes-codec/json.ts';
+
+/** kubectl keeps the applied manifest here, with any Secret's values. `kubectl create` would put the entire object in it. */
+export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 const SERVER_METADATA = [
   ...['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'selfLink', 'managedFields'],
   ...['deletionTimestamp', 'deletionGracePeriodSeconds'],
 ];
 const SERVER_ANNOTATIONS = [
+  LAST_APPLIED,
   'deprecated.daemonset.template.generation',
   'batch.kubernetes.io/job-tracking',
   'endpoints.kubernetes.io/last-change-trigger-time',
@@ -45,9 +49,9 @@ type Cleaner = (object: JsonObject, note: Note, unassign: Unassign) => void;
 
 /** By API group and kind. They run first, because they read managedFields. */
 const CLEANERS: Readonly<Record<string, Cleaner>> = {
+  // The label kubernetes.io/metadata.name stays, because a recovery selects the namespaces of the file by it.
   '/Namespace': (object) => {
     remove(object, ['spec']);
-    removeIn(objectAt(object, 'metadata'), 'labels', ['kubernetes.io/metadata.name']);
   },
   '/Service': (object, _, unassign) => {
     const spec = objectAt(object, 'spec');
@@ -113,8 +117,8 @@ export function cleanObject(
   };
   const unassign: Unassign = (id, parent, fields, path = ['f:spec']) => {
     if (fields.some((field) => hasManager(object, [...path, `f:${field}`]))) return;
-    // If even the parent has no manager, it is unknown who set the field.
-    const isKept = keepAssigned || !hasManager(object, path);
+    // If even the parent has no manager, or a recovery has removed the managers, it is unknown who set the field.
+    const isKept = keepAssigned || !hasManager(object, path) || isDisowned(object);
     for (const value of new Set(fields.flatMap((field) => parent[field] ?? []))) {
       note(isKept ? 'keptAssigned' : id, true, String(value));
     }
@@ -122,10 +126,6 @@ export function cleanObject(
   };
   CLEANERS[typeOf(object)]?.(object, note, unassign);
   const metadata = objectAt(object, 'metadata');
-  note('managedByHelm', isAppliedByHelm(object));
-  const isOfChart = labelsOf(object)[MANAGED_BY] === 'Helm';
-  const hasCopy = LAST_APPLIED in objectAt(metadata, 'annotations');
-  note(isOfChart ? 'chartAppliedByKubectl' : 'keptLastApplied', hasCopy);
   note('runsAgain', isFinished(object));
   note('removedDeletion', Boolean(metadata.deletionTimestamp));
   const isAlive = (owner: Json): boolean => isObject(owner) && liveOwners.has(owner.uid ?? null);
@@ -178,15 +178,12 @@ function hasManager(object: JsonObject, path: readonly string[]): boolean {
   );
 }
 
-/**
- * Returns whether Helm has applied the object on the server, as Helm 4 does, or may have before an earlier recovery.
- * Helm 3 ignores who owns a field.
- */
-function isAppliedByHelm(object: JsonObject): boolean {
-  const metadata = objectAt(object, 'metadata');
-  const isOfRelease = 'meta.helm.sh/release-name' in objectAt(metadata, 'annotations');
-  return objectsAt(metadata, 'managedFields').some(({ manager, operation }) =>
-    manager === RECOVERY_MANAGER ? isOfRelease : manager === 'helm' && operation === 'Apply',
+/** Returns whether a recovery has removed the managers, and no server-side apply has adopted its fields since. */
+function isDisowned(object: JsonObject): boolean {
+  const entries = objectsAt(objectAt(object, 'metadata'), 'managedFields');
+  return (
+    hasManager(object, ['f:metadata', 'f:labels', `f:${RECOVERY_MANAGER}`]) &&
+    !entries.some(({ operation }) => operation === 'Apply')
   );
 }
 

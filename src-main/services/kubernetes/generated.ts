@@ -70,7 +70,7 @@ export function isGenerated(object: JsonObject): boolean {
   }
 }
 
-/** A controller creates this account in a new namespace, and a client-side apply fails if it loses that race. */
+/** A controller creates this account in a new namespace, usually before a recovery can. */
 export function isDefaultAccount(object: JsonObject): boolean {
   return typeOf(object) === '/ServiceAccount' && objectAt(object, 'metadata').name === 'default';
 }

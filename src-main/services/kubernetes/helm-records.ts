@@ -19,9 +19,13 @@ interface RecordVersion {
   object: JsonObject;
 }
 
+export function isRecord(object: JsonObject): boolean {
+  return labelsOf(object).owner === 'helm';
+}
+
 export function isMarkedRecord(object: JsonObject): boolean {
-  const { owner, status } = labelsOf(object);
-  return owner === 'helm' && (status === 'uninstalling' || status === 'uninstalled');
+  const { status } = labelsOf(object);
+  return isRecord(object) && (status === 'uninstalling' || status === 'uninstalled');
 }
 
 /** Returns the command that deploys the release of a marked record again. */

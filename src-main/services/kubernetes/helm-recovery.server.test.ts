@@ -1,10 +1,15 @@
-/** Runs the commands that an export prints, in every state of a real control plane, and then upgrades the Helm release. */
+/** Runs the commands that an export prints, in every state of a real control plane, and then deploys with Helm and kubectl. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { etcdctl, startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { has } from '#test/support/programs/find.mjs';
-import { CLAIMS, Ledger, type PastingShell } from './testing/ledger.ts';
+import { AuditLog } from './testing/audit-log.ts';
+import { CLAIMS, Ledger } from './testing/ledger.ts';
+import { deployOthers } from './testing/other-tools.ts';
+import type { PastingShell } from './testing/run-script.ts';
 
 const CAN_RUN =
   hasKubernetes && has('bash', 'etcd', 'etcdctl', 'helm', 'kubectl', 'kube-controller-manager');
@@ -16,19 +21,34 @@ const REINSTALL = 'helm install ledger "$CHART" -n $NS --set tag=5';
 const ACCIDENTS: Record<string, [script: string, claims: string[]]> = {
   nothing: ['', []],
   'a deleted ConfigMap': ['kubectl delete -n $NS configmap/settings', []],
+  'deleted applications': [
+    'kubectl delete -n $NS deployments,services --all\nkubectl delete -n $NS secret/login',
+    [],
+  ],
   'one deleted claim': ['kubectl delete -n $NS pvc/2024', ['2024']],
   'an uninstall': [UNINSTALL, CLAIMS],
   'an uninstall that keeps the history': [`${UNINSTALL} --keep-history`, CLAIMS],
   'a deleted namespace': ['kubectl delete namespace $NS', CLAIMS],
 };
 
+/** Returns the file of the printed commands, as they quote it. */
+const fileOf = (printed: string): string => /create -f ('"[^"]+"')/.exec(printed)?.[1] ?? '';
+
 describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 }, () => {
   let etcd: TestMember;
   let kubernetes: TestKubernetes;
+  let audit: AuditLog;
+  /** The content after both deployments, in a namespace without an accident and a recovery. */
+  let undisturbed: Record<string, object>;
   let count = 0;
   beforeAll(async () => {
     etcd = await startMember('etcd');
-    kubernetes = await TestKubernetes.start([etcd.clientUrl], { 'etcd-compaction-interval': '0' });
+    audit = await AuditLog.create();
+    kubernetes = await TestKubernetes.start([etcd.clientUrl], {
+      'etcd-compaction-interval': '0',
+      'disable-admission-plugins': '',
+      ...audit.flags,
+    });
     kubernetes.startControllers();
     await kubernetes.ask('POST', '/apis/storage.k8s.io/v1/storageclasses', {
       metadata: {
@@ -37,14 +57,16 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
       },
       provisioner: 'kubernetes.io/no-provisioner',
     });
-  }, 120_000);
+    undisturbed = await (await install()).deployTwice();
+  }, 180_000);
   afterAll(async () => {
     await kubernetes?.dispose();
     await etcd?.dispose();
+    await audit?.dispose();
   });
 
   async function install(): Promise<Ledger> {
-    const ledger = new Ledger(kubernetes, etcd.clientUrl, `billing-${++count}`);
+    const ledger = new Ledger(kubernetes, etcd.clientUrl, audit, `billing-${++count}`);
     await ledger.install();
     return ledger;
   }
@@ -61,9 +83,20 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
   async function recover(ledger: Ledger, printed: string, shell?: PastingShell): Promise<void> {
     await ledger.expectHealthy(`after the first run:\n${await ledger.paste(printed, shell)}`);
     await ledger.expectHealthy(`after the second run:\n${await ledger.paste(printed, shell)}`);
-    await ledger.upgrade(printed);
-    await ledger.expectHealthy('after the upgrade');
+    await deploy(ledger);
   }
+
+  async function deploy(ledger: Ledger): Promise<void> {
+    expect(await ledger.deployTwice()).toEqual(undisturbed);
+    await ledger.expectHealthy('after the deployments');
+  }
+
+  it('are compared with deployments that change the image and the port, and drop a variable', () => {
+    const text = JSON.stringify(undisturbed);
+    expect(text.match(/"image":"[^"]+:9"/g)).toHaveLength(5);
+    expect(text.match(/"port":\d+/g)).toEqual(Array(5).fill('"port":8080'));
+    expect(text).not.toContain('DROPPED');
+  });
 
   it.concurrent.each(
     Object.keys(ACCIDENTS).flatMap((accident) => SOURCES.map((source) => [source, accident])),
@@ -102,13 +135,29 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
       'upgraded and uninstalled',
       `helm upgrade ledger "$CHART" -n $NS --set tag=5\n${UNINSTALL} --keep-history`,
     ],
-    ['reinstalled', `${UNINSTALL}\n${REINSTALL}`],
   ])('recover a release that was %s after the snapshot', async (change, script) => {
     const ledger = await install();
     const snapshot = ledger.snapshot();
     await ledger.run(script);
     if (change !== 'upgraded') await ledger.untilVolumes('Released');
     await recover(ledger, await exportAll(ledger, snapshot));
+  });
+
+  it.concurrent('give a reinstalled release its volumes back, and keep its new objects', async () => {
+    const ledger = await install();
+    const snapshot = ledger.snapshot();
+    await ledger.run(`${UNINSTALL}\n${REINSTALL}`);
+    await ledger.untilVolumes('Released');
+    const printed = await exportAll(ledger, snapshot);
+    for (const _ of ['first', 'second']) {
+      await ledger.paste(printed);
+      await ledger.untilVolumes('Bound');
+    }
+    expect(await ledger.deployTwice()).toEqual({
+      ...undisturbed,
+      'Deployment api': { ...undisturbed['Deployment api'], replicas: 1 },
+      'Secret signing': {},
+    });
   });
 
   it.concurrent.each(SOURCES)('wait for a terminating namespace, from %s', async (source) => {
@@ -123,27 +172,33 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
     // The commands start while the finalizer still holds the namespace.
     await Promise.all([
       recover(ledger, printed),
-      ledger.run(`kubectl patch -n $NS configmap/held -p '{"metadata":{"finalizers":null}}'`),
+      kubernetes.ask('PATCH', `/api/v1/namespaces/${ledger.namespace}/configmaps/held`, {
+        metadata: { finalizers: null },
+      }),
     ]);
   });
 
-  it.concurrent('keep bound volumes that are in the file, also with a server-side apply', async () => {
+  it.concurrent('keep bound volumes, name a changed object, and leave going back to kubectl replace', async () => {
     const ledger = await install();
-    await kubernetes.ask('POST', `/api/v1/namespaces/${ledger.namespace}/configmaps`, {
-      metadata: { name: 'page' },
-      data: { html: 'x'.repeat(300_000) },
-    });
     const volumes = CLAIMS.map((claim) => `/registry/persistentvolumes/${ledger.volumeOf(claim)}`);
-    const page = `/registry/configmaps/${ledger.namespace}/page`;
     await ledger.paste(await ledger.export(...volumes, ...ledger.live));
-    await ledger.paste(await ledger.export(...volumes, page, ...ledger.live));
-    const snapshot = ledger.snapshot();
-    await suffer(ledger, 'a deleted ConfigMap');
-    await ledger.run('kubectl scale -n $NS deployment/api --replicas=2');
-    const printed = await exportAll(ledger, snapshot);
-    expect(printed).toMatch(/kubectl apply .*--server-side/);
-    expect(await ledger.paste(printed)).toMatch(/^- +replicas: 2\n\+ +replicas: 3$/m);
-    await recover(ledger, printed);
+    const { revision } = JSON.parse(
+      etcdctl([etcd.clientUrl], 'get', '/', '-w', 'json').stdout,
+    ).header;
+    const before = [...ledger.live, '--rev', String(revision)];
+    await ledger.run(`kubectl delete -n $NS deployment/client
+      kubectl patch -n $NS configmap/settings -p '{"data":{"tag":"edited"}}'`);
+    const printed = await exportAll(ledger, before);
+    expect(printed).toContain(
+      `keep their present content: ConfigMap ${ledger.namespace}/settings.`,
+    );
+    await ledger.paste(printed);
+    const read = "kubectl get -n $NS configmap/settings -o 'jsonpath={.data.tag}'";
+    expect(await ledger.run(read)).toBe('edited');
+    const alone = await exportAll(ledger, before, '--kind', 'configmap', '--name', 'settings');
+    await ledger.run(`kubectl replace -f ${fileOf(alone)}`);
+    expect(await ledger.run(read)).toBe('1');
+    await ledger.expectHealthy('after the replacement');
   });
 
   it.concurrent.each(['gone', 'available', 'bound to another claim', 'released by another claim'])(
@@ -188,90 +243,55 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
   );
 
   it.concurrent.each([
-    ['', 'small'],
-    ['--server-side', 'small'],
-    ['', 'large'],
-    ['--server-side', 'large'],
-  ])(
-    'let a later kubectl apply %s keep the fields of others, beside a %s object',
-    async (flag, size) => {
-      const ledger = new Ledger(kubernetes, etcd.clientUrl, `billing-${++count}`);
-      await kubernetes.ask('POST', '/api/v1/namespaces', { metadata: { name: ledger.namespace } });
-      const core = `/api/v1/namespaces/${ledger.namespace}`;
-      const data = { html: 'x'.repeat(size === 'large' ? 300_000 : 1) };
-      await kubernetes.ask('POST', `${core}/configmaps`, { metadata: { name: 'page' }, data });
-      const manifest = JSON.stringify({
-        apiVersion: 'v1',
-        kind: 'Secret',
-        metadata: { name: 'token' },
-      });
-      const keyAfterApply = async (): Promise<unknown> =>
-        JSON.parse(
-          await ledger.run(`echo '${manifest}' | kubectl apply -n $NS ${flag} -f - >&2
-        kubectl get -n $NS secret/token -o json`),
-        ).data?.key;
-      await keyAfterApply();
-      await kubernetes.ask('PATCH', `${core}/secrets/token`, { data: { key: 'dGVh' } });
-      const printed = await exportAll(ledger, ledger.live);
-      await ledger.paste(printed);
-      expect(await keyAfterApply(), 'if it still existed').toBe('dGVh');
-      await kubernetes.ask('DELETE', `${core}/secrets/token`);
-      await ledger.paste(printed);
-      expect(await keyAfterApply(), 'if it was deleted').toBe('dGVh');
-    },
-  );
-
-  it.concurrent.each([
-    ['nothing', 'alone'],
-    ['nothing', 'beside a release'],
-    ['a deletion', 'alone'],
-    ['a deletion', 'beside a release'],
-  ])('let kubectl apply change a port and drop a field after %s, %s', async (accident, where) => {
+    ['has lost its pull secret on purpose', 'kept', [], undefined],
+    ['was re-created', 'deleted', undefined, [{ name: 'registry' }]],
+    [
+      'was re-created and given another pull secret',
+      'deleted',
+      [{ name: 'own' }],
+      [{ name: 'own' }],
+    ],
+  ])('handle a default account that %s', async (_, fate, imagePullSecrets, expected) => {
     const ledger = await install();
-    const apply = (port: number, selector: object) => {
-      const spec = { selector, ports: [{ name: 'http', port }] };
-      const manifest = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec };
-      return ledger.run(`echo '${JSON.stringify(manifest)}' | kubectl apply -n $NS -f - >&2
-        kubectl get -n $NS service/web -o 'jsonpath={.spec.selector} {.spec.ports[*].port}'`);
+    const path = `/api/v1/namespaces/${ledger.namespace}/serviceaccounts/default`;
+    const annotations = { 'example.com/role': `arn:aws:iam::1:role/a?b, {"it's": [1]}\n键` };
+    const settings = {
+      metadata: { annotations, labels: { no: '007' } },
+      automountServiceAccountToken: false,
     };
-    await apply(80, { app: 'web', track: 'canary' });
+    await kubernetes.ask('PATCH', path, settings);
+    const printed = await exportAll(ledger, ledger.snapshot());
+    if (fate === 'deleted')
+      await ledger.run(`kubectl delete -n $NS serviceaccount/default
+        kubectl wait -n $NS serviceaccount/default --for=create`);
+    await kubernetes.ask('PATCH', path, { imagePullSecrets });
+    await ledger.paste(printed);
+    const first = JSON.parse(await kubernetes.ask('GET', path));
+    expect(first).toMatchObject(settings);
+    expect(first.imagePullSecrets).toEqual(expected);
+    await ledger.paste(printed);
+    expect(JSON.parse(await kubernetes.ask('GET', path))).toEqual(first);
+  });
+
+  it.concurrent('of the changelog free the objects that 0.11.0 has applied', async () => {
+    const ledger = await install();
     const snapshot = ledger.snapshot();
-    if (accident !== 'nothing') await ledger.run('kubectl delete -n $NS service/web');
-    const only = where === 'alone' ? ['--kind', 'service', '--name', 'web'] : [];
-    const printed = await exportAll(ledger, snapshot, ...only);
-    await ledger.paste(printed);
-    await ledger.paste(printed);
-    expect(await apply(8080, { app: 'web' })).toBe('{"app":"web"} 8080');
-    // The healthy release needs no flag.
-    await ledger.run('helm upgrade ledger "$CHART" -n $NS --set tag=9 --set port=8080');
-    await ledger.expectHealthy('after the upgrade');
-  });
-
-  it.concurrent('name the flag with which an upgrade changes a port of a recovered Service', async () => {
-    const ledger = await install();
-    await suffer(ledger, 'an uninstall');
-    const printed = await exportAll(ledger, ledger.live, '--deleted');
-    await ledger.paste(printed);
-    const [flag] = /--server-side=false/.exec(printed) ?? [];
-    const ports =
-      await ledger.run(`helm upgrade ledger "$CHART" -n $NS --set tag=9 --set port=8080 ${flag} >&2
-      kubectl get -n $NS service/api -o 'jsonpath={.spec.ports[*].port}'`);
-    expect(ports).toBe('8080');
-    await ledger.expectHealthy('after the upgrade');
-  });
-
-  it.concurrent('keep a bound volume that was applied from its own dump', async () => {
-    const ledger = await install();
-    const volume = ledger.volumeOf('data');
-    const printed = await ledger.export(`/registry/persistentvolumes/${volume}`, ...ledger.live);
-    await ledger.run(`kubectl get pv/${volume} -o yaml | kubectl apply -f -`);
-    await recover(ledger, printed);
+    await suffer(ledger, 'a deleted ConfigMap');
+    const file = fileOf(await exportAll(ledger, snapshot));
+    await ledger.run(
+      `kubectl apply --field-manager=recovery --server-side --force-conflicts -f ${file}`,
+    );
+    await expect(ledger.run(deployOthers('next'))).rejects.toThrow('conflict with "recovery"');
+    const changelog = readFileSync(join(import.meta.dirname, '../../../CHANGELOG.md'), 'utf8');
+    const [free = 'false'] = /kubectl patch -f FILE .+/.exec(changelog) ?? [];
+    for (const _ of ['first', 'second']) await ledger.run(free.replace('FILE', () => file));
+    await deploy(ledger);
   });
 
   for (const shell of ['fish', 'powershell'] as const) {
     it.skipIf(!has(shell))(`recover the release in ${shell}`, async () => {
       const ledger = await install();
-      await suffer(ledger, 'an uninstall');
+      await suffer(ledger, 'a deleted namespace');
       const detection = vi.spyOn(await import('#hosts/cli/environment.ts'), 'userShell');
       onTestFinished(() => detection.mockRestore());
       detection.mockReturnValue(shell);

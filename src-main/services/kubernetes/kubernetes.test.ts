@@ -7,8 +7,8 @@ import { inFull } from '#test/support/full.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import { within } from '../users/permitted-ranges.ts';
+import { hasNulls, isTooLargeToApply } from './apply-notes.ts';
 import { cleanObject } from './clean-object.ts';
-import { hasNulls, isTooLargeToApply } from './client-side-apply.ts';
 import { isRecreatedBy } from './generated.ts';
 import { HistoryClock } from './history-clock.ts';
 import { InventoryTally } from './inventory-tally.ts';
@@ -87,17 +87,30 @@ describe('cleanObject', () => {
     const { notes, object } = clean('example.com/v1', 'Widget', { metadata, status: {} }, [
       'alive',
     ]);
-    expect(notes).toEqual(['keptLastApplied', 'removedDeletion', 'removedOwners']);
+    expect(notes).toEqual(['removedDeletion', 'removedOwners']);
     expect(object).toEqual({
       apiVersion: 'example.com/v1',
       kind: 'Widget',
       metadata: {
         name: 'a',
-        annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{}', team: 'x' },
+        annotations: { team: 'x' },
         finalizers: ['example.com/backup'],
         ownerReferences: [{ uid: 'alive' }],
       },
     });
+  });
+
+  it('keeps the cluster IP of a recovered Service until an apply shows who set it', () => {
+    const marker = { 'f:metadata': { 'f:labels': { 'f:recovery': {} } } };
+    const notesAfter = (operation: string) => {
+      const managedFields = [{ fieldsV1: marker }, { operation, fieldsV1: { 'f:spec': {} } }];
+      return clean('v1', 'Service', {
+        metadata: { managedFields },
+        spec: { clusterIP: '10.0.0.9' },
+      }).notes;
+    };
+    expect(notesAfter('Update')).toEqual(['keptAssigned']);
+    expect(notesAfter('Apply')).toEqual(['removedClusterIp']);
   });
 
   it('keeps a headless Service headless, and leaves a custom kind of the same name unchanged', () => {

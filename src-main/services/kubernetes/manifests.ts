@@ -1,4 +1,4 @@
-/** Exports stored objects as YAML that `kubectl apply` accepts. It holds one page of objects in memory at a time. */
+/** Exports stored objects as YAML that kubectl accepts. It holds one page of objects in memory at a time. */
 import {
   type ChangeNote,
   LOSSES,
@@ -12,8 +12,8 @@ import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';
 import { toYaml } from '../kubernetes-codec/yaml.ts';
 import { failure } from '../shared/errors.ts';
+import { findAppliers, hasDuplicates, hasNulls, isTooLargeToApply } from './apply-notes.ts';
 import { cleanObject, isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
-import { hasDuplicates, hasNulls, isTooLargeToApply } from './client-side-apply.ts';
 import { hasOnlyName, hasSelector, isDefaultAccount, isGenerated, ROOT_CA } from './generated.ts';
 import {
   findUnmarked,
@@ -35,6 +35,7 @@ import {
   SERVICES,
 } from './object-keys.ts';
 import { Owners } from './owners.ts';
+import { compareWithPresent, type Versions } from './present-object.ts';
 import { hasCode, only } from './readable-ranges.ts';
 import { RecoverySteps } from './recovery-steps.ts';
 import type { Part, Selection } from './selection.ts';
@@ -79,6 +80,7 @@ export class ManifestExport {
   /** The selection has several kinds, so the user did not ask for its events or finished Jobs in particular. */
   readonly #isBroad: boolean;
   #objects = 0;
+  #liveRevision: number | undefined;
 
   constructor(reader: StoreReader, selection: Selection, options: ManifestOptions) {
     this.#reader = reader;
@@ -105,10 +107,15 @@ export class ManifestExport {
       const mayRepeat = containers.length > 1 && isCustom(part.resource);
       for await (const rows of this.#pages(part, false)) {
         let text = '';
-        for (const row of rows) {
+        for (const versions of await this.#withPresent(rows, part)) {
+          const { row } = versions;
           if (mayRepeat && seen.has(nameOf(row.key))) continue;
           if (mayRepeat) seen.add(nameOf(row.key));
-          text += await this.#manifest(row, part, added.has(part) ? addedNote(part) : undefined);
+          text += await this.#manifest(
+            versions,
+            part,
+            added.has(part) ? addedNote(part) : undefined,
+          );
         }
         if (text === '') continue;
         yield { kind: 'chunk', text: head + text, objects: this.#objects };
@@ -119,7 +126,6 @@ export class ManifestExport {
     for (const text of objects > 0 ? this.#notes.comments() : [])
       yield { kind: 'chunk', text, objects };
     const notes = this.#notes.report();
-    const steps = this.#steps.report();
     const isComplete = !notes.some(({ id }) => LOSSES.includes(id));
     yield {
       kind: 'done',
@@ -131,7 +137,7 @@ export class ManifestExport {
         isComplete,
         notes,
         ...(containers.length > 0 && { containers }),
-        ...(steps.length > 0 && { steps }),
+        ...this.#steps.report(),
       },
     };
   }
@@ -155,6 +161,15 @@ export class ManifestExport {
     }
   }
 
+  async #withPresent(rows: readonly KeyValue[], { revision }: Part): Promise<Versions[]> {
+    const keys = rows.map(({ key }) => key);
+    if (!this.#options.isLive || keys[0] === undefined)
+      return rows.map((row) => ({ row, present: null }));
+    this.#liveRevision ??= await this.#reader.currentRevision(keys[0]);
+    const present = revision < this.#liveRevision ? await this.#reader.find(keys, 0) : rows;
+    return rows.map((row, i) => ({ row, present: present[i] ?? null }));
+  }
+
   /** Returns the namespaces and custom resource definitions to add, and notes the others that the cluster may lack. */
   async #dependencies(): Promise<Part[]> {
     const { isLive, definitions } = this.#options;
@@ -176,7 +191,7 @@ export class ManifestExport {
       const selectedAt = this.#selection.revisionOf(key);
       if (selectedAt !== undefined && (await this.#reader.intact(key, selectedAt))) continue;
       if (current !== null && !isTerminating) continue;
-      // Applying either would replace a newer one, and a snapshot cannot show whether the cluster has one.
+      // A script that applies the file would replace a newer one, and a snapshot cannot show whether the cluster has one.
       const isWanted = definitions || (isLive && isNamespace);
       if (isWanted && (await this.#reader.intact(key, part.revision))) added.push(part);
       else this.#notes.add(isNamespace ? 'needsNamespace' : 'needsDefinition', name);
@@ -231,7 +246,8 @@ export class ManifestExport {
   }
 
   /** Returns one YAML document, or nothing for a skipped object. `reason` explains a version that was not selected. */
-  async #manifest(row: KeyValue, part: Part, reason?: ChangeNote): Promise<string> {
+  async #manifest(versions: Versions, part: Part, reason?: ChangeNote): Promise<string> {
+    const { row } = versions;
     const skip = (id: SkipNote, label: string, detail?: string): string => {
       this.#notes.add(id, label, detail);
       return '';
@@ -260,12 +276,16 @@ export class ManifestExport {
       const earlier = await findUnmarked(this.#reader, this.#selection, { row, object });
       if (earlier !== null)
         return this.#manifest(
-          earlier.row,
+          { ...versions, row: earlier.row },
           { ...part, revision: earlier.revision },
           'beforeUninstall',
         );
       this.#notes.add('stillUninstalled', rollbackOf(object));
     }
+    const difference = compareWithPresent(this.#reader.readObject, versions, label);
+    if (difference !== null) this.#notes.add(...difference);
+    for (const id of findAppliers(object)) this.#notes.add(id, label);
+    const { uid } = objectAt(object, 'metadata');
     const changes = cleanObject(object, {
       liveOwners: owners.alive,
       keepAssigned: this.#options.keepAssigned,
@@ -281,10 +301,13 @@ export class ManifestExport {
       } else this.#steps.bindVolume(volume, { namespace, name });
     }
     if (reason !== undefined) changes.set(reason, []);
-    if (isTooLargeToApply(object, yaml)) changes.set('needsServerSide', []);
-    if (this.#isBroad && isDefaultAccount(object)) changes.set('defaultAccount', []);
-    if (isCustom(part.resource) && hasNulls(object)) changes.set('hasNulls', []);
-    if (hasDuplicates(object)) changes.set('hasDuplicates', []);
+    if (isDefaultAccount(object)) this.#steps.restoreAccount(object, String(uid));
+    if (typeOf(object) === '/ResourceQuota' && this.#isBroad)
+      this.#notes.add('chargesQuota', label);
+    if (isTooLargeToApply(object, yaml)) this.#notes.add('needsServerSide', label);
+    if (this.#isBroad && isDefaultAccount(object)) this.#notes.add('defaultAccount', label);
+    if (isCustom(part.resource) && hasNulls(object)) this.#notes.add('hasNulls', label);
+    if (hasDuplicates(object)) this.#notes.add('hasDuplicates', label);
     let comments =
       part.revision === this.#selection.revision ? '' : `# As of revision ${part.revision}.\n`;
     for (const [id, values] of changes) {

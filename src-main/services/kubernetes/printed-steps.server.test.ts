@@ -1,16 +1,18 @@
 /** Checks the steps and Helm records of an export without Kubernetes. helm-recovery.server.test.ts runs them for real. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { LAST_APPLIED } from '#common/kubernetes/manifest-notes.ts';
 import type { Shell } from '#common/shell/command.ts';
 import * as environment from '#hosts/cli/environment.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { NAMESPACE, SETTINGS, useStore } from '#test/support/kubernetes-store.ts';
+import { LAST_APPLIED } from './clean-object.ts';
 import { storedValue } from './testing/fill-store.ts';
 
 const RECORD = '/registry/secrets/shop/sh.helm.release.v1.ledger.v2';
 const PAGE = '/registry/configmaps/shop/page';
+const ACCOUNT = '/registry/serviceaccounts/shop/default';
 const ROLLBACK = 'helm rollback ledger 2 --namespace shop';
 
 describe.skipIf(!hasEtcd)('an export', () => {
@@ -26,7 +28,16 @@ describe.skipIf(!hasEtcd)('an export', () => {
   it.each<[Shell, string, string | RegExp]>([
     ['powershell', 'a.yaml', "-p '[{op: test, path: /status/phase, value: Released}, "],
     ['cmd', 'b.yaml', '-p "[{op: test, path: /status/phase, value: Released}, '],
-    ['cmd', '100%.yaml', /run it in PowerShell:\n +kubectl apply .*-f '.*100%\.yaml'/],
+    [
+      'cmd',
+      '100%.yaml',
+      /run it in PowerShell:\n +kubectl create -f '.*100%\.yaml' -o yaml \| kubectl patch/,
+    ],
+    [
+      'cmd',
+      'c & d.yaml',
+      /create -f "[^"]+c & d\.yaml" -o yaml \| kubectl patch -f - --type=json -p "[^"]+"\n/,
+    ],
   ])('prints commands that %s can run for the file %s', async (shell, file, expected) => {
     const detection = vi.spyOn(environment, 'userShell').mockReturnValue(shell);
     onTestFinished(() => detection.mockRestore());
@@ -35,29 +46,62 @@ describe.skipIf(!hasEtcd)('an export', () => {
     await putCore('/registry/persistentvolumes/disk', 'PersistentVolume', {});
     const { stderr } = await keys('manifests', claim, '-o', join(dir, file));
     expect(stderr).toMatch(expected);
-    expect(stderr).toMatch(/older content.*kubectl diff.*kubectl apply.*kubectl patch/s);
+    expect(stderr).toMatch(/kubectl create.*kubectl patch pv.*Deploy once.*kubectl replace -f/s);
   });
 
-  it.each([
-    [[{ name: 'A' }, { name: 'B' }], true],
-    [[{ name: 'A' }, { name: 'A' }], false],
-  ])(
-    'applies an object of kubectl with the variables %j on the server: %s',
-    async (env, isOnServer) => {
-      const pod = '/registry/pods/shop/web';
-      await putCore(
-        pod,
-        'Pod',
-        { annotations: { [LAST_APPLIED]: '{}' } },
-        { containers: [{ env }] },
-      );
-      const { stderr } = await keys('manifests', pod);
-      expect([
-        /^ +kubectl apply .*--server-side/m.test(stderr),
-        stderr.includes('kubectl annotate'),
-      ]).toEqual([isOnServer, !isOnServer]);
-    },
-  );
+  it('has the notes that choose the flags of an apply in its JSON, and nowhere else', async () => {
+    const annotations = { [LAST_APPLIED]: '{}' };
+    const containers = [{ env: [{ name: 'A' }, { name: 'A' }] }];
+    await putCore('/registry/pods/shop/web', 'Pod', { annotations }, { containers });
+    await putCore(PAGE, 'ConfigMap', {
+      annotations: { ...annotations, large: 'x'.repeat(200_000) },
+      labels: { 'app.kubernetes.io/managed-by': 'Helm' },
+      managedFields: [{ manager: 'helm', operation: 'Apply' }],
+    });
+    await putCore(ACCOUNT, 'ServiceAccount', { uid: 'a', labels: { team: 'a' } });
+    const file = join(dir, 'notes.yaml');
+    const { stdout, stderr } = await keys('manifests', '-n', 'shop', '--json', '-o', file);
+    const { notes, steps } = JSON.parse(stdout);
+    expect(notes.map(({ id }: { id: string }) => id).sort()).toEqual([
+      ...['chartAppliedByKubectl', 'defaultAccount', 'hasDuplicates', 'keptLastApplied'],
+      ...['managedByHelm', 'needsServerSide'],
+    ]);
+    expect([steps, stderr]).toEqual([undefined, '']);
+    expect(readFileSync(file, 'utf8')).not.toContain('last-applied');
+  });
+
+  it('names only the existing objects whose content has changed since its revision', async () => {
+    const pod = (name: string, fields: object, image: string) =>
+      putCore(`/registry/pods/shop/${name}`, 'Pod', fields, { containers: [{ image }] });
+    for (const name of ['edited', 'touched', 'terminating', 'gone']) await pod(name, {}, 'old');
+    const { header } = await putCore(ACCOUNT, 'ServiceAccount', { labels: { team: 'a' } });
+    await pod('edited', {}, 'new');
+    await pod('touched', { generation: 2 }, 'old');
+    await pod('terminating', { deletionTimestamp: '2026-01-01T00:00:00Z' }, 'new');
+    for (const key of ['/registry/pods/shop/gone', ACCOUNT]) await remove(key);
+    await putCore(ACCOUNT, 'ServiceAccount', {});
+    const { stderr, code } = await keys(
+      'manifests',
+      '-n',
+      'shop',
+      '--rev',
+      String(header?.revision),
+    );
+    expect([code, stderr]).toEqual([
+      0,
+      expect.stringContaining('present content: Pod shop/edited.'),
+    ]);
+    expect((await keys('manifests', '-n', 'shop')).stderr).not.toContain('have changed');
+  });
+
+  it('warns of a quota only beside the objects that it limits', async () => {
+    const quota = '/registry/resourcequotas/shop/limits';
+    await putCore(quota, 'ResourceQuota', {});
+    expect((await keys('manifests', '-n', 'shop')).stderr).toContain(
+      'missing objects: ResourceQuota shop/limits.',
+    );
+    expect((await keys('manifests', quota)).stderr).not.toContain('charges a quota');
+  });
 
   describe('after helm uninstall', () => {
     const mark = (status: string) =>
@@ -97,11 +141,14 @@ describe.skipIf(!hasEtcd)('an export', () => {
 
     it('adds a kept record only for an object of its release, and only with Secrets', async () => {
       await mark('uninstalled');
-      expect(await statusIn(PAGE, '--secrets')).toEqual(['deployed']);
+      expect(await statusIn(PAGE, '--secrets')).toEqual(['deployed', 'rollback']);
       expect(await statusIn(PAGE)).toEqual(['rollback']);
       expect(await statusIn(SETTINGS, '--secrets')).toEqual([]);
       expect(await statusIn('-n', 'shop', '--secrets')).toEqual(['uninstalled', 'rollback']);
-      expect(await statusIn('-n', 'shop', '--secrets', '--deleted')).toEqual(['deployed']);
+      expect(await statusIn('-n', 'shop', '--secrets', '--deleted')).toEqual([
+        'deployed',
+        'rollback',
+      ]);
     });
   });
 });

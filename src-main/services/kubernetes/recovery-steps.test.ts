@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { commandFor } from '#common/shell/command.ts';
+import { listSteps } from '#common/kubernetes/manifest-notes.ts';
+import { pipelineFor } from '#common/shell/command.ts';
 import { RecoverySteps } from './recovery-steps.ts';
 
 const commandsOf = (steps: RecoverySteps): string[][] =>
-  steps.report().flatMap(({ commands }) => commands);
+  steps.report().steps?.flatMap(({ commands }) => commands) ?? [];
 
 it('gives every volume one command of its own', () => {
   const steps = new RecoverySteps();
@@ -33,8 +34,19 @@ it.each(['bash', 'gitbash', 'zsh', 'fish', 'powershell', 'cmd'] as const)(
     steps.waitForNamespace('shop');
     steps.waitForDefinition('widgets.example.com');
     steps.bindVolume('disk', { namespace: 'shop', name: '2024' });
-    const lines = commandsOf(steps).map((words) => commandFor(shell, { words }));
-    expect(lines).toEqual(Array(3).fill(expect.stringContaining('kubectl ')));
+    const metadata = { namespace: '2024', annotations: { role: "arn:aws:iam::1:role/it's" } };
+    steps.restoreAccount({ metadata, imagePullSecrets: [{ name: 'registry' }] }, '1-a');
+    const report = {
+      objects: 1,
+      revision: 1,
+      isBeforeDeletion: false,
+      isComplete: true,
+      notes: [],
+    };
+    const lines = listSteps({ ...report, ...steps.report() }, 'my files/shop.yaml')
+      .flatMap(({ pipelines }) => pipelines)
+      .map((pipeline) => pipelineFor(shell, pipeline));
+    expect(lines).toEqual(Array(8).fill(expect.stringContaining('kubectl ')));
   },
 );
 
@@ -43,5 +55,7 @@ it('passes no stored text as a flag, a selector or YAML', () => {
   steps.waitForDefinition('--all');
   steps.waitForNamespace('a,status.phase=Active');
   steps.bindVolume('disk', { namespace: 'shop', name: 'a}, {op: remove' });
-  expect(steps.report()).toEqual([]);
+  steps.restoreAccount({ metadata: { namespace: '{{.}}' }, secrets: [] }, 'a');
+  steps.restoreAccount({ metadata: { namespace: 'shop' }, secrets: [] }, '`}}');
+  expect(steps.report()).toEqual({});
 });

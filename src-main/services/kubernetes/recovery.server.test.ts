@@ -11,13 +11,14 @@ import { etcdctl, startMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { findProgram, has } from '#test/support/programs/find.mjs';
 import { contentOf, listEverything } from './testing/cluster-content.ts';
+import { commandsIn, runScript } from './testing/run-script.ts';
 
 const KUBECTL = findProgram('kubectl') ?? '';
 const SETTLED = { timeout: 90_000, interval: 500 };
 
 const SCHEMA = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties';
 
-it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-manager'))(
+it.skipIf(!hasKubernetes || !has('bash', 'etcd', 'etcdctl', 'kubectl', 'kube-controller-manager'))(
   'recovers a deleted namespace from a snapshot and from history',
   { ...inFull, timeout: 240_000 },
   async () => {
@@ -46,6 +47,7 @@ it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-
     };
     const manifests = (...args: string[]) =>
       runInProcess(['keys', 'manifests', '--secrets', ...args, '--data-dir', join(dir, 'data')]);
+    const paste = (printed: string) => runScript(kubernetes, 'bash', commandsIn(printed));
     const live = ['--endpoints', etcd.clientUrl];
 
     await kubectl('apply', '-f', join(import.meta.dirname, 'testing', 'shop.yaml'));
@@ -123,27 +125,19 @@ it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-
     const { stderr } = await manifests('-n', 'shop', '--kind', 'svc,cm', ...live);
     expect(stderr).toMatch(/allocated node ports: Service shop\/web \(\d+\)\./);
     expect(stderr).toContain('available: Service shop/legacy (10.0.0.9, 30008).');
-    expect(stderr).toContain('--server-side: ConfigMap shop/page.');
 
-    await kubectl(
-      ...(/^ +kubectl (apply.*) -f /m.exec(saved.stderr)?.[1]?.split(' ') ?? []),
-      '-f',
-      file,
-    );
+    await paste(saved.stderr);
     await hasPods('db:1 shell:1 web:1 web:1 web:1 web:2 web:2');
     await expect.poll(content, SETTLED).toEqual(contentOf(before, 'shop'));
 
     await kubectl('delete', 'crd', 'dbs.example.com');
     const databases = join(dir, 'dbs.yaml');
-    expect(
-      await manifests('--kind', 'pg', '--definitions', '-o', databases, ...live),
-    ).toMatchObject({ code: 0 });
-    // kubectl resolves all kinds before it creates any object, so the custom resources need a second run.
-    const apply = () =>
-      kubectl('apply', '-f', databases, '--namespace=', '--cache-dir', join(dir, 'empty'));
-    await expect(apply()).rejects.toThrow(/no matches for kind "Database"/);
+    const defined = await manifests('--kind', 'pg', '--definitions', '-o', databases, ...live);
+    expect(defined.code).toBe(0);
+    // Unless kubectl has cached the kind, the custom resources need a second run.
+    await paste(defined.stderr);
     await kubectl('wait', '--for=condition=Established', 'crd', '--all');
-    await apply();
+    await paste(defined.stderr);
     expect(await kubectl('get', 'dbs', '-A', '-o', 'jsonpath={.items[*].spec}')).toBe(
       '{"backup":"daily"} {"size":1}',
     );

@@ -1,8 +1,9 @@
-<!-- Exports Kubernetes objects as YAML for kubectl apply, and shows what the export changes. -->
+<!-- Exports Kubernetes objects as YAML for kubectl, and shows what the export changes. -->
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { errorText, isExpensive } from '#api/errors.ts';
+import { shownNotes } from '#common/kubernetes/manifest-notes.ts';
 import { isContainerKey } from '#common/kubernetes/store.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -56,10 +57,10 @@ let revision = $derived(given);
 /** These outlast a report, so that the dialog keeps its layout while it exports again. */
 let containers = $state.raw<readonly string[]>([]);
 let wasDeleted = $state(false);
-/** The file that the steps apply, once the export has been saved or copied. */
+/** The file that the steps read, once the export has been saved or copied. */
 let savedName = $state('');
 const clusterId = $derived(cluster.id);
-const notes = $derived(run.report?.notes ?? []);
+const notes = $derived(shownNotes(run.report?.notes ?? []));
 const canSave = $derived((run.report?.objects ?? 0) > 0);
 const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
 const decoder = untrack(() => decoderOf(client, cluster.id));

@@ -2,8 +2,9 @@
 <script lang="ts">
 import { localize } from '#api/errors.ts';
 import { listSteps } from '#common/kubernetes/manifest-notes.ts';
+import { pipelineFor } from '#common/shell/command.ts';
 import type { ManifestReport } from '#contract/kubernetes/manifests.ts';
-import { inShell, linesOf } from '#lib/code/command.ts';
+import { linesOf } from '#lib/code/command.ts';
 import { useMessages } from '#lib/context.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import CommandLine from '../commands/CommandLine.svelte';
@@ -13,17 +14,22 @@ const { report, file }: { report: ManifestReport; file: string } = $props();
 const w = useMessages(kubernetesMessages);
 
 const steps = $derived(listSteps(report, file));
+const olderContent = kubernetesMessage('olderContent');
 </script>
 
 <ol aria-label={w('steps')} data-testid="manifests-steps" {@attach (list) => void list.scrollIntoView({ block: 'nearest' })}>
-  {#each steps as { id, commands }, index (id)}
+  {#each steps as { id, pipelines }, index (id)}
     {@const { text, ref } = kubernetesMessage(id)}
     <li>
-      <p class="med">{w('step', { n: index + 1, text: localize(text, ref) })}</p>
-      <CommandLine
-        command={linesOf(commands.map((words) => inShell({ words })))}
-        testid={id === 'stepApply' ? 'manifests-apply' : 'manifests-command'}
-      />
+      <p class="med">{w(pipelines.length > 0 ? 'step' : 'lastStep', { n: index + 1, text: localize(text, ref) })}</p>
+      {#if pipelines.length > 0}
+        <CommandLine
+          command={linesOf(pipelines.map((pipeline) => (shell) => pipelineFor(shell, pipeline)))}
+          testid="manifests-command"
+        />
+      {:else}
+        <p class="sm dim">{localize(olderContent.text, olderContent.ref)}</p>
+      {/if}
     </li>
   {/each}
 </ol>

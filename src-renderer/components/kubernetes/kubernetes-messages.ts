@@ -11,7 +11,7 @@ const en = {
   tooMany:
     'Too many keys are selected. Select fewer, or export a namespace from the Kubernetes view.',
   title: 'Export as manifests',
-  intro: 'Saves YAML for kubectl apply, so that the API server validates and creates the objects.',
+  intro: 'Saves YAML for kubectl, so that the API server validates and creates the objects.',
   reading: { one: 'Exporting: {n} object', other: 'Exporting: {n} objects' },
   result: {
     one: '{n} object as of revision {revision}',
@@ -27,7 +27,7 @@ const en = {
   previewSecret: '# This Secret is in the file, but not in the preview.',
   secrets: 'Include Secrets in clear text',
   secretsInBrowser:
-    'The browser sets the permissions of the file. Delete the file after you apply it.',
+    'The browser sets the permissions of the file. Delete the file after the recovery.',
   generated: 'Include generated and finished objects',
   deleted: 'Include deleted objects',
   definitions: 'Add definitions and namespaces',
@@ -66,6 +66,7 @@ const en = {
   close: 'Close',
   steps: 'Recovery steps',
   step: '{n}. {text}:',
+  lastStep: '{n}. {text}.',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -78,7 +79,7 @@ const zh: Translation<typeof en> = {
   noneSelected: '所选的键是新建的，没有可导出的早期版本。',
   tooMany: '所选的键过多。请减少选择，或在 Kubernetes 视图中导出整个命名空间。',
   title: '导出为清单',
-  intro: '保存供 kubectl apply 使用的 YAML，由 API 服务器校验并创建对象。',
+  intro: '保存供 kubectl 使用的 YAML，由 API 服务器校验并创建对象。',
   reading: '正在导出：{n} 个对象',
   result: '修订版本 {revision} 时的 {n} 个对象',
   resultBefore: '删除之前（修订版本 {revision}）的 {n} 个对象',
@@ -87,7 +88,7 @@ const zh: Translation<typeof en> = {
   previewCut: '# 预览到此结束，文件中包含全部对象。',
   previewSecret: '# 此 Secret 会写入文件，但不在预览中显示。',
   secrets: '以明文包含 Secret',
-  secretsInBrowser: '文件权限由浏览器决定。应用后请删除该文件。',
+  secretsInBrowser: '文件权限由浏览器决定。恢复完成后请删除该文件。',
   generated: '包含自动生成及已结束的对象',
   deleted: '包含已删除的对象',
   definitions: '添加定义和命名空间',
@@ -113,6 +114,7 @@ const zh: Translation<typeof en> = {
   close: '关闭',
   steps: '恢复步骤',
   step: '{n}. {text}：',
+  lastStep: '{n}. {text}。',
 };
 
 export const kubernetesMessages = { en, zh };

@@ -1,9 +1,10 @@
-/** A namespace is deleted before the app starts. An operator takes the primary action of each screen, and runs the printed command. */
+/** A namespace is deleted before the app starts. An operator takes the primary action of each screen, and runs the printed commands. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { hasKubernetes } from '#remote/testing/kubernetes.ts';
 import type { Listed } from '#services/kubernetes/testing/cluster-content.ts';
+import { runScript } from '#services/kubernetes/testing/run-script.ts';
 import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';
 import { expect, goTo, healthy, screenshots, test } from '../fixtures.ts';
@@ -24,7 +25,7 @@ test.afterEach(async () => {
 
 test('a deleted namespace is recovered from History in six steps', inFull, async () => {
   test.skip(
-    !hasKubernetes || !has('etcd', 'kubectl', 'kube-controller-manager'),
+    !hasKubernetes || !has('bash', 'etcd', 'kubectl', 'kube-controller-manager'),
     'Kubernetes was not found',
   );
   test.setTimeout(600_000);
@@ -104,8 +105,8 @@ test('a deleted namespace is recovered from History in six steps', inFull, async
   await screenshots(page, 'kubernetes-drill');
 
   copyFileSync(saved.path, join(kubernetes.dir, saved.name));
-  const [, args = ''] = /kubectl\s+(.*\.yaml)/s.exec(await id('manifests-apply').innerText()) ?? [];
-  await kubectl(...args.split(/\s+/));
+  const commands = await id('manifests-command').locator('code').allTextContents();
+  await runScript(kubernetes, 'bash', commands.join('\n'));
   page.setDefaultTimeout(SNAPSHOT_TIMEOUT_MS);
   await Promise.all([
     savedBy(page, () => id('manifests-snapshot').click()),

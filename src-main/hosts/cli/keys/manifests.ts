@@ -2,14 +2,15 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import { describeNote, listSteps } from '#common/kubernetes/manifest-notes.ts';
-import { commandFor } from '#common/shell/command.ts';
+import { describeNote, listSteps, shownNotes } from '#common/kubernetes/manifest-notes.ts';
+import { pipelineFor } from '#common/shell/command.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import {
   LOSSES,
   type ManifestItem,
   type ManifestNote,
   type ManifestReport,
+  type Pipeline,
   REVISION_DOUBTS,
 } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
@@ -138,27 +139,27 @@ function notesOf(
   // Without objects there is no file that lists the rest.
   const limitOf = (note: ManifestNote): number =>
     objects === 0 ? note.count : note.examples.length;
-  return notes
+  return shownNotes(notes)
     .map((note) => `${describeNote(note, limitOf(note))}${steps[note.id] ?? ''}\n`)
     .join('');
 }
 
 function stepsOf(report: ManifestReport, file: string | undefined): string {
   const head = file === undefined ? ', with the output saved as FILE' : '';
-  const steps = listSteps(report, file ?? 'FILE').flatMap(({ id, commands }, index) => [
-    `${index + 1}. ${kubernetesMessage(id)}:`,
-    ...commands.flatMap(linesOf),
+  const steps = listSteps(report, file ?? 'FILE').flatMap(({ id, pipelines }, index) => [
+    `${index + 1}. ${kubernetesMessage(id)}${pipelines.length > 0 ? ':' : '.'}`,
+    ...pipelines.flatMap(linesOf),
   ]);
-  return `\nTo recover the objects${head}:\n${steps.join('\n')}\n`;
+  return `\nTo recover the objects${head}:\n${steps.join('\n')}\n${kubernetesMessage('olderContent')}\n`;
 }
 
 /** cmd cannot quote every file name, but PowerShell is installed wherever cmd is. */
-function linesOf(words: readonly string[]): string[] {
-  const line = commandFor(userShell(), { words });
+function linesOf(pipeline: Pipeline): string[] {
+  const line = pipelineFor(userShell(), pipeline);
   if (line !== null) return [`     ${line}`];
   return [
     '   Your shell cannot quote this command, so run it in PowerShell:',
-    `     ${commandFor('powershell', { words })}`,
+    `     ${pipelineFor('powershell', pipeline)}`,
   ];
 }
 

@@ -6,10 +6,11 @@ import type { ManifestFlags } from './manifests.ts';
 
 const HELP = `
 Without --rev, a deleted namespace, kind or object is exported as it was before its deletion.
+The export prints the kubectl commands that create the missing objects.
 
 Examples:
   raftdeck keys manifests --snapshot backup.db --namespace shop --secrets -o shop.yaml
-  raftdeck keys manifests --namespace shop --kind Deployment --name web | kubectl apply -f -`;
+  raftdeck keys manifests --namespace shop --kind Deployment --name web -o web.yaml`;
 
 /** `command` already has the flags that select a cluster. */
 export function addManifests(
@@ -18,7 +19,7 @@ export function addManifests(
   report: (exitCode: number) => void,
 ): void {
   command
-    .description('export Kubernetes objects as YAML for kubectl apply')
+    .description('export Kubernetes objects as YAML for kubectl')
     .argument('[keys...]', 'full keys')
     .option('-n, --namespace <name>', 'the objects in this namespace', nonEmpty)
     .option('--kind <kind>', 'kinds as kubectl names them, such as deploy,pvc', nonEmpty)
@@ -33,10 +34,7 @@ export function addManifests(
       'include objects that the cluster re-creates, and finished Jobs and Pods',
     )
     .option('--deleted', 'also include deleted objects that are still in the history')
-    .option(
-      '--definitions',
-      'add the CRDs and namespaces that the objects need; they replace those of the cluster',
-    )
+    .option('--definitions', 'add the CRDs and namespaces that the objects need')
     .option('--keep-assigned', 'keep assigned cluster IPs, node ports and nodes')
     .option('--encryption-config <file>', "the API server's EncryptionConfiguration", nonEmpty)
     .option('-o, --output <file>', 'a new file with mode 0600 (default: standard output)', nonEmpty)

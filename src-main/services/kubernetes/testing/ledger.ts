@@ -1,36 +1,32 @@
-/** A Helm release in a real control plane, and the steps of an operator who recovers it. */
-import { execFile } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
-import { delimiter, dirname, join } from 'node:path';
+/** A Helm release beside the objects of other tools in a real control plane, and the steps of an operator who recovers them. */
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { passes, until } from '#base/testing/wait.ts';
-import type { Shell } from '#common/shell/command.ts';
 import { type CommandResult, runInProcess } from '#hosts/cli/testing/in-process.ts';
 import type { TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { etcdctl } from '#test/support/cluster.ts';
-import { programPath } from '#test/support/programs/find.mjs';
+import type { AuditLog } from './audit-log.ts';
+import { deployOthers, PASSWORD } from './other-tools.ts';
+import { commandsIn, type PastingShell, runScript } from './run-script.ts';
 
 const SETTLED_MS = 90_000;
 const POLL_MS = 500;
 export const CLAIMS = ['data', '2024'];
 const CHART = join(import.meta.dirname, 'chart');
-const SHELL_ARGS = {
-  bash: ['--norc'],
-  fish: ['--no-config'],
-  powershell: ['-NoProfile', '-NonInteractive', '-File'],
-} satisfies Partial<Record<Shell, string[]>>;
-
-export type PastingShell = keyof typeof SHELL_ARGS;
+const KINDS = 'deployments,services,secrets,configmaps,serviceaccounts,pvc,hpa,replicasets';
 
 /** Each instance has its own namespace and volumes, so that all can share one control plane. */
 export class Ledger {
   readonly namespace: string;
   readonly #kubernetes: TestKubernetes;
   readonly #etcdUrl: string;
+  readonly #audit: AuditLog;
   #files = 0;
+  #accountUid = '';
 
-  constructor(kubernetes: TestKubernetes, etcdUrl: string, namespace: string) {
+  constructor(kubernetes: TestKubernetes, etcdUrl: string, audit: AuditLog, namespace: string) {
+    this.#audit = audit;
     this.#kubernetes = kubernetes;
     this.#etcdUrl = etcdUrl;
     this.namespace = namespace;
@@ -54,15 +50,20 @@ export class Ledger {
         },
       });
     }
-    await this.run(`helm install ledger "$CHART" -n $NS --create-namespace --set tag=0
+    await this.run(`kubectl create namespace $NS
+      ${deployOthers('first', { isNew: true })}
+      helm install ledger "$CHART" -n $NS --set tag=0
       helm upgrade ledger "$CHART" -n $NS --set tag=1`);
     const patch = (prefix: string, path: string, body: object) =>
       this.#kubernetes.ask('PATCH', `${prefix}/namespaces/${this.namespace}/${path}`, body);
     const replicas = { spec: { replicas: 3 } };
-    await patch('/apis/apps/v1', 'deployments/api/scale?fieldManager=autoscaler', replicas);
+    for (const name of ['api', 'client', 'server'])
+      await patch('/apis/apps/v1', `deployments/${name}/scale?fieldManager=autoscaler`, replicas);
     await patch('/api/v1', 'secrets/signing?fieldManager=api', { stringData: { key: 'tea' } });
     const annotations = { 'example.com/address': 'api.example.com' };
     await patch('/api/v1', 'services/api?fieldManager=dns', { metadata: { annotations } });
+    const account = await this.#get(`/api/v1/namespaces/${this.namespace}/serviceaccounts/default`);
+    this.#accountUid = account.metadata.uid;
     await this.untilVolumes('Bound');
   }
 
@@ -87,6 +88,7 @@ export class Ledger {
       key: 'tea',
       address: 'api.example.com',
       hasSettings: true,
+      podsWithoutPullSecret: [],
     };
     const isHealthy = async () => expect(await this.#state()).toEqual(healthy);
     await settle(`a healthy release ${when}`, isHealthy);
@@ -111,20 +113,48 @@ export class Ledger {
     return stderr;
   }
 
-  /** Pastes all commands of an export as one block. Returns their output. */
+  /**
+   * Pastes all commands of an export as one block, and returns their output. They must show no Secret, and write no
+   * object that exists, except a released volume and a default account that is not the original one.
+   */
   async paste(printed: string, shell: PastingShell = 'bash'): Promise<string> {
-    const commands = printed.match(/(?<=^ {5}).+/gm) ?? [];
-    expect(commands, printed).not.toEqual([]);
-    const { stdout, stderr } = await this.#execute(shell, commands.join('\n'));
-    return stdout + stderr;
+    const before = await this.#list();
+    const startMs = Date.now();
+    const { stdout, stderr } = await this.#execute(shell, commandsIn(printed));
+    const after = await this.#list();
+    const overwritten = (await this.#audit.writtenSince(startMs)).filter((id) => {
+      const [old, now] = [before.get(id), after.get(id)];
+      if (old === undefined || old.version === now?.version) return false;
+      // An object of a terminating namespace is deleted, and then created again.
+      if (now !== undefined && now.uid !== old.uid) return false;
+      const isNewAccount = id.startsWith('serviceaccounts/') && old.uid !== this.#accountUid;
+      return old.phase !== 'Released' && !isNewAccount;
+    });
+    const output = stdout + stderr;
+    expect(overwritten, output).toEqual([]);
+    for (const text of [PASSWORD, btoa(PASSWORD)]) expect(printed + output).not.toContain(text);
+    return output;
   }
 
-  /** Upgrades with the flag that the export has advised, if any. */
-  async upgrade(printed: string): Promise<void> {
-    const flag = printed.includes('helm upgrade --force-conflicts') ? '--force-conflicts' : '';
-    const tag = await this.run(`helm upgrade ledger "$CHART" -n $NS --set tag=9 ${flag} >&2
-      kubectl get -n $NS deployment/api -o 'jsonpath={.spec.template..image}'`);
-    expect(tag).toBe('example.com/api:9');
+  /** Deploys once without a change, as the export advises, and then the next version. Returns the resulting content. */
+  async deployTwice(): Promise<Record<string, object>> {
+    await this.run(`${deployOthers('first')}
+      if ! output=$(helm upgrade ledger "$CHART" -n $NS --reuse-values 2>&1); then
+        echo "$output" | tee /dev/stderr | grep 'no deployed releases'
+        helm rollback ledger "$(helm history ledger -n $NS | tail -n 1 | cut -f 1 | tr -d ' ')" -n $NS
+      fi
+      ${deployOthers('next')}
+      helm upgrade ledger "$CHART" -n $NS --set tag=9,port=8080,dropsVariable=true`);
+    const { items } = JSON.parse(
+      await this.run('kubectl get -n $NS deployments,services,serviceaccounts,secrets -o json'),
+    );
+    const content: Record<string, object> = {};
+    for (const { kind, metadata, spec, data, imagePullSecrets } of items) {
+      if (metadata.labels?.owner === 'helm') continue;
+      const { clusterIP: _, clusterIPs: __, ...rest } = spec ?? {};
+      content[`${kind} ${metadata.name}`] = { ...rest, data, imagePullSecrets };
+    }
+    return content;
   }
 
   /** Runs a script that must succeed. It can use $NS and $CHART. */
@@ -132,6 +162,24 @@ export class Ledger {
     const { code, stdout, stderr } = await this.#execute('bash', `set -e\n${script}`);
     expect(code, `${script}\n${stderr}`).toBe(0);
     return stdout;
+  }
+
+  /** Returns the objects by the names that the audit log has for them. Other instances' volumes are left out. */
+  async #list(): Promise<Map<string, { uid: string; version: string; phase: string }>> {
+    const volumes = CLAIMS.map((claim) => `pv/${this.volumeOf(claim)}`).join(' ');
+    const columns =
+      'K:.kind,S:.metadata.namespace,N:.metadata.name,U:.metadata.uid,V:.metadata.resourceVersion,P:.status.phase';
+    const flags = `--ignore-not-found --no-headers -o custom-columns=${columns}`;
+    const table = await this.run(`kubectl get -n $NS ${KINDS} ${flags}
+      kubectl get namespace/$NS ${volumes} ${flags}`);
+    const rows = table.match(/.+/g) ?? [];
+    return new Map(
+      rows.map((row) => {
+        const [kind = '', namespace, name, uid = '', version = '', phase = ''] = row.split(/ +/);
+        const id = `${kind.toLowerCase()}s/${namespace === '<none>' ? '' : namespace}/${name}`;
+        return [id, { uid, version, phase }];
+      }),
+    );
   }
 
   async #state(): Promise<object> {
@@ -150,28 +198,14 @@ export class Ledger {
       key: atob((await get('/api/v1', 'secrets/signing')).data?.key ?? ''),
       address: (await get('/api/v1', 'services/api')).metadata.annotations['example.com/address'],
       hasSettings: (await get('/api/v1', 'configmaps/settings')).data.tag !== undefined,
+      podsWithoutPullSecret: (await get('/api/v1', 'pods')).items.filter(
+        ({ spec }) => spec.imagePullSecrets === undefined,
+      ),
     };
   }
 
-  async #execute(shell: PastingShell, script: string): Promise<CommandResult> {
-    const { dir, kubeconfig } = this.#kubernetes;
-    const folders = [programPath('helm'), programPath('kubectl')].map((path) => dirname(path));
-    const PATH = [...folders, process.env.PATH].join(delimiter);
-    const env = {
-      ...process.env,
-      PATH,
-      HOME: dir,
-      KUBECONFIG: kubeconfig,
-      CHART,
-      NS: this.namespace,
-    };
-    const file = this.#newFile('ps1');
-    await writeFile(file, `${script}\n`);
-    return new Promise((resolve) => {
-      execFile(programPath(shell), [...SHELL_ARGS[shell], file], { env }, (error, stdout, stderr) =>
-        resolve({ code: error === null ? 0 : 1, stdout, stderr }),
-      );
-    });
+  #execute(shell: PastingShell, script: string): Promise<CommandResult> {
+    return runScript(this.#kubernetes, shell, script, { CHART, NS: this.namespace });
   }
 
   async #get(path: string): Promise<Stored> {
@@ -196,7 +230,13 @@ async function settle(what: string, check: () => Promise<void>): Promise<void> {
 /** The fields that are read here, of any kind. */
 interface Stored {
   metadata: { uid: string; annotations: Record<string, string> };
-  spec: { volumeName?: string; replicas?: number; claimRef?: { uid?: string } };
+  spec: {
+    volumeName?: string;
+    replicas?: number;
+    claimRef?: { uid?: string };
+    imagePullSecrets?: object[];
+  };
+  items: Stored[];
   status: { phase: string };
   data: Record<string, string>;
 }

@@ -16,6 +16,13 @@ spec:
       containers:
         - name: api
           image: "example.com/api:{{ .Values.tag }}"
+          env:
+            - name: KEPT
+              value: a
+            # {{ if not .Values.dropsVariable }}
+            - name: DROPPED
+              value: b
+            # {{ end }}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

@@ -1,6 +1,7 @@
 /** Times the summary of a change, which every row of Watch and History needs, for a route of 1.4 kB. */
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { stringify as printToml } from 'smol-toml';
 import { build } from 'vite';
 import { stringify } from 'yaml';
 import type { plainSummaryOf } from '#common/values/summary.ts';
@@ -35,7 +36,23 @@ const CHANGES = {
   'a changed item': withNodes(NODES.with(5, node(5, 0))),
   'an inserted item': withNodes([node(99), ...NODES]),
 };
-const PRINTERS = { JSON: JSON.stringify, YAML: stringify };
+const PRINTERS: Record<string, (route: object) => string> = {
+  JSON: JSON.stringify,
+  YAML: stringify,
+  TOML: printToml,
+  properties: printProperties,
+};
+
+function printProperties(value: unknown, path = ''): string {
+  if (typeof value !== 'object' || value === null) return `${path}=${value}\n`;
+  const members = Object.entries(value).map(([name, one]) =>
+    printProperties(
+      one,
+      Array.isArray(value) ? `${path}[${name}]` : `${path && `${path}.`}${name}`,
+    ),
+  );
+  return members.join('');
+}
 
 /** Measures each checkout's sources in turn, in this process. */
 export async function runSummaries(

@@ -7,11 +7,24 @@ const WORDS =
 /** Password, passcode, key (two spellings), private key, token and credential, in simplified and traditional Chinese. */
 const CHINESE_WORDS = '密[码碼]|口令|[密秘私金][钥鑰]|令牌|權杖|[凭憑][证證据據]';
 const IN_NAME = new RegExp(`${WORDS}|${CHINESE_WORDS}|(?:^|[-_./])pass$|[-_.]key$`, 'i');
+const MENTION = new RegExp(`${WORDS}|${CHINESE_WORDS}|pass\\b|\\bauth\\.|[-_.]key\\b`, 'i');
+/** A boolean, or a number that is too short for a credential. */
+const TRIVIAL = '(?:true|false|null|\\d{1,5}[a-z]{0,2})';
+const TRIVIAL_VALUE = new RegExp(`^(?:${TRIVIAL}|.?)$`, 'i');
+/** The parts of an item such as `{name: DB_PASSWORD, value: …}`, and the text between them, which starts no other item. */
+const ITEM_NAME = `(?:name|key|id)\\\\?["']?\\s*[:=][\\s|>-]*\\\\?["']?[\\w./-]{0,100}?(?:${WORDS}|${CHINESE_WORDS}|(?:(?<![a-z])(?:pass|authorization)|_key)\\b)`;
+const ITEM_VALUE = `value\\\\?["']?\\s*[:=]`;
+const IN_ITEM = '(?:(?!name)[^{}]){0,300}?';
 const IN_TEXT = [
   // A field with such a name. Chinese text may have a full-width colon or equals sign.
   new RegExp(`(?:${WORDS})[\\w-]{0,100}\\\\?["']?\\s*[:=>：＝]`, 'i'),
   new RegExp(`(?:${CHINESE_WORDS})[\\p{L}\\d_()（）-]{0,20}\\\\?["'”」]?\\s*[:=>：＝]`, 'u'),
   /(?:(?<![a-z])(?:pass|auth|authorization)|_key)\\?["']?\s*[:=>]/i,
+  // A section or a group of properties with such a name.
+  new RegExp(`^[ \\t]*\\[[\\w.[-]{0,100}(?:${WORDS})s?(?:\\.[\\w.-]+)?\\]+\\s+[\\w"]`, 'im'),
+  new RegExp(`(?:${WORDS})s?[.[][\\w.[\\]-]{1,100} *=(?! *${TRIVIAL}$)`, 'im'),
+  // An item with such a name.
+  new RegExp(`${ITEM_NAME}${IN_ITEM}${ITEM_VALUE}|${ITEM_VALUE}${IN_ITEM}${ITEM_NAME}`, 'i'),
   // A URL or DSN with a password.
   /:\/\/[^/\s:]*:[^/\s]+@|:[^\s:]+@tcp\(/,
   // A private key, a bearer token and a JSON Web Token.
@@ -33,6 +46,16 @@ export function mayBeCredential(key: Uint8Array, text: string): boolean {
   return [text, ...unescapedSpellings(text)].some((spelling) =>
     IN_TEXT.some((pattern) => pattern.test(spelling)),
   );
+}
+
+/** Returns whether a text has a word for a credential anywhere, as in `--password x` or `/reset-password`. */
+export function mentionsCredential(text: string): boolean {
+  return MENTION.test(text);
+}
+
+/** Returns whether a value is too simple to be a credential, unless its own name says so. */
+export function isTrivial(value: string): boolean {
+  return TRIVIAL_VALUE.test(value);
 }
 
 /**

@@ -5,6 +5,8 @@ import { equalBytes } from '../bytes.ts';
 
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
+/** The summary of values up to this size takes about a millisecond in the slowest format. */
+export const MAX_CHEAP_SUMMARY_BYTES = 2 * 1024;
 export const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
 
 export function isTooLarge({ before, after }: ChangedValues): boolean {

@@ -87,12 +87,16 @@ it.each([
 });
 
 /** Prints a summary as a row does. */
-async function rowOf(before: string, after: string) {
-  const summary = await summaryOf('/app', before, after);
+async function rowOf(before: string, after: string, key = '/app') {
+  const summary = await summaryOf(key, before, after);
   if (summary.isReformatted) return 'reformatted';
   const print = ({ left, right }: Pick<typeof summary, 'left' | 'right'>) =>
     left === null ? `+ ${right}` : right === null ? `− ${left}` : `${left} → ${right}`;
-  return [summary, ...(summary.others ?? [])].map(print).join(' · ');
+  const { brokenFormat, isMasked, maskedField, others = [] } = summary;
+  const first = isMasked ? [maskedField, 'masked'].filter(Boolean).join(': ') : print(summary);
+  return [...(brokenFormat ? [`not ${brokenFormat}`] : []), first, ...others.map(print)].join(
+    ' · ',
+  );
 }
 
 it.each([
@@ -126,7 +130,7 @@ it.each([
   ['a.b=1\nc.d=2\ne.f=3\n', 'e.f=3\nc.d=9\na.b=1\n', 'c.d: 2 → 9'],
   ['url=http://a\nc.d=2\n', '#Mon\nc.d=9\nurl=http\\://a\n', 'c.d: 2 → 9 · + #Mon'],
   ['list=a,\\\n  b\nn=1', 'n=1\nlist=a,b', 'reformatted'],
-  ['PORT=80\nexport H="a b"\n', 'H=\'a b\'\r\nPORT="80"\r\n', 'reformatted'],
+  ['PORT=80\nexport H="a b"\n', 'export H="a b"\r\nPORT=80\r\n', 'reformatted'],
   [
     '[http]\n  [http.r1]\n    priority = 1\n  [http.r2]\n    priority = 1\n',
     '[http]\n  [http.r1]\n    priority = 1\n  [http.r2]\n    priority = 2\n',
@@ -143,7 +147,7 @@ it.each([
     'f: "a: 1\\nb: 2\\n" → "b: 2\\na: 1\\n"',
   ],
   ['a: !Ref x', 'a: !Sub x', 'a: !Ref x → !Sub x'],
-  ['{"a":1,"b":[true,null]}', 'b:\r\n  - True\r\n  - ~\r\na: 1\r\n', 'reformatted'],
+  ['a: 1\nb: [true, null]', 'b:\r\n  - True\r\n  - ~\r\na: 1\r\n', 'reformatted'],
   ['{"a":"\\u00e9"}', '{"a":"é"}', 'reformatted'],
   ['country: "NO"', 'country: NO', 'country: "NO" → NO'],
   ['a: !!int "1"', 'a: 1', 'reformatted'],
@@ -154,23 +158,34 @@ it.each([
   ['["--level=info"]', '["--level=warn"]', '[0]: "--level=info" → "--level=warn"'],
   ['[h."a:1"]\nx = 1\ny = 1', '[h."a:1"]\ny = 2\nx = 1', 'a:1.y: 1 → 2'],
   ['"a b" = 1\nn = 1', 'n = 2\n"a b" = 1', 'n: 1 → 2'],
-  [`A="it's \\"on\\"\\!"`, `A='it\\'s "on"!'`, 'reformatted'],
-  ['PORT=80 # public', 'PORT="80" # public', 'reformatted'],
+  ['PORT=80 # public', 'PORT="80" # public', 'PORT: 80 → "80"'],
   ['A=a #b', 'A="a #b"', 'A: a → "a #b" · − #b'],
   // A password in another field masks none of these.
   ['[d]\npassword: p\nhost: a', '[d]\npassword: p\nhost: b', 'd.host: a → b'],
   ['password: p\nto: [a]', 'password: p\nto: [a, b]', '+ to[1]: b'],
   ['f: |\n  password: p\n  n: 1\n', 'f: |\n  password: p\n  n: 2\n', 'f.n: 1 → 2'],
   // These are compared by lines.
+  ['weight=1&state=on', 'weight=1&state=off', 'weight=1&state=on → weight=1&state=off'],
+  [
+    'host=pg-primary sslmode=require',
+    'host=pg-primary sslmode=disable',
+    '…sslmode=require → …sslmode=disable',
+  ],
+  [
+    'v: @x@\nread:\n  db:\n    port: 1\nwrite:\n  db:\n    port: 1',
+    'v: @x@\nread:\n  db:\n    port: 1\nwrite:\n  db:\n    port: 2',
+    'write.db.port: 1 → 2',
+  ],
+  ['if (a)\n  b()\n  c(1)', 'if (a)\nb()\n  c(2)', 'c(1) → c(2) · "  b()" → "b()"'],
   ['a: 1\na: 2\nb: 3', 'a: 1\na: 5\nb: 3', 'a: 2 → 5'],
   ['a=1\na=2', 'a=2\na=1', 'L1: a=1 → L2: a=1'],
   ['v: @x@\ndb:\n  port: 1', 'v: @x@\ndb:\n  port: 2', 'db.port: 1 → 2'],
   ['[a]\nn=1\n[a]\nm=1', '[a]\nn=1\n[a]\nm=2', 'a: m=1 → m=2'],
   ['{ // c\n"a": 1\n}', '{ // c\n"a": 2\n}', 'a: 1 → 2'],
   ['if (a)\n  b()\n  c()', 'if (a)\n  b()\nc()', '"  c()" → "c()"'],
-  ['<a>\n  <b/>\n</a>', '<a>\r\n\t<b/>\r\n</a>', 'reformatted'],
-  ['{"a":1}', "{'a':1}", `{"a":1} → {'a':1}`],
-  ['[1]', '[1,]', '[1] → [1,]'],
+  ['<a>\n  <b/>\n</a>', '<a>\r\n\t<b/>\r\n</a>', '"  <b/>" → "\\t<b/>"'],
+  ['{"a":1}', "{'a':1}", `not JSON · {"a":1} → {'a':1}`],
+  ['[1]', '[1,]', 'not JSON · [1] → [1,]'],
   ['<a>\n<b>1</b>\n</a>', '<a>\n<c/>\n<b>1</b>\n</a>', '+ <c/>'],
   [
     'n {\n  listen 80;\n}',
@@ -180,6 +195,88 @@ it.each([
   ['dGVzdDE=', 'dGVzdDI=', 'dGVzdDE= → dGVzdDI='],
 ])('describes only the real change from %j to %j', async (before, after, row) => {
   expect(await rowOf(before, after)).toBe(row);
+});
+
+it.each([
+  ['{"ttl":30}', 'ttl: 30', 'not JSON · {"ttl":30} → ttl: 30'],
+  ['{"up": true, "weight": 1}', "{'up': True, 'weight': 5}", 'not JSON · weight: 1 → 5'],
+  ['{"a":1}', '{"a":2,}', 'not JSON · a: 1 → 2'],
+  ['{"a":1}', '', 'not JSON · − {"a":1}'],
+  ['\ufeff{"a":1}', '\ufeff{"a":2}', 'a: 1 → 2'],
+  ['{"a":1,}', '{"a":1}', '{"a":1,} → {"a":1}'],
+  ['host = "db1"', 'host = db1', 'not TOML · host: "db1" → db1'],
+  ['a = {b = 1}', 'a = {b = 1,}', 'a = {b = 1} → a = {b = 1,}'],
+  ['db:\n  a: 1\n  b: 2', 'db:\n  a: 1\n b: 2', 'not YAML · db: "  b: 2" → " b: 2"'],
+  ['db:\n  a: 1\n  b: 2', 'db:\n  a: 1\n\tb: 2', 'not YAML · db: "  b: 2" → "\\tb: 2"'],
+  ['a: 1\nb: 2', 'a: 1\nb: 2\na: 3', 'not YAML · + a: 3'],
+  ['a: !T\n  b: 1', 'a: !T\n  b: "1', 'not YAML · a.b: 1 → "1'],
+  ['a: 1\n', 'a: 1\n---\n', '+ ---'],
+  ['token: a\nb: 1', 'token: "a\nb: 1', 'not YAML · masked'],
+  // These were never meant as TOML or YAML.
+  ['server.port=8080', 'server.port=http', 'server.port: 8080 → http'],
+  ['a: {{ .a }}', 'a: {{ .a }}\n{{- end }}', '+ {{- end }}'],
+  ['Backup failed: disk', 'Backup failed: a: b', 'Backup failed: disk → a: b'],
+  // At least one parser of settings reads these differently.
+  ['a.port=80\nb=pg', 'a.port="80"\nb=pg', 'a.port: 80 → "80"'],
+  ['COLOR="#f00"', 'COLOR=#f00', 'COLOR: "#f00" → #f00'],
+  ['a=x\nb=y', 'a=x \nb=y', '"a=x" → "a=x "'],
+  ['A=x\nB=y', 'A = x\nB=y', 'A=x → A = x'],
+  ['[s]\na=x\nb=y', '[s]\na=x\n  b=y', 's: "b=y" → "  b=y"'],
+])('tells whether the write from %j to %j has broken the value', async (before, after, row) => {
+  expect(await rowOf(before, after)).toBe(row);
+});
+
+it.each([
+  ['/app.properties', 'a: x', 'a: "x"', 'a: x → "x"'],
+  ['/app.ini', 'port = 1', 'port = x', 'port: 1 → x'],
+  ['/app.toml', 'port=1', 'port=x', 'not TOML · port: 1 → x'],
+])('takes the format from the name %s', async (key, before, after, row) => {
+  expect(await rowOf(before, after, key)).toBe(row);
+});
+
+it('does not call a compressed or binary copy of a value reformatted', async () => {
+  const version = (value: Uint8Array) => ({ key: Buffer.from('/app'), value, decoder });
+  const summaryTo = (value: Uint8Array) =>
+    summarize(version(Buffer.from('{"n":1}')), version(value));
+  const empty = { left: null, right: null, lines: 0 };
+  expect(await summaryTo(gzipSync('{"n":1}'))).toEqual(empty);
+  expect(await summaryTo(Buffer.from('81a16e01', 'hex'))).toEqual({
+    ...empty,
+    brokenFormat: 'JSON',
+  });
+});
+
+it('puts an added item before the moves of a shuffled list', async () => {
+  expect(await rowOf('a: [b, c, d, e, f, g]', 'a: [g, f, e, d, c, b, z]')).toMatch(
+    /^\+ a\[6\]: z · /,
+  );
+});
+
+it.each([
+  ['DB_PASSWORD=p\nLEVEL=info', 'DB_PASSWORD=p\nLEVEL=debug', 'LEVEL: info → debug'],
+  ['# token = ""\nn = 1', '# token = ""\nn = 2', 'n: 1 → 2'],
+  ['{"password":"p"}', '{"password":"p","workers":4}', '+ workers: 4'],
+  ['[a]\ntoken=p\nn=x', '[a]\ntoken=p', '− a.n: x'],
+  [
+    'auth.type=ldap\ntoken.ttl=30',
+    'auth.type=oidc\ntoken.ttl=60',
+    'auth.type: ldap → oidc · token.ttl: 30 → 60',
+  ],
+  ['- {name: token-service, n: 1}', '- {name: token-service, n: 2}', 'n: 1 → 2'],
+  ['db: {password: a, n: 1}', 'db: {password: b, n: 2}', 'db.password: masked · n: 1 → 2'],
+  ['a: {tokens: {one: 1}}', 'a: {tokens: {two: 1}}', 'a.tokens: masked'],
+  ['a.tokens.one=x', 'a.tokens.one=y', 'a.tokens: masked'],
+  ['URL=pg://a:b@h\nN=1', 'URL=pg://a:c@h\nN=1', 'URL: masked'],
+  ['e: [{name: DB_PASS, value: a}]', 'e: [{name: DB_PASS, value: b}]', 'e[0].DB_PASS: masked'],
+  ['users: []', 'users: [{name: a, password: b}]', 'users[0]: masked'],
+  ['password: hunter2', 'pasword: hunter2', 'password: masked'],
+  ['f: |\n  token=a\n  n=1\n', 'f: |\n  token=b\n  n=1\n', 'f.token: masked'],
+])('judges each field of %j and %j by its own path and value', async (before, after, row) => {
+  expect(await rowOf(before, after)).toBe(row);
+});
+
+it('names no field of a key that has a sensitive name', async () => {
+  expect(await rowOf('shop: one', 'shop: two', '/db/passwords')).toBe('masked');
 });
 
 it('does not call a value reformatted if it is the same, or if its text is incomplete', async () => {
@@ -201,7 +298,7 @@ it('does not call a value reformatted if it is the same, or if its text is incom
 
 it.each([
   ['/db/password', 'one', 'two'],
-  ['/db', 'TOKEN=a\nSALT=one', 'TOKEN=a\nSALT=two'],
+  ['/db', 'TOKEN=a\nsalt one', 'TOKEN=a\nsalt two'],
   ['/db', '[credentials]\nshop=one', '[credentials]\nshop=two'],
   ['/db', '{"users":[]}', '{"users":[{"name":"a","password":"one"}]}'],
   ['/db', '{"tokens":[{"v":"one"}]}', '{"tokens":[{"v":"two"}]}'],
@@ -235,7 +332,17 @@ it.each([
   'a: 1\na: 2\npassword:\n- SECRET',
   '[secrets]\ndb: SECRET\n[secrets]',
   'jwt:\n  secret: abc\n  key: |\n    AAAA\n    SECRET\n',
-  'token: abc\nsigning: |\n  SECRET\n',
+  'TOKEN=a\nstripe.key=SECRET',
+  'TOKEN=a\nRUN=redis-server --requirepass SECRET',
+  '[db]\npassword =\nSECRET',
+  'args: [--password, SECRET]',
+  'api:\n  key: SECRET',
+  'kind: Secret\ndata:\n  password: cA==\n  list: [SECRET]',
+  'shared: &p SECRET\npassword: *p',
+  'sessions: {token_1234SECRET: 1}',
+  'tokens.SECRET=1',
+  'KEY="-----BEGIN PRIVATE KEY-----\nSECRET=\n-----END PRIVATE KEY-----"',
+  '{{ if .a }}\n- name: DB_PASSWORD\n  value: SECRET\n{{ end }}',
   'key: SECRET # secret: rotate',
   'credentials:\n  prod: {alice: SECRET}',
   '{"db":{"port":1},"secrets":{"prod":{"db":"SECRET"}}}',
@@ -243,7 +350,6 @@ it.each([
   'file: "password: p\\nsalt: SECRET\\n"',
   'KEY=SECRET # secret: rotate',
   'TOKEN=a #SECRET',
-  'users: [{name: a, password: b, hash: SECRET}]',
   'n: SECRET.length\npassword: &p SECRET\nlogin: *p',
 ])('shows no part of the credential in %j', async (text) => {
   const version = (secret: string) =>
@@ -289,6 +395,8 @@ it('leaves a credential out of an added item of a Kubernetes object, and puts bo
   const annotations = { 'deployment.kubernetes.io/revision': '2' };
   const added = await summarize(version({}, []), version({}, [{ name: 'a', password: 'one' }]));
   expect(added.right).toBe('spec.users[0]: {name: a, …}');
+  const variable = await summarize(version({}, []), version({}, [{ name: 'TOKEN', value: 'one' }]));
+  expect(variable.right).toBe('spec.users[0]: {name: TOKEN, …}');
   expect(await summarize(version({}, []), version({ annotations }, [], { up: 1 }))).toEqual({
     left: null,
     right: 'status: {up: 1}',

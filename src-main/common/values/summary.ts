@@ -10,16 +10,27 @@ import { equalBytes } from '../bytes.ts';
 import { findWriter } from '../kubernetes/field-manager.ts';
 import { printBinary } from './binary-text.ts';
 import { mayBeCredential } from './credentials.ts';
-import { textOf } from './encodings.ts';
+import { plainTextOf, textOf } from './encodings.ts';
 import { readableJson } from './json-strings.ts';
 import { notableFields } from './object-fields.ts';
+import { packingOf } from './packing.ts';
 import { plainPreview } from './preview.ts';
 import { isEncrypted } from './sensitive.ts';
 import { isTooLarge, MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, sizeSummaryOf } from './summary-sizes.ts';
-import { cut, MASKED, summarizeEnds, summarizeTexts, type TextOptions } from './summary-text.ts';
+import {
+  cut,
+  MASKED,
+  summarizeEnds,
+  summarizeLines,
+  summarizeTrees,
+  type TextOptions,
+} from './summary-text.ts';
+import { findBrokenFormat, isSameForParsers } from './syntax.ts';
+import { readTrees, type ValueTree } from './tree/read.ts';
 import { unpackIfPossible } from './unpack.ts';
 
 const ENCRYPTED: DiffSummary = { ...NO_SUMMARY, isEncrypted: true };
+const REFORMATTED: DiffSummary = { ...NO_SUMMARY, isReformatted: true };
 
 export interface Decoder {
   decode(items: StoredValue[], options?: DecodeOptions): Promise<(DecodedValue | null)[]>;
@@ -34,6 +45,15 @@ interface DecodedVersion extends StoredValue {
   decoded: DecodedValue | null;
   /** The bytes before they were unpacked. */
   stored: Uint8Array;
+}
+
+interface Content extends DecodedVersion {
+  text: string | null;
+  kind: TextOptions['kind'];
+  /** Unless the text is complete, a change may be in a part that it lacks. */
+  isComplete: boolean;
+  /** The text as a program reads it, with its escapes. It is null for a binary value. */
+  source: string | null;
 }
 
 /** Summarises a write to one key. */
@@ -95,23 +115,56 @@ function summarizeDecoded(left: DecodedVersion | null, right: DecodedVersion | n
   if (right === null) return startOf(left, 'left');
   if ([left, right].some(({ decoded }) => decoded?.format === 'encrypted')) return ENCRYPTED;
   const [before, after] = [contentOf(left), contentOf(right)];
+  const trees =
+    before.text === null || after.text === null || before.text === after.text
+      ? null
+      : readTrees(
+          [before.text, after.text],
+          before.kind === 'wire' && after.kind === 'wire' ? 'wire' : undefined,
+        );
+  const summary = summarizeContents(before, after, trees);
+  // The API server may store the same object in another encoding.
+  const brokenFormat =
+    before.source !== null &&
+    !after.decoded?.text &&
+    findBrokenFormat(left.key, [before.source, after.source], trees?.[0].format);
+  return brokenFormat ? { ...summary, brokenFormat } : summary;
+}
+
+/** `trees` is null unless there are two different texts. */
+function summarizeContents(
+  before: Content,
+  after: Content,
+  trees: readonly [ValueTree, ValueTree] | null,
+): DiffSummary {
   if (before.text === null || after.text === null) return NO_SUMMARY;
   const texts = [before.text, after.text] as const;
   const kind = before.kind === after.kind ? before.kind : 'plain';
   // The decoder has replaced secret data with placeholders, which are safe to show.
-  const isMasked = kind === 'object' && left.decoded?.isMasked && right.decoded?.isMasked;
-  const keys = equalBytes(left.key, right.key) ? [left.key] : [left.key, right.key];
+  const isMasked = kind === 'object' && before.decoded?.isMasked && after.decoded?.isMasked;
+  const keys = equalBytes(before.key, after.key) ? [before.key] : [before.key, after.key];
   const isSecret = (text: string) => !isMasked && keys.some((key) => mayBeCredential(key, text));
   // Protobuf without a schema has no names, but the key of a map entry names the value on the next line.
   const isWire = before.kind === 'wire' || after.kind === 'wire';
   if (isWire && isSecret(texts.join('\n').replace(/"\n +2:/g, '":'))) return MASKED;
   if (before.text !== after.text && before.text.trimEnd() === after.text.trimEnd())
     return isSecret(before.text) ? MASKED : summarizeEnds(...texts);
-  const summary = before.text === after.text ? null : summarizeTexts(texts, { kind, isSecret });
+  const summary = trees && summarizeTrees(trees, texts, { kind, isSecret });
   if (summary !== null) return summary;
-  const isReformatted =
-    before.isComplete && after.isComplete && !equalBytes(left.stored, right.stored);
-  return isReformatted ? { ...NO_SUMMARY, isReformatted } : NO_SUMMARY;
+  if (!before.isComplete || !after.isComplete || equalBytes(before.stored, after.stored))
+    return NO_SUMMARY;
+  if (before.decoded && after.decoded) return REFORMATTED;
+  if (encodingOf(before) !== encodingOf(after)) return NO_SUMMARY;
+  const sources = [before.source ?? before.text, after.source ?? after.text] as const;
+  if (sources[0] === sources[1] || isSameForParsers(before.key, sources, trees?.[0].format))
+    return REFORMATTED;
+  return summarizeLines(sources, { kind, isSecret }) ?? NO_SUMMARY;
+}
+
+/** A program that reads one of these cannot read another, even if the text is the same. */
+function encodingOf({ value, stored, source }: Content): string {
+  const text = plainTextOf(value) === null ? 'legacy' : 'utf8';
+  return `${packingOf(stored)} ${source === null ? 'binary' : text}`;
 }
 
 function startOf({ key, value, decoded }: DecodedVersion, side: 'left' | 'right'): DiffSummary {
@@ -123,22 +176,24 @@ function startOf({ key, value, decoded }: DecodedVersion, side: 'left' | 'right'
   return kind === 'masked' ? MASKED : { ...NO_SUMMARY, [side]: cut(text) };
 }
 
-/** Returns a value's text. Unless that is complete, a change may be in a part that it lacks. */
-function contentOf({ value, decoded }: DecodedVersion): {
-  text: string | null;
-  kind: TextOptions['kind'];
-  isComplete: boolean;
-} {
+function contentOf(version: DecodedVersion): Content {
+  const { value, decoded } = version;
   if (decoded) {
     const isComplete = decoded.isComplete && !decoded.isMasked && !decoded.hasManagedFields;
+    const isObject = decoded.format === 'kubernetes';
+    const source = isObject ? plainTextOf(value) : null;
     return {
+      ...version,
       text: decoded.text,
-      kind: decoded.format === 'kubernetes' ? 'object' : 'plain',
+      kind: isObject ? 'object' : 'plain',
       isComplete,
+      source,
     };
   }
   const binary = printBinary(value);
-  if (binary?.format === 'protobuf') return { text: binary.text, kind: 'wire', isComplete: false };
-  const text = binary?.text ?? textOf(value);
-  return { text: text && readableJson(text), kind: 'plain', isComplete: true };
+  const source = binary === null ? textOf(value) : null;
+  if (binary?.format === 'protobuf')
+    return { ...version, text: binary.text, kind: 'wire', isComplete: false, source };
+  const text = binary?.text ?? source;
+  return { ...version, text: text && readableJson(text), kind: 'plain', isComplete: true, source };
 }

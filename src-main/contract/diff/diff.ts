@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, decodesKeys, inCluster, keyBytes, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkScope, keepsLeases, stays } from '../keys/bulk.ts';
-import { DIFF_KINDS, type DiffKind, MAX_DIFF_MARKS } from './kinds.ts';
+import { DIFF_KINDS, DIFF_PAGE_ROWS, type DiffKind, MAX_DIFF_MARKS } from './kinds.ts';
 import type { Obstacles } from './obstacles.ts';
 
 /** Revision 0 is the current one. */
@@ -14,7 +14,7 @@ const id = z.uuid();
 const index = z.number().int().nonnegative();
 const kinds = z.array(z.enum(DIFF_KINDS)).max(DIFF_KINDS.length);
 
-/** Every word of `text` must occur in the key. Each of `words` must be in the key, one side's value or the summary. */
+/** Every word of `text` must occur in the key. Each of `words` must be in the key, a value or the summary. */
 const filter = z
   .object({ kinds, text: z.string().max(1_000), words: searchWords.optional(), decodesKeys })
   .strict();
@@ -57,9 +57,17 @@ export const DIFF_CALLS = {
         page: index,
         /** Gives no heading to consecutive folders that have one key each. */
         omitsLoneHeadings: z.boolean().optional(),
+        /** Leaves the summaries of long values to `diff.summaries`, because most rows of a page are never seen. */
+        defersSummaries: z.boolean().optional(),
       })
       .strict(),
     output: gives<DiffPage>(),
+    effect: 'app',
+  },
+  /** Returns the summaries of the entries with these indexes. */
+  'diff.summaries': {
+    input: z.object({ id, indexes: z.array(index).max(DIFF_PAGE_ROWS) }).strict(),
+    output: gives<DiffSummary[]>(),
     effect: 'app',
   },
   /** Returns both values of a difference, as they were compared. */
@@ -178,9 +186,13 @@ export interface DiffSummary {
   others?: Pick<DiffSummary, 'left' | 'right'>[];
   /** The text is left out, because it looks like a credential. */
   isMasked?: true;
+  /** The path of the masked field, up to its first sensitive name. `others` may then describe further fields. */
+  maskedField?: string;
+  /** The left value is valid in this format, and the right one is not. */
+  brokenFormat?: 'JSON' | 'YAML' | 'TOML';
   /** A value is encrypted, and was not decrypted. */
   isEncrypted?: true;
-  /** The bytes differ, but only in the order of members, quotes, whitespace or encoding. */
+  /** The bytes differ, but the parser of their format returns the same data. */
   isReformatted?: true;
 }
 
@@ -193,6 +205,8 @@ export interface DiffEntry {
   left: DiffVersion | null;
   right: DiffVersion | null;
   summary: DiffSummary;
+  /** The summary is empty, because of `defersSummaries`. */
+  isDeferred?: true;
   /** The row has no heading, because of `omitsLoneHeadings`. */
   isLone?: true;
 }

@@ -1,8 +1,10 @@
 /** One open comparison: it scans both sides once, and then serves pages, values and the changes to apply. */
 
 import { randomUUID } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { MAX_CHEAP_SUMMARY_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import type {
   DiffEntry,
   DiffFilter,
@@ -11,6 +13,7 @@ import type {
   DiffProgress,
   DiffSelection,
   DiffSide,
+  DiffSummary,
   DiffVersion,
   SideName,
   StorePosition,
@@ -50,6 +53,8 @@ type Applied = Pick<
   'to' | 'selection' | 'kinds' | 'skipsLeased' | 'skipsTerminating' | 'keepsLeases'
 >;
 
+type PageOptions = Partial<Record<'omitsLoneHeadings' | 'defersSummaries', boolean | undefined>>;
+
 export class Comparison {
   readonly id = randomUUID();
   readonly sides: Record<SideName, ComparedSide>;
@@ -79,14 +84,34 @@ export class Comparison {
     }
   }
 
-  async page(filter: DiffFilter, page: number, omitsLoneHeadings = false): Promise<DiffPage> {
+  async page(
+    filter: DiffFilter,
+    page: number,
+    { omitsLoneHeadings = false, defersSummaries = false }: PageOptions = {},
+  ): Promise<DiffPage> {
     const grouped = await this.#grouped(filter, omitsLoneHeadings);
     const rows: DiffPage['rows'] = [];
     for (const row of await grouped.page(page)) {
       if ('kind' in row) rows.push(row);
-      else rows.push({ ...(await this.#entryOf(row)), ...(row.isLone && { isLone: true }) });
+      else
+        rows.push({
+          ...(await this.#entryOf(row, defersSummaries)),
+          ...(row.isLone && { isLone: true }),
+        });
     }
     return { rows, rowCount: grouped.length };
+  }
+
+  async summaries(indexes: readonly number[]): Promise<DiffSummary[]> {
+    const { differences } = this.#finished;
+    const summaries: DiffSummary[] = [];
+    for (const index of indexes) {
+      const difference = await differences.at(index);
+      if (difference === undefined) throw comparisonClosed();
+      summaries.push(await differences.summaryOf(difference, 'left'));
+      await setImmediate();
+    }
+    return summaries;
   }
 
   async values(index: number): Promise<Record<SideName, Uint8Array | null>> {
@@ -260,12 +285,14 @@ export class Comparison {
     this.#listed = null;
   }
 
-  async #entryOf(difference: StoredDifference): Promise<DiffEntry> {
+  async #entryOf(difference: StoredDifference, defersSummary: boolean): Promise<DiffEntry> {
     const { differences } = this.#finished;
     const { index, name, left, right } = difference;
-    const summary = await differences.summaryOf(difference, 'left');
     const versions = { left: left && versionOf(left), right: right && versionOf(right) };
-    return { kind: kindOf(difference), index, name, ...versions, summary };
+    const entry = { kind: kindOf(difference), index, name, ...versions };
+    const isCostly = left && right && Math.max(left.size, right.size) > MAX_CHEAP_SUMMARY_BYTES;
+    if (defersSummary && isCostly) return { ...entry, summary: NO_SUMMARY, isDeferred: true };
+    return { ...entry, summary: await differences.summaryOf(difference, 'left') };
   }
 }
 

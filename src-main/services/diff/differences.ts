@@ -136,7 +136,7 @@ export class Differences {
     }
   }
 
-  /** Tests the write of each side's value, with that side's decoder. */
+  /** Tests the write of each side's value, with that side's decoder, because only it may be able to read the value. */
   async #hasWords(
     difference: StoredDifference,
     filters: Record<SideName, ChangeFilter>,

@@ -50,8 +50,8 @@ export function diffHandlers(
     calls: {
       'diff.locate': (input, { signal }) =>
         locate(readerOf(connection(input)), input.prefix, signal),
-      'diff.page': (input) =>
-        comparison(input).page(input.filter, input.page, input.omitsLoneHeadings),
+      'diff.page': (input) => comparison(input).page(input.filter, input.page, input),
+      'diff.summaries': (input) => comparison(input).summaries(input.indexes),
       'diff.values': (input) => comparison(input).values(input.index),
       'diff.preview': (input, { signal }) =>
         comparison(input).preview(

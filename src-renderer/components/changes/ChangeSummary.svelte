@@ -34,7 +34,10 @@ const MORE_PX = 76;
 
 let widthPx = $state(0);
 
-const { left, right, lines } = $derived(summary);
+const { left, right, lines, maskedField, brokenFormat } = $derived(summary);
+const warning = $derived(
+  brokenFormat ? w(sides ? 'invalidOnRight' : 'noLongerValid', { format: brokenFormat }) : '',
+);
 const writer = $derived(
   'manager' in summary && summary.manager
     ? w('byManager', { name: displayText(summary.manager) })
@@ -45,7 +48,8 @@ const others = $derived.by(() => {
   if (sides !== undefined || summary.others === undefined) return [];
   const measure = (one: Pick<DiffSummary, 'left' | 'right'>) =>
     namePx(textCellsOf(displayText((one.left ?? '') + (one.right ?? '')))) + JOINERS_PX;
-  let usedPx = measure(summary) + namePx(textCellsOf(writer));
+  const first = maskedField ? { left: `${maskedField}: `, right: withoutText } : summary;
+  let usedPx = measure(first) + namePx(textCellsOf(warning + writer));
   let count = 0;
   for (const [i, other] of summary.others.entries()) {
     usedPx += measure(other);
@@ -80,11 +84,13 @@ function observeWidth(element: HTMLElement): () => void {
 }
 </script>
 
+{#snippet name(path: string)}
+  <span class="mono ell path tail faint"><bdi dir="ltr"><ExactText shown={displayText(path)} /></bdi></span>
+{/snippet}
+
 {#snippet text(value: string, tone: string, side?: string)}
   {@const [, path, rest = value] = (isChanged && FIELD.exec(value)) || []}
-  {#if path !== undefined}
-    <span class="mono ell path tail faint"><bdi dir="ltr"><ExactText shown={displayText(path)} /></bdi></span>
-  {/if}
+  {#if path !== undefined}{@render name(path)}{/if}
   {#if side !== undefined}<span class="sr-only">{side}</span>{/if}
   <span class="mono ell {tone}" class:tail={differsAtEnd} title={side}><bdi dir="ltr"><ExactText shown={displayText(rest)} /></bdi></span>
 {/snippet}
@@ -110,7 +116,11 @@ function observeWidth(element: HTMLElement): () => void {
 {/snippet}
 
 <span class="summary" class:fills={summary.others} {@attach summary.others && observeWidth}>
-  {#if left === null && right === null}
+  {#if warning !== ''}
+    <span class="t-warn" data-testid="change-broken">{warning}</span>
+    <span class="faint">·</span>
+  {/if}{#if left === null && right === null}
+    {#if maskedField !== undefined}{@render name(`${maskedField}:`)}{/if}
     <span class="faint ell">{withoutText}</span>
   {:else if sides !== undefined && isChanged}
     {@render ofSide(left, sides.left)}

@@ -3,7 +3,7 @@
 import type { ContractClient } from '#api/client.ts';
 import { packingOf } from '#common/values/packing.ts';
 import { plainSummaryOf } from '#common/values/summary.ts';
-import { isTooLarge } from '#common/values/summary-sizes.ts';
+import { isTooLarge, MAX_CHEAP_SUMMARY_BYTES } from '#common/values/summary-sizes.ts';
 import type { ValueSummary } from '#contract/history/history.ts';
 import { decoderOf } from '../values/decoder-client.svelte.ts';
 import ChangeSummary from './ChangeSummary.svelte';
@@ -18,16 +18,16 @@ interface Props {
 
 const { client, clusterId, key, before, after }: Props = $props();
 
-/** Longer values go to the main process, because every row of a busy list can change in one frame. */
-const MAX_LOCAL_BYTES = 2 * 1024;
-
 const decoder = $derived(decoderOf(client, clusterId));
 const change = $derived({ key, before, after });
+/** Longer values go to the main process, because every row of a busy list can change in one frame. */
 const isLocal = $derived(
   isTooLarge(change) ||
     [before, after].every(
       (value) =>
-        value.length <= MAX_LOCAL_BYTES && packingOf(value) === null && !decoder.needs(key, value),
+        value.length <= MAX_CHEAP_SUMMARY_BYTES &&
+        packingOf(value) === null &&
+        !decoder.needs(key, value),
     ),
 );
 let received = $state.raw<{ of: object; summary: ValueSummary } | null>(null);

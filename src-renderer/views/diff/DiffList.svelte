@@ -1,5 +1,6 @@
 <script lang="ts">
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
+import DeferredSummary from '#components/changes/DeferredSummary.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
@@ -180,7 +181,13 @@ function sizesOf({ left, right }: DiffEntry): string {
       {#if isLeased(entry)}<span class="faint xs">{w(wording.product === undefined ? 'lease' : 'transient')}</span>{/if}
     </span>
     <span role="gridcell" class="ell {sides ? 'changed' : entry.kind}" title={wording.kinds[entry.kind]}>{wording.kinds[entry.kind]}</span>
-    <span role="gridcell" class="what"><ChangeSummary summary={entry.summary} isChanged={entry.kind === 'changed'} {sides} fallback={sizesOf(entry)} /></span>
+    <span role="gridcell" class="what">
+      {#if entry.isDeferred}
+        <DeferredSummary requests={result.summaries} item={entry.index} {sides} fallback={sizesOf(entry)} />
+      {:else}
+        <ChangeSummary summary={entry.summary} isChanged={entry.kind === 'changed'} {sides} fallback={sizesOf(entry)} />
+      {/if}
+    </span>
     <span role="gridcell" class="end faint">
       {#if restore !== undefined && entry.left !== null}
         <Button

@@ -1,6 +1,8 @@
 import { SvelteMap } from 'svelte/reactivity';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
+import { NO_SUMMARY } from '#common/values/summary-sizes.ts';
+import { RowRequests } from '#components/values/row-requests.ts';
 import type {
   DiffEntry,
   DiffFilter,
@@ -9,6 +11,7 @@ import type {
   DiffProgress,
   DiffSelection,
   DiffSide,
+  DiffSummary,
   SideName,
 } from '#contract/diff/diff.ts';
 import { DIFF_KINDS, DIFF_PAGE_ROWS, type DiffKind, MAX_DIFF_MARKS } from '#contract/diff/kinds.ts';
@@ -17,6 +20,8 @@ import { parseSearchWords } from '#lib/text/search-words.ts';
 import { Marks } from './marks.ts';
 
 const MAX_PAGES_KEPT = 50;
+/** The first rows of a screen appear before its last ones are parsed. */
+const SUMMARIES_PER_CALL = 8;
 
 export type DiffRow = DiffPage['rows'][number];
 export type Sides = Record<SideName, DiffSide> & { isKey: boolean; within?: BulkScope | undefined };
@@ -37,6 +42,12 @@ export class DiffResult {
   /** The selected differences; null while they are counted, or if there are none. */
   marked = $state.raw<DiffPreview | null>(null);
   readonly client: ContractClient;
+  /** Loads the summaries that a page has deferred, by the indexes of their entries. */
+  readonly summaries = new RowRequests<number, DiffSummary>(
+    (indexes) => this.client.call('diff.summaries', { id: this.id, indexes }),
+    () => NO_SUMMARY,
+    SUMMARIES_PER_CALL,
+  );
   readonly #scan = new Task<'diff.compare'>();
   #callError = $state.raw<unknown>(null);
   /** An empty page is being loaded. */
@@ -176,7 +187,13 @@ export class DiffResult {
     this.#pages.set(page, []);
     const { signal } = this.#listing;
     try {
-      const input = { id: this.id, filter: this.filter, page, omitsLoneHeadings: true };
+      const input = {
+        id: this.id,
+        filter: this.filter,
+        page,
+        omitsLoneHeadings: true,
+        defersSummaries: true,
+      };
       const { rows, rowCount } = await this.client.call('diff.page', input, { signal });
       if (signal.aborted) return;
       this.#pages.set(page, rows);

@@ -1,6 +1,14 @@
-/** Matches the items of two versions of a list by their content, so that an insertion does not change the later items. */
+/**
+ * Matches the items of two versions of a list by their content, so that an insertion does not change the later items.
+ *
+ *     before   [{host: a, weight: 1}, {host: b, weight: 1}]
+ *     after    [{host: z, weight: 1}, {host: a, weight: 1}, {host: b, weight: 5}]
+ *     result   {to: 0} and {from: 1, to: 2}
+ *
+ * Item `a` is equal, so it is left out. Item `b` is edited, and is recognised by a label that no other item has.
+ */
 import { diffArrays } from 'diff';
-import { isIdentical, isLabel, isScalar, leavesOf, rootField, type ValueNode } from './tree.ts';
+import { isIdentical, isLabel, isScalar, type ValueNode } from './tree.ts';
 
 /** The indexes of an item in the two lists. One is missing if the item was added or removed. */
 export interface ItemPair {
@@ -11,12 +19,23 @@ export interface ItemPair {
 
 /** The cost of finding the fewest moves is quadratic. Beyond this limit, every item with another index has moved. */
 const MAX_EDITS = 200;
+/** An item is recognised by its upper levels. Otherwise, each of many nested lists would visit all that is below it. */
+const MAX_TRAIT_DEPTH = 6;
+
+/** The contents of containers, which every list above them needs again. */
+const contents = new WeakMap<ValueNode, string>();
 
 /** Returns a text that two nodes share only if they have the same content, in any order of their members. */
 function contentOf(node: ValueNode): string {
   if (isScalar(node)) return `${node.kind[0]}${node.value.length}:${node.value}`;
-  if (node.kind === 'list') return `[${node.children.map(contentOf).join()}]`;
-  const members = node.children.map((one) => `${one.name.length}:${one.name}${contentOf(one)}`);
+  const content = contents.get(node) ?? joinMembers(node);
+  contents.set(node, content);
+  return content;
+}
+
+function joinMembers({ kind, children }: ValueNode): string {
+  if (kind === 'list') return `[${children.map(contentOf).join()}]`;
+  const members = children.map((one) => `${one.name.length}:${one.name}${contentOf(one)}`);
   return `{${members.sort().join()}}`;
 }
 
@@ -75,7 +94,13 @@ function identifyEdited(
 /** Returns the fields of an item. A text or a line is recognised by its first word. */
 function traitsOf(item: ValueNode): ValueNode[] {
   if (isScalar(item)) return [{ ...item, value: /^[^\s:=]*/.exec(item.value)?.[0] ?? '' }];
-  return leavesOf(rootField(item)).map(({ node }) => node);
+  const traits: ValueNode[] = [];
+  const collect = (node: ValueNode, depth: number): void => {
+    if (node.children.length === 0) traits.push(node);
+    if (depth < MAX_TRAIT_DEPTH) for (const child of node.children) collect(child, depth + 1);
+  };
+  collect(item, 0);
+  return traits;
 }
 
 /** Maps the name and the value of each trait to the only item that has it, or to -1. */

@@ -1,4 +1,4 @@
-/** Lists the differences of two trees. The order of members, quotes, indentation and line endings are none. */
+/** Lists the differences of two trees. The order of members is none, and neither is what a reader has left out. */
 import { alignItems } from './align-items.ts';
 import type { ValueTree } from './read.ts';
 import {
@@ -20,14 +20,17 @@ export interface Difference {
   /** The item has another place in its list. The changes in it are further differences. */
   isMoved: boolean;
   isComment?: true;
+  /** A line of unparsed text differs only in its indentation. */
+  isReindented?: true;
 }
 
 type Parents = Difference['parents'];
 
-/** Returns the differences in the order of the newer value, followed by the comments that were added or removed. */
+/** Returns the differences in the order of the newer value, followed by reindented lines, or added and removed comments. */
 export function listDifferences(before: ValueTree, after: ValueTree): Difference[] {
   const [fields, comments]: [Difference[], Difference[]] = [[], []];
   compareFields(rootField(before.root), rootField(after.root), [null, null], fields);
+  if (before.format === 'lines') return [...fields, ...listReindented(before, after, fields)];
   // A comment moves with its field.
   const without = ({ comments: own }: ValueTree, other: ValueTree): Field => {
     const kept = new Set(other.comments.map(({ value }) => value));
@@ -38,6 +41,30 @@ export function listDifferences(before: ValueTree, after: ValueTree): Difference
   };
   compareItems(without(before, after), without(after, before), comments);
   return [...fields, ...comments.map((one) => ({ ...one, isComment: true as const }))];
+}
+
+/** Returns whether a scalar has another value now. */
+export function isInPlace({ from, to, isMoved }: Difference): boolean {
+  return !isMoved && [from, to].every((field) => field !== undefined && isScalar(field.node));
+}
+
+/** The lines that have not `changed` are the same in both versions, and have the same order. */
+function listReindented(
+  before: ValueTree,
+  after: ValueTree,
+  changed: readonly Difference[],
+): Difference[] {
+  const parents = [rootField(before.root), rootField(after.root)] as const;
+  const keptLines = (parent: Field, side: 'from' | 'to') => {
+    const others = new Set(changed.map((change) => change[side]?.node));
+    return childFields(parent).filter(({ node }) => !others.has(node));
+  };
+  const current = keptLines(parents[1], 'to');
+  return keptLines(parents[0], 'from').flatMap((from, at) => {
+    const to = current[at];
+    if (from.node.indent === to?.node.indent) return [];
+    return { from, to, parents, isMoved: false, isReindented: true };
+  });
 }
 
 function compareFields(

@@ -1,9 +1,16 @@
-/** Reads the formats that consist of assignments and sections. Each reader throws if the text has another format. */
-import { type AST, parseTOML } from 'toml-eslint-parser';
-import { createNode, MAX_DEPTH, type Parsed, type ValueNode } from './tree.ts';
+/**
+ * Reads INI, Java's properties and `.env`, whose values have no types.
+ *
+ *     [db]
+ *     host = "pg"      is read as a map `db` with the texts `"pg"` and `5432`.
+ *     port: 5432
+ *
+ * The quotes stay, because the text does not tell which program reads it: dotenv removes them, and Java keeps them.
+ */
+import { createNode, type Parsed, type ValueNode } from './tree.ts';
 
-/** A line of a `.env` file. It may be valid TOML too, in which quotes would change the type of a value. */
-const VARIABLE = /^[A-Z][A-Z\d_]*=/m;
+/** A line of a `.env` file. */
+export const VARIABLE = /^(?:export +)?[A-Z][A-Z\d_]*=/m;
 /** The groups are a variable and the comment after its value. */
 const COMMENTED_VARIABLE =
   /^((?:export +)?[A-Z][A-Z\d_]*=(?:"[^"]*"|'[^']*'|[^\s"'#][^#]*(?<! ))) +(#.*)$/;
@@ -16,63 +23,14 @@ const SECTION_SETTING = /^([\w.-][\w .-]{0,200}(?==)|[\w.-]+$)=?\s*(.*)$/s;
 const BASE64 = /^(?=.*[a-z])(?:[A-Za-z\d+/]{4})+[A-Za-z\d+/]{3}=$/;
 /** The escapes that Java writes into a properties file. Two backslashes stay, because other formats keep them. */
 const ESCAPE = /\\(?:u([\da-f]{4})|([:=#! ])|\\)/gi;
-/** The escapes that encoders of `.env` write between quotes. Two backslashes stay here too. */
-const QUOTED_ESCAPE = /\\(["'!])|(\\\\)/g;
+/** A single line with several assignments, such as a query string. Padding at its end is no assignment. */
+const ASSIGNMENTS = /^[^=\n]*=[^=\n]*=+[^=\n][^\n]*$/;
+/** A value that opens a quote and does not close it. The group is the quote. */
+const OPEN_QUOTE = /^[^=]*=\s*(["'])(?!.*\1)/;
 
-export function readToml(text: string): Parsed {
-  if (VARIABLE.test(text)) throw new Error('the text sets variables');
-  const { body, comments } = parseTOML(text);
-  const root = createNode('map', 1);
-  const members = new Map<ValueNode, Map<string | number, ValueNode>>();
-  /** Adds a node below `table`, and creates the containers on its path. */
-  const insert = (table: ValueNode, path: (string | number)[], node: ValueNode): ValueNode =>
-    path.reduce((parent: ValueNode, step, i) => {
-      const known = members.get(parent) ?? new Map<string | number, ValueNode>();
-      members.set(parent, known);
-      const kind = typeof path[i + 1] === 'number' ? 'list' : 'map';
-      const isLast = i === path.length - 1;
-      const created = isLast ? node : { ...createNode(kind, node.line), isImplicit: true };
-      const child = known.get(step) ?? created;
-      if (child === created) parent.children.push(child);
-      child.name = typeof step === 'string' ? step : '';
-      known.set(step, child);
-      return child;
-    }, table);
-  const read = (source: AST.TOMLContentNode | AST.TOMLTable, depth: number): ValueNode => {
-    if (depth > MAX_DEPTH) throw new Error('the value is nested too deeply');
-    const { start, end } = source.loc;
-    const node = { ...createNode('map', start.line), lastLine: end.line };
-    if (source.type === 'TOMLValue') {
-      if (source.kind === 'string')
-        return { ...node, kind: 'text', value: source.value, isQuoted: true };
-      return { ...node, kind: 'literal', value: text.slice(...source.range) };
-    }
-    if (source.type !== 'TOMLArray') return node;
-    return { ...node, kind: 'list', children: source.elements.map((one) => fill(one, depth + 1)) };
-  };
-  const fill = (source: AST.TOMLContentNode, depth: number): ValueNode =>
-    assign(read(source, depth), source.type === 'TOMLInlineTable' ? source.body : [], depth);
-  const assign = (table: ValueNode, pairs: AST.TOMLKeyValue[], depth: number): ValueNode => {
-    for (const { key, value } of pairs) {
-      const path = key.keys.map((one) => (one.type === 'TOMLBare' ? one.name : one.value));
-      insert(table, path, fill(value, depth + path.length));
-    }
-    return table;
-  };
-  for (const source of body[0].body) {
-    if (source.type === 'TOMLKeyValue') assign(root, [source], 0);
-    else {
-      const { resolvedKey: path } = source;
-      assign(insert(root, path, read(source, path.length)), source.body, path.length);
-    }
-  }
-  const toNode = ({ loc, value }: AST.Comment) =>
-    createNode('text', loc.start.line, `#${value.trimEnd()}`);
-  return { documents: [root], comments: comments.map(toNode) };
-}
-
-/** Reads INI, Java's properties and `.env`. Their values have no types. */
+/** Throws if the text has another format. */
 export function readSettings(text: string): Parsed {
+  if (ASSIGNMENTS.test(text.trim())) throw new Error('the line has several assignments');
   const root = createNode('map', 1);
   const comments: ValueNode[] = [];
   const stored = text.split('\n');
@@ -91,6 +49,9 @@ export function readSettings(text: string): Parsed {
       section = { ...createNode('map', line), name: heading.trim() };
       root.children.push(section);
     } else if (source !== '' && comment === undefined) {
+      if (section === root && source.endsWith(':') && indentOf(line + 1) > indentOf(line))
+        throw new Error('the text is nested like YAML');
+      at = findClosingQuote(lines, at);
       // A backslash continues a property on the next line, and so does more indentation in Python's INI.
       while (/(?<!\\)\\$/.test(lines[at] ?? '')) at++;
       while (section !== root && indentOf(at + 2) > indentOf(line) && isText(lines[at + 1])) at++;
@@ -107,6 +68,16 @@ export function readSettings(text: string): Parsed {
   return { documents: [root], comments };
 }
 
+/** Returns the index of the line that ends a quoted value, which `.env` allows to have several. */
+function findClosingQuote(lines: readonly string[], start: number): number {
+  const [, quote] = OPEN_QUOTE.exec(lines[start] ?? '') ?? [];
+  if (quote === undefined) return start;
+  let end = start + 1;
+  while (lines[end]?.includes(quote) === false) end++;
+  const last = lines[end] ?? '';
+  return last !== '' && last.indexOf(quote) === last.length - 1 ? end : start;
+}
+
 function isText(line = ''): boolean {
   return !/^[#;[]|^[\w .-]+=(?!=)/.test(line);
 }
@@ -115,14 +86,36 @@ function readSetting(source: string, line: number, isInSection: boolean): ValueN
   const match = SETTING.exec(source) ?? (isInSection ? SECTION_SETTING.exec(source) : null);
   const [, name, value = ''] = match ?? [];
   if (name === undefined || BASE64.test(source)) throw new Error('a line is no assignment');
-  // Single quotes keep a variable from being expanded, so they are a part of such a value.
-  const quoted = /^'.*\$/s.test(value) ? undefined : /^(["'])(.*)\1$/s.exec(value)?.[2];
-  const node = createNode(
-    'text',
-    line,
-    quoted?.replace(QUOTED_ESCAPE, '$1$2') ?? unescapeProperty(value),
-  );
-  return { ...node, name: unescapeProperty(name.trimEnd()), isQuoted: quoted !== undefined };
+  const node = createNode('text', line, /^["']/.test(value) ? value : unescapeProperty(value));
+  return { ...node, name: unescapeProperty(name.trimEnd()) };
+}
+
+/**
+ * Returns the lines in a normal form, without the order, line endings and spaces that the format's parsers ignore.
+ * `readSettings` is more lenient, because it reads all three formats.
+ */
+export function normalizeSettings(text: string): string[] {
+  const split = (all: string) => all.split(/\r?\n/).filter((line) => line.trim() !== '');
+  const compact = (line: string) => line.replace(/[ \t]*([=:])[ \t]*/, '$1');
+  const lines = split(text);
+  // Between quotes, every line ending and empty line belongs to the value.
+  if (lines.some((line) => OPEN_QUOTE.test(line))) return [text];
+  if (!lines.some((line) => SECTION.test(line.trim()))) {
+    // The first item keeps variables from being equal to properties.
+    if (VARIABLE.test(text)) return ['.env', ...lines.sort()];
+    const properties = split(text.replace(/(?<!\\)\\\r?\n[ \t]*/g, ''));
+    return properties.map((line) => unescapeProperty(compact(line.trimStart()))).sort();
+  }
+  // In Python's INI, a line continues the last setting if it has more indentation.
+  let settingIndent = Infinity;
+  const marked = lines.map((line, at) => {
+    const [source, indent] = [line.trim(), line.search(/\S/)];
+    if (/^[#;]/.test(source)) return source;
+    if (indent > settingIndent) return `${compact(lines[at - 1]?.trim() ?? '')}\n${source}`;
+    settingIndent = SECTION.test(source) ? Infinity : indent;
+    return compact(source);
+  });
+  return marked.sort();
 }
 
 function unescapeProperty(text: string): string {

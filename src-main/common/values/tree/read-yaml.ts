@@ -1,5 +1,12 @@
 /** Reads YAML 1.2, and JSON as a part of it. The parser's events are used, because its values have rounded numbers. */
-import { EVENT_ID, getScalarValue, parseEvents, SCALAR_STYLE, type ScalarEvent } from 'js-yaml';
+import {
+  EVENT_ID,
+  getScalarValue,
+  parseEvents,
+  SCALAR_STYLE,
+  type ScalarEvent,
+  YAMLException,
+} from 'js-yaml';
 import { createNode, isScalar, MAX_DEPTH, type Parsed, type ValueNode } from './tree.ts';
 
 /** The size, in nodes and characters, that aliases may add. A few lines could otherwise expand to gigabytes. */
@@ -10,6 +17,20 @@ const NUMBER =
   /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?|0x[\da-f]+|0o[0-7]+|[-+]?\.(?:inf|nan))$/i;
 /** YAML 1.1, which many programs read, takes these for booleans and numbers, so their quotes matter. */
 const OLD_LITERAL = /^(?:yes|no|on|off|[1-9]\d*(?::[0-5]?\d)+)$/i;
+
+/** The text is valid, but a tree has no place for the tag of a collection. */
+class TaggedCollection extends Error {}
+
+/** Returns whether a text is valid YAML with fields. The result is null for a scalar, a template or a value beyond the limits. */
+export function isValidYaml(text: string): boolean | null {
+  try {
+    const { documents } = readYaml(text);
+    return (documents.length > 0 && !documents.some(isScalar)) || null;
+  } catch (error) {
+    if (error instanceof TaggedCollection) return true;
+    return error instanceof YAMLException && !error.reason.includes('maxDepth') ? false : null;
+  }
+}
 
 /** Throws if the text is invalid, or has something that a tree cannot represent. */
 export function readYaml(text: string): Parsed {
@@ -45,8 +66,10 @@ export function readYaml(text: string): Parsed {
       readComments(event.anchorStart);
       scalarEnd = event.anchorEnd;
       const node = anchors.get(anchor);
-      aliasedSize += node === undefined ? Infinity : measure(node, open.length);
-      if (node === undefined || aliasedSize > MAX_ALIASED_SIZE) throw new Error('unusable alias');
+      if (open.some((one) => one.anchor === anchor)) throw new Error('an alias contains itself');
+      if (node === undefined) throw new YAMLException('an alias has no anchor');
+      aliasedSize += measure(node, open.length);
+      if (aliasedSize > MAX_ALIASED_SIZE) throw new Error('the aliases are too large');
       add({ ...node, line: lineAt(scalarEnd), lastLine: line, isAlias: true });
     } else if (event.type === EVENT_ID.SCALAR) {
       readComments(event.valueStart);
@@ -55,7 +78,7 @@ export function readYaml(text: string): Parsed {
       scalarEnd = Math.max(scalarEnd, event.valueEnd);
       add(node, anchor);
     } else {
-      if (event.tagStart >= 0) throw new Error('a collection has a tag');
+      if (event.tagStart >= 0) throw new TaggedCollection();
       readComments(event.start);
       scalarEnd = Math.max(scalarEnd, event.start);
       const kind = event.type === EVENT_ID.MAPPING ? 'map' : 'list';
@@ -91,8 +114,8 @@ function close(node: ValueNode, lastLine: number): ValueNode {
   for (let i = 0; i < node.children.length; i += 2) {
     const [key, member] = [node.children[i], node.children[i + 1]] as [ValueNode, ValueNode];
     // A comment in JSON would become the first line of the next name.
-    if (!isScalar(key) || key.lastLine > key.line || members.has(key.value))
-      throw new Error('a name is complex or repeated');
+    if (!isScalar(key) || key.lastLine > key.line) throw new Error('a name is complex');
+    if (members.has(key.value)) throw new YAMLException('a name is repeated');
     member.name = key.value;
     member.line = key.line;
     const isMerge = key.value === '<<' && !key.isQuoted;

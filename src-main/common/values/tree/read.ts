@@ -1,6 +1,7 @@
 /** Reads versions of a value into trees. It accepts any text, and never fails. */
 import { readLines } from './read-lines.ts';
-import { readSettings, readToml } from './read-settings.ts';
+import { readSettings, VARIABLE } from './read-settings.ts';
+import { readToml } from './read-toml.ts';
 import { readYaml } from './read-yaml.ts';
 import { createNode, isScalar, type Parsed, type ValueNode } from './tree.ts';
 
@@ -21,20 +22,28 @@ const SETTINGS_START = /^(?:export +)?(?:"[^"]*"|[^\s=:{[][^\s=:{]*)\s*=|^\[[^{]
 /** A line with a value. A list in JSON looks like a section, but has no such line. */
 const VALUE_LINE = /^[ \t]*[^\s[].*[=:]/m;
 
+/** A line other than a comment, a section, or a number or boolean that is assigned without spaces. */
+const TOML_LINE = /^(?!\s*$|#|\[[\w.-]+\]$|[\w.-]+=(?:[-+]?[\d.]+|true|false)$)/m;
+
+export function startsLikeSettings(text: string): boolean {
+  return SETTINGS_START.test(FIRST_LINE.exec(text)?.[1] ?? '') && VALUE_LINE.test(text);
+}
+
+/** Variables and lines such as `pool.size=8` can be valid TOML, but are rarely meant as that. Its parser is also slow. */
+export function mayBeToml(text: string): boolean {
+  return !VARIABLE.test(text) && TOML_LINE.test(text);
+}
+
 /**
  * Reads all versions in the same format, because a text can be valid in several, with different meanings. If no format
  * fits them all, it reads their lines. The format `wire`, protobuf as `printWire` prints it, must be `given`.
  */
 export function readTrees<const Texts extends readonly string[]>(
   texts: Texts,
-  given?: 'wire' | 'lines',
+  given?: 'wire',
 ): Trees<Texts> {
-  const isSettings = texts.some(
-    (text) => SETTINGS_START.test(FIRST_LINE.exec(text)?.[1] ?? '') && VALUE_LINE.test(text),
-  );
-  const formats = isSettings ? (['toml', 'settings', 'yaml'] as const) : (['yaml'] as const);
-  for (const format of given ? [given] : formats) {
-    const parsed = format === 'lines' ? null : tryToRead(texts, READERS[format]);
+  for (const format of given ? [given] : listFormats(texts)) {
+    const parsed = tryToRead(texts, READERS[format]);
     if (parsed === null) continue;
     const isStream = parsed.some(({ documents }) => documents.length > 1);
     return parsed.map(({ documents, comments }) => {
@@ -42,7 +51,18 @@ export function readTrees<const Texts extends readonly string[]>(
       return { format, root: isStream ? stream : documents[0], comments };
     }) as Trees<Texts>;
   }
-  return readLines(texts).map((root) => ({ format: 'lines', root, comments: [] })) as Trees<Texts>;
+  return texts.map((text) => ({
+    format: 'lines',
+    root: readLines(text),
+    comments: [] as ValueNode[],
+  })) as Trees<Texts>;
+}
+
+/** Returns the formats to try, the strictest first. */
+function listFormats(texts: readonly string[]): (keyof typeof READERS)[] {
+  if (!texts.some(startsLikeSettings)) return ['yaml'];
+  const isToml = texts.some(mayBeToml) && !texts.some((text) => VARIABLE.test(text));
+  return isToml ? ['toml', 'settings', 'yaml'] : ['settings', 'yaml'];
 }
 
 function tryToRead(texts: readonly string[], read: (text: string) => Parsed): Parsed[] | null {

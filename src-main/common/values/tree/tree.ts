@@ -18,6 +18,8 @@ export interface ValueNode {
   isAlias?: true;
   /** The line that encloses a line of unparsed text, by its indentation or as its `[section]`. */
   heading?: ValueNode | undefined;
+  /** The whitespace before a line of unparsed text. */
+  indent?: string;
 }
 
 /** What a reader returns. */
@@ -43,7 +45,7 @@ export function hasName({ name }: { name: string }, pattern: RegExp): boolean {
 }
 
 export function isLabel(field: { name: string }): boolean {
-  return hasName(field, LABEL);
+  return field.name !== '' && hasName(field, LABEL);
 }
 
 export function createNode(kind: ValueNode['kind'], line: number, value = ''): ValueNode {
@@ -96,7 +98,9 @@ export function isIdentical(a: ValueNode, b: ValueNode | undefined): boolean {
 
 /** Returns the fields from below the root down to `field`. */
 export function lineageOf(field: Field): Field[] {
-  return field.parent === null ? [] : [...lineageOf(field.parent), field];
+  const lineage: Field[] = [];
+  for (let at = field; at.parent !== null; at = at.parent) lineage.push(at);
+  return lineage.reverse();
 }
 
 /** Returns the names that lead to a field, such as `['spec', 'containers[0]', 'image']`. */
@@ -119,7 +123,7 @@ export function headingsOf({ heading }: ValueNode): ValueNode[] {
 export function printNode(
   node: ValueNode,
   maxChars: number,
-  isHidden: (member: string) => boolean = () => false,
+  isHidden: (text: string, member: ValueNode, container: ValueNode) => boolean = () => false,
 ): string {
   if (isScalar(node)) return node.isQuoted ? JSON.stringify(node.value) : node.value;
   let members = '';
@@ -129,7 +133,7 @@ export function printNode(
     if (members.length > maxChars) return `${node.kind === 'map' ? '{' : '['}${members}…`;
     const name = node.kind === 'map' ? `${child.name}: ` : '';
     const member = name + printNode(child, maxChars - members.length, isHidden);
-    members += isHidden(member) ? '…' : member;
+    members += isHidden(member, child, node) ? '…' : member;
   }
   return node.kind === 'map' ? `{${members}}` : `[${members}]`;
 }

@@ -1,0 +1,91 @@
+/**
+ * Judges two versions of a text as the parser of their own format would. `readTrees` cannot, because it uses the most
+ * lenient reader that fits both: `{"up": true}` and `{'up': True}` are the same tree, but only the first is JSON.
+ */
+import { parseTOML } from 'toml-eslint-parser';
+import type { DiffSummary } from '#contract/diff/diff.ts';
+import { displayBytes } from '../escapes.ts';
+import { mayBeToml, startsLikeSettings, type ValueTree } from './tree/read.ts';
+import { normalizeSettings } from './tree/read-settings.ts';
+import { isValidYaml } from './tree/read-yaml.ts';
+
+const BOM = '\ufeff';
+const LONE_CR = /\r(?!\n)/;
+const JSON_START = /^\s*[{[]/;
+/** A single line such as `Backup failed: disk full`, which is valid YAML by accident. */
+const SENTENCE = /^[\w[][^\n:]* [^\n]*: [^\n]*\n?$/;
+/** The key of a file whose quotes belong to its values, even if it happens to be valid TOML or YAML. */
+const SETTINGS_KEY = /\.(?:properties|env|ini|cnf)$/i;
+
+/**
+ * Returns the format that only the first text is valid in. The second is null if it is binary. `readAs` is the format of
+ * their trees, which saves parsing them again.
+ */
+export function findBrokenFormat(
+  key: Uint8Array,
+  sources: readonly [before: string, after: string | null],
+  readAs: ValueTree['format'] | undefined,
+): DiffSummary['brokenFormat'] {
+  // A program that has accepted a byte order mark still does.
+  const [before = '', after = '\0'] = sources.map((text) =>
+    sources[0].startsWith(BOM) && text?.startsWith(BOM) ? text.slice(1) : (text ?? undefined),
+  );
+  if (before === after) return undefined;
+  if (JSON_START.test(before) && isJson(before)) return isJson(after) ? undefined : 'JSON';
+  const name = displayBytes(key);
+  if (readAs === 'toml' || readAs === 'yaml' || SETTINGS_KEY.test(name)) return undefined;
+  if (startsLikeSettings(before)) {
+    const isMeant = mayBeToml(before) || name.endsWith('.toml');
+    return isMeant && isToml(before) && isToml(after) === false ? 'TOML' : undefined;
+  }
+  if (JSON_START.test(before) || SENTENCE.test(before)) return undefined;
+  return isValidYaml(before) && isValidYaml(after) === false ? 'YAML' : undefined;
+}
+
+/** Returns whether texts with the same fields are certainly the same data for the program that reads them. */
+export function isSameForParsers(
+  key: Uint8Array,
+  sources: readonly [before: string, after: string],
+  readAs: ValueTree['format'] | undefined,
+): boolean {
+  const isSame = (trait: (text: string) => unknown) =>
+    JSON.stringify(trait(sources[0])) === JSON.stringify(trait(sources[1]));
+  if (sources.some(isJson)) return sources.every(isJson);
+  if (!isSame((text) => [text.startsWith(BOM), LONE_CR.test(text)])) return false;
+  if (SETTINGS_KEY.test(displayBytes(key))) return isSame(normalizeSettings);
+  switch (readAs) {
+    case 'yaml':
+      // Some parsers reject a tab that the standard allows, and an empty document after the first one.
+      return isSame((text) => [
+        text.includes('\t'),
+        text.match(/^[^#%\s].*/ms)?.[0].split('\n---').length,
+      ]);
+    case 'toml':
+      // Without spaces around its equals signs, the text may just as well be a properties file.
+      if (!sources.some((text) => text.includes(' = ')) && !isSame(normalizeSettings)) return false;
+      return isSame((text) => isToml(text, '1.0'));
+    case 'settings':
+      return isSame(normalizeSettings) && isSame((text) => isToml(text)) && isSame(isValidYaml);
+    default:
+      return false;
+  }
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns null if the text is nested too deeply for the parser. */
+function isToml(text: string, tomlVersion: '1.0' | '1.1' = '1.1'): boolean | null {
+  try {
+    parseTOML(text, { tomlVersion });
+    return true;
+  } catch (error) {
+    return error instanceof RangeError ? null : false;
+  }
+}

@@ -11,8 +11,6 @@ import { type Change, SummarySearch } from './summary-search.ts';
 
 const ONE_KEY = new Uint8Array();
 
-let plainSearch: typeof import('./plain-summary-search.ts') | undefined;
-
 export interface ChangeSearch extends HiddenKeys {
   words: readonly string[];
   /** Also searches the decoded text of a URL-encoded key. */
@@ -34,15 +32,17 @@ export interface FilteredChange extends ChangedValues {
   foundWords?: readonly string[];
 }
 
-/** A value that must be decoded, and the words that were found neither in its key nor in its bytes. */
-interface Undecided extends StoredValue {
+/** A change with words that were found neither in its key nor in its stored bytes. */
+interface Undecided {
   words: readonly SummarySearch[];
+  /** The values that read differently from their bytes, the new one first. */
+  encoded: readonly StoredValue[];
   /** Null unless the row shows a summary. */
   change: Change | null;
 }
 
 /**
- * A change passes if its key is not hidden, and each word is in the key, the new or deleted value, or the summary.
+ * A change passes if its key is not hidden, and each word is in the key, the new value, the previous value or the summary.
  * `testKey`, `testStored` and `testDecoded` cost more in this order, and each returns null if it cannot decide.
  */
 export class ChangeFilter {
@@ -76,23 +76,14 @@ export class ChangeFilter {
 
   /** Searches the values as they are shown. Masked and encrypted values can remain undecided. */
   async testDecoded(changes: readonly FilteredChange[]): Promise<(boolean | null)[]> {
-    // If the import fails, the decoder makes the summaries.
-    plainSearch ??= await import('./plain-summary-search.ts').catch(() => undefined);
     const stored = changes.map((change) => this.#searchStored(change));
     const pending = stored.filter((result) => typeof result !== 'boolean');
     const unsummarized = await this.#searchSummaries(pending);
     const results = new Map<Undecided, boolean | null>(pending.map((one) => [one, true]));
     for (const word of this.#words) {
       const open = pending.filter((one) => results.get(one) !== false && one.words.includes(word));
-      if (open.length === 0) continue;
-      const found = await this.#decoder?.match(open, word.text).catch(() => []);
-      for (const [i, one] of open.entries()) {
-        const { key, value } = one;
-        let result = found?.[i];
-        // If the decoder is unreachable, only a match in the stored bytes is certain.
-        if (result === undefined) result = (!isSensitive(key, value) && word.isIn(value)) || null;
-        if (result === false && unsummarized.has(one)) result = null;
-        if (result !== true) results.set(one, result);
+      for (const [one, result] of await this.#searchEncoded(open, word)) {
+        if (result !== true) results.set(one, unsummarized.has(one) ? null : result);
       }
     }
     return stored.map((one) => (typeof one === 'boolean' ? one : (results.get(one) ?? null)));
@@ -121,23 +112,46 @@ export class ChangeFilter {
       (word) => !this.#isInKey(word, key) && !foundWords?.includes(word.text),
     );
     if (words.length === 0) return true;
-    const value = after ?? before;
-    if (value === null) return false;
+    const values: StoredValue[] = [
+      ...(after === null ? [] : [{ key, value: after, modRevision: revision }]),
+      ...(before === null ? [] : [{ key, value: before }]),
+    ];
+    const encoded: StoredValue[] = [];
+    for (const one of values) {
+      // The stored bytes of a Secret must not match.
+      const needsDecoder = this.#decoder?.needs(key, one.value);
+      if (!needsDecoder) words = words.filter((word) => !word.isIn(one.value));
+      if (words.length === 0) return true;
+      if (needsDecoder || !isVerbatim(one.value)) encoded.push(one);
+    }
     const change =
       before && after && !isTooLarge({ before, after }) ? { key, before, after } : null;
-    if (!this.#decoder?.needs(key, value)) {
-      words = words.filter((word) => !word.isIn(value));
-      if (words.length === 0) return true;
-      const isPlain =
-        change === null || (isVerbatim(change.before) && !this.#decoder?.needs(key, change.before));
-      if (isPlain && isVerbatim(value)) {
-        if (change === null || !words.every((word) => word.mayBeInSummary(change))) return false;
-        if (plainSearch !== undefined) return plainSearch.areInPlainSummary(words, change);
+    const mayMatch =
+      encoded.length > 0 || (change && words.every((word) => word.mayBeInSummary(change)));
+    return mayMatch ? { words, encoded, change } : false;
+  }
+
+  /** Returns for each change whether one of its encoded values has the word, or null if that is unknown. */
+  async #searchEncoded(
+    changes: readonly Undecided[],
+    word: SummarySearch,
+  ): Promise<Map<Undecided, boolean | null>> {
+    const results = new Map<Undecided, boolean | null>(changes.map((one) => [one, false]));
+    // A previous value is decoded only if the new one lacks the word.
+    for (const side of [0, 1]) {
+      const open = changes.filter((one) => side < one.encoded.length && !results.get(one));
+      if (open.length === 0) break;
+      const items = open.map(({ encoded }) => encoded[side] as StoredValue);
+      const found = await this.#decoder?.match(items, word.text).catch(() => []);
+      for (const [i, one] of open.entries()) {
+        const { key, value } = items[i] as StoredValue;
+        let result = found?.[i];
+        // If the decoder is unreachable, only a match in the stored bytes is certain.
+        if (result === undefined) result = (!isSensitive(key, value) && word.isIn(value)) || null;
+        if (result !== false) results.set(one, result);
       }
     }
-    // The revision of a deletion is not that of its value.
-    const modRevision = after === null ? {} : { modRevision: revision };
-    return { key, value, ...modRevision, words, change };
+    return results;
   }
 
   /** Removes from each change the words that its summary has. Returns those whose summary could not be made. */

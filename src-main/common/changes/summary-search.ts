@@ -1,4 +1,4 @@
-/** Searches the summary that a row shows. It has texts that the new value lacks: a field's path, and the old value. */
+/** Searches the summary that a row shows. It has texts that both values lack, such as `db.port: 1 → 2`. */
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import { ByteSearch } from './byte-search.ts';
 
@@ -20,9 +20,10 @@ export class SummarySearch extends ByteSearch {
   }
 
   isInSummary(summary: DiffSummary): boolean {
-    const text = [summary, ...(summary.others ?? [])]
-      .map(({ left, right }) => [left, right].filter((side) => side !== null).join(' → '))
-      .join('\n');
+    const changes = [summary, ...(summary.others ?? [])].map(({ left, right }) =>
+      [left, right].filter((side) => side !== null).join(' → '),
+    );
+    const text = [summary.maskedField ?? '', ...changes].join('\n');
     return text.toLowerCase().includes(this.text.toLowerCase());
   }
 }

@@ -49,6 +49,21 @@ it('reads the previous values of rarely written keys first, and counts the unrea
   });
 });
 
+it.each([0, 100_000])(
+  'finds the write that removed a word from a value with %i more bytes',
+  async (size) => {
+    const value = (plugins: object) => JSON.stringify({ note: '-'.repeat(size), plugins });
+    const writes: Write[][] = [{ 'key-auth': {} }, {}, { cors: {} }].map((one) => [
+      ['/route', value(one)],
+    ]);
+    expect(await search(writes, { words: ['key-auth'] })).toMatchObject({
+      found: ['3 /route', '2 /route'],
+      unsearched: 0,
+    });
+    expect((await search(writes, { words: ['initial'] })).found).toEqual(['2 /route']);
+  },
+);
+
 it('searches the summary of decoded values', async () => {
   const writes: Write[][] = [[['/tablet', '\x40\x02']], [['/tablet', '\x40\x01']]];
   expect((await search(writes, { words: ['8: 2 → 1'] })).found).toEqual(['3 /tablet']);

@@ -169,12 +169,11 @@ function linkVersions(revisions: readonly Revision[]): void {
   }
 }
 
-/** A large value has no summary, so its previous value cannot match. */
 function lacksPrevious(change: Candidate): boolean {
-  return change.kind !== 'created' && change.before === null && !isTooLarge(change);
+  return change.kind !== 'created' && change.before === null;
 }
 
-/** Reads deleted and rarely written keys first, so that heartbeats do not use up the reads. */
+/** Reads deleted and rarely written keys first, so that neither heartbeats nor large values use up the reads. */
 async function readPrevious(
   etcd: HistorySource['etcd'],
   revisions: readonly Revision[],
@@ -182,7 +181,7 @@ async function readPrevious(
 ): Promise<void> {
   const wanted = revisions
     .flatMap(({ isMatch, candidates }) => (isMatch ? [] : candidates.filter(lacksPrevious)))
-    .sort((a, b) => a.version - b.version)
+    .sort((a, b) => Number(isTooLarge(a)) - Number(isTooLarge(b)) || a.version - b.version)
     .slice(0, MAX_PREVIOUS_READS);
   let bytes = 0;
   await inParallel(wanted, CONCURRENT_READS, async (change) => {

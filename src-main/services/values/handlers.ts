@@ -1,4 +1,3 @@
-import { summaryOf } from '#common/values/summary.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { messageTypesOf, type ValueDecoder } from './value-decoder.ts';
 
@@ -9,8 +8,7 @@ export function valueHandlers(
     calls: {
       'values.decode': (input) => decoder(input).decode(input.items, input),
       'values.preview': (input) => decoder(input).previews(input.items),
-      'values.summarize': (input) =>
-        Promise.all(input.changes.map((change) => summaryOf(decoder(input), change.key, change))),
+      'values.summarize': (input) => decoder(input).summarizeAll(input.changes),
       'values.match': async (input) => {
         const found = await decoder(input).match(input.items, input.text);
         return input.reportsGaps ? found : found.map((result) => result === true);

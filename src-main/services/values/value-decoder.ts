@@ -3,11 +3,13 @@ import { CodedError } from '#base/errors.ts';
 import { Message } from '#base/message.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { ChangeFilter, type ChangeSearch } from '#common/changes/change-filter.ts';
+import type { Change } from '#common/changes/summary-search.ts';
 import { displayBytes } from '#common/escapes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { isSensitive, needsDecoder } from '#common/values/sensitive.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import { isVerbatim } from '#common/values/verbatim.ts';
+import type { ValueSummary } from '#contract/history/history.ts';
 import {
   type Assignment,
   assignmentOf,
@@ -109,9 +111,18 @@ export class ValueDecoder {
     return new ChangeFilter(search, {
       needs: (key, value) => needsDecoder(assignments, { key, value }),
       match: (items, text) => this.match(items, text),
-      summarizeAll: (changes) =>
-        Promise.all(changes.map((change) => summaryOf(this, change.key, change))),
+      summarizeAll: (changes) => this.summarizeAll(changes),
     });
+  }
+
+  /** Lets other requests run between the changes, because parsing two large values takes tens of milliseconds. */
+  async summarizeAll(changes: readonly Change[]): Promise<ValueSummary[]> {
+    const summaries: ValueSummary[] = [];
+    for (const change of changes) {
+      if (summaries.length > 0) await setImmediate();
+      summaries.push(await summaryOf(this, change.key, change));
+    }
+    return summaries;
   }
 
   /** Returns whether any value may be shown as something other than its stored bytes. */

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { ContractClient } from '#api/client.ts';
 import { until } from '#base/testing/wait.ts';
 import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
@@ -84,6 +84,9 @@ test('the filter finds what a row shows: the path of a field, its old value, and
     event(3, { type: 'delete', prevValue: utf8('10.7.3.2:8080') }),
     event(4, { prevValue: utf8('token: hunter2'), value: utf8('token: x') }),
     event(5, { type: 'delete', prevValue: secret({ a: 'hunter2' }) }),
+    event(6, { prevValue: secret({ a: 'hunter2' }), value: utf8('{}') }),
+    event(7, { prevValue: json({ plugins: { 'key-auth': {} } }), value: json({}) }),
+    event(8, { prevValue: utf8(`["${'x'.repeat(200)}\\u5317\\u4eac"]`), value: utf8('{}') }),
   ];
   list.push([{ batch: batchOf(...events), from: 0, pastTo: 0 }]);
   for (const [text, revisions] of [
@@ -93,13 +96,35 @@ test('the filter finds what a row shows: the path of a field, its old value, and
     ['to[1].w 48', [2]],
     ['to[0].w', []],
     ['10.7.3.2', [3]],
-    ['hunter2', []],
+    // The previous value is searched like the new one, so only the data of a Secret never matches.
+    ['hunter2', [4]],
+    ['key-auth', [7]],
+    ['北京', [8]],
   ] as const) {
     list.narrow('all', text);
     await until('the search ends', () => !list.isSearching);
     const found = Array.from({ length: list.length }, (_, i) => list.at(i)?.modRevision);
     expect(found, text).toEqual(revisions);
   }
+});
+
+test('the filter sends long values to the main process in small parts, and only if a summary may match', async () => {
+  const file = (n: number) => utf8(`${'# comment\n'.repeat(4_000)}pool.size=${n}\npool.name=a`);
+  const { decoder } = setup();
+  const summarizeAll = vi.spyOn(decoder, 'summarizeAll');
+  const list = new EventList(soon, undefined, 0, decoder);
+  const events = Array.from({ length: 20 }, (_, i) =>
+    event(i + 1, { prevValue: file(i), value: file(i + 1) }),
+  );
+  list.push([{ batch: batchOf(...events), from: 0, pastTo: 0 }]);
+  const search = async (text: string) => {
+    list.narrow('all', text);
+    await until('the search ends', () => !list.isSearching);
+    return [list.length, summarizeAll.mock.calls.map(([changes]) => changes.length)];
+  };
+  expect(await search('absent')).toEqual([0, []]);
+  expect(await search('size=17')).toEqual([2, []]);
+  expect(await search('pool.size:')).toEqual([20, [7, 7, 6]]);
 });
 
 test('the filter counts the values that it could not search', async () => {

@@ -49,7 +49,7 @@ test('Watch names only the changed field, and aligns the members', async ({
   await screenshots(page, 'watch-shuffled');
   await pane.getByTestId('diff-order').click();
   await expect(added.nth(1)).toBeVisible();
-  // The old value is only in the summary, whose parsers load with the first search.
+  // The arrow is only in the summary.
   await page.getByTestId('watch-search').fill('"1 → 0"');
   await expect(events).toHaveCount(1);
 });

@@ -11,10 +11,10 @@ import { LabelSearch } from './label-search.ts';
 
 export type ShownType = 'all' | 'put' | 'delete';
 
-/** The number of events to scan between two checks of the time budget. */
-const STRIDE = 64;
 /** The number of events whose decoded values are searched in one call. */
 const DECODED_PER_CALL = 250;
+/** The values of a call are searched in the window first, in one task, which this size keeps short. */
+const DECODED_BYTES_PER_CALL = 512 * 1024;
 
 /**
  * Applies the event type and a ChangeFilter to a log. It is incremental: each event is scanned once. The main process
@@ -92,21 +92,17 @@ export class EventFilter {
   scanNewEvents(log: EventLog, hasTimeLeft: () => boolean): boolean {
     this.#drop(log.firstSeq);
     this.isWaiting = false;
-    let seq = Math.max(this.#scannedTo + 1, log.firstSeq);
-    while (seq <= log.lastSeq) {
+    for (let seq = Math.max(this.#scannedTo + 1, log.firstSeq); seq <= log.lastSeq; seq++) {
       const run = log.runOf(seq);
       if (run === undefined) break;
-      const end = Math.min(log.lastSeq, run.baseSeq + run.batch.length - 1, seq + STRIDE);
-      for (; seq <= end; seq++) {
-        const decoded = this.#decoded.get(seq);
-        if (decoded === null) this.#unsearched.push(seq);
-        const isShown = decoded === undefined ? this.#shows(run, seq) : decoded === true;
-        this.isWaiting = isShown === null;
-        if (this.isWaiting) break;
-        if (isShown) this.#seqs.push(seq);
-      }
-      this.#scannedTo = seq - 1;
-      if (this.isWaiting || !hasTimeLeft()) break;
+      const decoded = this.#decoded.get(seq);
+      if (decoded === null) this.#unsearched.push(seq);
+      const isShown = decoded === undefined ? this.#shows(run, seq) : decoded === true;
+      this.isWaiting = isShown === null;
+      if (this.isWaiting) break;
+      if (isShown) this.#seqs.push(seq);
+      this.#scannedTo = seq;
+      if (!hasTimeLeft()) break;
     }
     return this.#scannedTo >= log.lastSeq || log.length === 0;
   }
@@ -115,10 +111,13 @@ export class EventFilter {
   async decodeNext(log: EventLog): Promise<void> {
     const from = Math.max(this.#scannedTo + 1, log.firstSeq);
     const pending = new Map<number, FilteredChange>();
-    for (let seq = from; seq <= log.lastSeq && seq < from + DECODED_PER_CALL; seq++) {
+    const last = Math.min(log.lastSeq, from + DECODED_PER_CALL - 1);
+    for (let seq = from, bytes = 0; seq <= last && bytes < DECODED_BYTES_PER_CALL; seq++) {
       const run = log.runOf(seq);
-      if (run === undefined || this.#shows(run, seq) !== null) continue;
-      pending.set(seq, this.#changeAt(run, seq));
+      if (run === undefined) continue;
+      const change = this.#changeAt(run, seq);
+      bytes += (change.before?.length ?? 0) + (change.after?.length ?? 0);
+      if (this.#shows(run, seq) === null) pending.set(seq, change);
     }
     const results = await this.#changes.testDecoded([...pending.values()]);
     this.#decoded = new Map([...pending.keys()].map((seq, i) => [seq, results[i] ?? null]));

@@ -23,9 +23,10 @@ test('a long search is time-sliced across frames, and includes events that arriv
   try {
     list.narrow('all', 'FIND');
     expect(list.isSearching).toBe(true);
-    expect(list.length).toBeLessThan(100);
+    // One event can take longer than the slice, so the clock is read after each.
+    expect(list.length).toBe(1);
     list.push([{ batch: batchOf(event(301, { name: 'find' })), from: 0 }]);
-    for (let frame = 0; list.isSearching && frame < 20; frame++) {
+    for (let frame = 0; list.isSearching && frame < 301; frame++) {
       expect(frames).toHaveLength(1);
       frames.shift()?.();
     }

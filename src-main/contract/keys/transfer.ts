@@ -49,6 +49,12 @@ export const KEY_TRANSFER_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'app',
   },
+  /** Returns the summaries that the last preview has deferred for these keys of its sample; null for any other key. */
+  'keys.importSummaries': {
+    input: inCluster({ id: importId, keys: z.array(keyBytes).max(MAX_IMPORT_CHOICES) }),
+    output: gives<(ValueSummary | null)[]>(),
+    effect: 'app',
+  },
   'keys.importClose': {
     input: inCluster({ id: importId }),
     output: gives<Record<string, never>>(),
@@ -81,6 +87,8 @@ export const KEY_TRANSFER_STREAMS = {
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
       /** Like `acceptsDenial` of the other previews. A key that the user may not read counts as new. */
       listsForbidden: z.boolean().optional(),
+      /** Leaves the summaries of the sample to `keys.importSummaries`, because most of its rows are never seen. */
+      defersSummaries: z.boolean().optional(),
     }),
     output: gives<ImportCheck>(),
     effect: 'read',
@@ -137,7 +145,7 @@ export interface ImportSample {
   /** The start of the current value (null if there is none), and of the value in the file. */
   present: Uint8Array | null;
   value: Uint8Array;
-  /** The change from the current value to the one in the file. It is absent for a new key. */
+  /** The change from the current value to the one in the file. It is absent for a new key, and if it is deferred. */
   summary?: ValueSummary;
 }
 

@@ -7,6 +7,7 @@ import {
   type ImportCheck,
   type ImportedFile,
   type ImportQuestion,
+  type ImportSample,
   MAX_IMPORT_CHUNK_BYTES,
 } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
@@ -122,7 +123,8 @@ async function importStaged(
       const hint = importsMessage('createOnlyHint');
       throw new CodedError('InvalidArgument', importsMessage('createOnly'), { hint });
     }
-    output.out(flags.json === true ? jsonLine(planJson(check)) : planText(check, flags));
+    if (flags.json === true) output.out(jsonLine(planJson(check)));
+    else output.out(planText({ ...check, sample: await shownSample(target, id, check) }, flags));
     reportDenial(check, flags, output);
     return EXIT_OK;
   }
@@ -194,7 +196,8 @@ async function checked(
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
   let check: ImportCheck | undefined;
-  await client.follow('keys.importCheck', { clusterId, ...input, listsForbidden: true }, (item) => {
+  const options = { listsForbidden: true, defersSummaries: true };
+  await client.follow('keys.importCheck', { clusterId, ...input, ...options }, (item) => {
     check = item;
     if (item.file === null) status.show('Reading the file', item.read, 1);
     else status.show(`Comparing ${countKeys(item.total)}`, item.looked, item.total);
@@ -217,6 +220,22 @@ function errorsOf({ faults, faultCount }: ImportCheck): string {
 /** How many differing keys a dry run lists. */
 const MAX_SHOWN = 20;
 
+/** Returns the keys that a dry run lists. The start of a long value rarely shows what the file changes, so it gets a summary. */
+async function shownSample(
+  { client, clusterId }: Target,
+  id: string,
+  { sample }: ImportCheck,
+): Promise<ImportSample[]> {
+  const shown = sample.slice(0, MAX_SHOWN);
+  const long = shown.filter(({ isTruncated }) => isTruncated);
+  const keys = long.map(({ key }) => key);
+  const summaries = await client.call('keys.importSummaries', { clusterId, id, keys });
+  return shown.map((one) => {
+    const summary = summaries[long.indexOf(one)];
+    return summary ? { ...one, summary } : one;
+  });
+}
+
 function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): string {
   const { adds, changes, conflicts, withoutRevision = 0, same, kept, revision } = check;
   const { unreadable = 0 } = check;
@@ -232,14 +251,11 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
     [unreadable, 'not compared, because this user may not read them'],
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
-  const keys = check.sample
-    .slice(0, MAX_SHOWN)
-    .map(({ key, value, what, isTruncated, summary }) => {
-      const start = formatBytes(value, escaping) + (isTruncated ? '…' : '');
-      // The start of a long value rarely shows what the file changes.
-      const text = summary && isTruncated ? summaryText(summary) : start;
-      return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
-    });
+  const keys = check.sample.map(({ key, value, what, isTruncated, summary }) => {
+    const start = formatBytes(value, escaping) + (isTruncated ? '…' : '');
+    const text = summary && isTruncated ? summaryText(summary) : start;
+    return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
+  });
   const total = adds + changes + kept + same + unreadable;
   const more = adds + changes + kept > keys.length ? '  …\n' : '';
   // The revision is 0 if no key was read.

@@ -38,6 +38,12 @@ export function bulkHandlers(
         id: cluster(input).bulk.imports.open(input, sessionEnded),
       }),
       'keys.importChunk': (input) => done(cluster(input).bulk.imports.add(input.id, input.bytes)),
+      'keys.importSummaries': async (input) => {
+        const { bulk, values } = cluster(input);
+        const changes = await bulk.imports.readDeferred(input.id, input.keys);
+        const summaries = await values.summarizeAll(changes.filter((one) => one !== undefined));
+        return changes.map((one) => (one && summaries.shift()) ?? null);
+      },
       'keys.importClose': (input) => done(cluster(input).bulk.imports.close(input.id)),
       'keys.bulkCancel': (input) => done(cluster(input).bulk.cancel(input.id)),
       'keys.undoCheck': (input, { signal }) =>
@@ -52,9 +58,12 @@ export function bulkHandlers(
       },
       'keys.importCheck': {
         mode: 'latest',
-        open: ({ clusterId, ...input }, sink) => {
+        open: ({ clusterId, defersSummaries, ...input }, sink) => {
           const { bulk, values } = cluster({ clusterId });
-          return bulk.checkImport({ ...input, decoder: values }, sink);
+          return bulk.checkImport(
+            { ...input, decoder: defersSummaries ? undefined : values },
+            sink,
+          );
         },
       },
       'keys.importRun': {

@@ -3,12 +3,14 @@ import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
+import type { Change } from '#common/changes/summary-search.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import { ScratchFolder } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReadFile } from '../files/read-file.ts';
+import { nameOf } from '../key-lookup.ts';
 import { explainWriteError } from './write-error.ts';
 
 export const STAGING_FOLDER = 'staged';
@@ -27,6 +29,8 @@ export interface StagedKeys extends ReadFile {
   path: string;
   /** A bitmap of the keys that did not exist at the time of the preview. */
   isNew?: Uint8Array;
+  /** The values whose summaries the preview has deferred, by the names of their keys. */
+  deferred?: ReadonlyMap<string, Change>;
 }
 
 /** What the caller knows about a file before it is read. */
@@ -133,6 +137,13 @@ export class ImportStaging implements Disposable {
     return this.#use(id, (staged) => {
       return readKeys(staged, choice, AbortSignal.any([signal, staged.lifetime.signal]), onRead);
     });
+  }
+
+  /** Returns the values that the last preview has kept for each key. Throws NotFound. */
+  readDeferred(id: string, keys: readonly Uint8Array[]): Promise<(Change | undefined)[]> {
+    return this.#use(id, async ({ read }) =>
+      keys.map((key) => read?.keys.deferred?.get(nameOf(key))),
+    );
   }
 
   /** Calls `begin` with the keys as they were read last, and keeps them until it has finished. Throws NotFound. */

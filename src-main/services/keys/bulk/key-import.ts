@@ -1,9 +1,11 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
 
+import type { Change } from '#common/changes/summary-search.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
-import { type Decoder, summaryOf } from '#common/values/summary.ts';
+import { type Decoder, plainSummaryOf, summaryOf } from '#common/values/summary.ts';
+import { isTooLarge } from '#common/values/summary-sizes.ts';
 import {
   IMPORT_SAMPLE_BYTES,
   type ImportCheck,
@@ -47,7 +49,7 @@ export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOw
 export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
   listsForbidden?: boolean | undefined;
-  /** Decodes and masks values. Without it, the samples have no summaries. */
+  /** Decodes and masks values. Without it, the summaries of the samples are deferred. */
   decoder?: Decoder | undefined;
 }
 
@@ -65,7 +67,7 @@ interface Found {
   present: KeyValue | null;
 }
 
-/** Previews an import at the current revision, yielding running totals. Records the new keys in `file.isNew`. */
+/** Previews an import at the current revision, yielding running totals. Sets `file.isNew` and `file.deferred`. */
 export async function* checkImport(
   etcd: PlanEtcd,
   file: StagedKeys,
@@ -91,7 +93,17 @@ export async function* checkImport(
   };
   const samples = new Samples();
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
-  const { path: _path, isNew: _isNew, faults, faultCount, count: total, ...described } = file;
+  const deferred = new Map<string, Change>();
+  file.deferred = deferred;
+  const {
+    path: _path,
+    isNew: _isNew,
+    deferred: _deferred,
+    faults,
+    faultCount,
+    count: total,
+    ...described
+  } = file;
   const report = (isDone: boolean): ImportCheck => ({
     file: described,
     read: 1,
@@ -141,9 +153,13 @@ export async function* checkImport(
         found,
         isConflict ? 'conflict' : what === 'add' ? 'add' : 'change',
       );
-      if (sample === null || found.present === null || choice.decoder === undefined) continue;
+      if (sample === null || found.present === null) continue;
       const values = { before: found.present.value, after: found.entry.value };
-      sample.summary = await summaryOf(choice.decoder, key, values);
+      if (choice.decoder) sample.summary = await summaryOf(choice.decoder, key, values);
+      // A value that is too large gets only its size, so it need not be kept.
+      else if (isTooLarge(values)) sample.summary = plainSummaryOf(key, values);
+      else
+        deferred.set(nameOf(key), { key, before: Buffer.from(values.before), after: values.after });
     }
     yield report(false);
   }

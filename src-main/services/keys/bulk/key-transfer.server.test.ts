@@ -111,6 +111,32 @@ describe('key export and import', () => {
     await etcd.deleteRange(ALL);
   });
 
+  it('keeps the values of a deferred summary as the preview has read them', async () => {
+    const large = 'x'.repeat(70_000);
+    for (const key of ['/a', '/large'])
+      await etcd.put({ key: Buffer.from(key), value: Buffer.from('n: 1') });
+    const entries = Object.entries({ '/a': 'n: 2', '/large': large, '/new': '' });
+    const id = await stage(
+      entries.map(([key, value]) => JSON.stringify({ key, value })).join('\n'),
+    );
+    const { sample } = await check(id, true);
+    expect(sample.map(({ summary }) => summary?.sizesBytes)).toEqual([
+      undefined,
+      [4, 70_000],
+      undefined,
+    ]);
+    await etcd.deleteRange(ALL);
+    const kept = await bulk.imports.readDeferred(
+      id,
+      sample.map(({ key }) => key),
+    );
+    expect(kept.map((one) => one && `${one.before} > ${one.after}`)).toEqual([
+      'n: 1 > n: 2',
+      undefined,
+      undefined,
+    ]);
+  });
+
   it.each(FORMATS)('round-trip keys as %s, and the import can be undone', async (format) => {
     for (const { key, value } of NASTY) await etcd.put({ key, value });
     const before = await contents();

@@ -2,6 +2,7 @@
 import { localize } from '#api/client.ts';
 import { plainPreview } from '#common/values/preview.ts';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
+import DeferredSummary from '#components/changes/DeferredSummary.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
@@ -92,12 +93,14 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
           <span class={one.what === 'conflict' ? 't-warn' : 'faint'}>{w(one.what)}</span>
           {@render name(index)}
           <KeepOrOverwrite name={displayBytes(one.key)} overwrites={takes} onchange={(next) => run.choose(one.key, next)} />
-          {#if one.summary}
-            <span class="values" data-testid="import-difference">
-              <span class="xs faint">{w('here')} → {w('inFile')}</span>
+          <span class="values" data-testid="import-difference">
+            <span class="xs faint">{w('here')} → {w('inFile')}</span>
+            {#if one.summary}
               <ChangeSummary summary={one.summary} isChanged />
-            </span>
-          {/if}
+            {:else}
+              <DeferredSummary requests={run.summaries} item={one.key} />
+            {/if}
+          </span>
         </li>
       {/each}
       {#if unlistedCount > 0}<li class="sm faint all">{w('moreExist', { n: unlistedCount })}</li>{/if}

@@ -1,5 +1,8 @@
 import type { StreamHandlers } from '#api/client.ts';
+import { NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
+import { RowRequests } from '#components/values/row-requests.ts';
+import type { DiffSummary } from '#contract/diff/diff.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
 import type { ForbiddenKeys } from '#contract/users/users.ts';
@@ -30,6 +33,17 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   protected override readonly writeAction = 'keys.importRun';
   /** Incremented on each phase change and on dispose, to abandon an upload in progress. */
   #generation = 0;
+
+  /** Loads the summaries of the visible rows of the preview. */
+  readonly summaries = new RowRequests<Uint8Array, DiffSummary>(
+    async (keys) => {
+      const input = { clusterId: this.clusterId, id: this.#id, keys };
+      return (await this.client.call('keys.importSummaries', input)).map(
+        (one) => one ?? NO_SUMMARY,
+      );
+    },
+    () => NO_SUMMARY,
+  );
 
   /** The number of existing keys that will be overwritten. The preview does not account for `except`. */
   readonly changes: number = $derived.by(() => {
@@ -149,6 +163,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       encoding,
       skipLeased,
       listsForbidden: true,
+      defersSummaries: true,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,

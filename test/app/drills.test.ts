@@ -93,11 +93,15 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog): Promise<
   expect(stdout, `${label}: ${stderr}`).not.toBe('');
   const { revisions, skipped, partial, netUpTo, unsearched } = JSON.parse(stdout);
   const isComplete = skipped + partial === 0 && !netUpTo && !unsearched;
-  expect([revisions, code], label).toEqual([lines.length, isComplete ? 0 : 1]);
+  const revisionCount = new Set(lines.map(({ revision }) => revision)).size;
+  expect([revisions, code], label).toEqual([revisionCount, isComplete ? 0 : 1]);
 
+  // A range has all keys of its revisions, and a pipe only those of its lines.
+  const standsFor = ({ revision, text }: Line, change: Change) =>
+    revision === change.revision && (drill.method === 'row' || text.includes(`  ${change.key}  `));
   const chosen = readable.filter(
     (one) =>
-      lines.some(({ revision }) => revision === one.revision) &&
+      lines.some((line) => standsFor(line, one)) &&
       passesFilter(one, search) &&
       operator.canWrite(one.key),
   );

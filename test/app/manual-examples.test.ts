@@ -7,6 +7,7 @@ import { inFull } from '../support/full.ts';
 import { readExample } from '../support/manual-examples.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { onTerminal } from './terminal.ts';
 
 const CTRL_C = '^C';
 /** A project whose tests pass only if they are given a cluster. */
@@ -25,7 +26,9 @@ it.runIf(has('etcdctl'))(
       const args = command
         .split(' ')
         .map((word) => (word === 'etcdctl' ? programPath(word) : word));
-      const { code, stdout, stderr } = await raftdeck(args, env).exit;
+      // The page shows a terminal, on which a transaction has one line.
+      const start = command.startsWith('keys changes') ? onTerminal : raftdeck;
+      const { code, stdout, stderr } = await start(args, env).exit;
       expect(code, `${command}\n${stderr}`).toBe(0);
       for (const line of shown) expect(stdout + stderr, command).toContain(line);
     }

@@ -443,6 +443,9 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(revisionsIn(listed.stdout)).toEqual([revision, revision]);
     expect(listed.stdout.match(/\/\w+\/a/g)?.sort()).toEqual(['/app/a', '/read/a']);
     expect(listed.stderr).toContain('keys that this user may not read are left out');
+    const lines = (await asUser('changes /app/ --deleted')).stdout;
+    const piped = await pipe(lines, 'revert - --dry-run --user somebody:word');
+    expect(piped).toMatchObject({ code: 0, stdout: expect.stringContaining('restore  /app/a') });
     const denied = await asUser(`revert ${revision} --prefix /read/ --yes`);
     expect(denied).toMatchObject({ code: 1, stderr: expect.stringContaining('--skip-forbidden') });
     const done = await asUser(`revert ${revision} --skip-forbidden --yes`);

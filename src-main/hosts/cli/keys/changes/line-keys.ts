@@ -157,7 +157,7 @@ function inseparable(
   );
 }
 
-function mismatch({ revision }: HistoryEntry, { text }: PipedLine): Error {
+export function mismatch({ revision }: Pick<HistoryEntry, 'revision'>, { text }: PipedLine): Error {
   const quoted = text === '' ? '' : `: "${displayText(text.slice(0, MAX_QUOTED_CHARS))}"`;
   return refusal(
     `a line does not match the keys of revision ${revision}${quoted}`,

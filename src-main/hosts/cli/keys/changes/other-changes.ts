@@ -7,7 +7,7 @@ import type { Selection } from './selection.ts';
 
 export async function describeOtherChanges(
   { client, clusterId }: Target,
-  { filter, revisions: selection, omissions }: Selection,
+  { filter, revisions: selection, omissions, unpiped }: Selection,
   escaping: EscapeOptions,
   isPiped: boolean,
 ): Promise<string> {
@@ -18,9 +18,13 @@ export async function describeOtherChanges(
     .catch((): OtherKeys => ({ count: 0, isComplete: false }));
   const { count, isComplete, copies, neighbours = [] } = others;
   const lines = neighbours.map((one) => describeNeighbour(one, escaping));
-  if (count > 0) {
+  if (isPiped) {
+    const keys = `${isComplete ? '' : 'at least '}${countKeys(count + unpiped)}`;
+    if (count + unpiped > 0)
+      lines.push(`Not on any line, and so not reverted: ${keys} of these revisions.\n`);
+  } else if (count > 0) {
     lines.push(
-      `These revisions also changed ${isComplete ? '' : 'at least '}${countKeys(count)} outside the filters. To revert all of their keys, ${isPiped ? 'pass the revisions without' : 'omit'} --prefix and --deleted.\n`,
+      `These revisions also changed ${isComplete ? '' : 'at least '}${countKeys(count)} outside the filters. To revert all of their keys, omit --prefix and --deleted.\n`,
     );
   } else if (!isComplete && !omissions.isRestricted) {
     lines.push(

@@ -1,5 +1,6 @@
 /** Narrows the revisions of a selection to the keys of their piped lines. */
 import { equalBytes } from '#base/bytes.ts';
+import { sharedPrefix } from '#common/keys/folders.ts';
 import {
   type HistoryEntry,
   type HistoryFilter,
@@ -26,6 +27,18 @@ interface PipedKeys {
   parts: Map<number, KeyChange[]>;
   unpiped: number;
   filteredLines: number;
+}
+
+/**
+ * Returns the bytes that the keys of all lines start with, or none if a line can stand for other keys. Reading only this
+ * prefix is cheaper, and needs no permission for other keys.
+ */
+export function prefixOfLines({ spans, lines }: NamedRevisions): Uint8Array {
+  const all = [...lines.values()].flat();
+  if (spans.length !== lines.size || all.some(({ several }) => several)) return new Uint8Array();
+  // Up to the first space or escape, the text is certainly the start of the key.
+  const starts = all.map(({ text }): Uint8Array => Buffer.from(/^[^\s\\]*/.exec(text)?.[0] ?? ''));
+  return starts.reduce((a, b) => sharedPrefix(a, b));
 }
 
 /** Throws like `chooseKeys`. */

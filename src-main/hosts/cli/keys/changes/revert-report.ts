@@ -154,7 +154,6 @@ export function notesOf(preview: Preview, flags: ReportFlags, isPreview = false)
       check.maybeTerminating,
       'Warning: Kubernetes may have marked the encrypted value of % for deletion. raftdeck keys manifests is safer.',
     ],
-    [selection.unpiped, 'Not on any line, and so not reverted: % of these revisions.'],
     [check.same, 'Already as before these revisions: %.'],
     [
       selection.deletesAfterCreating ? check.same : 0,

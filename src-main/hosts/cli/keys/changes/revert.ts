@@ -15,8 +15,10 @@ import { StatusLine } from '../bulk/status-line.ts';
 import { formatBytes, parseArgument } from '../escaping.ts';
 import { warnOfStore } from '../kubernetes-warning.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { mismatch } from './line-keys.ts';
 import { mayLackChanges } from './listing.ts';
 import { describeOtherChanges } from './other-changes.ts';
+import { prefixOfLines } from './piped-keys.ts';
 import { type FilterFlags, queryOf } from './query.ts';
 import { confirmRevert } from './revert-prompt.ts';
 import {
@@ -62,6 +64,16 @@ export async function revertChanges(
   const overwrites = (flags.overwrite ?? []).map((word) => parseArgument(word, flags));
   const { spans, lines } = await readRevisions(args);
   const query = queryOf(flags.prefix, spans, flags);
+  const isUnfiltered = [
+    flags.prefix,
+    flags.deleted,
+    flags.search,
+    flags.since,
+    flags.skipForbidden,
+  ].every((flag) => flag === undefined);
+  if (flags.prefix === undefined && overwrites.length === 0) {
+    query.filter.prefix = prefixOfLines({ spans, lines });
+  }
   const isPiped = args.includes(STANDARD_INPUT);
   const hasRevisionLines = [...lines.values()].some((some) => some.some((line) => line.several));
   const isChosenByText = lines.size > 0 ? hasRevisionLines : isPiped || query.words.length > 0;
@@ -73,6 +85,7 @@ export async function revertChanges(
         .call('kubernetesStore.find', { clusterId: target.clusterId })
         .catch(() => undefined),
     ]);
+    if (isUnfiltered) requireMatched(selection, lines);
     warnOfStore(kubernetes ?? null, [affectedBy(selection)], output);
     const skipsTerminating = kubernetes !== null;
     const input = { ...inputOf(target, selection, flags), overwrites, skipsTerminating };
@@ -138,6 +151,13 @@ async function readRevisions(args: readonly string[]): Promise<NamedRevisions> {
   const input = await readAtMost(process.stdin, MAX_INPUT_BYTES, 'standard input');
   const piped = parseLines(input.toString());
   return { ...piped, spans: [...spans, ...piped.spans] };
+}
+
+/** Without a filter, a line that has no change is from another cluster, or was edited. */
+function requireMatched({ unmatched }: Selection, lines: NamedRevisions['lines']): void {
+  const revision = unmatched.find((one) => lines.has(one));
+  const [line] = lines.get(revision ?? 0) ?? [];
+  if (revision !== undefined && line !== undefined) throw mismatch({ revision }, line);
 }
 
 function affectedBy({ filter, revisions }: Selection): AffectedKeys {

@@ -25,7 +25,7 @@ export interface Selection {
   deletesAfterCreating: boolean;
   /** The revisions that were named individually, and have no change that passes the filters. */
   unmatched: number[];
-  /** The number of changes in these revisions that no piped line stands for. */
+  /** The number of changes that pass the filter, and that no piped line stands for. */
   unpiped: number;
   /** The number of piped lines that the filters leave out, although their revision has a matching change. */
   filteredLines: number;

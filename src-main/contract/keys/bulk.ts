@@ -8,6 +8,9 @@ import { MAX_BULK_KEYS, MAX_BULK_RANGES } from './bulk-limits.ts';
 
 export { MAX_BULK_SAMPLE } from './bulk-limits.ts';
 
+/** The finished preview has all keys in its `sample`, as far as they fit into 32 MiB. */
+export const listsAll = z.boolean().optional();
+
 const key = nonEmptyKey;
 
 /** All keys with a prefix or, with `rangeEnd`, the half-open range that starts at `prefix`. */
@@ -74,7 +77,7 @@ export const KEY_BULK_CALLS = {
   },
   /** Previews the undo of an operation without changing anything. */
   'keys.undoCheck': {
-    input: inCluster({ id: bulkId, ifExpensive, acceptsDenial }),
+    input: inCluster({ id: bulkId, ifExpensive, acceptsDenial, listsAll }),
     output: gives<UndoCheck>(),
     effect: 'read',
     cost: 'result',
@@ -89,6 +92,7 @@ export const KEY_BULK_STREAMS = {
       action,
       /** The maximum number of keys in `sample`. The default is MAX_BULK_SAMPLE. */
       sampleSize: z.number().int().min(0).max(1_000).optional(),
+      listsAll,
       /** The revision at which a search found the keys. The preview and its run skip those that were written later. */
       matchedAt: revision.optional(),
       acceptsDenial,

@@ -53,6 +53,18 @@ const NO_DOWNLOAD_HELP = 'skip the check for later deletions if it needs a snaps
 const OPERATION_HELP = 'an operation id from raftdeck keys operations, e.g. b12';
 const DRY_RUN_HELP = 'show what would change, without writing';
 const PREFIX_HELP = 'only keys with this prefix';
+/** These commands change keys too, so a script can pass --yes to all of them. */
+const NEVER_PROMPTING = [
+  'put',
+  'restore',
+  'copy',
+  'move',
+  'lease',
+  'import',
+  'undo',
+  'resume',
+  'go-on',
+];
 const revision = integer(0, Number.MAX_SAFE_INTEGER);
 const count = integer(1, Number.MAX_SAFE_INTEGER);
 
@@ -73,6 +85,9 @@ export function addKeys(program: Command, output: Output, report: Report): void 
   addFiles(keys, output, report);
   addManifests(common(keys.command('manifests')), output, report);
   addOperations(keys, output, report);
+  for (const command of keys.commands.filter((one) => NEVER_PROMPTING.includes(one.name()))) {
+    command.option('-y, --yes', 'has no effect, because this command does not prompt');
+  }
   addSnapshotFlag(keys, ['diff', 'copy']);
   addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage', 'manifests']);
 }
@@ -215,7 +230,7 @@ function addMany(keys: Command, output: Output, report: Report): void {
   }
   many(keys.command('delete').alias('del'))
     .description('delete keys')
-    .option('--yes', 'delete several keys without prompting')
+    .option('-y, --yes', 'delete several keys without prompting')
     .action(async (args: string[], flags: BulkFlags) => {
       if (keys.args[0] === 'del' && args.length === 2) {
         const hint = 'use --start KEY --end KEY for a range, or keys delete for two keys';

@@ -90,11 +90,11 @@ export class BulkOperations implements Disposable {
     input: Omit<StreamParsed<'keys.bulkCheck'>, 'clusterId'>,
     sink: StreamSink<BulkCheck>,
   ): StreamSource {
-    const { scope, action, sampleSize, matchedAt, acceptsDenial } = input;
+    const { scope, action, ...options } = input;
     const [etcd, access] = [this.#etcd, this.#access];
     return pausable(sink, async function* (signal) {
       const role = await RoleCheck.begin(access);
-      yield* checkBulk(etcd, scope, action, signal, { sampleSize, matchedAt, acceptsDenial, role });
+      yield* checkBulk(etcd, scope, action, signal, { ...options, role });
     });
   }
 

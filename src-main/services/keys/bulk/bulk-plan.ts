@@ -30,6 +30,7 @@ import {
   needsStep,
 } from './copy-plan.ts';
 import { overlapReads } from './overlap-reads.ts';
+import { SampleLimit } from './sample-limit.ts';
 
 /** Concurrent reads of individually listed keys. Each value can be as large as a whole request. */
 const CONCURRENT_READS = 8;
@@ -70,6 +71,7 @@ export interface PlanOptions {
 /** See `keys.bulkCheck`. */
 interface CheckOptions {
   sampleSize?: number | undefined;
+  listsAll?: boolean | undefined;
   acceptsDenial?: boolean | undefined;
   matchedAt?: number | undefined;
   role: RoleCheck;
@@ -126,12 +128,14 @@ export async function* checkBulk(
   signal: AbortSignal,
   {
     sampleSize = MAX_BULK_SAMPLE,
+    listsAll,
     matchedAt = Number.POSITIVE_INFINITY,
     acceptsDenial,
     role,
   }: CheckOptions,
 ): AsyncGenerator<BulkCheck, undefined> {
   const sample: BulkCheck['sample'] = [];
+  const limit = new SampleLimit(sampleSize, listsAll);
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
   let permanent = 0;
   let detached = 0;
@@ -159,14 +163,16 @@ export async function* checkBulk(
         if (row.lease !== 0n) permanent += 1;
         if (losesLease(present, rulesOf(action))) detached += 1;
       }
-      if (sample.length < sampleSize && verdict !== 'same' && verdict !== 'leased') {
-        const { key } = row;
+      if (verdict === 'same' || verdict === 'leased') continue;
+      const { key } = row;
+      if (limit.admits(sample.length, key.length + (target?.length ?? 0))) {
         sample.push({ key: new Uint8Array(key), target, exists: present !== null });
       }
     }
     const { isLast } = page;
     const revision = Math.min(page.revision, matchedAt);
-    const totals: BulkCheck = { ...check, total, revision, sample: [...sample], isDone: isLast };
+    const listed = isLast ? sample : sample.slice(0, sampleSize);
+    const totals: BulkCheck = { ...check, total, revision, sample: listed, isDone: isLast };
     if (permanent > 0) totals.permanent = permanent;
     if (detached > 0) totals.detached = detached;
     if (outdated > 0) totals.outdated = outdated;

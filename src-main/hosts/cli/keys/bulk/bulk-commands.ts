@@ -11,7 +11,14 @@ import { type ClusterFlags, clusterName, type Target, withCluster } from '../tar
 import { hasSecondCluster } from '../target/two-clusters.ts';
 import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
 import { countKeys, runOperation } from './operation.ts';
-import { notesOf, type Plan, type PlanFlags, planText, reviewPlan } from './plan-report.ts';
+import {
+  listsAllKeys,
+  notesOf,
+  type Plan,
+  type PlanFlags,
+  planText,
+  reviewPlan,
+} from './plan-report.ts';
 import { StatusLine } from './status-line.ts';
 
 export interface BulkFlags extends ClusterFlags, ScopeFlags, PlanFlags {
@@ -117,7 +124,7 @@ async function changeKeys(
 ): Promise<number> {
   const isDry = flags.dryRun === true;
   return withCluster({ ...flags, keeps: !isDry }, output, async (place) => {
-    const check = await checked(place, scope, action, output);
+    const check = await checked(place, { scope, action, listsAll: listsAllKeys(flags) }, output);
     const areSkipped = action.kind === 'copy' && action.skipLeased === true;
     const leased = { keys: areSkipped ? check.onLease : (check.permanent ?? 0), areSkipped };
     const join = 'to' in action ? action : null;
@@ -133,13 +140,12 @@ async function changeKeys(
 
 async function checked(
   { client, clusterId }: Target,
-  scope: BulkScope,
-  action: BulkAction,
+  wanted: { scope: BulkScope; action: BulkAction; listsAll: boolean },
   output: Output,
 ): Promise<BulkCheck> {
   const status = new StatusLine(output);
   let check: BulkCheck | undefined;
-  const input = { clusterId, scope, action, acceptsDenial: true };
+  const input = { clusterId, ...wanted, acceptsDenial: true };
   await client.follow('keys.bulkCheck', input, (item) => {
     check = item;
     status.show(`Checking ${countKeys(item.total)}`, item.looked, item.total);

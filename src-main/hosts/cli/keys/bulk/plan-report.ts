@@ -1,9 +1,15 @@
 /** Prints the plan of a bulk operation, in the same form wherever its keys come from. */
 
 import type { PrefixJoin } from '#common/keys/prefix-join.ts';
-import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
+import {
+  type BulkAction,
+  type BulkCheck,
+  type BulkScope,
+  MAX_BULK_SAMPLE,
+} from '#contract/keys/bulk.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { type Output, UsageError } from '../../output/output.ts';
+import { cutItems } from '../../output/terminal.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { warnOfJoin } from '../join-warning.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
@@ -39,6 +45,16 @@ export interface Plan {
   details?: object | undefined;
 }
 
+/** A dry run lists every key in a pipe or a file. The `sample` of --json stays short. */
+export function listsAllKeys({ dryRun, json }: Pick<PlanFlags, 'dryRun' | 'json'>): boolean {
+  return dryRun === true && !json && !process.stdout.isTTY;
+}
+
+/** Ends a list that has only the first of `total` keys. */
+export function moreKeys(total: number, listed: number): string {
+  return total > listed ? `  … and ${total - listed} more\n` : '';
+}
+
 /** Prints a dry run and returns null, or returns what to run. Throws if the plan must not run. */
 export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): OperationPlan | null {
   const { kind, scope, check, details } = plan;
@@ -47,10 +63,14 @@ export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): Operat
     const message = `an empty --from selects all keys, which would overwrite ${countKeys(check.replaces)}`;
     throw new UsageError(message, 'add --all if that is what you want');
   }
-  const targets = check.sample.flatMap(({ target }) => (target === null ? [] : [target]));
+  const targets = check.sample
+    .slice(0, MAX_BULK_SAMPLE)
+    .flatMap(({ target }) => (target === null ? [] : [target]));
   if (plan.join) warnOfJoin(plan.join, targets, flags, output);
   if (flags.dryRun === true) {
-    output.out(flags.json === true ? planJson(plan) : planText(plan, flags));
+    output.out(
+      flags.json === true ? planJson(plan) : cutItems(planText(plan, flags), process.stdout),
+    );
     reportDenial(check, flags, output);
     return null;
   }
@@ -68,7 +88,7 @@ export function planText(plan: Plan, escaping: EscapeOptions): string {
     const names = new Set([key, target ?? key].map((name) => formatBytes(name, escaping)));
     return `  ${[...names].join(' -> ')}\n`;
   });
-  const more = changes + occupied > sample.length ? '  …\n' : '';
+  const more = moreKeys(changes + occupied, sample.length);
   const when = plan.isAcross ? '' : `, as of revision ${revision}`;
   return `${countKeys(changes)} would be ${DONE[plan.kind]}${when}\n${lines.join('')}${more}${notesOf(plan)}`;
 }

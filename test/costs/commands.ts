@@ -14,6 +14,8 @@ export interface ReadingCommand {
 export const READING_COMMANDS: ReadingCommand[] = [
   { line: 'backup --to backups', cost: 'store' },
   { line: 'clusters status', cost: 'store' },
+  { line: 'members list', cost: 'store' },
+  { line: 'status', cost: 'store' },
   { line: 'doctor --no-hash', cost: 'store' },
   { line: 'keys changes --deleted', cost: 'store' },
   { line: 'keys changes /app/ --rev $edit..', cost: 'store' },

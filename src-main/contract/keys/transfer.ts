@@ -3,7 +3,7 @@ import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
 import type { ValueSummary } from '../history/history.ts';
 import type { RoleVerdict } from '../users/users.ts';
-import { type BulkProgress, bulkScope, keepsLeases, stays } from './bulk.ts';
+import { type BulkProgress, bulkScope, keepsLeases, listsAll, stays } from './bulk.ts';
 import {
   EXPORT_FORMATS,
   IMPORT_ENCODINGS,
@@ -87,6 +87,7 @@ export const KEY_TRANSFER_STREAMS = {
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
       /** Like `acceptsDenial` of the other previews. A key that the user may not read counts as new. */
       listsForbidden: z.boolean().optional(),
+      listsAll,
       /** Leaves the summaries of the sample to `keys.importSummaries`, because most of its rows are never seen. */
       defersSummaries: z.boolean().optional(),
     }),

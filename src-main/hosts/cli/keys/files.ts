@@ -15,8 +15,10 @@ import { questionText } from '#services/keys/files/detect/question-text.ts';
 import { describeFormat, notesOn } from '#services/keys/files/notes-text.ts';
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { cutItems } from '../output/terminal.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from './bulk/operation.ts';
+import { listsAllKeys, moreKeys } from './bulk/plan-report.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import { summaryText } from './changes/lines.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
@@ -95,9 +97,11 @@ async function importStaged(
   const { overwrite = false, skipErrors: skipFaults = false } = flags;
   const except = (flags.except ?? []).map((word) => parseArgument(word, flags));
   const prefix = parseArgument(flags.to ?? '', flags);
+  const { encoding, skipLeased } = flags;
+  const listsAll = listsAllKeys(flags);
   const check = await checked(
     target,
-    { id, overwrite, except, prefix, encoding: flags.encoding, skipLeased: flags.skipLeased },
+    { id, overwrite, except, prefix, encoding, skipLeased, listsAll },
     output,
   );
   if (check.file?.question) throw ask(check.file.question, output);
@@ -124,7 +128,11 @@ async function importStaged(
       throw new CodedError('InvalidArgument', importsMessage('createOnly'), { hint });
     }
     if (flags.json === true) output.out(jsonLine(planJson(check)));
-    else output.out(planText({ ...check, sample: await shownSample(target, id, check) }, flags));
+    else {
+      const others = listsAll ? check.sample.slice(MAX_SHOWN) : [];
+      const sample = [...(await shownSample(target, id, check)), ...others];
+      output.out(cutItems(planText({ ...check, sample }, flags), process.stdout));
+    }
     reportDenial(check, flags, output);
     return EXIT_OK;
   }
@@ -191,6 +199,7 @@ async function checked(
     prefix: Uint8Array;
     encoding: ImportEncoding | undefined;
     skipLeased: true | undefined;
+    listsAll: boolean;
   },
   output: Output,
 ): Promise<ImportCheck> {
@@ -217,7 +226,7 @@ function errorsOf({ faults, faultCount }: ImportCheck): string {
   return `${listed}${faultCount > faults.length ? `; ${faultCount - faults.length} more` : ''}`;
 }
 
-/** How many differing keys a dry run lists. */
+/** How many differing keys a dry run summarizes. A terminal shows no others. */
 const MAX_SHOWN = 20;
 
 /** Returns the keys that a dry run lists. The start of a long value rarely shows what the file changes, so it gets a summary. */
@@ -257,7 +266,7 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
     return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
   });
   const total = adds + changes + kept + same + unreadable;
-  const more = adds + changes + kept > keys.length ? '  …\n' : '';
+  const more = moreKeys(adds + changes + kept, keys.length);
   // The revision is 0 if no key was read.
   const when = revision === 0 ? '' : `, as of revision ${revision}`;
   return `${countKeys(total)} in the file${when}\n${lines.join('')}${keys.join('')}${more}`;

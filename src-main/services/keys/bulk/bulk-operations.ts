@@ -4,6 +4,7 @@ import { type Clock, sleep, systemClock } from '#base/clock.ts';
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import { CodedError } from '#base/errors.ts';
+import type { CallParsed } from '#contract/calls.ts';
 import type {
   BulkAction,
   BulkCheck,
@@ -107,6 +108,7 @@ export class BulkOperations implements Disposable {
       isOwnPast,
       except,
       listsForbidden,
+      listsAll,
       decoder,
       ...choice
     }: { id: string } & CheckedRules & ReadingChoice,
@@ -117,7 +119,7 @@ export class BulkOperations implements Disposable {
       readAndCheck(
         this.#etcd,
         read,
-        { overwrite, keepsLeases, isOwnPast, except, listsForbidden, decoder },
+        { overwrite, keepsLeases, isOwnPast, except, listsForbidden, listsAll, decoder },
         signal,
         this.#retry.clock,
         RoleCheck.begin(this.#access),
@@ -200,7 +202,10 @@ export class BulkOperations implements Disposable {
     id: string,
     signal: AbortSignal,
     policy: ReplayPolicy = {},
-    acceptsDenial = false,
+    {
+      acceptsDenial,
+      listsAll,
+    }: Pick<CallParsed<'keys.undoCheck'>, 'acceptsDenial' | 'listsAll'> = {},
   ): Promise<UndoCheck> {
     this.#requireIdle();
     await this.#folder.requireUnclaimed();
@@ -222,7 +227,11 @@ export class BulkOperations implements Disposable {
     const undo = unsentUndo(source, { ...planned, edit });
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
     const uncertain = undone.progress.uncertain + undone.undoneUncertain;
-    const check = await checkUndo(etcd, undo.steps, uncertain, { signal, rejectsConflicts });
+    const check = await checkUndo(etcd, undo.steps, uncertain, {
+      signal,
+      rejectsConflicts,
+      listsAll,
+    });
     return {
       ...check,
       ...(undo.mayRestoreDeleted() && { mayRestoreDeleted: true }),

@@ -47,7 +47,7 @@ export function bulkHandlers(
       'keys.importClose': (input) => done(cluster(input).bulk.imports.close(input.id)),
       'keys.bulkCancel': (input) => done(cluster(input).bulk.cancel(input.id)),
       'keys.undoCheck': (input, { signal }) =>
-        cluster(input).bulk.checkUndo(input.id, signal, undoPolicy(input), input.acceptsDenial),
+        cluster(input).bulk.checkUndo(input.id, signal, undoPolicy(input), input),
       'keys.putAway': (input) => done(cluster(input).bulk.dismiss(input.id)),
     },
     streams: {

@@ -30,6 +30,7 @@ import {
 } from './copy-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
 import { overlapReads } from './overlap-reads.ts';
+import { SampleLimit } from './sample-limit.ts';
 
 export interface ImportChoice {
   /** Whether existing keys get the value from the file. */
@@ -49,6 +50,7 @@ export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOw
 export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
   listsForbidden?: boolean | undefined;
+  listsAll?: boolean | undefined;
   /** Decodes and masks values. Without it, the summaries of the samples are deferred. */
   decoder?: Decoder | undefined;
 }
@@ -91,7 +93,7 @@ export async function* checkImport(
     terminating: 0,
     maybeTerminating: 0,
   };
-  const samples = new Samples();
+  const samples = new Samples(choice.listsAll);
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   const deferred = new Map<string, Change>();
   file.deferred = deferred;
@@ -110,7 +112,7 @@ export async function* checkImport(
     ...counts,
     total,
     revision,
-    sample: samples.all,
+    sample: isDone && choice.listsAll ? samples.all : samples.first,
     faults,
     faultCount,
     isDone,
@@ -192,10 +194,20 @@ class Samples {
     add: [],
   };
 
+  /** With `listsAll`, the keys beyond the examples. They get no summary. */
+  readonly #others: ImportSample[] = [];
+  readonly #limit: SampleLimit;
+
+  constructor(listsAll?: boolean) {
+    this.#limit = new SampleLimit(0, listsAll);
+  }
+
   /** Returns null if there are enough examples. */
   add({ entry, present }: Found, what: ImportSample['what']): ImportSample | null {
     const list = this.#kinds[what];
-    if (list.length >= MAX_IMPORT_CHOICES) return null;
+    const isExample = list.length < MAX_IMPORT_CHOICES;
+    const bytes = entry.key.length + 2 * IMPORT_SAMPLE_BYTES;
+    if (!isExample && !this.#limit.admits(this.#others.length, bytes)) return null;
     // Copy the bytes, because a slice would keep the whole response in memory.
     const short = (value: Buffer) => Buffer.from(wholeCharacters(value, IMPORT_SAMPLE_BYTES));
     const { key, value } = entry;
@@ -207,11 +219,15 @@ class Samples {
       value: short(value),
       ...cut,
     };
-    list.push(sample);
-    return sample;
+    (isExample ? list : this.#others).push(sample);
+    return isExample ? sample : null;
   }
 
   get all(): ImportSample[] {
+    return [...Object.values(this.#kinds).flat(), ...this.#others];
+  }
+
+  get first(): ImportSample[] {
     const { conflict, change, add } = this.#kinds;
     return [...[...conflict, ...change].slice(0, MAX_IMPORT_CHOICES), ...add];
   }

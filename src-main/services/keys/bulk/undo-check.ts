@@ -8,16 +8,24 @@ import type { PlanEtcd } from './bulk-plan.ts';
 import { LeaseCheck, withoutExpiredValues } from './lease-check.ts';
 import type { OperationFile } from './operation-file.ts';
 import { overlapReads } from './overlap-reads.ts';
+import { SampleLimit } from './sample-limit.ts';
+
+interface UndoCheckOptions {
+  signal: AbortSignal;
+  rejectsConflicts: boolean;
+  listsAll?: boolean | undefined;
+}
 
 /** Evaluates the conditions of the steps with reads. With `rejectsConflicts`, it throws instead of skipping a step. */
 export async function checkUndo(
   etcd: PlanEtcd,
   steps: AsyncIterable<BulkStep>,
   uncertain: number,
-  { signal, rejectsConflicts }: { signal: AbortSignal; rejectsConflicts: boolean },
+  { signal, rejectsConflicts, listsAll }: UndoCheckOptions,
 ): Promise<UndoCheck> {
   const check: UndoCheck = { restores: 0, deletes: 0, skipped: 0, uncertain, sample: [] };
   const lookup = new KeyLookup(etcd, { keysOnly: true });
+  const limit = new SampleLimit(MAX_BULK_SAMPLE, listsAll);
   const leases = new LeaseCheck(etcd);
   const read = async (batch: BulkStep[]) => {
     const keys = batch.flatMap(({ changes }) => changes.map(({ key }) => key));
@@ -36,9 +44,9 @@ export async function checkUndo(
       }
       const isDeleted = isDeletion(step);
       check[isSkipped ? 'skipped' : isDeleted ? 'deletes' : 'restores'] += 1;
-      if (isSkipped || check.sample.length === MAX_BULK_SAMPLE) continue;
+      if (isSkipped) continue;
       const { key } = step.changes.findLast(({ put }) => isDeleted || put !== null) as BulkChange;
-      check.sample.push({ key, isDeleted });
+      if (limit.admits(check.sample.length, key.length)) check.sample.push({ key, isDeleted });
     }
   }
   return check;

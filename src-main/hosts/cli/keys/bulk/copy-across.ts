@@ -22,7 +22,7 @@ import { readRows, type SecondClusterFlags, withBothClusters } from '../target/t
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
 import { countKeys, type OperationPlan, runOperation } from './operation.ts';
 import { isOwnPast } from './own-past.ts';
-import { notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
+import { listsAllKeys, notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
 import { StatusLine } from './status-line.ts';
 
 export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
@@ -163,7 +163,7 @@ function renamed(key: Uint8Array, copy: Copy): Buffer {
 async function compare(
   { client, clusterId }: Target,
   id: string,
-  rules: ImportRules,
+  rules: ImportRules & { listsAll?: boolean },
   output: Output,
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
@@ -189,9 +189,10 @@ async function write(
   output: Output,
 ): Promise<number> {
   const { id, name, details, onLease, onError } = file;
-  const compared = await compare(target, id, rules, output);
+  const listsAll = listsAllKeys(flags);
+  const compared = await compare(target, id, { ...rules, listsAll }, output);
   warnOfTerminating(compared, output);
-  const check = asBulkCheck(compared, file, copy);
+  const check = asBulkCheck(compared, file, copy, listsAll);
   const keys = onLease - (compared.stillLeased ?? 0);
   // The obstacles of ZooKeeper and Consul already name the keys that can expire.
   const leased = details ? undefined : { keys, areSkipped: flags.skipLeased === true };
@@ -221,11 +222,12 @@ function asBulkCheck(
   check: ImportCheck,
   { looked, onLease, missing }: Staged,
   { from, to }: Copy,
+  listsAll: boolean,
 ): BulkCheck {
   const { adds, changes: replaces, kept: occupied, same, revision } = check;
   const sample = check.sample
     .toSorted((a, b) => compareBytes(a.key, b.key))
-    .slice(0, MAX_BULK_SAMPLE)
+    .slice(0, listsAll ? undefined : MAX_BULK_SAMPLE)
     .map(({ key, what }) => ({
       key: destinationOf(key, { from: to, to: from }),
       target: key,

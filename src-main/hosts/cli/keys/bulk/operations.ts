@@ -7,6 +7,7 @@ import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
+import { cutItems } from '../../output/terminal.ts';
 import { suggest } from '../../suggested-command.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
@@ -20,6 +21,7 @@ import {
   outcomeText,
   runOperation,
 } from './operation.ts';
+import { listsAllKeys, moreKeys } from './plan-report.ts';
 import { type DownloadFlag, UNCHECKED_DELETIONS, withUndoHistory } from './undo-history.ts';
 
 export interface OperationFlags extends ClusterFlags, EscapeOptions, DownloadFlag {
@@ -155,11 +157,14 @@ async function previewUndo(
   output: Output,
 ): Promise<number> {
   const { client, clusterId } = target;
+  const input = { clusterId, id, acceptsDenial: true, listsAll: listsAllKeys(flags) };
   const check = await withUndoHistory(target, { ...flags, id }, output, (ifExpensive) =>
-    client.call('keys.undoCheck', { clusterId, id, ifExpensive, acceptsDenial: true }),
+    client.call('keys.undoCheck', { ...input, ifExpensive }),
   );
   if (check.mayRestoreDeleted) output.err(UNCHECKED_DELETIONS);
-  output.out(flags.json === true ? undoJson(check) : undoText(check, flags));
+  output.out(
+    flags.json === true ? undoJson(check) : cutItems(undoText(check, flags), process.stdout),
+  );
   reportDenial(check, flags, output);
   return EXIT_OK;
 }
@@ -175,7 +180,8 @@ function undoText(check: UndoCheck, flags: OperationFlags): string {
   const lines = [outcomeText(restores + deletes, 'restored', deletes, 'would be ')];
   for (const { key, isDeleted } of sample)
     lines.push(`  ${isDeleted ? 'delete ' : 'restore'} ${formatBytes(key, flags)}`);
-  if (restores + deletes > sample.length) lines.push('  …');
+  if (restores + deletes > sample.length)
+    lines.push(moreKeys(restores + deletes, sample.length).trimEnd());
   if (skipped > 0)
     lines.push(
       `${countKeys(skipped)} would be skipped because of a later change or an expired lease.`,

@@ -69,7 +69,7 @@ export const HELP = `npm run bench -- [options]
   --all             with --remote, run every job on all twelve links
   --idle            measure the CPU time, wake-ups and memory of an idle cluster
   --connections     measure the app's CPU time with 1 and with 25 saved connections, of which 15 are unreachable
-  --summaries       time the summary of a change in 1.4 kB of JSON or YAML
+  --summaries       time the summary of a change in JSON, YAML, TOML and properties
   --before DIR      compare with another built checkout: its node, or with --commands, --large or --remote its commands,
                     or with --connections, --summaries or --window its app
   --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH

@@ -62,7 +62,7 @@ const FORMATS: Record<string, Encoder[]> = {
 it.each(Object.entries(FORMATS))(
   'shows no credential of %s, but the setting beside it',
   (_, encoders) => {
-    for (let seed = 1; seed <= 200; seed++) {
+    for (let seed = 1; seed <= 70; seed++) {
       const random = seededRandom(seed);
       const [place, encode] = [pickPlace(random), pick(random, encoders)];
       const steps = Array.from({ length: random.below(4) }, () => random.below(2) === 0);

@@ -222,7 +222,7 @@ it.each([
   ['a=x\nb=y', 'a=x \nb=y', '"a=x" → "a=x "'],
   ['A=x\nB=y', 'A = x\nB=y', 'A=x → A = x'],
   ['[s]\na=x\nb=y', '[s]\na=x\n  b=y', 's: "b=y" → "  b=y"'],
-])('tells whether the write from %j to %j has broken the value', async (before, after, row) => {
+])('reports whether the write from %j to %j has broken the value', async (before, after, row) => {
   expect(await rowOf(before, after)).toBe(row);
 });
 

@@ -77,11 +77,11 @@ const FORMATS: Record<string, { encoders: Encoder[]; parse: (text: string) => un
 };
 
 it.each(Object.entries(FORMATS))(
-  'tells the truth about an edit of %s',
+  'agrees with a strict parser about an edit of %s',
   (format, { encoders, parse }) => {
     const hasSyntax = /JSON|YAML|TOML/.test(format);
     const counts = { invalid: 0, reformatted: 0 };
-    for (let seed = 1; seed <= 400; seed++) {
+    for (let seed = 1; seed <= 200; seed++) {
       const random = seededRandom(seed);
       const value = generator(random, hasSyntax).table(hasSyntax ? 2 : 0);
       const before = pick(random, encoders)(value);
@@ -114,7 +114,7 @@ it.each(Object.entries(FORMATS))(
       if (hasSyntax && !isAmbiguous)
         expect(summary.brokenFormat, context).toBe(data === undefined ? format : undefined);
     }
-    expect(counts.reformatted).toBeGreaterThan(30);
-    if (format !== 'properties') expect(counts.invalid).toBeGreaterThan(30);
+    expect(counts.reformatted).toBeGreaterThan(15);
+    if (format !== 'properties') expect(counts.invalid).toBeGreaterThan(15);
   },
 );

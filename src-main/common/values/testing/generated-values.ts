@@ -111,7 +111,7 @@ export function pick<T>(random: Random, items: readonly T[]): T {
 const SLIPS: readonly (readonly [RegExp, ...string[]])[] = [
   [/["']/g, ''],
   [/[,[\]{}]/g, ''],
-  [/(?<=\w)\b|$/gm, '"', "'", ',', ']', '}', ' ', '\t'],
+  [/(?<=\w)\b|(?<!\r)$/gm, '"', "'", ',', ']', '}', ' ', '\t'],
   [/(?<=[=:] ?)[^\s"'[{].*/g, '"$&"'],
   [/"([^"\n]*)"/g, '$1', "'$1'"],
   [/^(?=.)/gm, ' ', '  ', '\t'],

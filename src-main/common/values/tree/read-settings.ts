@@ -5,7 +5,7 @@
  *     host = "pg"      is read as a map `db` with the texts `"pg"` and `5432`.
  *     port: 5432
  *
- * The quotes stay, because the text does not tell which program reads it: dotenv removes them, and Java keeps them.
+ * The quotes stay, because the text does not reveal which program reads it: dotenv removes them, and Java keeps them.
  */
 import { createNode, type Parsed, type ValueNode } from './tree.ts';
 
@@ -79,7 +79,7 @@ function findClosingQuote(lines: readonly string[], start: number): number {
 }
 
 function isText(line = ''): boolean {
-  return !/^[#;[]|^[\w .-]+=(?!=)/.test(line);
+  return !/^[#;[]|^[\w .[\]-]+=(?!=)/.test(line);
 }
 
 function readSetting(source: string, line: number, isInSection: boolean): ValueNode {
@@ -107,6 +107,8 @@ export function normalizeSettings(text: string): string[] {
     return properties.map((line) => unescapeProperty(compact(line.trimStart()))).sort();
   }
   // In Python's INI, a line continues the last setting if it has more indentation.
+  // An empty line before it then belongs to the value too.
+  if (/\n\r?\n[ \t]+\S/.test(text)) return [text];
   let settingIndent = Infinity;
   const marked = lines.map((line, at) => {
     const [source, indent] = [line.trim(), line.search(/\S/)];

@@ -24,14 +24,14 @@ interface Props {
   testid: string;
 }
 
-/** Lists a cluster's events, one per line. */
+/** Lists a cluster's events. */
 const { events, label, none, testid }: Props = $props();
 const scroll = useScroll('events');
 
 const columns: Columns<EventLine> = [
 { cell: time },
 { width: 'minmax(40px, auto)', value: (event) => event.node },
-{ width: grow(0), value: (event) => event.text, class: ({ tone }) => (tone ? `t-${tone}` : 'dim') },
+{ kind: 'prose', width: grow(0), value: (event) => event.text, class: ({ tone }) => (tone ? `t-${tone}` : 'dim') },
 ];
 </script>
 

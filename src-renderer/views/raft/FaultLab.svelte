@@ -12,6 +12,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import ActiveFaults from './ActiveFaults.svelte';
 import ClientsPane from './ClientsPane.svelte';
 import { clientMessages } from './client-messages.ts';
+import { consequences } from './consequences.ts';
 import { amountOf, FAULT_KINDS, type FaultKind, isLinkKind, isProcessKind } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
 import ReadsPane from './ReadsPane.svelte';
@@ -20,7 +21,6 @@ import type { ReadsModel } from './reads-model.svelte.ts';
 import ScenarioPane from './ScenarioPane.svelte';
 import { scenarioMessages } from './scenario-messages.ts';
 import type { ScenarioModel } from './scenario-model.svelte.ts';
-import { consequences } from './status-text.ts';
 
 interface Props {
   model: RaftModel;

@@ -1,6 +1,6 @@
 // Converts between the fault lab's choices and the per-node fault settings of `faults.set`.
 import type { CallInput } from '#contract/calls.ts';
-import type { FaultsView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
+import type { FaultsView, RaftMemberView } from '#contract/raft/raft.ts';
 
 export const FAULT_KINDS = [
   'isolate',
@@ -30,7 +30,7 @@ export interface FaultRequest {
   durationMs: number | null;
 }
 
-type NodeFaults = CallInput<'faults.set'>['nodes'][number];
+export type NodeFaults = CallInput<'faults.set'>['nodes'][number];
 type Link = FaultsView['links'][number];
 
 export function isLinkKind(kind: FaultKind): boolean {
@@ -186,11 +186,4 @@ export function isolatedIn(members: readonly FaultedMember[]): string[] {
   return members
     .map(({ name }) => name)
     .filter((name) => members.length > 2 && cutsOf(name).length === members.length - 1);
-}
-
-/** Returns the size of the largest fully connected group of members after this fault is injected. */
-export function reachableAfter(view: RaftView, { kind, node }: FaultRequest): number {
-  const up = view.members.filter(({ source, process }) => source !== null && process !== 'paused');
-  const goes = ['isolate', 'pause', 'kill', 'fullDisk', 'brokenDisk'].includes(kind);
-  return up.filter(({ name }) => !goes || name !== node).length;
 }

@@ -138,7 +138,7 @@ const en = {
   evVotes: { one: ' with the vote of {names}', other: ' with the votes of {names}' },
   evVoteRefused: {
     one: 'refused to vote for {member}, whose log is behind',
-    other: 'refused {n} times to vote for {member}, whose log is behind',
+    other: 'refused to vote for {member}, whose log is behind ({n} times)',
   },
   evReplaced: {
     one: 'replaced its entry {index} with the log of {member}',
@@ -201,18 +201,26 @@ const en = {
   injecting: 'Injecting',
   consequence: 'What to expect',
   conIsolateLeader:
-    '{node} is the leader. The other {left} nodes elect a new leader within about {ms} ms. {node} steps down and stops serving linearizable reads.',
+    '{node} can no longer commit. It steps down and stops serving linearizable reads.',
   conIsolateFollower:
-    '{node} is a follower, so the other nodes are not affected. Its pre-vote requests fail, so it does not trigger an election when it rejoins.',
-  conNoQuorum:
-    'The cluster loses quorum: only {left} of {n} nodes stay connected, but quorum needs {quorum}. Writes and linearizable reads block or fail until the fault is healed.',
+    '{node} falls behind and stops serving linearizable reads. Its pre-vote requests fail, so it does not trigger an election when it rejoins.',
+  conIsolateAlone: '{node} is the only voter, so it still commits writes.',
+  conElection: 'Writes resume once the other nodes elect a new leader in place of {leader}.',
+  conInterrupted: 'The quorum needs a node that restarts, so writes wait or fail until it is back.',
+  conUncertain:
+    'Writes may time out, because the quorum depends on a slow disk, or on links that are slow, lossy or partly cut.',
+  conNoQuorum: {
+    one: 'The cluster loses quorum: only {n} of {total} voters stays connected, but quorum needs {quorum}. Writes and linearizable reads block or fail until a fault is healed.',
+    other:
+      'The cluster loses quorum: only {n} of {total} voters stay connected, but quorum needs {quorum}. Writes and linearizable reads block or fail until a fault is healed.',
+  },
   conCutFromLeader:
-    'Messages from {node} to {peer} are dropped. {peer} misses heartbeats and requests pre-votes, which the other nodes reject while they still receive heartbeats from {node}.',
-  conCut: 'Messages from {node} to {peer} are dropped. The other direction still works.',
+    'Messages from {node} to {peer} are dropped. {peer} misses heartbeats and requests pre-votes, which nodes that still have a leader ignore.',
+  conCut:
+    'Messages from {node} to {peer} are dropped. This fault does not affect the other direction.',
   conDelay: 'Each round trip between {node} and {peer} takes {ms} ms longer.',
-  conDelayElection: 'This exceeds the election timeout of {election} ms, so expect elections.',
   conLoss:
-    '{amount} of every 1,000 messages between {node} and {peer} are dropped. Raft resends them, so writes slow down but no data is lost.',
+    '{amount} of every 1,000 messages between {node} and {peer} are dropped. Raft resends entries, so no committed write is lost.',
   conSlowDisk:
     'Each WAL sync on {node} takes {ms} ms longer. Writes slow down only if {node} is the leader or is needed for quorum.',
   conFullDisk:
@@ -222,11 +230,10 @@ const en = {
   conPause:
     '{node} hangs like a frozen machine: its connections stay open, but it does not respond.',
   conCutBoth:
-    'All messages between {node} and {peer} are dropped, but both still reach the other nodes. A node that loses the leader requests pre-votes, which nodes that still have a leader reject.',
+    'All messages between {node} and {peer} are dropped. A node that loses the leader requests pre-votes, which nodes that still have a leader ignore.',
   conKill:
     '{node} is killed immediately, as in a power failure, and stays down. Data that it has synced survives a restart.',
-  conKillLeader:
-    'The leader {node} is killed immediately and its pending requests fail. The other nodes elect a new leader within about {ms} ms.',
+  conKillLeader: 'The leader {node} is killed immediately and its pending requests fail.',
   conRestart:
     '{node} shuts down gracefully, transfers leadership if it is the leader, and restarts with the same data.',
   activeTitle: 'Active faults',
@@ -435,28 +442,30 @@ const zh: Translation<typeof en> = {
   inject: '注入',
   injecting: '正在注入',
   consequence: '预期结果',
-  conIsolateLeader:
-    '{node} 是领导者。其余 {left} 个节点约在 {ms} 毫秒内选出新领导者；{node} 退位，不再处理线性一致读。',
+  conIsolateLeader: '{node} 无法再提交。它会退位，不再处理线性一致读。',
   conIsolateFollower:
-    '{node} 是跟随者，其余节点不受影响。它的预投票请求会失败，因此重新加入时不会触发选举。',
+    '{node} 会落后，不再处理线性一致读。它的预投票请求会失败，因此重新加入时不会触发选举。',
+  conIsolateAlone: '{node} 是唯一的投票成员，因此仍能提交写入。',
+  conElection: '其余节点选出新领导者取代 {leader} 后，写入恢复。',
+  conInterrupted: '法定人数需要一个将要重启的节点，因此在它恢复之前，写入会等待或失败。',
+  conUncertain: '写入可能超时，因为法定人数依赖于慢磁盘，或依赖于缓慢、丢包或部分中断的链路。',
   conNoQuorum:
-    '集群将失去法定人数：{n} 个节点中只有 {left} 个保持连通，而法定人数为 {quorum}。故障解除之前，写入和线性一致读会阻塞或失败。',
+    '集群将失去法定人数：{total} 个投票成员中只有 {n} 个保持连通，而法定人数为 {quorum}。故障解除之前，写入和线性一致读会阻塞或失败。',
   conCutFromLeader:
-    '{node} 发往 {peer} 的消息被丢弃。{peer} 收不到心跳，会请求预投票；其他节点只要仍能收到 {node} 的心跳就会拒绝。',
-  conCut: '{node} 发往 {peer} 的消息被丢弃；反方向正常。',
+    '{node} 发往 {peer} 的消息被丢弃。{peer} 收不到心跳，会请求预投票；仍有领导者的节点不予理会。',
+  conCut: '{node} 发往 {peer} 的消息被丢弃。此故障不影响反方向。',
   conDelay: '{node} 与 {peer} 之间的每次往返增加 {ms} 毫秒。',
-  conDelayElection: '这超过了 {election} 毫秒的选举超时：预计会发生选举。',
-  conLoss: '{node} 与 {peer} 之间每千条消息丢失 {amount} 条。Raft 会重发：写入变慢，但不会丢失。',
+  conLoss:
+    '{node} 与 {peer} 之间每千条消息丢失 {amount} 条。Raft 会重发条目，已提交的写入不会丢失。',
   conSlowDisk:
     '{node} 的每次 WAL 同步增加 {ms} 毫秒。只有 {node} 是领导者或法定人数需要它时，写入才会变慢。',
   conFullDisk: '{node} 的下一次写入因磁盘已满而失败，节点崩溃；随后以正常的磁盘重新启动。',
   conBrokenDisk: '{node} 的下一次同步失败，节点崩溃；随后以正常的磁盘重新启动。',
   conPause: '{node} 像死机一样卡住：连接保持打开，但不响应。',
   conCutBoth:
-    '{node} 与 {peer} 之间的消息全部被丢弃，但两者仍能连接其他节点。失去领导者的一方会请求预投票，仍有领导者的节点会拒绝。',
+    '{node} 与 {peer} 之间的消息全部被丢弃。失去领导者的节点会请求预投票；仍有领导者的节点不予理会。',
   conKill: '{node} 立即被终止，如同机器断电，并保持停止。已同步的数据在重启后仍在。',
-  conKillLeader:
-    '领导者 {node} 立即被终止，其未完成的请求会失败。其余节点约在 {ms} 毫秒内选出新领导者。',
+  conKillLeader: '领导者 {node} 立即被终止，其未完成的请求会失败。',
   conRestart: '{node} 正常关闭（若是领导者则先移交），然后以相同数据重新启动。',
   activeTitle: '生效的故障',
   activeNone: '没有生效的故障。',

@@ -2,10 +2,11 @@ import { describe, expect, test } from 'vitest';
 import type { FaultsView, RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { fill } from '#lib/i18n/catalogue.ts';
+import { consequences } from './consequences.ts';
 import { activeFaults, type FaultRequest, planOf, planWithout } from './fault-plan.ts';
 import { type RaftTranslate, raftMessages } from './messages.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
-import { consequences, eventText, faultTexts, sentenceOf, stateOf } from './status-text.ts';
+import { eventText, faultTexts, sentenceOf, stateOf } from './status-text.ts';
 import { lanesOf, spanOf } from './timeline.ts';
 
 const w = ((key: keyof typeof raftMessages.en, params?: Record<string, string | number>) =>
@@ -360,7 +361,7 @@ describe('the timeline', () => {
 describe('the consequences of a fault', () => {
   test('differ for leader and follower, and warn of lost quorum', () => {
     expect(consequences(view(), request({}), w).join()).toContain(
-      'n1 is the leader. The other 2 nodes elect',
+      'elect a new leader in place of n1',
     );
     expect(consequences(view(), request({ node: 'n2' }), w).join()).toContain(
       'does not trigger an election',
@@ -368,13 +369,41 @@ describe('the consequences of a fault', () => {
     const [n1, n2] = view().members as [RaftMemberView, RaftMemberView];
     const two = view({ members: [n1, n2, member('n3', { source: null })] });
     expect(consequences(two, request({}), w)).toEqual([
-      'The cluster loses quorum: only 1 of 3 nodes stay connected, but quorum needs 2. Writes and linearizable reads block or fail until the fault is healed.',
+      'The cluster loses quorum: only 1 of 3 voters stays connected, but quorum needs 2. Writes and linearizable reads block or fail until a fault is healed.',
     ]);
   });
 
-  test('warn of elections if the link delay exceeds the election timeout', () => {
-    expect(consequences(view(), request({ kind: 'delay', amount: 200 }), w)).toHaveLength(1);
-    expect(consequences(view(), request({ kind: 'delay', amount: 400 }), w)[1]).toContain('300 ms');
+  test('count an earlier isolation, and then show only the loss of the quorum', () => {
+    const links = ['n1', 'n2'].map((peer) => ({
+      ...link,
+      peer,
+      cutOutgoing: true,
+      cutIncoming: true,
+    }));
+    const members = [...view().members.slice(0, 2), member('n3', { faults: { ...none, links } })];
+    expect(consequences(view({ members }), request({ node: 'n2' }), w)).toEqual([
+      expect.stringContaining('loses quorum'),
+    ]);
+  });
+
+  test('warn of a slow link or a restart only if the quorum needs that node', () => {
+    const members = [...view().members.slice(0, 2), member('n3', { source: null })];
+    const warnings = (of: RaftView, changes: Partial<FaultRequest>) =>
+      consequences(of, request(changes), w).slice(1).join();
+    expect(warnings(view(), { kind: 'delay', amount: 2_000 })).toBe('');
+    expect(warnings(view({ members }), { kind: 'delay', amount: 299 })).toBe('');
+    expect(warnings(view({ members }), { kind: 'delay', amount: 300 })).toContain('may time out');
+    expect(warnings(view(), { kind: 'restart', node: 'n2' })).toBe('');
+    expect(warnings(view({ members }), { kind: 'restart', node: 'n2' })).toContain(
+      'until it is back',
+    );
+  });
+
+  test('do not count a learner towards the quorum', () => {
+    const members = [...view().members.slice(0, 2), member('n3', { role: 'learner' })];
+    expect(
+      consequences(view({ members }), request({ kind: 'kill', node: 'n2' }), w).join(),
+    ).toContain('only 1 of 2 voters');
   });
 });
 
@@ -400,7 +429,7 @@ test.each([
     { kind: 'role', voters: ['n2', 'n3', 'n4'] },
     'won the election of term 4 with the votes of n2, n3 and n4',
   ],
-  [{ kind: 'voteRefused', count: 3 }, 'refused 3 times to vote for n2, whose log is behind'],
+  [{ kind: 'voteRefused', count: 3 }, 'refused to vote for n2, whose log is behind (3 times)'],
   [{ kind: 'entriesReplaced', count: 2 }, 'replaced its entries 18 to 19 with the log of n2'],
 ])('describes the event %j', (details, text) => {
   const event = { id: '1', atMs: 0, node: 'n1', term: 4, role: 'leader', index: 18, member: 'n2' };

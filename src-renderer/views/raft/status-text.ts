@@ -1,14 +1,7 @@
-// Formats the Raft status, member states, events and the expected effects of faults.
+// Formats the Raft status, member states, events and active faults.
 import type { RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
 import { formatGap, joinSentences, type Language } from '#lib/format.ts';
-import {
-  type ActiveFault,
-  activeFaults,
-  type FaultedMember,
-  type FaultRequest,
-  isolatedIn,
-  reachableAfter,
-} from './fault-plan.ts';
+import { type ActiveFault, activeFaults, type FaultedMember, isolatedIn } from './fault-plan.ts';
 import { progressOf } from './member-facts.ts';
 import type { RaftTranslate } from './messages.ts';
 
@@ -225,57 +218,6 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
     case 'reachable':
       return w('evReachable');
   }
-}
-
-/** Describes the expected effects of a fault before it is injected. */
-export function consequences(view: RaftView, request: FaultRequest, w: RaftTranslate): string[] {
-  const { kind, node, peer, amount } = request;
-  const ms = amount;
-  const election = view.timing?.electionMs ?? 0;
-  const isLeader = node === view.leader;
-  const own = ((): string[] => {
-    switch (kind) {
-      case 'isolate':
-        if (!isLeader) return [w('conIsolateFollower', { node })];
-        return reachableAfter(view, request) < view.quorum
-          ? []
-          : [
-              w('conIsolateLeader', {
-                node,
-                left: reachableAfter(view, request),
-                ms: 2 * election,
-              }),
-            ];
-      case 'cutBoth':
-        return [w('conCutBoth', { node, peer })];
-      case 'cutOut':
-        return [isLeader ? w('conCutFromLeader', { node, peer }) : w('conCut', { node, peer })];
-      case 'delay': {
-        const slow = w('conDelay', { node, peer, ms });
-        const touchesLeader = isLeader || peer === view.leader;
-        return touchesLeader && amount > election && election > 0
-          ? [slow, w('conDelayElection', { election })]
-          : [slow];
-      }
-      case 'loss':
-        return [w('conLoss', { node, peer, amount })];
-      case 'slowDisk':
-        return [w('conSlowDisk', { node, ms })];
-      case 'fullDisk':
-        return [w('conFullDisk', { node })];
-      case 'brokenDisk':
-        return [w('conBrokenDisk', { node })];
-      case 'pause':
-        return [w('conPause', { node })];
-      case 'kill':
-        return [isLeader ? w('conKillLeader', { node, ms: 2 * election }) : w('conKill', { node })];
-      case 'restart':
-        return [w('conRestart', { node })];
-    }
-  })();
-  const left = reachableAfter(view, request);
-  if (left >= view.quorum) return own;
-  return [...own, w('conNoQuorum', { left, n: view.members.length, quorum: view.quorum })];
 }
 
 export function activeText({ kind, node, peer, amount }: ActiveFault, w: RaftTranslate): string {

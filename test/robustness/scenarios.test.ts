@@ -4,10 +4,12 @@ import { systemClock } from '#base/clock.ts';
 import { silentLogger } from '#base/logger.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
+import type { RaftView } from '#contract/raft/raft.ts';
 import type { ConsistencyView } from '#contract/raft/reads.ts';
 import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
 import { type App, createApp } from '#services/app/app.ts';
 import { packageRoot } from '#services/app/package-root.ts';
+import { allFollow } from '#services/raft/scenarios/conditions.ts';
 import { loadScenarios } from '#services/raft/scenarios/load.ts';
 import type { Scenario } from '#services/raft/scenarios/schema.ts';
 import { ScenarioService } from '#services/raft/scenarios/service.ts';
@@ -101,10 +103,31 @@ async function play(scenario: string): Promise<ScenarioProgress> {
   return stream.items.at(-1) as ScenarioProgress;
 }
 
+/** Waits for the last part of a stopped scenario's cleanup, which deletes its keys. */
+async function cleanedUp(): Promise<void> {
+  const input = { clusterId, prefix: new Uint8Array(Buffer.from('raftdeck-scenario/')), limit: 1 };
+  await until(
+    'the keys are deleted',
+    async () => (await client.call('keys.list', input)).rows.length === 0,
+  );
+}
+
+async function playEdited(scenario: Scenario): Promise<ScenarioProgress | undefined> {
+  const times = { clock: systemClock, wallClockMs: Date.now };
+  const service = new ScenarioService(async () => [scenario], times);
+  const reports: ScenarioProgress[] = [];
+  await new Promise<void>((end) => {
+    const sink = { push: (progress: ScenarioProgress) => void reports.push(progress), end };
+    void service.play(app.clusters.get(clusterId), { scenario: scenario.id, pauseMs: 0 }, sink);
+  });
+  return reports.at(-1);
+}
+
 describe('scenarios on a real cluster', inFull, () => {
   for (const scenario of [
     'leader-lost',
     'minority-partition',
+    'stale-candidate',
     'split-vote',
     'quorum-lost',
     'quota-exceeded',
@@ -137,14 +160,7 @@ describe('scenarios on a real cluster', inFull, () => {
     if (slowed?.kind !== 'delay') throw new Error('the scenario begins with a slow link');
     // With almost no delay, the first candidate wins.
     slowed.elections = 0.001;
-    const times = { clock: systemClock, wallClockMs: Date.now };
-    const service = new ScenarioService(async () => [scenario], times);
-    const reports: ScenarioProgress[] = [];
-    await new Promise<void>((end) => {
-      const sink = { push: (progress: ScenarioProgress) => void reports.push(progress), end };
-      void service.play(app.clusters.get(clusterId), { scenario: scenario.id, pauseMs: 0 }, sink);
-    });
-    expect(reports.at(-1)).toMatchObject({ state: 'done', error: null });
+    expect(await playEdited(scenario)).toMatchObject({ state: 'done', error: null });
   });
 
   test('a cancelled scenario restarts its nodes, and a concurrent second scenario is rejected', async () => {
@@ -162,6 +178,43 @@ describe('scenarios on a real cluster', inFull, () => {
       'every node runs again',
     );
     expect(overview.nodes).toHaveLength(3);
+    await cleanedUp();
+  });
+
+  test('a step-by-step scenario keeps its faults while it waits, and heals them when it is stopped', async () => {
+    const views = client.open('raft.follow', { clusterId });
+    const stream = client.open('scenarios.play', {
+      clusterId,
+      scenario: 'leader-lost',
+      stepByStep: true,
+    });
+    const waitsAfter = (step: number) =>
+      until(`it waits after step ${step}`, () =>
+        stream.items.find(({ waitsAfter }) => waitsAfter === step),
+      );
+    await waitsAfter(0);
+    await client.call('scenarios.next', { clusterId, after: 0 });
+    const { words } = await waitsAfter(1);
+    // A repeated click must not skip the step that is being read.
+    await client.call('scenarios.next', { clusterId, after: 0 });
+    const seen = views.items.length;
+    const later = await until('three more polls', () => views.items[seen + 3]);
+    const processIn = ({ members }: RaftView) =>
+      members.find(({ name }) => name === words.leader)?.process;
+    expect([stream.items.at(-1)?.waitsAfter, processIn(later)]).toEqual([1, 'paused']);
+    stream.close();
+    await until('the leader is resumed', () => views.items.slice(-1).find(allFollow));
+    await cleanedUp();
+    views.close();
+  });
+
+  test('minority-partition repeats its write if the leader has stepped down before it', {
+    timeout: 120_000,
+  }, async () => {
+    const all = await loadScenarios(join(packageRoot(), 'resources', 'scenarios'), silentLogger);
+    const scenario = structuredClone(all.find(({ id }) => id === 'minority-partition')) as Scenario;
+    scenario.steps[1]?.do?.splice(1, 0, { kind: 'wait', elections: 8 });
+    expect(await playEdited(scenario)).toMatchObject({ state: 'done', error: null });
   });
 
   test('an unknown scenario is rejected with NotFound', async () => {
@@ -177,6 +230,7 @@ describe('scenarios on a real cluster', inFull, () => {
 test.each([
   ['while a scenario runs', 'watching'],
   ['while a scenario cleans up', 'closed'],
+  ['while a scenario waits with a paused node', 'waiting'],
 ])('closing the app %s leaves no process behind', inFull, async (_when, moment) => {
   const dir = tempDir();
   const launcher = new BuiltNodes();
@@ -191,10 +245,15 @@ test.each([
       overview.items.some(({ cluster }) => cluster.health === 'healthy'),
     );
     overview.close();
-    const stream = client.open('scenarios.play', { clusterId: id, scenario: 'quorum-lost' });
-    await until('two nodes are killed', async () =>
-      stream.items.some(({ steps }) => steps[2]?.state === 'watching') ? true : undefined,
-    );
+    const stepByStep = moment === 'waiting';
+    const scenario = stepByStep ? 'leader-lost' : 'quorum-lost';
+    const stream = client.open('scenarios.play', { clusterId: id, scenario, stepByStep });
+    await until('the faults are active', async () => {
+      await client.call('scenarios.next', { clusterId: id, after: 0 });
+      return stream.items.some(
+        ({ steps, waitsAfter }) => waitsAfter === 1 || steps[2]?.state === 'watching',
+      );
+    });
     if (moment === 'closed') stream.close();
     await closing.close();
     const alive = launcher.pids.filter(isAlive);

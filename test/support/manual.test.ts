@@ -91,14 +91,8 @@ function controlsIn(text: string): string[] {
 
 describe('the names of controls', () => {
   const texts = uiTexts();
-  /** The buttons of macOS and Windows, the lead of a paragraph, and a scenario's title. */
-  const otherNames = [
-    'Open Anyway',
-    'More info',
-    'Run anyway',
-    'A correct client',
-    'Recovering from an exceeded quota',
-  ];
+  /** The buttons of macOS and Windows, and the lead of a paragraph. */
+  const otherNames = ['Open Anyway', 'More info', 'Run anyway', 'A correct client'];
 
   test.each(PAGES)('in %s are texts of the app', (name) => {
     const isKnown = (control: string) =>

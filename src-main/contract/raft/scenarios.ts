@@ -14,10 +14,12 @@ export interface ScenarioInfo {
   summary: LocalText;
   /** The minimum number of members. */
   members: number;
+  /** A row of the comparison, whose experiment the UI offers instead. The scenario can still be played by its ID. */
+  replacedBy?: { topic: string; row: string };
   steps: {
-    /** Explains the step. `{name}` placeholders are filled from `ScenarioProgress.words`. */
+    /** Says what the step does. `{name}` placeholders are filled from `ScenarioProgress.words`. */
     say: LocalText;
-    /** The condition that the step waits for. */
+    /** Explains the result that the step waits for. */
     lookFor: LocalText | null;
   }[];
 }
@@ -31,6 +33,8 @@ export interface ScenarioProgress {
   /** Values for the placeholders in the texts: member names by their role in the scenario, and results. */
   words: Record<string, string>;
   steps: { state: ScenarioStepState; tookMs: number | null }[];
+  /** With `stepByStep`: the index of the step after which the scenario is waiting for `scenarios.next`, or null. */
+  waitsAfter: number | null;
   /** Why the scenario or its cleanup failed. */
   error: string | null;
 }
@@ -41,6 +45,13 @@ export const SCENARIO_CALLS = {
     output: gives<ScenarioInfo[]>(),
     effect: 'app',
   },
+  /** Continues a scenario that is waiting after this step. It does nothing otherwise, so a repeated call skips no step. */
+  'scenarios.next': {
+    input: inCluster({ after: z.number().int().min(0) }),
+    output: gives<Record<string, never>>(),
+    // A guarded cluster's name was confirmed for the whole scenario.
+    effect: 'write',
+  },
 } as const satisfies Calls;
 
 export const SCENARIO_STREAMS = {
@@ -50,6 +61,8 @@ export const SCENARIO_STREAMS = {
       scenario: z.string().max(64),
       /** The pause after each step, so that the user can follow. */
       pauseMs: z.number().int().min(0).max(10_000).default(0),
+      /** Waits for `scenarios.next` after each step, with the faults still active. */
+      stepByStep: z.boolean().default(false),
     }),
     output: gives<ScenarioProgress>(),
     effect: 'destroy',

@@ -1,10 +1,7 @@
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { type ContractClient, localize } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { LocalText, ScenarioInfo } from '#contract/raft/scenarios.ts';
-
-/** Each step is shown at least this long. */
-const PAUSE_MS = 2_000;
 
 /** The available scenarios, and the one that is running on a cluster. */
 export class ScenarioModel {
@@ -36,9 +33,19 @@ export class ScenarioModel {
   play(scenario: ScenarioInfo): void {
     if (this.isPlaying) return;
     this.chosen = scenario;
-    const input = { clusterId: this.#clusterId, scenario: scenario.id, pauseMs: PAUSE_MS };
+    const input = { clusterId: this.#clusterId, scenario: scenario.id, stepByStep: true };
     const write = { action: 'scenarios.play', clusterId: this.#clusterId } as const;
     this.#task.run(this.#client, 'scenarios.play', input, { write });
+  }
+
+  /** Continues the scenario, if it is waiting. */
+  async next(): Promise<void> {
+    const after = this.progress?.waitsAfter ?? null;
+    if (after === null) return;
+    const clusterId = this.#clusterId;
+    await new Call().write({ action: 'scenarios.next', clusterId }, () =>
+      this.#client.call('scenarios.next', { clusterId, after }),
+    );
   }
 
   stop(): void {
@@ -62,5 +69,8 @@ export function textOf(
   language: 'en' | 'zh',
   words: Readonly<Record<string, string>>,
 ): string {
-  return text[language].replace(/\{(\w+)\}/g, (_, name: string) => words[name] ?? '…');
+  return text[language].replace(/\{(\w+)\}/g, (_, name: string) => {
+    const word = words[name] ?? '…';
+    return name === 'problem' ? localize(word) : word;
+  });
 }

@@ -1,5 +1,4 @@
 import type { Page } from '@playwright/test';
-import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, TestCluster } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
@@ -14,7 +13,6 @@ import {
   test,
   withNode,
 } from '../fixtures.ts';
-import { holdBack } from '../holds.ts';
 
 test.use({ firstRun: true });
 
@@ -232,42 +230,58 @@ test(
   },
 );
 
-test('a scenario runs, reports its observations and heals the cluster', {
+test('a scenario waits at each step, shows the lost write in the log, and heals the cluster', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page }) => {
-  // The second scenario is stopped, so the UI receives no progress after the quorum is lost.
-  await holdBack<ScenarioProgress>(
-    page,
-    'scenarios.play',
-    ({ id, steps }) => id === 'quorum-lost' && steps[1]?.state === 'seen',
-  );
-  await page.reload();
   await goTo(page, 'raft');
   const leader = await leaderOf(page);
   await page.getByTestId('open-lab').click();
   await page.getByRole('tab', { name: 'Scenarios' }).click();
-  await expect(page.getByTestId('scenario-list').getByRole('listitem')).toHaveCount(6);
+  await expect(page.getByTestId('scenario-list').getByRole('listitem')).toHaveCount(7);
   await screenshots(page, 'raft-scenarios');
   await page.getByRole('button', { name: 'Run: A leader in the minority' }).click();
   const steps = page.getByTestId('scenario-step');
-  await expect(steps.first()).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
-  await expect(steps.nth(1)).toContainText(`All links of ${leader} are cut`);
-  // The scenario continues while another view is open.
-  await goTo(page, 'overview');
-  await goTo(page, 'raft');
-  await expect(page.getByTestId('scenario-status')).toHaveAttribute('data-state', 'done', {
-    timeout: 120_000,
-  });
+  const next = page.getByTestId('scenario-next');
+  const waitAt = (step: number) =>
+    expect(steps.nth(step).getByTestId('scenario-next')).toBeEnabled({ timeout: 60_000 });
+  const lastEntry = page.getByTestId(`log-${leader}`).locator('[data-state]').last();
+  const states = [
+    'committed',
+    'uncommitted',
+    'conflicting',
+    'conflicting',
+    'conflicting',
+    'conflicting',
+    'committed',
+  ];
+  for (const [i, state] of states.entries()) {
+    await waitAt(i);
+    await expect(page.getByTestId('scenario-explanation')).toHaveCount(1);
+    await expect(lastEntry).toHaveAttribute('data-state', state);
+    // The focus follows the button from step to step.
+    await expect(next).toBeFocused();
+    await page.keyboard.press('Enter');
+  }
+  await expect(page.getByTestId('raft-events')).toContainText(`${leader} replaced its entry`);
+  await expect(page.getByTestId('scenario-status')).toHaveAttribute('data-state', 'done');
   for (const step of await steps.all()) await expect(step).toHaveAttribute('data-state', 'seen');
   await screenshots(page, 'raft-scenario-done');
   await expect(members(page, 'follower')).toHaveCount(2);
   await page.getByTestId('scenario-back').click();
   await page.getByRole('button', { name: 'Run: The quorum is lost' }).click();
-  await expect(steps.nth(1)).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
+  await waitAt(0);
+  await next.click();
+  // The scenario continues while another view is open.
+  await goTo(page, 'overview');
+  await goTo(page, 'raft');
+  await waitAt(1);
   await page.getByTestId('scenario-stop').click();
   await expect(page.getByTestId('scenario-status')).toContainText('Stopped. Healing all faults');
   await expect(members(page, 'leader')).toHaveCount(1, { timeout: 60_000 });
   await expect(members(page, 'follower')).toHaveCount(2, { timeout: 60_000 });
+  await page.getByTestId('scenario-back').click();
+  await page.getByTestId('scenario-quota-exceeded').getByRole('button').click();
+  await expect(page.getByTestId('note-title')).toContainText(/full/i);
 });
 
 test(

@@ -69,3 +69,14 @@ export function snapshotInstalled(
     event.kind === 'snapshotInstalled' && event.node === node && event.atMs >= sinceMs;
   return events.find(isIt) ?? null;
 }
+
+/** Returns a member that has refused to vote for a candidate since `sinceMs`, or null if none has. */
+export function refuserOf(
+  events: readonly RaftEventView[],
+  candidate: string,
+  sinceMs: number,
+): string | null {
+  const isIt = ({ kind, member, atMs }: RaftEventView) =>
+    kind === 'voteRefused' && member === candidate && atMs >= sinceMs;
+  return events.find(isIt)?.node ?? null;
+}

@@ -9,6 +9,10 @@ export function scenarioHandlers(
   return {
     calls: {
       'scenarios.list': () => scenarios.list(),
+      'scenarios.next': async (input) => {
+        scenarios.next(cluster(input), input.after);
+        return {};
+      },
     },
     streams: {
       'scenarios.play': {

@@ -19,12 +19,13 @@ export async function loadScenarios(folder: string, logger: Logger): Promise<Sce
   return scenarios;
 }
 
-export function infoOf({ id, title, summary, members, steps }: Scenario): ScenarioInfo {
+export function infoOf({ id, title, summary, members, replacedBy, steps }: Scenario): ScenarioInfo {
   return {
     id,
     title,
     summary,
     members,
+    ...(replacedBy && { replacedBy }),
     steps: steps.map(({ say, lookFor }) => ({ say, lookFor: lookFor ?? null })),
   };
 }

@@ -11,6 +11,7 @@ import {
   caughtUp,
   hasInspectedMember,
   lagOf,
+  refuserOf,
   snapshotInstalled,
   splitVote,
   successorOf,
@@ -25,10 +26,17 @@ const POLL_MS = 250;
 const RESTORE_ATTEMPTS = 20;
 const RESTORE_PAUSE_MS = 1_000;
 
+export interface Pace {
+  /** The pause after each step. */
+  pauseMs: number;
+  /** Waits for `next` after each step. */
+  stepByStep?: boolean;
+}
+
 /** Runs one scenario on a local cluster, reports its progress, and restores the cluster afterwards. */
 export class ScenarioPlayer implements StreamSource {
   readonly #scenario: Scenario;
-  readonly #pauseMs: number;
+  readonly #pace: Pace;
   readonly #stage: Stage;
   readonly #clock: Clock;
   readonly #sink: StreamSink<ScenarioProgress>;
@@ -37,27 +45,30 @@ export class ScenarioPlayer implements StreamSource {
   readonly #follow: StreamSource;
   readonly #onDone: () => void;
   readonly #cast = new Map<Part, string>();
+  #rest: string[] = [];
   #view: RaftView | null = null;
   #progress: ScenarioProgress;
   /** Wall-clock time, as in the members' events. Earlier events are ignored. */
   #startedAtMs = 0;
   #oldTerm = 0;
+  /** Ends the wait after a step. */
+  #resume = () => {};
   readonly #played: Promise<void>;
 
-  constructor(options: {
-    scenario: Scenario;
-    /** The pause after each step. */
-    pauseMs: number;
-    cluster: ScenarioCluster;
-    clock: Clock;
-    wallClockMs: () => number;
-    sink: StreamSink<ScenarioProgress>;
-    /** Called after the attempt to restore the cluster, whether or not the scenario succeeded. */
-    onDone: () => void;
-  }) {
+  constructor(
+    options: Pace & {
+      scenario: Scenario;
+      cluster: ScenarioCluster;
+      clock: Clock;
+      wallClockMs: () => number;
+      sink: StreamSink<ScenarioProgress>;
+      /** Called after the attempt to restore the cluster, whether or not the scenario succeeded. */
+      onDone: () => void;
+    },
+  ) {
     const { scenario, cluster, clock } = options;
     this.#scenario = scenario;
-    this.#pauseMs = options.pauseMs;
+    this.#pace = options;
     this.#clock = clock;
     this.#sink = options.sink;
     this.#onDone = options.onDone;
@@ -77,6 +88,7 @@ export class ScenarioPlayer implements StreamSource {
       state: 'playing',
       words: {},
       error: null,
+      waitsAfter: null,
       steps: scenario.steps.map(() => ({ state: 'waiting', tookMs: null })),
     };
     this.#follow = cluster.raft.follow({
@@ -86,7 +98,13 @@ export class ScenarioPlayer implements StreamSource {
       },
       end: () => {},
     });
+    this.#abort.signal.addEventListener('abort', () => this.#resume());
     this.#played = this.#play();
+  }
+
+  /** Continues if the scenario is waiting after this step. */
+  next(after: number): void {
+    if (this.#progress.waitsAfter === after) this.#resume();
   }
 
   /** Stops the scenario. The cluster is restored in the background. */
@@ -111,7 +129,8 @@ export class ScenarioPlayer implements StreamSource {
       await this.#begin();
       for (const [i, step] of this.#scenario.steps.entries()) {
         await this.#playStep(i, step);
-        await this.#stage.delay(this.#pauseMs);
+        await this.#stage.delay(this.#pace.pauseMs);
+        if (this.#pace.stepByStep) await this.#waitAfter(i);
       }
     } catch (error) {
       problem = errorMessage(error);
@@ -125,6 +144,16 @@ export class ScenarioPlayer implements StreamSource {
       error: problem ?? left,
     });
     this.#sink.end();
+  }
+
+  async #waitAfter(i: number): Promise<void> {
+    this.#abort.signal.throwIfAborted();
+    await new Promise<void>((resolve) => {
+      this.#resume = resolve;
+      this.#report({ waitsAfter: i });
+    });
+    this.#report({ waitsAfter: null });
+    this.#abort.signal.throwIfAborted();
   }
 
   /** Checks the preconditions and assigns the scenario's parts to members. */
@@ -143,14 +172,23 @@ export class ScenarioPlayer implements StreamSource {
       throw failure('FailedPrecondition', featuresMessage('scenarioNeedsNodes', { n: members }));
     }
     if (!view.faultLab) throw unfit();
+    const needsLogs = this.#scenario.steps.some(({ until }) => until?.kind === 'refused');
+    if (needsLogs && view.logs === undefined) {
+      throw failure('Unsupported', featuresMessage('scenarioNeedsLogs'));
+    }
     await this.#stage.claimPrefix();
     const leader = leaderIn(view);
     const others = view.members.map(({ name }) => name).filter((name) => name !== leader?.name);
     this.#setPart('leader', leader?.name ?? '');
     this.#setPart('first', others.sort()[0] ?? '');
     this.#setPart('second', others[1] ?? '');
+    this.#rest = others.slice(2);
     this.#oldTerm = leader?.term ?? 0;
-    this.#setParams({ oldTerm: String(this.#oldTerm) });
+    this.#setParams({
+      oldTerm: String(this.#oldTerm),
+      quorum: String(view.quorum),
+      members: String(view.members.length),
+    });
   }
 
   async #playStep(i: number, step: ScenarioStep): Promise<void> {
@@ -180,6 +218,7 @@ export class ScenarioPlayer implements StreamSource {
     for (const action of actions) {
       this.#abort.signal.throwIfAborted();
       await this.#stage.act(action, this.#nodesOf(action), this.#abort.signal);
+      if (action.kind === 'recast') await this.#begin();
     }
   }
 
@@ -229,6 +268,14 @@ export class ScenarioPlayer implements StreamSource {
       case 'snapshotInstalled': {
         const event = snapshotInstalled(view.events, node, this.#startedAtMs);
         return event && { snapshotIndex: String(event.index) };
+      }
+      case 'uncommitted': {
+        const index = member?.lastIndex ?? 0;
+        return index > (member?.commit ?? 0) ? { index: String(index) } : null;
+      }
+      case 'refused': {
+        const voter = refuserOf(view.events, node, this.#startedAtMs);
+        return voter === null ? null : { voter };
       }
       case 'behind': {
         const lag = lagOf(view, node);
@@ -281,7 +328,9 @@ export class ScenarioPlayer implements StreamSource {
   }
 
   #nodesOf(action: Action): string[] {
-    if ('nodes' in action) return action.nodes.map((part) => this.#nodeOf(part));
+    if ('nodes' in action) {
+      return action.nodes.flatMap((part) => (part === 'rest' ? this.#rest : this.#nodeOf(part)));
+    }
     if ('between' in action) return action.between.map((part) => this.#nodeOf(part));
     return [];
   }

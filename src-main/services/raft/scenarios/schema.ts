@@ -3,12 +3,15 @@ import { z } from 'zod';
 const text = z.strictObject({ en: z.string().min(1), zh: z.string().min(1) });
 /** A member's role in a scenario: the initial leader, the other members in name order, or the next leader. */
 const part = z.enum(['leader', 'first', 'second', 'successor']);
-const parts = z.array(part).min(1);
+/** `rest` stands for the members of a larger cluster that have no other part. */
+const parts = z.array(part.or(z.literal('rest'))).min(1);
 
 const action = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.enum(['kill', 'start', 'pause', 'resume']), nodes: parts }),
   /** Cuts every link between these members and all others, in both directions. */
   z.strictObject({ kind: z.literal('cut'), nodes: parts }),
+  /** Cuts every link of the cluster, except for the messages that these members send. */
+  z.strictObject({ kind: z.literal('cutAll'), nodes: z.array(part).default([]) }),
   /** Delays the links between two members. The delay is measured in election timeouts. */
   z.strictObject({
     kind: z.literal('delay'),
@@ -23,6 +26,10 @@ const action = z.discriminatedUnion('kind', [
     count: z.number().int().positive().max(50_000),
     value: z.string(),
   }),
+  /** Sends a put to a member that cannot commit it, and gives up waiting for the response. */
+  z.strictObject({ kind: z.literal('putUnconfirmed'), nodes: parts, value: z.string() }),
+  /** Heals the cluster, and assigns the parts again, because the leader may have changed. */
+  z.strictObject({ kind: z.literal('recast') }),
   /** Puts until the cluster reports NOSPACE. */
   z.strictObject({ kind: z.literal('fill') }),
   z.strictObject({ kind: z.enum(['compact', 'defragment', 'disarm', 'heal', 'removeKeys']) }),
@@ -32,6 +39,8 @@ const condition = z.discriminatedUnion('kind', [
   /** `newLeader`: a leader is elected in a newer term, and becomes the successor. */
   z.strictObject({ kind: z.enum(['newLeader', 'noLeader', 'allFollow', 'caughtUp']) }),
   z.strictObject({ kind: z.enum(['leadsNoMore', 'stillLeads', 'snapshotInstalled']), node: part }),
+  /** `uncommitted`: the member's log ends with such an entry. `refused`: it was refused a vote because of its log. */
+  z.strictObject({ kind: z.enum(['uncommitted', 'refused']), node: part }),
   z.strictObject({
     kind: z.literal('behind'),
     node: part,
@@ -52,6 +61,7 @@ export const scenarioSchema = z.strictObject({
   title: text,
   summary: text,
   members: z.number().int().min(1).max(7),
+  replacedBy: z.strictObject({ topic: z.string(), row: z.string() }).optional(),
   /** The largest quota that the scenario can fill in reasonable time. */
   maxQuotaBytes: z.number().int().positive().optional(),
   steps: z

@@ -4,7 +4,7 @@ import { featuresMessage } from '#messages/features.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { infoOf } from './load.ts';
-import { ScenarioPlayer } from './player.ts';
+import { type Pace, ScenarioPlayer } from './player.ts';
 import type { Scenario } from './schema.ts';
 import type { ScenarioCluster } from './stage.ts';
 
@@ -29,7 +29,7 @@ export class ScenarioService {
   /** Starts a scenario. Closing the stream stops it, and the cluster is restored in either case. */
   async play(
     cluster: ScenarioCluster,
-    { scenario: id, pauseMs }: { scenario: string; pauseMs: number },
+    { scenario: id, ...pace }: { scenario: string } & Pace,
     sink: StreamSink<ScenarioProgress>,
   ): Promise<StreamSource> {
     const scenario = (await this.#load()).find((one) => one.id === id);
@@ -41,7 +41,7 @@ export class ScenarioService {
     const onDone = () => void this.#playing.delete(cluster.id);
     const player = new ScenarioPlayer({
       scenario,
-      pauseMs,
+      ...pace,
       cluster,
       sink,
       onDone,
@@ -50,6 +50,10 @@ export class ScenarioService {
     });
     this.#playing.set(cluster.id, player);
     return player;
+  }
+
+  next(cluster: ScenarioCluster, after: number): void {
+    this.#playing.get(cluster.id)?.next(after);
   }
 
   /** Stops all scenarios without restoring their clusters. Call it before the clusters are stopped. */

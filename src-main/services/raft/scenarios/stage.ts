@@ -91,12 +91,17 @@ export class Stage {
         return;
       case 'cut':
         return this.#cut(nodes);
+      case 'cutAll':
+        return this.#cutAll(nodes);
       case 'delay':
         return this.#delay(nodes as [string, string], action.elections);
       case 'wait':
         return this.delay(this.#electionMs * action.elections);
       case 'put':
         return this.#put(action.count, action.value, signal);
+      case 'putUnconfirmed':
+        for (const node of nodes) await this.writeProblem(node, PROBE_KEY, action.value);
+        return;
       case 'fill':
         return this.#fill(signal);
       case 'compact': {
@@ -114,6 +119,7 @@ export class Stage {
         }
         return;
       case 'heal':
+      case 'recast':
         return raft.heal();
       case 'removeKeys':
         return this.removeKeys();
@@ -157,8 +163,12 @@ export class Stage {
   }
 
   /** Writes through a node, and returns the error message or null. */
-  async writeProblem(node: string): Promise<string | null> {
-    const request = { key: Buffer.from(`${SCENARIO_PREFIX}probe`), value: Buffer.from(node) };
+  async writeProblem(
+    node: string,
+    key = `${SCENARIO_PREFIX}probe`,
+    value = node,
+  ): Promise<string | null> {
+    const request = { key: Buffer.from(key), value: Buffer.from(value) };
     const limits = { timeoutMs: PROBE_TIMEOUT_MS };
     return problemOf(this.#cluster.etcd.putAt(this.#urlOf(node), request, limits));
   }
@@ -205,6 +215,14 @@ export class Stage {
     await this.#setLinks(all, (a, b) =>
       isApart(a, b) ? { cutOutgoing: true, cutIncoming: true } : null,
     );
+  }
+
+  async #cutAll(senders: readonly string[]): Promise<void> {
+    const all = this.#known().members.map(({ name }) => name);
+    await this.#setLinks(all, (node, peer) => ({
+      cutOutgoing: !senders.includes(node),
+      cutIncoming: !senders.includes(peer),
+    }));
   }
 
   async #delay(between: readonly [string, string], elections: number): Promise<void> {

@@ -12,6 +12,7 @@ import {
 } from '#hosts/cli/keys/bulk/operations.ts';
 import { importKeys } from '#hosts/cli/keys/files.ts';
 import { MAX_BULK_OPS } from '#services/keys/bulk-change.ts';
+import { CHEAP_REVISIONS } from '#services/keys/revisions/replay-cost.ts';
 import { remoteError } from '#services/testing/remote-error.ts';
 import { reach } from './branches.ts';
 import {
@@ -163,6 +164,9 @@ export class Chain {
     const keys = [...commit.rows.keys()];
     const prefix = world.pick(['', world.pick(keys).slice(0, 2)]);
     const request = { commit, prefix, includesLeased: world.random.below(3) > 0 };
+    // Whether a long history is checked for later deletions depends on its cost, which the model does not know.
+    const isOld = world.cluster.revision - commit.revision > CHEAP_REVISIONS;
+    if (isOld && keys.some((key) => world.model.isDeletedAgain(key, commit.revision))) return;
     world.transcript.push(
       `$ revert ${commit.revision} (${keys}) ${prefix} ${request.includesLeased}`,
     );

@@ -198,6 +198,15 @@ export class Model {
     return this.#commits.get(key) ?? [];
   }
 
+  /** Returns whether a key was deleted after a revision, other than by an undo that the app still lists. */
+  isDeletedAgain(key: string, after: number): boolean {
+    return this.commitsOf(key).some(({ revision, rows }) => {
+      const undo = this.#undos.get(revision);
+      const isUndone = undo !== undefined && !undo.applies && undo.isListed;
+      return revision > after && rows.get(key) === null && !isUndone;
+    });
+  }
+
   /** Saves, reverts and the other operations are counted separately, each with their undos. */
   isBeyondLimit(operation: Operation): boolean {
     const groupOf = ({ change }: Operation) => ('rows' in change ? change.kind : 'bulk');

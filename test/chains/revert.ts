@@ -54,6 +54,7 @@ function revertedRow(
     const later = model.commitsOf(key).filter(({ revision }) => revision > commit.revision);
     return later.some(({ rows }) => rows.get(key) === null) ? 'skipped' : null;
   }
+  if (present === null && model.isDeletedAgain(key, commit.revision)) return 'skipped';
   // The previous lease returns only if the key still has the one that replaced it.
   const restoresLease =
     after !== null && present?.lease === after.lease && !model.hasEnded(before.lease);
@@ -65,7 +66,7 @@ function keysOf({ commit, prefix }: RevertRequest): string[] {
   return [...commit.rows.keys()].filter((key) => key.startsWith(prefix));
 }
 
-/** No command reverts, so this one previews the revert, and then reports its run like the others. */
+/** Previews the revert through the contract, and then reports its run like the others. */
 export function revertCommand(
   request: RevertRequest,
   expected: ExpectedRevert,

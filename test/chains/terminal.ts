@@ -26,6 +26,8 @@ import { copyAsIfKilled } from '#services/testing/bulk.ts';
 import { remoteError } from '#services/testing/remote-error.ts';
 import { reach } from './branches.ts';
 
+const UNKNOWN_ROLE = { kind: 'unknown' };
+
 export type Command = (output: Output) => Promise<number>;
 
 export interface Result {
@@ -56,6 +58,7 @@ export class Terminal {
       times: { clock: this.clock },
       growth: new RecentGrowth(() => this.clock.nowMs()),
       lists: new ListCache(),
+      access: { current: async () => UNKNOWN_ROLE, fresh: async () => UNKNOWN_ROLE },
       previewed: this.#previewed,
       name: 'c',
     }) as never;

@@ -80,3 +80,11 @@ test('explains keys that the role may not write in one message, and runs only wi
   expect((await dialog.find('revert-run')).matches('[disabled], [aria-disabled=true]')).toBe(true);
   await dialog.find('revert-unwritable');
 });
+
+test('warns if later deletions were not checked, and still offers the revert', async () => {
+  const { dialog } = previewed({ total: 2, restores: 2, unchecked: 2 });
+  expect((await dialog.find('revert-unchecked')).textContent).toContain(
+    '2 keys were deleted again',
+  );
+  expect((await dialog.find('revert-run')).textContent).toContain('Restore 2 keys');
+});

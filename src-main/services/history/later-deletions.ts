@@ -1,6 +1,6 @@
 /**
  * Finds the keys that were deleted again after a selection. Their present state cannot show that, because a key that
- * was created and deleted since is as absent as one that nobody has touched.
+ * was created and deleted since looks the same as one that has not changed.
  */
 import { CodedError } from '#base/errors.ts';
 import { sharedPrefix } from '#common/keys/folders.ts';

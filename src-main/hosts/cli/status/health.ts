@@ -6,6 +6,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { isLockedOut, tlsNote } from '../clusters/cluster-state.ts';
+import { isRefusingLearner } from './member-rows.ts';
 
 interface Health {
   sentence: string;
@@ -71,6 +72,7 @@ function stateOf(
   if (health === 'noDatabase') return ['cannot serve writes without its database', false];
   if (alarms?.length) return [`cannot serve writes because of ${alarms.join(' and ')}`, false];
   if (health === 'noQuorum') return ['has no quorum, and cannot serve writes', false];
+  if (nodes.every(isRefusingLearner)) return ['cannot be logged in to through a learner', null];
   if (cluster.upCount === 0) {
     // A login needs a quorum, so a member without one can look the same as one that hangs.
     const isRefused = nodes.every(({ role }) => role === 'down');

@@ -23,7 +23,14 @@ export function memberJson(node: NodeView, overview: ClusterOverview) {
   };
 }
 
-function roleOf({ role, isLearner, error }: NodeView): NodeView['role'] {
+/** A learner supports no login, and nothing else that needs one. */
+export function isRefusingLearner({ error }: NodeView): boolean {
+  return /is a learner/.test(error ?? '');
+}
+
+function roleOf(node: NodeView): NodeView['role'] {
+  const { role, isLearner, error } = node;
+  if (isRefusingLearner(node)) return 'learner';
   // A member that rejects the login for lack of a leader is running.
   if (role === 'down' && /no leader/i.test(error ?? '')) return 'unknown';
   // The member list shows a learner even if its status is unknown.

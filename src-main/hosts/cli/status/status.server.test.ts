@@ -84,13 +84,17 @@ describe.runIf(hasEtcd)('raftdeck status', inFull, () => {
   }, 120_000);
 
   it('does not take the address of a learner for an outage', async () => {
-    const { cluster, run } = await openScene(1);
+    const { cluster, ctl, run } = await openScene(1);
     const learner = await addLearner(cluster.members);
     onTestFinished(() => learner.dispose());
     for (const { clientUrl } of [cluster.at(0), learner]) {
       const { code, stdout } = await run(['status', '--endpoints', clientUrl, ...PATIENT]);
       expect([code, stdout]).toEqual([0, expect.stringMatching(/ learner +127/)]);
     }
+    enableAuth(ctl);
+    const refused = await run(['status', '--endpoints', learner.clientUrl, '--json'], ROOT);
+    const unknown = { servesWrites: null, members: [{ role: 'learner' }] };
+    expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([1, unknown]);
   }, 120_000);
 
   it('uses ETCDCTL_USER for a saved connection, as clusters status does', async () => {

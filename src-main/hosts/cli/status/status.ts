@@ -11,7 +11,7 @@ import { type Route, routeArguments } from '../keys/target/route.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
 import { hasProvenQuorum, healthOf, problemLines } from './health.ts';
-import { memberJson, memberTable } from './member-rows.ts';
+import { isRefusingLearner, memberJson, memberTable } from './member-rows.ts';
 
 /** The same as the timeout of the first request to a member. */
 const DIAL_TIMEOUT_MS = 3_000;
@@ -47,10 +47,11 @@ export async function showStatus(
   } else {
     const problems = problemLines(overview).map((line) => `${line}\n`);
     output.out(`${sentence}\n\n${memberTable(overview)}\n${problems.join('')}`);
-    output.err(nextStep(overview.cluster, route));
+    output.err(nextStep(overview, route));
   }
   // Without a login nothing was examined, which a monitoring script must notice.
-  return servesWrites === false || isLockedOut(overview.cluster) ? EXIT_FAILURE : EXIT_OK;
+  const lacksLogin = isLockedOut(overview.cluster) || overview.nodes.every(isRefusingLearner);
+  return servesWrites === false || lacksLogin ? EXIT_FAILURE : EXIT_OK;
 }
 
 /** Succeeds whatever the health is, but throws if the list may lack members. */
@@ -105,7 +106,9 @@ function isOutageInDoubt(overview: ClusterOverview): boolean {
   return cluster.health === 'unreachable' && isWaiting;
 }
 
-function nextStep({ id, health, needsLogin }: ClusterSummary, route: Route): string {
+function nextStep({ cluster, nodes }: ClusterOverview, route: Route): string {
+  const { id, health, needsLogin } = cluster;
+  if (nodes.every(isRefusingLearner)) return 'Use the address of a voting member.\n';
   if (health === 'stopped') {
     const again = routeArguments({ dataDir: route.dataDir, credentials: [] });
     return `To start it, run: ${suggest(['clusters', 'start', id], again)}\n`;

@@ -400,7 +400,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     it('restores a deleted key, and reports that later deletions were not checked', async () => {
       const { code, stdout, stderr } = await run(`revert ${first + 1} --yes --json`);
       expect([code, JSON.parse(stdout)]).toMatchObject([0, { changed: 1, unchecked: 1 }]);
-      expect(stderr).toContain('Not checked: whether anybody deleted 1 key again');
+      expect(stderr).toContain('Not checked: whether a client deleted 1 key again');
     });
 
     it('accepts a line that lacks a key which has changed again', async () => {

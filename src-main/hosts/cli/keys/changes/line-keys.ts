@@ -32,7 +32,7 @@ export interface ChosenKeys {
   filteredLines: number;
 }
 
-/** Throws FailedPrecondition if a line does not match, or if its keys cannot be told from others. */
+/** Throws FailedPrecondition if a line does not match, or if its keys cannot be distinguished from others. */
 export function chooseKeys(
   entry: HistoryEntry,
   lines: readonly PipedLine[],
@@ -152,7 +152,7 @@ function inseparable(
   ];
   const command = suggest(['keys', 'revert', String(revision), ...filters], again);
   return refusal(
-    `the keys of a line cannot be told from the other keys of revision ${revision}`,
+    `the keys of a line cannot be distinguished from the other keys of revision ${revision}`,
     `to revert them by their prefix, run: ${command}`,
   );
 }

@@ -128,7 +128,7 @@ export function notesOf(preview: Preview, flags: ReportFlags, isPreview = false)
     ],
     [
       check.unchecked,
-      'Not checked: whether anybody deleted % again on purpose, because the later history is too large or cannot be read.',
+      'Not checked: whether a client deleted % again on purpose, because the later history is too large or cannot be read.',
     ],
     [(check.changedAgain ?? 0) - check.skipped, 'This overwrites a later change of %.'],
     [check.partial, 'Only partly reverted, because of a change between the selected ones: %.'],

@@ -2,11 +2,11 @@
  * Judges two versions of a text as the parser of their own format would. `readTrees` cannot, because it uses the most
  * lenient reader that fits both: `{"up": true}` and `{'up': True}` are the same tree, but only the first is JSON.
  */
-import { parseTOML } from 'toml-eslint-parser';
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import { displayBytes } from '../escapes.ts';
 import { mayBeToml, startsLikeSettings, type ValueTree } from './tree/read.ts';
 import { normalizeSettings } from './tree/read-settings.ts';
+import { isValidToml } from './tree/read-toml.ts';
 import { isValidYaml } from './tree/read-yaml.ts';
 
 const BOM = '\ufeff';
@@ -36,7 +36,7 @@ export function findBrokenFormat(
   if (readAs === 'toml' || readAs === 'yaml' || SETTINGS_KEY.test(name)) return undefined;
   if (startsLikeSettings(before)) {
     const isMeant = mayBeToml(before) || name.endsWith('.toml');
-    return isMeant && isToml(before) && isToml(after) === false ? 'TOML' : undefined;
+    return isMeant && isValidToml(before) && isValidToml(after) === false ? 'TOML' : undefined;
   }
   if (JSON_START.test(before) || SENTENCE.test(before)) return undefined;
   return isValidYaml(before) && isValidYaml(after) === false ? 'YAML' : undefined;
@@ -63,9 +63,11 @@ export function isSameForParsers(
     case 'toml':
       // Without spaces around its equals signs, the text may just as well be a properties file.
       if (!sources.some((text) => text.includes(' = ')) && !isSame(normalizeSettings)) return false;
-      return isSame((text) => isToml(text, '1.0'));
+      return isSame((text) => isValidToml(text, '1.0'));
     case 'settings':
-      return isSame(normalizeSettings) && isSame((text) => isToml(text)) && isSame(isValidYaml);
+      return (
+        isSame(normalizeSettings) && isSame((text) => isValidToml(text)) && isSame(isValidYaml)
+      );
     default:
       return false;
   }
@@ -77,15 +79,5 @@ function isJson(text: string): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-/** Returns null if the text is nested too deeply for the parser. */
-function isToml(text: string, tomlVersion: '1.0' | '1.1' = '1.1'): boolean | null {
-  try {
-    parseTOML(text, { tomlVersion });
-    return true;
-  } catch (error) {
-    return error instanceof RangeError ? null : false;
   }
 }

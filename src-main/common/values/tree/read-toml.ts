@@ -53,3 +53,13 @@ export function readToml(text: string): Parsed {
     createNode('text', loc.start.line, `#${value.trimEnd()}`);
   return { documents: [root], comments: comments.map(toNode) };
 }
+
+/** Returns null if the text is nested too deeply for the parser. */
+export function isValidToml(text: string, tomlVersion: '1.0' | '1.1' = '1.1'): boolean | null {
+  try {
+    parseTOML(text, { tomlVersion });
+    return true;
+  } catch (error) {
+    return error instanceof RangeError ? null : false;
+  }
+}

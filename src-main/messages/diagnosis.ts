@@ -71,7 +71,7 @@ export const diagnosisMessage = defineMessages('diagnosis', {
     en: 'It has no connection to {names}.',
     zh: '该成员与 {names} 之间没有连接。',
   },
-  'operation.walSyncs': { en: 'A sync of the write-ahead log', zh: '预写日志同步' },
+  'operation.walSyncs': { en: 'A sync of the write-ahead log', zh: '预写日志刷盘' },
   'operation.commits': { en: 'A commit of the database', zh: '数据库提交' },
   'evidence.disk': {
     en: '{operation} takes {ms} ms on average; the limit is {threshold} ms.',

@@ -6,6 +6,7 @@ import { useMessages } from '#lib/context.ts';
 import {
   type Answers,
   advise,
+  LICENCE_ROW,
   type Option,
   optionsOf,
   type Question,
@@ -106,6 +107,10 @@ async function focusOnButton(): Promise<void> {
         {/each}
       </ul>
       <dl class="kv">
+        {#if advice.pick === 'consul'}
+          <dt>{w('ui.licence')}</dt>
+          <dd><button type="button" class="why" onclick={() => onrow(LICENCE_ROW)}>{w('ui.bsl')}</button></dd>
+        {/if}
         {#if advice.runnerUp !== null}
           <dt>{w('ui.runnerUp')}</dt>
           <dd>{w(`pick.${advice.runnerUp}`)}</dd>

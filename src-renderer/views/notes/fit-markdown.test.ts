@@ -61,3 +61,9 @@ it('omits the choices that an earlier one made irrelevant', () => {
 it('follows the language', () => {
   expect(markdown(EVERY_CHANGE, 'zh')).toMatch(/^# 推荐：etcd\n\n.*中文 Use/);
 });
+
+it('mentions the BSL only when it recommends Consul', () => {
+  const services: Answers = { needs: 'needs.no', job: 'job.services' };
+  expect(markdown(services)).toContain('Licence: BSL');
+  expect(markdown({ ...services, resale: 'resale.yes' })).not.toContain('BSL');
+});

@@ -47,6 +47,7 @@ export function fitMarkdown(answers: Answers, rows: readonly TopicRow[], wording
   const blocks = [
     `# ${title}${colon}${text(`pick.${advice.pick}`)}`,
     advice.reasons.map(reasonLine).join('\n'),
+    advice.pick === 'consul' && text('ui.licence') + colon + text('ui.bsl'),
     runnerUp && text('ui.runnerUp') + colon + text(`pick.${runnerUp}`),
     changeTo && text('ui.change') + colon + changeTo,
     `## ${text('ui.choices')}`,

@@ -7,6 +7,8 @@ type Ui =
   | 'soFar'
   | 'answer'
   | 'begin'
+  | 'licence'
+  | 'bsl'
   | 'runnerUp'
   | 'change'
   | 'changeTo'
@@ -31,6 +33,8 @@ const en: FitMessages = {
   'ui.answer': 'Recommendation',
   'ui.begin': 'Your result appears here once you choose a use case.',
   'ui.runnerUp': 'Runner-up',
+  'ui.licence': 'Licence',
+  'ui.bsl': 'BSL, which forbids a competing paid product',
   'ui.change': 'Alternative',
   'ui.changeTo': '{pick}, if you choose “{option}” in question {n}',
 
@@ -86,9 +90,10 @@ const en: FitMessages = {
   'why.builtIn': 'Locks and elections are built in',
   'why.java': 'Its official client is for Java',
   'why.queue': 'Locks are granted in request order',
-  'why.cutOff': 'Clients detect a lost connection immediately',
+  'why.cutOff': 'Clients are notified of a lost connection',
   'why.anyServer': 'Every server serves reads',
   'why.dns': 'Services can be discovered through DNS',
+  'why.leased': 'A service’s key expires with its lease',
   'why.health': 'Health checks are built in',
   'why.apart': 'Service discovery works across sites',
   'why.http': 'The entire API is plain HTTP',
@@ -108,6 +113,8 @@ const zh: FitMessages = {
   'ui.answer': '推荐',
   'ui.begin': '选择用途后，结果会显示在这里。',
   'ui.runnerUp': '其次',
+  'ui.licence': '许可证',
+  'ui.bsl': 'BSL，禁止用于与之竞争的付费产品',
   'ui.change': '其他选择',
   'ui.changeTo': '第 {n} 题答“{option}”：{pick}',
 
@@ -161,9 +168,10 @@ const zh: FitMessages = {
   'why.builtIn': '内置锁与选举',
   'why.java': '自带 Java 客户端',
   'why.queue': '锁按请求顺序授予',
-  'why.cutOff': '客户端能立即发现连接断开',
+  'why.cutOff': '连接断开时客户端会收到通知',
   'why.anyServer': '每台服务器都可处理读取',
   'why.dns': '可用 DNS 发现服务',
+  'why.leased': '服务的键随其租约到期',
   'why.health': '内置健康检查',
   'why.apart': '支持跨站点的服务发现',
   'why.http': '全部使用普通 HTTP',

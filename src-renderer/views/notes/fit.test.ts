@@ -33,7 +33,8 @@ const paths = pathsFrom({});
 /** The answers that each reason applies to. */
 const SPEAKS_TO: Record<Reason, Option[]> = {
   demanded: ['needs.yes'],
-  everyChange: ['changes.yes'],
+  everyChange: ['changes.yes', 'job.services'],
+  leased: ['job.services'],
   takeover: ['takeover.yes'],
   near: ['sites.near'],
   languages: ['clients.jvm', 'clients.other'],
@@ -83,6 +84,7 @@ describe('advise', () => {
   it.each([
     ['needs.yes', 'zookeeper', null, 'demanded', undefined],
     ['needs.no job.services', 'consul', 'etcd', 'dns', 'job.state'],
+    ['needs.no job.services resale.yes', 'etcd', 'zookeeper', 'free', 'resale.no'],
     ['needs.no job.election', 'lease', null, 'lease', 'job.state'],
     ['needs.no job.data', 'database', null, 'small', 'job.state'],
     [`${STATE} changes.yes`, 'etcd', null, 'everyChange', 'job.services'],
@@ -107,6 +109,7 @@ describe('advise', () => {
 
   it('skips the remaining questions once a choice decides the result', () => {
     expect(relevantQuestions({})).toEqual(QUESTIONS);
+    expect(relevantQuestions({ job: 'job.services' })).toEqual(['needs', 'job', 'resale']);
     expect(relevantQuestions({ needs: 'needs.yes', job: 'job.state' })).toEqual(['needs']);
     expect(relevantQuestions(answered(`${STATE} changes.yes`))).toEqual([
       'needs',
@@ -118,7 +121,7 @@ describe('advise', () => {
   it('gives only reasons that match the choices, and three when it recommends a store', () => {
     expect(
       paths.filter((answers) => relevantQuestions(answers).every((one) => answers[one])),
-    ).toHaveLength(53);
+    ).toHaveLength(54);
     const wrong = paths.filter((answers) => {
       const { pick, reasons = [] } = advise(answers) ?? {};
       const given = Object.values(answers);

@@ -26,6 +26,7 @@ export const REASONS = {
   dns: 'discovery/find',
   health: 'discovery/health',
   apart: 'discovery/find',
+  leased: 'discovery/register',
   http: 'api/protocol',
   files: 'api/files',
   command: 'locks/languages',
@@ -35,9 +36,14 @@ export const REASONS = {
 } as const;
 export type Reason = keyof typeof REASONS;
 
+/** The row that explains Consul's licence, which a recommendation of Consul always mentions. */
+export const LICENCE_ROW = REASONS.free;
+
 interface Effect {
   /** Decides the recommendation regardless of other choices, and skips the remaining questions. */
   settles?: Pick;
+  /** Skips the remaining questions except the one about the licence. */
+  leavesLicence?: true;
   points?: Partial<Record<NoteSystem, number>>;
   why?: Partial<Record<Pick, Reason>>;
   /** Fallback reasons, used if the other choices give fewer than three. */
@@ -58,7 +64,11 @@ const EFFECTS = {
         consul: ['files', 'command'],
       },
     },
-    services: { settles: 'consul', besides: { consul: ['dns', 'health', 'apart'] } },
+    services: {
+      leavesLicence: true,
+      points: { consul: 3 },
+      besides: { consul: ['dns', 'health', 'apart'], etcd: ['leased', 'everyChange'] },
+    },
     election: { settles: 'lease', why: { lease: 'lease' } },
     data: { settles: 'database', besides: { database: ['small', 'noSql'] } },
   },
@@ -124,10 +134,15 @@ export function optionsOf(question: Question): Option[] {
   return Object.keys(EFFECTS[question]).map((name) => `${question}.${name}` as Option);
 }
 
-/** Returns the questions up to and including the first one whose choice is decisive. */
+/** Returns the questions up to and including the first one whose choice is decisive, and the licence if it matters. */
 export function relevantQuestions(answers: Answers): Question[] {
-  const end = QUESTIONS.findIndex((question) => effectOf(answers[question]).settles !== undefined);
-  return end === -1 ? QUESTIONS : QUESTIONS.slice(0, end + 1);
+  for (const [i, question] of QUESTIONS.entries()) {
+    const { settles, leavesLicence } = effectOf(answers[question]);
+    const asked = QUESTIONS.slice(0, i + 1);
+    if (settles !== undefined) return asked;
+    if (leavesLicence) return [...asked, 'resale'];
+  }
+  return QUESTIONS;
 }
 
 /** Returns the recommendation, or null until the use case is known. */

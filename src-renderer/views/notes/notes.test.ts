@@ -105,6 +105,18 @@ describe('NotesModel', () => {
     expect(keys('zh')).toContain(key);
   });
 
+  it.each([
+    ['分片', 'limits/total'],
+    ['扩容', 'membership/change'],
+    ['半数', 'consensus/commit'],
+    ['CAD', 'transactions/cas'],
+    ['Dubbo', 'discovery/register'],
+  ])('finds a row for %s in Chinese', async (search, key) => {
+    const { model } = await loaded(shippedTopics());
+    model.applyParams({ page: 'table', search });
+    expect(model.groups('zh').flatMap(({ rows }) => rows.map((one) => one.key))).toContain(key);
+  });
+
   it('searches only the text of the selected system', async () => {
     const { model, keys } = await loaded();
     model.query = 'jute';

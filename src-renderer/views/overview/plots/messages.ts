@@ -47,7 +47,7 @@ const en = {
 const zh: Translation<typeof en> = {
   title: '各成员的指标',
   highlight: '突出显示的成员',
-  walSyncMs: '日志同步耗时',
+  walSyncMs: '日志刷盘耗时',
   commitMs: '提交耗时',
   peerRoundTripMs: '成员间往返时间',
   requestsPerSecond: '每秒请求数',
@@ -66,8 +66,8 @@ const zh: Translation<typeof en> = {
   figures: '关键指标',
   requests: '请求',
   requestsTitle: '所有成员的总和，包括 Raftdeck 的请求',
-  logSync: '日志同步',
-  logSyncTitle: '最慢的成员将日志同步到磁盘的平均耗时',
+  logSync: '日志刷盘',
+  logSyncTitle: '最慢的成员将日志刷盘的平均耗时',
   errors: '错误',
   errorsTitle: '所有成员失败的请求',
   watchersTitle: '所有成员的总和',
@@ -85,7 +85,7 @@ const zh: Translation<typeof en> = {
   revision: '修订版本 {n}',
   someMembers: '{total} 个成员中的 {n} 个',
   measuring: '正在测量',
-  noSyncs: '近期无同步',
+  noSyncs: '近期无刷盘',
 };
 
 export const plotsMessages: Messages<typeof en> = { en, zh };

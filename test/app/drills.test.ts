@@ -45,15 +45,15 @@ interface Line {
 
 beforeAll(requireBuild);
 
-/** Returns the changes that the operator has reverted, and checks the lists and the exit code on the way. */
-async function recover(operator: Operator, drill: Drill, log: TeamLog): Promise<Change[]> {
+/** Returns the values that the recovery should leave, or null if nothing was listed. It checks the lists and the exit code on the way. */
+async function recover(operator: Operator, drill: Drill, log: TeamLog) {
   // The commands have no hidden keys.
   const search = { ...drill.search, hidden: [] };
   const label = `seed ${drill.seed}, ${drill.kind}, ${drill.method}, ${JSON.stringify(search)}`;
   const readable = log.changes.filter(({ key }) => operator.canRead(key));
   const shown = new Set(readable.flatMap((one) => (isShown(one, search) ? one.revision : [])));
   const accident = [...shown].filter((revision) => log.isAccident(revision)).reverse();
-  if (accident.length === 0) return [];
+  if (accident.length === 0) return null;
   const filters = [
     ...(search.prefix === '' ? [] : ['--prefix', search.prefix]),
     ...(search.words === '' ? [] : ['--search', search.words]),
@@ -91,7 +91,7 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog): Promise<
     lines.map(({ text }) => text).join('\n'),
   );
   expect(stdout, `${label}: ${stderr}`).not.toBe('');
-  const { revisions, skipped, partial, netUpTo, unsearched } = JSON.parse(stdout);
+  const { revisions, skipped, partial, netUpTo, unsearched, unchecked } = JSON.parse(stdout);
   const isComplete = skipped + partial === 0 && !netUpTo && !unsearched;
   const revisionCount = new Set(lines.map(({ revision }) => revision)).size;
   expect([revisions, code], label).toEqual([revisionCount, isComplete ? 0 : 1]);
@@ -105,11 +105,11 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog): Promise<
       passesFilter(one, search) &&
       operator.canWrite(one.key),
   );
-  const reverted = log.revert(chosen);
+  const reverted = log.revert(chosen, !unchecked);
   const previous = new Map(chosen.toReversed().map((one) => [one.key, one.before?.value]));
   const left = [...previous].filter(([key, value]) => reverted.get(key) !== value);
   expect(skipped + partial, `${label}: the keys left`).toBeGreaterThanOrEqual(left.length);
-  return chosen;
+  return chosen.length === 0 ? null : reverted;
 }
 
 /** Lets the user of a client certificate write each team's first zone, and read its second one. */
@@ -156,9 +156,9 @@ describe.runIf(hasEtcd)('the commands', inFull, () => {
       };
       let recoveries = 0;
       for (const [drill, log] of logs) {
-        const chosen = await recover(operator, drill, log);
-        if (chosen.length > 0) recoveries += 1;
-        for (const [key, value] of log.revert(chosen)) {
+        const reverted = await recover(operator, drill, log);
+        if (reverted !== null) recoveries += 1;
+        for (const [key, value] of reverted ?? []) {
           if (value === undefined) expected.delete(key);
           else expected.set(key, value);
         }

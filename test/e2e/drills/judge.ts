@@ -25,7 +25,10 @@ export function judge({ drill, store, log, report, before, after }: Recovery): s
   // A folded row may leave out a routine change that lies in its span, but none of the accident's.
   const isFolded = report.rows.some(({ run }) => run);
   const certain = chosen.filter(({ revision }) => !isFolded || log.isAccident(revision));
-  const [expected, expectedOfAll] = [log.revert(certain), log.revert(chosen)];
+  const [expected, expectedOfAll] = [
+    log.revert(certain, report.seesDeletions),
+    log.revert(chosen, report.seesDeletions),
+  ];
 
   const chosenKeys = keysOf(chosen);
   const outside = [...new Set([...before.keys(), ...after.keys()])].filter(

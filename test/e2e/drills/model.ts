@@ -43,10 +43,19 @@ export class TeamLog {
     }
   }
 
-  /** Returns the value of each key after reverting some changes one by one, newest first. */
-  revert(changes: readonly Change[]): Map<string, string | undefined> {
+  /**
+   * Returns the value of each key after reverting some changes one by one, newest first. A revert that has read the
+   * later history also skips a key that was deleted again.
+   */
+  revert(changes: readonly Change[], seesDeletions: boolean): Map<string, string | undefined> {
     const rows = new Map(this.#rows);
+    const lastOf = (some: readonly Change[]) => new Map(some.map((one) => [one.key, one]));
+    const [last, lastChosen] = [lastOf(this.changes), lastOf(changes)];
+    const isDeletedAgain = (key: string) =>
+      last.get(key) !== lastChosen.get(key) &&
+      [last, lastChosen].every((some) => some.get(key)?.kind === 'deleted');
     for (const { key, before, after } of changes.toReversed()) {
+      if (seesDeletions && isDeletedAgain(key)) continue;
       const present = rows.get(key);
       if (present?.value !== after?.value || (!before && present?.life !== after?.life)) continue;
       rows.set(key, before && { value: before.value, life: (present ?? before).life });

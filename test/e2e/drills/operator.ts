@@ -19,6 +19,8 @@ export interface Report {
   missing: number;
   /** The screen has named unselected changes in the folder. */
   hadNeighbours: boolean;
+  /** The revert has checked which keys were deleted again. */
+  seesDeletions: boolean;
   /** The list had net changes. */
   hadNetChanges: boolean;
 }
@@ -66,7 +68,9 @@ export async function recover(
   return { method, rows: await select[method](), hadNetChanges, ...(await revert(page)) };
 }
 
-async function revert(page: Page): Promise<Pick<Report, 'missing' | 'hadNeighbours'>> {
+async function revert(
+  page: Page,
+): Promise<Pick<Report, 'missing' | 'hadNeighbours' | 'seesDeletions'>> {
   const id = (name: string) => page.getByTestId(name);
   await id('history-revert').click();
   await expect(id('revert-form')).toHaveAttribute('data-phase', 'checked');
@@ -78,11 +82,14 @@ async function revert(page: Page): Promise<Pick<Report, 'missing' | 'hadNeighbou
   }
   const missing = await sumOf(id('revert-skipped').or(id('revert-partial')));
   const hadNeighbours = await id('revert-neighbours').isVisible();
+  const seesDeletions = !(await id('revert-unchecked').isVisible());
   await page.keyboard.press('Escape');
-  return { missing, hadNeighbours };
+  return { missing, hadNeighbours, seesDeletions };
 }
 
-async function restoreFolder(page: Page): Promise<Pick<Report, 'missing' | 'hadNeighbours'>> {
+async function restoreFolder(
+  page: Page,
+): Promise<Pick<Report, 'missing' | 'hadNeighbours' | 'seesDeletions'>> {
   const id = (name: string) => page.getByTestId(name);
   const hadNeighbours = await id('history-run-earlier').isVisible();
   await id('history-restore-folder').click();
@@ -92,7 +99,7 @@ async function restoreFolder(page: Page): Promise<Pick<Report, 'missing' | 'hadN
   await id('apply-outcome').waitFor();
   const missing = await sumOf(id('apply-skipped'));
   await id('apply-close').click();
-  return { missing, hadNeighbours };
+  return { missing, hadNeighbours, seesDeletions: false };
 }
 
 async function sumOf(notices: Locator): Promise<number> {

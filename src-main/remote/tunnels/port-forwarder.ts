@@ -38,7 +38,14 @@ export class PortForwarder implements Disposable {
   }
 
   /** Opens a connection through the tunnel, without a local socket. Throws the tunnel's error. */
-  open(address: string, signal?: AbortSignal): Promise<Duplex> {
+  async open(address: string, signal?: AbortSignal): Promise<Duplex> {
+    const stream = await this.#connect(address, signal);
+    // The connection may have failed during a login. On Node 24, `pipeline` would replace that error with its own.
+    if (stream.errored !== null) throw stream.errored;
+    return stream;
+  }
+
+  #connect(address: string, signal: AbortSignal | undefined): Promise<Duplex> {
     if (isSocketPath(address)) {
       return this.#tunnel.openSocket?.(address, signal) ?? Promise.reject(socketNeedsSsh(address));
     }

@@ -64,6 +64,10 @@ export class Relay implements Disposable {
     client.on('error', () => {});
     try {
       const member = await this.#dial();
+      if (client.destroyed) {
+        member.destroy();
+        return;
+      }
       const protocol = 'alpnProtocol' in client && client.alpnProtocol;
       const upstream = this.#endpoint.secure ? this.#secure(member, protocol || null) : member;
       upstream.once('error', (error) => {

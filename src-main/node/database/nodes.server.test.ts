@@ -254,6 +254,17 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect(postgres.sql(tables)).toEqual(['log']);
     });
 
+    test('finish a compaction wait in a database that has never been written', async () => {
+      const empty = await engine.create();
+      const one = await open('n', empty.url);
+      try {
+        await expect(one.reads.compacted(0)).resolves.toBeUndefined();
+      } finally {
+        await one.stop();
+        empty.drop();
+      }
+    });
+
     test('finish hashes, compaction waits and snapshots when the database closes connections', async () => {
       const asked: (() => Promise<unknown>)[] = [
         () => node(0).hashKv(0),

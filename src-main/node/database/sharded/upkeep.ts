@@ -88,7 +88,7 @@ export class ShardedUpkeep implements Upkeep {
       const [[first] = []] = await session.run({
         text: 'SELECT first FROM log ORDER BY last DESC, turn DESC LIMIT 1',
       });
-      const upTo = Math.min(revision, numberOf(first) - 1);
+      const upTo = first == null ? revision : Math.min(revision, numberOf(first) - 1);
       for (;;) {
         const [[oldest] = []] = await session.run({
           text: `SELECT min(until) FROM past WHERE until <= ${upTo}`,

@@ -1,8 +1,9 @@
 /** Opens the database that each release has written; see test/releases/database-make.mjs. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { responseTo } from '#test/releases/database-responses.ts';
+import { RELEASES as ALL_RELEASES } from '#test/releases/transcripts/recordings.ts';
 import { etcdctl, ROOT, TestCluster } from '#test/support/cluster.ts';
 import {
   ENGINE_URL,
@@ -14,9 +15,7 @@ import { hasPostgres } from '#test/support/postgres.ts';
 import { has } from '#test/support/programs/find.mjs';
 
 const FOLDER = join(ROOT, 'test/releases');
-const RELEASES = readdirSync(FOLDER).filter((name) =>
-  existsSync(join(FOLDER, name, 'database.sql')),
-);
+const RELEASES = ALL_RELEASES.filter((name) => existsSync(join(FOLDER, name, 'database.sql')));
 
 const CASES = RELEASES.flatMap((release): [string, string, string][] => [
   [release, 'as it is', 'database'],

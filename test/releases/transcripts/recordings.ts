@@ -6,7 +6,10 @@ import { type Script, stepsOf } from './script.ts';
 import { withoutVolatile } from './volatile.ts';
 
 export const RELEASES_FOLDER: string = join(import.meta.dirname, '..');
-export const RELEASES: string[] = readdirSync(RELEASES_FOLDER).filter((name) => /^\d+$/.test(name));
+/** From the oldest to the newest. */
+export const RELEASES: string[] = readdirSync(RELEASES_FOLDER)
+  .filter((name) => /^\d+$/.test(name))
+  .sort((a, b) => Number(a) - Number(b));
 
 export interface Recording {
   files: Record<string, string>;

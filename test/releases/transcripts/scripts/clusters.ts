@@ -28,7 +28,7 @@ export const CLUSTERS: Record<string, Script> = {
     isInGate: true,
     steps: `
       raftdeck --version
-      differs from 1 2 3 4 5 6 7 8 9 10 in stdout: the version has changed
+      differs from 1 2 3 4 5 6 7 8 9 10 11 in stdout: the version has changed
       raftdeck clusters create dev --nodes 1 --base-port $PORT0 ${COMMON}
       ${VERSION}
       observe $URL0

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { ChildProcessLauncher } from './launcher.ts';
 import {
   NODE_EXEC_ARGV,
@@ -11,7 +11,7 @@ import {
 } from './node-runtime.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'raftdeck-runtime-'));
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 it('the node starts with its V8 and allocator settings, and user variables take precedence', async () => {
   const path = join(dir, 'entry.mjs');

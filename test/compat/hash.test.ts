@@ -73,12 +73,14 @@ compatSuite('HashKV', [], (compat) => {
 
   compat('matches etcd after all keys are deleted', (target) =>
     withClients(target, async (clients) => {
+      await clients.grant(0x5678n, 600);
+      await clients.put({ key: bytes('leased'), value: bytes('y'), lease: 0x5678n });
       await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
       const deleted = await sums(clients);
       await clients.set('new', '1');
       await clients.compact((await clients.revision()) - 1, true);
       const compacted = await sums(clients);
-      await clients.revoke(0x1234n);
+      await clients.revoke(0x5678n);
       return [deleted, compacted, await sums(clients)];
     }),
   );

@@ -193,7 +193,8 @@ describe('members with peer TLS', () => {
   it('reject a member with a certificate from another CA, and both sides log the failure', async () => {
     const last = cluster.at(2);
     await last.kill();
-    certFlags('peer-', makeCertificate(LOCAL), 'own-');
+    const issuer = makeCertificate({ commonName: 'another CA', isAuthority: true, days: 2 });
+    certFlags('peer-', makeCertificate({ ...LOCAL, issuer }), 'own-');
     last.run(...own);
     await cluster.at(0).process.waitForLog('its certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE');
     await last.process.waitForLog('peer unreachable');

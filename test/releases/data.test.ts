@@ -133,25 +133,38 @@ function describeData(release: string): void {
       expect(output).toBe(files.map((file) => `${file}: OK\n`).join(''));
     });
 
+    // Each step has a stream or a verb, and the number of keys that it leaves.
     it.each([
-      ['undoes a finished delete', 'keys.bulkUndo', 'b1', '/deleted/', 3],
-      ['undoes a finished import', 'keys.bulkUndo', 'b2', '/imported/', 0],
-      ['resumes a cancelled import', 'keys.goOn', 'b3', '/resumed/', MANY],
-      ['undoes the import that it resumed', 'keys.bulkUndo', 'b3', '/resumed/', 0],
-      ['undoes a cancelled move', 'keys.bulkUndo', 'b4', '/moved/', MANY],
-    ])('%s', async (_, stream, id, prefix, count) => {
-      const progress = await app.follow(stream, { clusterId, id });
-      expect(progress.at(-1)).toMatchObject({ ended: 'done', conflicts: 0 });
-      expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+      ['undoes a finished delete', 'b1', '/deleted/', { 'keys.bulkUndo': 3 }],
+      ['undoes a finished import', 'b2', '/imported/', { 'keys.bulkUndo': 0 }],
+      [
+        'resumes and then undoes a cancelled import',
+        'b3',
+        '/resumed/',
+        { 'keys.goOn': MANY, 'keys.bulkUndo': 0 },
+      ],
+      ['undoes a cancelled move', 'b4', '/moved/', { 'keys.bulkUndo': MANY }],
+    ])('%s', async (_, id, prefix, steps) => {
+      for (const [stream, count] of Object.entries(steps)) {
+        const progress = await app.follow(stream, { clusterId, id });
+        expect(progress.at(-1)).toMatchObject({ ended: 'done', conflicts: 0 });
+        expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+      }
     });
 
     it.each([
-      ['undoes a finished command', 'undo', 'b1', '/cli-deleted/', 3],
-      ['resumes a killed command', 'go-on', 'b2', '/cli-killed/', 0],
-      ['undoes the command that it resumed', 'undo', 'b2', '/cli-killed/', MANY],
-    ])('%s, with the cluster selected by its address', async (_, verb, id, prefix, count) => {
-      await command(ROOT, ['keys', verb, id, ...addressFlags(home)]);
-      expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+      ['undoes a finished command', 'b1', '/cli-deleted/', { undo: 3 }],
+      [
+        'resumes and then undoes a killed command',
+        'b2',
+        '/cli-killed/',
+        { 'go-on': 0, undo: MANY },
+      ],
+    ])('%s, with the cluster selected by its address', async (_, id, prefix, steps) => {
+      for (const [verb, count] of Object.entries(steps)) {
+        await command(ROOT, ['keys', verb, id, ...addressFlags(home)]);
+        expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+      }
     });
 
     it.each(
@@ -170,16 +183,17 @@ function describeData(release: string): void {
     it.each(
       isSinceFifth
         ? [
-            ['undoes', 'undo', 'b1', OVERLAPPED[0], MANY],
-            ['resumes', 'resume', 'b2', OVERLAPPED[1], 0],
-            ['resumes and then undoes', 'undo', 'b2', OVERLAPPED[1], MANY],
+            ['undoes', 'b1', OVERLAPPED[0], { undo: MANY }],
+            ['resumes and then undoes', 'b2', OVERLAPPED[1], { resume: 0, undo: MANY }],
           ]
         : [],
     )(
       '%s a command that was killed with several writes in flight',
-      async (_, verb, id, prefix, count) => {
-        await command(ROOT, ['keys', verb, id, ...distantFlags(home)]);
-        expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+      async (_, id, prefix, steps) => {
+        for (const [verb, count] of Object.entries(steps)) {
+          await command(ROOT, ['keys', verb, id, ...distantFlags(home)]);
+          expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+        }
       },
     );
 
@@ -247,7 +261,7 @@ function describeData(release: string): void {
 
   describe.runIf(Number(release) >= 9)('flags, seeds and resets', () => {
     // The definitions name their snapshots by absolute paths, which a move makes stale.
-    const moved = join(home, 'moved');
+    const moved = join(home, 'relocated');
     beforeAll(() => {
       mkdirSync(moved);
       renameSync(setupFolder(home), setupFolder(moved));

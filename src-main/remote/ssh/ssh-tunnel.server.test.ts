@@ -180,6 +180,9 @@ describe.skipIf(!hasSshd)('SshTunnel', () => {
 
   it('carries several concurrent connections to a member', async () => {
     const ssh = new Ssh();
+    ssh.questions.follow(([question]) => {
+      if (question !== undefined) ssh.questions.answer(question.id, 'yes');
+    });
     const tunnel = new SshTunnel('bastion', ssh);
     const port = Number(new URL(etcd.clientUrl).port);
     const streams = await Promise.all([1, 2, 3].map(() => tunnel.open('127.0.0.1', port)));

@@ -266,7 +266,19 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
     watch.close();
   });
 
+  async function putTwoKeys(prefix: string): Promise<void> {
+    for (const key of [`${prefix}1`, `${prefix}2`]) {
+      await client.call('keys.put', { clusterId: 'dev', key: bytes(key), value: bytes('v') });
+    }
+    // Every member then has both keys.
+    await until(
+      'the members agree',
+      async () => (await client.call('storage.hashes', { clusterId: 'dev' })).verdict === 'equal',
+    );
+  }
+
   it('lists keys although no member knew a leader at first', async () => {
+    await putTwoKeys('l/');
     const rule = { code: 'NoLeader', outcome: 'unsent', elsewhere: true, endpoint: '' } as const;
     const { etcd } = app.clusters.get('dev');
     const asked = etcd
@@ -274,7 +286,7 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
       .map((channel) =>
         vi.spyOn(channel, 'unary').mockRejectedValueOnce(new RemoteError(rule, 'no leader')),
       );
-    const list = { clusterId: 'dev', prefix: bytes('w/'), limit: 10 };
+    const list = { clusterId: 'dev', prefix: bytes('l/'), limit: 10 };
     expect(await client.call('keys.list', list)).toMatchObject({ count: 2 });
     for (const unary of asked) {
       expect(unary).toHaveBeenCalled();
@@ -284,6 +296,7 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
 
   it('reports a lost quorum, and still reads keys from the remaining member', async () => {
     const clusterId = 'dev';
+    await putTwoKeys('r/');
     await client.call('nodes.kill', { clusterId, node: 'n1' });
     await client.call('nodes.kill', { clusterId, node: 'n2' });
     const overview = await client.overviewWhere(
@@ -295,10 +308,10 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
     const put = client.call('keys.put', { clusterId, key: bytes('q'), value: bytes('v') });
     await expect(put).rejects.toMatchObject({ code: 'NoLeader' });
     // The keys can still be read from the last running member.
-    const prefix = bytes('w/');
+    const prefix = bytes('r/');
     const { rows, count } = await client.call('keys.list', { clusterId, prefix, limit: 10 });
     expect([rows.length, count]).toEqual([2, 2]);
-    expect(await client.call('keys.get', { clusterId, key: bytes('w/2') })).toMatchObject({
+    expect(await client.call('keys.get', { clusterId, key: bytes('r/2') })).toMatchObject({
       valueBytes: 1,
     });
     const folders = { clusterId, prefixes: [prefix], revision: 0 };

@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
@@ -21,17 +21,22 @@ let client: TestClient;
 let remote: TestMember;
 
 describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
-  beforeAll(async () => {
+  beforeEach(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-app-'));
     remote = await startMember('etcd', ['--quota-backend-bytes', '16777216']);
     app = await openApp(join(dir, 'data'));
     client = new TestClient(app);
   });
-  afterAll(async () => {
+  afterEach(async () => {
     await app?.close();
     await remote?.dispose();
     await rm(dir, { recursive: true, force: true });
   });
+
+  async function addConnection(): Promise<string> {
+    const profile = { name: 'staging', endpoints: [remote.clientUrl] };
+    return (await client.call('clusters.addRemote', profile)).id;
+  }
 
   it('tests reachable and unreachable endpoints before a connection is added', async () => {
     const endpoint = remote.clientUrl.replace('http://', '');
@@ -88,8 +93,7 @@ describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
   });
 
   it('reports an exceeded quota with a hint, and recovers after compacting and defragmenting', async () => {
-    const [cluster] = await client.call('clusters.list', {});
-    const clusterId = cluster?.id ?? '';
+    const clusterId = await addConnection();
     const storage = client.open('storage.follow', { clusterId });
     const value = new Uint8Array(1024 * 1024);
     // etcd updates its size on commit, ten times a second, so a fast disk can far exceed the quota.
@@ -119,8 +123,15 @@ describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
   });
 
   it('reports space usage and the effect of a compaction, and saves a verified snapshot', async () => {
-    const [cluster] = await client.call('clusters.list', {});
-    const clusterId = cluster?.id ?? '';
+    const clusterId = await addConnection();
+    for (const name of ['big', 'small']) {
+      const { revision } = await client.call('keys.put', {
+        clusterId,
+        key: bytes(name),
+        value: bytes('v'),
+      });
+      await client.call('storage.compact', { clusterId, revision, physical: true });
+    }
     const follow = client.open('storage.follow', { clusterId });
     const known = await until('the compacted revision is known', () =>
       follow.items.find((view) => view.compactRevision !== null),
@@ -171,8 +182,7 @@ describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
   });
 
   it('reports a killed cluster as unreachable, and reconnects automatically', async () => {
-    const [cluster] = await client.call('clusters.list', {});
-    const id = cluster?.id ?? '';
+    const id = await addConnection();
     await client.overviewWhere(id, hasLeader, 'there is a leader');
     await remote.kill();
     const gone = await client.overviewWhere(
@@ -193,9 +203,7 @@ describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
     'follows thousands of leases, and reads keys only for the leases in view',
     inFull,
     async () => {
-      // The second tier runs this test without the earlier ones, so it adds its own connection.
-      const profile = { name: 'leases', endpoints: [remote.clientUrl] };
-      const { id: clusterId } = await client.call('clusters.addRemote', profile);
+      const clusterId = await addConnection();
       const total = 2_000;
       const batch = 200;
       for (let i = 0; i < total; i += batch) {

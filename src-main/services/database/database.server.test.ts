@@ -76,6 +76,7 @@ describe.skipIf(!hasPostgres)('the app with nodes on a database', () => {
   });
 
   it('reports a killed node as down, and keeps writing without a majority', async () => {
+    await where(isHealthy, 'both serve');
     await nodes.at(1).kill();
     const { cluster, nodes: seen } = await where(
       (o) => o.nodes.some(({ reach }) => reach === 'silent'),

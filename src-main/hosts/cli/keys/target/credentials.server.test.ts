@@ -303,6 +303,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
   });
 
   it('are not replaced by those of another running command', async () => {
+    await put('/secret/x', ['--endpoints', remote.address, ...ROOT]);
     const dataDir = join(dir, 'shared');
     const first = {
       dataDir,

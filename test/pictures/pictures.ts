@@ -207,7 +207,22 @@ test('notes', ownApp, async ({ page, company: _ }) => {
   await take(page, 'notes', 900);
 });
 
-test('raft and incident-isolated', ownApp, async ({ page, company: _ }) => {
+test('raft', ownApp, async ({ page, target: { client } }) => {
+  for (let rate = 1; rate <= 8; rate++) await client.put('/config/rate', String(rate));
+  await goTo(page, 'raft');
+  await collectSamples(page, 10);
+  await page.getByTestId('open-lab').click();
+  await page.getByRole('tab', { name: 'Scenarios' }).click();
+  await page.getByTestId('scenario-minority-partition').getByRole('button').click();
+  for (const step of [0, 1]) {
+    await page.getByTestId('scenario-step').nth(step).getByTestId('scenario-next').click();
+  }
+  await expect(page.getByTestId('raft-sentence')).toContainText('will be replaced');
+  await collectSamples(page, 3);
+  await take(page, 'raft', 720);
+});
+
+test('incident-isolated', ownApp, async ({ page, company: _ }) => {
   await goTo(page, 'raft');
   await collectSamples(page, 20);
   const leader = page.locator('[data-testid="raft-members"] [role="row"][data-role="leader"]');
@@ -215,7 +230,6 @@ test('raft and incident-isolated', ownApp, async ({ page, company: _ }) => {
   await inject(page, 'isolate', name);
   await expect(page.getByTestId(`raft-${name}`)).not.toHaveAttribute('data-role', 'leader');
   await expect(leader).toHaveCount(1);
-  await take(page, 'raft', 720);
   await goTo(page, 'overview');
   await expect(finding(page, 'member-isolated')).toContainText(name);
   await take(page, 'incident-isolated', 720);

@@ -104,7 +104,10 @@ describe('what to expect', inFull, () => {
   }
 
   test.each(chosenPairs())('agrees with a write after %j and %j', async (first, second) => {
-    await client.call('faults.heal', { clusterId });
+    // A node whose disk failed in the previous trial may still be starting.
+    await until('the faults are healed', () =>
+      client.call('faults.heal', { clusterId }).catch(() => undefined),
+    );
     const isHealthy = (view: RaftView) =>
       caughtUp(view) &&
       activeFaults(view).length === 0 &&

@@ -43,7 +43,7 @@ export function cellOf(log: NodeLogView, index: number): LogCell {
 }
 
 export function gridOf(view: RaftView, columns: number): LogGrid {
-  const logs = view.logs?.nodes ?? [];
+  const logs = alignedLogs(view);
   const newest = Math.max(0, ...logs.map(({ lastIndex }) => lastIndex));
   const oldest = Math.min(newest, ...logs.map(({ terms }) => terms[0]?.index ?? newest));
   // Under load, the columns end a little earlier, so that every follower still fills half of its row.
@@ -67,6 +67,20 @@ export function gridOf(view: RaftView, columns: number): LogGrid {
     };
   });
   return { indexes, rows };
+}
+
+/**
+ * Ends the followers' logs where the leader's does. A follower that was read a moment later would otherwise seem to
+ * have entries of the leader's term before the leader has them.
+ */
+function alignedLogs({ logs, leader }: RaftView): NodeLogView[] {
+  const nodes = logs?.nodes ?? [];
+  const leading = nodes.find(({ node, staleSinceMs }) => node === leader && staleSinceMs === null);
+  if (leading === undefined) return nodes;
+  const { lastIndex } = leading;
+  const isReadLater = (log: NodeLogView) =>
+    log.lastIndex > lastIndex && termAt(log, log.lastIndex) === termAt(leading, lastIndex);
+  return nodes.map((log) => (isReadLater(log) ? { ...log, lastIndex } : log));
 }
 
 function isFollowing({ members, leader }: RaftView, { node, staleSinceMs }: NodeLogView): boolean {

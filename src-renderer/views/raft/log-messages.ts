@@ -21,8 +21,8 @@ const en = {
   cell_conflicting: 'Entry {index}, term {term}, conflicts with the leader’s log',
   cell_compacted: 'Entry {index}, compacted',
   gap: {
-    one: 'Ends at entry {index}, {n} entry behind',
-    other: 'Ends at entry {index}, {n} entries behind',
+    one: 'Ends at entry {index}, which is {n} entry behind',
+    other: 'Ends at entry {index}, which is {n} entries behind',
   },
   hasMore: 'Continues to entry {index}',
   stale: 'No response since {time}, so this row is old',

@@ -63,6 +63,12 @@ describe('the grid', () => {
     ]);
   });
 
+  test('ends a follower’s row with the leader’s, unless its entries are from another term', () => {
+    const later = log('n2', 25, { terms });
+    const { rows } = gridOf(view([n1, later, log('n3', 22, { commit: 17, conflictIndex: 18 })]), 6);
+    expect(rows.map(({ cells }) => cells.at(-1)?.index)).toEqual([20, 20, 22]);
+  });
+
   test('keeps a follower visible that was read a moment earlier', () => {
     const { rows } = gridOf(view([log('n1', 5_000), log('n2', 4_936)]), 10);
     expect(rows).toMatchObject([

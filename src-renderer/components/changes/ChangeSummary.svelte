@@ -22,8 +22,8 @@ interface Props {
 const { summary, isChanged, fallback = '', sides }: Props = $props();
 const w = useMessages(valueMessages);
 
-/** A field's path, and its value. */
-const FIELD = /^(\S+:) (.+)$/s;
+/** A field's path, and its value. A quoted line has no path. */
+const FIELD = /^(?!")(\S+:) (.+)$/s;
 /** Values that differ only in this many last characters are cut at their start. */
 const TAIL_CHARS = 5;
 /** Rewriting a value of this size fills the database, so its size is shown even if nothing has changed. */

@@ -54,6 +54,49 @@ test('Watch names only the changed field, and aligns the members', async ({
   await expect(events).toHaveCount(1);
 });
 
+test('History and Compare name a broken value and a masked field, and find a removed setting', async ({
+  page,
+  target: { client },
+}) => {
+  const limits = Array.from({ length: 200 }, (_, i) => `app.feature.f${i}.limit=80\n`).join('');
+  const writes: [name: string, before: string, after: string][] = [
+    ['a.env', 'DB_PASSWORD=one\nLOG_LEVEL=info', 'DB_PASSWORD=two\nLOG_LEVEL=debug'],
+    ['b.json', '{"up": true, "weight": 1}', "{'up': True, 'weight': 5}"],
+    ['c.yaml', 'db:\n  host: pg\n  port: 5432\n', 'db:\n  host: pg\n\tport: 5432\n'],
+    ['d.properties', `${limits}pool.size=5`, `${limits}pool.size=9`],
+    ['routes/7', '{"uri":"/a","plugins":{"key-auth":{}}}', '{"uri":"/a","plugins":{}}'],
+  ];
+  for (const [name, before] of writes) await client.put(`/config/${name}`, before);
+  for (const [name, , after] of writes) await client.put(`/config/${name}`, after);
+  const rows = [
+    /DB_PASSWORD:\s*masked\s*·\s*LOG_LEVEL:\s*info\s*→\s*debug/,
+    /no longer valid JSON\s*·\s*weight:\s*1\s*→\s*5/,
+    /no longer valid YAML/,
+    /pool.size:\s*5\s*→\s*9/,
+    /plugins.key-auth:\s*masked/,
+  ];
+  await goTo(page, 'history');
+  const entries = page.getByTestId('history-entry');
+  const changed = entries.filter({ hasText: /Changed\s*\/config\// });
+  await expect(changed.first()).toContainText('routes/7');
+  for (const [i, row] of rows.toReversed().entries()) await expect(entries.nth(i)).toHaveText(row);
+  await screenshots(page, 'history-broken-and-masked');
+  await page.keyboard.press('/');
+  await page.keyboard.type('key-auth');
+  await expect(entries.nth(1)).toHaveText(/Created.*routes\/7/s);
+  await expect(entries.first()).toHaveText(/Changed.*routes\/7/s);
+  await page.keyboard.press('ControlOrMeta+A');
+  await page.keyboard.press('Backspace');
+  await entries.filter({ hasText: 'DB_PASSWORD' }).first().click();
+  await page.getByTestId('history-more').click();
+  await page.getByTestId('menu-compare-since').click();
+  await expect(page.getByTestId('diff-row')).toContainText([
+    /DB_PASSWORD:\s*masked/,
+    ...rows.slice(1),
+  ]);
+  await screenshots(page, 'diff-broken-and-masked');
+});
+
 test('the review names the edited route, and keeps its confirmation beside other routes', async ({
   page,
   target: { client },

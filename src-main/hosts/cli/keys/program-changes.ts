@@ -81,7 +81,7 @@ function filtered(command: Command): Command {
     .option('--deleted', 'only deletions')
     .option(
       '--search <text>',
-      'only revisions with all these words in a key or its value; may be repeated',
+      'only revisions with all these words in a key, its value or its previous value; may be repeated',
       severalNonEmpty,
     )
     .option('--since <duration>', 'only the changes of this period, as in 10m or 1h', durationMs)

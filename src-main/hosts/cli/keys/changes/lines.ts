@@ -80,7 +80,7 @@ export function entryJson(entry: HistoryEntry): string {
 
 /** Describes a write on one line, as the window's rows do. */
 export function summaryText(summary: ValueSummary): string {
-  const { left, right, lines, others = [], manager, sizesBytes } = summary;
+  const { left, right, lines, others = [], manager, sizesBytes, brokenFormat } = summary;
   const isChanged = sizesBytes.length > 1;
   const describe = (one: Pick<DiffSummary, 'left' | 'right'>): string => {
     if (one.left !== null && one.right !== null) return `${one.left} -> ${one.right}`;
@@ -89,16 +89,17 @@ export function summaryText(summary: ValueSummary): string {
   };
   const first = left === null && right === null ? withoutText(summary) : describe(summary);
   const hidden = lines - 1 - others.length;
+  const warning = brokenFormat === undefined ? [] : [`no longer valid ${brokenFormat}`];
   return displayText(
-    [first, ...others.map(describe)].join('; ') +
+    [...warning, first, ...others.map(describe)].join('; ') +
       (hidden > 0 ? ` and ${hidden} more` : '') +
       (manager === undefined ? '' : ` (by ${manager})`),
   );
 }
 
 function withoutText(summary: ValueSummary): string {
-  const { isMasked, isSame, isEncrypted, sizesBytes } = summary;
-  if (isMasked) return '(masked)';
+  const { isMasked, maskedField, isSame, isEncrypted, sizesBytes } = summary;
+  if (isMasked) return maskedField === undefined ? '(masked)' : `${maskedField}: (masked)`;
   if (isSame) return '(same value)';
   if (summary.isReformatted) return '(only order or formatting differs)';
   if (isEncrypted) return '(encrypted)';

@@ -127,6 +127,23 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       },
     );
 
+    it('move one at a time if a postponed move still finds one port taken', inFull, async () => {
+      const { folder, port, ok, fails, mode } = await workspace();
+      await ok(`clusters create shop --port ${port} --seed keys.json --engine ${engine}`);
+      await ok('clusters stop shop');
+      const old = peerPortsIn(folder);
+      await occupy(old.slice(0, 1));
+      const release = await occupy(old.slice(1));
+      await fails('clusters start shop', 'Stop that process, and start this cluster once.');
+      release();
+      for (const keptCount of [2, 0]) {
+        expect((await ok('clusters start shop')).stdout).toContain('3 of 3 nodes up');
+        expect(peerPortsIn(folder).filter((one) => old.includes(one))).toHaveLength(keptCount);
+        expect(await mode()).toBe('seeded');
+        await ok('clusters stop shop');
+      }
+    });
+
     it('move off their peer ports after the hint has been followed', inFull, async () => {
       const { dir, port, start, ok, fails, mode } = await workspace();
       const line = `up --json --data-dir shop --port ${port} --engine ${engine}`;

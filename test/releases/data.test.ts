@@ -351,12 +351,15 @@ function describeData(release: string): void {
       expect((await run('keys', 'get', '/after-reset', '--cluster', 'moved')).value).toBe('kept');
       await run('clusters', 'reset', 'moved', '--raise-revision', '--yes');
       await run('keys', 'put', '/new', 'yes', '--cluster', 'moved');
-      const { mod_revision } = await run('keys', 'get', '/new', '--cluster', 'moved');
-      expect(Number(mod_revision)).toBeGreaterThan(RAISE + SERVED_REVISION);
+      const { modRevision } = await run('keys', 'get', '/new', '--cluster', 'moved');
+      expect(modRevision).toBeGreaterThan(RAISE + SERVED_REVISION);
     });
 
     it('completes a move that waited for a quorum', async () => {
       const before = await peerPortsOf(home, 'waiting');
+      // The cluster `orders` may have one of these ports, and that node then moves first.
+      await start('waiting');
+      await run('clusters', 'stop', 'waiting');
       await start('waiting');
       const after = await peerPortsOf(home, 'waiting');
       expect(after.filter((port) => before.includes(port))).toEqual([]);

@@ -105,7 +105,7 @@ export async function startOnOtherPeerPorts(
     });
     return warning('peersNotMoved', error);
   }
-  await recordPeersMoved(clusterDir);
+  if (moved.length === nodes.length) await recordPeersMoved(clusterDir);
   await start();
   try {
     await dropOldPorts(cluster);

@@ -34,9 +34,9 @@ export async function nodesToMove(supervisor: ClusterSupervisor): Promise<NodeDe
     if ((await probePort(node.peerPort)) !== null) taken.push(node);
   }
   const marker = join(clusterDir, MARKER);
-  if (!needsQuorum(supervisor) || taken.length < nodes.length / 2) {
-    return existsSync(marker) ? nodes : taken;
-  }
+  if (!needsQuorum(supervisor) || taken.length === 0) return existsSync(marker) ? nodes : taken;
+  // A node that misses the move recognizes its cluster by the ports of the others, so those must stay this time.
+  if (taken.length < nodes.length / 2) return taken;
   return supervisor.requireFreePorts().then(
     () => [],
     async (error: CodedError) => {

@@ -195,9 +195,15 @@ async function withFullOutput(args: string[], onMessage = (_: string): void => {
   return { code, stderr };
 }
 
-function expectFailure(result: { code: number; stderr: string }, hint: string, code = 1): void {
-  expect(result.stderr.match(FAILURE), result.stderr).toEqual([expect.stringContaining(hint)]);
-  expect(result.code).toBe(code);
+function expectFailure(
+  result: { code: number; stderr: string },
+  hint: string,
+  code = 1,
+  line = '',
+): void {
+  const context = `${line}\n${result.stderr}`;
+  expect(result.stderr.match(FAILURE), context).toEqual([expect.stringContaining(hint)]);
+  expect(result.code, context).toBe(code);
 }
 
 it('has a case for every command', () => {
@@ -215,20 +221,20 @@ describe('with an output that cannot be written', () => {
     expectFailure(await withFullOutput(['--version']), INCOMPLETE);
   });
 
-  it.each(ON_KEYS)('%s %s fails', async (command, args, hint) => {
-    const result = await withFullOutput([...(await argumentsOf(command, args)), ...onFirst]);
-    // As with diff(1), 1 would mean that the keys differ.
-    expectFailure(result, hint, command === 'keys diff' ? 2 : 1);
-  });
+  async function expectAllToFail(rows: Row[], target: string[]): Promise<void> {
+    for (const [command, args, hint] of rows) {
+      const result = await withFullOutput([...(await argumentsOf(command, args)), ...target]);
+      // As with diff(1), 1 would mean that the keys differ.
+      expectFailure(result, hint, command === 'keys diff' ? 2 : 1, `${command} ${args}`);
+    }
+  }
 
-  const inDataFolder = async (...[command, args, hint]: Row): Promise<void> => {
-    const all = [...(await argumentsOf(command, args)), '--data-dir', dataDir];
-    expectFailure(await withFullOutput(all), hint);
-  };
-  it.each(ON_DATA_FOLDER)('%s %s fails', inDataFolder);
-  describe('on local clusters', inFull, () => {
-    it.each(ON_CLUSTERS)('%s %s fails', inDataFolder);
-  });
+  const inDataFolder = ['--data-dir', dataDir];
+  it('each command on keys fails', () => expectAllToFail(ON_KEYS, onFirst));
+  it('each command on connections fails', () => expectAllToFail(ON_DATA_FOLDER, inDataFolder));
+  it('each command on local clusters fails', inFull, () =>
+    expectAllToFail(ON_CLUSTERS, inDataFolder),
+  );
 
   it.for(['resume', 'go-on'])('keys cancel and keys %s fail', inFull, async (verb) => {
     const lines = Array.from({ length: 3_000 }, (_, i) => `{"key":"/many/${i}","value":""}\n`);

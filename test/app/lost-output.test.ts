@@ -60,6 +60,8 @@ const ON_KEYS: Row[] = [
   ['keys put-away', 'OPERATION', CHANGED],
   ['leases', '', INCOMPLETE],
   ['requests', '--own', INCOMPLETE],
+  ['status', '', INCOMPLETE],
+  ['members list', '', INCOMPLETE],
   ['members update', 'm0 --peer-urls URL --force', CHANGED],
 ];
 

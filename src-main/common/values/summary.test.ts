@@ -208,7 +208,7 @@ it.each([
   ['a = {b = 1}', 'a = {b = 1,}', 'a = {b = 1} → a = {b = 1,}'],
   ['db:\n  a: 1\n  b: 2', 'db:\n  a: 1\n b: 2', 'not YAML · db: "  b: 2" → " b: 2"'],
   ['db:\n  a: 1\n  b: 2', 'db:\n  a: 1\n\tb: 2', 'not YAML · db: "  b: 2" → "\\tb: 2"'],
-  ['a: 1\nb: 2', 'a: 1\nb: 2\na: 3', 'not YAML · + a: 3'],
+  ['a: 1\nb: [2]', 'a: 1\nb: [2]\na: 3', 'not YAML · + a: 3'],
   ['a: !T\n  b: 1', 'a: !T\n  b: "1', 'not YAML · a.b: 1 → "1'],
   ['a: 1\n', 'a: 1\n---\n', '+ ---'],
   ['token: a\nb: 1', 'token: "a\nb: 1', 'not YAML · masked'],
@@ -216,7 +216,14 @@ it.each([
   ['server.port=8080', 'server.port=http', 'server.port: 8080 → http'],
   ['a: {{ .a }}', 'a: {{ .a }}\n{{- end }}', '+ {{- end }}'],
   ['Backup failed: disk', 'Backup failed: a: b', 'Backup failed: disk → a: b'],
+  ['[s]\nworkers = 4', '[s]\nworkers = auto', 's.workers: 4 → auto'],
+  ['since=2026-01-01\nn=1', 'since=never\nn=1', 'since: 2026-01-01 → never'],
+  ['name="shop"', 'name="shop"\nhost=db', '+ host: db'],
+  ['error: timeout', 'error: "a" not found', 'error: timeout → "a" not found'],
+  ['db.host: pg\ncors: a', 'db.host: pg\ncors: *', 'cors: a → *'],
+  ['Subject: hi\nFrom: a', 'Subject: Re: hi\nFrom: a', 'Subject: hi → Re: hi'],
   // At least one parser of settings reads these differently.
+  ['db.host: pg\nn: 1', 'db.host: "pg"\nn: 1', 'db.host: pg → "pg"'],
   ['a.port=80\nb=pg', 'a.port="80"\nb=pg', 'a.port: 80 → "80"'],
   ['COLOR="#f00"', 'COLOR=#f00', 'COLOR: "#f00" → #f00'],
   ['a=x\nb=y', 'a=x \nb=y', '"a=x" → "a=x "'],
@@ -228,6 +235,8 @@ it.each([
 
 it.each([
   ['/app.properties', 'a: x', 'a: "x"', 'a: x → "x"'],
+  ['/app.yml', 'a: x', 'a: "x"', 'reformatted'],
+  ['/app.yaml', 'a: x', 'a: *', 'not YAML · a: x → *'],
   ['/app.ini', 'port = 1', 'port = x', 'port: 1 → x'],
   ['/app.toml', 'port=1', 'port=x', 'not TOML · port: 1 → x'],
 ])('takes the format from the name %s', async (key, before, after, row) => {

@@ -109,8 +109,11 @@ it.each(Object.entries(FORMATS))(
         counts.reformatted++;
         expect(isDeepStrictEqual(data, parse(before)), context).toBe(true);
       }
-      // YAML in flow style looks like broken JSON, and TOML that has only numbers like properties.
-      const isAmbiguous = format === 'YAML' ? before.startsWith('{') : /^[\w=\n]*$/.test(before);
+      // YAML in flow style looks like broken JSON, and TOML without texts, lists or spaces like other settings.
+      const isAmbiguous =
+        format === 'YAML'
+          ? before.startsWith('{')
+          : format === 'TOML' && !/= "|= ?[[{]|^\[.*="/ms.test(before);
       if (hasSyntax && !isAmbiguous)
         expect(summary.brokenFormat, context).toBe(data === undefined ? format : undefined);
     }

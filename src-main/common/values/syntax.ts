@@ -4,16 +4,21 @@
  */
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import { displayBytes } from '../escapes.ts';
-import { mayBeToml, startsLikeSettings, type ValueTree } from './tree/read.ts';
-import { normalizeSettings } from './tree/read-settings.ts';
+import { startsLikeSettings, type ValueTree } from './tree/read.ts';
+import { normalizeSettings, VARIABLE } from './tree/read-settings.ts';
 import { isValidToml } from './tree/read-toml.ts';
 import { isValidYaml } from './tree/read-yaml.ts';
 
 const BOM = '\ufeff';
 const LONE_CR = /\r(?!\n)/;
 const JSON_START = /^\s*[{[]/;
-/** A single line such as `Backup failed: disk full`, which is valid YAML by accident. */
-const SENTENCE = /^[\w[][^\n:]* [^\n]*: [^\n]*\n?$/;
+/** A text, a list or a table as TOML writes them. Numbers and booleans alone are just as likely to be INI. */
+const TOML_SYNTAX = /= +["']|= *[[{]|^\[\[/m;
+/** Nesting, a document marker, a quote or a bracket. Other `name: text` lines may be properties, headers or a message. */
+const YAML_SYNTAX = /^[ \t]+\S|^---|:\r?\n- |(?:: |^- ) *["'[{|>]/m;
+/** A line other than a comment or a `name: text` without indentation. */
+const NOT_A_PROPERTY = /^(?![ \t]*$|#|[\w.-]+: +[^\s[{|>!&])/m;
+const YAML_KEY = /\.ya?ml$/i;
 /** The key of a file whose quotes belong to its values, even if it happens to be valid TOML or YAML. */
 const SETTINGS_KEY = /\.(?:properties|env|ini|cnf)$/i;
 
@@ -35,11 +40,21 @@ export function findBrokenFormat(
   const name = displayBytes(key);
   if (readAs === 'toml' || readAs === 'yaml' || SETTINGS_KEY.test(name)) return undefined;
   if (startsLikeSettings(before)) {
-    const isMeant = mayBeToml(before) || name.endsWith('.toml');
+    const isMeant = name.endsWith('.toml') || looksLikeToml(before);
     return isMeant && isValidToml(before) && isValidToml(after) === false ? 'TOML' : undefined;
   }
-  if (JSON_START.test(before) || SENTENCE.test(before)) return undefined;
+  // A single line such as `error: "a" not found` is a message.
+  const isMeant =
+    YAML_KEY.test(name) ||
+    (before.trim().includes('\n') && [before, after].some((text) => YAML_SYNTAX.test(text)));
+  if (!isMeant || JSON_START.test(before)) return undefined;
   return isValidYaml(before) && isValidYaml(after) === false ? 'YAML' : undefined;
+}
+
+/** Without spaces or a section, `name="shop"` is more likely a variable of a shell. */
+function looksLikeToml(text: string): boolean {
+  if (VARIABLE.test(text)) return false;
+  return TOML_SYNTAX.test(text) || (/^\[/m.test(text) && /=["']/.test(text));
 }
 
 /** Returns whether texts with the same fields are certainly the same data for the program that reads them. */
@@ -55,6 +70,7 @@ export function isSameForParsers(
   if (SETTINGS_KEY.test(displayBytes(key))) return isSame(normalizeSettings);
   switch (readAs) {
     case 'yaml':
+      if (mayBeProperties(key, sources) && !isSame(normalizeSettings)) return false;
       // Some parsers reject a tab that the standard allows, and an empty document after the first one.
       return isSame((text) => [
         text.includes('\t'),
@@ -71,6 +87,11 @@ export function isSameForParsers(
     default:
       return false;
   }
+}
+
+/** Java reads lines such as `db.host: pg` too, and keeps their quotes and final spaces. */
+function mayBeProperties(key: Uint8Array, [before]: readonly [string, string]): boolean {
+  return !YAML_KEY.test(displayBytes(key)) && !NOT_A_PROPERTY.test(before);
 }
 
 function isJson(text: string): boolean {

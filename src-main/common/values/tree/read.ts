@@ -30,7 +30,7 @@ export function startsLikeSettings(text: string): boolean {
 }
 
 /** Variables and lines such as `pool.size=8` can be valid TOML, but are rarely meant as that. Its parser is also slow. */
-export function mayBeToml(text: string): boolean {
+function mayBeToml(text: string): boolean {
   return !VARIABLE.test(text) && TOML_LINE.test(text);
 }
 

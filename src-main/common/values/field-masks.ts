@@ -7,7 +7,7 @@
 import { isTrivial, mentionsCredential } from './credentials.ts';
 import { shortenObjectPath } from './field-names.ts';
 import { CHECKED_CHARS } from './preview.ts';
-import { findItemName, findSensitivePath, type IsSecret } from './sensitive-paths.ts';
+import { findItemName, findSensitivePath, type IsSecret, unquote } from './sensitive-paths.ts';
 import { type Difference, isInPlace } from './tree/differences.ts';
 import type { ValueTree } from './tree/read.ts';
 import { LINE_FIELD, pathOfLine } from './tree/read-lines.ts';
@@ -22,11 +22,16 @@ import {
   type ValueNode,
 } from './tree/tree.ts';
 
+/** A shorter credential is a part of other texts by chance. */
+const MIN_EMBEDDED_CHARS = 6;
+const MANY_REPEATS = 200;
+
 export interface Comparison {
   kind: 'plain' | 'object' | 'wire';
   isSecret: IsSecret;
   trees: readonly [before: ValueTree, after: ValueTree];
   texts: readonly [before: string, after: string];
+  differences: readonly Difference[];
   /** The value that contains the compared texts. Its `texts` decide about a change that reveals too little itself. */
   outer: { path: readonly string[]; texts: readonly string[] };
 }
@@ -58,12 +63,15 @@ export function findMask(change: Difference, comparison: Comparison): string[] |
   if (fields.some((one) => holdsCredential(one, comparison))) return path;
   if (hasSecretComment(change, comparison)) return path;
   if (kind === 'object') return null;
-  if (repeatsCredential(change, comparison)) return fields.some(isAliased) ? path : [];
   // A `name: value` in JSON or YAML is unambiguous enough to stay readable, even if it mentions a token.
   const isPair =
+    comparison.trees[0].format === 'yaml' &&
     isInPlace(change) &&
     fields.every(({ node }) => node.name !== '' && node.line === node.lastLine);
-  if (isPair && comparison.trees[0].format === 'yaml') return null;
+  if (repeatsCredential(change, comparison, isPair))
+    return isInPlace(change) || fields.some(isAliased) ? path : [];
+  if (isPair) return null;
+  if (replacesCredential(change, comparison)) return [];
   if (!fields.some(isDoubtful) || !outer.texts.some(isSecret)) return null;
   // Without a value, the name itself may be the credential.
   if (isEmpty(field.node)) return [];
@@ -130,21 +138,44 @@ function isAliased(field: Field): boolean {
 }
 
 /**
- * An alias, a misspelled name or a lost indentation puts a credential under a harmless path. A value that is edited in
- * place may equal a password by chance, as in `user: postgres`, so only an alias links it to one.
+ * An alias, a misspelled name, a swap or a connection string puts a credential under a harmless path. A pair in JSON or
+ * YAML may equal a password by chance, as in `user: postgres`, so only an alias links it to one.
  */
-function repeatsCredential(change: Difference, { trees, texts, isSecret }: Comparison): boolean {
+function repeatsCredential(
+  change: Difference,
+  { trees, texts, isSecret }: Comparison,
+  isPair: boolean,
+): boolean {
   const fields = fieldsOf(change);
-  const needsAlias = isInPlace(change) && !fields.some(isAliased);
+  const needsAlias = isPair && !fields.some(isAliased);
   if (needsAlias && !texts.some((text) => text.includes('&'))) return false;
   const values = new Set(fields.flatMap((field) => leavesOf(field)).map(({ node }) => node.value));
-  return trees
+  const printed = needsAlias ? [] : fields.map(({ node }) => printNode(node, CHECKED_CHARS));
+  const isRepeated = (value: string) =>
+    values.has(value) ||
+    (value.length >= MIN_EMBEDDED_CHARS && printed.some((text) => text.includes(unquote(value))));
+  const repeats = trees
     .flatMap(({ root }) => leavesOf(rootField(root)))
-    .filter((leaf) => values.has(leaf.node.value) && !isTrivial(leaf.node.value))
-    .some(
-      (leaf) =>
-        (!needsAlias || isAliased(leaf)) && findSensitivePath(leaf, isSecret, true) !== null,
-    );
+    .filter(({ node }) => isRepeated(node.value) && !isTrivial(node.value));
+  // Thousands of settings may have the same value, and their text is checked faster than their paths.
+  if (repeats.length > MANY_REPEATS && !texts.some(isSecret)) return false;
+  return repeats.some(
+    (leaf) => (!needsAlias || isAliased(leaf)) && findSensitivePath(leaf, isSecret, true) !== null,
+  );
+}
+
+/** A field that appears while a credential disappears, or the reverse, may be that credential with a new name and value. */
+function replacesCredential({ from, to }: Difference, comparison: Comparison): boolean {
+  if (from && to) return false;
+  const isCredential = (field: Field | undefined) =>
+    field !== undefined &&
+    !isEmpty(field.node) &&
+    (findSensitivePath(field, comparison.isSecret, true) !== null ||
+      holdsCredential(field, comparison));
+  const [own, opposite] = to ? (['to', 'from'] as const) : (['from', 'to'] as const);
+  return comparison.differences.some(
+    (other) => !other.isComment && isCredential(other[opposite]) && !isCredential(other[own]),
+  );
 }
 
 /**

@@ -105,6 +105,6 @@ function listItemNames({ kind, children }: ValueNode, isSecret: IsSecret): Map<V
   return names;
 }
 
-function unquote(value: string): string {
+export function unquote(value: string): string {
   return value.replace(/^(["'])(.*)\1$/, '$2');
 }

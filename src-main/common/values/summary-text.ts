@@ -59,9 +59,10 @@ export function summarizeLines(texts: Texts, options: TextOptions): DiffSummary 
   return summarizeWith(readLines) ?? summarizeWith(readExactLines);
 }
 
-function summarizeComparison(comparison: Comparison): DiffSummary | null {
-  const { trees, kind, isSecret } = comparison;
-  const ranked = listDifferences(...trees).map((change) => {
+function summarizeComparison(sides: Omit<Comparison, 'differences'>): DiffSummary | null {
+  const { trees, kind, isSecret } = sides;
+  const comparison = { ...sides, differences: listDifferences(...trees) };
+  const ranked = comparison.differences.map((change) => {
     const field = (change.to ?? change.from) as Field;
     const part = change.isComment ? Infinity : kind === 'object' ? rankOf(field) : 0;
     return { change, part, rank: rankChange(change) };

@@ -279,6 +279,12 @@ it.each([
   ['e: [{name: DB_PASS, value: a}]', 'e: [{name: DB_PASS, value: b}]', 'e[0].DB_PASS: masked'],
   ['users: []', 'users: [{name: a, password: b}]', 'users[0]: masked'],
   ['password: hunter2', 'pasword: hunter2', 'password: masked'],
+  ['password: hunter2', 'pw: letmein', 'password: masked'],
+  ['pw: hunter2', 'password: letmein', 'masked'],
+  ['URL=pg://a:letmein@h\nN=1', 'URL=pg://h\nN=1\nPW=letmein', 'URL: masked'],
+  ['PASSWORD=hunter2\nN=1', 'PASSWORD=letmein\nN=1\nZONE=eu', 'PASSWORD: masked · + ZONE: eu'],
+  ['USER=shop\nPASSWORD=letmein', 'USER=letmein\nPASSWORD=shop', 'USER: masked'],
+  ['PASSWORD="hunter2"\nDSN=a/hunter2', 'PASSWORD="letmein"\nDSN=a/letmein', 'PASSWORD: masked'],
   ['f: |\n  token=a\n  n=1\n', 'f: |\n  token=b\n  n=1\n', 'f.token: masked'],
 ])('judges each field of %j and %j by its own path and value', async (before, after, row) => {
   expect(await rowOf(before, after)).toBe(row);

@@ -11,6 +11,9 @@ const MENTION = new RegExp(`${WORDS}|${CHINESE_WORDS}|pass\\b|\\bauth\\.|[-_.]ke
 /** A boolean, or a number that is too short for a credential. */
 const TRIVIAL = '(?:true|false|null|\\d{1,5}[a-z]{0,2})';
 const TRIVIAL_VALUE = new RegExp(`^(?:${TRIVIAL}|.?)$`, 'i');
+/** Letters and digits, unlike a word, a number or a URL. */
+const RANDOM = '(?=\\S{0,100}\\d)(?=\\S{0,100}[a-z])(?!["\']?https?\\\\?:)\\S{6}';
+const RANDOM_VALUE = new RegExp(`^${RANDOM}`, 'i');
 /** The parts of an item such as `{name: DB_PASSWORD, value: …}`, and the text between them, which starts no other item. */
 const ITEM_NAME = `(?:name|key|id)\\\\?["']?\\s*[:=][\\s|>-]*\\\\?["']?[\\w./-]{0,100}?(?:${WORDS}|${CHINESE_WORDS}|(?:(?<![a-z])(?:pass|authorization)|_key)\\b)`;
 const ITEM_VALUE = `value\\\\?["']?\\s*[:=]`;
@@ -22,7 +25,8 @@ const IN_TEXT = [
   /(?:(?<![a-z])(?:pass|auth|authorization)|_key)\\?["']?\s*[:=>]/i,
   // A section or a group of properties with such a name.
   new RegExp(`^[ \\t]*\\[[\\w.[-]{0,100}(?:${WORDS})s?(?:\\.[\\w.-]+)?\\]+\\s+[\\w"]`, 'im'),
-  new RegExp(`(?:${WORDS})s?[.[][\\w.[\\]-]{1,100} *=(?! *${TRIVIAL}$)`, 'im'),
+  new RegExp(`(?:${WORDS})s[.[][\\w.[\\]-]{1,100} *=(?! *${TRIVIAL}$)`, 'im'),
+  new RegExp(`(?:${WORDS})[.[][\\w.[\\]-]{1,100} *= *${RANDOM}`, 'i'),
   // An item with such a name.
   new RegExp(`${ITEM_NAME}${IN_ITEM}${ITEM_VALUE}|${ITEM_VALUE}${IN_ITEM}${ITEM_NAME}`, 'i'),
   // A URL or DSN with a password.
@@ -56,6 +60,11 @@ export function mentionsCredential(text: string): boolean {
 /** Returns whether a value is too simple to be a credential, unless its own name says so. */
 export function isTrivial(value: string): boolean {
   return TRIVIAL_VALUE.test(value);
+}
+
+/** Returns whether a value looks more like a credential than like a setting. */
+export function looksRandom(value: string): boolean {
+  return RANDOM_VALUE.test(value);
 }
 
 /**

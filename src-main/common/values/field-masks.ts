@@ -25,6 +25,8 @@ import {
 /** A shorter credential is a part of other texts by chance. */
 const MIN_EMBEDDED_CHARS = 6;
 const MANY_REPEATS = 200;
+/** An address without a query, and without a path that could be a token. */
+const PLAIN_URL = /^"?https?:\/\/[\w.:-]+(?:\/[a-z._-]*|\/v\d)*"?$/;
 
 export interface Comparison {
   kind: 'plain' | 'object' | 'wire';
@@ -186,6 +188,7 @@ function isDoubtful(field: Field): boolean {
   // The manifest of a Kubernetes Secret is not decoded if it is stored as YAML.
   const isSecretKind = ({ name, value }: ValueNode) => name === 'kind' && value === 'Secret';
   if (lineageOf(field).some(({ parent }) => parent?.node.children.some(isSecretKind))) return true;
+  if (PLAIN_URL.test(field.node.value)) return false;
   if (mentionsCredential(pathOf(field).join('.')) && !isTrivial(field.node.value)) return true;
   return leavesOf(field).some(({ node, parent }) => {
     const isEmptyMember = node.name !== '' && isEmpty(node);

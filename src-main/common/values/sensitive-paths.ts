@@ -1,5 +1,5 @@
 /** Recognises the paths that lead to credentials, such as `db.password`, or the `value` of an item named `DB_PASSWORD`. */
-import { isTrivial } from './credentials.ts';
+import { isTrivial, looksRandom } from './credentials.ts';
 import { type Field, hasName, isScalar, lineageOf, pathOf, type ValueNode } from './tree/tree.ts';
 
 /** Guesses whether a text shows a credential. */
@@ -7,7 +7,7 @@ export type IsSecret = (text: string) => boolean;
 
 /** The member that names an item, and the one that has its content, in snake case. */
 const ITEM_NAME = /(?:^|_)(?:name|key|id)$/;
-const ITEM_VALUE = /(?:^|_)(?:values?|val|data|content|default|text)$/;
+const ITEM_VALUE = /(?:^|_)(?:values?|val|data|content|default)$/;
 const VARIABLE_NAME = /^[A-Z\d_]+$/;
 /** The start that the properties of one item share, as in `env[0].name` and `env[0].value`. */
 const ITEM_PREFIX = /^.*(?:\.|\d_)/;
@@ -54,9 +54,9 @@ function findOwnName(
   const parts = splitsNames ? step.split('.', MAX_NAME_PARTS) : [];
   for (let count = 1; count < parts.length; count++) {
     const group = parts.slice(0, count).join('.');
-    // Ordinary settings are grouped in this way too, as in `auth.type=ldap` and `token.ttl=30`.
+    // Ordinary settings are grouped in this way too, as in `auth.type=ldap` and `jwt.token.header=Authorization`.
     const isOrdinary =
-      /auth$/i.test(group) || (isScalar(leaf) && isTrivial(leaf.value) && !/s$/i.test(group));
+      /auth$/i.test(group) || (isScalar(leaf) && !looksRandom(leaf.value) && !/s$/i.test(group));
     if (!isOrdinary && isSensitive(group)) return group;
   }
   // Two names can make one, as in `api: {key: …}`.
@@ -99,6 +99,8 @@ function listItemNames({ kind, children }: ValueNode, isSecret: IsSecret): Map<V
     const label = labelsByPrefix.get(prefixOf(member));
     if (label === undefined || label === member) continue;
     const name = unquote(label.value);
+    // A limit such as `{key: max_tokens, value: 1000}` is no credential, but a password may be as simple.
+    if (isScalar(member) && isTrivial(member.value) && !/pass|pwd/i.test(name)) continue;
     const isVariable = VARIABLE_NAME.test(name) && /^(?:name|key)$/.test(label.name);
     if (isVariable || hasName(member, ITEM_VALUE)) names.set(member, name);
   }

@@ -17,7 +17,7 @@ const TOML_SYNTAX = /= +["']|= *[[{]|^\[\[/m;
 /** Nesting, a document marker, a quote or a bracket. Other `name: text` lines may be properties, headers or a message. */
 const YAML_SYNTAX = /^[ \t]+\S|^---|:\r?\n- |(?:: |^- ) *["'[{|>]/m;
 /** A line other than a comment or a `name: text` without indentation. */
-const NOT_A_PROPERTY = /^(?![ \t]*$|#|[\w.-]+: +[^\s[{|>!&])/m;
+const NOT_A_PROPERTY = /^(?![ \t]*$|#|[\w.-]+ *: +[^\s[{|>!&])/m;
 const YAML_KEY = /\.ya?ml$/i;
 /** The key of a file whose quotes belong to its values, even if it happens to be valid TOML or YAML. */
 const SETTINGS_KEY = /\.(?:properties|env|ini|cnf)$/i;

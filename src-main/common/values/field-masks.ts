@@ -149,6 +149,7 @@ function repeatsCredential(
   isPair: boolean,
 ): boolean {
   const fields = fieldsOf(change);
+  if (fields.every(({ node }) => isScalar(node) && isTrivial(node.value))) return false;
   const needsAlias = isPair && !fields.some(isAliased);
   if (needsAlias && !texts.some((text) => text.includes('&'))) return false;
   const values = new Set(fields.flatMap((field) => leavesOf(field)).map(({ node }) => node.value));

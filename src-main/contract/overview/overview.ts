@@ -121,6 +121,8 @@ export interface ClusterOverview {
   leader: string | null;
   /** A read has reached a quorum, but the members do not name their leader to this user. */
   isLeaderHidden?: true;
+  /** The last read has reached a quorum. A member that hangs delays `health`, but not this. */
+  hasServedRead?: true;
   term: number | null;
   /** When the leader was first observed. For nodes on a database, when the database was first reachable. */
   leaderSinceMs: number | null;

@@ -61,6 +61,7 @@ export function composeOverview(
     revision: state.revision,
     leader: leader?.name || null,
     ...(leader === null && sampler.isLeaderHidden ? { isLeaderHidden: true as const } : {}),
+    ...(sampler.isServed() ? { hasServedRead: true as const } : {}),
     // A partitioned member may campaign in a higher term than the leader's.
     term: terms.length === 0 ? null : (leader?.term ?? Math.max(...terms)),
     leaderSinceMs: isOnDatabase ? state.outage.servedSinceMs : (tenure?.sinceMs ?? null),

@@ -6,7 +6,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { isLockedOut, tlsNote } from '../clusters/cluster-state.ts';
-import { isRefusingLearner } from './member-rows.ts';
+import { isRefusingLearner, lacksLeader } from './member-rows.ts';
 
 interface Health {
   sentence: string;
@@ -66,7 +66,7 @@ function stateOf(
   overview: ClusterOverview,
   alarms: readonly string[] | null,
 ): [state: string, servesWrites: boolean | null] {
-  const { cluster, nodes, diagnosis } = overview;
+  const { cluster, nodes } = overview;
   const { health } = cluster;
   if (health === 'stopped') return ['is stopped', false];
   if (health === 'noDatabase') return ['cannot serve writes without its database', false];
@@ -74,6 +74,7 @@ function stateOf(
   if (health === 'noQuorum') return ['has no quorum, and cannot serve writes', false];
   if (nodes.every(isRefusingLearner)) return ['cannot be logged in to through a learner', null];
   if (cluster.upCount === 0) {
+    if (nodes.some(lacksLeader)) return ['has no leader, and cannot serve writes', false];
     // A login needs a quorum, so a member without one can look the same as one that hangs.
     const isRefused = nodes.every(({ role }) => role === 'down');
     return [isRefused ? 'cannot be reached' : 'does not respond, or has no quorum', false];
@@ -86,21 +87,26 @@ function stateOf(
   if (!hasProvenQuorum(overview)) {
     // A leader that has lost its followers still calls itself the leader until an election timeout has passed.
     return isServed(overview) && overview.voting.spare >= 0
-      ? ['has a leader, but has not confirmed its quorum', null]
+      ? ['has a leader, but did not serve a read in time', false]
       : ['has no working quorum, and cannot serve writes', false];
   }
-  const hasProblem =
-    diagnosis.findings.some(isProblem) ||
-    nodes.some(({ isWorking, isStale }) => isWorking === false && !isStale);
-  if (alarms === null) return [hasProblem ? 'is degraded' : 'has a quorum', null];
-  if (hasProblem) return ['is degraded, but serves writes', true];
+  if (alarms === null) return [hasProblem(overview) ? 'is degraded' : 'has a quorum', null];
+  if (hasProblem(overview)) return ['is degraded, but serves writes', true];
   const isComplete = cluster.isMemberListKnown && cluster.unseenCount === 0;
   return [health === 'healthy' && isComplete ? 'is healthy' : 'serves writes', true];
 }
 
+export function hasProblem({ cluster, diagnosis, nodes }: ClusterOverview): boolean {
+  return (
+    cluster.alarms.length > 0 ||
+    diagnosis.findings.some(isProblem) ||
+    nodes.some(({ isWorking, isStale }) => isWorking === false && !isStale)
+  );
+}
+
 /** Returns whether a linearizable read has succeeded. */
-export function hasProvenQuorum({ cluster, nodes, isLeaderHidden }: ClusterOverview): boolean {
-  if (cluster.health === 'healthy' || isLeaderHidden) return true;
+export function hasProvenQuorum({ cluster, nodes, hasServedRead }: ClusterOverview): boolean {
+  if (cluster.health === 'healthy' || hasServedRead) return true;
   return nodes.some(({ isWorking, isLearner }) => isWorking && !isLearner);
 }
 

@@ -28,11 +28,16 @@ export function isRefusingLearner({ error }: NodeView): boolean {
   return /is a learner/.test(error ?? '');
 }
 
+/** A member without a leader rejects a login, and then reports no status. */
+export function lacksLeader({ role, error }: NodeView): boolean {
+  return role === 'candidate' || /no leader/i.test(error ?? '');
+}
+
 function roleOf(node: NodeView): NodeView['role'] {
-  const { role, isLearner, error } = node;
+  const { role, isLearner } = node;
   if (isRefusingLearner(node)) return 'learner';
   // A member that rejects the login for lack of a leader is running.
-  if (role === 'down' && /no leader/i.test(error ?? '')) return 'unknown';
+  if (role === 'down' && lacksLeader(node)) return 'unknown';
   // The member list shows a learner even if its status is unknown.
   return role === 'unknown' && isLearner ? 'learner' : role;
 }

@@ -7,7 +7,7 @@ import type { StatusFlags } from './status.ts';
 const STATUS_HELP = `
 Without a cluster or --endpoints, it uses etcdctl's variables, or else the only saved cluster.
 BEHIND counts the log entries that a member has not applied yet, and "-" means unknown.
-It waits 3 s for a member that does not respond; --dial-timeout changes that.
+It waits 3 s for a member, or twice as long if none responds; --dial-timeout changes that.
 
 Examples:
   raftdeck status prod

@@ -67,6 +67,21 @@ describe.runIf(hasEtcd)('raftdeck status', inFull, () => {
     await second?.kill();
     const lost = await run(['status', ...certificates, '--json'], env);
     expect([lost.code, JSON.parse(lost.stdout).servesWrites]).toEqual([1, false]);
+    const alone = ['--endpoints', urls[cluster.members.indexOf(leader)] ?? ''];
+    expect(await status(...alone)).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/^The cluster .*has no (leader|(working )?quorum)/),
+    });
+  }, 120_000);
+
+  it('confirms the quorum while one of the given members hangs', async () => {
+    const { cluster, leader, run } = await openScene(3);
+    const [frozen, other] = cluster.others(leader);
+    const urls = [frozen, other, leader].map((member) => member?.clientUrl);
+    frozen?.signal('SIGSTOP');
+    onTestFinished(() => frozen?.signal('SIGCONT'));
+    const { code, stdout } = await run(['status', '--endpoints', urls.join(), '--json']);
+    expect([code, JSON.parse(stdout).servesWrites]).toEqual([0, true]);
   }, 120_000);
 
   it('exits with 1 and names the alarm if the database is full', async () => {

@@ -10,8 +10,8 @@ import { type ClusterFlags, withCluster } from '../keys/target/cluster.ts';
 import { type Route, routeArguments } from '../keys/target/route.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
-import { hasProvenQuorum, healthOf, problemLines } from './health.ts';
-import { isRefusingLearner, memberJson, memberTable } from './member-rows.ts';
+import { hasProblem, hasProvenQuorum, healthOf, problemLines } from './health.ts';
+import { isRefusingLearner, lacksLeader, memberJson, memberTable } from './member-rows.ts';
 
 /** The same as the timeout of the first request to a member. */
 const DIAL_TIMEOUT_MS = 3_000;
@@ -73,7 +73,7 @@ async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
     const cluster = findCluster(await client.call('clusters.list', {}), clusterId);
     const leftMs = Math.max(MIN_EXAMINATION_MS, Math.round(deadlineMs - performance.now()));
     const overview = await examined(client, cluster, leftMs);
-    // An election or a slow connection must not be reported as an outage.
+    // A slow connection or a busy machine must not be reported as an outage.
     return isOutageInDoubt(overview) ? examined(client, cluster, timeoutMs) : overview;
   };
   let savedId: string | undefined;
@@ -97,16 +97,18 @@ async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
   }
 }
 
-/** Returns whether only missing responses or a missing leader suggest an outage so far. */
+/** Returns whether only missing responses suggest an outage so far. */
 function isOutageInDoubt(overview: ClusterOverview): boolean {
   const { cluster, nodes } = overview;
   if (hasProvenQuorum(overview)) return false;
+  if (overview.leader === null && nodes.some(lacksLeader)) return false;
   if (cluster.health === 'starting' || cluster.health === 'degraded') return true;
   const isWaiting = cluster.upCount === 0 && nodes.some(({ role }) => role === 'unknown');
   return cluster.health === 'unreachable' && isWaiting;
 }
 
-function nextStep({ cluster, nodes }: ClusterOverview, route: Route): string {
+function nextStep(overview: ClusterOverview, route: Route): string {
+  const { cluster, nodes } = overview;
   const { id, health, needsLogin } = cluster;
   if (nodes.every(isRefusingLearner)) return 'Use the address of a voting member.\n';
   if (health === 'stopped') {
@@ -114,6 +116,8 @@ function nextStep({ cluster, nodes }: ClusterOverview, route: Route): string {
     return `To start it, run: ${suggest(['clusters', 'start', id], again)}\n`;
   }
   if (needsLogin) return 'Give a valid login in --user, or in ETCDCTL_USER and ETCDCTL_PASSWORD.\n';
-  if (health === 'healthy') return '';
+  // On a busy machine, the examination of a healthy cluster may be incomplete.
+  const isComplete = cluster.upCount === cluster.nodeCount && hasProvenQuorum(overview);
+  if (health === 'healthy' || (isComplete && !hasProblem(overview))) return '';
   return `For the causes and the next steps, run: ${suggest(['doctor'], routeArguments(route))}\n`;
 }

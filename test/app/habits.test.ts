@@ -113,6 +113,9 @@ describe('with a cluster', { ...inFull, timeout: 180_000 }, () => {
       expect(text).not.toContain('  keep ');
       expect(text).toContain('Already as before these revisions: 30 keys');
     }
+    const screen = rowsOf((await terminal('keys changes').exit).stdout);
+    expect(screen.length).toBeLessThanOrEqual(ROWS);
+    expect(screen[0]).toContain('/routes/199');
     const listed = rowsOf((await terminal('keys changes --limit 40').exit).stdout);
     expect(listed.slice(0, 40).filter((row) => !/^\d+ +- /.test(row))).toEqual([]);
   });

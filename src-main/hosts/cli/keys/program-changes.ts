@@ -39,7 +39,7 @@ export function addChanges(command: Command, output: Output, report: Report): vo
     )
     .option(
       '--limit <n>',
-      'maximum number of revisions (default: 50 on a terminal, otherwise all)',
+      'maximum number of revisions (default: one screen on a terminal, otherwise all)',
       integer(1, Number.MAX_SAFE_INTEGER),
     )
     .option('--skip-forbidden', 'leave out the keys that the user may not read')

@@ -22,7 +22,9 @@ import { ChangeListing, countRevisions, describeOmissions } from './listing.ts';
 import { type ChangeQuery, type FilterFlags, queryOf } from './query.ts';
 import { parseRevisions, spanOf } from './revisions.ts';
 
-const TERMINAL_LINES = 50;
+const MAX_TERMINAL_LINES = 50;
+/** The summary, which may wrap, and the shell's prompt follow the list. */
+const RESERVED_ROWS = 4;
 
 export interface ChangesFlags extends Omit<ClusterFlags, 'rev'>, FilterFlags {
   rev?: string[];
@@ -77,7 +79,7 @@ async function print(
   output: Output,
 ): Promise<Printed> {
   const isTerminal = process.stdout.isTTY === true;
-  const limit = flags.limit ?? (isTerminal ? TERMINAL_LINES : Number.POSITIVE_INFINITY);
+  const limit = flags.limit ?? (isTerminal ? linesThatFit() : Number.POSITIVE_INFINITY);
   const layout = { ...flags, revisionChars: String(listing.newest).length, timeChars: 0 };
   const format = (entry: HistoryEntry): string => {
     if (flags.json) return entryJson(entry);
@@ -107,6 +109,12 @@ async function print(
     return upTo > start ? { ...printed, cut: { upTo, reason: 'limit' } } : printed;
   }
   return printed;
+}
+
+/** The newest revision is printed first, so it must not scroll away. */
+function linesThatFit(): number {
+  const rows = process.stdout.rows || Number.POSITIVE_INFINITY;
+  return Math.max(1, Math.min(MAX_TERMINAL_LINES, rows - RESERVED_ROWS));
 }
 
 /** Describes the revisions that changed one key. A large value would get only its size, so it is not downloaded. */

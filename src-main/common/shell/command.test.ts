@@ -135,9 +135,11 @@ describe.each(PASTED_INTO)('pasted into %s', (_, shell, args, before) => {
   });
 
   it.skipIf(!path)('a pipeline passes its output through commands that need quoting', () => {
-    const pipeline = [['printf', '%s\\n', 'a"b'], ['tr', '"', "'"], [join(dir, 'lines')]];
-    expect(paste([String(pipelineFor(shell, pipeline))])).toEqual([
-      Buffer.from("a'b\n").toString('hex'),
+    const pipeline = [['printf', '%s\\n', 'a"茶'], ['tr', '"', "'"], [join(dir, 'lines')]];
+    // Windows PowerShell 5.1 does not start with UTF-8.
+    const ascii = '$OutputEncoding = [Console]::OutputEncoding = [Text.Encoding]::ASCII; ';
+    expect(paste([(shell === 'powershell' ? ascii : '') + pipelineFor(shell, pipeline)])).toEqual([
+      Buffer.from("a'茶\n").toString('hex'),
     ]);
   });
 });

@@ -9,7 +9,7 @@ import type { Command, Word } from './command-types.ts';
 import { fishSetting, fishWord, toFish } from './fish.ts';
 import { toGitBash } from './git-bash.ts';
 import { posixSetting, posixWord, toPosix } from './posix.ts';
-import { powershellSetting, powershellWord, toPowershell } from './powershell.ts';
+import { powershellSetting, powershellWord, toPowershell, withUtf8Pipes } from './powershell.ts';
 
 /** `gitbash` is bash on Windows. */
 export type Shell = ChosenShell | 'gitbash';
@@ -40,7 +40,8 @@ export function commandFor(shell: Shell, command: Command): string | null {
 /** Renders programs that each read the output of the one before. Returns null if the shell cannot express them exactly. */
 export function pipelineFor(shell: Shell, pipeline: readonly (readonly Word[])[]): string | null {
   const commands = pipeline.map((words, i) => commandFor(shell, { words, isPiped: i > 0 }));
-  const line = commands.join(' | ');
+  const joined = commands.join(' | ');
+  const line = shell === 'powershell' && commands.length > 1 ? withUtf8Pipes(joined) : joined;
   return commands.includes(null) || (shell === 'cmd' && line.length > MAX_CMD_CHARS) ? null : line;
 }
 

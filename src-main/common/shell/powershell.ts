@@ -41,6 +41,14 @@ export function toPowershell(command: Command): string | null {
   return whole;
 }
 
+/**
+ * Up to 7.3, text between two programs is decoded with the console's code page, and 5.1 passes it on as ASCII. The
+ * condition keeps the pipeline from running if the encodings cannot be set.
+ */
+export function withUtf8Pipes(pipeline: string): string {
+  return `if ($OutputEncoding = [Console]::OutputEncoding = [Text.UTF8Encoding]::new()) { ${pipeline} }`;
+}
+
 export function powershellSetting(name: string, value: string): string | null {
   return isText(value) && value !== '' ? `$env:${name} = ${literal(value)}` : null;
 }

@@ -176,10 +176,6 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'These objects still exist but have changed, and keep their present content',
     zh: '这些对象仍然存在但已被更改，将保持其当前内容',
   },
-  chargesQuota: {
-    en: 'For up to five minutes, kubectl create charges a quota also for objects that exist. If one of these is nearly used up, export only the missing objects',
-    zh: 'kubectl create 也会为已存在的对象计入配额，最长持续五分钟。如果以下配额即将用尽，请只导出缺失的对象',
-  },
   skippedReinstalled: {
     en: 'Skipped the old records of Helm releases that have been installed again',
     zh: '已跳过已重新安装的 Helm 发布的旧记录',
@@ -225,8 +221,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '在 Pod 需要之前，为重新创建的默认服务账号恢复其设置。报告“already exists”、“no objects passed”和“The request is invalid”没有影响',
   },
   stepCreate: {
-    en: 'Create the missing objects. Those that still exist keep their present content, so AlreadyExists, "already allocated" for an existing Service, and "no objects passed to patch" are harmless. Run the steps a second time if the file has a definition and its objects, or if something was still terminating',
-    zh: '创建缺失的对象。仍然存在的对象会保持其当前内容，因此报告 AlreadyExists、现有 Service 的“already allocated”以及“no objects passed to patch”都没有影响。如果文件同时包含定义及其对象，或有对象当时仍在终止中，请再运行一次这些步骤',
+    en: 'Create the missing objects. Those that still exist keep their present content, so AlreadyExists and "no objects passed" are harmless. Run the steps a second time if the file has a definition and its objects, or if something was still terminating',
+    zh: '创建缺失的对象。仍然存在的对象会保持其当前内容，因此报告 AlreadyExists 和“no objects passed”都没有影响。如果文件同时包含定义及其对象，或有对象当时仍在终止中，请再运行一次这些步骤',
   },
   stepBind: {
     en: 'Free each volume that its deleted claim has released. For any other volume, "The request is invalid" is harmless. If a claim stays Pending, check its volume and repeat the command',

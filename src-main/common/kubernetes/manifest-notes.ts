@@ -11,6 +11,16 @@ import {
 } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 
+/** kubectl keeps the applied manifest here, with any Secret's values. `kubectl create` would put the entire object in it. */
+export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/**
+ * Makes a dry run of an apply print only the missing objects, because a rejected `create` is still charged to a quota.
+ * An existing object has a UID. The annotation is an exact copy of the manifest, whereas the object has lost its null
+ * values. With `-o go-template`, kubectl would print nothing after an error in any one object.
+ */
+const ONLY_MISSING = `--template={{if not .metadata.uid}}{{index .metadata.annotations \`${LAST_APPLIED}\`}}{{end}}`;
+
 export const RECOVERY_MANAGER = 'recovery';
 
 /**
@@ -45,9 +55,10 @@ export function describeNote({ id, count, objects }: ShownNote, limit: number): 
 export function listSteps({ steps = [], accountPipelines }: ManifestReport, file: string): Step[] {
   // kubectl reads the value of -f as a line of CSV.
   const path = /[,"]/.test(file) ? `"${file.replaceAll('"', '""')}"` : file;
-  // kubectl passes on only the objects that it has created.
   const create = (...flags: string[]): Pipeline => [
-    ['kubectl', 'create', '-f', path, ...flags, '-o', 'yaml'],
+    ['kubectl', 'apply', '--dry-run=client', '-f', path, ...flags, ONLY_MISSING],
+    // This passes on only the objects that it has created.
+    ['kubectl', 'create', '-f', '-', '-o', 'yaml'],
     DISOWN,
   ];
   const reported = (wanted: RecoveryStep['id']): Step[] =>

@@ -37,7 +37,6 @@ export type ChangeNote =
   | 'missingVolume'
   | 'stillTerminating'
   | 'changedSince'
-  | 'chargesQuota'
   | 'beforeUninstall'
   | 'stillUninstalled'
   | 'keptAssigned'

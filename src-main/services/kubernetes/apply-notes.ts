@@ -1,8 +1,8 @@
 /** Finds the notes by which scripts choose the flags of `kubectl apply`. The printed commands need none of them. */
-import { RECOVERY_MANAGER } from '#common/kubernetes/manifest-notes.ts';
+import { LAST_APPLIED, RECOVERY_MANAGER } from '#common/kubernetes/manifest-notes.ts';
 import type { ApplyNote } from '#contract/kubernetes/manifests.ts';
 import { isObject, type Json, type JsonObject, toJson } from '../kubernetes-codec/json.ts';
-import { LAST_APPLIED, labelsOf, objectAt, objectsAt } from './clean-object.ts';
+import { labelsOf, objectAt, objectsAt } from './clean-object.ts';
 
 /** kubectl copies the object into an annotation, and all annotations together are limited to 256 KiB. */
 const MAX_COPY_BYTES = 255 * 1024;

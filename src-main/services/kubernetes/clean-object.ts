@@ -1,10 +1,7 @@
 /** Turns a stored object into one that the API server accepts as new. */
-import { RECOVERY_MANAGER } from '#common/kubernetes/manifest-notes.ts';
+import { LAST_APPLIED, RECOVERY_MANAGER } from '#common/kubernetes/manifest-notes.ts';
 import type { ChangeNote } from '#contract/kubernetes/manifests.ts';
 import { isObject, type Json, type JsonObject } from '../kubernetes-codec/json.ts';
-
-/** kubectl keeps the applied manifest here, with any Secret's values. `kubectl create` would put the entire object in it. */
-export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 const SERVER_METADATA = [
   ...['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'selfLink', 'managedFields'],

@@ -32,7 +32,7 @@ const ACCIDENTS: Record<string, [script: string, claims: string[]]> = {
 };
 
 /** Returns the file of the printed commands, as they quote it. */
-const fileOf = (printed: string): string => /create -f ('"[^"]+"')/.exec(printed)?.[1] ?? '';
+const fileOf = (printed: string): string => / -f ('"[^"]+"')/.exec(printed)?.[1] ?? '';
 
 describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 }, () => {
   let etcd: TestMember;
@@ -271,6 +271,60 @@ describe.skipIf(!CAN_RUN)('the printed commands', { ...inFull, timeout: 300_000 
     expect(first.imagePullSecrets).toEqual(expected);
     await ledger.paste(printed);
     expect(JSON.parse(await kubernetes.ask('GET', path))).toEqual(first);
+  });
+
+  it.concurrent.each(SOURCES)(
+    'charge a full quota only for missing objects, from %s',
+    async (source) => {
+      const ledger = await install();
+      const untilUsed = (count: number) =>
+        `kubectl wait -n $NS quota/full --timeout=90s '--for=jsonpath={.status.used.configmaps}=${count}'`;
+      // The cluster's own ConfigMap and that of the chart come first in the file.
+      await ledger.run(`kubectl create -n $NS configmap tea --from-literal=name=茶
+      kubectl create -n $NS quota full --hard=configmaps=3,count/serviceaccounts=9
+      ${untilUsed(3)}`);
+      const flags = source === 'the history' ? [...ledger.live, '--deleted'] : ledger.snapshot();
+      const printed = await exportAll(ledger, flags);
+      const readQuota = () => ledger.run('kubectl get -n $NS quota/full -o yaml');
+      const quota = await readQuota();
+      await ledger.paste(printed);
+      expect(await readQuota()).toBe(quota);
+      await suffer(ledger, 'deleted applications');
+      await ledger.run(`kubectl delete -n $NS configmap/tea\n${untilUsed(2)}`);
+      await recover(ledger, printed);
+      expect(await ledger.run("kubectl get -n $NS configmap/tea -o 'jsonpath={.data.name}'")).toBe(
+        '茶',
+      );
+    },
+  );
+
+  it.concurrent('keep the null values of a custom resource, beside an object of an unknown kind', async () => {
+    const ledger = new Ledger(kubernetes, etcd.clientUrl, audit, 'widgets');
+    const schema = {
+      openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+    };
+    await ledger.run('kubectl create namespace $NS');
+    const spec = { limit: null };
+    for (const kind of ['Gadget', 'Widget']) {
+      const plural = `${kind.toLowerCase()}s`;
+      await kubernetes.ask('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+        metadata: { name: `${plural}.example.com` },
+        spec: {
+          group: 'example.com',
+          scope: 'Namespaced',
+          names: { kind, plural },
+          versions: [{ name: 'v1', served: true, storage: true, schema }],
+        },
+      });
+      const object = { apiVersion: 'example.com/v1', kind, metadata: { name: 'a' }, spec };
+      await ledger.run(`kubectl wait crd/${plural}.example.com --for=condition=Established`);
+      await kubernetes.ask('POST', `/apis/example.com/v1/namespaces/widgets/${plural}`, object);
+    }
+    const printed = await exportAll(ledger, ledger.live);
+    await ledger.run('kubectl delete -n $NS crd/gadgets.example.com widgets.example.com/a');
+    await ledger.paste(printed);
+    const widget = await kubernetes.ask('GET', '/apis/example.com/v1/namespaces/widgets/widgets/a');
+    expect(JSON.parse(widget).spec).toEqual(spec);
   });
 
   it.concurrent('of the changelog free the objects that 0.11.0 has applied', async () => {

@@ -302,8 +302,6 @@ export class ManifestExport {
     }
     if (reason !== undefined) changes.set(reason, []);
     if (isDefaultAccount(object)) this.#steps.restoreAccount(object, String(uid));
-    if (typeOf(object) === '/ResourceQuota' && this.#isBroad)
-      this.#notes.add('chargesQuota', label);
     if (isTooLargeToApply(object, yaml)) this.#notes.add('needsServerSide', label);
     if (this.#isBroad && isDefaultAccount(object)) this.#notes.add('defaultAccount', label);
     if (isCustom(part.resource) && hasNulls(object)) this.#notes.add('hasNulls', label);

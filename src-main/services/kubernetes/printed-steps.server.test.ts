@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { LAST_APPLIED } from '#common/kubernetes/manifest-notes.ts';
 import type { Shell } from '#common/shell/command.ts';
 import * as environment from '#hosts/cli/environment.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { NAMESPACE, SETTINGS, useStore } from '#test/support/kubernetes-store.ts';
-import { LAST_APPLIED } from './clean-object.ts';
 import { storedValue } from './testing/fill-store.ts';
 
 const RECORD = '/registry/secrets/shop/sh.helm.release.v1.ledger.v2';
@@ -31,12 +31,12 @@ describe.skipIf(!hasEtcd)('an export', () => {
     [
       'cmd',
       '100%.yaml',
-      /run it in PowerShell:\n +kubectl create -f '.*100%\.yaml' -o yaml \| kubectl patch/,
+      /run it in PowerShell:\n .+ -f '.*100%\.yaml' '--template=[^']+' \| kubectl create/,
     ],
     [
       'cmd',
       'c & d.yaml',
-      /create -f "[^"]+c & d\.yaml" -o yaml \| kubectl patch -f - --type=json -p "[^"]+"\n/,
+      /-f "[^"]+c & d\.yaml" "--template=[^"]+" \| kubectl create -f - -o yaml \| kubectl patch -f - --type=json -p "[^"]+"\n/,
     ],
   ])('prints commands that %s can run for the file %s', async (shell, file, expected) => {
     const detection = vi.spyOn(environment, 'userShell').mockReturnValue(shell);
@@ -92,15 +92,6 @@ describe.skipIf(!hasEtcd)('an export', () => {
       expect.stringContaining('present content: Pod shop/edited.'),
     ]);
     expect((await keys('manifests', '-n', 'shop')).stderr).not.toContain('have changed');
-  });
-
-  it('warns of a quota only beside the objects that it limits', async () => {
-    const quota = '/registry/resourcequotas/shop/limits';
-    await putCore(quota, 'ResourceQuota', {});
-    expect((await keys('manifests', '-n', 'shop')).stderr).toContain(
-      'missing objects: ResourceQuota shop/limits.',
-    );
-    expect((await keys('manifests', quota)).stderr).not.toContain('charges a quota');
   });
 
   describe('after helm uninstall', () => {

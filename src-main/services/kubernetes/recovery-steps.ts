@@ -73,8 +73,11 @@ export class RecoverySteps {
     });
     const ifRecreated = `go-template={{if ne .metadata.uid \`${uid}\`}}---{{println}}${reference}{{end}}`;
     this.#accountPipelines.push(
-      // The controller may not have created the account yet.
-      [['kubectl', 'create', ...target]],
+      // The controller may not have created the account yet. The dry run rejects an existing one without charging a quota.
+      [
+        ['kubectl', 'create', ...target, '--dry-run=server', '-o', 'yaml'],
+        ['kubectl', 'create', '-f', '-'],
+      ],
       ...settings.map(([path, value]) => {
         const patch = toFlow([requires(path, null), { op: 'add', path, value }]);
         return [

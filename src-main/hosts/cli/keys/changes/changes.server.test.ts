@@ -181,6 +181,17 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toMatchObject({ '/u/b': '1', '/bill/a': '1' });
   });
 
+  it('points to --limit if head has cut a revision', async () => {
+    const revision = await write({ '/head/a': '1', '/head/b': '2', '/head/c': '3' });
+    const list = async (flags: string) => (await run(`changes /head/ ${flags}`)).stdout;
+    const [first = '', second = ''] = (await list(`--rev ${revision}`)).split('\n');
+    const notesOf = async (lines: string) => (await pipe(lines, 'revert - --dry-run')).stderr;
+    expect(await notesOf(first)).toContain(`The lines end within revision ${revision}.`);
+    expect(await notesOf(second)).not.toContain('--limit');
+    await pipe(await list('--limit 1'), 'revert - --yes');
+    expect(Object.keys(await stored()).filter((key) => key.startsWith('/head/'))).toEqual([]);
+  });
+
   it('explains why a key stays deleted if grep has also chosen its creation', async () => {
     await write({ '/u/a': '1' });
     await write({ '/u/a': null });

@@ -18,7 +18,7 @@ import { formatBytes } from '../escaping.ts';
 const TEXT_LINE =
   /^\s*(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(created|changed|deleted|mixed {0,2}) {1,2}(.*?)\r?$/s;
 const SEVERAL_KEYS = /^(.*) {2}\((at least )?(\d+) keys(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
-const ONE_OF_SEVERAL = / {2}\(\d+ of \d+\)$/;
+const ONE_OF_SEVERAL = / {2}\((\d+) of (\d+)\)$/;
 const MORE_KEYS = / and \d+ more$/;
 const JSON_LINE = z.object({
   revision: z.number(),
@@ -54,6 +54,13 @@ export function readLine(line: string): { digits: string; shown: PipedLine | nul
   if (digits === undefined) return null;
   const several = readSeveral(text.trim());
   return { digits, shown: { event: event.trim(), text, ...(several && { several }) } };
+}
+
+/** Returns the last revision of the input if only its first keys have lines, as after `head`. */
+export function findCutRevision(lines: ReadonlyMap<number, PipedLine[]>): number | undefined {
+  const [revision, last = []] = [...lines].at(-1) ?? [];
+  const [, position, total] = ONE_OF_SEVERAL.exec(last.at(-1)?.text ?? '') ?? [];
+  return Number(position) === last.length && last.length < Number(total) ? revision : undefined;
 }
 
 /** A line may have been printed with or without --escapes. */

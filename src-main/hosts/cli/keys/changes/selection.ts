@@ -15,6 +15,7 @@ import type { Target } from '../target/cluster.ts';
 import { countChanges } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions, type Omissions } from './listing.ts';
 import { choosePiped, type NamedKeys } from './piped-keys.ts';
+import { findCutRevision } from './piped-lines.ts';
 import type { ChangeQuery } from './query.ts';
 
 export interface Selection {
@@ -27,6 +28,8 @@ export interface Selection {
   unmatched: number[];
   /** The number of changes that pass the filter, and that no piped line stands for. */
   unpiped: number;
+  /** See `findCutRevision`. */
+  cutRevision: number | undefined;
   /** The number of piped lines that the filters leave out, although their revision has a matching change. */
   filteredLines: number;
   omissions: Omissions;
@@ -44,6 +47,7 @@ export async function select(
   const namesAll = named.lines.size > 0;
   const listing = await ChangeListing.open(target, { ...query, namesAll }, output);
   requireUncompacted(listing);
+  warnOfLongRange(listing, output);
   const entries = await readEntries(listing, output);
   requireUncompacted(listing);
   const { omissions } = listing;
@@ -76,9 +80,19 @@ export async function select(
     deletesAfterCreating: chosen.some((one) => has(one, 'created') && one.revision < deletion),
     unmatched: [...new Set(singles)].filter((revision) => !listed.has(revision)),
     ...counts,
+    cutRevision: findCutRevision(named.lines),
     omissions,
     periodWarning: listing.describePeriod(),
   };
+}
+
+/** Only reading the revisions shows how many of them match, and that can take minutes. */
+function warnOfLongRange({ spans }: ChangeListing, output: Output): void {
+  const count = spans.reduce((sum, { after, upTo }) => sum + upTo - after, 0);
+  if (count <= MAX_SELECTED_REVISIONS) return;
+  output.err(
+    `Warning: reading ${countRevisions(count)}. If more than ${MAX_SELECTED_REVISIONS} of them match, you must revert them in parts.\n`,
+  );
 }
 
 async function readEntries(listing: ChangeListing, output: Output): Promise<HistoryEntry[]> {

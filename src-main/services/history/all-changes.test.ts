@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { MAX_ENTRY_CHANGES } from '#contract/history/history.ts';
 import { AllChanges, MAX_NAMED_BYTES } from './all-changes.ts';
 import { addChange, emptyEntry } from './entry.ts';
 
@@ -31,4 +32,18 @@ it('ends the page at the newest revision that does not fit', () => {
 
 it('keeps an oversized first entry, so that paging advances', () => {
   expect(complete(1.1)).toEqual({ endsAt: undefined, areComplete: [false] });
+});
+
+it.each([
+  [MAX_ENTRY_CHANGES, true],
+  [MAX_ENTRY_CHANGES + 1, false],
+])('names short keys only if a revert can choose among them: %i', (count, isComplete) => {
+  const [all, entry] = [new AllChanges(), emptyEntry()];
+  for (let n = 0; n < count; n++) {
+    const change = { key: Buffer.from(String(n)), kind: 'deleted', revision: 2 } as const;
+    addChange(entry, change);
+    all.add(change);
+  }
+  expect(all.complete([entry])).toBeUndefined();
+  expect(entry.changes.length === count).toBe(isComplete);
 });

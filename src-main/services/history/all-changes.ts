@@ -1,5 +1,5 @@
 /** Keeps every change of a replayed window, for a page whose entries name all their keys. */
-import type { HistoryEntry, KeyChange } from '#contract/history/history.ts';
+import { type HistoryEntry, type KeyChange, MAX_ENTRY_CHANGES } from '#contract/history/history.ts';
 
 /** A page has up to four windows, and must fit into one message. */
 export const MAX_NAMED_BYTES = 8 * 1024 * 1024;
@@ -28,7 +28,9 @@ export class AllChanges {
   complete(entries: readonly HistoryEntry[]): number | undefined {
     for (const [i, entry] of entries.entries()) {
       const { created, changed, deleted } = entry.counts;
-      if (created + changed + deleted === entry.changes.length) continue;
+      const total = created + changed + deleted;
+      // A revert cannot choose among more keys, so they must not get lines.
+      if (total === entry.changes.length || total > MAX_ENTRY_CHANGES) continue;
       const changes = this.#revisions.get(entry.revision);
       if (changes !== undefined) entry.changes = changes;
       else if (i > 0) return entry.revision;

@@ -17,8 +17,9 @@ Examples:
 const REVERT_HELP = `
 Reverts what keys changes lists for the same revisions and filters, in up to 100000 revisions. Each
 key gets its own previous value, and a key that has changed again is skipped. With -, it reverts
-exactly the keys of the piped lines. --search chooses entire revisions. Reverting a creation deletes
-the key, so limit a pipe with --rev or --deleted. The command shows its plan, and prompts.
+exactly the keys of the piped lines. --search chooses entire revisions, also those that removed the
+words. Reverting a creation deletes the key, so limit a pipe with --rev or --deleted. The command
+shows its plan, and prompts.
 
 Examples:
   raftdeck keys revert 4121 --prefix /users/tenant-7/

@@ -25,7 +25,7 @@ import {
   clearReport,
   isListening,
   REPORT_DUE_MS,
-  reportFileOf,
+  reportFilesOf,
   type StartingNode,
   whenListening,
 } from './readiness.ts';
@@ -280,11 +280,11 @@ export class NodeSupervisor {
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
       this.#hasControl = command.includes(CONTROL_FLAG);
-      const reportFile = reportFileOf(paths, this.#hasControl);
-      const canReport = clearReport(reportFile);
+      const reportFiles = reportFilesOf(paths, this.#hasControl);
+      const canReport = clearReport(reportFiles);
       const launched = await launcher.launch(spec);
       this.#command = command;
-      this.#attach(launched, canReport ? reportFile : null);
+      this.#attach(launched, canReport ? reportFiles : null);
       return launched;
     });
     await this.#tolerate(writePidFile(paths.pidFile, child.pid, command));
@@ -334,28 +334,28 @@ export class NodeSupervisor {
     if (orphan === null) return this.#enter('stopped');
     this.#command = orphan.command;
     this.#hasControl = orphan.hasControl;
-    const reportFile = reportFileOf(paths, orphan.hasControl);
+    const reportFiles = reportFilesOf(paths, orphan.hasControl);
     // Only an etcd that was just launched must still report. Our nodes of earlier releases never do.
     const isNew = Math.abs(wallClockMs() - (orphan.launchedAtMs ?? 0)) < REPORT_DUE_MS;
     const mustReport = isNew && cluster().engine.kind === 'binary';
     // Checked first, because a starting node is not dialled.
-    const listens = await isListening(this.#startingNode(reportFile), mustReport ? 0 : Infinity);
+    const listens = await isListening(this.#startingNode(reportFiles), mustReport ? 0 : Infinity);
     this.#enter(listens ? 'running' : 'starting');
     this.#orphan = null;
     const child = new AdoptedChild(orphan.pid, orphan.identity, clock);
-    this.#attach(child, mustReport ? reportFile : null);
+    this.#attach(child, mustReport ? reportFiles : null);
     this.#adopted = true;
     this.#paused = orphan.paused;
     this.#startedAtMs = orphan.launchedAtMs;
     this.#options.onChange();
   }
 
-  #startingNode(reportFile: string | null): StartingNode {
+  #startingNode(reportFiles: string[] | null): StartingNode {
     const { node, paths, cluster } = this.#options;
-    return { port: node.clientPort, token: cluster().token, stateDir: paths.stateDir, reportFile };
+    return { port: node.clientPort, token: cluster().token, stateDir: paths.stateDir, reportFiles };
   }
 
-  #attach(child: ChildHandle, reportFile: string | null): void {
+  #attach(child: ChildHandle, reportFiles: string[] | null): void {
     const { clock, wallClockMs } = this.#options;
     this.#child = child;
     this.#adopted = false;
@@ -375,7 +375,7 @@ export class NodeSupervisor {
       if (this.#state === 'starting') this.#enter('running');
     };
     if (this.#state === 'running') onListening();
-    else this.#cancelReadiness = whenListening(this.#startingNode(reportFile), clock, onListening);
+    else this.#cancelReadiness = whenListening(this.#startingNode(reportFiles), clock, onListening);
     this.#options.onChange();
   }
 

@@ -7,11 +7,13 @@ import { setImmediate as nextTick } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
+import type { NodePaths } from './layout.ts';
 import {
   clearReport,
   isListening,
   OTHER_SERVER_DELAY_MS,
   REPORT_DUE_MS,
+  reportFilesOf,
   whenListening,
 } from './readiness.ts';
 import { tempDir } from './testing/fixtures.ts';
@@ -28,7 +30,7 @@ async function startingNode(debugVars?: string) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const dir = await tempDir();
-  const node = { port, token: TOKEN, stateDir: dir, reportFile: join(dir, 'report') };
+  const node = { port, token: TOKEN, stateDir: dir, reportFiles: [join(dir, 'report')] };
   return { node, close: () => new Promise((resolve) => server.close(resolve)) };
 }
 
@@ -52,7 +54,7 @@ describe('whenListening', () => {
     const { node, close, clock, onListening } = await startWaiting();
     await close();
     expect(onListening).not.toHaveBeenCalled();
-    writeFileSync(node.reportFile, '');
+    writeFileSync(join(node.stateDir, 'report'), '');
     await clock.advance(100);
     await nextTick();
     expect(onListening).toHaveBeenCalledOnce();
@@ -66,6 +68,17 @@ describe('whenListening', () => {
     });
     expect(onListening).toHaveBeenCalledOnce();
   });
+});
+
+it.each(['0.tmp', '1.tmp'])("takes etcd's %s for a report until it is cleared", async (name) => {
+  const { node } = await startingNode();
+  const dataDir = await tempDir();
+  const reportFiles = reportFilesOf({ dataDir } as NodePaths, false);
+  mkdirSync(join(dataDir, 'member', 'wal'), { recursive: true });
+  writeFileSync(join(dataDir, 'member', 'wal', name), '');
+  expect(await isListening({ ...node, reportFiles }, 0)).toBe(true);
+  expect(clearReport(reportFiles)).toBe(true);
+  expect(await isListening({ ...node, reportFiles }, 0)).toBe(false);
 });
 
 describe('a node without a report', () => {
@@ -90,7 +103,7 @@ describe('a node without a report', () => {
 
   it('is judged by its port immediately if its folder is unreadable', async () => {
     const { node, close } = await startingNode(etcdPage());
-    const hidden = { ...node, reportFile: await unreadableFile() };
+    const hidden = { ...node, reportFiles: [await unreadableFile()] };
     expect(await isListening(hidden, 0)).toBe(true);
     await close();
     expect(await isListening(hidden, 0)).toBe(false);
@@ -101,15 +114,15 @@ describe('clearReport', () => {
   it('removes the report of a killed process, and accepts that there is none', async () => {
     const file = join(await tempDir(), 'report');
     writeFileSync(file, '');
-    expect(clearReport(file)).toBe(true);
+    expect(clearReport([file])).toBe(true);
     expect(existsSync(file)).toBe(false);
-    expect(clearReport(file)).toBe(true);
+    expect(clearReport([file])).toBe(true);
   });
 
   it('returns false if an old report may remain', async () => {
     const folder = join(await tempDir(), 'report');
     mkdirSync(join(folder, 'content'), { recursive: true });
-    expect(clearReport(folder)).toBe(false);
-    expect(clearReport(await unreadableFile())).toBe(false);
+    expect(clearReport([folder])).toBe(false);
+    expect(clearReport([await unreadableFile()])).toBe(false);
   });
 });

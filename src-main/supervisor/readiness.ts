@@ -26,27 +26,28 @@ export interface StartingNode {
   /** The cluster's --initial-cluster-token. */
   token: string;
   stateDir: string;
-  /** null if an accepted connection decides. */
-  reportFile: string | null;
+  /** Any of these files is a report. null if an accepted connection decides. */
+  reportFiles: string[] | null;
 }
 
 /**
- * Returns the file that a node creates once it listens. etcd 3.4 to 3.7 bind their ports before they open their data
- * folder, and then prepare the next segment of the write-ahead log, even without a quorum.
+ * Returns the files of which a node creates one once it listens. etcd 3.4 to 3.7 bind their ports before they open their data
+ * folder, and then prepare the next segment of the write-ahead log, even without a quorum. Its name
+ * alternates with each full segment.
  */
-export function reportFileOf(paths: NodePaths, hasControl: boolean): string {
-  if (hasControl) return controlFiles(paths.controlDir).listening;
-  return join(paths.dataDir, 'member', 'wal', '0.tmp');
+export function reportFilesOf(paths: NodePaths, hasControl: boolean): string[] {
+  if (hasControl) return [controlFiles(paths.controlDir).listening];
+  return ['0.tmp', '1.tmp'].map((name) => join(paths.dataDir, 'member', 'wal', name));
 }
 
 /**
  * Removes the report of a killed process, and returns false if that fails, as when root runs etcd. Call it only while the
  * node's ports are free, because a running etcd needs its file.
  */
-export function clearReport(reportFile: string): boolean {
+export function clearReport(reportFiles: string[]): boolean {
   try {
-    rmSync(reportFile, { force: true });
-    return hasReported(reportFile) === false;
+    for (const file of reportFiles) rmSync(file, { force: true });
+    return hasReported(reportFiles) === false;
   } catch {
     return false;
   }
@@ -77,7 +78,7 @@ export function whenListening(node: StartingNode, clock: Clock, callback: () => 
 
 /** Returns whether a node counts as listening once its report has been awaited for `waitedMs`. */
 export async function isListening(node: StartingNode, waitedMs: number): Promise<boolean> {
-  const reported = node.reportFile === null ? null : hasReported(node.reportFile);
+  const reported = node.reportFiles === null ? null : hasReported(node.reportFiles);
   if (reported === true) return true;
   if (reported === null || waitedMs >= OTHER_SERVER_DELAY_MS) return accepts(node.port);
   if (waitedMs < REPORT_DUE_MS) return false;
@@ -85,9 +86,9 @@ export async function isListening(node: StartingNode, waitedMs: number): Promise
 }
 
 /** Returns null if the folder is unreadable. */
-function hasReported(reportFile: string): boolean | null {
+function hasReported(reportFiles: string[]): boolean | null {
   try {
-    return statSync(reportFile, { throwIfNoEntry: false }) !== undefined;
+    return reportFiles.some((file) => statSync(file, { throwIfNoEntry: false }) !== undefined);
   } catch {
     return null;
   }

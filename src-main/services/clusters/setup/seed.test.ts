@@ -57,14 +57,19 @@ it.each([
   ['YAML', '/a: one\n/b: two\n', ['/a=one', '/b=two']],
   ['properties', 'db.host=pg\ndb.port=5432\n', ['db.host=pg', 'db.port=5432']],
   ['a table', 'key,value\n10,20\n30,40\n', ['10=20', '30=40']],
+  ['numbers between tabs', '10\t20\n30\t40\n', ['10=20', '30=40']],
   ["etcdctl's lines", '/a\n10\n/b\n20\n', ['/a=10', '/b=20']],
 ])('reads a file named .ewkv that has %s', async (_, content, keys) => {
   expect(await seededKeys(content, undefined, 'keys.ewkv')).toEqual(keys);
 });
 
-it.each(['61\n313', '61\n31\n62\n', '61\n31\n62\n3x\n'])(
-  'rejects the damaged export %j instead of importing its digits',
-  async (content) => {
-    await expect(seededKeys(content, undefined, 'keys.ewkv')).rejects.toThrow(/hexadecimal|value/);
-  },
-);
+it.each([
+  '61\n313',
+  '61\n31\n62\n',
+  '61\n31\n62\n3x\n',
+  '6\n31\n62\n32\n',
+  '2F61\n6F6EZZ\n',
+  '2F61\n31\n2F62\n3x\n2F63\n3y\n',
+])('rejects the damaged export %j instead of importing its digits', async (content) => {
+  await expect(seededKeys(content, undefined, 'keys.ewkv')).rejects.toThrow(/hexadecimal|value/);
+});

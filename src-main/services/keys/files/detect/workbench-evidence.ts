@@ -10,9 +10,8 @@ export type WorkbenchVerdict = 'no' | 'possible' | 'unclear' | 'yes';
 const LINES = /^[\dA-F\s]+$/;
 const LIST = /^\s*[\da-f]+,[\da-f,;]*\s*$/;
 const EXTENSION = /\.ewkv(\.gz)?$/i;
-const ENCODED_START = /^\s*(?:(?:[\da-f]{2})+\b|$)/i;
-/** A table has commas in several lines, and the web version's export has only one line. */
-const COMMA_ROWS = /^\s*\w*,.*[\r\n]\s*\S/;
+const ENCODED = /^(?:[\da-f]{2})+$/i;
+const DIGITS = /^[\da-f]+$/i;
 const PATH = /^[\p{L}\p{N}_.-]*\/[\p{L}\p{N}_./-]/u;
 const FOLDER = /^[\w./-]*\//;
 const NAME = /^[\p{L}_/][\p{L}\p{N}_/.:@ -]*$/u;
@@ -33,10 +32,15 @@ const CERTAIN_BITS = 28;
  */
 export function isNamedExport(file: TextFile, fileName = ''): boolean {
   if (!EXTENSION.test(fileName)) return false;
-  if (LINES.test(file.head) || LIST.test(file.head)) return ENCODED_START.test(file.head);
-  let faultCount = 0;
-  const pairs = firstPairs(readWorkbench(file), () => faultCount++);
-  return pairs.length > 0 && pairs.length >= faultCount && !COMMA_ROWS.test(file.head);
+  const lines = file.head.trim().split(/\s*[\r\n]\s*/);
+  // The web version writes all entries in one line.
+  const fields = lines.length > 1 ? lines : file.head.trim().split(/[,;]+/);
+  const [first = ''] = fields;
+  if (ENCODED.test(first) && NAME.test(Buffer.from(first, 'hex').toString())) return true;
+  // The head, like a truncated file, may end in the middle of a byte.
+  const last = fields.length - 1;
+  const encoded = fields.filter((field, at) => (at === last ? DIGITS : ENCODED).test(field));
+  return encoded.length > fields.filter((field) => field !== '').length / 2;
 }
 
 /** Without evidence that chance cannot explain, a file keeps its reading as text, on which scripts rely. */

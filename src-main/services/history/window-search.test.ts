@@ -64,6 +64,11 @@ it.each([0, 100_000])(
   },
 );
 
+it('counts no revision as unsearched for the previous value of a large one', async () => {
+  const writes = beats(MAX_PREVIOUS_READS + 1, '-'.repeat(70_000));
+  expect(await search(writes, { words: ['absent'] })).toMatchObject({ found: [], unsearched: 0 });
+});
+
 it('searches the summary of decoded values', async () => {
   const writes: Write[][] = [[['/tablet', '\x40\x02']], [['/tablet', '\x40\x01']]];
   expect((await search(writes, { words: ['8: 2 → 1'] })).found).toEqual(['3 /tablet']);

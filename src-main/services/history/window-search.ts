@@ -117,7 +117,9 @@ export class WindowSearch {
     const results = await this.#filter.testDecoded(revision.candidates);
     const found = revision.candidates[results.indexOf(true)];
     if (found !== undefined) markRevision(revision, found, found.after?.length ?? 0);
-    revision.isPartial ||= results.includes(null) || revision.candidates.some(lacksPrevious);
+    // The previous value of a large one is optional, because an unsearched revision makes `keys revert` fail.
+    const isUnread = (change: Candidate) => lacksPrevious(change) && !isTooLarge(change);
+    revision.isPartial ||= results.includes(null) || revision.candidates.some(isUnread);
   }
 
   /** Drops the oldest revisions beyond the limits. Returns the others that pass or may pass, newest first. */

@@ -119,7 +119,8 @@ function processChange(was: NodeSnapshot, is: NodeSnapshot): NewEvent | null {
     return { node: name, kind: 'started', text: `${name} is running`, detail, atMs };
   }
   if (is.state === was.state) {
-    if (is.paused === was.paused) return null;
+    // A process that has exited is no longer paused, but was not resumed. Its state changes a moment later.
+    if (is.paused === was.paused || is.pid === null) return null;
     return is.paused
       ? { node: name, kind: 'paused', text: `${name} was paused` }
       : { node: name, kind: 'resumed', text: `${name} was resumed` };

@@ -268,6 +268,12 @@ describe('changesOf', () => {
     changesOf(before, after, null).map((e) => e.kind);
   const up = { leader: 1n };
 
+  it('reports a paused node as resumed only if its process still exists', () => {
+    const paused = seen(up, up, { process: { paused: true, pid: 7 } });
+    expect(kinds(paused, seen(up, up, { process: { pid: 7 } }))).toEqual(['resumed']);
+    expect(kinds(paused, seen(up, up, { process: { pid: null } }))).toEqual([]);
+  });
+
   it('reports no events if nothing changed', () => {
     expect(kinds(seen(up, up, up), seen(up, up, up))).toEqual([]);
   });

@@ -96,8 +96,8 @@ test('a partitioned member serves only serializable reads', inFull, async () => 
   await client.call('faults.heal', { clusterId });
 });
 
-async function play(scenario: string): Promise<ScenarioProgress> {
-  const stream = client.open('scenarios.play', { clusterId, scenario });
+async function play(scenario: string, id = clusterId): Promise<ScenarioProgress> {
+  const stream = client.open('scenarios.play', { clusterId: id, scenario });
   await until(`${scenario} ends`, async () => stream.ends.length > 0 || undefined, 240_000);
   expect(stream.ends[0]).toBeUndefined();
   return stream.items.at(-1) as ScenarioProgress;
@@ -163,6 +163,16 @@ describe('scenarios on a real cluster', inFull, () => {
     expect(await playEdited(scenario)).toMatchObject({ state: 'done', error: null });
   });
 
+  test('split-vote splits the vote of five nodes', { timeout: 300_000 }, async () => {
+    const made = { name: 'five', nodes: 5, basePort: await freeBasePort(10) } as const;
+    const { id } = await client.call('clusters.createLocal', made);
+    const { state, error, words } = await play('split-vote', id);
+    await client.call('clusters.stop', { clusterId: id });
+    expect({ state, error }).toEqual({ state: 'done', error: null });
+    // One of two candidates could still win with the other two votes.
+    expect(words.candidates?.split(', ').length).toBeGreaterThan(2);
+  });
+
   test('a cancelled scenario restarts its nodes, and a concurrent second scenario is rejected', async () => {
     const stream = client.open('scenarios.play', { clusterId, scenario: 'quorum-lost' });
     await until('the quorum is lost', async () =>
@@ -214,6 +224,8 @@ describe('scenarios on a real cluster', inFull, () => {
     const all = await loadScenarios(join(packageRoot(), 'resources', 'scenarios'), silentLogger);
     const scenario = structuredClone(all.find(({ id }) => id === 'minority-partition')) as Scenario;
     scenario.steps[1]?.do?.splice(1, 0, { kind: 'wait', elections: 8 });
+    // A node without a leader holds the first write, which may then be committed when the links are healed.
+    scenario.steps[1]?.instead?.do.splice(1, 0, { kind: 'put', count: 1, value: 'lost' });
     expect(await playEdited(scenario)).toMatchObject({ state: 'done', error: null });
   });
 

@@ -42,9 +42,12 @@ export function caughtUp(view: RaftView): boolean {
   return allFollow(view) && view.members.every(({ name }) => lagOf(view, name) === 0);
 }
 
-/** Returns the term and the candidates of a split vote since `sinceMs`, or null if there was none. */
+/**
+ * Returns the term and the candidates of a split vote since `sinceMs`, or null if there was none. With one member down,
+ * a quorum of candidates leaves too few voters for any of them to win later in that term.
+ */
 export function splitVote(
-  events: readonly RaftEventView[],
+  { events, quorum }: Pick<RaftView, 'events' | 'quorum'>,
   sinceMs: number,
 ): { term: number; candidates: string[] } | null {
   const roles = events.filter(({ kind, atMs }) => kind === 'role' && atMs >= sinceMs);
@@ -55,7 +58,7 @@ export function splitVote(
     stood.set(term, (stood.get(term) ?? new Set()).add(node));
   }
   for (const [term, nodes] of stood) {
-    if (nodes.size > 1 && !won.has(term)) return { term, candidates: [...nodes].sort() };
+    if (nodes.size >= quorum && !won.has(term)) return { term, candidates: [...nodes].sort() };
   }
   return null;
 }

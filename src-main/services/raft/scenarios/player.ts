@@ -240,7 +240,7 @@ export class ScenarioPlayer implements StreamSource {
       case 'caughtUp':
         return yes(caughtUp(view));
       case 'splitVote': {
-        const split = splitVote(view.events, this.#startedAtMs);
+        const split = splitVote(view, this.#startedAtMs);
         return split && { splitTerm: String(split.term), candidates: split.candidates.join(', ') };
       }
       case 'noSpace':
@@ -328,10 +328,9 @@ export class ScenarioPlayer implements StreamSource {
   }
 
   #nodesOf(action: Action): string[] {
-    if ('nodes' in action) {
-      return action.nodes.flatMap((part) => (part === 'rest' ? this.#rest : this.#nodeOf(part)));
-    }
-    if ('between' in action) return action.between.map((part) => this.#nodeOf(part));
+    const nodesOf = (part: Part | 'rest') => (part === 'rest' ? this.#rest : this.#nodeOf(part));
+    if ('nodes' in action) return action.nodes.flatMap(nodesOf);
+    if ('between' in action) return action.between.flatMap(nodesOf);
     return [];
   }
 

@@ -12,10 +12,10 @@ const action = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('cut'), nodes: parts }),
   /** Cuts every link of the cluster, except for the messages that these members send. */
   z.strictObject({ kind: z.literal('cutAll'), nodes: z.array(part).default([]) }),
-  /** Delays the links between two members. The delay is measured in election timeouts. */
+  /** Delays the links between these members. The delay is measured in election timeouts. */
   z.strictObject({
     kind: z.literal('delay'),
-    between: z.tuple([part, part]),
+    between: parts,
     elections: z.number().positive().max(2),
   }),
   /** Waits this many election timeouts. */
@@ -46,7 +46,7 @@ const condition = z.discriminatedUnion('kind', [
     node: part,
     entries: z.number().int().positive(),
   }),
-  /** Two members were candidates in the same term, and neither won. */
+  /** So many members were candidates in the same term that none could win. */
   z.strictObject({ kind: z.literal('splitVote') }),
   z.strictObject({ kind: z.enum(['writeFails', 'writeWorks', 'readFails']), node: part }),
   /** A serializable read still returns this value. */

@@ -94,7 +94,7 @@ export class Stage {
       case 'cutAll':
         return this.#cutAll(nodes);
       case 'delay':
-        return this.#delay(nodes as [string, string], action.elections);
+        return this.#delay(nodes, action.elections);
       case 'wait':
         return this.delay(this.#electionMs * action.elections);
       case 'put':
@@ -225,7 +225,7 @@ export class Stage {
     }));
   }
 
-  async #delay(between: readonly [string, string], elections: number): Promise<void> {
+  async #delay(between: readonly string[], elections: number): Promise<void> {
     const delayMs = Math.round(this.#electionMs * elections);
     const isOne = (a: string, b: string) => between.includes(a) && between.includes(b);
     await this.#setLinks(between, (a, b) => (isOne(a, b) ? { delayMs } : null));

@@ -93,23 +93,35 @@ const columns: Columns<RaftMemberView> = $derived([
       width: 'max-content',
       title: electionTitle,
     }),
-  !isInspected && numeric(w('colCommit'), ({ commit }) => commit, { hint: w('hintCommit') }),
-  !isInspected && numeric(w('colApplied'), ({ applied }) => applied, { hint: w('hintApplied') }),
+  !isInspected &&
+    numeric(w('colCommit'), ({ commit }) => commit, {
+      hint: w('hintCommit'),
+      width: 'max-content',
+    }),
+  !isInspected &&
+    numeric(w('colApplied'), ({ applied }) => applied, {
+      hint: w('hintApplied'),
+      width: 'max-content',
+    }),
   hasMetrics &&
     numeric(w('colSync'), ({ metrics }) => metrics?.walSyncMs, {
       hint: w('hintSync'),
+      width: 'max-content',
+      hideBelow: 640,
       format: formatLatency,
     }),
   hasMetrics && {
     label: w('colTrips'),
     hint: w('hintTrips'),
     width: grow(64, 2),
+    hideBelow: 640,
     value: (member) => tripsText(member, w),
     class: ({ metrics }) => ({ 't-warn': (metrics?.disconnected.length ?? 0) > 0 }),
   },
   {
     label: w('colState'),
     hint: w('hintState'),
+    kind: 'prose',
     width: grow(112),
     value: (member) => stateOf(member, view, w).text,
     class: stateClass,
@@ -157,6 +169,8 @@ const columns: Columns<RaftMemberView> = $derived([
     gap: 2px;
     max-width: 160px;
     min-height: 24px;
+    /* The target is taller than the line of text, and must not make the row taller. */
+    margin-block: -3px;
     padding: 0;
     border: 0;
     border-radius: var(--r-1);

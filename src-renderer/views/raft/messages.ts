@@ -89,6 +89,8 @@ const en = {
   stateAlone: 'No leader',
   stateCutOff: 'Cut off from {names}',
   stateIsolated: 'Cut off from all others',
+  stateCutOut: 'Cannot send to {names}',
+  stateCutIn: 'Cannot hear {names}',
   stopped: 'Not running',
 
   colProgress: 'Replication',
@@ -339,6 +341,8 @@ const zh: Translation<typeof en> = {
   stateAlone: '无领导者',
   stateCutOff: '与 {names} 断开',
   stateIsolated: '与其他所有节点断开',
+  stateCutOut: '无法发往 {names}',
+  stateCutIn: '收不到 {names} 的消息',
   stopped: '未运行',
 
   colProgress: '复制',

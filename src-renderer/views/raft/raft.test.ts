@@ -157,6 +157,19 @@ describe('the state of a member', () => {
     ]);
   });
 
+  test('groups the one-way cuts of a member by direction', () => {
+    const links = [
+      { ...link, peer: 'n2', cutIncoming: true },
+      { ...link, peer: 'n3', cutIncoming: true },
+      { ...link, peer: 'n4', cutOutgoing: true },
+    ];
+    const cut = member('n1', { faults: { ...none, links } });
+    const members = [cut, member('n2'), member('n3'), member('n4')];
+    expect(stateOf(cut, view({ members }), w).text).toBe(
+      'Cannot send to n4 · Cannot hear n2 and n3',
+    );
+  });
+
   test('shows lag and a missing leader', () => {
     expect(stateIn({ applied: 12 })).toEqual({ text: '488 behind', tone: 'warn' });
     expect(stateIn({ leader: null, role: 'candidate' }).text).toBe('No leader');

@@ -9,6 +9,12 @@ import type { RaftTranslate } from './messages.ts';
 export const BEHIND_ENTRIES = 100;
 /** A member that is cut off from all others names at most this many of them. */
 const MAX_NAMED_PEERS = 2;
+/** A member's state has one text for all cut links of a kind. */
+const CUT_LABELS = [
+  ['cutBoth', 'stateCutOff'],
+  ['cutOut', 'stateCutOut'],
+  ['cutIn', 'stateCutIn'],
+] as const;
 
 /** Joins names as in “n1, n2 and n3”. */
 export function listOf(names: readonly string[], w: RaftTranslate): string {
@@ -121,7 +127,7 @@ export function stateOf(member: RaftMemberView, view: RaftView, w: RaftTranslate
   if (source === null)
     return hasEnded ? plain(w('stopped')) : { text: w('stateUnreachable'), tone: 'danger' };
   const faults = memberFaultTexts(member, view, w);
-  if (faults.length > 0) return warn(faults.join(', '));
+  if (faults.length > 0) return warn(faults.join(' · '));
   if (isMissed(member, view)) return { text: w('stateUnreachable'), tone: 'danger' };
   if (role === 'leader') return plain(w('stateLeads'));
   if (view.isLeaderUnknown && role !== 'candidate') return plain(w('stateOnline'));
@@ -138,16 +144,18 @@ function memberFaultTexts(
 ): string[] {
   const isolated = isolatedIn(members);
   const faults = activeFaults({ members: [member] });
-  const others = faults
-    .filter(({ kind }) => kind !== 'cutBoth')
-    .map((fault) => activeText(fault, w));
   const isIsolated = isolated.includes(member.name);
-  const peers = faults
-    .filter(({ kind, peer }) => kind === 'cutBoth' && (isIsolated || !isolated.includes(peer)))
-    .map(({ peer }) => peer);
-  if (peers.length === 0) return others;
-  if (isIsolated && peers.length > MAX_NAMED_PEERS) return [w('stateIsolated'), ...others];
-  return [w('stateCutOff', { names: listOf(peers.sort(), w) }), ...others];
+  const cuts = CUT_LABELS.flatMap(([cut, label]) => {
+    const peers = faults
+      .filter(({ kind, peer }) => kind === cut && (isIsolated || !isolated.includes(peer)))
+      .map(({ peer }) => peer);
+    if (peers.length === 0) return [];
+    if (isIsolated && cut === 'cutBoth' && peers.length > MAX_NAMED_PEERS)
+      return w('stateIsolated');
+    return w(label, { names: listOf(peers.sort(), w) });
+  });
+  const others = faults.filter(({ kind }) => !CUT_LABELS.some(([cut]) => cut === kind));
+  return [...cuts, ...others.map((fault) => activeText(fault, w))];
 }
 
 export function eventText(event: RaftEventView, w: RaftTranslate, language: Language): string {

@@ -20,7 +20,6 @@ const WARNINGS: readonly ManifestNote['id'][] = [
   'stillTerminating',
   'missingVolume',
   'changedSince',
-  'chargesQuota',
   'stillUninstalled',
 ];
 /** These notes start unfolded if they are short. */

@@ -139,5 +139,19 @@ describe.skipIf(!has('etcdctl'))('the logs of real nodes', inFull, () => {
       return tail?.entries.map(({ key }) => text(key)).join('');
     };
     expect([await keysFor('root'), await keysFor('reader')]).toEqual(['/private', '']);
+
+    // The view also reads the faults, which only root may do.
+    const user = { name: 'reader', password: 'secret' };
+    const { id } = await client.call('clusters.addRemote', { name: 'far', endpoints: [url], user });
+    const far = client.open('raft.follow', { clusterId: id });
+    const { logs, faultLab } = await until('the reader sees a log', () =>
+      far.items.find((view) => view.logs !== undefined),
+    );
+    far.close();
+    const puts = logs?.entries.filter(({ action }) => action === 'put');
+    expect({ keys: puts?.map(({ key }) => key), faultLab }).toEqual({
+      keys: [null],
+      faultLab: false,
+    });
   });
 });

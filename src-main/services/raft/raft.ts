@@ -54,8 +54,8 @@ interface MemberReport {
   raft: RaftResponse | null;
   /** The last log that the member reported, which is kept while it does not respond. */
   log: { tail: LogTail; atMs: number } | null;
-  /** Read once, and again after a FAULTS event. Null if unknown. */
-  faults: { set: FaultSet; atMs: number } | null;
+  /** Read once, and again after a FAULTS event. Null if unknown. The set is null if the user may not read it. */
+  faults: { set: FaultSet | null; atMs: number } | null;
   lastEvent: number;
   startMs: number;
   isPolling: boolean;
@@ -114,7 +114,10 @@ export class RaftInspector implements Disposable {
   reconnect(endpoints: readonly string[]): void {
     this.#connection.reconnect(endpoints);
     // The new user may have permission to inspect, or none to see the keys in a log.
-    for (const report of this.#reports.values()) report.notBeforeMs = Number.NEGATIVE_INFINITY;
+    for (const report of this.#reports.values()) {
+      report.notBeforeMs = Number.NEGATIVE_INFINITY;
+      report.faults = null;
+    }
     this.#forgetLogs();
   }
 
@@ -271,14 +274,14 @@ export class RaftInspector implements Disposable {
       const isChanged = raft.events.some(({ kind }) => kind === EventKind.FAULTS);
       if (isChanged || raft.startMs !== report.startMs) report.faults = null;
       if (raft.faultLab && report.faults === null) {
-        report.faults = { set: await this.#connection.faults(url), atMs: this.#wallClockMs() };
+        report.faults = { set: await this.#readFaults(url), atMs: this.#wallClockMs() };
       }
       report.raft = raft;
       report.log = raft.tail === undefined ? null : { tail: raft.tail, atMs: this.#wallClockMs() };
       await this.#take(node.name, report, raft);
     } catch (error) {
       report.raft = null;
-      // With authentication enabled only root may inspect, but metrics need no login.
+      // A server that rejects Inspect may still serve metrics.
       if (error instanceof RemoteError && INSPECT_REJECTIONS.has(error.code)) {
         report.log = null;
         report.notBeforeMs = this.#clock.nowMs() + INSPECT_RETRY_MS;
@@ -286,6 +289,14 @@ export class RaftInspector implements Disposable {
     } finally {
       report.isPolling = false;
     }
+  }
+
+  /** Returns null for a user other than root, who may inspect a member but not read its faults. */
+  #readFaults(url: string): Promise<FaultSet | null> {
+    return this.#connection.faults(url).catch((error: unknown) => {
+      if (error instanceof RemoteError && error.code === 'PermissionDenied') return null;
+      throw error;
+    });
   }
 
   /** Stores a member's new events. Each process numbers its events from the start. */
@@ -327,7 +338,7 @@ export class RaftInspector implements Disposable {
         const metrics = node.term === null ? null : this.#metrics.of(node, names);
         return { ...memberOf(node, leader), metrics };
       }
-      const inForce = faults && faultsOf(faults.set, names, faults.atMs);
+      const inForce = faults?.set ? faultsOf(faults.set, names, faults.atMs) : null;
       return inspectedMember(node, raft, inForce, names);
     });
     const timing = [...this.#reports.values()].find(({ raft }) => raft !== null)?.raft?.timing;
@@ -344,7 +355,9 @@ export class RaftInspector implements Disposable {
         timing === undefined
           ? null
           : { heartbeatMs: timing.heartbeatIntervalMs, electionMs: timing.electionTimeoutMs },
-      faultLab: [...this.#reports.values()].some(({ raft }) => raft?.faultLab === true),
+      faultLab: [...this.#reports.values()].some(
+        ({ raft, faults }) => raft?.faultLab === true && faults?.set !== null,
+      ),
       atMs: this.#wallClockMs(),
     };
   }

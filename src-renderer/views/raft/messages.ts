@@ -25,7 +25,7 @@ const en = {
   summaryUnseen: 'Status unknown: {names}.',
   summaryFaults: 'Injected faults are active on {names}.',
   statusOnly:
-    'etcd reports only the role, term and indexes. Votes, logs and election timers need Raftdeck’s built-in nodes, and the root user if authentication is enabled.',
+    'etcd reports only the role, term and indexes. Votes, logs and election timers need Raftdeck’s built-in nodes.',
   noMetrics: 'The members’ /metrics endpoints are not reachable either.',
   failed: 'Could not load the Raft status: {error}',
   listSeparator: ', ',
@@ -279,8 +279,7 @@ const zh: Translation<typeof en> = {
   summaryAccessDenied: '该用户无权查看 Raft 状态：只有 root 可以调用 Status。',
   summaryUnseen: '状态未知：{names}。',
   summaryFaults: '{names} 上有已注入的故障。',
-  statusOnly:
-    'etcd 只提供角色、任期和索引。投票、日志和选举计时器需要 Raftdeck 内置节点；启用身份认证时还需要 root 用户。',
+  statusOnly: 'etcd 只提供角色、任期和索引。投票、日志和选举计时器需要 Raftdeck 内置节点。',
   noMetrics: '各成员的 /metrics 端点也无法访问。',
   failed: '无法加载 Raft 状态：{error}',
   listSeparator: '、',

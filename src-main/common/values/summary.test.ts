@@ -208,6 +208,8 @@ it.each([
   ['a = {b = 1}', 'a = {b = 1,}', 'a = {b = 1} → a = {b = 1,}'],
   ['db:\n  a: 1\n  b: 2', 'db:\n  a: 1\n b: 2', 'not YAML · db: "  b: 2" → " b: 2"'],
   ['db:\n  a: 1\n  b: 2', 'db:\n  a: 1\n\tb: 2', 'not YAML · db: "  b: 2" → "\\tb: 2"'],
+  ['a: x\nb: 1\n', 'a: x\n  b: 1\n', 'not YAML · a: "b: 1" → "  b: 1"'],
+  ['a : x\nb : 1\n', 'a : x\n  b : 1\n', 'a : "b : 1" → "  b : 1"'],
   ['a: 1\nb: [2]', 'a: 1\nb: [2]\na: 3', 'not YAML · + a: 3'],
   ['a: !T\n  b: 1', 'a: !T\n  b: "1', 'not YAML · a.b: 1 → "1'],
   ['a: 1\n', 'a: 1\n---\n', '+ ---'],

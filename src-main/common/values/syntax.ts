@@ -18,6 +18,8 @@ const TOML_SYNTAX = /= +["']|= *[[{]|^\[\[/m;
 const YAML_SYNTAX = /^[ \t]+\S|^---|:\r?\n- |(?:: |^- ) *["'[{|>]/m;
 /** A line other than a comment or a `name: text` without indentation. */
 const NOT_A_PROPERTY = /^(?![ \t]*$|#|[\w.-]+ *: +[^\s[{|>!&])/m;
+/** Properties are often written like this, and YAML hardly ever. */
+const SPACED_COLON = /^[\w.-]+ +: /m;
 const YAML_KEY = /\.ya?ml$/i;
 /** The key of a file whose quotes belong to its values, even if it happens to be valid TOML or YAML. */
 const SETTINGS_KEY = /\.(?:properties|env|ini|cnf)$/i;
@@ -43,6 +45,7 @@ export function findBrokenFormat(
     const isMeant = name.endsWith('.toml') || looksLikeToml(before);
     return isMeant && isValidToml(before) && isValidToml(after) === false ? 'TOML' : undefined;
   }
+  if (SPACED_COLON.test(before) && mayBeProperties(key, [before, after])) return undefined;
   // A single line such as `error: "a" not found` is a message.
   const isMeant =
     YAML_KEY.test(name) ||

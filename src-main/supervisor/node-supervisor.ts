@@ -352,7 +352,8 @@ export class NodeSupervisor {
 
   #startingNode(reportFiles: string[] | null): StartingNode {
     const { node, paths, cluster } = this.#options;
-    return { port: node.clientPort, token: cluster().token, stateDir: paths.stateDir, reportFiles };
+    const { clientPort: port, peerPort } = node;
+    return { port, peerPort, token: cluster().token, stateDir: paths.stateDir, reportFiles };
   }
 
   #attach(child: ChildHandle, reportFiles: string[] | null): void {

@@ -30,7 +30,13 @@ async function startingNode(debugVars?: string) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const dir = await tempDir();
-  const node = { port, token: TOKEN, stateDir: dir, reportFiles: [join(dir, 'report')] };
+  const node = {
+    port,
+    peerPort: port,
+    token: TOKEN,
+    stateDir: dir,
+    reportFiles: [join(dir, 'report')],
+  };
   return { node, close: () => new Promise((resolve) => server.close(resolve)) };
 }
 
@@ -85,12 +91,20 @@ describe('a node without a report', () => {
   it.each([
     ['has no /debug/vars', undefined, REPORT_DUE_MS],
     ["shows the cluster's token", etcdPage('--initial-cluster-token', TOKEN), REPORT_DUE_MS],
+    ['has its settings in a file', etcdPage('--config-file', 'etcd.yaml'), REPORT_DUE_MS],
+    ['shows its port and no token', etcdPage('--listen-client-urls=x'), OTHER_SERVER_DELAY_MS],
     ['shows another token', etcdPage('--initial-cluster-token=shop-77'), OTHER_SERVER_DELAY_MS],
     ['shows no arguments', '{"memstats":{}}', OTHER_SERVER_DELAY_MS],
   ])('is delayed, but not rejected, if the server on its port %s', async (_, page, delayMs) => {
     const { node } = await startingNode(page);
     expect(await isListening(node, delayMs - 1)).toBe(false);
     expect(await isListening(node, delayMs)).toBe(true);
+  });
+
+  it('is delayed if an etcd without arguments has its client port, but not its peer port', async () => {
+    const [{ node }, peer] = [await startingNode(etcdPage()), await startingNode()];
+    await peer.close();
+    expect(await isListening({ ...node, peerPort: peer.node.port }, REPORT_DUE_MS)).toBe(false);
   });
 
   it('does not count as listening while its port is closed', async () => {

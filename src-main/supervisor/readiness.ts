@@ -20,9 +20,11 @@ const CONNECT_TIMEOUT_MS = 1_000;
 export const REPORT_DUE_MS = 10_000;
 /** A server that seems to belong to another cluster delays the start for this long. Commands wait for a minute. */
 export const OTHER_SERVER_DELAY_MS = 45_000;
+const SETTING_FLAG = /-(initial-cluster-token|listen-client-urls)\b/;
 
 export interface StartingNode {
   port: number;
+  peerPort: number;
   /** The cluster's --initial-cluster-token. */
   token: string;
   stateDir: string;
@@ -96,9 +98,11 @@ function hasReported(reportFiles: string[]): boolean | null {
 
 /**
  * Returns whether the server on the port responds like etcd, but does not show the token. etcd lists its arguments in
- * /debug/vars. Our node omits them, and locks its state instead.
+ * /debug/vars. Our node omits them, and locks its state instead. If etcd has its settings in variables or a file,
+ * the node's peer port decides.
  */
-async function seemsOtherServer({ port, token, stateDir }: StartingNode): Promise<boolean> {
+async function seemsOtherServer(node: StartingNode): Promise<boolean> {
+  const { port, peerPort, token, stateDir } = node;
   try {
     if (folderLock(stateDir)?.isHeld) return false;
     const response = await fetch(`http://${LOOPBACK}:${port}/debug/vars`, {
@@ -106,7 +110,9 @@ async function seemsOtherServer({ port, token, stateDir }: StartingNode): Promis
       signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS),
     });
     const page = await response.text();
-    return response.ok && !page.includes(token);
+    if (!response.ok || page.includes(token)) return false;
+    const hidesSettings = page.includes('"cmdline"') && !SETTING_FLAG.test(page);
+    return !(hidesSettings && (await accepts(peerPort)));
   } catch {
     return false;
   }

@@ -174,8 +174,8 @@ export const supervisorMessage = defineMessages('supervisor', {
     zh: '{step} 已被 pid {pid}（{command}）占用',
   },
   peerPortInUseHint: {
-    en: 'Stop that process, or use other ports: "clusters start" takes --other-ports, and a new cluster takes --base-port.',
-    zh: '请停止该进程，或使用其他端口：“clusters start”支持 --other-ports，新集群支持 --base-port。',
+    en: 'Stop that process, or use other ports: "clusters start" takes --other-ports, "up" takes another --port, and a new cluster takes --base-port.',
+    zh: '请停止该进程，或使用其他端口：“clusters start”支持 --other-ports，“up”可指定另一个 --port，新集群支持 --base-port。',
   },
   portInUseHint: {
     en: 'Stop that process, or start the cluster on other ports: "up", "clusters create" and "clusters set" take --port.',

@@ -109,6 +109,23 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       },
     );
 
+    it('start with up after the hint about a peer port has been followed', inFull, async () => {
+      const { port, start, fails } = await workspace();
+      const runUp = async (flags: string) => {
+        const up = start(`up --json --data-dir own ${flags}`);
+        const { endpoints } = JSON.parse(await up.firstLine());
+        up.process.kill('SIGTERM');
+        await up.exit;
+        return endpoints;
+      };
+      await runUp(`--nodes 1 --base-port ${port} --engine ${engine}`);
+      await occupy([port + 1]);
+      await fails('up --data-dir own', '"up" takes another --port');
+      for (const _ of ['broken', 'healthy']) {
+        expect(await runUp(`--port ${port + 2}`)).toEqual([`http://127.0.0.1:${port + 2}`]);
+      }
+    });
+
     it.skipIf(!findProgram('etcdctl'))(
       'name authentication if it keeps them on a peer port',
       inFull,

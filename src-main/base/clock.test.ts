@@ -23,3 +23,14 @@ test('a timer beyond the limit of setTimeout can be cancelled after that limit',
   vi.advanceTimersByTime(60 * DAY_MS);
   expect(fired).not.toHaveBeenCalled();
 });
+
+test('a deadline that has passed does not give setTimeout a negative delay', () => {
+  const set = vi.spyOn(globalThis, 'setTimeout');
+  const fired = vi.fn();
+  systemClock.setTimer(-20, fired);
+  const delays = set.mock.calls.map(([, delayMs]) => delayMs);
+  set.mockRestore();
+  vi.advanceTimersByTime(0);
+  expect(delays).toEqual([0]);
+  expect(fired).toHaveBeenCalledOnce();
+});

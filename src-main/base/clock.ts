@@ -19,7 +19,8 @@ export const systemClock: Clock = {
           ? setTimeout(wait, MAX_TIMEOUT_MS, leftMs - MAX_TIMEOUT_MS)
           : setTimeout(callback, leftMs);
     };
-    wait(delayMs);
+    // A deadline may have passed already, and Node 21 and later print a warning for a negative delay.
+    wait(Math.max(0, delayMs));
     return () => clearTimeout(timer);
   },
 };

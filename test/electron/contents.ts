@@ -146,8 +146,13 @@ export class Contents {
           true,
         ),
       onUncaught: (message) => api.emit('console-message', { level: 'error', message }),
-      onLoaded: () => api.emit('did-finish-load'),
-      onPainted: this.#options.onPainted,
+      // Chromium may still report these, but Electron emits nothing for destroyed contents.
+      onLoaded: () => {
+        if (!this.#isDestroyed) api.emit('did-finish-load');
+      },
+      onPainted: () => {
+        if (!this.#isDestroyed) this.#options.onPainted();
+      },
       onCrashed: () => {
         const details: RenderProcessGoneDetails = { reason: 'crashed', exitCode: 5 };
         api.emit('render-process-gone', {}, details);

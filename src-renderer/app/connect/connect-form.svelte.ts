@@ -136,10 +136,17 @@ export class ConnectForm {
     const subject = clusterId === null ? this.#input().name : undefined;
     const write = { action: 'clusters.addRemote', clusterId, subject } as const;
     const result = await this.call.write(write, async () => {
-      const mayBeSaved = force || this.test.passed || (await this.runTest());
+      const mayBeSaved = force || (await this.#passesTest());
       return mayBeSaved ? this.#send() : null;
     });
     return result.ok ? result.value : null;
+  }
+
+  /** A test that is still running decides, unless the settings have changed since its start. */
+  async #passesTest(): Promise<boolean> {
+    if (!this.test.isRunning) return this.test.passed || this.runTest();
+    await this.test.finished;
+    return this.test.isStale ? this.runTest() : this.test.passed;
   }
 
   async #send(): Promise<ClusterSummary> {

@@ -72,6 +72,21 @@ describe('a connection', () => {
     }
   });
 
+  it.each([
+    ['the same settings', 'a', [null]],
+    ['settings that have changed since', 'b', ['refused', null]],
+  ] as const)('is saved during a test of %s', async (_, addresses, problems) => {
+    const { fake, form: connect } = form();
+    const responses = problems.map((problem) => [result(problem)]);
+    fake.answer('clusters.testEndpoints', () => settled().then(() => responses.shift() ?? []));
+    fake.answer('clusters.addRemote', () => summary({ id: 'new' }));
+    connect.fields.addresses = 'a';
+    void connect.runTest();
+    connect.fields.addresses = addresses;
+    expect(await connect.save()).toMatchObject({ id: 'new' });
+    expect(responses).toEqual([]);
+  });
+
   it('is tested, then saved under an unused name', async () => {
     const { fake, form: connect } = form();
     connect.fields.setAddresses('https://etcd.shop');

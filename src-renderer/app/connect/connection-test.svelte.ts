@@ -20,6 +20,8 @@ export class ConnectionTest {
   readonly call = new Call();
   /** True if `results` were obtained without TLS verification, even if the form has changed since. */
   wasUnverified = $state(false);
+  /** Resolves when the latest test has ended. */
+  finished: Promise<void> = Promise.resolve();
   /** The settings that `results` belong to, as JSON. */
   #tested = $state('');
   readonly #client: Pick<ContractClient, 'call'>;
@@ -55,7 +57,12 @@ export class ConnectionTest {
   }
 
   /** Runs the test. A pasted discovery domain is resolved first. */
-  async run(pasted: Pasted): Promise<void> {
+  run(pasted: Pasted): Promise<void> {
+    this.finished = this.#run(pasted);
+    return this.finished;
+  }
+
+  async #run(pasted: Pasted): Promise<void> {
     const { ok } = await this.call.read(() => this.#testAndCorrect(pasted));
     if (!ok) this.results = [];
   }

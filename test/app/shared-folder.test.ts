@@ -94,7 +94,9 @@ it.runIf(process.platform === 'linux' && process.getuid?.() === 0)(
     await run(dir, 'connections add prod --endpoints unix://none --no-test');
     const user = 12_345;
     for (const path of [dir, join(dir, '..')]) chownSync(path, user, user);
-    const asUser = ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--clear-groups'];
+    // Node changes its user itself, because its executable may be in root's private folder.
+    const change = `process.setgroups([]);process.setgid(${user});process.setuid(${user})`;
+    const asUser = ['env', `NODE_OPTIONS=--import=data:text/javascript,${change}`];
     const { output } = await startIn(asUser, dir, 'connections').exit;
     expect(output).toContain('belongs to root');
     execSync(/run: (.*)$/m.exec(output)?.[1] ?? 'false');

@@ -66,8 +66,9 @@ async function checkRead({ name, run }: Read, apps: Shared): Promise<Outcome> {
   if (root.error !== null && team.error?.code === root.error.code) return 'fails for root too';
   const listsLeases = name === 'leases.choices' || name === 'leases.follow';
   const showsAll = listsLeases && (await showsAllLeasedKeys(apps.store));
-  if (team.error === null)
-    expect(team.names).toEqual(showsAll ? root.names : root.names.filter(isReadable));
+  // Only root sees the names of keys in the Raft log.
+  const readable = name === 'raft.follow' ? [] : root.names.filter(isReadable);
+  if (team.error === null) expect(team.names).toEqual(showsAll ? root.names : readable);
   else expectReason(team.error);
   return team.error === null ? 'limited' : 'refused';
 }

@@ -25,12 +25,11 @@ test('a timer beyond the limit of setTimeout can be cancelled after that limit',
 });
 
 test('a deadline that has passed does not give setTimeout a negative delay', () => {
-  const set = vi.spyOn(globalThis, 'setTimeout');
-  const fired = vi.fn();
-  systemClock.setTimer(-20, fired);
-  const delays = set.mock.calls.map(([, delayMs]) => delayMs);
-  set.mockRestore();
-  vi.advanceTimersByTime(0);
-  expect(delays).toEqual([0]);
-  expect(fired).toHaveBeenCalledOnce();
+  // A spy would put the fake timer back when a later test restores all mocks.
+  const original = globalThis.setTimeout;
+  const set = vi.fn();
+  Object.assign(globalThis, { setTimeout: set });
+  systemClock.setTimer(-20, () => {});
+  Object.assign(globalThis, { setTimeout: original });
+  expect(set).toHaveBeenCalledExactlyOnceWith(expect.any(Function), 0);
 });

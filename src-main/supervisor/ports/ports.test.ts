@@ -4,7 +4,7 @@ import { freeBasePort, freePorts } from '#base/testing/free-ports.ts';
 import { composeDefinition } from '../definition.ts';
 import { claimAsOther } from '../testing/claims.ts';
 import { findPortOwner } from './port-owner.ts';
-import { appBasePort, checkPorts, findFreeBlock, findPeerBase, probePort } from './ports.ts';
+import { appBasePort, checkPorts, findFreeBlock, preferredPeerBase, probePort } from './ports.ts';
 
 async function occupy(port = 0): Promise<number> {
   const server: Server = createServer();
@@ -90,10 +90,10 @@ it.each([
   [7, [2379, 2380, 2479, 3379, 4001, 12379, 22379, 23790, 32379, 42379]],
 ])(
   'gives stopped clusters of %i nodes on different ports different peer ports',
-  async (nodes, chosen) => {
+  (nodes, chosen) => {
     const peers = new Set<number>();
     for (const port of chosen) {
-      const basePort = await findPeerBase(nodes, port);
+      const basePort = preferredPeerBase(port);
       const definition = composeDefinition({ id: 'x', name: 'x', nodes, basePort, port });
       for (const { peerPort } of definition.nodes) peers.add(peerPort);
     }

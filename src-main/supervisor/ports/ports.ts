@@ -70,16 +70,20 @@ export function findFreeBlock(
 }
 
 /**
- * Returns the base port for the peers of a cluster whose first client port is `port`. The search starts at a number
- * derived from that port, so that clusters on different ports get different peer ports, even if the others are stopped
- * and in other data folders. Throws NoFreePorts.
+ * Derives the base port for the peers from the first client port, so that clusters on different ports get different peer
+ * ports, even if the others are stopped and in other data folders.
  */
+export function preferredPeerBase(port: number): number {
+  return PEER_BASE_PORT + (port % PEER_SPAN);
+}
+
+/** Returns the first free base port for the peers of a cluster, from the preferred one on. Throws NoFreePorts. */
 export function findPeerBase(
   nodes: number,
   port: number,
   avoid: Iterable<number> = [],
 ): Promise<number> {
-  const from = PEER_BASE_PORT + (port % PEER_SPAN);
+  const from = preferredPeerBase(port);
   const avoided = new Set([...avoid, ...clientPortsFrom(port, nodes)]);
   return findFree(nodes, from, avoided, (base) => clientPortsFrom(base + 1, nodes));
 }

@@ -183,14 +183,13 @@ describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
 
   it('reports a killed cluster as unreachable, and reconnects automatically', async () => {
     const id = await addConnection();
-    await client.overviewWhere(id, hasLeader, 'there is a leader');
+    await client.overviewWhere(id, (o) => o.cluster.health === 'healthy', 'it is healthy');
     await remote.kill();
     const gone = await client.overviewWhere(
       id,
-      (o) => /refused/.test(o.nodes[0]?.error ?? ''),
+      (o) => o.cluster.health === 'unreachable' && /refused/.test(o.nodes[0]?.error ?? ''),
       'nobody listens there any more',
     );
-    expect(gone.cluster.health).toBe('unreachable');
     expect(gone.nodes[0]?.role).toBe('down');
     await remote.start();
     const back = await client.overviewWhere(id, hasLeader, 'it is back');

@@ -167,8 +167,7 @@ export function listKeys(
 ): Listed | undefined {
   const range = keyRangeOf(request.key, request.rangeEnd);
   const isPlain = !request.keysOnly && request.sortOrder !== Order.DESCEND;
-  if (!isPlain || filterOf(request) !== undefined || !isWalkable(kv, request, range))
-    return undefined;
+  if (!isPlain || hasRevisionFilter(request) || !isWalkable(kv, request, range)) return undefined;
   kv.operations.range++;
   const { parts, pairs, isComplete, pausedAt } = kv.lists.list(
     request.key.toString('latin1'),
@@ -279,11 +278,15 @@ function addPair(revisions: RevisionReader, sink: PairSink, key: Buffer, row: Bu
   return event.length;
 }
 
-export function filterOf(request: RangeRequest): Scan['accepts'] {
+/** Returns true if the request filters keys by revision. A negative bound also counts as a filter. */
+export function hasRevisionFilter(request: RangeRequest): boolean {
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
-  if ((minModRevision || maxModRevision || minCreateRevision || maxCreateRevision) === 0) {
-    return undefined;
-  }
+  return (minModRevision || maxModRevision || minCreateRevision || maxCreateRevision) !== 0;
+}
+
+export function filterOf(request: RangeRequest): Scan['accepts'] {
+  if (!hasRevisionFilter(request)) return undefined;
+  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
   return ({ createRevision, modRevision }) =>
     (maxModRevision === 0 || modRevision <= maxModRevision) &&
     (minModRevision === 0 || modRevision >= minModRevision) &&

@@ -5,6 +5,7 @@ import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '#proto/etcd/rpc.ts';
+import { hasRevisionFilter } from '../../mvcc/range.ts';
 import type { ResponseSink } from '../../rpc/service.ts';
 import { RpcError, RpcStatus } from '../../rpc/status.ts';
 import { StreamWriter } from '../stream-writer.ts';
@@ -19,12 +20,9 @@ type Range = (request: RangeRequest) => Promise<RangeResponse | EncodedRange>;
 /** etcd 3.7 streams only in ascending key order and without filters. */
 export function checkRangeStream(request: RangeRequest): void {
   const { sortTarget, sortOrder } = request;
-  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
   const isByKey = sortTarget === SortTarget.KEY && sortOrder === SortOrder.ASCEND;
   if (sortOrder !== SortOrder.NONE && !isByKey) throw unsupported('custom sort orders');
-  if ((minModRevision || maxModRevision || minCreateRevision || maxCreateRevision) !== 0) {
-    throw unsupported('revision filters');
-  }
+  if (hasRevisionFilter(request)) throw unsupported('revision filters');
 }
 
 /**

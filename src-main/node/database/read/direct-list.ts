@@ -8,6 +8,7 @@ import { HeaderWriter } from '../../api/header-writer.ts';
 import { type EncodedRange, RangeWriter } from '../../api/kv/range-writer.ts';
 import { isEmptyRange, isSingleKey, keyRangeOf } from '../../mvcc/key-range.ts';
 import type { KvState } from '../../mvcc/kv-state.ts';
+import { hasRevisionFilter } from '../../mvcc/range.ts';
 import type { Walked } from '../../mvcc/types.ts';
 import { CURRENT_BYTES } from '../../storage/schema/current.ts';
 import { NOT_LOADED } from '../load/loaded-rows.ts';
@@ -21,18 +22,12 @@ export interface ListResult extends Walked {
   response: RangeResponse | EncodedRange;
 }
 
-/** Returns true if the request filters keys by revision. A negative bound also counts as a filter. */
-export function isFiltered(request: RangeRequest): boolean {
-  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
-  return (minModRevision || maxModRevision || minCreateRevision || maxCreateRevision) !== 0;
-}
-
 /** Returns true if the request lists a range in key order, without filters. */
 export function isPlainList(request: RangeRequest): boolean {
   const { countOnly, sortTarget } = request;
   const range = keyRangeOf(request.key, request.rangeEnd);
   const isList = !isSingleKey(range) && !isEmptyRange(range);
-  return isList && !countOnly && !isFiltered(request) && sortTarget === SortTarget.KEY;
+  return isList && !countOnly && !hasRevisionFilter(request) && sortTarget === SortTarget.KEY;
 }
 
 /**

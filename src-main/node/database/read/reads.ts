@@ -17,7 +17,7 @@ import { readTxn } from '../../apply/txn.ts';
 import type { LeaseView } from '../../lease/types.ts';
 import { keyRangeOf } from '../../mvcc/key-range.ts';
 import type { KvState } from '../../mvcc/kv-state.ts';
-import { checkReadRevision, rangeKeys, walkKeys } from '../../mvcc/range.ts';
+import { checkReadRevision, hasRevisionFilter, rangeKeys, walkKeys } from '../../mvcc/range.ts';
 import type { KvOperations } from '../../mvcc/types.ts';
 import type { CallContext } from '../../rpc/service.ts';
 import { CURRENT_BYTES } from '../../storage/schema/current.ts';
@@ -29,7 +29,7 @@ import type { LoadedState } from '../load/loading.ts';
 import type { SqlRow, Statement } from '../session.ts';
 import type { Settings } from '../settings.ts';
 import type { Shards } from '../sharded/shards.ts';
-import { DirectList, isFiltered, isPlainList, type ListResult } from './direct-list.ts';
+import { DirectList, isPlainList, type ListResult } from './direct-list.ts';
 import type { KeyCache } from './key-cache.ts';
 import type { Reader } from './reader.ts';
 import { RecentCounts } from './recent-counts.ts';
@@ -204,7 +204,13 @@ export class DatabaseReads implements StateReads {
 /** Returns true if the request reads one key at the current revision. */
 function isPlainGet(request: RangeRequest): boolean {
   const { rangeEnd, revision, keysOnly, countOnly } = request;
-  return rangeEnd.length === 0 && revision === 0 && !keysOnly && !countOnly && !isFiltered(request);
+  return (
+    rangeEnd.length === 0 &&
+    revision === 0 &&
+    !keysOnly &&
+    !countOnly &&
+    !hasRevisionFilter(request)
+  );
 }
 
 const rangeOf = ({ key, rangeEnd }: RangeRequest) => keyRangeOf(key, rangeEnd);

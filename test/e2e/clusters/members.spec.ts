@@ -212,7 +212,11 @@ test.describe('a remote etcd of three members', inFull, () => {
     await act(page, 'm3', /Details/);
     await expect(page.getByTestId('member-details')).toContainText('http://localhost:');
     await page.keyboard.press('Escape');
-    await act(page, 'm3', /Make leader/);
+    await expect(row(page, 'm3')).toHaveAttribute('data-role', 'follower');
+    const leader = await page
+      .locator('[data-testid^=node-][data-role=leader]')
+      .getAttribute('data-testid');
+    await act(page, leader?.replace('node-', '') ?? '', /Hand over leadership to m3/);
     await submit(page);
     await expect(row(page, 'm3')).toHaveAttribute('data-role', 'leader');
     await act(page, 'm0', /Remove/);

@@ -61,7 +61,7 @@ function menuItems(row: Row): MenuItem[] {
   return [
     { id: 'details', label: w('details'), icon: 'info', run },
     ...own,
-    ...memberMenu(row, { cluster: overview.cluster, model, refusal }, app.i18n),
+    ...memberMenu(row, { cluster: overview.cluster, model, rows, refusal }, app.i18n),
   ];
 }
 

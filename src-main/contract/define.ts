@@ -7,7 +7,8 @@ import type { Capability } from './clusters/capabilities.ts';
  * - 'app' affects only this app.
  * - 'read' reads from a cluster.
  * - 'write' changes a cluster, its processes or its data.
- * - 'destroy' is a write that deletes something, changes many keys, or takes a member out of service.
+ * - 'destroy' is a write that deletes something, changes many keys, or takes a member out of service. So is one
+ *   that can lock a user out, or that grants full access.
  *
  * A read-only cluster rejects 'write' and 'destroy'. A guarded cluster requires its name as confirmation for 'destroy'.
  */
@@ -41,6 +42,8 @@ interface Signature {
   readonly output: Output<unknown>;
   /** The capability that the cluster must have. Without it the call fails with Unsupported. */
   readonly needs?: Capability;
+  /** For a 'write' that only some inputs make a 'destroy': returns whether this valid input does. */
+  destroysIf?(input: unknown): boolean;
 }
 export type Declared = Signature &
   ({ readonly effect: 'read'; readonly cost: Cost } | { readonly effect: Exclude<Effect, 'read'> });

@@ -188,6 +188,7 @@ test('users', ownApp, async ({ page, company: _ }) => {
     await page.getByTestId('user-new').click();
     await page.getByTestId('user-name').fill(name);
     await page.getByTestId('user-password').fill('a-long-password');
+    await page.getByTestId('user-password-again').fill('a-long-password');
     await page.getByTestId(`role-${role}`).check();
     await save();
   }

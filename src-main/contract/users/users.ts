@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import type { ContractError } from '../errors.ts';
 import { bytes, inCluster, MAX_KEY_BYTES } from '../fields.ts';
-import { RIGHTS } from './rights.ts';
+import { RIGHTS, ROOT } from './rights.ts';
 
 /** etcd limits neither length, but bcrypt uses only the first 72 bytes of a password. */
 const name = z.string().min(1).max(256);
@@ -76,6 +76,7 @@ export const USER_CALLS = {
     input: inCluster({ name, password: password.nullable(), roles: names }),
     output: gives<Record<string, never>>(),
     effect: 'write',
+    destroysIf: ({ roles }: { roles: string[] }) => roles.includes(ROOT),
     needs: 'users',
   },
   /**
@@ -85,7 +86,7 @@ export const USER_CALLS = {
   'users.setPassword': {
     input: inCluster({ name, password }),
     output: gives<Record<string, never>>(),
-    effect: 'write',
+    effect: 'destroy',
     needs: 'users',
   },
   /**

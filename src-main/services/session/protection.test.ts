@@ -45,6 +45,9 @@ const protect = (handlers: Handlers) =>
   );
 const isWrite = (effect: Effect) => effect === 'write' || effect === 'destroy';
 
+/** Returns the fields that the checks read, of any call. */
+const inputFor = (clusterId: string) => ({ clusterId, roles: [] });
+
 type AnyCall = (input: object, context: object) => unknown;
 type AnyStream = { open: (input: object, sink: object, context: object) => Promise<object> };
 
@@ -54,10 +57,10 @@ describe('a read-only cluster', () => {
     async (name) => {
       const { handlers, reached } = noting();
       const call = protect(handlers).calls[name] as unknown as AnyCall;
-      await call({ clusterId: 'dev' }, {});
+      await call(inputFor('dev'), {});
       expect(reached).toEqual([name]);
       // A confirmation does not override read-only.
-      const refused = (async () => call({ clusterId: 'prod' }, { confirm: 'Production' }))();
+      const refused = (async () => call(inputFor('prod'), { confirm: 'Production' }))();
       if (isWrite(CALLS[name].effect)) {
         await expect(refused).rejects.toMatchObject({
           code: 'PermissionDenied',
@@ -93,7 +96,7 @@ describe('a guarded cluster', () => {
   it.each(CALL_NAMES)('%s requires the name if it is destructive', async (name) => {
     const { handlers, reached } = noting();
     const call = protect(handlers).calls[name] as unknown as AnyCall;
-    const attempt = async (context: object) => call({ clusterId: 'eu' }, context);
+    const attempt = async (context: object) => call(inputFor('eu'), context);
     if (CALLS[name].effect === 'destroy') {
       await expect(attempt({})).rejects.toMatchObject({ code: 'Unconfirmed' });
       await expect(attempt({ confirm: 'europe' })).rejects.toMatchObject({ code: 'Unconfirmed' });
@@ -113,9 +116,31 @@ describe('a guarded cluster', () => {
     expect(await attempt({ confirm: 'Europe' })).toHaveProperty('dispose');
   });
 
+  it.each([
+    ['the cluster itself', 'eu'],
+    ['a connection with the same ID', 'far'],
+  ])('requires the name for a password or the role root, through %s', async (_, clusterId) => {
+    const { handlers, reached } = noting();
+    const europe = { ...SAME_ID, id: 'eu', name: 'Europe', readOnly: false, guarded: true };
+    const { calls } = protectClusters(
+      handlers,
+      (id) => PROTECTED[id] ?? null,
+      async (id) => (id === 'far' ? [europe] : []),
+    );
+    const send = async (name: CallName, roles: string[], context = {}) =>
+      (calls[name] as unknown as AnyCall)({ clusterId, name: 'ann', roles }, context);
+    for (const name of ['users.add', 'users.setRoles', 'users.setPassword'] as const) {
+      await expect(send(name, ['a', 'root']), name).rejects.toMatchObject({ code: 'Unconfirmed' });
+    }
+    expect(reached).toEqual([]);
+    await send('users.add', ['reader']);
+    await send('users.add', ['root'], { confirm: 'Europe' });
+    expect(reached).toEqual(['users.add', 'users.add']);
+  });
+
   it('rejects a confirmed write if it is also read-only', async () => {
     const call = protect(noting().handlers).calls['clusters.unguard'] as unknown as AnyCall;
-    const refused = (async () => call({ clusterId: 'both' }, { confirm: 'Both' }))();
+    const refused = (async () => call(inputFor('both'), { confirm: 'Both' }))();
     await expect(refused).rejects.toMatchObject({ code: 'PermissionDenied' });
   });
 });
@@ -124,7 +149,8 @@ describe('capabilities', () => {
   const declared: [string, Declared][] = Object.entries({ ...CALLS, ...STREAMS });
   const run = async (name: string, clusterId: string): Promise<unknown> => {
     const { calls, streams } = protect(noting().handlers);
-    if (name in calls) return (calls[name as CallName] as unknown as AnyCall)({ clusterId }, {});
+    if (name in calls)
+      return (calls[name as CallName] as unknown as AnyCall)(inputFor(clusterId), {});
     return (streams[name as StreamName] as unknown as AnyStream).open({ clusterId }, {}, {});
   };
 
@@ -210,7 +236,7 @@ it('rejects every write to a snapshot, even if it is confirmed', async () => {
   const { calls } = protect(handlers);
   for (const name of CALL_NAMES.filter((one) => isWrite(CALLS[one].effect))) {
     const call = calls[name] as unknown as AnyCall;
-    await expect(call({ clusterId: 'file' }, { confirm: 'a.db' }), name).rejects.toThrow(
+    await expect(call(inputFor('file'), { confirm: 'a.db' }), name).rejects.toThrow(
       'is a snapshot',
     );
   }

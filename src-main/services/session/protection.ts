@@ -112,19 +112,20 @@ export function protectClusters(
   identify?: (clusterId: string) => Promise<void> | undefined,
 ): Handlers {
   const check = async (declared: Declared, input: unknown, confirmed: Confirmed): Promise<void> => {
-    const { effect } = declared;
+    const { needs } = declared;
+    const effect = declared.destroysIf?.(input) ? 'destroy' : declared.effect;
     const { clusterId } = input as { clusterId: string };
     let cluster = protectionOf(clusterId);
     // The handler reports an unknown cluster.
     if (cluster === null) return;
     // A call that fails anyway must not contact the server. kine, however, may have been replaced by etcd.
-    if (cluster.server !== 'kine') checkDeclaration(cluster, declared, confirmed);
+    if (cluster.server !== 'kine') checkDeclaration(cluster, { effect, needs }, confirmed);
     if (isRefusedByKine(declared)) {
       await identify?.(clusterId);
       cluster = protectionOf(clusterId) ?? cluster;
       if (cluster.server === 'kine') throw kineRefusal(cluster, effect);
     }
-    checkDeclaration(cluster, declared, confirmed);
+    checkDeclaration(cluster, { effect, needs }, confirmed);
     if (!isWrite(effect) || changesOnlyConnection(declared, cluster)) return;
     if (changesOnlyProcesses(declared, cluster)) return;
     checkSameId(cluster, await protectedWithSameId(clusterId), effect, confirmed);
@@ -172,8 +173,11 @@ export function etcdOnly(name: string, product: StoreProduct): Error {
   return failure('Unsupported', message, storesMessage('etcdOnlyHint'));
 }
 
-function checkDeclaration(cluster: Protection, declared: Declared, confirmed: Confirmed): void {
-  const { effect, needs } = declared;
+function checkDeclaration(
+  cluster: Protection,
+  { effect, needs }: { effect: Effect; needs: Capability | undefined },
+  confirmed: Confirmed,
+): void {
   if (isWrite(effect)) checkProtection(cluster, effect, confirmed.confirm);
   if (needs === undefined || can(cluster, needs)) return;
   throw cluster.product

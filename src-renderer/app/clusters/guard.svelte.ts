@@ -1,5 +1,6 @@
 import type { Unconfirmed } from '#api/confirming-transport.ts';
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
+import { ROOT } from '#contract/users/rights.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { guardMessages } from './guard-messages.ts';
 
@@ -46,14 +47,27 @@ export function actionText(w: MessageLookup<GuardMessages>, { name, input }: Unc
   if (name === 'keys.bulkRun') return w(bulkMessage(input as BulkInput));
   const key = actionKey(name);
   if (!Object.hasOwn(guardMessages.en, key)) return name;
-  const { node = '', revision = '', ...rest } = input as Record<string, unknown>;
+  const { node = '', revision = '', name: user = '', ...rest } = input as Record<string, unknown>;
+  if (name === 'users.setRoles' && grantsRoot(input as RolesInput)) {
+    return w('grantRoot', { user: String(user) });
+  }
   const list = [rest.keys, rest.ids, rest.nodes].find(Array.isArray) ?? [];
   const format = w as (key: ActionKey, params: Record<string, string | number>) => string;
   return format(key as ActionKey, {
     node: String(node),
+    user: String(user),
     n: list.length,
     revision: typeof revision === 'number' ? revision : '',
   });
+}
+
+interface RolesInput {
+  roles: string[];
+  seen?: string[];
+}
+
+function grantsRoot({ roles, seen = [] }: RolesInput): boolean {
+  return roles.includes(ROOT) && !seen.includes(ROOT);
 }
 
 interface BulkInput {

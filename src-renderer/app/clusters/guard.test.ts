@@ -10,7 +10,7 @@ const kill = { name: 'nodes.kill', input: { clusterId: 'prod', node: 'n2' } };
 describe('the guard', () => {
   it('has a message for every destructive call, and for no other', () => {
     const destroys = Object.entries({ ...CALLS, ...STREAMS })
-      .filter(([, { effect }]) => effect === 'destroy')
+      .filter(([, declared]) => declared.effect === 'destroy' || 'destroysIf' in declared)
       .map(([name]) => actionKey(name));
     const prompts = Object.keys(guardMessages.en).filter((key) => key.startsWith('do_'));
     expect(prompts.sort()).toEqual(destroys.sort());
@@ -36,6 +36,16 @@ describe('the guard', () => {
     const w = new I18n().messages(guardMessages);
     const scope = { kind: 'keys', keys: Array.from({ length }, (_, i) => Uint8Array.of(i)) };
     expect(actionText(w, { name: 'keys.bulkRun', input: { scope, action } })).toContain(text);
+  });
+
+  it.each([
+    ['users.setPassword', {}, 'The password of ann will be replaced'],
+    ['users.add', { roles: ['root'] }, 'ann will be created with the role root'],
+    ['users.setRoles', { roles: ['root'], seen: [] }, 'ann will get the role root'],
+    ['users.setRoles', { roles: ['root', 'a'], seen: ['root'] }, 'The roles of ann will change'],
+  ])('names the user for %s with %j', (name, input, text) => {
+    const w = new I18n().messages(guardMessages);
+    expect(actionText(w, { name, input: { name: 'ann', ...input } })).toContain(text);
   });
 
   it('shows one prompt at a time', async () => {

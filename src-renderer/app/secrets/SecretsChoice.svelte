@@ -2,8 +2,8 @@
 import { Call } from '#api/call.svelte.ts';
 import { Task } from '#api/task.svelte.ts';
 import Button from '#components/controls/Button.svelte';
+import NewPassword from '#components/controls/NewPassword.svelte';
 import Segments from '#components/controls/Segments.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import type { Keeping, SecretsState } from '#contract/clusters/secrets.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -16,8 +16,7 @@ const w = useMessages(secretsMessages);
 /** True while the user is entering a new passphrase. */
 let isTyping = $state(false);
 let passphrase = $state('');
-let again = $state('');
-let touched = $state(false);
+let fields = $state<NewPassword>();
 const call = new Call();
 
 const isUnchecked = $derived(secrets.keychain === 'unchecked');
@@ -54,8 +53,7 @@ function choose(keeping: Keeping): void {
 
 async function lock(event: SubmitEvent): Promise<void> {
   event.preventDefault();
-  touched = true;
-  if (passphrase !== '' && passphrase === again) await keep({ keeping: 'passphrase', passphrase });
+  if (fields?.validate()) await keep({ keeping: 'passphrase', passphrase });
 }
 
 async function keep(wanted: { keeping: Keeping; passphrase?: string }): Promise<void> {
@@ -64,9 +62,7 @@ async function keep(wanted: { keeping: Keeping; passphrase?: string }): Promise<
   );
   if (!ok) return;
   isTyping = false;
-  touched = false;
   passphrase = '';
-  again = '';
 }
 </script>
 
@@ -89,21 +85,12 @@ async function keep(wanted: { keeping: Keeping; passphrase?: string }): Promise<
   </p>
   {#if isTyping}
     <form onsubmit={lock}>
-      <TextField
+      <NewPassword
+        bind:this={fields}
         bind:value={passphrase}
-        label={w('passphrase')}
-        type="password"
-        width="200px"
-        error={touched && passphrase === '' ? w('errEmpty') : null}
+        kind="passphrase"
+        error={passphrase === '' ? w('errEmpty') : null}
         testid="secrets-passphrase"
-      />
-      <TextField
-        bind:value={again}
-        label={w('again')}
-        type="password"
-        width="200px"
-        error={touched && passphrase !== '' && passphrase !== again ? w('errDiffers') : null}
-        testid="secrets-again"
       />
       <Button type="submit" busy={call.isRunning} busyLabel={w('using')} testid="secrets-lock">{w('use')}</Button>
     </form>
@@ -120,8 +107,7 @@ async function keep(wanted: { keeping: Keeping; passphrase?: string }): Promise<
   }
   form {
     display: grid;
-    grid-template-columns: 200px 200px;
-    align-items: start;
+    width: min(412px, 100%);
     justify-items: start;
     gap: var(--s-3);
   }

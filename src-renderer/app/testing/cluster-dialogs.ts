@@ -210,7 +210,11 @@ export const CLUSTER_DIALOGS: readonly WriteDialogCase[] = [
     report: 'Adding the user (ann) in dev',
     submit(fake) {
       const dialog = renderInApp(UserForm, { ...usersProps(fake), user: null });
-      return submitted(dialog, 'users-do', { 'user-name': 'ann', 'user-password': 'word' });
+      return submitted(dialog, 'users-do', {
+        'user-name': 'ann',
+        'user-password': 'word',
+        'user-password-again': 'word',
+      });
     },
   },
   {
@@ -229,6 +233,7 @@ export const CLUSTER_DIALOGS: readonly WriteDialogCase[] = [
     submit: (fake) =>
       submitted(renderInApp(AuthToggleDialog, usersProps(fake)), 'users-do', {
         'root-password': 'word',
+        'root-password-again': 'word',
       }),
   },
 ];

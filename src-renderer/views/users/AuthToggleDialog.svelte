@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { Write } from '#api/call.svelte.ts';
-import TextField from '#components/controls/TextField.svelte';
+import NewPassword from '#components/controls/NewPassword.svelte';
 import { ROOT } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { useMessages } from '#lib/context.ts';
@@ -20,7 +20,7 @@ interface Props {
 const { model, table, ondone, onclose }: Props = $props();
 const w = useMessages(usersMessages);
 let password = $state('');
-let touched = $state(false);
+let fields = $state<NewPassword>();
 const others = $derived(table.users.filter(({ name }) => name !== ROOT).length);
 const write: Write = $derived({
   action: table.enabled ? 'users.disable' : 'users.enable',
@@ -42,10 +42,7 @@ async function run(): Promise<void> {
     title={w('onTitle')}
     intro={w('onText')}
     action={w('onDo')}
-    validate={() => {
-      touched = true;
-      return isPassword(password);
-    }}
+    validate={() => fields?.validate() === true}
     {write}
     {run}
     {onclose}
@@ -53,14 +50,13 @@ async function run(): Promise<void> {
     <p data-testid="access-who">{others === 0 ? w('onNobody') : w('onUsers', { n: others })}</p>
     <p>{w('onRoot')}</p>
     <div data-autofocus>
-      <TextField
+      <NewPassword
+        bind:this={fields}
         bind:value={password}
-        label={w('password')}
-        type="password"
-        hint={w('passwordNote')}
-        error={touched && !isPassword(password) ? w('errPassword') : null}
+        error={isPassword(password) ? null : w('errPassword')}
         testid="root-password"
       />
     </div>
+    <p class="xs faint">{w('passwordNote')}</p>
   </ChangeForm>
 {/if}

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
+import NewPassword from '#components/controls/NewPassword.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import type { Right } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
@@ -33,6 +34,7 @@ const choices = untrack(() => [...new Set([ROOT, ...table.roles.map((role) => ro
 
 let name = $state('');
 let password = $state('');
+let passwordFields = $state<NewPassword>();
 let hasPassword = $state(true);
 let roles = $state.raw<readonly string[]>(before);
 const isSame = $derived(
@@ -41,7 +43,6 @@ const isSame = $derived(
 let touched = $state(false);
 const isTaken = $derived(table.users.some((other) => other.name === name.trim()));
 const nameError = $derived(name.trim() === '' ? w('errName') : isTaken ? w('errNameTaken') : null);
-const passwordError = $derived(hasPassword && !isPassword(password) ? w('errPassword') : null);
 const granted = untrack(() => (user === null ? [] : grantedTo(user, table)));
 const kept = $derived(
   granted.filter(({ role }) => roles.includes(role)).map(({ permission }) => permission),
@@ -68,7 +69,8 @@ const prefixError = $derived(addsRole && prefix === '' ? w('errPrefix') : null);
 
 function validate(): boolean {
   touched = true;
-  return user !== null || (nameError ?? passwordError ?? prefixError) === null;
+  if (user !== null) return true;
+  return passwordFields?.validate() === true && (nameError ?? prefixError) === null;
 }
 
 async function saveRole(): Promise<string> {
@@ -108,12 +110,11 @@ async function run(): Promise<void> {
     <div data-autofocus>
       <TextField bind:value={name} label={w('name')} error={touched ? nameError : null} testid="user-name" />
     </div>
-    <TextField
+    <NewPassword
+      bind:this={passwordFields}
       bind:value={password}
-      label={w('password')}
-      type="password"
       disabled={!hasPassword}
-      error={touched ? passwordError : null}
+      error={isPassword(password) ? null : w('errPassword')}
       testid="user-password"
     />
     <Checkbox checked={!hasPassword} onchange={(checked) => (hasPassword = !checked)}>

@@ -4,7 +4,7 @@ import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import MoreButton from '#components/controls/MoreButton.svelte';
-import TextField from '#components/controls/TextField.svelte';
+import NewPassword from '#components/controls/NewPassword.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
@@ -55,6 +55,7 @@ let subject = $state.raw<Chosen | null>(null);
 /** The table as it was when the dialog opened. A refresh must not change what a dialog does. */
 let tableAtOpen = $state.raw<UserTable | null>(null);
 let password = $state('');
+let passwordFields = $state<NewPassword>();
 let selection = $state.raw<Chosen | null>(null);
 let checkedKey = $state('');
 /** The dialog that opens once the table has been updated. */
@@ -316,13 +317,18 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
       title={w('passwordTitle', { name })}
       intro={w(tableAtOpen.enabled ? 'passwordEffect' : 'passwordRecreates', { name })}
       action={w('save')}
-      validate={() => isPassword(password)}
+      validate={() => passwordFields?.validate() === true}
       write={{ action: 'users.setPassword', clusterId: cluster.id, subject: name }}
       run={() => setPassword(name)}
       onclose={close}
     >
       <div data-autofocus>
-        <TextField bind:value={password} label={w('password')} type="password" testid="user-password" />
+        <NewPassword
+          bind:this={passwordFields}
+          bind:value={password}
+          error={isPassword(password) ? null : w('errPassword')}
+          testid="user-password"
+        />
       </div>
     </ChangeForm>
   {:else if open === 'remove' && subject !== null}

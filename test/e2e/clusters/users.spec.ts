@@ -46,6 +46,7 @@ test(
     await expectAccessible(page, 'users-dialog');
     await page.getByTestId('user-name').fill('billing');
     await page.getByTestId('user-password').fill('word');
+    await page.getByTestId('user-password-again').fill('word');
     await page.getByTestId('role-invoices').check();
     // The root role can be granted to other users, although it is not listed as a role yet.
     await expect(page.getByTestId('role-root')).not.toBeChecked();
@@ -57,6 +58,7 @@ test(
     await expect(page.getByTestId('access-who')).toHaveText('Besides root, one user can log in.');
     await expectAccessible(page, 'users-dialog');
     await page.getByTestId('root-password').fill('secret');
+    await page.getByTestId('root-password-again').fill('secret');
     await screenshots(page, 'users-on');
     await save();
     await expect(page.getByTestId('users-sentence')).toHaveText(
@@ -202,6 +204,7 @@ test.describe('a user who can only read one prefix', inFull, () => {
       await page.getByTestId('user-new').click();
       await page.getByTestId('user-name').fill('viewer');
       await page.getByTestId('user-password').fill('word');
+      await page.getByTestId('user-password-again').fill('word');
       await page.getByTestId('user-adds-role').check();
       await page.getByTestId('users-do').click();
       await expect(page.getByTestId('users-dialog')).toContainText('Enter a prefix');
@@ -215,6 +218,7 @@ test.describe('a user who can only read one prefix', inFull, () => {
       await page.getByTestId('users-more').click();
       await page.getByTestId('menu-access-switch').click();
       await page.getByTestId('root-password').fill('secret');
+      await page.getByTestId('root-password-again').fill('secret');
       await save();
       await expect(page.getByTestId('current-user')).toHaveText('root');
 

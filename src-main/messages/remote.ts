@@ -123,6 +123,11 @@ export const remoteMessage = defineMessages('remote', {
     en: 'Check the user name and password.',
     zh: '请检查用户名和密码。',
   },
+  passwordMissing: {
+    en: 'a password is required to log in as {user}',
+    zh: '以 {user} 登录需要密码',
+  },
+  passwordMissingHint: { en: 'Enter the user’s password.', zh: '请输入该用户的密码。' },
   // The past tense keeps this message true in a form that stays open after the login.
   notLoggedIn: {
     en: 'the request was rejected because no user was logged in (user name is empty)',

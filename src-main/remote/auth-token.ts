@@ -35,6 +35,11 @@ export class TokenKeeper {
     this.#password = password;
   }
 
+  /** An empty password is still sent, because authentication may be disabled, or the user may have no other. */
+  get hasPassword(): boolean {
+    return this.#password !== '';
+  }
+
   /** Returns the credentials. Use them only for the Authenticate request. */
   credentials(): { name: string; password: string } {
     const password = this.#password;

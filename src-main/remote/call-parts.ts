@@ -63,6 +63,12 @@ export function notSent(cause: RemoteError): RemoteError {
   });
 }
 
+/** Replaces the rejection of an empty password, so that a password that nobody has entered is not called wrong. */
+export function passwordMissing(cause: RemoteError, user: string): RemoteError {
+  const hint = remoteMessage('passwordMissingHint');
+  return new RemoteError(cause, remoteMessage('passwordMissing', { user }), { cause, hint });
+}
+
 /** Returns the error for a connection that was not established in time. */
 export function notResponding(endpoint: string): RemoteError {
   const rule = { code: 'Timeout', outcome: 'unsent', elsewhere: true, endpoint } as const;

@@ -19,6 +19,7 @@ import {
   type Method,
   neverSent,
   notSent,
+  passwordMissing,
   TOKEN_KEY,
   timeLeft,
 } from './call-parts.ts';
@@ -246,8 +247,10 @@ export class EndpointChannel implements Disposable {
       return (await this.#liveness.send({ method, request, limits, token: null })).token;
     } catch (error) {
       if (/authentication is not enabled/.test(errorMessage(error))) return null;
-      const isUnknown = error instanceof RemoteError && error.outcome === 'unknown';
-      throw isUnknown ? notSent(error) : error;
+      if (!(error instanceof RemoteError)) throw error;
+      const lacksPassword = error.code === 'Unauthenticated' && !tokens.hasPassword;
+      if (lacksPassword) throw passwordMissing(error, tokens.user);
+      throw error.outcome === 'unknown' ? notSent(error) : error;
     }
   }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { clusterId, inCluster, none } from '../fields.ts';
+import { clusterId, inCluster } from '../fields.ts';
 import { isEndpoint, readAddress } from './address.ts';
 import { secretFile, viaKubernetes } from './kubernetes.ts';
 import { clusterName, requiresFreeName } from './local.ts';
@@ -136,6 +136,11 @@ export const PROFILE_CALLS = {
       requiresFreeName,
       /** Accepts addresses that belong to different clusters, so that they can be diagnosed. No request uses them. */
       mayConflict: z.boolean().optional(),
+      /**
+       * The connection that this one duplicates. It supplies its protections, colour and group, and copies of the
+       * secrets that the input omits, but never the password of its login.
+       */
+      copyOf: clusterId.optional(),
     }),
     output: gives<ClusterSummary>(),
     effect: 'app',
@@ -171,9 +176,10 @@ export const PROFILE_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** Exports all profiles with their colours and groups as a file, without passwords or pasted certificates and keys. */
+  /** Exports profiles with their colours and groups as a file, without passwords or pasted certificates and keys. */
   'profiles.export': {
-    input: none,
+    /** `only` is the id of one connection. By default, all are exported. */
+    input: z.object({ only: clusterId.optional() }).strict(),
     output: gives<{ text: string; count: number }>(),
     effect: 'app',
   },

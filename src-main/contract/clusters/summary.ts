@@ -61,6 +61,8 @@ export interface ClusterTraits extends Omit<ClientSettings, 'endpoints'> {
   guarded: boolean;
   /** Set if another connection with the same etcd cluster ID is read-only or guarded. Its protections then apply. */
   sharesProtectedId?: true;
+  /** The ids of the other connections whose protections apply to this one; absent if there are none. */
+  protectedBy?: string[];
   /** Set by the user: connections with the same ID lead to other clusters, so their protections do not apply. */
   isDistinct?: true;
   /** Set by the user: the ids of the clusters whose protections do not apply; remote clusters only. */
@@ -175,6 +177,8 @@ export interface ClusterSummary extends ClusterTraits, ClientSettings {
   quotaWarning?: QuotaWarning | undefined;
   /** The user that the app logs in as, if the password is missing or was rejected. */
   refusedUser?: string | undefined;
+  /** Set if the app has no password for `refusedUser`, as after an import. */
+  lacksPassword?: true;
   /** Set while the members respond, but reject requests because the login is missing or invalid. */
   needsLogin?: true;
   /** Set if a required pasted key or certificate is locked or was not stored. */

@@ -12,7 +12,11 @@ export interface Marks {
   distinct: ClusterMarks;
 }
 
-type Protections = Pick<ClusterTraits, 'readOnly' | 'guarded' | 'sharesProtectedId'> & Distinctions;
+type Protections = Pick<
+  ClusterTraits,
+  'readOnly' | 'guarded' | 'sharesProtectedId' | 'protectedBy'
+> &
+  Distinctions;
 
 /** The user's settings that apply to local and remote clusters alike: protection, colour, group, order and workspace. */
 export class ClusterPreferences {
@@ -42,21 +46,37 @@ export class ClusterPreferences {
     if (distinct.has(id)) protections.isDistinct = true;
     const distinctFrom = this.#profiles.distinctFrom(id);
     if (distinctFrom.length > 0) protections.distinctFrom = distinctFrom;
-    if (this.#sharesProtectedId(id, [id, ...distinctFrom])) protections.sharesProtectedId = true;
+    const others = this.#protectedWithSameId(id, [id, ...distinctFrom]);
+    if (others.length > 0) protections.sharesProtectedId = true;
+    if (others.length > 0 && !protections.isDistinct) protections.protectedBy = others;
     return { ...protections, ...this.#appearances.of(id) };
   }
 
-  #sharesProtectedId(id: string, ignored: readonly string[]): boolean {
+  #protectedWithSameId(id: string, ignored: readonly string[]): string[] {
     const { readOnly, guarded } = this.#marks;
     const all = this.#clusters.all();
     const etcdId = all.find((one) => one.id === id)?.etcdId;
-    if (etcdId === undefined) return false;
-    return all.some(
-      (one) =>
-        !ignored.includes(one.id) &&
-        one.etcdId === etcdId &&
-        (readOnly.has(one.id) || guarded.has(one.id)),
-    );
+    if (etcdId === undefined) return [];
+    return all
+      .filter((one) => !ignored.includes(one.id) && one.etcdId === etcdId)
+      .map((one) => one.id)
+      .filter((other) => readOnly.has(other) || guarded.has(other));
+  }
+
+  /**
+   * Gives a duplicate the protections, colour and group of its original, with immediate effect. Exemptions from the
+   * protections of other connections are copied only if both lead to the same cluster.
+   */
+  async copy(from: string, to: string, isSameCluster: boolean): Promise<void> {
+    const { readOnly, guarded, isDistinct, color, group } = this.of(from);
+    await Promise.all([
+      readOnly && this.mark(to, 'readOnly', true),
+      guarded && this.mark(to, 'guarded', true),
+      this.setAppearance(to, { color, group }),
+      isSameCluster && isDistinct && this.mark(to, 'distinct', true),
+      isSameCluster && this.#profiles.copyDistinctions(from, to),
+    ]);
+    this.#clusters.changed(this.#clusters.connection(to));
   }
 
   async mark(id: string, kind: keyof Marks, isMarked: boolean): Promise<ClusterSummary> {

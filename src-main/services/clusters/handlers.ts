@@ -80,7 +80,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'kubernetes.find': async (input) => (await kubernetes()).findEtcd(input),
       'kubernetes.credentials': async (input) => (await kubernetes()).findCredentials(input),
       'profiles.get': (input) => remote.profile(input.clusterId),
-      'profiles.export': () => remote.export(),
+      'profiles.export': ({ only }) => remote.export(only),
       'profiles.import': (input) => remote.import(input),
       'profiles.edit': (input) => remote.edit(input),
       'clusters.start': (input) => clusters.start(input.clusterId, input.otherPorts),

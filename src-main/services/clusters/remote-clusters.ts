@@ -39,14 +39,18 @@ export class RemoteClusters {
 
   /** Throws InvalidArgument if the addresses belong to different clusters. */
   async add(input: CallParsed<'clusters.addRemote'>): Promise<ClusterSummary> {
-    const { profiles, idLock } = this.#context;
-    const settings = profiles.settingsOf(input, undefined);
+    const { profiles, preferences, idLock } = this.#context;
+    const { copyOf } = input;
+    const settings = profiles.settingsOfNew(input, copyOf);
     const etcdId = await clusterIdToSave(input, settings, input.mayConflict);
     return idLock.take(async () => {
       if (input.requiresFreeName) this.#requireFreeName(input.name);
-      const profile = await profiles.add(input);
+      const profile = await profiles.add(input, copyOf);
       this.#clusterIds.set(profile.id, etcdId);
       const { monitor } = this.#open(profile);
+      if (copyOf !== undefined) {
+        await preferences.copy(copyOf, profile.id, isSameTarget(profiles.get(copyOf), profile));
+      }
       monitor.use().dispose();
       return monitor.summary();
     });
@@ -120,9 +124,11 @@ export class RemoteClusters {
     });
   }
 
-  export(): CallOutput<'profiles.export'> {
+  /** Throws NotFound if `only` is not a remote cluster. */
+  export(only?: string): CallOutput<'profiles.export'> {
+    const saved = this.#context.profiles;
     const nameOf = (id: string) => this.#context.clusters.find(id)?.name ?? [];
-    const profiles = this.#context.profiles.list().map((profile) => {
+    const profiles = (only === undefined ? saved.list() : [saved.get(only)]).map((profile) => {
       const { readOnly, guarded, color, group } = this.#context.preferences.of(profile.id);
       // Earlier releases reject unknown fields, so they can still import unprotected connections.
       const marks = { readOnly: readOnly || undefined, guarded: guarded || undefined };
@@ -144,7 +150,7 @@ export class RemoteClusters {
     const parsed = profilesFromFile(text, taken, skipSaved ? saved.list() : []);
     const { profiles, incomplete, namesInFile, skipped } = parsed;
     saved.requireCapacity(profiles.length);
-    for (const profile of profiles) saved.settingsOf(profile, undefined);
+    for (const profile of profiles) saved.settingsOfNew(profile);
     const added: { id: string; name: string; distinctFrom: string[] }[] = [];
     for (const { readOnly, guarded, distinctFrom = [], appearance, ...profile } of profiles) {
       const { id, name } = this.#open(await saved.add(profile));

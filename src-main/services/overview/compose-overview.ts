@@ -115,6 +115,7 @@ function summarize(
     ...(isImpaired && isLeaderUnknown(sources, current) ? { isLeaderUnknown: true } : {}),
     ...lastCrashOf(members),
     ...(tokens?.isRefused ? { refusedUser: tokens.user } : {}),
+    ...(tokens?.isRefused && !tokens.hasPassword ? { lacksPassword: true as const } : {}),
     ...(needsLogin ? { needsLogin: true as const } : {}),
     ...(missing === null ? {} : { missingKey: missing }),
     ...(quotaWarning === null ? {} : { quotaWarning }),

@@ -39,6 +39,33 @@ it('carries colours and groups outside the connections, also for equal names', a
   ]);
 });
 
+it('exports one connection alone', async () => {
+  const { client, list } = await openWith(PROD, { ...PROD, name: 'second' });
+  const { text, count } = await client.call('profiles.export', { only: (await list())[1]?.id });
+  expect([count, JSON.parse(text).clusters]).toEqual([1, [{ ...PROD, name: 'second' }]]);
+});
+
+it('gives a duplicate the protections and colour, and the exemptions only at the same address', async () => {
+  const prod = { ...PROD, endpoints: ['http://a.invalid:2379'] };
+  const { client, list } = await openWith(
+    { ...prod, readOnly: true, guarded: true, distinctFrom: ['staging'] },
+    { ...prod, name: 'staging', distinctFrom: ['prod'] },
+  );
+  const [copyOf = '', stagingId] = (await list()).map(({ id }) => id);
+  const look = { color: 'red', group: 'Production' } as const;
+  await client.call('clusters.setLook', { clusterId: copyOf, ...look });
+  const copy = await client.call('clusters.addRemote', { ...prod, name: 'copy', copyOf });
+  const endpoints = ['http://other.invalid:2379'];
+  const moved = await client.call('clusters.addRemote', { name: 'moved', endpoints, copyOf });
+  for (const one of [copy, moved])
+    expect(one).toMatchObject({ readOnly: true, guarded: true, ...look });
+  expect([copy.distinctFrom, moved.distinctFrom]).toEqual([[stagingId], undefined]);
+  expect((await list()).find(({ id }) => id === stagingId)?.distinctFrom).toEqual([
+    copyOf,
+    copy.id,
+  ]);
+});
+
 it('rejects an unknown colour before it adds any connection', async () => {
   const { importing, list } = await openWith();
   const appearances = [{ name: 'prod', color: 'url(x)' }];

@@ -24,7 +24,7 @@ const MAX_CONNECTIONS = 200;
 const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 
 const profile = PROFILE_CALLS['clusters.addRemote'].input
-  .omit({ user: true, etcdClusterId: true, requiresFreeName: true })
+  .omit({ user: true, etcdClusterId: true, requiresFreeName: true, copyOf: true })
   .extend({
     user: z.string().min(1).max(256).optional(),
     /** The parts that were pasted. Their text is not exported. */

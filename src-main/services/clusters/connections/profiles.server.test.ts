@@ -236,8 +236,10 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
     await client.call('profiles.edit', { ...profile, user: { name: 'root', password: 'no' } });
     await client.overviewWhere(
       clusterId,
-      ({ nodes, cluster: { refusedUser } }) =>
-        refusedUser === 'root' && /rejected this user name/.test(nodes[0]?.error ?? ''),
+      ({ nodes, cluster: { refusedUser, lacksPassword } }) =>
+        refusedUser === 'root' &&
+        !lacksPassword &&
+        /rejected this user name/.test(nodes[0]?.error ?? ''),
       'the refusal is shown',
     );
     await client.call('profiles.edit', { ...profile, user: { name: 'root', password: 'secret' } });
@@ -250,11 +252,58 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
     await reopen();
     await client.overviewWhere(
       clusterId,
-      ({ cluster }) => cluster.refusedUser === 'root',
+      ({ cluster }) => cluster.refusedUser === 'root' && cluster.lacksPassword === true,
       'it is asked for',
     );
+    await expect(client.call('keys.count', { clusterId, key: bytes('a') })).rejects.toMatchObject({
+      code: 'Unauthenticated',
+      message: 'a password is required to log in as root',
+    });
     await client.call('users.logIn', { clusterId, name: 'root', password: 'secret' });
     await client.overviewWhere(clusterId, hasLeader, 'it is let in again');
+  });
+
+  it('gives a duplicate its own copy of a pasted key, but not the password', async () => {
+    const user = { name: 'root', password: 'secret' };
+    const copyOf = await addSecured(user);
+    const { endpoints, tls } = withCertificate();
+    const key = { kind: 'pem', pem: await readFile(etcd.client.key, 'utf8') } as const;
+    const original = { name: 'safe', endpoints, tls: { ...tls, key }, user };
+    await client.call('profiles.edit', { clusterId: copyOf, ...original });
+    const kept = { ...tls, key: { kind: 'kept' } } as const;
+    const duplicate = async (name: string) => {
+      const input = { name, endpoints, tls: kept, user: { name: 'root' }, copyOf };
+      return (await client.call('clusters.addRemote', input)).id;
+    };
+    const count = (clusterId: string) =>
+      client.call('keys.count', { clusterId, key: bytes('/app/a') });
+    const [clusterId, removed] = [await duplicate('copy'), await duplicate('removed')];
+    await expect(count(clusterId)).rejects.toMatchObject({ code: 'Unauthenticated' });
+    await client.call('users.logIn', { clusterId, name: 'somebody', password: 'word' });
+    await client.call('clusters.remove', { clusterId: removed, deleteData: false });
+    const test = { endpoints, tls: kept, user: { name: 'root' }, clusterId: copyOf };
+    expect(await tested(test)).toMatchObject({ ok: true, problem: null });
+
+    await client.call('clusters.remove', { clusterId: copyOf, deleteData: false });
+    expect(await tested({ ...test, user: { name: 'somebody' }, clusterId })).toMatchObject({
+      ok: true,
+      problem: null,
+    });
+  });
+
+  it('names the connections whose protections apply to another', async () => {
+    const add = async (name: string) => {
+      const { id } = await client.call('clusters.addRemote', { name, ...withCertificate() });
+      await client.overviewWhere(id, hasLeader, 'there is a leader');
+      return id;
+    };
+    const [first, clusterId] = [await add('first'), await add('second')];
+    const protectors = async () =>
+      (await client.call('clusters.list', {})).map((one) => one.protectedBy);
+    await client.call('clusters.guard', { clusterId: first });
+    expect(await protectors()).toEqual([undefined, [first]]);
+    await client.call('clusters.setDistinct', { clusterId, isDistinct: true });
+    expect(await protectors()).toEqual([undefined, undefined]);
   });
 
   it('deletes the stored password when the connection is removed', async () => {

@@ -187,11 +187,15 @@ export class RemoteProfiles {
     throw failure('FailedPrecondition', clustersMessage('tooManyRemotes', { max: MAX_REMOTES }));
   }
 
-  /** Throws FailedPrecondition, InvalidArgument, DataDir. */
-  add(input: ProfileInput): Promise<RemoteProfile> {
+  /** See `settingsOfNew` for `originalId`. Throws NotFound, FailedPrecondition, InvalidArgument, DataDir. */
+  add(input: ProfileInput, originalId?: string): Promise<RemoteProfile> {
     return this.#queue.take(() => {
       this.requireCapacity(1);
-      return this.#put(`r-${randomBytes(6).toString('hex')}`, input);
+      return this.#put(
+        `r-${randomBytes(6).toString('hex')}`,
+        input,
+        this.#secretsToCopy(originalId),
+      );
     });
   }
 
@@ -220,6 +224,15 @@ export class RemoteProfiles {
   /** Throws NotFound, DataDir. */
   setDistinctFrom(id: string, others: readonly string[]): Promise<void> {
     return this.#queue.take(() => this.#saveOne(withDistinctFrom(this.get(id), others)));
+  }
+
+  /** Declares a duplicate distinct from the same clusters as its original, in both directions. */
+  copyDistinctions(from: string, to: string): Promise<void> {
+    const extended = (profile: RemoteProfile) => {
+      const others = this.distinctFrom(profile.id === to ? from : profile.id);
+      return withDistinctFrom(profile, others.includes(from) ? [...others, to] : others);
+    };
+    return this.#queue.take(() => this.#save(this.list().map(extended)));
   }
 
   /** Deletes the secrets and the profile of a cluster, and the references to its id, which a new cluster may get. */
@@ -292,8 +305,24 @@ export class RemoteProfiles {
 
   /** Completes the user's input with the stored secrets of connection `storedId`. Throws InvalidArgument. */
   settingsOf(input: AccessInput, storedId: string | undefined): AccessSettings {
+    return this.#settingsWith(input, this.#storedSecrets(storedId));
+  }
+
+  /** Like `settingsOf` for a new connection. A duplicate gets the secrets of its original, except the login. */
+  settingsOfNew(input: AccessInput, originalId?: string): AccessSettings {
+    return this.#settingsWith(input, this.#secretsToCopy(originalId));
+  }
+
+  #settingsWith(input: AccessInput, stored: Secrets): AccessSettings {
     checkSocketRoutes(input);
-    return accessSettings(input, this.#storedSecrets(storedId), this.#ssh);
+    return accessSettings(input, stored, this.#ssh);
+  }
+
+  /** Throws NotFound. */
+  #secretsToCopy(originalId: string | undefined): Secrets {
+    if (originalId === undefined) return {};
+    const { password: _, ...others } = this.secrets.of(this.get(originalId).id);
+    return others;
   }
 
   /** Returns the profile without its secrets, for the UI. */
@@ -330,9 +359,12 @@ export class RemoteProfiles {
     };
   }
 
-  async #put(id: string, input: ProfileInput): Promise<RemoteProfile> {
-    const stored = this.#storedSecrets(id);
-    const { tls, user, metricsEndpoints } = this.settingsOf(input, id);
+  async #put(
+    id: string,
+    input: ProfileInput,
+    stored = this.#storedSecrets(id),
+  ): Promise<RemoteProfile> {
+    const { tls, user, metricsEndpoints } = this.#settingsWith(input, stored);
     const { keepAliveSeconds, timeoutSeconds } = input;
     const profile: RemoteProfile = {
       id,

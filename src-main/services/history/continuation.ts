@@ -1,4 +1,13 @@
-/** Decides which unselected changes continue a selection, and may therefore belong to the same accident. */
+/**
+ * Decides which unselected changes continue a selection, and may therefore belong to the same accident.
+ *
+ *     selection   40 deletions in /users/, one per revision, up to revision 100
+ *     later       101 edits /users/ada, 102 to 104 delete keys in /groups/, and 160 deletes /users/bob
+ *     result      102 to 104
+ *
+ * The three deletions keep the selection's pace, and are enough for a batch. The edit is a single change of another
+ * kind. The last deletion is in the same folder, but is alone and too far away. The result only causes a warning.
+ */
 import {
   isHeartbeat,
   keyCount,
@@ -32,7 +41,7 @@ export function findContinuation(
   { names, reach }: SelectionShape,
 ): HistoryEntry[] {
   const distanceOf = ({ revision }: HistoryEntry) => Math.abs(revision - end.revision);
-  const isOwn = (entry: HistoryEntry) => firstNameOf(entry).startsWith(end.folder);
+  const isInFolder = (entry: HistoryEntry) => firstNameOf(entry).startsWith(end.folder);
   const isOutside = ({ revision }: HistoryEntry) =>
     end.side === 'before' ? revision < end.revision : revision > end.revision;
   const groupOf = (entry: HistoryEntry) => `${kindOf(entry)} ${branchOf(entry, end.folder)}`;
@@ -44,31 +53,41 @@ export function findContinuation(
   // A client that was already writing to another folder during the selection is not its script.
   const isDuring = (entry: HistoryEntry) =>
     !isOutside(entry) && distanceOf(entry) <= Math.max(reach, MIN_RUN_ENTRIES);
-  const background = new Set(entries.filter((one) => isDuring(one) && !isOwn(one)).map(groupOf));
+  const background = new Set(
+    entries.filter((one) => isDuring(one) && !isInFolder(one)).map(groupOf),
+  );
   // A script writes each key once, unless it is repeated immediately. The preview shows later writes to its keys.
   const mayContinue = (entry: HistoryEntry) =>
     !names.has(firstNameOf(entry)) || (end.side === 'before' && distanceOf(entry) <= reach);
   const outward = entries
     .filter((entry) => isOutside(entry) && !background.has(groupOf(entry)))
     .sort((a, b) => distanceOf(a) - distanceOf(b));
-  const nearestOwn = outward.find(isOwn);
+  const nearestInFolder = outward.find(isInFolder);
 
+  /** Returns whether a chain, whose changes have one kind and one folder, continues the selection. */
   const continues = (chain: Chain<HistoryEntry>): boolean => {
     const [first] = chain;
     const [kind, count] = [kindOf(first), keysIn(chain)];
-    const isSimilar = keyCount(first) > 1 === end.hasSeveralKeys;
-    const isConspicuous = kind === 'deleted' || (hasHeartbeats && isSimilar);
-    const isBatch = count >= (isConspicuous ? MIN_BATCH_ENTRIES : MIN_RUN_ENTRIES);
+    // Both write one key per revision, or both write several.
+    const hasSameShape = keyCount(first) > 1 === end.hasSeveralKeys;
+    // Deletions are rare, and so are writes that follow each other closely in a busy store. Fewer of those suffice.
+    const isUnlikelyByChance = kind === 'deleted' || (hasHeartbeats && hasSameShape);
+    const isBatch = count >= (isUnlikelyByChance ? MIN_BATCH_ENTRIES : MIN_RUN_ENTRIES);
     const keepsPace = distanceOf(first) <= reach;
-    if (kind !== end.kind) return keepsPace && isBatch && isOwn(first) && kind !== 'created';
-    if (!isOwn(first)) return keepsPace && isBatch;
-    const isScript = names.size >= MIN_BATCH_ENTRIES;
-    const isImmediate = isConspicuous && distanceOf(first) === 1;
-    if (keepsPace) return isBatch || (isSimilar && (isScript || isImmediate));
-    const isLooseEnd = kind === 'deleted' && isSimilar && distanceOf(first) <= MIN_RUN_ENTRIES;
-    return (
-      isScript && (isLooseEnd || count >= MIN_RUN_ENTRIES || (isBatch && first === nearestOwn))
-    );
+    // A script may turn to editing or deleting in its folder, or do the same in another folder, but without a pause.
+    if (kind !== end.kind) return keepsPace && isBatch && isInFolder(first) && kind !== 'created';
+    if (!isInFolder(first)) return keepsPace && isBatch;
+
+    // The chain has the selection's kind and folder, so even one change can count.
+    const isSelectionScript = names.size >= MIN_BATCH_ENTRIES;
+    const followsImmediately = isUnlikelyByChance && distanceOf(first) === 1;
+    if (keepsPace) return isBatch || (hasSameShape && (isSelectionScript || followsImmediately));
+
+    // After a pause, only a script continues: with a nearby deletion, a long run, or a batch that is next in its folder.
+    const isNearbyDeletion =
+      kind === 'deleted' && hasSameShape && distanceOf(first) <= MIN_RUN_ENTRIES;
+    const isNextBatch = isBatch && first === nearestInFolder;
+    return isSelectionScript && (isNearbyDeletion || count >= MIN_RUN_ENTRIES || isNextBatch);
   };
   const chains = [...groupBy(outward.filter(mayContinue), groupOf).values()]
     .flatMap((group) => splitAtGaps(group, reach))

@@ -1,4 +1,8 @@
-/** Converts a stored bulk operation to the contract's list and progress types. */
+/**
+ * Converts a stored bulk operation to the contract's list and progress types. Some released fields have other names
+ * than the code: `looked` counts the scanned keys, `left` the remaining keys, `places` are the targets, and `canGoOn` means
+ * that the operation can be resumed.
+ */
 import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { NOTHING_DONE } from './bulk-progress.ts';
@@ -24,11 +28,11 @@ export function toProgress(operation: Operation): BulkProgress {
     isSuperseded,
   } = operation;
   const { cursor, unread, total, processed, error, unverifiedSkips, ...counts } = progress;
-  const left = isFinished || isSuperseded ? 0 : operation.unprocessed + undone;
+  const remaining = isFinished || isSuperseded ? 0 : operation.unprocessed + undone;
   const lease = editOf(header.work)?.dropsLease ? { isLeaseDropped: true } : {};
   return {
     ...counts,
-    ...(parent && { left }),
+    ...(parent && { left: remaining }),
     ...(undone > 0 && { undone }),
     ...(undoneUncertain > 0 && { undoneUncertain }),
     ...lease,
@@ -38,21 +42,22 @@ export function toProgress(operation: Operation): BulkProgress {
 }
 
 export function toView(operation: Operation): KeyOperation {
-  const { id, header, progress, state, isRunning } = operation;
+  const { id, header, progress, state, isRunning, canResume } = operation;
   const { work, startedAtMs } = header;
   const edit = editOf(work);
   const edited =
     work.kind === 'edit' ? editedKeys(header).map((key) => ({ key, isPrefix: false })) : [];
   const count = edit?.keys && { count: edit.keys.length };
-  const places = work.kind === 'bulk' ? placesOf(work.scope) : edited;
+  const targets = work.kind === 'bulk' ? placesOf(work.scope) : edited;
   const isUndo = work.kind === 'undo';
   const unprocessed = operation.isFinished ? 0 : operation.unprocessed;
+  const scanned = isUndo ? progress.processed : progress.total - progress.unread;
   return {
     id,
     kind: work.kind === 'bulk' ? work.action.kind : work.kind,
     action: work.kind === 'bulk' ? work.action : null,
-    places: places.slice(0, MAX_BULK_SAMPLE),
-    placeCount: places.length,
+    places: targets.slice(0, MAX_BULK_SAMPLE),
+    placeCount: targets.length,
     ...(edit === null ? {} : { edit: { verb: edit.verb, key: header.firstKey, ...count } }),
     ...(work.kind === 'import' && work.fileName ? { file: work.fileName } : {}),
     ...(operation.isRedo ? { isRedo: true } : {}),
@@ -61,13 +66,13 @@ export function toView(operation: Operation): KeyOperation {
     ...(work.kind === 'apply' && work.revertCount ? { revertCount: work.revertCount } : {}),
     undoes: isUndo ? work.of : null,
     startedAtMs,
-    looked: isUndo ? progress.processed : progress.total - progress.unread,
+    looked: scanned,
     total: isUndo ? progress.processed + unprocessed : progress.total,
     state,
     progress: toProgress(operation),
     writesPerKey: writesPerKey(work),
     isRunning,
-    canGoOn: operation.canResume,
+    canGoOn: canResume,
     error: progress.error,
   };
 }

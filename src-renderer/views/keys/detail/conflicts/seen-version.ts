@@ -1,4 +1,14 @@
-/** Decides which later writes leave the user's check of another client's version valid. */
+/**
+ * Decides which later writes leave the user's check of another client's version valid.
+ *
+ *     base     {"load": 1, "host": "a"}
+ *     seen     {"load": 2, "host": "a"}
+ *     later    {"load": 3, "host": "a"}   is covered
+ *     later    {"load": 3, "host": "b"}   is not covered
+ *
+ * The user saw `load` change and confirmed the merge, so a client that keeps writing it does not prevent the save.
+ * The user has not seen `host` change, and must check again.
+ */
 import { groupBy } from '#common/group-by.ts';
 import { type Difference, listDifferences } from '#common/values/tree/differences.ts';
 import { readTrees, type ValueTree } from '#common/values/tree/read.ts';

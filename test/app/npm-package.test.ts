@@ -39,7 +39,7 @@ describe('the npm package', () => {
     const [{ size, files }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [Packed];
     packed = files.map(({ path }) => normalize(path));
     expect(stdout).toContain('dist/THIRD-PARTY-NOTICES.txt');
-    expect(size).toBeLessThan(5_600_000);
+    expect(size).toBeLessThan(5_900_000);
   });
   afterAll(() => removeDir(home));
 

@@ -37,15 +37,16 @@ const MEASUREMENTS = [
   ),
 ];
 
+function readTable(text: string) {
+  const lines = text.split('\n').filter((line) => line.startsWith('|'));
+  const [head = [], , ...rows] = lines.map((line) => line.slice(2, -2).split(' | '));
+  return { head, rows };
+}
+
 /** The page's marked blocks. */
 const published = [
   ...readFileSync(PAGE, 'utf8').matchAll(/<!-- bench:(\S+) -->(.*?)<!-- \/bench -->/gs),
-].map(([, name = '', text = '']) => {
-  const lines = text.split('\n').filter((line) => line.startsWith('|'));
-  const [head = [], , ...rows] = lines.map((line) => line.slice(2, -2).split(' | '));
-  return { name, head, rows };
-});
-const publishedRows = (name: string) => published.find((table) => table.name === name)?.rows ?? [];
+].map(([, name = '', text = '']) => ({ name, ...readTable(text) }));
 
 /** Returns the tables of a run in which each tool had these results, one per round, in every measurement. */
 function tablesOf(rounds: Record<string, number[]>): PageTable[] {
@@ -137,22 +138,24 @@ test('a comparison has the median of the ratios per round, and our own median', 
   expect(new Cells(results, 'put').comparison()).toBe('3.00x (400/s)');
 });
 
-test('the README quotes the published ratios', () => {
-  const ratio = (table: string, title: string, column: number) =>
-    publishedRows(table)
-      .find(([first]) => first === title)
-      ?.[column]?.split(' ')[0];
-  const recovery = `| ${ratio('incident', 'Bring back a deleted folder', 2)} s |`;
-  expect(readFileSync('README.md', 'utf8')).toContain(recovery);
-  const putRatio = ratio('development', 'put, 100 clients on 100 connections', 2);
-  expect(readFileSync('README.md', 'utf8').match(/\b[\d.]+x\b/g)).toEqual([
-    ratio('window', 'open a key by click', 1),
-    ratio('large', 'scan what fills it', 5),
-    ratio('remote-jobs', 'export 100,000 keys', 3),
-    ratio('remote-jobs', 'delete 10,000 keys', 3),
-    ratio('commands', 'list 100,000 keys', 5),
-    ratio('commands', 'get one key', 4),
-    // The README compares times, which are the inverse of the published throughput.
-    `${(1 / Number.parseFloat(putRatio ?? '')).toFixed(2)}x`,
-  ]);
+test('the README quotes the published times of Raftdeck and etcdctl', () => {
+  const timesOf = (name: string, title: string) => {
+    const { head = [], rows = [] } = published.find((table) => table.name === name) ?? {};
+    const row = rows.find(([first]) => first === title);
+    return ['Raftdeck', 'etcdctl'].map((column) => row?.[head.indexOf(column)]);
+  };
+  const [, section = ''] = readFileSync('README.md', 'utf8').split('## Speed and limits');
+  const quoted = (title: string, table: string) => [
+    expect.stringContaining(title),
+    ...timesOf(table, title),
+  ];
+  expect(readTable(section)).toEqual({
+    head: ['job', 'Raftdeck', 'etcdctl'],
+    rows: [
+      quoted('get one key', 'commands'),
+      quoted('list 100,000 keys', 'commands'),
+      quoted('export 100,000 keys', 'remote-jobs'),
+      quoted('delete 10,000 keys', 'remote-jobs'),
+    ],
+  });
 });

@@ -41,7 +41,10 @@ function warnOfMissingSession(): void {
   process.stderr.write(`${remoteMessage('sessionNotFound', { version: process.version })}\n`);
 }
 
-/** grpc-js does not expose its session. Node stores it on the socket, under a key that depends on the version. */
+/**
+ * grpc-js does not expose its session. Node stores it on the socket, under a key that depends on the version.
+ * Flow control, the recovery after GOAWAY and the fast list of all leases (`burst.ts`) depend on this function.
+ */
 export function sessionOn(socket: Socket): ClientHttp2Session | undefined {
   const isSession = (value: unknown): value is ClientHttp2Session =>
     typeof value === 'object' && value !== null && 'setLocalWindowSize' in value;

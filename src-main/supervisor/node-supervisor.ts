@@ -7,6 +7,7 @@ import type { Logger } from '#base/logger.ts';
 import { CONTROL_FLAG, removeSocketOfKilledNode } from '#base/node-control.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
+import { certificateFiles } from './certificates.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts';
@@ -336,10 +337,13 @@ export class NodeSupervisor {
     this.#hasControl = orphan.hasControl;
     const reportFiles = reportFilesOf(paths, orphan.hasControl);
     // Only an etcd that was just launched must still report. Our nodes of earlier releases never do.
-    const isNew = Math.abs(wallClockMs() - (orphan.launchedAtMs ?? 0)) < REPORT_DUE_MS;
-    const mustReport = isNew && cluster().engine.kind === 'binary';
+    const ageMs = Math.abs(wallClockMs() - (orphan.launchedAtMs ?? 0));
+    const mustReport = ageMs < REPORT_DUE_MS && cluster().engine.kind === 'binary';
     // Checked first, because a starting node is not dialled.
-    const listens = await isListening(this.#startingNode(reportFiles), mustReport ? 0 : Infinity);
+    const listens = await isListening(
+      this.#startingNode(reportFiles),
+      mustReport ? ageMs : Infinity,
+    );
     this.#enter(listens ? 'running' : 'starting');
     this.#orphan = null;
     const child = new AdoptedChild(orphan.pid, orphan.identity, clock);
@@ -352,8 +356,10 @@ export class NodeSupervisor {
 
   #startingNode(reportFiles: string[] | null): StartingNode {
     const { node, paths, cluster } = this.#options;
-    const { clientPort: port, peerPort } = node;
-    return { port, peerPort, token: cluster().token, stateDir: paths.stateDir, reportFiles };
+    const { name, clientPort: port, peerPort } = node;
+    const { token } = cluster();
+    const caFile = node.secure === true ? certificateFiles(paths.clusterDir).ca : null;
+    return { name, port, peerPort, token, caFile, stateDir: paths.stateDir, reportFiles };
   }
 
   #attach(child: ChildHandle, reportFiles: string[] | null): void {

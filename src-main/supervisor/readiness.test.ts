@@ -1,15 +1,18 @@
 import { once } from 'node:events';
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setImmediate as nextTick } from 'node:timers/promises';
+import { createServer as createTlsServer } from 'node:tls';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
+import { certificateFiles, issueCertificates } from './certificates.ts';
 import type { NodePaths } from './layout.ts';
 import {
   clearReport,
+  FIRST_PROBE_MS,
   isListening,
   OTHER_SERVER_DELAY_MS,
   REPORT_DUE_MS,
@@ -21,19 +24,23 @@ import { tempDir } from './testing/fixtures.ts';
 const TOKEN = 'dev-5f0c';
 const etcdPage = (...flags: string[]) => JSON.stringify({ cmdline: ['etcd', ...flags] });
 
-/** Returns a node that has not reported, and a server on its port that responds with `debugVars`, or else with 404. */
-async function startingNode(debugVars?: string) {
-  const server = createServer((_, response) => {
-    response.writeHead(debugVars === undefined ? 404 : 200, { connection: 'close' }).end(debugVars);
+/** Returns a node that has not reported, and a server on its ports that responds with `debugVars`, or else with 404. */
+async function startingNode(debugVars?: string, memberName = 'default') {
+  const members = JSON.stringify([{ id: 1, name: memberName }]);
+  const server = createServer(({ url }, response) => {
+    response.writeHead(debugVars === undefined ? 404 : 200, { connection: 'close' });
+    response.end(url === '/members' ? members : debugVars);
   });
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const dir = await tempDir();
   const node = {
+    name: 'n1',
     port,
     peerPort: port,
     token: TOKEN,
+    caFile: null,
     stateDir: dir,
     reportFiles: [join(dir, 'report')],
   };
@@ -89,22 +96,52 @@ it.each(['0.tmp', '1.tmp'])("takes etcd's %s for a report until it is cleared", 
 
 describe('a node without a report', () => {
   it.each([
-    ['has no /debug/vars', undefined, REPORT_DUE_MS],
-    ["shows the cluster's token", etcdPage('--initial-cluster-token', TOKEN), REPORT_DUE_MS],
-    ['has its settings in a file', etcdPage('--config-file', 'etcd.yaml'), REPORT_DUE_MS],
-    ['shows its port and no token', etcdPage('--listen-client-urls=x'), OTHER_SERVER_DELAY_MS],
-    ['shows another token', etcdPage('--initial-cluster-token=shop-77'), OTHER_SERVER_DELAY_MS],
-    ['shows no arguments', '{"memstats":{}}', OTHER_SERVER_DELAY_MS],
-  ])('is delayed, but not rejected, if the server on its port %s', async (_, page, delayMs) => {
-    const { node } = await startingNode(page);
-    expect(await isListening(node, delayMs - 1)).toBe(false);
-    expect(await isListening(node, delayMs)).toBe(true);
-  });
+    ['has no /debug/vars', undefined, 'n1', REPORT_DUE_MS],
+    ["shows the cluster's token", etcdPage('--initial-cluster-token', TOKEN), 'n1', FIRST_PROBE_MS],
+    ['has its name in a file', etcdPage('--config-file', 'etcd.yaml'), 'n1', FIRST_PROBE_MS],
+    [
+      'has another name in a file',
+      etcdPage('--config-file', 'etcd.yaml'),
+      'n10',
+      OTHER_SERVER_DELAY_MS,
+    ],
+    ['has its name and no token', etcdPage('--listen-client-urls=x'), 'n1', FIRST_PROBE_MS],
+    ['has another name and no token', etcdPage(), 'default', OTHER_SERVER_DELAY_MS],
+    [
+      'shows another token',
+      etcdPage('--initial-cluster-token=shop-77'),
+      'n1',
+      OTHER_SERVER_DELAY_MS,
+    ],
+    ['shows no arguments', '{"memstats":{}}', 'n1', OTHER_SERVER_DELAY_MS],
+  ])(
+    'is delayed, but not rejected, if the server on its port %s',
+    async (_, page, name, delayMs) => {
+      const { node } = await startingNode(page, name);
+      expect(await isListening(node, delayMs - 1)).toBe(false);
+      expect(await isListening(node, delayMs)).toBe(true);
+    },
+  );
 
   it('is delayed if an etcd without arguments has its client port, but not its peer port', async () => {
-    const [{ node }, peer] = [await startingNode(etcdPage()), await startingNode()];
+    const [{ node }, peer] = [await startingNode(etcdPage(), 'n1'), await startingNode()];
     await peer.close();
     expect(await isListening({ ...node, peerPort: peer.node.port }, REPORT_DUE_MS)).toBe(false);
+  });
+
+  it("is not delayed if the server on its port has a certificate from the cluster's CA", async () => {
+    const [{ node }, own, other] = [await startingNode(), await tempDir(), await tempDir()];
+    for (const dir of [own, other]) await issueCertificates('dev', dir, undefined);
+    const pem = readFileSync(certificateFiles(own).node);
+    const server = createTlsServer({ key: pem, cert: pem }, (socket) => socket.destroy());
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const listens = (dir: string, waitedMs: number) =>
+      isListening({ ...node, port, caFile: certificateFiles(dir).ca }, waitedMs);
+    expect(await listens(own, FIRST_PROBE_MS)).toBe(true);
+    expect(await listens(other, REPORT_DUE_MS - 1)).toBe(false);
+    expect(await listens(other, REPORT_DUE_MS)).toBe(true);
   });
 
   it('does not count as listening while its port is closed', async () => {

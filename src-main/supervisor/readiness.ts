@@ -2,9 +2,10 @@
  * Decides when a node listens. A node reports that with a file, because an accepted connection may come from another
  * server that took the port meanwhile. A missing report delays the start, but never rejects it.
  */
-import { rmSync, statSync } from 'node:fs';
+import { readFileSync, rmSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { connect as connectTls } from 'node:tls';
 import type { Clock } from '#base/clock.ts';
 import { controlFiles } from '#base/node-control.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
@@ -16,17 +17,21 @@ const FIRST_INTERVAL_MS = 20;
 const MAX_INTERVAL_MS = 500;
 const INTERVAL_GROWTH = 1.1;
 const CONNECT_TIMEOUT_MS = 1_000;
-/** The port is probed after this long, because the disk may be full, or a container may keep etcd's data elsewhere. */
+/** The port is probed after this long, because a container may keep etcd's data elsewhere. */
+export const FIRST_PROBE_MS = 1_000;
+/** A server that cannot be identified counts after this long, because our node's disk may be full. */
 export const REPORT_DUE_MS = 10_000;
 /** A server that seems to belong to another cluster delays the start for this long. Commands wait for a minute. */
 export const OTHER_SERVER_DELAY_MS = 45_000;
-const SETTING_FLAG = /-(initial-cluster-token|listen-client-urls)\b/;
 
 export interface StartingNode {
+  name: string;
   port: number;
   peerPort: number;
   /** The cluster's --initial-cluster-token. */
   token: string;
+  /** The cluster's own CA, if the node uses TLS. */
+  caFile: string | null;
   stateDir: string;
   /** Any of these files is a report. null if an accepted connection decides. */
   reportFiles: string[] | null;
@@ -83,8 +88,8 @@ export async function isListening(node: StartingNode, waitedMs: number): Promise
   const reported = node.reportFiles === null ? null : hasReported(node.reportFiles);
   if (reported === true) return true;
   if (reported === null || waitedMs >= OTHER_SERVER_DELAY_MS) return accepts(node.port);
-  if (waitedMs < REPORT_DUE_MS) return false;
-  return (await accepts(node.port)) && !(await seemsOtherServer(node));
+  if (waitedMs < FIRST_PROBE_MS || !(await accepts(node.port))) return false;
+  return (await isOwnServer(node)) ?? waitedMs >= REPORT_DUE_MS;
 }
 
 /** Returns null if the folder is unreadable. */
@@ -97,41 +102,48 @@ function hasReported(reportFiles: string[]): boolean | null {
 }
 
 /**
- * Returns whether the server on the port responds like etcd, but does not show the token. etcd lists its arguments in
- * /debug/vars. Our node omits them, and locks its state instead. If etcd has its settings in variables or a file,
- * the node's peer port decides.
+ * Returns whether the server on the port is the node, or null if that is unknown. etcd lists its arguments in /debug/vars.
+ * Our node omits them, and locks its state instead. If a wrapper has dropped the token, or has put the settings in
+ * variables or a file, the node's peer port must list a member with its name. With TLS, the certificate identifies the node.
  */
-async function seemsOtherServer(node: StartingNode): Promise<boolean> {
-  const { port, peerPort, token, stateDir } = node;
+async function isOwnServer(node: StartingNode): Promise<boolean | null> {
+  const { name, port, peerPort, token, caFile, stateDir } = node;
   try {
-    if (folderLock(stateDir)?.isHeld) return false;
-    const response = await fetch(`http://${LOOPBACK}:${port}/debug/vars`, {
-      redirect: 'manual',
-      signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS),
-    });
-    const page = await response.text();
-    if (!response.ok || page.includes(token)) return false;
-    const hidesSettings = page.includes('"cmdline"') && !SETTING_FLAG.test(page);
-    return !(hidesSettings && (await accepts(peerPort)));
+    if (folderLock(stateDir)?.isHeld) return null;
+    if (caFile !== null) return (await accepts(port, readFileSync(caFile))) || null;
+    const variables = await readPage(port, '/debug/vars');
+    if (variables.includes(token)) return true;
+    if (!variables.includes('"cmdline"') || variables.includes('-initial-cluster-token'))
+      return false;
+    const members = await readPage(peerPort, '/members').catch(() => '');
+    return members.includes(`"name":${JSON.stringify(name)}`);
   } catch {
-    return false;
+    return null;
   }
 }
 
-/** Returns whether the loopback port accepts a connection. */
-function accepts(port: number): Promise<boolean> {
+async function readPage(port: number, path: string): Promise<string> {
+  const response = await fetch(`http://${LOOPBACK}:${port}${path}`, {
+    redirect: 'manual',
+    signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS),
+  });
+  const page = await response.text();
+  if (!response.ok) throw new Error(`${path} responded with status ${response.status}`);
+  return page;
+}
+
+/** Returns whether the loopback port accepts a connection, and with `ca`, whether it has a certificate from that CA. */
+function accepts(port: number, ca?: Buffer): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({
-      host: LOOPBACK,
-      port,
-      timeout: CONNECT_TIMEOUT_MS,
-      ...sharedSourcePort(LOOPBACK),
-    });
+    const options = { host: LOOPBACK, port, timeout: CONNECT_TIMEOUT_MS };
+    const socket = ca
+      ? connectTls({ ...options, ca })
+      : connect({ ...options, ...sharedSourcePort(LOOPBACK) });
     const finish = (result: boolean) => {
       socket.destroy();
       resolve(result);
     };
-    socket.once('connect', () => finish(!isSelfConnected(socket)));
+    socket.once(ca ? 'secureConnect' : 'connect', () => finish(!isSelfConnected(socket)));
     socket.once('timeout', () => finish(false));
     socket.once('error', () => finish(false));
   });

@@ -49,7 +49,7 @@ describe.each(etcdVersions())('etcd $version', inFull, ({ path }) => {
     const { ok, folder, create, losePort } = await withSlowEtcd(path);
     await ok(create);
     await ok('nodes kill shop n1');
-    // Without this file, every start would be ten seconds late.
+    // Without this file, every start would be a second late.
     expect(existsSync(join(folder, 'nodes/n1/data/member/wal/0.tmp'))).toBe(true);
     await losePort('clusters start shop', async () => {
       const { nodes } = JSON.parse((await ok('clusters status shop --json')).stdout);

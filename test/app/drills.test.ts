@@ -60,7 +60,12 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog) {
     ...(search.onlyDeletions ? ['--deleted'] : []),
   ];
   const list = async (...args: string[]): Promise<Line[]> => {
-    const { code, stdout, stderr } = await operator.run(['changes', ...filters, ...args]);
+    const { code, stdout, stderr } = await operator.run([
+      'changes',
+      '--per-key',
+      ...filters,
+      ...args,
+    ]);
     expect(code, `${label}: ${stderr}`).toBe(0);
     const lines = stdout
       .split('\n')

@@ -13,6 +13,8 @@ import { runInProcess } from '../../testing/in-process.ts';
 import { runningApp } from '../../testing/running-app.ts';
 import { signalForLaterCommands } from '../../testing/signal.ts';
 
+const FORMATS = ['', ' --per-key', ' --json'];
+
 describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   const { servers, dir, keys, remove, putObject } = useStore();
   const run = (line: string) => keys(...line.split(' '));
@@ -42,14 +44,14 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   const revisionsIn = (stdout: string) => (stdout.match(/^\d+/gm) ?? []).map(Number);
   const withoutTimes = (stdout: string) => stdout.replace(/^(\d+) +\S+ +/gm, '$1 ');
 
-  it('lists one line for each key in a pipe, newest first', async () => {
+  it('lists one line for each key with --per-key, newest first', async () => {
     const first = await write({ '/app/config': '{"level":"info","port":80}' });
     await write({ '/app/config': '{"level":"debug","port":80}' });
     await write({ '/app/a': '1', '/app/b': '2', '/other': '3' });
     await write({ '/app/a': null, '/app/b': '4' });
     await write({ '/app/two\nlines\xff': 'x\ny' });
     await write({ '/app/large': 'x'.repeat(100_000) });
-    const { code, stdout, stderr } = await run('changes /app/');
+    const { code, stdout, stderr } = await run('changes /app/ --per-key');
     expect(withoutTimes(stdout).split('\n')).toEqual([
       expect.stringMatching(/^\d+ created {2}\/app\/large {2}\(\d[\d.]* \w+\)$/),
       expect.stringContaining(`${first + 4} created  /app/two\\nlines\\xff  x`),
@@ -96,9 +98,12 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const many = Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`/m/${i}`, 'v']));
     const first = await write(many);
     for (let i = 0; i < 120; i++) await write({ '/m/counter': String(i) });
-    const all = await run('changes /m/');
+    const all = await run('changes /m/ --per-key');
     expect(revisionsIn(all.stdout)).toHaveLength(180);
     expect(all.stderr).not.toContain('grep');
+    const shared = await run('changes /m/');
+    expect(revisionsIn(shared.stdout)).toHaveLength(121);
+    expect(shared.stderr).toMatch(/grep cannot see all keys of 1 revision.*add --per-key/);
     const found = await run('changes --search /m/59 --json');
     expect(JSON.parse(found.stdout).revision).toBe(first);
     expect(found.stderr).toContain('grep cannot see all keys of 1 revision');
@@ -137,7 +142,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toEqual(before);
   });
 
-  it.each(['', ' --json'])('reverts the chosen lines of "keys changes%s"', async (format) => {
+  it.each(FORMATS)('reverts the chosen lines of "keys changes%s"', async (format) => {
     await write({ '/u/t7/a': '1', '/u/t7/b': '1', '/u/t8/a': '1', '/u/t8/b': '1' });
     await write({ '/u/t7/a': '2' });
     await write({ '/u/t8/a': '2' });
@@ -145,9 +150,10 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const { stdout } = await run(`changes /u/ --rev ${first}..${format}`);
     const lines = stdout.split('\n').filter((line) => line.includes('t7'));
     const { code, stderr } = await pipe(lines.join('\n'), 'revert - --prefix /u/ --yes');
-    const [note, other] = format
-      ? ['reverted together even if only one matched: 3 keys in 2 revisions', '1']
-      : ['Not on any line, and so not reverted: 1 key', '2'];
+    const [note, other] =
+      format !== ' --per-key'
+        ? ['reverted together even if only one matched: 3 keys in 2 revisions', '1']
+        : ['Not on any line, and so not reverted: 1 key', '2'];
     expect(stderr).toContain(note);
     expect(await stored()).toEqual({
       '/u/t7/a': '1',
@@ -158,7 +164,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(code).toBe(0);
   });
 
-  it.each(['', ' --json'])('writes no key that the lines of "changes%s" lack', async (format) => {
+  it.each(FORMATS)('writes no key that the lines of "changes%s" lack', async (format) => {
     const many = (folder: string, value: string | null) =>
       Object.fromEntries(Array.from({ length: 55 }, (_, i) => [`${folder}${i}`, value]));
     await write({ '/u/a b': '/bill/a', '/u/b': '1', '/bill/a': '1', ...many('/m/', '1') });
@@ -181,15 +187,26 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toMatchObject({ '/u/b': '1', '/bill/a': '1' });
   });
 
-  it('points to --limit if head has cut a revision', async () => {
+  it('keeps one line for a transaction in a pipe, so that head -1 reverts all of it', async () => {
+    await write({ '/head/old': '0' });
     const revision = await write({ '/head/a': '1', '/head/b': '2', '/head/c': '3' });
-    const list = async (flags: string) => (await run(`changes /head/ ${flags}`)).stdout;
-    const [first = '', second = ''] = (await list(`--rev ${revision}`)).split('\n');
-    const notesOf = async (lines: string) => (await pipe(lines, 'revert - --dry-run')).stderr;
-    expect(await notesOf(first)).toContain(`The lines end within revision ${revision}.`);
-    expect(await notesOf(second)).not.toContain('--limit');
-    await pipe(await list('--limit 1'), 'revert - --yes');
-    expect(Object.keys(await stored()).filter((key) => key.startsWith('/head/'))).toEqual([]);
+    const { stdout, stderr } = await run(`changes /head/ --rev ${revision - 1}..`);
+    const [newest = '', ...older] = stdout.trimEnd().split('\n');
+    expect(withoutTimes(newest)).toBe(
+      `${revision} created  /head/a /head/b /head/c  (3 keys in /head/)`,
+    );
+    expect(older).toHaveLength(1);
+    expect(stderr).toContain(
+      'so grep keeps or drops them together. To choose keys, add --per-key.',
+    );
+    expect((await run(`changes /head/ --rev ${revision - 1}`)).stderr).not.toContain('Warning');
+    await pipe(newest, 'revert - --yes');
+    expect(await stored()).toEqual({ '/head/old': '0' });
+  });
+
+  it('rejects --per-key together with --json', async () => {
+    const stderr = expect.stringContaining('omit either --per-key or --json');
+    expect(await run('changes --per-key --json')).toEqual({ code: 2, stdout: '', stderr });
   });
 
   it('explains why a key stays deleted if grep has also chosen its creation', async () => {
@@ -450,7 +467,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       const stderr = expect.stringMatching(/can read only the prefix \/app\/.*--skip-forbidden/);
       expect(await asUser(line)).toEqual({ code: 1, stdout: '', stderr });
     }
-    const listed = await asUser('changes --deleted --skip-forbidden');
+    const listed = await asUser('changes --deleted --skip-forbidden --per-key');
     expect(revisionsIn(listed.stdout)).toEqual([revision, revision]);
     expect(listed.stdout.match(/\/\w+\/a/g)?.sort()).toEqual(['/app/a', '/read/a']);
     expect(listed.stderr).toContain('keys that this user may not read are left out');

@@ -6,7 +6,7 @@ import {
   MAX_ENTRY_CHANGES,
   MAX_SUMMARIES,
 } from '#contract/history/history.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { columnsOf } from '../../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { withAllKeys } from './all-keys.ts';
@@ -14,8 +14,9 @@ import {
   countChanges,
   entryJson,
   formatTime,
+  keyLines,
   namesAllKeys,
-  pipeLines,
+  pipeLine,
   terminalLine,
 } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions } from './listing.ts';
@@ -29,6 +30,7 @@ const RESERVED_ROWS = 4;
 export interface ChangesFlags extends Omit<ClusterFlags, 'rev'>, FilterFlags {
   rev?: string[];
   limit?: number;
+  perKey?: true;
   json?: true;
 }
 
@@ -37,6 +39,8 @@ interface Printed {
   lines: number;
   /** The lines that cannot name all keys of their revision. */
   shortened: number;
+  /** The revisions that changed several keys. */
+  transactions: number;
   /** Set if the listing stopped early. The revisions up to `upTo` were not printed. */
   cut?: { upTo: number; reason: 'limit' | 'closed' };
 }
@@ -46,17 +50,15 @@ export function listChanges(
   { rev, ...flags }: ChangesFlags,
   output: Output,
 ): Promise<number> {
-  const namesAll = !flags.json && !process.stdout.isTTY;
+  if (flags.perKey && flags.json) {
+    throw new UsageError('--per-key has no JSON form', 'omit either --per-key or --json');
+  }
+  const namesAll = flags.perKey === true;
   const query = { ...queryOf(prefix, rev?.map(parseRevisions) ?? null, flags), namesAll };
   return withCluster(flags, output, async (target) => {
     const listing = await ChangeListing.open(target, query, output);
     const printed = await print(target, listing, query, flags, output);
-    if (printed.shortened > 0 && !process.stdout.isTTY) {
-      const reason = flags.json
-        ? `all keys of ${countRevisions(printed.shortened)}, because --json names at most ${MAX_CHANGES_NAMED}. Without --json, each key has a line`
-        : `the keys of ${countRevisions(printed.shortened)} with more than ${MAX_ENTRY_CHANGES} keys. Such a line stands for all of them, so choose among them with a longer prefix`;
-      output.err(`Warning: grep cannot see ${reason}.\n`);
-    }
+    if (!process.stdout.isTTY) output.err(describeSharedLines(printed, flags));
     output.err(
       describeOmissions(listing.omissions) +
         listing.describePeriod() +
@@ -83,10 +85,12 @@ async function print(
   const layout = { ...flags, revisionChars: String(listing.newest).length, timeChars: 0 };
   const format = (entry: HistoryEntry): string => {
     if (flags.json) return entryJson(entry);
-    if (isTerminal) return terminalLine(entry, layout, columnsOf(process.stdout));
-    return pipeLines(entry, layout);
+    if (namesAll) return keyLines(entry, layout);
+    return isTerminal
+      ? terminalLine(entry, layout, columnsOf(process.stdout))
+      : pipeLine(entry, layout);
   };
-  const printed: Printed = { lines: 0, shortened: 0 };
+  const printed: Printed = { lines: 0, shortened: 0, transactions: 0 };
   for await (const page of listing.pages(limit)) {
     const listed = page.entries.slice(0, limit - printed.lines);
     const entries = namesAll
@@ -102,6 +106,7 @@ async function print(
       }
       printed.lines += some.length;
       printed.shortened += some.filter((one) => !namesAllKeys(one)).length;
+      printed.transactions += some.filter((one) => countChanges(one) > 1).length;
     }
     if (printed.lines < limit) continue;
     const upTo = page.entries[entries.length]?.revision ?? page.after;
@@ -135,6 +140,20 @@ async function withSummaries(
     const sizesBytes = [entry.valueBytes ?? 0];
     return { ...entry, summary: { ...NO_SUMMARY, sizesBytes, isSame: false } };
   });
+}
+
+/** Warns that a filter such as grep cannot choose among the keys of one line. */
+function describeSharedLines({ shortened, transactions }: Printed, flags: ChangesFlags): string {
+  if (flags.perKey) {
+    if (shortened === 0) return '';
+    return `Warning: grep cannot see the keys of ${countRevisions(shortened)} with more than ${MAX_ENTRY_CHANGES} keys. Such a line stands for all of them, so choose among them with a longer prefix.\n`;
+  }
+  const advice = `To choose keys, ${flags.json ? 'replace --json with' : 'add'} --per-key.\n`;
+  if (shortened > 0) {
+    return `Warning: grep cannot see all keys of ${countRevisions(shortened)}, because a line names at most ${MAX_CHANGES_NAMED}, and stands for its entire revision. ${advice}`;
+  }
+  if (transactions === 0 || flags.json) return '';
+  return `Warning: ${countRevisions(transactions)} changed several keys, which share a line, so grep keeps or drops them together. ${advice}`;
 }
 
 function describeReach({ spans, compactedAt }: ChangeListing, { lines, cut }: Printed): string {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type HistoryEntry, MAX_CHANGES_NAMED } from '#contract/history/history.ts';
 import { addChange, emptyEntry } from '#services/history/entry.ts';
 import { chooseKeys, type LineRules } from './line-keys.ts';
-import { entryJson, pipeLines, terminalLine } from './lines.ts';
+import { entryJson, keyLines, terminalLine } from './lines.ts';
 import { parseLines } from './revisions.ts';
 
 const LAYOUT = { revisionChars: 2, timeChars: 1 };
@@ -41,7 +41,7 @@ describe('the line of one key', () => {
   const entry = deletion(names);
 
   it.each([{}, { escapes: true } as const])('chooses only that key (%j)', (escaping) => {
-    const lines = pipeLines(entry, { ...LAYOUT, ...escaping }).split('\n');
+    const lines = keyLines(entry, { ...LAYOUT, ...escaping }).split('\n');
     for (const [i, name] of names.entries()) {
       expect(chosen(lines[i] ?? '', entry), lines[i]).toEqual([name]);
       expect(chosen(`${lines[i]}\r\n`, entry, escaping), lines[i]).toEqual([name]);
@@ -70,10 +70,10 @@ describe('the line of one key', () => {
 
   it('is refused if another key prints alike, unless both have a line or --escapes is set', () => {
     const alike = deletion(['/a\n', '/a\\n']);
-    const plain = pipeLines(alike, LAYOUT);
+    const plain = keyLines(alike, LAYOUT);
     expect(chosen(plain, alike)).toHaveLength(2);
     expect(() => chosen(plain.split('\n')[0] ?? '', alike)).toThrow('can mean');
-    const [line = ''] = pipeLines(alike, { ...LAYOUT, escapes: true }).split('\n');
+    const [line = ''] = keyLines(alike, { ...LAYOUT, escapes: true }).split('\n');
     expect(chosen(line, alike, { escapes: true })).toEqual(['/a\n']);
   });
 });
@@ -110,7 +110,7 @@ describe('the line of several keys', () => {
 
   it('names no key of a revision that is too large, and chooses all of them', () => {
     const large = deletion(numbered('/d/', 75), MAX_CHANGES_NAMED);
-    const line = pipeLines(large, LAYOUT);
+    const line = keyLines(large, LAYOUT);
     expect(line).toBe('42  -  deleted  /d/…  (75 keys in /d/)\n');
     expect(chosen(line, large)).toBeNull();
     const hint = expect.stringContaining('keys revert 42 --prefix /d/7');

@@ -2,7 +2,12 @@
 import { displayText } from '#common/escapes.ts';
 import { formatSize } from '#common/sizes.ts';
 import type { DiffSummary } from '#contract/diff/diff.ts';
-import type { ChangeKind, HistoryEntry, ValueSummary } from '#contract/history/history.ts';
+import {
+  type ChangeKind,
+  type HistoryEntry,
+  MAX_CHANGES_NAMED,
+  type ValueSummary,
+} from '#contract/history/history.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { widthOf } from '../../output/table.ts';
 import { cutLine } from '../../output/terminal.ts';
@@ -38,11 +43,16 @@ export function terminalLine(entry: HistoryEntry, layout: LineLayout, columns: n
   return `${cutLine(line, columns)}\n`;
 }
 
+/** Returns one line for the revision. Scripts count on that, as in `head -1`, so `keyLines` needs a flag. */
+export function pipeLine(entry: HistoryEntry, layout: LineLayout): string {
+  return `${revisionLine(entry, layout, MAX_CHANGES_NAMED)}\n`;
+}
+
 /**
  * Returns one line for each key, so that grep chooses keys. Something always follows the key, which shows where it ends.
  * If the entry lacks keys, its line names none, because a match of one would choose all.
  */
-export function pipeLines(entry: HistoryEntry, layout: LineLayout): string {
+export function keyLines(entry: HistoryEntry, layout: LineLayout): string {
   const total = countChanges(entry);
   if (total === 1 || !namesAllKeys(entry)) return `${revisionLine(entry, layout, 0)}\n`;
   const start = startOf(entry, layout);

@@ -231,7 +231,7 @@ export function describeOmissions(omissions: Omissions): string {
     netUpTo &&
       `Warning: up to revision ${netUpTo}, these are only net changes. Earlier versions of busy or deleted keys, and short-lived keys, may be missing. To read every change, add --replay.\n`,
     unsearched &&
-      `Warning: the values of ${countRevisions(unsearched)} were not searched, because they are masked, encrypted or too many. Use a longer prefix or fewer revisions, or choose the lines of keys changes with grep.\n`,
+      `Warning: the values of ${countRevisions(unsearched)} were not searched, because they are masked, encrypted or too many. Use a longer prefix or fewer revisions, or choose the lines of keys changes --per-key with grep.\n`,
     isUnconfirmed &&
       'Warning: changes may be missing, because the server did not confirm the end of its history. Connect to a member instead of a proxy.\n',
   ]

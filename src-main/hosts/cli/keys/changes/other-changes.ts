@@ -7,7 +7,7 @@ import type { Selection } from './selection.ts';
 
 export async function describeOtherChanges(
   { client, clusterId }: Target,
-  { filter, revisions: selection, omissions, unpiped, cutRevision }: Selection,
+  { filter, revisions: selection, omissions, unpiped }: Selection,
   escaping: EscapeOptions,
   isPiped: boolean,
 ): Promise<string> {
@@ -22,11 +22,6 @@ export async function describeOtherChanges(
     const keys = `${isComplete ? '' : 'at least '}${countKeys(count + unpiped)}`;
     if (count + unpiped > 0)
       lines.push(`Not on any line, and so not reverted: ${keys} of these revisions.\n`);
-    if (cutRevision !== undefined) {
-      lines.push(
-        `The lines end within revision ${cutRevision}. If head has cut them, use keys changes --limit instead, which counts entire revisions.\n`,
-      );
-    }
   } else if (count > 0) {
     lines.push(
       `These revisions also changed ${isComplete ? '' : 'at least '}${countKeys(count)} outside the filters. To revert all of their keys, omit --prefix and --deleted.\n`,

@@ -5,7 +5,7 @@
  * Result: revision 42, the event `deleted`, and the text `/a  b  (2 of 75)`.
  * Reason: a key can contain spaces, so only the real keys of the revision can show where its name ends.
  *
- * A line can also stand for several keys: with --json, on a terminal, from version 0.11.0, or if they are too many.
+ * Without --per-key, or if they are too many, a line stands for several keys.
  */
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
@@ -18,7 +18,7 @@ import { formatBytes } from '../escaping.ts';
 const TEXT_LINE =
   /^\s*(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(created|changed|deleted|mixed {0,2}) {1,2}(.*?)\r?$/s;
 const SEVERAL_KEYS = /^(.*) {2}\((at least )?(\d+) keys(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
-const ONE_OF_SEVERAL = / {2}\((\d+) of (\d+)\)$/;
+const ONE_OF_SEVERAL = / {2}\(\d+ of \d+\)$/;
 const MORE_KEYS = / and \d+ more$/;
 const JSON_LINE = z.object({
   revision: z.number(),
@@ -54,13 +54,6 @@ export function readLine(line: string): { digits: string; shown: PipedLine | nul
   if (digits === undefined) return null;
   const several = readSeveral(text.trim());
   return { digits, shown: { event: event.trim(), text, ...(several && { several }) } };
-}
-
-/** Returns the last revision of the input if only its first keys have lines, as after `head`. */
-export function findCutRevision(lines: ReadonlyMap<number, PipedLine[]>): number | undefined {
-  const [revision, last = []] = [...lines].at(-1) ?? [];
-  const [, position, total] = ONE_OF_SEVERAL.exec(last.at(-1)?.text ?? '') ?? [];
-  return Number(position) === last.length && last.length < Number(total) ? revision : undefined;
 }
 
 /** A line may have been printed with or without --escapes. */

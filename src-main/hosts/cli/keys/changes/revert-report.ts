@@ -231,7 +231,7 @@ function describeEntireRevisions({ selection, check, isChosenByText }: Preview):
   const hasSeveral =
     check.total > revisions.length || revisions.some(({ keys }) => keys.length > 1);
   if (!isChosenByText || !hasSeveral) return '';
-  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. To choose keys, use --prefix, or pipe the plain lines of keys changes.\n`;
+  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. To choose keys, use --prefix, or pipe the lines of keys changes --per-key.\n`;
 }
 
 function describeFilteredLines({ filteredLines: count }: Selection): string {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEntry } from '#contract/history/history.ts';
-import { entryJson, pipeLines } from './lines.ts';
+import { entryJson, keyLines } from './lines.ts';
 import { parseLines, parseRevisions } from './revisions.ts';
 
 describe('an argument', () => {
@@ -35,7 +35,7 @@ describe('standard input', () => {
     atMs: null,
   };
   const line = (atMs: number | null) =>
-    pipeLines({ ...entry, atMs }, { revisionChars: 4, timeChars: 20 });
+    keyLines({ ...entry, atMs }, { revisionChars: 4, timeChars: 20 });
 
   it.each([line(null), line(Date.UTC(2026, 0, 2)), entryJson(entry), '42', '\n42\r\n\n'])(
     'has one revision in %j',

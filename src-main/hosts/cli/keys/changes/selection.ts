@@ -15,7 +15,6 @@ import type { Target } from '../target/cluster.ts';
 import { countChanges } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions, type Omissions } from './listing.ts';
 import { choosePiped, type NamedKeys } from './piped-keys.ts';
-import { findCutRevision } from './piped-lines.ts';
 import type { ChangeQuery } from './query.ts';
 
 export interface Selection {
@@ -28,8 +27,6 @@ export interface Selection {
   unmatched: number[];
   /** The number of changes that pass the filter, and that no piped line stands for. */
   unpiped: number;
-  /** See `findCutRevision`. */
-  cutRevision: number | undefined;
   /** The number of piped lines that the filters leave out, although their revision has a matching change. */
   filteredLines: number;
   omissions: Omissions;
@@ -80,7 +77,6 @@ export async function select(
     deletesAfterCreating: chosen.some((one) => has(one, 'created') && one.revision < deletion),
     unmatched: [...new Set(singles)].filter((revision) => !listed.has(revision)),
     ...counts,
-    cutRevision: findCutRevision(named.lines),
     omissions,
     periodWarning: listing.describePeriod(),
   };

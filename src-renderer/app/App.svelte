@@ -271,7 +271,7 @@ onMount(() => {
       {:else if route.kind === 'connect'}
         <!-- Loaded on demand, because it includes a YAML parser. -->
         {#await import('./connect/ConnectPage.svelte') then { default: ConnectPage }}
-          {#key route.clusterId}<ConnectPage {app} clusterId={route.clusterId} />{/key}
+          {#key route}<ConnectPage {app} clusterId={route.clusterId} copyOf={route.copyOf} />{/key}
         {:catch error}
           <EmptyState title={app.i18n.t('app.viewFailed')} text={errorText(error)} />
         {/await}

@@ -5,14 +5,15 @@ import type { ViewParams } from '#lib/view.ts';
 export type Route =
   | { kind: 'cluster'; clusterId: string; view: string; params: ViewParams }
   | { kind: 'add' }
-  /** The connection form. `clusterId` is null for a new connection. */
-  | { kind: 'connect'; clusterId: string | null }
+  /** The connection form. `clusterId` is null for a new connection, and `copyOf` is the one that it duplicates. */
+  | { kind: 'connect'; clusterId: string | null; copyOf?: string }
   /** The store comparison, which needs no cluster. */
   | { kind: 'notes' }
   | { kind: 'home' };
 
 const CLUSTER_ROUTE = /^#\/c\/([A-Za-z0-9_-]{1,64})(?:\/([a-z]+))?(?:\?(.*))?$/;
 const CONNECT_ROUTE = /^#\/connect(?:\/([A-Za-z0-9_-]{1,64}))?$/;
+const DUPLICATE_ROUTE = /^#\/duplicate\/([A-Za-z0-9_-]{1,64})$/;
 const LAST_KEY = 'raftdeck.last';
 
 /** `views` lists the names of the views that exist. */
@@ -21,6 +22,8 @@ export function parseRoute(hash: string, views: readonly string[]): Route {
   if (hash === '#/notes') return { kind: 'notes' };
   const connect = CONNECT_ROUTE.exec(hash);
   if (connect !== null) return { kind: 'connect', clusterId: connect[1] ?? null };
+  const copyOf = DUPLICATE_ROUTE.exec(hash)?.[1];
+  if (copyOf !== undefined) return { kind: 'connect', clusterId: null, copyOf };
   const match = CLUSTER_ROUTE.exec(hash);
   const [, clusterId, view = '', query] = match ?? [];
   if (clusterId === undefined) return { kind: 'home' };
@@ -46,6 +49,7 @@ function historyParams(view: string, params: ViewParams): ViewParams | null {
 export function formatRoute(route: Route): string {
   if (route.kind === 'home') return '#/';
   if (route.kind === 'connect' && route.clusterId !== null) return `#/connect/${route.clusterId}`;
+  if (route.kind === 'connect' && route.copyOf !== undefined) return `#/duplicate/${route.copyOf}`;
   if (route.kind !== 'cluster') return `#/${route.kind}`;
   const query = new URLSearchParams(route.params).toString();
   return `#/c/${route.clusterId}/${route.view}${query === '' ? '' : `?${query}`}`;

@@ -3,9 +3,8 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages, useT } from '#lib/context.ts';
-import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { freeName, nameProblem } from './add-cluster.svelte.ts';
+import { nameOfCopy, nameProblem } from './add-cluster.svelte.ts';
 import { clusterAppearanceMessages } from './appearance-messages.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
 
@@ -20,7 +19,7 @@ const problem = $derived(nameProblem(name, app.clusters.list));
 const hasLeader = $derived(cluster.health === 'healthy' || cluster.health === 'degraded');
 
 function onopen(): void {
-  name = freeName(`${cluster.name}-copy`.slice(0, MAX_CLUSTER_NAME_CHARS), app.clusters.list);
+  name = nameOfCopy(cluster.name, app.clusters.list);
 }
 
 async function submit(): Promise<void> {

@@ -25,6 +25,11 @@ export function freeName(base: string, others: readonly ClusterSummary[]): strin
   return name;
 }
 
+/** Returns an unused name for a duplicate. It leaves space for a number. */
+export function nameOfCopy(name: string, others: readonly ClusterSummary[]): string {
+  return freeName(`${name.slice(0, MAX_CLUSTER_NAME_CHARS - 10)}-copy`, others);
+}
+
 /** The form that creates and starts a local cluster. */
 export class LocalForm {
   name = $state('');

@@ -30,6 +30,20 @@ const addressError = $derived.by(() => {
   if (!form.touched || problem === null) return null;
   return w(problem.key, { address: 'address' in problem ? problem.address : '' });
 });
+let userInput: HTMLInputElement | undefined = $state();
+let passwordInput: HTMLInputElement | undefined = $state();
+
+/** Selects the user, so that typing replaces it. Consul has only a token. */
+export function selectLogin(): void {
+  const input = isToken ? passwordInput : userInput;
+  input?.focus();
+  input?.select();
+}
+
+export function focusPassword(): void {
+  passwordInput?.focus();
+}
+
 const tunnelKinds = ['direct', 'ssh', 'proxy', 'kubernetes'] as const;
 const changes = ['free', 'guarded', 'readOnly'] as const;
 
@@ -87,6 +101,7 @@ $effect.pre(() => {
   {#if !isToken}
     <TextField
       bind:value={login.user}
+      bind:element={userInput}
       label={w('user')}
       hint={w(fields.product === undefined ? 'userHint' : 'digestHint')}
       testid="connect-user"
@@ -94,6 +109,7 @@ $effect.pre(() => {
   {/if}
   <TextField
     bind:value={login.password}
+    bind:element={passwordInput}
     label={w(isToken ? 'token' : 'password')}
     type={readSecretFile(login.password) === null ? 'password' : 'text'}
     placeholder={login.keepsPassword ? w('unchanged') : undefined}
@@ -133,7 +149,7 @@ $effect.pre(() => {
       : null}
     testid="connect-name"
   />
-  {#if form.clusterId === null && fields.product === undefined && !form.isKine}
+  {#if form.isFromScratch && fields.product === undefined && !form.isKine}
     <Select
       bind:value={form.changes}
       label={w('changes')}

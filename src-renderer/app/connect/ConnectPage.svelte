@@ -1,5 +1,5 @@
 <script lang="ts">
-import { onMount, untrack } from 'svelte';
+import { onMount, tick, untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import TextArea from '#components/controls/TextArea.svelte';
@@ -20,13 +20,15 @@ interface Props {
   app: AppState;
   /** The cluster to edit, or null for a new connection. */
   clusterId: string | null;
+  /** The connection that the new one duplicates. */
+  copyOf?: string | undefined;
 }
 
-const { app, clusterId }: Props = $props();
+const { app, clusterId, copyOf }: Props = $props();
 const t = useT();
 const w = useMessages(connectMessages);
 const offer = useMessages(offerMessages);
-const form = untrack(() => new ConnectForm(app.client, () => app.clusters.list, clusterId));
+const form = untrack(() => new ConnectForm(app.client, () => app.clusters.list, clusterId, copyOf));
 
 let pasted = $state('');
 let sshHosts = $state.raw<readonly string[]>([]);
@@ -34,7 +36,15 @@ let field = $state<'metrics' | null>(null);
 let found = $state.raw<Pasted | null>(null);
 let first: HTMLTextAreaElement | undefined = $state();
 let result: HTMLElement | undefined = $state();
-const edited = $derived(clusterId === null ? null : app.clusters.byId(clusterId));
+let fields: ReturnType<typeof ConnectFields> | undefined = $state();
+/** The saved connection that is edited or duplicated. */
+const savedId = $derived(copyOf ?? clusterId);
+const title = $derived.by((): string => {
+  const saved = savedId === null ? null : app.clusters.byId(savedId);
+  if (saved === null) return w('title');
+  const name = clusterLabel(saved, app.i18n);
+  return w(copyOf === undefined ? 'titleEdit' : 'titleDuplicate', { name });
+});
 const keepsSecrets = $derived(form.fields.login.password !== '' || form.fields.tls.hasSecrets);
 const foundText = $derived.by((): string => {
   if (found === null || pasted.trim() === '') return w('pasteHint');
@@ -84,8 +94,8 @@ onMount(() => {
   };
   // The hosts are only suggestions, so an error is ignored.
   app.client.call('ssh.hosts', {}).then(setHosts, () => {});
-  if (clusterId !== null) {
-    void load(clusterId);
+  if (savedId !== null) {
+    void load(savedId);
     return;
   }
   first?.focus();
@@ -105,14 +115,32 @@ async function load(id: string): Promise<void> {
   form.load(result.value);
   // The saved settings add fields, so the position of this one is known only now.
   field = requested;
+  await tick();
+  if (copyOf !== undefined) fields?.selectLogin();
+}
+
+/**
+ * Focuses the password if a user has none. The test still runs, because a cluster without authentication, or a user
+ * with an empty password, needs none.
+ */
+async function askForMissingPassword(): Promise<void> {
+  // A user that was pasted just now has not enabled the field yet.
+  await tick();
+  if (form.fields.login.lacksPassword && !form.fields.isInvalid) fields?.focusPassword();
+}
+
+function runTest(): void {
+  void askForMissingPassword();
+  void form.runTest();
 }
 
 function closeForm(): void {
-  if (clusterId === null) app.router.navigate({ kind: 'add' });
-  else app.router.toView(clusterId, 'overview');
+  if (savedId === null) app.router.navigate({ kind: 'add' });
+  else app.router.toView(savedId, 'overview');
 }
 
 async function save(force = false): Promise<void> {
+  if (!force) void askForMissingPassword();
   const saved = await form.save(force);
   if (saved === null) return;
   if (clusterId !== null) app.toasts.done(w('saved', { name: clusterLabel(saved, app.i18n) }));
@@ -131,7 +159,7 @@ async function save(force = false): Promise<void> {
   }}
 >
   <header class="view-head">
-    <h1>{edited === null ? w('title') : w('titleEdit', { name: clusterLabel(edited, app.i18n) })}</h1>
+    <h1>{title}</h1>
     <p class="say ell">{w('say')}</p>
     <div class="acts">
       <IconButton icon="close" label={w('close')} onclick={closeForm} testid="connect-close" />
@@ -139,7 +167,9 @@ async function save(force = false): Promise<void> {
   </header>
   <div class="panes">
     <div class="fields">
-      {#if clusterId === null}
+      {#if copyOf !== undefined}
+        <p class="sm dim" data-testid="connect-duplicate">{w('duplicateText')}</p>
+      {:else if clusterId === null}
         <TextArea
           bind:value={pasted}
           bind:element={first}
@@ -158,7 +188,7 @@ async function save(force = false): Promise<void> {
           </Notice>
         {/if}
       {/if}
-      <ConnectFields {form} {sshHosts} {field} />
+      <ConnectFields bind:this={fields} {form} {sshHosts} {field} />
     </div>
     <div class="result" bind:this={result}>
       <TryResult {form} />
@@ -180,7 +210,7 @@ async function save(force = false): Promise<void> {
     <Button
       busy={form.test.isRunning && !form.call.isRunning}
       busyLabel={w('trying')}
-      onclick={() => void form.runTest()}
+      onclick={runTest}
       testid="connect-try">{w('try')}</Button>
     <Button
       type="submit"

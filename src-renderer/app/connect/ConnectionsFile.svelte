@@ -3,8 +3,8 @@ import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import { useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
-import { fileName, saveBlob } from '#lib/save-file.ts';
 import type { AppState } from '../app-state.svelte.ts';
+import { exportConnections } from './export-connections.ts';
 import { connectMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
@@ -21,12 +21,7 @@ const unverified = $derived(
 );
 
 async function exportAll(): Promise<void> {
-  await call.write({ action: 'profiles.export', clusterId: null }, async () => {
-    const { text, count } = await app.client.call('profiles.export', {});
-    const name = fileName(['raftdeck', 'connections'], 'json', Date.now());
-    saveBlob(name, new Blob([text], { type: 'application/json' }));
-    summary = w('exported', { n: count });
-  });
+  await call.write({ action: 'profiles.export', clusterId: null }, () => exportConnections(app));
 }
 
 async function importFile(): Promise<void> {

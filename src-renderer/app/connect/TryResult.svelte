@@ -15,7 +15,7 @@ import { failedStep, furthest, STEPS, type Step, stateOf } from './try-steps.ts'
 const { form }: { form: ConnectForm } = $props();
 const w = useMessages(connectMessages);
 
-const ICONS = { done: 'check', failed: 'close', untried: null } as const;
+const ICONS = { done: 'check', failed: 'close', untried: null, waiting: 'key' } as const;
 /** The common name of the CA that kubeadm creates. */
 const KUBEADM_ISSUER = /(?<![\w-])etcd-ca(?![\w-])/;
 const KUBEADM_CA = '/etc/kubernetes/pki/etcd/ca.crt';
@@ -26,7 +26,11 @@ const others = $derived(
   form.test.results.filter((other) => other !== test && other.problem !== test?.problem),
 );
 const steps = $derived(test === undefined ? [] : STEPS.filter((step) => isShown(step, test)));
+/** The user whose password the cluster needs. Nothing is wrong yet, because none was entered. */
+const askedUser = $derived(test?.problem === 'authFailed' ? form.test.userWithoutPassword : null);
 const product = $derived(productOf(test?.endpoint ?? ''));
+/** Typing the requested password does not outdate the request. */
+const isOutdated = $derived(form.test.isStale && askedUser !== form.fields.login.user.trim());
 const host = $derived(test?.endpoint.replace(/^https?:\/\//, '').replace(/:\d+$/, '') ?? '');
 
 function isShown(step: Step, shown: EndpointTest): boolean {
@@ -58,6 +62,7 @@ function stepText(step: Step, { endpoint }: EndpointTest): string {
 }
 
 function headline({ ok, problem }: EndpointTest): string {
+  if (askedUser !== null) return w('askPassword', { user: askedUser });
   if (problem === 'authFailed' && product === 'consul') return w('problem_token');
   if (!ok) return w(`problem_${problem ?? 'other'}`);
   const all = form.test.results.length;
@@ -74,21 +79,22 @@ function headline({ ok, problem }: EndpointTest): string {
     <h2>{w('untried')}</h2>
     <p>{w('untriedText')}</p>
   {:else}
-    <div data-testid="try-result" data-ok={test.ok} data-problem={test.problem}>
-      <h2 class={{ dim: form.test.isStale }}>
+    <div data-testid="try-result" data-ok={test.ok} data-problem={askedUser === null ? test.problem : 'passwordMissing'}>
+      <h2 class={{ dim: isOutdated }}>
         {headline(test)}
         {#if form.test.wasUnverified}<UnverifiedTls />{/if}
       </h2>
-      {#if form.test.isStale}<p class="faint">{w('stale')}</p>{/if}
+      {#if isOutdated}<p class="faint">{w('stale')}</p>{/if}
       <ul>
         {#each steps as step (step)}
-          {@const state = stateOf(step, test)}
+          {@const state = step === 'login' && askedUser !== null ? 'waiting' : stateOf(step, test)}
           {@const icon = ICONS[state]}
           <li class={state}>
             <span class="mark">{#if icon !== null}<Icon name={icon} size={14} />{/if}</span>
             <span class="what">{stepText(step, test)}</span>
             <span class="faint">
               {#if state === 'untried'}{w('notTried')}
+              {:else if state === 'waiting'}{w('needsPassword')}
               {:else if state === 'failed'}{w('stepFailed')}
               {:else if step === 'reach' && test.latencyMs !== null}{formatLatency(test.latencyMs)}
               {:else if step === 'handshake' && test.ok}
@@ -107,7 +113,9 @@ function headline({ ok, problem }: EndpointTest): string {
           </li>
         {/each}
       </ul>
-      {#if test.problem !== null}
+      {#if askedUser !== null}
+        {#if form.fields.transport === 'tls' && form.fields.tls.cert.isGiven}<p>{w('orCertificate')}</p>{/if}
+      {:else if test.problem !== null}
         {#if test.error !== null}<p class="said">{asSentence(test.error)}</p>{/if}
         <p><b>{w('whatToDo')}</b> {test.hint === null ? w(`todo_${test.problem}`) : localize(test.hint)}</p>
         {#if test.problem === 'untrusted' && KUBEADM_ISSUER.test(test.error ?? '')}
@@ -143,6 +151,9 @@ function headline({ ok, problem }: EndpointTest): string {
   }
   .failed .mark {
     color: var(--danger);
+  }
+  .waiting .mark {
+    color: var(--accent);
   }
   .failed .what {
     font-weight: var(--weight-medium);

@@ -5,7 +5,12 @@ import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
 import { readStoreAddress } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
-import { freeName, type NameProblem, nameProblem } from '../clusters/add-cluster.svelte.ts';
+import {
+  freeName,
+  type NameProblem,
+  nameOfCopy,
+  nameProblem,
+} from '../clusters/add-cluster.svelte.ts';
 import { isLoopback, splitAddresses } from './addresses.ts';
 import { applyPaste } from './apply-paste.ts';
 import { ConnectionFields } from './connection-fields.svelte.ts';
@@ -20,6 +25,8 @@ const DEFAULT_PORT = '2379';
 export class ConnectForm {
   /** The cluster being edited, or null for a new connection. */
   readonly clusterId: string | null;
+  /** The connection that a new one duplicates. */
+  readonly copyOf: string | undefined;
   readonly fields: ConnectionFields;
   readonly test: ConnectionTest;
   name = $state('');
@@ -42,15 +49,22 @@ export class ConnectForm {
     client: Pick<ContractClient, 'call'>,
     clusters: () => readonly ClusterSummary[],
     clusterId: string | null = null,
+    copyOf?: string,
   ) {
     this.#client = client;
     this.clusterId = clusterId;
+    this.copyOf = copyOf;
     this.#savedId = clusterId;
     this.#others = () => clusters().filter(({ id }) => id !== this.#savedId);
     this.fields = new ConnectionFields(client);
-    this.test = new ConnectionTest(client, this.fields, clusterId, (domain) => {
+    this.test = new ConnectionTest(client, this.fields, copyOf ?? clusterId, (domain) => {
       if (this.name.trim() === '') this.name = freeName(domain, this.#others());
     });
+  }
+
+  /** True unless the form edits or duplicates a saved connection. */
+  get isFromScratch(): boolean {
+    return this.clusterId === null && this.copyOf === undefined;
   }
 
   /** The write access of a new connection. It defaults to read-only for a Kubernetes store. */
@@ -65,7 +79,7 @@ export class ConnectForm {
   /** True if the test of a new connection found Kubernetes objects. */
   get isKubernetesStore(): boolean {
     const { passed, results } = this.test;
-    const isNewEtcd = this.clusterId === null && !this.isKine;
+    const isNewEtcd = this.isFromScratch && !this.isKine;
     return isNewEtcd && passed && results.some((one) => one.isKubernetesStore);
   }
 
@@ -104,10 +118,16 @@ export class ConnectForm {
     return this.#loaded === JSON.stringify(this.#input());
   }
 
+  /** Shows the saved connection. A duplicate gets another name, and never the original's password. */
   load(view: ProfileView): void {
-    this.name = view.name;
-    this.fields.load(view);
-    this.#loaded = JSON.stringify(this.#input());
+    if (this.copyOf === undefined) {
+      this.name = view.name;
+      this.fields.load(view);
+      this.#loaded = JSON.stringify(this.#input());
+    } else {
+      this.name = nameOfCopy(view.name, this.#others());
+      this.fields.load({ ...view, hasPassword: false });
+    }
   }
 
   /** Fills the fields from pasted text, and returns the settings that it contained. */
@@ -151,12 +171,13 @@ export class ConnectForm {
 
   async #send(): Promise<ClusterSummary> {
     const client = this.#client;
+    const original = this.copyOf === undefined ? {} : { copyOf: this.copyOf };
     const saved =
       this.#savedId === null
-        ? await client.call('clusters.addRemote', this.#input())
+        ? await client.call('clusters.addRemote', { ...this.#input(), ...original })
         : await client.call('profiles.edit', { clusterId: this.#savedId, ...this.#input() });
     this.#savedId = saved.id;
-    if (this.clusterId !== null || this.changes === 'free' || saved.product || this.isKine)
+    if (!this.isFromScratch || this.changes === 'free' || saved.product || this.isKine)
       return saved;
     const cluster = { clusterId: saved.id };
     if (this.changes === 'guarded') return client.call('clusters.guard', cluster);

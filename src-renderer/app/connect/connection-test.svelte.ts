@@ -20,6 +20,8 @@ export class ConnectionTest {
   readonly call = new Call();
   /** True if `results` were obtained without TLS verification, even if the form has changed since. */
   wasUnverified = $state(false);
+  /** The user that `results` were obtained for without a password, or null. */
+  userWithoutPassword = $state<string | null>(null);
   /** Resolves when the latest test has ended. */
   finished: Promise<void> = Promise.resolve();
   /** The settings that `results` belong to, as JSON. */
@@ -95,6 +97,7 @@ export class ConnectionTest {
     });
     this.#tested = JSON.stringify(input);
     this.wasUnverified = input.tls?.skipVerify === true;
+    this.userWithoutPassword = input.user?.password === '' ? input.user.name : null;
   }
 
   /** Replaces the addresses with the members in a domain's SRV records. */

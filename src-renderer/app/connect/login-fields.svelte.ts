@@ -22,6 +22,9 @@ export class LoginFields {
   /** True if an empty `password` keeps the saved password, which is never used for another user. */
   readonly keepsPassword = $derived(this.#savedUser !== '' && this.#name === this.#savedUser);
 
+  /** True if a user is entered, but no password is typed or saved. */
+  readonly lacksPassword = $derived(this.hasUser && this.password === '' && !this.keepsPassword);
+
   load({ user, hasPassword }: ProfileView): void {
     this.user = user ?? '';
     this.#savedUser = hasPassword ? this.user : '';

@@ -4,6 +4,9 @@ import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 const en = {
   title: 'Connect to a cluster',
   titleEdit: 'Connection to {name}',
+  titleDuplicate: 'Duplicate {name}',
+  duplicateText:
+    'The duplicate gets its own copy of the addresses, certificates, keys, tunnel, protections and colour. The password is not copied, so enter the login to use.',
   say: 'The connection is tested before it is saved.',
   close: 'Close',
   paste: 'Paste connection details',
@@ -112,6 +115,9 @@ const en = {
   versionUntold: 'only root can see the version',
   notTried: 'not tested',
   stepFailed: 'failed',
+  askPassword: 'Enter the password for {user}',
+  needsPassword: 'needs the password',
+  orCertificate: 'To log in with the client certificate instead, clear “User”.',
   step_certificates: 'Load your certificates',
   step_tunnel_proxy: 'Connect through the proxy',
   step_tunnel_ssh: 'SSH to {host}',
@@ -128,7 +134,7 @@ const en = {
   exportAll: 'Export connections',
   importFile: 'Import connections',
   transferText: 'Passwords and pasted certificates and keys are not exported.',
-  exported: { one: '{n} connection exported', other: '{n} connections exported' },
+  exported: { one: '{n} connection exported.', other: '{n} connections exported.' },
   imported: { one: '{n} connection imported.', other: '{n} connections imported.' },
   skippedSaved: {
     one: '{n} was already saved, and is unchanged: {names}.',
@@ -194,6 +200,9 @@ const en = {
 const zh: Translation<typeof en> = {
   title: '连接到集群',
   titleEdit: '到 {name} 的连接',
+  titleDuplicate: '创建 {name} 的副本',
+  duplicateText:
+    '副本会获得地址、证书、密钥、隧道、保护设置和颜色的独立拷贝。密码不会复制，请填写要使用的登录信息。',
   say: '保存前会先测试连接。',
   close: '关闭',
   paste: '粘贴连接信息',
@@ -298,6 +307,9 @@ const zh: Translation<typeof en> = {
   versionUntold: '仅 root 可以查看版本',
   notTried: '未测试',
   stepFailed: '失败',
+  askPassword: '请输入 {user} 的密码',
+  needsPassword: '需要密码',
+  orCertificate: '如需改用客户端证书登录，请清空“用户”。',
   step_certificates: '加载证书',
   step_tunnel_proxy: '通过代理连接',
   step_tunnel_ssh: 'SSH 到 {host}',
@@ -313,7 +325,7 @@ const zh: Translation<typeof en> = {
   exportAll: '导出连接',
   importFile: '导入连接',
   transferText: '不会导出密码以及粘贴的证书和密钥。',
-  exported: { one: '已导出 {n} 个连接', other: '已导出 {n} 个连接' },
+  exported: { one: '已导出 {n} 个连接。', other: '已导出 {n} 个连接。' },
   imported: { one: '已导入 {n} 个连接。', other: '已导入 {n} 个连接。' },
   skippedSaved: {
     one: '{n} 个连接此前已保存，未作更改：{names}。',

@@ -45,7 +45,7 @@ $effect(() => {
   <Dialog
     open={requested !== null || isPrompted}
     title={w('loginTitle', { name: clusterLabel(cluster, app.i18n) })}
-    intro={user === undefined ? w('loginNoUserText') : w('loginText', { user })}
+    intro={user === undefined ? w('loginNoUserText') : w(cluster.lacksPassword ? 'loginMissingText' : 'loginText', { user })}
     width="480px"
     testid="login-dialog"
     onclose={close}

@@ -34,7 +34,8 @@ const en = {
   forgetText:
     'If you lost the passphrase, delete all saved passwords and keys, then enter them again for each cluster.',
   loginTitle: 'Log in to {name}',
-  loginText: 'The password for {user} is not saved or is no longer valid.',
+  loginText: 'The cluster rejected the password for {user}. It may have been changed.',
+  loginMissingText: 'Enter the password for {user}.',
   loginNoUserText: 'This cluster has authentication enabled. Enter a user name and password.',
 } as const;
 
@@ -67,7 +68,8 @@ const zh: Translation<typeof en> = {
   forgetSure: '确认永久删除',
   forgetText: '忘记口令了？全部删除后，各集群会重新询问密码。',
   loginTitle: '{name} 需要登录',
-  loginText: '这里没有 {user} 的密码，或密码已失效。',
+  loginText: '集群拒绝了 {user} 的密码，该密码可能已被更改。',
+  loginMissingText: '请输入 {user} 的密码。',
   loginNoUserText: '此集群已启用身份验证。请输入用户名和密码。',
 };
 

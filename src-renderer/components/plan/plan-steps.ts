@@ -1,10 +1,10 @@
 import { commandWords } from '#common/diagnosis/step-command.ts';
 import type { AppInfo } from '#contract/app/app.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { StepCommand } from '#contract/diagnosis/steps.ts';
 import { inShell, type ShellText } from '#lib/code/command.ts';
+import type { ShownCluster } from '#lib/shared-protections.ts';
 
-export type PlanCluster = Pick<ClusterSummary, 'id' | 'name' | 'guarded'>;
+export type PlanCluster = Pick<ShownCluster, 'id' | 'name' | 'guarded' | 'shared'>;
 
 /** Takes a step, or a part of it, in the app. */
 export interface StepButton {
@@ -20,12 +20,13 @@ export interface StepButton {
 /** The command needs no credentials and no route, because it uses the saved connection. */
 export function stepCommand(
   command: StepCommand,
-  { id, name, guarded }: PlanCluster,
+  { id, name, guarded, shared }: PlanCluster,
   info: Pick<AppInfo, 'dataDir' | 'isDefaultDataDir' | 'program'> | null,
 ): ShellText {
   const dataDir = info === null || info.isDefaultDataDir ? [] : ['--data-dir', info.dataDir];
   const selection = ['--cluster', id, ...dataDir];
-  const confirm = guarded ? name : null;
+  const guardedName = shared?.own.guarded === false ? shared.protector.name : name;
+  const confirm = guarded ? guardedName : null;
   const program = info?.program ?? ['raftdeck'];
   const invocation = { program, selection, credentials: [], confirm };
   return inShell({ words: commandWords(command, invocation) });

@@ -10,6 +10,8 @@ import Button from '../controls/Button.svelte';
 import Icon from '../Icon.svelte';
 import { planMessages } from './messages.ts';
 import { type PlanCluster, type StepButton, stepCommand } from './plan-steps.ts';
+import StepText from './StepText.svelte';
+import { splitCondition } from './step-text.ts';
 
 interface Props {
   steps: readonly Step[];
@@ -34,38 +36,51 @@ const keys = $derived.by(() => {
 });
 </script>
 
+{#snippet content(step: Step, index: number, text: string)}
+  {@const buttons = buttonsOf?.(step) ?? []}
+  {@const command = cluster && step.command && stepCommand(step.command, cluster, app.info)}
+  {@const isGrave = step.interrupts === 'cluster' || step.loses === 'writes'}
+  <p><StepText {text} /></p>
+  {#if step.warning !== null}
+    <p class={['warning med', isGrave ? 't-danger' : 't-warn']} data-testid="step-warning">
+      <Icon name="alert" size={14} label={w('warning')} />
+      {localize(step.warning.text, step.warning.ref)}
+    </p>
+  {/if}
+  {#if command && buttons.length === 0}
+    <CommandLine {command} label={w('copyCommand', { n: index + 1 })} testid="step-command" />
+  {/if}
+  <div class="buttons">
+    {#each buttons as { id, label, isBusy, refusal, run } (id)}
+      <Button
+        size="sm"
+        busy={isBusy}
+        busyLabel={w('working')}
+        disabled={Boolean(refusal)}
+        title={refusal || undefined}
+        testid="step-{id}"
+        onclick={run}>{label}</Button>
+    {/each}
+    {@render extra?.(step)}
+    {#if command && buttons.length > 0}
+      <CommandButton {command} label={w('showCommand', { n: index + 1 })} size="sm" testid="step-command" />
+    {/if}
+  </div>
+{/snippet}
+
 <ol data-testid="plan">
   {#each steps as step, index (keys[index])}
-    {@const buttons = buttonsOf?.(step) ?? []}
-    {@const command = cluster && step.command && stepCommand(step.command, cluster, app.info)}
-    {@const isGrave = step.interrupts === 'cluster' || step.loses === 'writes'}
+    {@const text = localize(step.text.text, step.text.ref)}
+    {@const { condition, instruction } = splitCondition(text)}
     <li class:fallback={step.isFallback} data-testid="plan-step" data-id={step.id}>
-      <p>{localize(step.text.text, step.text.ref)}</p>
-      {#if step.warning !== null}
-        <p class={['warning med', isGrave ? 't-danger' : 't-warn']} data-testid="step-warning">
-          <Icon name="alert" size={14} label={w('warning')} />
-          {localize(step.warning.text, step.warning.ref)}
-        </p>
+      {#if step.isFallback && condition !== ''}
+        <details>
+          <summary><Icon name="right" size={14} /><span><StepText text={condition} /></span></summary>
+          <div class="content folded">{@render content(step, index, instruction)}</div>
+        </details>
+      {:else}
+        <div class="content">{@render content(step, index, text)}</div>
       {/if}
-      {#if command && buttons.length === 0}
-        <CommandLine {command} label={w('copyCommand', { n: index + 1 })} testid="step-command" />
-      {/if}
-      <div class="buttons">
-        {#each buttons as { id, label, isBusy, refusal, run } (id)}
-          <Button
-            size="sm"
-            busy={isBusy}
-            busyLabel={w('working')}
-            disabled={Boolean(refusal)}
-            title={refusal || undefined}
-            testid="step-{id}"
-            onclick={run}>{label}</Button>
-        {/each}
-        {@render extra?.(step)}
-        {#if command && buttons.length > 0}
-          <CommandButton {command} label={w('showCommand', { n: index + 1 })} size="sm" testid="step-command" />
-        {/if}
-      </div>
     </li>
   {/each}
 </ol>
@@ -78,9 +93,7 @@ const keys = $derived.by(() => {
   }
   li {
     position: relative;
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-1);
+    display: flow-root;
     padding: 0 0 var(--s-3) 30px;
     overflow-wrap: anywhere;
     counter-increment: step;
@@ -120,11 +133,40 @@ const keys = $derived.by(() => {
     width: 1px;
     background: var(--line-2);
   }
+  /* The buttons follow a short text on its line. A warning and a command get their own. */
+  .content {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 6px var(--s-3);
+  }
+  .content > :global(:not(p, .buttons)),
+  .warning {
+    width: 100%;
+  }
+  .folded {
+    padding: var(--s-1) 0 0 18px;
+  }
+  /* The padding enlarges the target without moving the text from its number. */
+  summary {
+    display: flex;
+    gap: var(--s-1);
+    margin-block: -3px;
+    padding-block: 3px;
+    color: var(--fg-2);
+    cursor: pointer;
+  }
+  summary:hover,
+  [open] > summary {
+    color: var(--fg-1);
+  }
+  [open] > summary > :global(svg) {
+    rotate: 90deg;
+  }
   .warning {
     display: flex;
     gap: 6px;
   }
-  .warning > :global(svg) {
+  :is(.warning, summary) > :global(svg) {
     flex: none;
     margin-top: 2px;
   }
@@ -133,6 +175,7 @@ const keys = $derived.by(() => {
     flex-wrap: wrap;
     align-items: center;
     gap: var(--s-1) var(--s-2);
+    margin-block: -3px;
   }
   .buttons:not(:has(:global(*))) {
     display: none;

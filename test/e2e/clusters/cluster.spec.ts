@@ -131,6 +131,12 @@ test('a permanently lost quorum is recovered from the last node', {
   await expect(page.getByTestId('node-n1')).toHaveAttribute('data-role', 'down');
   await withNode(page, 'n2', 'kill');
   await page.getByTestId('confirm-do').click();
+  // The last resort is folded behind its condition.
+  const condition = page.getByTestId('plan').getByText('Only if a majority cannot be started');
+  await expect(condition).toBeVisible();
+  await expect(page.getByTestId('step-force')).toBeHidden();
+  await condition.click();
+  expect(await stumbles(page, '[data-testid=plan]')).toEqual([]);
   await page.getByTestId('step-force').click();
   await expect(page.getByTestId('force-new-cluster')).toContainText(
     'n3 restarts as the only member',

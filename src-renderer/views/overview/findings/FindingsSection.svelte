@@ -40,7 +40,7 @@ const { findings, steps, deployment } = $derived(overview.diagnosis);
   }
   .planned {
     display: grid;
-    grid-template-columns: min(46%, 760px) minmax(0, 1fr);
+    grid-template-columns: min(40%, 760px) minmax(0, 1fr);
   }
   .plan {
     border-left: 1px solid var(--line-1);

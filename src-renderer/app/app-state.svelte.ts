@@ -84,7 +84,9 @@ function isAppDialog(dialog: OpenDialog): boolean {
 export class AppState implements AppContext {
   readonly client: ContractClient;
   readonly i18n = new I18n();
-  readonly toasts = new Toasts();
+  readonly toasts: Toasts = new Toasts((id) =>
+    id === undefined ? this.cluster : this.clusters.byId(id),
+  );
   readonly shortcuts: Shortcuts;
   readonly router: Router;
   readonly settings: SettingsStore;
@@ -162,11 +164,11 @@ export class AppState implements AppContext {
     this.shortcuts = new Shortcuts(this.isMac, () => this.settings.current.singleKeys);
     this.settings = new SettingsStore(client, host.localStorage);
     this.workspace = new WorkspaceStore(client, host.localStorage, (error) =>
-      this.toasts.failed(errorText(error)),
+      this.toasts.failed(errorText(error), undefined, { clusterId: null }),
     );
     this.router = new Router(host, this.workspace.shared, VIEW_NAMES);
     this.snapshotRestorer = new SnapshotRestorer(client, (error) =>
-      this.toasts.failed(errorText(error)),
+      this.toasts.failed(errorText(error), undefined, { clusterId: null }),
     );
     this.clusters = new ClustersStore(client);
     this.browserData = new BrowserData(
@@ -465,7 +467,9 @@ export class AppState implements AppContext {
     await call.write<unknown>(write, () =>
       on
         ? this.client.call('clusters.start', { clusterId, otherPorts })
-        : this.client.call('clusters.stop', { clusterId }).then((one) => warnOfUntold(this, one)),
+        : this.client
+            .call('clusters.stop', { clusterId })
+            .then((one) => warnOfUntold(this, clusterId, one)),
     );
   }
 

@@ -25,3 +25,19 @@ it('only the newest failure toasts are kept, and the newest is shown first', () 
   }
   expect(shown).toEqual(Array.from({ length: MAX_TOASTS }, (_, i) => `${2 * MAX_TOASTS - 1 - i}`));
 });
+
+it('a failure keeps the name of the cluster that was shown, and replaces only its own repetition', () => {
+  let shown = 'staging';
+  const toasts = new Toasts(() => ({ name: shown }));
+  toasts.failed('Too many drafts');
+  shown = 'production';
+  toasts.failed('Too many drafts');
+  toasts.failed('Too many drafts');
+  toasts.failed('Settings not saved', undefined, { clusterId: null });
+  const clusters: (string | undefined)[] = [];
+  while (toasts.current !== null) {
+    clusters.push(toasts.current.about?.cluster);
+    toasts.close(toasts.current.id);
+  }
+  expect(clusters).toEqual([undefined, 'production', 'staging']);
+});

@@ -18,7 +18,7 @@ it.each([
   const stream = fake.lastStream('keys.bulkUndo');
   stream.push(progress);
   stream.end(new ContractCallError('Unavailable', 'lost'));
-  expect(failed.mock.calls).toEqual([[message]]);
+  expect(failed.mock.calls.map(([text]) => text)).toEqual([message]);
 });
 
 it('names the cluster of the edit, even after a switch to another one', () => {
@@ -52,7 +52,7 @@ it.each([
   const edit = { key: new Uint8Array([1]), undoId: '1' };
   undoAction(app as unknown as AppContext, fake.client, summary(), edit)?.run();
   fake.lastStream('keys.bulkUndo').end(ContractCallError.from({ code, message: 'no', outcome }));
-  expect(failed.mock.calls).toEqual(toasts);
+  expect(failed.mock.calls.map(([text]) => [text])).toEqual(toasts);
 });
 
 it('skips an expensive check for later deletions, and reports that', () => {

@@ -8,6 +8,8 @@ import { undoMessages } from './undo-messages.ts';
 
 interface UndoableEdit {
   key: Uint8Array;
+  /** The edit has changed more than `key`. */
+  hasOtherKeys?: boolean;
   undoId: string | undefined;
   ifChanged?: Toast['action'];
   ifDeleted?: Toast['action'];
@@ -22,7 +24,7 @@ export function undoAction(
   app: Pick<AppContext, 'toasts' | 'i18n'>,
   client: ContractClient,
   cluster: Pick<ClusterSummary, 'id' | 'name' | 'kubernetes'>,
-  { key, undoId, ifChanged, ifDeleted }: UndoableEdit,
+  { key, hasOtherKeys, undoId, ifChanged, ifDeleted }: UndoableEdit,
   onundone: () => void = () => {},
 ): Toast['action'] {
   const w = app.i18n.messages(undoMessages);
@@ -40,6 +42,8 @@ export function undoAction(
     const onItems = (items: readonly BulkProgress[]) => {
       last = items.at(-1) ?? last;
     };
+    const fail = (text: string, offer?: Toast['action']) =>
+      app.toasts.failed(text, offer, { clusterId, key: hasOtherKeys ? onlySkippedKey(last) : key });
     const onEnd = (error: ContractCallError | null) => {
       if (error !== null && isDeclined(error)) return;
       // The operation continues in the main process if only the window has lost its connection.
@@ -47,21 +51,21 @@ export function undoAction(
         ? last.ended === null || last.changed + last.uncertain > 0
         : error?.outcome !== 'notApplied';
       if (error !== null && mayHaveWritten) {
-        app.toasts.failed(w('unconfirmed', { error: errorText(error) }));
+        fail(w('unconfirmed', { error: errorText(error) }));
         return;
       }
       const isChanged = error === null ? last?.changed === 0 : error.code === 'Conflict';
       if (isChanged && ifDeleted !== undefined && last !== undefined && isKeyGone(last)) {
-        app.toasts.failed(w('deletedSince'), ifDeleted);
+        fail(w('deletedSince'), ifDeleted);
         return;
       }
       if (isChanged && !isRedo && ifChanged !== undefined) {
-        app.toasts.failed(w('writtenSince'), ifChanged);
+        fail(w('writtenSince'), ifChanged);
         return;
       }
       if (error !== null || last === undefined || last.changed === 0) {
         const cause = error === null ? w('skipped') : errorText(error);
-        app.toasts.failed(w(isRedo ? 'redoFailed' : 'undoFailed', { error: cause }));
+        fail(w(isRedo ? 'redoFailed' : 'undoFailed', { error: cause }));
         return;
       }
       const { changed, revision } = last;
@@ -69,8 +73,7 @@ export function undoAction(
       const dropped = changed > 1 ? 'leasesDropped' : 'leaseDropped';
       const done = last.isLeaseDropped ? dropped : isRedo ? 'redone' : 'undone';
       const reverse = action(last.id, !isRedo);
-      if (skipped > 0)
-        app.toasts.failed(w('partial', { changed, total: changed + skipped }), reverse);
+      if (skipped > 0) fail(w('partial', { changed, total: changed + skipped }), reverse);
       else {
         const text = w(done, { cluster: name, revision });
         app.toasts.done(last.mayRestoreDeleted ? w('unchecked', { done: text }) : text, reverse);
@@ -90,4 +93,11 @@ export function undoAction(
 /** Returns whether an undo has skipped its key because the key or a lease no longer exists. */
 function isKeyGone({ leaseEnded, conflictSample }: BulkProgress): boolean {
   return leaseEnded > 0 || conflictSample[0]?.modRevision === 0;
+}
+
+/** Returns the key that an undo has skipped, if there is exactly one. */
+function onlySkippedKey(progress: BulkProgress | undefined): Uint8Array | undefined {
+  return progress?.conflicts === 1 && progress.leaseEnded === 0
+    ? progress.conflictSample[0]?.key
+    : undefined;
 }

@@ -14,6 +14,7 @@ import { render } from './render.ts';
 /** Returns a context whose only cluster is `change.cluster`, by default `summary()`. */
 export function fakeApp(change: Partial<AppContext> = {}): AppContext {
   const { cluster = summary() } = change;
+  const { clusters = { byId: (id) => (id === cluster?.id ? cluster : null) } } = change;
   const storage = memoryStorage();
   const kept = new Map<string, RetainedState>();
   const ignore = () => {};
@@ -22,12 +23,12 @@ export function fakeApp(change: Partial<AppContext> = {}): AppContext {
   });
   return {
     cluster,
-    clusters: { byId: (id) => (id === cluster?.id ? cluster : null) },
+    clusters,
     faults: [],
     info: null,
     workspace: { of: () => storage, shared: storage, browser: storage },
     i18n: new I18n(),
-    toasts: new Toasts(),
+    toasts: new Toasts((id) => (id === undefined ? cluster : clusters.byId(id))),
     shortcuts: new Shortcuts(false),
     rowPx: 26,
     nowMs: 0,

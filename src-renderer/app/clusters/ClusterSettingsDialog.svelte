@@ -40,8 +40,9 @@ function onopen(): void {
 async function submit(): Promise<void> {
   // A pasted command line has several flags on one line.
   const flags = typed.flags.split(/\n|\s(?=--)/).map((flag) => flag.trim());
+  const clusterId = cluster.id;
   const { ignoredFlags, fullAlarm } = await app.client.call('clusters.configure', {
-    clusterId: cluster.id,
+    clusterId,
     ...(isChanged('port') && { port }),
     ...(quotaBytes ? { quotaBytes } : {}),
     ...(isChanged('flags') && { flags: flags.filter(Boolean) }),
@@ -49,7 +50,8 @@ async function submit(): Promise<void> {
   if (ignoredFlags) app.toasts.done(w('ignored', { flags: Object.keys(ignoredFlags).join(', ') }));
   if (fullAlarm?.state === 'disarmed') app.toasts.done(w('alarm_disarmed'));
   else if (fullAlarm) {
-    app.toasts.failed(w(`alarm_${fullAlarm.state}`, { cause: localize(fullAlarm.cause ?? '') }));
+    const text = w(`alarm_${fullAlarm.state}`, { cause: localize(fullAlarm.cause ?? '') });
+    app.toasts.failed(text, undefined, { clusterId });
   }
 }
 </script>

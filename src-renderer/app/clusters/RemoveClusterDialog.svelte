@@ -62,9 +62,11 @@ async function remove(): Promise<void> {
     app.client.call('clusters.remove', input),
   );
   if (!result.ok) return;
-  warnOfUntold(app, result.value);
+  warnOfUntold(app, id, result.value);
   const { leftover } = result.value;
-  if (leftover !== undefined) app.toasts.failed(w('filesRemain', { folder: leftover }));
+  if (leftover !== undefined) {
+    app.toasts.failed(w('filesRemain', { folder: leftover }), undefined, { clusterId: id });
+  }
   if (app.dialog === 'remove') app.dialog = null;
   const { route } = app.router;
   if (route.kind !== 'cluster' || route.clusterId !== id) return;

@@ -107,7 +107,9 @@ function withSeparators(groups: readonly Group[]): MenuItem[] {
 
 export function toggleLeaseExpiry(app: AppState, cluster: ClusterSummary): void {
   const input = { clusterId: cluster.id, isPaused: !cluster.isLeaseExpiryPaused };
-  void change(app, 'clusters.pauseLeaseExpiry', input, (result) => warnOfUntold(app, result));
+  void change(app, 'clusters.pauseLeaseExpiry', input, (result) =>
+    warnOfUntold(app, cluster.id, result),
+  );
 }
 
 function leaseExpiryItem(app: AppState, cluster: ClusterSummary): MenuItem {

@@ -125,7 +125,8 @@ export class SampleControls implements Samples {
       this.#announced.set(clusterId, status.reason);
       const w = this.#words;
       const run = (): void => this.#host.goTo(clusterId, 'storage');
-      this.#host.toasts.failed(w(`paused_${status.reason}`), { label: w('openStorage'), run });
+      const action = { label: w('openStorage'), run };
+      this.#host.toasts.failed(w(`paused_${status.reason}`), action, { clusterId });
     }
   }
 }

@@ -46,10 +46,11 @@ const affected = $derived(target.isPrefix ? { prefix: target.key } : { keys: [ta
 const hasContents = $derived(isDeleted && isContainerKey(target.key));
 
 async function open(): Promise<void> {
+  const origin = { clusterId: source?.id };
   try {
     const listed = keys === undefined ? affected.keys : await keys();
     if (listed === null || listed?.length === 0) {
-      app.toasts.failed(w(listed === null ? 'tooMany' : 'noneSelected'));
+      app.toasts.failed(w(listed === null ? 'tooMany' : 'noneSelected'), undefined, origin);
       return;
     }
     opened =
@@ -62,7 +63,7 @@ async function open(): Promise<void> {
             },
           };
   } catch (error) {
-    app.toasts.failed(errorText(error));
+    app.toasts.failed(errorText(error), undefined, origin);
   }
 }
 </script>

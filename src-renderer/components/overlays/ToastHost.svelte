@@ -1,3 +1,7 @@
+<!--
+  The bar below every view, which shows the current toast. It keeps its height while it is empty, so a toast neither
+  covers nor moves anything.
+-->
 <script lang="ts">
 import { writeErrorText } from '#api/client.ts';
 import { type FailedWrite, reportFailedWrites } from '#api/failure.svelte.ts';
@@ -6,12 +10,12 @@ import { displayShort, displayText } from '#lib/bytes.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import { isTyping } from '#lib/keyboard.ts';
+import { MAX_KEY_CHARS, type Toast } from '#lib/toasts.svelte.ts';
 import Button from '../controls/Button.svelte';
 import IconButton from '../controls/IconButton.svelte';
 import Icon from '../Icon.svelte';
 import { writeMessages } from './write-messages.ts';
 
-const MAX_SUBJECT_CHARS = 80;
 const UNDO_KEYS = 'mod+z';
 const TONES = { done: 't-ok', failed: 't-danger', notice: 't-warn' } as const;
 
@@ -23,12 +27,21 @@ const t = useT();
 const toast = $derived(toasts.current);
 const hasShortcut = $derived(app.cluster !== null && toast?.action?.undoesIn === app.cluster.id);
 
+/** The toast whose whole text the user has opened. */
+let expandedId = $state<number | null>(null);
+let textHeight = $state(0);
+let boxHeight = $state(0);
+
+function nameOrigin({ cluster, key }: NonNullable<Toast['about']>): string {
+  return key === undefined ? w('aboutCluster', { cluster }) : w('aboutKey', { cluster, key });
+}
+
 /** Names the action, its subject and its cluster. */
 function describe({ action, subject, clusterId }: FailedWrite['write']): string {
   let text = actionName(action);
   if (subject !== undefined) {
     const name =
-      typeof subject === 'string' ? displayText(subject) : displayShort(subject, MAX_SUBJECT_CHARS);
+      typeof subject === 'string' ? displayText(subject) : displayShort(subject, MAX_KEY_CHARS);
     text = w('actionWithSubject', { action: text, subject: name });
   }
   const cluster = clusterId === null ? null : clusters.byId(clusterId);
@@ -57,59 +70,103 @@ $effect(() =>
 $effect(() =>
   reportFailedWrites(({ write, error }) => {
     const headline = w(error.outcome ?? 'notApplied', { action: describe(write) });
-    toasts.failed(joinSentences(headline, writeErrorText(error)), write.offer?.(error));
+    const text = joinSentences(headline, writeErrorText(error));
+    toasts.failed(text, write.offer?.(error), { clusterId: null });
   }),
 );
 </script>
 
 <div class="host" aria-live="polite" role="status">
   {#if toast}
+    {@const isExpanded = expandedId === toast.id}
     {#key toast.id}
       <div class="toast" data-testid="toast" data-toast-id={toast.id} data-kind={toast.kind}>
-        <span class={TONES[toast.kind]}>
+        <span class={['mark', TONES[toast.kind]]}>
           <Icon name={toast.kind === 'done' ? 'check' : 'alert'} size={14} />
         </span>
-        <span class="text">{toast.text}{#if toast.action?.warning}<span class="warning t-warn">{toast.action.warning}</span>{/if}</span>
-        {#if toast.action}
-          {@const { label } = toast.action}
-          <Button variant="quiet" size="sm" {label} kbd={hasShortcut ? shortcuts.display(UNDO_KEYS) : undefined} onclick={runAction}>{label}</Button>
-        {/if}
-        <IconButton icon="close" size="sm" label={t('common.close')} onclick={() => toasts.close(toast.id)} />
+        <div class="text" class:cut={!isExpanded} bind:clientHeight={boxHeight}>
+          <p bind:clientHeight={textHeight}>
+            {#if toast.about}<b class="med">{nameOrigin(toast.about)}</b>{/if}
+            {toast.text}
+          </p>
+        </div>
+        {#if toast.action?.warning}<p class="warning t-warn med">{toast.action.warning}</p>{/if}
+        <div class="acts">
+          {#if isExpanded || textHeight > boxHeight}
+            <IconButton
+              icon={isExpanded ? 'down' : 'up'}
+              size="sm"
+              label={w('showAll')}
+              expanded={isExpanded}
+              onclick={() => (expandedId = isExpanded ? null : toast.id)}
+            />
+          {/if}
+          {#if toast.action}
+            {@const { label } = toast.action}
+            <Button size="sm" {label} kbd={hasShortcut ? shortcuts.display(UNDO_KEYS) : undefined} onclick={runAction}>{label}</Button>
+          {/if}
+          <IconButton icon="close" size="sm" label={t('common.close')} onclick={() => toasts.close(toast.id)} />
+        </div>
       </div>
     {/key}
   {/if}
 </div>
 
 <style>
+  /* The bar has space for two lines. */
   .host {
-    position: absolute;
-    left: var(--gutter);
-    /* Leaves space for a view's footer bar. */
-    bottom: calc(var(--h-bar) + var(--s-3));
-    z-index: 10;
-    max-width: min(560px, calc(100% - 2 * var(--gutter)));
+    --h-toast: 2.125rem;
+    flex: none;
+    box-sizing: content-box;
+    min-height: var(--h-toast);
+    border-top: 1px solid var(--line-1);
+    background: var(--bg-1);
   }
   .toast {
     display: flex;
     align-items: center;
     gap: var(--s-2);
-    min-height: 36px;
-    padding: var(--s-1) 6px var(--s-1) var(--s-3);
-    border: 1px solid var(--line-2);
-    border-radius: var(--r-2);
-    background: var(--bg-0);
-    box-shadow: var(--shadow-pop);
+    padding: 0 var(--s-2) 0 var(--gutter);
+    background: var(--ok-soft);
     font-size: var(--text-sm);
-    line-height: 18px;
+    line-height: 1rem;
     animation: arrive var(--t-base) var(--ease);
+  }
+  .toast[data-kind='failed'] {
+    background: var(--danger-soft);
+  }
+  .toast[data-kind='notice'] {
+    background: var(--warn-soft);
+  }
+  .mark,
+  .acts {
+    display: flex;
+    flex: none;
+    align-items: center;
+    gap: var(--s-1);
+    height: var(--h-toast);
+  }
+  /* The buttons stay in place when the text expands. */
+  .acts {
+    align-self: flex-end;
+  }
+  /* It is never cut, because it must be read before its button is pressed. */
+  .warning {
+    flex: none;
+    max-width: 14em;
   }
   .text {
     min-width: 0;
-    padding-block: var(--s-1);
+    max-height: 40vh;
+    overflow: auto;
     overflow-wrap: anywhere;
   }
-  .warning {
-    display: block;
+  .text:not(.cut) {
+    margin-block: var(--s-2);
+  }
+  .cut {
+    max-height: 2lh;
+    overflow: hidden;
   }
   @keyframes arrive {
     from {

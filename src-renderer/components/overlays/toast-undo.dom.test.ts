@@ -1,6 +1,7 @@
 import { flushSync } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { utf8Encode } from '#lib/bytes.ts';
 import { undoAction } from '#lib/undo-edit.ts';
 import { fakeApp, renderInApp } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
@@ -9,7 +10,7 @@ import Skeleton from '../Skeleton.svelte';
 function offerUndo(shown: ClusterSummary | null = summary()) {
   const fake = new FakeClient();
   const { app } = renderInApp(Skeleton, {}, fakeApp({ cluster: shown }));
-  const edit = { key: Uint8Array.of(1), undoId: 'e1' };
+  const edit = { key: utf8Encode('/config/a'), undoId: 'e1' };
   app.toasts.done('Deleted.', undoAction(app, fake.client, summary(), edit));
   const press = () => {
     flushSync();
@@ -46,3 +47,27 @@ test("Ctrl Z is left to a text field, also in the editor's shadow root", () => {
   host.attachShadow({ mode: 'open' }).appendChild(document.createElement('input')).focus();
   expect(press()).toBe(0);
 });
+
+test.each([
+  ['one key', false, 1, '/config/a in staging:'],
+  ['several keys, of which one is skipped', true, 1, '/config/b in staging:'],
+  ['several keys, of which two are skipped', true, 2, 'In staging:'],
+])(
+  'a failed undo of %s names its origin while another cluster is shown',
+  (_, hasOtherKeys, conflicts, origin) => {
+    const fake = new FakeClient();
+    const staging = summary({ id: 'r-1', name: 'staging' });
+    const clusters = { byId: (id: string) => (id === staging.id ? staging : null) };
+    const { app } = renderInApp(Skeleton, {}, fakeApp({ clusters }));
+    const edit = { key: utf8Encode('/config/a'), hasOtherKeys, undoId: 'e1' };
+    undoAction(app, fake.client, staging, edit)?.run();
+    const stream = fake.lastStream('keys.bulkUndo');
+    const conflictSample = [{ key: utf8Encode('/config/b') }];
+    stream.push({ changed: 0, conflicts, leaseEnded: 0, conflictSample });
+    stream.end(null);
+    flushSync();
+    expect(document.querySelector('[data-testid=toast]')?.textContent).toContain(
+      `${origin} Cannot undo`,
+    );
+  },
+);

@@ -70,7 +70,9 @@ $effect(() =>
 
 function togglePause(): void {
   const write = { action: 'clusters.pauseLeaseExpiry', clusterId: cluster.id } as const;
-  void call.write(write, async () => warnOfUntold(app, await model.pauseExpiry(!isPaused)));
+  void call.write(write, async () =>
+    warnOfUntold(app, write.clusterId, await model.pauseExpiry(!isPaused)),
+  );
 }
 </script>
 

@@ -59,9 +59,10 @@ const upgradeText = useMessages(upgradeMessages);
 /** The figures are empty until the second scrape, so the first points are awaited with a shorter pause. */
 const METRICS_POLL_MS = { first: 1_000, usual: 5_000 } as const;
 
-const actions = untrack(
-  () => new NodeActions(client, cluster.id, (result) => warnOfUntold(app, result)),
-);
+const actions = untrack(() => {
+  const { id } = cluster;
+  return new NodeActions(client, id, (result) => warnOfUntold(app, id, result));
+});
 const members = untrack(() => new MembersModel(client, cluster.id));
 const checkRun = untrack(() => new CheckRun(client, cluster.id));
 const metrics = untrack(() => new MemberMetrics(client, cluster.id));

@@ -21,7 +21,7 @@ export function revertAction(
     const edited = reverse.find(({ key }) => editor.changeOf(key) !== null);
     if (edited !== undefined) {
       const text = w('revertBlocked', { key: displayShort(edited.key, 80) });
-      app.toasts.failed(text, revertAction(app, model, reverse));
+      app.toasts.failed(text, revertAction(app, model, reverse), { clusterId: editor.clusterId });
       return;
     }
     editor.restore(reverse);
@@ -39,17 +39,14 @@ export async function revertLinkedEdit(
 ): Promise<void> {
   if (params.key === undefined || params.revert === undefined) return;
   const w = app.i18n.messages(keyChangesMessages);
+  const key = typedBytes(params.key);
+  const origin = { clusterId: model.operations.clusterId, key };
   try {
-    const reverse = await readReverse(
-      model,
-      typedBytes(params.key),
-      Number(params.revert),
-      params.operation,
-    );
-    if (reverse === null) app.toasts.failed(w('revertGone'));
+    const reverse = await readReverse(model, key, Number(params.revert), params.operation);
+    if (reverse === null) app.toasts.failed(w('revertGone'), undefined, origin);
     else revertAction(app, model, [reverse]).run();
   } catch (error) {
-    app.toasts.failed(w('revertFailed', { error: errorText(error) }));
+    app.toasts.failed(w('revertFailed', { error: errorText(error) }), undefined, origin);
   }
 }
 

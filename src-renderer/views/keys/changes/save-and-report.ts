@@ -37,12 +37,13 @@ export async function saveAndReport(
   const inStore = drafts.find(({ key }) => storePrefixOf(cluster, key) !== null);
   // A key that needed a merge is probably written again before the user can undo the save.
   const ifChanged = isMerged && reverse !== null ? revertAction(app, model, reverse) : undefined;
-  const edit = { key: inStore?.key ?? new Uint8Array(), undoId, ifChanged };
+  const key = (inStore ?? first)?.key ?? new Uint8Array();
+  const edit = { key, hasOtherKeys: drafts.length > 1, undoId, ifChanged };
   const undo = undoAction(app, model.operations.client, cluster, edit, () => void model.reload());
   const facts = { cluster: cluster.name, n: revisions.length, revision: Math.max(...revisions) };
   if (stop !== null) {
     const stopped = w('savedPart', { ...facts, saved: facts.n, total: drafts.length });
-    app.toasts.failed(joinSentences(stopped, errorText(review.error)), undo);
+    app.toasts.failed(joinSentences(stopped, errorText(review.error)), undo, { clusterId: null });
   } else if (transactions === 0) app.toasts.done(w('alreadySaved', facts));
   else if (transactions > 1) app.toasts.done(w('savedSplit', { ...facts, transactions }), undo);
   else if (isOnePut && first !== undefined) {

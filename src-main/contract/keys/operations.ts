@@ -68,6 +68,8 @@ export interface KeyOperation {
   placeCount: number;
   /** Set for an edit, and for its undos and redos. If `count` keys were saved together, `key` is the first. */
   edit?: { verb: EditVerb; key: Uint8Array; count?: number };
+  /** Set for another operation on one key, and for its undos and redos. They are kept as long as edits. */
+  isForOneKey?: true;
   /** The name of an imported file, if it is known. */
   file?: string;
   /** Set for an undo that applies the original change again. */

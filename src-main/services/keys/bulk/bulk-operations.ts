@@ -35,9 +35,9 @@ import { findUnsettled, JournalRecovery, type OpenJournal } from './journal-reco
 import { type CheckedRules, type ImportChoice, importSteps } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
-import { type ApplyWork, editOf, isRevert, type Work } from './operation-header.ts';
+import { type ApplyWork, editOf, isRevert, type Work, writesPerKey } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
-import { placesOf, toProgress, toView, unreadableView, writesPerKey } from './operation-view.ts';
+import { placesOf, toProgress, toView, unreadableView } from './operation-view.ts';
 import { remainingWork, stepsToCheck, undoStepsToCheck, unsentUndo } from './operation-work.ts';
 import { type RetryOptions, retryingReader, withRetries } from './retry.ts';
 import { recheckAfterOutage } from './same-cluster.ts';

@@ -66,6 +66,11 @@ export function isRevert(work: Work): boolean {
   return work.kind === 'apply' && work.reverts !== undefined;
 }
 
+export function writesPerKey(work: Work): 1 | 2 {
+  if (work.kind === 'undo') return work.writesPerKey;
+  return work.kind === 'bulk' && work.action.kind === 'move' ? 2 : 1;
+}
+
 /** Returns null for bulk operations and their undos. */
 export function editOf(work: Work): EditInfo | null {
   return work.kind === 'edit' || work.kind === 'undo' ? (work.edit ?? null) : null;

@@ -9,7 +9,7 @@ import {
 } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import { editOf, isRevert } from './operation-header.ts';
+import { editOf, isRevert, writesPerKey } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 
 /** Returns an operation that the user dismisses, and those that it has finished undoing. Throws FailedPrecondition. */
@@ -62,14 +62,30 @@ export function deletableOf(
   return [...new Set([...all.filter(isEmpty), ...roots.flatMap(below)])];
 }
 
-/** Edits, reverts and bulk operations are counted separately. */
+/** Operations on one key count among the edits. Their size is not recorded, so only the number limits them. */
 function beyondLimits(all: readonly Operation[]): Operation[] {
-  let [bulks, reverts, edits, bytes] = [0, 0, 0, 0];
-  return all.filter(({ header }) => {
-    const edit = editOf(header.work);
-    if (isRevert(header.work)) return ++reverts > MAX_OPERATIONS_KEPT;
-    if (edit === null) return ++bulks > MAX_OPERATIONS_KEPT;
-    bytes += edit.bytes;
-    return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);
+  const counts = new Map<string, number>();
+  let [edits, sized, bytes] = [0, 0, 0];
+  return all.filter((operation) => {
+    const edit = editOf(operation.header.work);
+    if (edit !== null) {
+      bytes += edit.bytes;
+      const isTooLarge = ++sized > 1 && bytes > MAX_EDIT_BYTES_KEPT;
+      return ++edits > MAX_EDITS_KEPT || isTooLarge;
+    }
+    if (operation.isForOneKey) return ++edits > MAX_EDITS_KEPT;
+    const group = groupOf(operation);
+    const count = (counts.get(group) ?? 0) + 1;
+    counts.set(group, count);
+    return count > MAX_OPERATIONS_KEPT;
   });
+}
+
+/**
+ * Reverts and other bulk operations are counted separately. So are those that have changed at most one key, such as the
+ * deletion of a folder with one key, which must neither displace a larger operation nor be displaced by edits.
+ */
+function groupOf({ root: { header, progress } }: Operation): string {
+  const isSmall = progress.changed + progress.uncertain <= writesPerKey(header.work);
+  return `${isSmall ? 'small' : 'large'} ${isRevert(header.work) ? 'revert' : 'bulk'}`;
 }

@@ -80,6 +80,13 @@ export class Operation {
     return this.header.work.kind === 'undo' && !this.isRedo;
   }
 
+  /** True if it was started for a single key, which a rename gives another name, or undoes such an operation. */
+  get isForOneKey(): boolean {
+    const { work } = this.root.header;
+    if (work.kind === 'bulk') return work.scope.kind === 'keys' && work.scope.keys.length === 1;
+    return 'count' in work && work.count === 1;
+  }
+
   /** Also true if it only may have written. */
   get hasWritten(): boolean {
     return this.progress.changed + this.progress.uncertain > 0;

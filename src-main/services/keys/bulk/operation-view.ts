@@ -7,13 +7,8 @@ import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '#contract/ke
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { NOTHING_DONE } from './bulk-progress.ts';
 import type { UnreadableOperation } from './operation-folder.ts';
-import { editedKeys, editOf, type Work } from './operation-header.ts';
+import { editedKeys, editOf, writesPerKey } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
-
-export function writesPerKey(work: Work): 1 | 2 {
-  if (work.kind === 'undo') return work.writesPerKey;
-  return work.kind === 'bulk' && work.action.kind === 'move' ? 2 : 1;
-}
 
 export function toProgress(operation: Operation): BulkProgress {
   const {
@@ -60,6 +55,7 @@ export function toView(operation: Operation): KeyOperation {
     placeCount: targets.length,
     ...(edit === null ? {} : { edit: { verb: edit.verb, key: header.firstKey, ...count } }),
     ...(work.kind === 'import' && work.fileName ? { file: work.fileName } : {}),
+    ...(operation.isForOneKey ? { isForOneKey: true } : {}),
     ...(operation.isRedo ? { isRedo: true } : {}),
     ...(work.kind === 'apply' ? { applied: { prefix: work.prefix, source: work.source } } : {}),
     ...(work.kind === 'apply' && work.reverts ? { reverts: work.reverts } : {}),

@@ -30,9 +30,9 @@ const { looked, total } = $derived(model.progressOf(operation));
 const verb = $derived(outcomeVerb(operation));
 const retention = $derived.by(() => {
   if (state === 'unreadable') return w('unreadableKept');
-  if (operation.reverts !== undefined) return w('keptRevert', { max: MAX_OPERATIONS_KEPT });
-  if (operation.edit === undefined) return w('kept', { max: MAX_OPERATIONS_KEPT });
-  return w('keptEdit', { max: MAX_EDITS_KEPT, size: formatBytes(MAX_EDIT_BYTES_KEPT) });
+  if (operation.edit !== undefined || operation.isForOneKey)
+    return w('keptEdit', { max: MAX_EDITS_KEPT, size: formatBytes(MAX_EDIT_BYTES_KEPT) });
+  return w(operation.reverts === undefined ? 'kept' : 'keptRevert', { max: MAX_OPERATIONS_KEPT });
 });
 const renaming = $derived(action?.kind === 'move' || action?.kind === 'copy' ? action : null);
 const written = $derived.by(() => {

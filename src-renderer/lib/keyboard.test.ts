@@ -1,5 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { displayKeys, type KeyEvent, MAX_SHORTCUTS, Shortcuts } from './keyboard.ts';
+import {
+  displayKeys,
+  type KeyEvent,
+  MAX_SHORTCUTS,
+  Shortcuts,
+  typesCharacter,
+} from './keyboard.ts';
 
 function press(key: string, mods: Partial<KeyEvent> = {}): KeyEvent {
   return {
@@ -102,4 +108,10 @@ describe('Shortcuts', () => {
     expect(displayKeys('escape', false)).toBe('Esc');
     expect(displayKeys('shift+n', false)).toBe('Shift N');
   });
+});
+
+it.each([false, true])('recognizes the shortcuts that type a character (macOS: %s)', (isMac) => {
+  const all = ['e', '/', 'space', 'shift+p', 'mod+k', 'alt+w', 'mod+shift+z', 'escape', 'f2'];
+  const typed = all.filter((keys) => typesCharacter(displayKeys(keys, isMac)));
+  expect(typed).toEqual(['e', '/', 'space', 'shift+p']);
 });

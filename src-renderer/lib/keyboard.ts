@@ -157,6 +157,11 @@ export function displayKeys(keys: string, isMac: boolean): string {
   return parts.filter((part) => part !== '').join(isMac ? '' : ' ');
 }
 
+/** Returns whether a shortcut, as it is displayed, types a character while a text has the focus. */
+export function typesCharacter(shown: string): boolean {
+  return /^(Shift |⇧)?(.|Space)$/u.test(shown);
+}
+
 function parseChord(keys: string): Chord {
   const parts = keys.toLowerCase().split('+');
   const key = parts.pop() ?? '';

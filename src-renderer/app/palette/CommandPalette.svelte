@@ -5,6 +5,7 @@ import Icon from '#components/Icon.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { displayText } from '#lib/bytes.ts';
 import { useT } from '#lib/context.ts';
+import { typesCharacter } from '#lib/keyboard.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { enterView } from '../regions.ts';
 import {
@@ -198,7 +199,7 @@ const groupNames = {
             <span class="detail">
               {result.item.detail}
             </span>
-            {#if result.item.kbd}<kbd class="kbd">{result.item.kbd}</kbd>{/if}
+            {#if result.item.kbd}<kbd class="kbd" class:character={typesCharacter(result.item.kbd)}>{result.item.kbd}</kbd>{/if}
           </div>
         {:else}
           <p class="nothing" role="status">{t('palette.none', { query })}</p>

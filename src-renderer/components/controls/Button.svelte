@@ -1,5 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
+import { typesCharacter } from '#lib/keyboard.ts';
 import Icon from '../Icon.svelte';
 import type { IconName } from '../icons.ts';
 
@@ -73,7 +74,7 @@ function clicked(event: MouseEvent): void {
   <span class="label" class:hidden={busy && busyLabel !== undefined}>
     {#if icon}<Icon name={icon} size={14} />{/if}
     {@render children()}
-    {#if kbd}<kbd class="kbd">{kbd}</kbd>{/if}
+    {#if kbd}<kbd class="kbd" class:character={typesCharacter(kbd)}>{kbd}</kbd>{/if}
   </span>
   {#if busy && busyLabel !== undefined}<span class="busy">{busyLabel}</span>{/if}
 </button>

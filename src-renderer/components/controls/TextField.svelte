@@ -1,5 +1,6 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
+import { typesCharacter } from '#lib/keyboard.ts';
 import Icon from '../Icon.svelte';
 import type { IconName } from '../icons.ts';
 
@@ -115,7 +116,7 @@ function replaceFolder({
         {#each options as option}<option value={option}></option>{/each}
       </datalist>
     {/if}
-    {#if kbd && value === ''}<kbd class="kbd" aria-hidden="true">{kbd}</kbd>{/if}
+    {#if kbd && value === ''}<kbd class="kbd" class:character={typesCharacter(kbd)} aria-hidden="true">{kbd}</kbd>{/if}
     {@render children?.()}
   </div>
   {#if error}

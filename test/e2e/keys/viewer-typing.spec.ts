@@ -52,6 +52,24 @@ test('replacing a word and saving it takes four steps', async ({ page, etcd3 }) 
   expect(await etcd3.get('flag').string()).toBe('true');
 });
 
+test('no hint shows a key that would be typed, and no button moves', async ({ page, etcd3 }) => {
+  await etcd3.put('routes').value(ROUTES);
+  await show(page, 'routes');
+  const hints = page.getByTestId('keys-view').locator('kbd').filter({ visible: true });
+  await expect(hints).toHaveText(['N', '/', 'E']);
+  const box = await page.getByTestId('keys-new').boundingBox();
+
+  await doubleClick(page, 'staging');
+  await expect(hints).toHaveCount(0);
+  await expect(page.getByTestId('open-palette').locator('kbd')).toBeVisible();
+  expect(await page.getByTestId('keys-new').boundingBox()).toEqual(box);
+
+  await page.getByTestId('keys-list').focus();
+  await expect(hints).toHaveCount(3);
+  await page.keyboard.press('/');
+  await expect(hints).toHaveCount(0);
+});
+
 test('every kind of input starts the edit at the selection', async ({ page, etcd3 }) => {
   const stored = String.raw`{"city":"\u5317","word":"staging"}`;
   await etcd3.put('app').value(stored);

@@ -222,7 +222,7 @@ function onkeydowncapture(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions (the nested editor handles the keyboard) -->
-<div class="code" bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} onfocusout={() => queueMicrotask(() => view?.endTyping())} data-ready={view !== null}></div>
+<div class="code" data-text-editor bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} onfocusout={() => queueMicrotask(() => view?.endTyping())} data-ready={view !== null}></div>
 {#if failed}<p class="failed t-danger" role="alert">{w('editorFailed')}</p>{/if}
 
 <style>

@@ -57,6 +57,22 @@ it('offers another store for a copy, not a second connection to the same one', (
   expect(requestOf({ mode: 'compare', copy: '1' }, prod, all).right.clusterId).toBe('dev');
 });
 
+it('compares a past revision with its own cluster, but copies it to another', () => {
+  const staging = summary({ id: 'staging' });
+  const all = [staging, summary({ id: 'prod' })];
+  const right = { clusterId: 'staging', prefix: '/app/', revision: '' };
+  expect(requestOf({ prefix: '/app/', rev: '7' }, staging, all).right).toEqual(right);
+  expect(requestOf({ rev: '7', copy: '1' }, staging, all).right.clusterId).toBe('prod');
+  expect(requestOf({ rev: '7', to: 'prod' }, staging, all).right.clusterId).toBe('prod');
+});
+
+it('reports identical sides only after the user has chosen them', () => {
+  const dev = summary({ id: 'dev' });
+  expect(requestOf({}, dev, [dev]).isSame).toBe(false);
+  expect(requestOf({ to: 'dev' }, dev, [dev])).toMatchObject({ isSame: true, isReady: false });
+  expect(requestOf({ to: 'dev', rev: '7' }, dev, [dev]).isSame).toBe(false);
+});
+
 it('passes a selection through the route, below its common folder', () => {
   const keys = [utf8Encode('/app/eu/a\n'), Uint8Array.of(...utf8Encode('/app/eu-'), 0xff)];
   const scope = { kind: 'several' as const, keys, ranges: [{ prefix: utf8Encode('/app/euro/') }] };

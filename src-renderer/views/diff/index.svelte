@@ -176,7 +176,9 @@ function closeCopy(hasWritten: boolean): void {
   {/if}
   {#each captions.notices as { text, tone }}<Notice {tone} testid="diff-notice">{text}</Notice>{/each}
   <div class="body">
-    {#if !request.isReady}
+    {#if request.isSame}
+      <div role="status"><EmptyState title={w('sameSidesTitle')} text={w('sameSidesText')} /></div>
+    {:else if !request.isReady}
       {@const isAlone = clusters !== null && !clusters.some((other) => can(other, 'write'))}
       {@const aloneText = can(cluster, 'etcd') ? 'noLiveText' : 'noEtcdText'}
       <EmptyState title={w('chooseTitle')} text={w(isAlone ? aloneText : 'chooseText')} />

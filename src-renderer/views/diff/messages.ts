@@ -55,6 +55,8 @@ const en = {
   chooseTitle: 'Choose what to compare',
   chooseText:
     'Compare two clusters, two prefixes, two revisions or a snapshot. Both sides are read in full.',
+  sameSidesTitle: 'There is nothing to compare',
+  sameSidesText: 'Both sides have the same cluster, prefix and revision. Change one of them.',
   noLiveText: 'Connect to the live cluster to see what is gone since this snapshot.',
   comparing: 'Comparing…',
   progress: '{read} of {total} keys read',
@@ -209,6 +211,8 @@ export const diffMessages: Messages<typeof en> = {
     damaged: '此快照已损坏。其中可能缺少键，也可能显示旧值、已删除或已损坏的值。',
     chooseTitle: '选择要比较的内容',
     chooseText: '比较两个集群、两个前缀、两个修订版本或快照。两侧的数据都会被完整读取。',
+    sameSidesTitle: '没有可比较的内容',
+    sameSidesText: '两侧的集群、前缀和修订版本都相同，请更改其中一项。',
     noLiveText: '请连接到正在运行的集群，以查看自此快照以来少了哪些键。',
     comparing: '正在比较…',
     progress: '已读取 {read} / {total} 个键',

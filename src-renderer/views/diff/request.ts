@@ -21,6 +21,8 @@ export interface DiffRequest {
   only: DiffKind | 'all';
   /** False while the user has not chosen the second side, or both sides are the same. */
   isReady: boolean;
+  /** The user has chosen the same side twice. */
+  isSame: boolean;
 }
 
 export function requestOf(
@@ -34,14 +36,18 @@ export function requestOf(
   const left = { clusterId: from, prefix, revision: rev };
   const only = [...DIFF_KINDS, 'all' as const].find((kind) => kind === params.only);
   const extent = { isKey: key !== undefined, within: params.within ?? '' };
-  const { to = counterpartOf(cluster, clusters).id, toPrefix = prefix, toRev = '' } = params;
+  // A past revision is compared with the present of its own cluster, unless it is to be copied or restored elsewhere.
+  const isPast = rev !== '' && !isFrozen && params.copy === undefined;
+  const offered = isPast ? from : counterpartOf(cluster, clusters).id;
+  const { to = offered, toPrefix = prefix, toRev = '' } = params;
   const right = { clusterId: to, prefix: toPrefix, revision: toRev };
   const isDistinct = from !== to || prefix !== toPrefix || rev !== toRev;
   const isChosen = isFrozen || params.to !== undefined || params.copy !== undefined;
   const isRecovery =
     can(cluster, 'snapshot') && from === cluster.id && key === undefined && !params.copy;
   const shown = only ?? (isRecovery ? 'left' : 'all');
-  return { ...extent, left, right, only: shown, isReady: isDistinct && isChosen };
+  const isSame = !isDistinct && params.to !== undefined;
+  return { ...extent, left, right, only: shown, isReady: isDistinct && isChosen, isSame };
 }
 
 export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewParams {

@@ -202,5 +202,7 @@ test.each(['granted', 'denied'])(
     toasts.close(toasts.current?.id ?? 0);
     expect(toasts.current).toBeNull();
     expect(notification).toHaveBeenCalledTimes(permission === 'granted' ? 2 : 0);
+    const titles = notification.mock.calls.map((call: unknown[]) => call[0]);
+    for (const title of titles) expect(title).toBe('dev · 1 event matched a rule');
   },
 );

@@ -236,9 +236,9 @@ test.describe('the Watch view', () => {
       await expect
         .poll(shown)
         .toEqual([
-          '3 events within 10 s: PUT /alarm/3',
+          expect.stringMatching(/^\S+ · 3 events within 10 s: PUT \/alarm\/3$/),
           expect.stringMatching(
-            /^1 event matched a rule: DEL \/gone\/1\nThe key had lease \w{16}, which still exists/,
+            /^\S+ · 1 event matched a rule: DEL \/gone\/1\nThe key had lease \w{16}, which still exists/,
           ),
         ]);
       await goTo(page, 'watch');

@@ -77,10 +77,14 @@ function createWatchHost(
   const workspace = app.workspace.of(cluster);
   const w = app.i18n.messages(watchMessages);
   const presenter: NoticePresenter = {
-    title: ({ rule, count }: Notice) =>
-      rule.threshold === 1
-        ? w('noticeTitleOne', { n: count })
-        : w('noticeTitleMany', { n: count, seconds: rule.seconds }),
+    title: ({ rule, count }: Notice) => {
+      const { name } = app.clusters.byId(clusterId) ?? cluster;
+      const events =
+        rule.threshold === 1
+          ? w('noticeTitleOne', { n: count })
+          : w('noticeTitleMany', { n: count, seconds: rule.seconds });
+      return `${name} · ${events}`;
+    },
     body: async ({ key, isDelete, deletion }: Notice) => {
       const event = `${isDelete ? w('del') : w('put')} ${key}`;
       if (deletion === undefined || !can(cluster, 'leases')) return event;
@@ -89,8 +93,7 @@ function createWatchHost(
       return lease?.id ? `${event}\n${describeDeletedLease(lease, leaseText, Date.now())}` : event;
     },
     showInWindow: ({ title, body, tag }, run) => {
-      const { name } = app.clusters.byId(clusterId) ?? cluster;
-      const text = [name, title, ...body.split('\n')].join(' · ');
+      const text = [title, ...body.split('\n')].join(' · ');
       app.toasts.notice({ tag, text, action: { label: w('noticeOpen'), run } });
     },
   };

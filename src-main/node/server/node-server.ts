@@ -321,10 +321,12 @@ export class NodeServer implements Backend, InspectBackend {
   #leadershipChanged(leader: bigint, role: Role, term: number): void {
     const { logger } = this.#deps;
     this.#parts.inspector.leadership(leader, role, term);
-    if (leader !== this.#leader) {
-      if (leader !== 0n) this.#leaderChanges++;
-      this.#leader = leader;
+    if (role === 'candidate') logger.info('starting an election', { term });
+    if (leader !== this.#leader && leader !== 0n) {
+      this.#leaderChanges++;
+      logger.info('leader elected', { leader: idToHex(leader), term });
     }
+    this.#leader = leader;
     logger.info('raft state', { role, term, leader: leader === 0n ? null : idToHex(leader) });
     if (role === 'leader') {
       this.#parts.leases.promote(term);

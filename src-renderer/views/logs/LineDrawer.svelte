@@ -5,10 +5,16 @@ import Drawer from '#components/overlays/Drawer.svelte';
 import type { LogLine } from '#contract/logs/logs.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClockMs, formatDateTime } from '#lib/format.ts';
-import { lineJson } from './log-buffer.svelte.ts';
+import { lineJson, type MemberNames, nameMembers } from './log-buffer.svelte.ts';
 import { logsMessages } from './messages.ts';
 
-const { line, onclose }: { line: LogLine; onclose: () => void } = $props();
+interface Props {
+  line: LogLine;
+  names: MemberNames;
+  onclose: () => void;
+}
+
+const { line, names, onclose }: Props = $props();
 const w = useMessages(logsMessages);
 
 const fields = $derived(Object.entries(line.fields));
@@ -42,7 +48,7 @@ function pretty(value: unknown): string {
     <dl>
       {#each fields as [key, value] (key)}
         <dt translate="no">{key}</dt>
-        <dd class="mono"><ExactText lines={pretty(value)} /></dd>
+        <dd class="mono"><ExactText lines={nameMembers(pretty(value), names, true)} /></dd>
       {/each}
     </dl>
   {/if}

@@ -21,7 +21,14 @@ import { formatClock, formatClockMs } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { keepFields, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import LineDrawer from './LineDrawer.svelte';
-import { fieldsText, LogBuffer, lineId, lineJson, type MinLevel } from './log-buffer.svelte.ts';
+import {
+  fieldsText,
+  LogBuffer,
+  lineId,
+  lineJson,
+  type MinLevel,
+  nameMembers,
+} from './log-buffer.svelte.ts';
 import { LogStream } from './log-stream.svelte.ts';
 import { logsMessages } from './messages.ts';
 
@@ -60,6 +67,14 @@ const sentence = $derived.by(() => {
 onMount(() => {
   if (hasLogs) stream = new LogStream(client, cluster.id, buffer);
   return () => stream?.dispose();
+});
+
+// A name is kept after its member has left, and only a new name makes the buffer filter its lines again.
+$effect.pre(() => {
+  for (const { memberId, name } of overview?.nodes ?? []) {
+    if (memberId !== null && buffer.memberNames.get(memberId) !== name)
+      buffer.memberNames = new Map(buffer.memberNames).set(memberId, name);
+  }
 });
 
 keepFields('buffer', buffer, ['paused']);
@@ -299,7 +314,7 @@ const nodeOptions = $derived([
                   <span role="gridcell" class="ell" translate="no">
                     <ExactText shown={displayText(line.message)} />
                     <span class="fields"
-                      ><ExactText shown={displayText(fieldsText(line))} /></span
+                      ><ExactText shown={displayText(nameMembers(fieldsText(line), buffer.memberNames))} /></span
                     >
                   </span>
                 </div>
@@ -308,7 +323,7 @@ const nodeOptions = $derived([
           </VirtualList>
         {/if}
       </div>
-      {#if open !== null}<LineDrawer line={open} onclose={close} />{/if}
+      {#if open !== null}<LineDrawer line={open} names={buffer.memberNames} onclose={close} />{/if}
     </div>
   {/if}
 </div>

@@ -8,6 +8,11 @@ export const DROP_LINES = 2_000;
 export const MAX_HELD = 20_000;
 
 export type MinLevel = 'debug' | 'info' | 'warn' | 'error';
+/** The names of members by their hexadecimal IDs. */
+export type MemberNames = ReadonlyMap<string, string>;
+
+const MEMBER_ID = /\b[0-9a-f]{12,16}\b/g;
+
 const RANK: Readonly<Record<LogLine['level'], number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
 /** The earliest loaded line of a node. */
@@ -25,6 +30,7 @@ export class LogBuffer {
   node = $state('');
   minLevel = $state<MinLevel>('debug');
   query = $state('');
+  memberNames = $state.raw<MemberNames>(new Map());
   loaded = $state(false);
   paused = $state(false);
   pausedAtMs = $state(0);
@@ -169,7 +175,7 @@ export class LogBuffer {
   }
 
   #matcher(): (line: LogLine) => boolean {
-    const { node } = this;
+    const { node, memberNames } = this;
     const rank = RANK[this.minLevel];
     const words = this.query
       .toLowerCase()
@@ -179,7 +185,7 @@ export class LogBuffer {
       if (node !== '' && line.node !== node) return false;
       if (RANK[line.level] < rank) return false;
       if (words.length === 0) return true;
-      const text = searchText(line);
+      const text = searchText(line, memberNames);
       return words.every((word) => text.includes(word));
     };
   }
@@ -235,8 +241,18 @@ export function lineId({ node, seq, atMs }: LogLine): string {
   return `${node}-${seq}-${atMs ?? 0}`;
 }
 
-function searchText(line: LogLine): string {
-  return `${line.node} ${line.message} ${fieldsText(line)}`.toLowerCase();
+/** A member is found by its name and by its ID. */
+function searchText(line: LogLine, names: MemberNames): string {
+  const fields = fieldsText(line);
+  return `${line.node} ${line.message} ${fields} ${nameMembers(fields, names)}`.toLowerCase();
+}
+
+/** Replaces the IDs of known members with their names. With `keepsIds`, each ID follows in parentheses. */
+export function nameMembers(text: string, names: MemberNames, keepsIds = false): string {
+  return text.replace(MEMBER_ID, (id) => {
+    const name = names.get(id) ?? id;
+    return keepsIds && name !== id ? `${name} (${id})` : name;
+  });
 }
 
 /** Returns the fields as "key=value key=value", as shown after the message. */

@@ -2,7 +2,14 @@ import { describe, expect, it, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { LogLine } from '#contract/logs/logs.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { fieldsText, LogBuffer, lineJson, MAX_HELD, MAX_LINES } from './log-buffer.svelte.ts';
+import {
+  fieldsText,
+  LogBuffer,
+  lineJson,
+  MAX_HELD,
+  MAX_LINES,
+  nameMembers,
+} from './log-buffer.svelte.ts';
 import { LogStream } from './log-stream.svelte.ts';
 
 function line(
@@ -119,4 +126,18 @@ describe('LogStream', () => {
     stream.dispose();
     vi.useRealTimers();
   });
+});
+
+it('shows known members by name, and finds them by name and by ID', () => {
+  const [id, unknown] = ['8e9e05c52164694d', '91bc3c398fb3c146'];
+  const elected = line('n1', 1, 10, { fields: { leader: id, peer: unknown } });
+  const buffer = new LogBuffer();
+  buffer.appendLines([elected, line('n1', 2, 20)]);
+  buffer.memberNames = new Map([[id, 'n2']]);
+  expect(nameMembers(fieldsText(elected), buffer.memberNames)).toBe(`leader=n2 peer=${unknown}`);
+  expect(nameMembers(id, buffer.memberNames, true)).toBe(`n2 (${id})`);
+  for (const query of ['leader=n2', `leader=${id}`]) {
+    buffer.query = query;
+    expect(buffer.shown).toEqual([elected]);
+  }
 });

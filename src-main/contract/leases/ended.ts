@@ -33,6 +33,8 @@ export interface EndedLease {
   goneAtMs: number;
   /** When it was last seen renewing; null if it never was. */
   renewedAtMs: number | null;
+  /** Set if the observation has had a gap since that renewal, so there may have been later ones. */
+  mayHaveRenewedLater?: true;
   /** 0 if it is unknown. */
   grantedTtl: number;
   /** The first of its last known keys. */
@@ -60,4 +62,8 @@ export interface DeletedKeyLease {
   hasOutlivedKey: boolean;
   /** When the lease was last seen renewing, in Unix milliseconds; null if it never was. */
   renewedAtMs: number | null;
+  /** See EndedLease. */
+  mayHaveRenewedLater?: true;
 }
+
+export type LastRenewal = Pick<DeletedKeyLease, 'renewedAtMs' | 'mayHaveRenewedLater'>;

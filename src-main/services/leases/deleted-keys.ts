@@ -49,20 +49,31 @@ function describeLease(
   const recorded = method === 'LeaseExpired' ? 'expired' : method === 'LeaseRevoke' && 'revoked';
   if (exists && !recorded) {
     observer.noteOutlived(id, revision);
-    return { id, state: 'exists', hasOutlivedKey: true, renewedAtMs: observer.renewedAtMs(id) };
+    return { id, state: 'exists', hasOutlivedKey: true, ...observer.lastRenewal(id) };
   }
   // The ID has been granted again, so the current lease is another one.
   if (exists && recorded) return { id, state: recorded, hasOutlivedKey: false, renewedAtMs: null };
   const { ended } = observer;
   if (recorded) ended.setCause(id, recorded);
-  const { cause = 'ended', outlivedRevision = 0, renewedAtMs = null } = ended.get(id) ?? {};
+  const {
+    cause = 'ended',
+    outlivedRevision = 0,
+    renewedAtMs = null,
+    mayHaveRenewedLater,
+  } = ended.get(id) ?? {};
   const hasOutlivedKey = !recorded && (method !== undefined || outlivedRevision >= revision);
   ended.addKey(id, {
     key,
     revision: revision - 1,
     leftEarlier: hasOutlivedKey ? 'deleted' : undefined,
   });
-  return { id, state: cause, hasOutlivedKey, renewedAtMs };
+  return {
+    id,
+    state: cause,
+    hasOutlivedKey,
+    renewedAtMs,
+    ...(mayHaveRenewedLater && { mayHaveRenewedLater }),
+  };
 }
 
 /** The keys that `markEarlierKeys` has read, so that it reads each only once. */

@@ -76,6 +76,28 @@ describe('the ended leases', () => {
     expect(ended?.history?.spans).toHaveLength(2);
   });
 
+  it.each([
+    [1_000, undefined],
+    [180_000, true],
+  ])('may have been renewed later only after a gap: %i ms', async (gapMs, mayHaveRenewedLater) => {
+    const { observer, poll, vanishAfter } = setUp();
+    await poll(8, 7, 9, 8);
+    expect((await vanishAfter(gapMs))?.mayHaveRenewedLater).toBe(mayHaveRenewedLater);
+    const source = { observer, methodAt: () => undefined, checkLease: async () => false };
+    const deletion = { key: KEY, revision: 9, lease: 'a' };
+    const [lease] = await findDeletedLeases(source as never, [deletion]);
+    expect(lease?.mayHaveRenewedLater).toBe(mayHaveRenewedLater);
+  });
+
+  it('may have been renewed later if a restart of the TTL hides the renewals', async () => {
+    const { observer, poll } = setUp();
+    await poll(8, 7, 9, 8, 7);
+    expect(observer.lastRenewal('a').mayHaveRenewedLater).toBeUndefined();
+    observer.noteOutage();
+    await poll(9);
+    expect(observer.lastRenewal('a').mayHaveRenewedLater).toBe(true);
+  });
+
   it('are limited in number and in keys, and leases that were never seen do not evict them', async () => {
     const { observer, read, vanishAfter } = setUp();
     const keys = Array.from({ length: 50 }, (_, i) => Buffer.from(`k${i}`));

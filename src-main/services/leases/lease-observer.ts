@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.ts';
 import { type LastPausedMs, NEVER_PAUSED } from '#base/lease-pause.ts';
-import { type EndedLease, MAX_ENDED_KEYS } from '#contract/leases/ended.ts';
+import { type EndedLease, type LastRenewal, MAX_ENDED_KEYS } from '#contract/leases/ended.ts';
 import type { LeaseHistory, LeaseState } from '#contract/leases/lease-state.ts';
 import type { LeaseTimeToLiveResponse, ResponseHeader } from '#proto/etcd/rpc.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
@@ -13,6 +13,7 @@ import {
   isRenewalLate,
   lateAtMs,
   leaseState,
+  mayHideRenewal,
   type Observations,
   observe,
 } from './lease-state.ts';
@@ -135,7 +136,7 @@ export class LeaseObserver {
       ...found,
       cause: inferCause(seen, gapMs, this.#epochOf(observed)),
       lastSeenAtMs: seenAtMs,
-      renewedAtMs: dateRenewal(observed),
+      ...describeRenewal(observed, gapMs),
       grantedTtl: seen.last.grantedTtl,
       keys,
       keyCount,
@@ -183,10 +184,10 @@ export class LeaseObserver {
     return observed === undefined ? Number.POSITIVE_INFINITY : lateAtMs(observed.seen);
   }
 
-  /** Returns when an existing lease was last seen renewing, in Unix milliseconds. */
-  renewedAtMs(id: string): number | null {
+  /** Returns when a lease that has just been read was last seen renewing. */
+  lastRenewal(id: string): LastRenewal {
     const observed = this.#observed.get(hexToLease(id));
-    return observed === undefined ? null : dateRenewal(observed);
+    return observed === undefined ? { renewedAtMs: null } : describeRenewal(observed, 0);
   }
 
   historyOf(id: bigint): LeaseHistory | null {
@@ -208,8 +209,12 @@ export class LeaseObserver {
   }
 }
 
-/** Returns the time of the last renewal that was seen, in Unix milliseconds. */
-function dateRenewal({ seen, seenAtMs }: Observed): number | null {
+/** Returns the time of the last renewal that was seen, in Unix milliseconds. `gapMs` is the time since the last reading. */
+function describeRenewal({ seen, seenAtMs }: Observed, gapMs: number): LastRenewal {
   const { renewedAtMs, last } = seen;
-  return renewedAtMs === null ? null : Math.round(seenAtMs - (last.receivedAtMs - renewedAtMs));
+  if (renewedAtMs === null) return { renewedAtMs };
+  return {
+    renewedAtMs: Math.round(seenAtMs - (last.receivedAtMs - renewedAtMs)),
+    ...(mayHideRenewal(seen, gapMs) && { mayHaveRenewedLater: true }),
+  };
 }

@@ -67,6 +67,11 @@ const MAX_SPANS = 40;
 const HISTORY_TTLS = 3;
 const MIN_HISTORY_MS = 30_000;
 
+/** Returns whether a renewal may have been missed since the last one, if the lease was not read for `gapMs`. */
+export function mayHideRenewal({ origin, wasStopped }: Observations, gapMs: number): boolean {
+  return gapMs > CURRENT_MS || (origin === 'restart' && !wasStopped);
+}
+
 /** Returns the observations with one more reading. */
 export function observe(before: Observations | undefined, reading: Reading): Observations {
   // Another TTL means that the ID has been granted again.

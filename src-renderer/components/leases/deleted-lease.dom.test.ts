@@ -30,6 +30,7 @@ function show(known: Partial<Deletion>, found: Partial<DeletedKeyLease> | null, 
 
 test.each([
   [{ state: 'expired', renewedAtMs: 0 }, 'which has expired. The lease was last seen renewing at'],
+  [{ renewedAtMs: 0, mayHaveRenewedLater: true }, 'possibly later, while Raftdeck was not'],
   [{ state: 'revoked' }, 'which was revoked.'],
   [{ state: 'ended' }, 'which has expired or was revoked.'],
   [{ state: 'exists', hasOutlivedKey: true }, 'which still exists. The lease outlived the key'],

@@ -32,13 +32,16 @@ export function shareLeaseRequests(client: ContractClient, clusterId: string): L
 
 /** Returns everything that is known, in full sentences. */
 export function describeDeletedLease(
-  { id, state, hasOutlivedKey, renewedAtMs }: DeletedKeyLease,
+  { id, state, hasOutlivedKey, renewedAtMs, mayHaveRenewedLater }: DeletedKeyLease,
   w: MessageLookup<typeof deletedLeaseMessages.en>,
   nowMs: number,
 ): string {
   if (id === null) return w('none');
   const sentences = [w(state === null ? 'had' : `had_${state}`, { id: formatLeaseId(id) })];
   if (hasOutlivedKey) sentences.push(w('outlived'));
-  if (renewedAtMs !== null) sentences.push(w('renewed', { time: formatWhen(renewedAtMs, nowMs) }));
+  if (renewedAtMs !== null) {
+    const time = formatWhen(renewedAtMs, nowMs);
+    sentences.push(w(mayHaveRenewedLater ? 'renewedBeforeGap' : 'renewed', { time }));
+  }
   return joinSentences(...sentences);
 }

@@ -15,6 +15,8 @@ const en = {
   had_ended: 'The key had lease {id}, which has expired or was revoked.',
   outlived: 'The lease outlived the key, so a client deleted the key itself.',
   renewed: 'The lease was last seen renewing at {time}.',
+  renewedBeforeGap:
+    'The lease was renewed at {time}, and possibly later, while Raftdeck was not observing it.',
   show: 'Show lease',
 } as const satisfies Catalogue;
 
@@ -32,6 +34,7 @@ const zh: Translation<typeof en> = {
   had_ended: '该键曾绑定租约 {id}，此租约已到期或被撤销。',
   outlived: '键被删除后租约依然存在，因此是客户端直接删除了该键。',
   renewed: '最近一次见到续约是在 {time}。',
+  renewedBeforeGap: '租约在 {time} 续约过，此后在 Raftdeck 未观察期间也可能续约过。',
   show: '查看租约',
 };
 

@@ -94,6 +94,8 @@ const en = {
     'It was gone before it could have expired, or Raftdeck sent or recorded the revocation.',
   causeWhy_ended: 'It no longer exists, and etcd does not report why.',
   endRenewed: 'It was last seen renewing at {time}.',
+  endRenewedBeforeGap:
+    'It was renewed at {time}, and possibly later, while Raftdeck was not observing it.',
   endNeverRenewed: 'It was never seen renewing.',
   endAt: 'It ended at {time}.',
   endBetween: 'It ended between {from} and {to}.',
@@ -316,6 +318,7 @@ const zh: Translation<typeof en> = {
   causeWhy_revoked: '它在可能到期之前就已消失，或 Raftdeck 发送或记录了撤销请求。',
   causeWhy_ended: '它已不存在，etcd 不报告原因。',
   endRenewed: '最近一次见到续约是在 {time}。',
+  endRenewedBeforeGap: '它在 {time} 续约过，此后在 Raftdeck 未观察期间也可能续约过。',
   endNeverRenewed: '从未见到它续约。',
   endAt: '它在 {time} 结束。',
   endBetween: '它在 {from} 到 {to} 之间结束。',

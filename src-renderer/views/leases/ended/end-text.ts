@@ -5,15 +5,16 @@ import type { leasesMessages } from '../messages.ts';
 
 /** Returns what was observed of a lease's end. */
 export function describeEnd(
-  { cause, lastSeenAtMs, goneAtMs, renewedAtMs }: EndedLease,
+  { cause, lastSeenAtMs, goneAtMs, renewedAtMs, mayHaveRenewedLater }: EndedLease,
   w: MessageLookup<typeof leasesMessages.en>,
   nowMs: number,
 ): string {
   if (lastSeenAtMs === null) return w('endUnobserved');
   const when = (atMs: number) => formatWhen(atMs, nowMs);
   const [from, to] = [when(lastSeenAtMs), when(goneAtMs)];
+  const renewed = mayHaveRenewedLater ? 'endRenewedBeforeGap' : 'endRenewed';
   const sentences = [
-    renewedAtMs === null ? w('endNeverRenewed') : w('endRenewed', { time: when(renewedAtMs) }),
+    renewedAtMs === null ? w('endNeverRenewed') : w(renewed, { time: when(renewedAtMs) }),
     from === to ? w('endAt', { time: to }) : w('endBetween', { from, to }),
   ];
   if (cause === 'ended') sentences.push(w('endUnknown'));

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
-import type { ValueSummary } from '../history/history.ts';
+import type { ChangedValues, ValueSummary } from '../history/history.ts';
 import type { RoleVerdict } from '../users/users.ts';
 import { type BulkProgress, bulkScope, keepsLeases, listsAll, stays } from './bulk.ts';
 import {
@@ -53,6 +53,12 @@ export const KEY_TRANSFER_CALLS = {
   'keys.importSummaries': {
     input: inCluster({ id: importId, keys: z.array(keyBytes).max(MAX_IMPORT_CHOICES) }),
     output: gives<(ValueSummary | null)[]>(),
+    effect: 'app',
+  },
+  /** Returns both values of a key whose summary the last preview has deferred; null for any other key. */
+  'keys.importValues': {
+    input: inCluster({ id: importId, key: keyBytes }),
+    output: gives<ChangedValues | null>(),
     effect: 'app',
   },
   'keys.importClose': {

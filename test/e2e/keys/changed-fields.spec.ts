@@ -174,5 +174,12 @@ test('an import shows the difference beside Keep or Overwrite', async ({
     /uri:\s*"\/orders\/\*"\s*→\s*"\/v2\/orders\/\*"/,
     /only order or formatting differs/,
   ]);
+  const [secret, route] = await page.getByTestId('import-choice').all();
+  await route?.getByTestId('import-difference').click();
+  await expect(page.getByTestId('import-values')).toContainText(/"status": ?0/);
+  await secret?.getByTestId('import-difference').click();
+  await expect(page.getByTestId('import-sample')).toContainText('Reveal');
+  await expect(page.getByTestId('import-sample')).not.toContainText('hunter2');
+  await expectAccessible(page, 'import-dialog');
   await screenshots(page, 'import-difference');
 });

@@ -44,6 +44,10 @@ export function bulkHandlers(
         const summaries = await values.summarizeAll(changes.filter((one) => one !== undefined));
         return changes.map((one) => (one && summaries.shift()) ?? null);
       },
+      'keys.importValues': async (input) => {
+        const [change] = await cluster(input).bulk.imports.readDeferred(input.id, [input.key]);
+        return change === undefined ? null : { before: change.before, after: change.after };
+      },
       'keys.importClose': (input) => done(cluster(input).bulk.imports.close(input.id)),
       'keys.bulkCancel': (input) => done(cluster(input).bulk.cancel(input.id)),
       'keys.undoCheck': (input, { signal }) =>

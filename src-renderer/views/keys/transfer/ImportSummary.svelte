@@ -1,8 +1,6 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
 import { plainPreview } from '#common/values/preview.ts';
-import ChangeSummary from '#components/changes/ChangeSummary.svelte';
-import DeferredSummary from '#components/changes/DeferredSummary.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
@@ -13,6 +11,7 @@ import PreviewText from '#components/values/PreviewText.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { displayBytes, displayShort, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
+import ImportDifference from './ImportDifference.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
 
@@ -93,14 +92,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
           <span class={one.what === 'conflict' ? 't-warn' : 'faint'}>{w(one.what)}</span>
           {@render name(index)}
           <KeepOrOverwrite name={displayBytes(one.key)} overwrites={takes} onchange={(next) => run.choose(one.key, next)} />
-          <span class="values" data-testid="import-difference">
-            <span class="xs faint">{w('here')} → {w('inFile')}</span>
-            {#if one.summary}
-              <ChangeSummary summary={one.summary} isChanged />
-            {:else}
-              <DeferredSummary requests={run.summaries} item={one.key} />
-            {/if}
-          </span>
+          <div class="values"><ImportDifference {run} sample={one} /></div>
         </li>
       {/each}
       {#if unlistedCount > 0}<li class="sm faint all">{w('moreExist', { n: unlistedCount })}</li>{/if}
@@ -148,11 +140,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     padding-bottom: var(--s-1);
   }
   .values {
-    display: flex;
     grid-column: 2 / -1;
-    align-items: baseline;
-    gap: var(--s-2);
     min-width: 0;
-    white-space: nowrap;
   }
 </style>

@@ -3,6 +3,7 @@ import { NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import { RowRequests } from '#components/values/row-requests.ts';
 import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { ChangedValues } from '#contract/history/history.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
 import type { ForbiddenKeys } from '#contract/users/users.ts';
@@ -117,6 +118,11 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       this.error = error;
       this.phase = 'form';
     }
+  }
+
+  /** Returns the value that a key had at the preview, and its value in the file. */
+  readValues(key: Uint8Array): Promise<ChangedValues | null> {
+    return this.client.call('keys.importValues', { clusterId: this.clusterId, id: this.#id, key });
   }
 
   /** Returns whether an existing key will get the value from the file. */

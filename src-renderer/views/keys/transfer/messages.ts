@@ -86,6 +86,8 @@ const en = {
   conflict: 'conflict',
   here: 'current',
   inFile: 'file',
+  showDifference: 'Show or hide the entire difference',
+  differenceOf: 'Changes to {key}',
   moreExist: {
     one: '{n} more key has a different value and follows the setting above',
     other: '{n} more keys have different values and follow the setting above',
@@ -188,6 +190,8 @@ const zh: Translation<typeof en> = {
   conflict: '冲突',
   here: '当前',
   inFile: '文件',
+  showDifference: '显示或隐藏完整差异',
+  differenceOf: '{key} 的更改',
   moreExist: '另有 {n} 个已存在且值不同的键：按上面的选择处理',
   moreAdds: '另有 {n} 个新键',
   rowSame: '相同',

@@ -143,7 +143,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     report: 'Changing the keys in dev',
     async submit(fake) {
       const change = new OneKeyChange(fake.client, clusterId, 'move', key);
-      const props = { ...common, change, commandTarget, isLeased: false, separator: '/' };
+      const props = { ...common, change, commandTarget, lease: null, separator: '/' };
       const dialog = await submitted(renderInApp(OneKeyDialog, props), 'one-key-submit', {
         'one-key-name': '/b',
       });

@@ -17,6 +17,8 @@ interface Props extends Omit<ComponentProps<typeof LeaseField>, 'value' | 'testi
   hasSeveralKeys?: boolean;
   /** Shows the choice of an existing lease only on request. */
   foldsLease?: boolean;
+  /** The placeholder for a key that has a TTL already. */
+  currentTtl?: string | undefined;
 }
 
 let {
@@ -25,6 +27,7 @@ let {
   name,
   hasSeveralKeys = false,
   foldsLease = false,
+  currentTtl,
   none,
   ...field
 }: Props = $props();
@@ -56,7 +59,7 @@ async function unfold(): Promise<void> {
   <TextField
     bind:value={ttl}
     label={w('createTtl')}
-    placeholder={w(lease === '' ? 'ttlNone' : 'ttlOfLease')}
+    placeholder={lease === '' ? (currentTtl ?? w('ttlNone')) : w('ttlOfLease')}
     disabled={lease !== ''}
     error={Number.isNaN(seconds) ? w('ttlInvalid', { max: MAX_TTL_SECONDS }) : null}
     {hint}

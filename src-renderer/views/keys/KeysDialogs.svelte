@@ -190,10 +190,10 @@ if (dialog.kind === 'oneKey') {
   <ImportDialog {run} {commandTarget} onclose={() => void changed(run.hasWritten)} />
 {:else if dialog.kind === 'oneKey'}
   {@const { change } = dialog}
-  {@const row = browser.rowOf(change.key)}
+  {@const lease = browser.rowOf(change.key)?.lease}
   <OneKeyDialog
     {change}
-    isLeased={row === undefined ? null : row.lease !== null}
+    {lease}
     separator={model.mode.separator}
     {commandTarget}
     onclose={() => void changed(change.hasWritten)}

@@ -88,6 +88,10 @@ $effect(() => {
   untrack(() => app.setRouteParams(clusterId, 'keys', now, model.isStepFrom(params)));
 });
 $effect(() => {
+  const operations = model.operations.all ?? [];
+  untrack(() => model.bookmarks.followUndos(operations));
+});
+$effect(() => {
   const now = outage;
   untrack(() => model.reloadOnRecovery(now));
 });

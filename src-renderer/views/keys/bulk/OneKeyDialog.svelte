@@ -12,7 +12,10 @@ import ChangeStatus from '#components/operations/ChangeStatus.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { type CommandTarget, changeCommand } from '#lib/code/raftdeck.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatTtl } from '#lib/format.ts';
+import { poll } from '#lib/poll.ts';
+import { LeaseClock, READ_EVERY_MS } from '../detail/lease-clock.svelte.ts';
 import ExpiryFields from '../ExpiryFields.svelte';
 import { keyHint } from '../key-hint.ts';
 import { keysMessages } from '../messages.ts';
@@ -21,8 +24,8 @@ import { oneKeyMessages } from './one-key-messages.ts';
 
 interface Props {
   change: OneKeyChange;
-  /** Whether the key has a lease. Null until that is known. */
-  isLeased: boolean | null;
+  /** The key's current lease: null if it has none, and undefined until that is known. */
+  lease: string | null | undefined;
   /** The folder separator. The part of the name after the last one is selected. */
   separator: string;
   commandTarget: CommandTarget;
@@ -31,7 +34,8 @@ interface Props {
   warning?: Snippet;
 }
 
-const { change, isLeased, separator, commandTarget, onclose, warning }: Props = $props();
+const { change, lease, separator, commandTarget, onclose, warning }: Props = $props();
+const app = useApp();
 const w = useMessages(oneKeyMessages);
 const bulkMessages = useMessages(keysBulkMessages);
 const viewMessages = useMessages(keysMessages);
@@ -46,11 +50,10 @@ const isDetaching = $derived(
   kind === 'lease' && change.ttl.trim() === '' && change.lease.trim() === '',
 );
 const isValid = $derived(
-  change.problem === null &&
-    (kind === 'lease' ? !isDetaching || isLeased !== false : change.to !== ''),
+  change.problem === null && (kind === 'lease' ? !isDetaching || lease !== null : change.to !== ''),
 );
 const submitLabel = $derived.by(() => {
-  if (isDetaching && isLeased !== false) return w('detach');
+  if (isDetaching && lease !== null) return w('detach');
   return w(change.lease === '' ? `submit_${kind}` : 'attach');
 });
 /** `raftdeck keys lease` grants no lease. */
@@ -59,7 +62,16 @@ const command = $derived(
     ? changeCommand(commandTarget, change.scope, change.action)
     : null,
 );
+const clock = $derived(
+  kind === 'lease' && lease ? new LeaseClock(change.client, change.clusterId, lease) : null,
+);
+const secondsLeft = $derived(clock?.secondsLeft(app.nowMs) ?? null);
+const currentTtl = $derived.by(() => {
+  if (lease === null) return undefined;
+  return clock?.grantedTtl ? w('currentTtl', { seconds: String(clock.grantedTtl) }) : '';
+});
 
+$effect(() => (clock === null ? undefined : poll(clock.read.bind(clock), READ_EVERY_MS)));
 onDestroy(() => change.dispose());
 
 function submit(event?: SubmitEvent): void {
@@ -81,6 +93,7 @@ function submit(event?: SubmitEvent): void {
             bind:lease={change.lease}
             name="one-key"
             foldsLease
+            {currentTtl}
             label={bulkMessages('leaseId')}
             none={viewMessages('leaseNone')}
             error={change.problem === 'leaseNotHex' ? bulkMessages('leaseNotHex') : null}
@@ -99,7 +112,10 @@ function submit(event?: SubmitEvent): void {
           />
         {/if}
       </div>
-      {#if isLeased}<p class="sm dim" data-testid="one-key-leased">{w(`leased_${kind}`)}</p>{/if}
+      {#if secondsLeft !== null}
+        <p class="sm" data-testid="one-key-expiry">{w('expiresIn', { time: formatTtl(secondsLeft, app.i18n.language) })}</p>
+      {/if}
+      {#if lease}<p class="sm dim" data-testid="one-key-leased">{w(`leased_${kind}`)}</p>{/if}
     {/if}
     {#if obstacle === 'exists'}
       <Notice tone="warn" testid="one-key-exists">

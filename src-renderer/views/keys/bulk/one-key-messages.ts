@@ -12,6 +12,8 @@ const en = {
   submit_lease: 'Set TTL',
   attach: 'Attach to lease',
   detach: 'Remove TTL',
+  currentTtl: 'Currently {seconds}',
+  expiresIn: 'Its current lease expires in {time} unless it is renewed.',
   leased_move: 'The key keeps its lease.',
   leased_copy: 'The copy has no lease, so it will not expire with this key.',
   leased_lease:
@@ -45,6 +47,8 @@ const zh: Translation<typeof en> = {
   submit_lease: '设置 TTL',
   attach: '绑定到租约',
   detach: '移除 TTL',
+  currentTtl: '当前为 {seconds}',
+  expiresIn: '若不续期，当前租约将在 {time}后到期。',
   leased_move: '此键将保留其租约。',
   leased_copy: '副本不绑定租约，因此不会随此键过期。',
   leased_lease: '此键将脱离当前租约，续期该租约将不再使其保持有效。',

@@ -50,6 +50,28 @@ test('a rename keeps the lease and the tab, and Undo brings the old name back', 
   expect(values('a', 'c')).toEqual(['mine', null]);
 });
 
+test('a star moves only with a rename that succeeds, and returns with its undo', async () => {
+  const { model, name, done, find } = await started('move');
+  model.bookmarks.toggleStar(utf8Encode('/app/a'));
+  await name('/app/b');
+  await find('one-key-exists');
+  expect(model.bookmarks.starred).toEqual(['/app/a']);
+  await name('/app/c');
+  const toast = await done();
+  expect(model.bookmarks.starred).toEqual(['/app/c']);
+  toast.action?.run();
+  await expect.poll(() => model.bookmarks.starred).toEqual(['/app/a']);
+});
+
+test('Set TTL shows the current TTL of a leased key', async () => {
+  const { served, find } = await started('lease', 1n);
+  expect((await find('one-key-ttl')).getAttribute('placeholder')).toBe('');
+  const reads = served.calls.filter(({ name }) => name === 'leases.ttl');
+  for (const read of reads) read.resolve({ id: '1', ttl: 3_000, grantedTtl: 3_600 });
+  expect((await find('one-key-expiry')).textContent).toContain('Its current lease expires in');
+  expect((await find('one-key-ttl')).getAttribute('placeholder')).toBe('Currently 3600');
+});
+
 test('a duplicate says that it has no lease, and is opened', async () => {
   const { served, model, name, done, find } = await started('copy', 1n);
   expect((await find('one-key-leased')).textContent).toContain('no lease');

@@ -43,6 +43,7 @@ export async function reportOneKey(
     undoAction(app, change.client, cluster, edit, () => void onundone()),
   );
 
+  if (kind === 'move' && progress !== null) model.bookmarks.rename(progress.id, source, key);
   // The user may have opened another key while the change was running.
   if (kind === 'move' && isOpen(source)) tabs.replace(source, key);
   else if (kind === 'copy' && isOpen(source)) browser.openKey(key);

@@ -1,5 +1,7 @@
-import { itemsOf } from '#common/workspace/merge.ts';
+import { isRecord, itemsOf } from '#common/workspace/merge.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
+import { MAX_EDITS_KEPT } from '#lib/limits.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
 import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 
@@ -8,6 +10,17 @@ export const MAX_STARRED = 100;
 export const MAX_RECENT = 10;
 
 export type StarList = 'starred' | 'folders';
+
+/** The rename of a starred key. It is stored, because it can be undone much later, and in another view or process. */
+interface Rename {
+  /** The ID of the operation. */
+  id: string;
+  from: string;
+  to: string;
+  /** The key that it has overwritten had its own star. */
+  keepsStar: boolean;
+  isUndone: boolean;
+}
 
 /** The starred keys and folders and the recently opened keys of one cluster, stored on this machine in display form. */
 export class KeyBookmarks {
@@ -46,6 +59,22 @@ export class KeyBookmarks {
     return true;
   }
 
+  /** Moves the star of a key that the operation `id` has renamed. */
+  rename(id: string, source: Uint8Array, target: Uint8Array): void {
+    const [from, to] = [displayBytes(source), displayBytes(target)];
+    if (!this.isStarred(from)) return;
+    this.#moveStar({ id, from, to, keepsStar: this.isStarred(to), isUndone: false });
+  }
+
+  /** Moves the stars of the renames that have been undone or redone. */
+  followUndos(operations: readonly Pick<KeyOperation, 'id' | 'state'>[]): void {
+    for (const rename of this.#renames) {
+      const state = operations.find(({ id }) => id === rename.id)?.state;
+      if (state === (rename.isUndone ? 'done' : 'undone'))
+        this.#moveStar({ ...rename, isUndone: !rename.isUndone });
+    }
+  }
+
   visit(key: Uint8Array): void {
     const shown = displayBytes(key);
     const others = this.recent.filter((other) => other !== shown);
@@ -55,8 +84,29 @@ export class KeyBookmarks {
   clearRecent(): void {
     this.#entry.setFields({ recent: [] });
   }
+
+  get #renames(): Rename[] {
+    return itemsOf(this.#entry.fields.renames).filter(isRename);
+  }
+
+  #moveStar(rename: Rename): void {
+    const { id, isUndone, keepsStar } = rename;
+    const [from, to] = isUndone ? [rename.to, rename.from] : [rename.from, rename.to];
+    const starred = new Set(this.starred);
+    if (starred.has(from)) starred.add(to);
+    if (!(isUndone && keepsStar)) starred.delete(from);
+    const renames = [rename, ...this.#renames.filter((other) => other.id !== id)];
+    this.#entry.setFields({
+      starred: [...starred].sort(),
+      renames: renames.slice(0, MAX_EDITS_KEPT),
+    });
+  }
 }
 
 function textsOf(list: unknown): string[] {
   return [...new Set(itemsOf(list).filter((item) => typeof item === 'string'))];
+}
+
+function isRename(item: unknown): item is Rename {
+  return isRecord(item) && [item.id, item.from, item.to].every((text) => typeof text === 'string');
 }

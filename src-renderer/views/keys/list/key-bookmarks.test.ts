@@ -27,3 +27,20 @@ test('both lists are bounded, and a malformed entry is replaced', () => {
   expect(bookmarks.recent).toHaveLength(MAX_RECENT);
   expect(bookmarks.recent.slice(0, 3)).toEqual(['k98', 'k99', 'k97']);
 });
+
+test.each([
+  [['/a'], ['/b'], ['/a']],
+  [['/a', '/b'], ['/b'], ['/a', '/b']],
+  [['/b'], ['/b'], ['/b']],
+])('the stars %j follow a rename, and its undo and redo after a restart', (stars, done, undone) => {
+  const store = memoryStorage();
+  const open = () => new KeyBookmarks(store, 'a');
+  for (const star of stars) open().toggleStar(utf8Encode(star));
+  open().rename('b1', utf8Encode('/a'), utf8Encode('/b'));
+  const starsIf = (state: 'running' | 'done' | 'undone') => {
+    open().followUndos([{ id: 'b1', state }]);
+    return open().starred;
+  };
+  const states = ['running', 'done', 'undone', 'undone', 'done'] as const;
+  expect(states.map(starsIf)).toEqual([done, done, undone, undone, done]);
+});

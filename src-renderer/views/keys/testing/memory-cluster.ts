@@ -38,6 +38,7 @@ export class MemoryCluster extends FakeClient {
       'keys.search': (input, sink) => openSearch(etcd, input, sink),
       'keys.bulkCheck': (input, sink) => bulk.check(input, sink),
       'keys.bulkRun': (input, sink) => bulk.run(input, sink),
+      'keys.operations': (_, sink) => bulk.follow(sink),
       'keys.bulkUndo': (input, sink) => bulk.undo(input, sink),
     };
   }

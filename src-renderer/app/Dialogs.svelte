@@ -2,7 +2,8 @@
 <script lang="ts">
 import { SvelteSet } from 'svelte/reactivity';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { AppState, OpenDialog } from './app-state.svelte.ts';
+import { ownSettings } from '#lib/shared-protections.ts';
+import type { AppState } from './app-state.svelte.ts';
 import AllowWritingDialog from './clusters/AllowWritingDialog.svelte';
 import ClientHostDialog from './clusters/ClientHostDialog.svelte';
 import CloneClusterDialog from './clusters/CloneClusterDialog.svelte';
@@ -10,10 +11,12 @@ import ClusterAppearanceDialog from './clusters/ClusterAppearanceDialog.svelte';
 import ClusterSettingsDialog from './clusters/ClusterSettingsDialog.svelte';
 import ConnectionDialog from './clusters/ConnectionDialog.svelte';
 import DatabaseDialog from './clusters/DatabaseDialog.svelte';
+import ExportClusterDialog from './clusters/ExportClusterDialog.svelte';
 import RemoveClusterDialog from './clusters/RemoveClusterDialog.svelte';
 import ResetClusterDialog from './clusters/ResetClusterDialog.svelte';
 import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
 import StopClusterDialog from './clusters/StopClusterDialog.svelte';
+import type { OpenDialog } from './open-dialog.ts';
 import CommandPalette from './palette/CommandPalette.svelte';
 import ShortcutSheet from './ShortcutSheet.svelte';
 import AboutDialog from './settings/AboutDialog.svelte';
@@ -38,7 +41,8 @@ const isUsed = (dialog: OpenDialog): boolean => app.dialog === dialog || used.ha
   {@const cluster = app.dialogCluster}
   {#if isUsed('remove')}<RemoveClusterDialog {app} {cluster} />{/if}
   {#if isUsed('allowWriting')}<AllowWritingDialog {app} {cluster} />{/if}
-  {#if isUsed('look')}<ClusterAppearanceDialog {app} {cluster} />{/if}
+  {#if isUsed('look')}<ClusterAppearanceDialog {app} cluster={ownSettings(cluster)} />{/if}
+  {#if isUsed('export')}<ExportClusterDialog {app} {cluster} />{/if}
   <!-- It reacts to the other dialog, which leads to it. -->
   {#if isUsed('connect') || isUsed('clientHost')}<ConnectionDialog {app} {cluster} />{/if}
   {#if can(cluster, 'processes')}

@@ -1,10 +1,8 @@
 <script lang="ts">
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
-import Menu from '#components/overlays/Menu.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { displayText } from '#lib/bytes.ts';
-import { clusterLabel } from '#lib/cluster-label.ts';
 import { useT } from '#lib/context.ts';
 import { formatLatency } from '#lib/format.ts';
 import { clusterTone, kindText, statusDetails, statusText } from '#lib/health.ts';
@@ -13,7 +11,7 @@ import { formatRoute } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import CurrentUser from './CurrentUser.svelte';
 import ClusterBadges from './clusters/ClusterBadges.svelte';
-import { titleMenu } from './clusters/cluster-menu.ts';
+import ClusterMenu from './clusters/ClusterMenu.svelte';
 import FaultsIndicator from './FaultsIndicator.svelte';
 import LeaseExpirySwitch from './LeaseExpirySwitch.svelte';
 
@@ -48,7 +46,6 @@ $effect(() => {
   void clusterId;
   menuOpen = false;
 });
-const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
 </script>
 
 <header class="title">
@@ -81,11 +78,11 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
       <span class="kind" title={cluster.test ? t('cluster.testOwner', { pid: String(cluster.test.pid), cwd: cluster.test.cwd }) : cluster.endpoints.join('\n')}>{kind}</span>
       <Icon name="down" size={14} />
     </button>
-    <Menu
+    <ClusterMenu
+      {app}
+      {cluster}
       open={menuOpen}
       {anchor}
-      {items}
-      label={t('cluster.menu', { name: clusterLabel(cluster, app.i18n) })}
       onclose={() => {
         menuOpen = false;
       }}

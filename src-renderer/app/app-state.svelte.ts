@@ -13,6 +13,7 @@ import type { AppContext, FirstSteps, PaletteAction, RetainedState } from '#lib/
 import { I18n, resolveLanguage } from '#lib/i18n/i18n.svelte.ts';
 import { Shortcuts } from '#lib/keyboard.ts';
 import { isMacPlatform } from '#lib/keystroke.ts';
+import { ownSettings } from '#lib/shared-protections.ts';
 import { Toasts } from '#lib/toasts.svelte.ts';
 import { warnOfUntold } from '#lib/untold-clients.ts';
 import type { ViewParams } from '#lib/view.ts';
@@ -31,6 +32,7 @@ import { Leftovers } from './clusters/leftovers.svelte.ts';
 import { SampleControls } from './clusters/samples.svelte.ts';
 import { UnsavedChanges } from './clusters/unsaved-changes.svelte.ts';
 import { expectedView, rememberView } from './expected-view.ts';
+import { isAppDialog, type OpenDialog } from './open-dialog.ts';
 import { OfferedActions } from './palette/offered-actions.svelte.ts';
 import { removeRecent } from './palette/recents.ts';
 import { RetainedStates } from './retained-states.svelte.ts';
@@ -52,32 +54,6 @@ export interface AppHost extends RouterHost {
   localStorage: WebStorage;
   sessionStorage: WebStorage;
   navigator: { platform: string; languages: readonly string[] };
-}
-
-export type OpenDialog =
-  | 'palette'
-  | 'shortcuts'
-  | 'settings'
-  | 'remove'
-  | 'allowWriting'
-  | 'look'
-  | 'clone'
-  | 'database'
-  | 'clientHost'
-  | 'clusterSettings'
-  | 'reset'
-  | 'connect'
-  | 'secure'
-  | 'stop'
-  | 'diagnostics'
-  | 'about'
-  | 'snapshot'
-  | null;
-
-/** Returns whether a dialog is independent of the cluster in which it was opened. */
-function isAppDialog(dialog: OpenDialog): boolean {
-  const dialogs = ['palette', 'shortcuts', 'settings', 'diagnostics', 'about', 'snapshot'];
-  return dialogs.includes(dialog ?? '');
 }
 
 /** The state of the shell, and the context of every component in it. */
@@ -121,10 +97,12 @@ export class AppState implements AppContext {
   areSecretsDismissed = $state(false);
   /** True while the secrets are being unlocked and the clusters log in with them. */
   isUnlocking = $state(false);
-  #opened = $state.raw<{ dialog: OpenDialog; clusterId: string | null }>({
-    dialog: null,
-    clusterId: null,
-  });
+  /** `shownId` is the cluster that the window showed when the dialog opened. */
+  #opened = $state.raw<{
+    dialog: OpenDialog;
+    clusterId?: string | undefined;
+    shownId?: string | undefined;
+  }>({ dialog: null });
   /** The cluster that the user has chosen to log in to. This is separate from `dialog`, which stays open below it. */
   loginClusterId = $state<string | null>(null);
   /** The query that the palette opens with. */
@@ -148,7 +126,7 @@ export class AppState implements AppContext {
   readonly dialogCluster: ClusterSummary | null = $derived.by(() => {
     const { dialog, clusterId } = this.#opened;
     if (dialog === null) return this.cluster;
-    return clusterId === null ? null : this.clusters.byId(clusterId);
+    return clusterId === undefined ? null : this.clusters.byId(clusterId);
   });
   readonly #systemLanguages: readonly string[];
   readonly #platform: string;
@@ -198,12 +176,18 @@ export class AppState implements AppContext {
 
   /** Opens a dialog for the current cluster. Null closes the dialog. */
   set dialog(dialog: OpenDialog) {
-    this.#opened = { dialog, clusterId: untrack(() => this.cluster?.id ?? null) };
+    this.openDialog(dialog);
   }
 
-  /** True if the user has navigated away from the cluster of the open dialog. */
+  /** Opens a dialog for any cluster, without switching to that cluster. */
+  openDialog(dialog: OpenDialog, clusterId?: string): void {
+    const shownId = untrack(() => this.cluster?.id);
+    this.#opened = { dialog, clusterId: clusterId ?? shownId, shownId };
+  }
+
+  /** True if the user has navigated to another cluster since the dialog opened. */
   get hasLeftDialogCluster(): boolean {
-    return this.dialogCluster?.id !== this.cluster?.id;
+    return this.dialog !== null && this.#opened.shownId !== this.cluster?.id;
   }
 
   /** True if the stored secrets need their passphrase, or the user must choose how to store them. */
@@ -246,10 +230,10 @@ export class AppState implements AppContext {
     return this.#actions.add(actions);
   }
 
-  /** Opens a view, and runs one of its palette actions once the view has offered it. */
-  runInView(view: string, actionId: string): void {
-    this.#actions.runWhenAdded(actionId);
-    this.navigate(view);
+  /** Opens a view of a cluster, and runs one of its palette actions once the view has offered it. */
+  runInView(clusterId: string, view: string, actionId: string): void {
+    this.#actions.run(actionId, clusterId === this.cluster?.id);
+    this.goTo(clusterId, view);
   }
 
   navigate(view: string, params?: ViewParams): void {
@@ -416,13 +400,14 @@ export class AppState implements AppContext {
     };
   }
 
-  /** Stops the current cluster, after a confirmation if the settings require one. */
-  requestStop(): void {
-    const { cluster } = this;
+  /** Stops a cluster, after a confirmation if the settings require one. */
+  requestStop(clusterId: string): void {
+    const cluster = this.clusters.byId(clusterId);
     if (cluster === null) return;
     // Guarded and temporary clusters have their own confirmation.
-    const hasOwnConfirmation = cluster.guarded || cluster.throwAway;
-    if (this.settings.current.confirmStop && !hasOwnConfirmation) this.dialog = 'stop';
+    const hasOwnConfirmation = ownSettings(cluster).guarded || cluster.throwAway;
+    if (this.settings.current.confirmStop && !hasOwnConfirmation)
+      this.openDialog('stop', clusterId);
     else void this.power(cluster.id, false);
   }
 
@@ -435,7 +420,7 @@ export class AppState implements AppContext {
   runCommand(command: AppCommand): void {
     if (command.name === 'cluster' || command.name === 'stopCluster') {
       this.switchTo(command.clusterId);
-      if (command.name === 'stopCluster') this.requestStop();
+      if (command.name === 'stopCluster') this.requestStop(command.clusterId);
     } else if (command.name === 'addCluster') this.router.navigate({ kind: 'add' });
     else if (command.name === 'showSnapshot') this.goTo(command.clusterId, 'overview');
     else if (command.name === 'openSnapshot') this.openSnapshot();
@@ -452,7 +437,7 @@ export class AppState implements AppContext {
    */
   async power(clusterId: string, on: boolean, otherPorts = false): Promise<void> {
     if (!on && this.clusters.byId(clusterId)?.throwAway === true) {
-      this.#opened = { dialog: 'remove', clusterId };
+      this.openDialog('remove', clusterId);
       return;
     }
     const call = this.#powerCalls.get(clusterId) ?? new Call();

@@ -1,11 +1,11 @@
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { type ShownCluster, withSharedProtections } from '#lib/shared-protections.ts';
 
 /** The list of all clusters, in the main process's order. */
 export class ClustersStore {
   readonly #task = new Task<'clusters.follow'>();
-  readonly list: readonly ClusterSummary[] = $derived(this.#task.latest ?? []);
+  readonly list: readonly ShownCluster[] = $derived(withSharedProtections(this.#task.latest ?? []));
   /** True once the first list has arrived. */
   readonly loaded = $derived(this.#task.latest !== null);
   readonly error = $derived(this.#task.error);
@@ -16,7 +16,7 @@ export class ClustersStore {
     this.#task.follow(client, 'clusters.follow', {});
   }
 
-  byId(id: string): ClusterSummary | null {
+  byId(id: string): ShownCluster | null {
     return this.list.find((cluster) => cluster.id === id) ?? null;
   }
 

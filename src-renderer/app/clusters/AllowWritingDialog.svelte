@@ -1,12 +1,14 @@
 <script lang="ts">
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
-import { useT } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import type { ShownCluster } from '#lib/shared-protections.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
+import { clusterMenuMessages } from './menu-messages.ts';
 
-const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
+const { app, cluster }: { app: AppState; cluster: ShownCluster } = $props();
 const t = useT();
+const w = useMessages(clusterMenuMessages);
 
 async function submit(): Promise<void> {
   await app.client.call('clusters.setReadOnly', { clusterId: cluster.id, readOnly: false });
@@ -24,5 +26,9 @@ async function submit(): Promise<void> {
   danger
   {submit}
 >
-  <p>{t('cluster.allowText')}</p>
+  {#if cluster.shared?.protector.readOnly}
+    <p>{w('staysReadOnly', { name: cluster.shared.protector.name })}</p>
+  {:else}
+    <p>{t('cluster.allowText')}</p>
+  {/if}
 </ClusterFormDialog>

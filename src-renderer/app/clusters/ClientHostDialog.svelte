@@ -19,7 +19,8 @@ async function submit(): Promise<void> {
   const input = { clusterId: cluster.id, host };
   const { clientHost } = await app.client.call('clusters.setClientHost', input);
   // The next step is to copy the settings for the container.
-  if (clientHost !== undefined && app.dialog === 'clientHost') app.dialog = 'connect';
+  if (clientHost !== undefined && app.dialog === 'clientHost')
+    app.openDialog('connect', input.clusterId);
 }
 </script>
 

@@ -4,16 +4,21 @@ import UnverifiedTls from '#components/UnverifiedTls.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages, useT } from '#lib/context.ts';
+import { protectionSource } from '#lib/shared-protections.ts';
 import { exposureText } from './client-host.ts';
 import { clientHostMessages } from './client-host-messages.ts';
 import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
+import { clusterMenuMessages } from './menu-messages.ts';
 
 const { cluster }: { cluster: ClusterSummary } = $props();
 const t = useT();
 const l = useMessages(localClusterMessages);
 const g = useMessages(guardMessages);
 const h = useMessages(clientHostMessages);
+const m = useMessages(clusterMenuMessages);
+
+const source = $derived(protectionSource(cluster));
 </script>
 
 {#if cluster.skipsTlsVerification}
@@ -32,12 +37,12 @@ const h = useMessages(clientHostMessages);
   </span>
 {/if}
 {#if cluster.readOnly || !can(cluster, 'write')}
-  <span class="badge" class:plain={!can(cluster, 'write')} title={t('cluster.readOnlyWhy')} data-testid="read-only">
+  <span class="badge" class:plain={!can(cluster, 'write')} title={source === null ? t('cluster.readOnlyWhy') : m('readOnlyVia', { name: source.name })} data-testid="read-only">
     <Icon name="lock" size={12} />
     <span class="word">{t('cluster.readOnly')}</span>
   </span>
 {:else if cluster.guarded}
-  <span class="badge" title={g('guardedWhy')} data-testid="guarded">
+  <span class="badge" title={source === null ? g('guardedWhy') : m('guardedVia', { name: source.name })} data-testid="guarded">
     <Icon name="shield" size={12} />
     <span class="word">{g('guarded')}</span>
   </span>

@@ -3,6 +3,7 @@ import { untrack } from 'svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
+import type { Anchor } from '#components/overlays/Popover.svelte';
 import UnsavedDot from '#components/UnsavedDot.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -11,6 +12,7 @@ import { useMessages, useT } from '#lib/context.ts';
 import { clusterTone, kindText, statusDetails } from '#lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterGroupHeading from './ClusterGroupHeading.svelte';
+import ClusterMenu from './ClusterMenu.svelte';
 import { clusterGroups } from './cluster-groups.ts';
 import { splitName } from './cluster-name.ts';
 import { FoldedGroups } from './folded-groups.ts';
@@ -41,6 +43,27 @@ function describe(cluster: ClusterSummary): string {
     .join(', ');
 }
 
+let menu = $state.raw<{ clusterId: string; anchor: Anchor } | null>(null);
+const menuCluster = $derived(menu && app.clusters.byId(menu.clusterId));
+
+/** Opens the menu below the entry, so that the name of the cluster that it acts on stays visible. */
+function openMenu(
+  event: (MouseEvent | KeyboardEvent) & { currentTarget: HTMLElement },
+  clusterId: string,
+): void {
+  event.preventDefault();
+  const entry = event.currentTarget;
+  const isPointed = event instanceof MouseEvent && (event.button === 2 || event.ctrlKey);
+  const { left, top, height } = entry.getBoundingClientRect();
+  const at = new DOMRect(isPointed ? event.clientX : left, top, 0, height);
+  menu = { clusterId, anchor: { focus: () => entry.focus(), getBoundingClientRect: () => at } };
+}
+
+// A cluster that is added later may get the id of a removed one.
+$effect(() => {
+  if (menuCluster === null) menu = null;
+});
+
 const count = $derived(app.clusters.list.length);
 
 /** Scrolls to the open cluster if it was selected elsewhere, such as in the palette, or an import has moved it. */
@@ -62,7 +85,10 @@ function reveal(entry: HTMLElement): void {
       aria-label={describe(cluster)}
       title={describe(cluster)}
       data-testid="sidebar-{cluster.name}"
+      class:has-menu={cluster.id === menu?.clusterId}
       onclick={() => app.switchTo(cluster.id)}
+      oncontextmenu={(event) => openMenu(event, cluster.id)}
+      onkeydown={(event) => event.shiftKey && event.key === 'F10' && openMenu(event, cluster.id)}
     >
       {#if cluster.color !== null}
         <span class="mark" style:background="var(--mark-{cluster.color})"></span>
@@ -109,6 +135,9 @@ function reveal(entry: HTMLElement): void {
     {/each}
   </ul>
 </nav>
+{#if menu !== null && menuCluster !== null}
+  {#key menu}<ClusterMenu {app} cluster={menuCluster} open anchor={menu.anchor} onclose={() => (menu = null)} />{/key}
+{/if}
 
 <style>
   .cluster-list {
@@ -135,6 +164,10 @@ function reveal(entry: HTMLElement): void {
   }
   li {
     position: relative;
+  }
+  .has-menu {
+    outline: 1px solid var(--accent);
+    outline-offset: -1px;
   }
   .rule {
     margin: var(--s-1) var(--s-2);

@@ -126,7 +126,7 @@ async function certify(isWanted: boolean): Promise<void> {
         cluster={clientSettings}
         hasAuthentication={users.length > 0}
         onchange={() => {
-          app.dialog = 'clientHost';
+          app.openDialog('clientHost', cluster.id);
         }}
       />
     {:else if typeof copied.text === 'string'}

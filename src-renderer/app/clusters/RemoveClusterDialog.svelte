@@ -1,5 +1,6 @@
 <script lang="ts">
 import { Call } from '#api/call.svelte.ts';
+import { Task } from '#api/task.svelte.ts';
 import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
@@ -34,7 +35,19 @@ const intro = $derived.by(() => {
   if (cluster.throwAway) return w('stopIntro');
   return t(hasProcesses ? 'cluster.removeLocalIntro' : 'cluster.removeRemoteIntro');
 });
-const nodes = $derived(app.overview.current?.nodes ?? []);
+/** The app follows only the open cluster, but the sidebar's menu can remove any other. */
+const otherOverview = new Task<'cluster.overview'>();
+const otherId = $derived(
+  open && hasProcesses && cluster.id !== app.cluster?.id ? cluster.id : null,
+);
+$effect(() => {
+  if (otherId === null) return;
+  otherOverview.follow(app.client, 'cluster.overview', { clusterId: otherId });
+  return () => otherOverview.cancel();
+});
+const nodes = $derived(
+  (otherId === null ? app.overview.current : otherOverview.latest)?.nodes ?? [],
+);
 const running = $derived(nodes.filter((node) => node.process?.pid != null).length);
 const sizes = $derived(nodes.flatMap((n) => (n.dbSizeBytes === null ? [] : [n.dbSizeBytes])));
 const endpoints = $derived(cluster.endpoints.map((e) => e.replace(/^https?:\/\//, '')).join(', '));

@@ -51,7 +51,7 @@ async function submit(): Promise<void> {
   await app.client.call(isSecure ? 'clusters.unsecure' : 'clusters.secure', { clusterId });
   if (isSecure) app.toasts.done(w('unsecured', { name }));
   // Clients now need the new connection settings.
-  else if (!app.hasLeftDialogCluster) app.dialog = 'connect';
+  else if (!app.hasLeftDialogCluster) app.openDialog('connect', clusterId);
 }
 </script>
 

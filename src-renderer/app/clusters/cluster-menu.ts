@@ -7,54 +7,46 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { copyText } from '#lib/clipboard.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
+import { ownSettings, protectionSource } from '#lib/shared-protections.ts';
 import { warnOfUntold } from '#lib/untold-clients.ts';
-import type { AppState, OpenDialog } from '../app-state.svelte.ts';
+import type { AppState } from '../app-state.svelte.ts';
 import { connectMessages } from '../connect/messages.ts';
+import type { OpenDialog } from '../open-dialog.ts';
 import { openSnapshotMessages } from '../snapshots/messages.ts';
 import { clusterAppearanceMessages } from './appearance-messages.ts';
 import { clientHostMessages } from './client-host-messages.ts';
 import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
+import { clusterMenuMessages } from './menu-messages.ts';
 import { securityMessages } from './security-messages.ts';
 import { setupMessages } from './setup-messages.ts';
 
 /** `false` stands for an item that does not apply to the cluster. */
 type Group = (MenuItem | false)[];
 
-/** Returns the title bar's menu: the cluster's actions, after an item that lists the other clusters in the palette. */
-export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
-  const [first, ...rest] = clusterMenu(app, cluster);
-  if (first === undefined || app.clusters.list.length < 2) return clusterMenu(app, cluster);
-  const run = () => {
-    app.paletteQuery = '@';
-    app.dialog = 'palette';
-  };
-  const others: MenuItem = {
-    id: 'others',
-    label: app.i18n.t('cluster.others'),
-    icon: 'search',
-    run,
-  };
-  return [others, { ...first, separated: true }, ...rest];
-}
-
-/** Returns the actions for a cluster. The palette offers the same actions. */
+/** Returns the actions for a cluster, which need not be open. The sidebar, the title bar and the palette offer them. */
 export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const { i18n } = app;
   const w = i18n.messages(clusterAppearanceMessages);
+  const m = i18n.messages(clusterMenuMessages);
+  const opens = (id: string, label: string, icon: IconName, dialog: OpenDialog): MenuItem => {
+    return { id, label, icon, run: () => app.openDialog(dialog, cluster.id) };
+  };
+  const isRemote = cluster.kind === 'remote';
+  // Only a remote cluster has a connection to export, besides its keys.
+  const exportItem: MenuItem = {
+    id: 'export',
+    label: m('export'),
+    icon: 'download',
+    run: () => (isRemote ? app.openDialog('export', cluster.id) : exportKeys(app, cluster)),
+  };
   if (can(cluster, 'snapshot')) {
     const label = i18n.messages(openSnapshotMessages)('close');
     const run = () => app.closeSnapshot(cluster.id);
-    return [{ id: 'close-snapshot', label, icon: 'close', run }];
+    return [exportItem, { id: 'close-snapshot', label, icon: 'close', run }];
   }
   const hasProcesses = can(cluster, 'processes');
   const isChangeable = hasProcesses && !cluster.readOnly;
-  const opens = (id: string, label: string, icon: IconName, dialog: OpenDialog): MenuItem => {
-    const run = () => {
-      app.dialog = dialog;
-    };
-    return { id, label, icon, run };
-  };
   const setup = i18n.messages(setupMessages);
   const secure = i18n.messages(securityMessages)(cluster.certificates ? 'unsecure' : 'secure');
   const clientHost = i18n.messages(clientHostMessages)('change');
@@ -78,7 +70,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
   const settings: Group = [
     isChangeable && opens('client-host', clientHost, 'edit', 'clientHost'),
     isChangeable && opens('cluster-settings', setup('settings'), 'edit', 'clusterSettings'),
-    cluster.kind === 'remote' && {
+    isRemote && {
       id: 'profile',
       label: i18n.messages(connectMessages)('edit'),
       icon: 'edit',
@@ -86,7 +78,16 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     },
     opens('look', w('look'), 'edit', 'look'),
     hasProcesses && can(cluster, 'database') && opens('database', database, 'edit', 'database'),
-    hasProcesses && can(cluster, 'raft') && opens('clone', w('clone'), 'plus', 'clone'),
+  ];
+  const copies: Group = [
+    hasProcesses && can(cluster, 'raft') && opens('clone', m('duplicate'), 'copy', 'clone'),
+    isRemote && {
+      id: 'duplicate',
+      label: m('duplicate'),
+      icon: 'copy',
+      run: () => app.router.navigate({ kind: 'connect', clusterId: null, copyOf: cluster.id }),
+    },
+    cluster.health !== 'stopped' && exportItem,
   ];
   const reset = opens('reset', setup('reset'), 'eraser', 'reset');
   const remove = opens('remove', i18n.t('cluster.remove'), 'trash', 'remove');
@@ -94,7 +95,11 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     isChangeable && can(cluster, 'raft') && { ...reset, danger: true },
     cluster.kind !== 'test' && { ...remove, danger: true },
   ];
-  return withSeparators([use, protection, settings, irreversible]);
+  return withSeparators([use, protection, settings, copies, irreversible]);
+}
+
+export function exportKeys(app: AppState, { id }: ClusterSummary): void {
+  app.runInView(id, 'keys', 'keys.export');
 }
 
 function withSeparators(groups: readonly Group[]): MenuItem[] {
@@ -127,14 +132,14 @@ function powerItem(app: AppState, { id, health, throwAway }: ClusterSummary): Me
   const label = throwAway
     ? app.i18n.messages(localClusterMessages)('stop')
     : app.i18n.t('cluster.stop');
-  return { id: 'stop', label, icon: 'stop', run: () => app.requestStop() };
+  return { id: 'stop', label, icon: 'stop', run: () => app.requestStop(id) };
 }
 
 function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const clusterId = cluster.id;
   const name = clusterLabel(cluster, app.i18n);
   const w = app.i18n.messages(guardMessages);
-  const guard: MenuItem = cluster.guarded
+  const guard: MenuItem = ownSettings(cluster).guarded
     ? {
         id: 'unguard',
         label: w('unguard'),
@@ -149,10 +154,14 @@ function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
       };
   // A read-only cluster rejects all changes, including a change of the confirmation setting.
   if (cluster.readOnly) {
-    const run = () => {
-      app.dialog = 'allowWriting';
-    };
-    return [{ id: 'allow-writing', label: app.i18n.t('cluster.allowWriting'), icon: 'edit', run }];
+    const source = protectionSource(cluster);
+    const label =
+      source === null
+        ? app.i18n.t('cluster.allowWriting')
+        : app.i18n.messages(clusterMenuMessages)('allowWritingTo', { name: source.name });
+    const run = () => app.openDialog('allowWriting', source?.id ?? clusterId);
+    const distinct = source === null ? [] : distinctItems(app, cluster);
+    return [{ id: 'allow-writing', label, icon: 'edit', run }, ...distinct];
   }
   const input = { clusterId, readOnly: true };
   const done = app.i18n.t('cluster.madeReadOnly', { name });

@@ -226,7 +226,8 @@ async function save(force = false): Promise<void> {
 <style>
   .panes {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
+    /* The minimum fits the choice of a tunnel. */
+    grid-template-columns: minmax(420px, 1fr) minmax(0, 1fr);
     flex: 1;
     min-height: 0;
   }

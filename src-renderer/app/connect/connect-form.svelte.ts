@@ -44,6 +44,8 @@ export class ConnectForm {
   /** The saved name and settings as JSON. Empty for a new connection and while loading. */
   #loaded = $state('');
   #pasted: Pasted = { addresses: [] };
+  /** Set if the form was submitted again during its test, as with a password that was typed meanwhile. */
+  #isResubmitted = false;
 
   constructor(
     client: Pick<ContractClient, 'call'>,
@@ -152,11 +154,16 @@ export class ConnectForm {
     this.touched = true;
     const isInvalid = this.fields.isInvalid || this.nameProblem !== null;
     if (this.isUnchanged || isInvalid) return null;
+    this.#isResubmitted = this.call.isRunning;
     const { clusterId } = this;
     const subject = clusterId === null ? this.#input().name : undefined;
     const write = { action: 'clusters.addRemote', clusterId, subject } as const;
     const result = await this.call.write(write, async () => {
-      const mayBeSaved = force || (await this.#passesTest());
+      let mayBeSaved = force || (await this.#passesTest());
+      while (this.#isResubmitted && this.test.isStale) {
+        this.#isResubmitted = false;
+        mayBeSaved = await this.runTest();
+      }
       return mayBeSaved ? this.#send() : null;
     });
     return result.ok ? result.value : null;

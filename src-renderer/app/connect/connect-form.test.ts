@@ -34,6 +34,22 @@ describe('addresses', () => {
 });
 
 describe('a connection', () => {
+  it('is saved with a password that is submitted while the test without it still runs', async () => {
+    const { fake, form: connect } = form();
+    fake.answer('clusters.testEndpoints', ({ user }) => [
+      result(user?.password ? null : 'authFailed'),
+    ]);
+    fake.answer('clusters.addRemote', () => summary({ id: 'saved' }));
+    connect.paste('etcdctl --endpoints=a --user=oncall');
+    const saving = connect.save();
+    connect.fields.login.password = 'right';
+    await connect.save();
+    expect(await saving).toMatchObject({ id: 'saved' });
+    expect(fake.calls.map(({ input }) => input)).toMatchObject(
+      ['', 'right', 'right'].map((password) => ({ user: { password } })),
+    );
+  });
+
   it('includes the port in its name if the host name is taken', () => {
     const { form: connect } = form();
     connect.fields.addresses = 'etcd.shop:2391, etcd.shop:2392';

@@ -6,7 +6,7 @@ const en = {
   titleEdit: 'Connection to {name}',
   titleDuplicate: 'Duplicate {name}',
   duplicateText:
-    'The duplicate gets its own copy of the addresses, certificates, keys, tunnel, protections and colour. The password is not copied, so enter the login to use.',
+    'The duplicate gets its own copy of the addresses, certificates, private key, tunnel, protections and colour. The password is not copied, so enter the login to use.',
   say: 'The connection is tested before it is saved.',
   close: 'Close',
   paste: 'Paste connection details',
@@ -202,7 +202,7 @@ const zh: Translation<typeof en> = {
   titleEdit: '到 {name} 的连接',
   titleDuplicate: '创建 {name} 的副本',
   duplicateText:
-    '副本会获得地址、证书、密钥、隧道、保护设置和颜色的独立拷贝。密码不会复制，请填写要使用的登录信息。',
+    '副本会获得地址、证书、私钥、隧道、保护设置和颜色的独立拷贝。密码不会复制，请填写要使用的登录信息。',
   say: '保存前会先测试连接。',
   close: '关闭',
   paste: '粘贴连接信息',

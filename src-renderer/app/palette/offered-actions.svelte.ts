@@ -29,8 +29,10 @@ export class OfferedActions {
     };
   }
 
-  /** Runs an action once, the next time that it is added. */
-  runWhenAdded(actionId: string): void {
-    this.#pendingId = actionId;
+  /** Runs an action once: immediately if the open view is the right one and offers it, or else when it is added. */
+  run(actionId: string, mayUseOpenView: boolean): void {
+    const offered = mayUseOpenView ? this.list.find(({ id }) => id === actionId) : undefined;
+    this.#pendingId = offered === undefined ? actionId : null;
+    offered?.run();
   }
 }

@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { IconName } from '#components/icons.ts';
 import { ICONS } from '#components/icons.ts';
 import { MANUAL_PATH } from '#contract/app/shared.ts';
@@ -9,6 +10,8 @@ import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { KeyBookmarks } from '#views/keys/list/key-bookmarks.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
+import { exportConnections } from '../connect/export-connections.ts';
+import { connectMessages } from '../connect/messages.ts';
 import { numberedSections, sectionsOf } from '../sections.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 import { viewEntry, viewLabel } from '../view-registry.ts';
@@ -51,9 +54,10 @@ function viewActions(app: AppState): PaletteItem[] {
 /** Undo is in the operations list of the Keys view. This item opens that list from the other views. */
 function undoItems(app: AppState): PaletteItem[] {
   const action = 'keys.operations';
-  if (app.cluster === null || app.offered.some(({ id }) => id === action)) return [];
+  const { cluster } = app;
+  if (cluster === null || app.offered.some(({ id }) => id === action)) return [];
   const label = app.i18n.t('palette.undo');
-  const run = () => app.runInView('keys', action);
+  const run = () => app.runInView(cluster.id, 'keys', action);
   return [{ id: 'undo', group: 'actions', label, icon: 'history', detail: '', run }];
 }
 
@@ -199,6 +203,25 @@ function clusterItems(app: AppState): PaletteItem[] {
       icon: 'plus',
       detail: '',
       run: () => app.connectTo(''),
+    },
+    ...exportItems(app),
+  ];
+}
+
+function exportItems(app: AppState): PaletteItem[] {
+  if (app.clusters.remotes.length === 0) return [];
+  const label = app.i18n.messages(connectMessages)('exportAll');
+  const write = { action: 'profiles.export', clusterId: null } as const;
+  const run = () => void new Call().write(write, () => exportConnections(app));
+  return [
+    {
+      id: 'export-connections',
+      group: 'clusters',
+      label,
+      icon: 'download',
+      detail: '',
+      needsQuery: true,
+      run,
     },
   ];
 }

@@ -3,16 +3,18 @@
 import type { Component } from 'svelte';
 import { type Rendered, renderInApp, until } from '#testing/app.ts';
 import type { FakeClient } from '#testing/fake-client.ts';
-import { AppState, type OpenDialog } from '../app-state.svelte.ts';
+import { AppState } from '../app-state.svelte.ts';
 import AllowWritingDialog from '../clusters/AllowWritingDialog.svelte';
 import ClientHostDialog from '../clusters/ClientHostDialog.svelte';
 import CloneClusterDialog from '../clusters/CloneClusterDialog.svelte';
 import ClusterAppearanceDialog from '../clusters/ClusterAppearanceDialog.svelte';
 import ClusterSettingsDialog from '../clusters/ClusterSettingsDialog.svelte';
 import DatabaseDialog from '../clusters/DatabaseDialog.svelte';
+import ExportClusterDialog from '../clusters/ExportClusterDialog.svelte';
 import RemoveClusterDialog from '../clusters/RemoveClusterDialog.svelte';
 import ResetClusterDialog from '../clusters/ResetClusterDialog.svelte';
 import SecureClusterDialog from '../clusters/SecureClusterDialog.svelte';
+import type { OpenDialog } from '../open-dialog.ts';
 import LoginDialog from '../secrets/LoginDialog.svelte';
 import { cluster, clusterId, submitted, type WriteDialogCase } from './dialog-case.ts';
 import { fakeHost } from './host.ts';
@@ -54,8 +56,14 @@ export const SHELL_DIALOGS: readonly WriteDialogCase[] = [
   {
     file: 'app/clusters/CloneClusterDialog.svelte',
     request: 'clusters.clone',
-    report: 'Cloning the cluster in dev',
+    report: 'Duplicating the cluster in dev',
     submit: (fake) => submitted(inShell(fake, CloneClusterDialog, 'clone'), 'clone-do'),
+  },
+  {
+    file: 'app/clusters/ExportClusterDialog.svelte',
+    request: 'profiles.export',
+    report: 'Exporting the connections in dev',
+    submit: (fake) => submitted(inShell(fake, ExportClusterDialog, 'export'), 'export-cluster-do'),
   },
   {
     file: 'app/clusters/ClusterAppearanceDialog.svelte',

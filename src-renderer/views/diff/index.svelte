@@ -13,6 +13,7 @@ import { isUnreliable } from '#contract/snapshots/info.ts';
 import { followAccess, useAccess } from '#lib/access.svelte.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import { withSharedProtections } from '#lib/shared-protections.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { identityOf } from '#lib/workspace/last-content.svelte.ts';
 import ApplyDialog from './ApplyDialog.svelte';
@@ -50,7 +51,7 @@ $effect(() => {
 });
 
 const clusterList = new Task<'clusters.follow'>();
-const clusters = $derived(clusterList.latest);
+const clusters = $derived(clusterList.latest && withSharedProtections(clusterList.latest));
 $effect(() => {
   clusterList.follow(client, 'clusters.follow', {});
   return () => clusterList.cancel();

@@ -4,7 +4,9 @@ import { hasOpenssl } from '#remote/testing/certificates.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { inFull } from '../../support/full.ts';
-import { expect, goTo, healthy, screenshots, test } from '../fixtures.ts';
+import { expectAccessible } from '../a11y.ts';
+import { expect, goTo, healthy, ownApp, screenshots, test } from '../fixtures.ts';
+import { savedBy } from '../saved.ts';
 
 test.describe('a remote cluster behind TLS and a password', () => {
   test.skip(!hasEtcd || !hasOpenssl, 'etcd, etcdctl or openssl is not there');
@@ -62,6 +64,51 @@ test.describe('a remote cluster behind TLS and a password', () => {
     await page.getByRole('option').filter({ hasText: label }).first().click();
     await expect(page.getByTestId('remove-cluster').getByRole('heading')).toContainText(label);
   });
+
+  test(
+    'asks for the password of a pasted user, and is duplicated and exported from the sidebar',
+    ownApp,
+    async ({ page }) => {
+      const { cert, key } = etcd.client;
+      const files = `--cacert ${etcd.authority.ca} --cert ${cert} --key ${key}`;
+      const password = page.getByTestId('connect-password');
+      await page.getByTestId('add-cluster').click();
+      await page.getByTestId('remote-name').fill('production');
+      await page
+        .getByTestId('remote-address')
+        .fill(`etcdctl --endpoints=${etcd.url} ${files} --user=root`);
+      await page.getByTestId('remote-connect').click();
+      await expect(page.getByTestId('try-result')).toContainText('Enter the password for root');
+      await expect(password).toBeFocused();
+      await screenshots(page, 'connect-password');
+      await page.getByTestId('connect-changes').selectOption('guarded');
+      await password.fill('secret');
+      await password.press('Enter');
+      await expect(page.getByTestId('guarded')).toBeVisible();
+
+      await page.getByTestId('sidebar-production').click({ button: 'right', delay: 100 });
+      await page.getByRole('menuitem', { name: 'Duplicate…' }).click();
+      await expect(page.getByTestId('connect-user')).toBeFocused();
+      await screenshots(page, 'connect-duplicate');
+      await page.keyboard.type('somebody');
+      await page.keyboard.press('Tab');
+      await page.keyboard.type('word');
+      await page.keyboard.press('Enter');
+      await expect(page.getByTestId('current-user')).toContainText('somebody');
+      await expect(page.getByTestId('guarded')).toHaveAttribute('title', /^You must type/);
+
+      await page.getByTestId('sidebar-production').press('Shift+F10');
+      await screenshots(page, 'sidebar-menu');
+      await page.getByRole('menuitem', { name: 'Export…' }).click();
+      await expectAccessible(page, 'export-cluster');
+      await screenshots(page, 'export-cluster');
+      const { path } = await savedBy(page, () => page.getByTestId('export-cluster-do').click());
+      const { clusters } = JSON.parse(readFileSync(path, 'utf8'));
+      expect(clusters).toMatchObject([{ name: 'production', user: 'root', guarded: true }]);
+      await expect(page.getByTestId('sidebar-production')).toBeFocused();
+      await expect(page.getByTestId('cluster-menu')).toContainText('production-copy');
+    },
+  );
 
   test(
     'reports each missing setting, stores secrets separately, and can be edited',

@@ -153,7 +153,7 @@ $effect(() =>
   /* It is never cut, because it must be read before its button is pressed. */
   .warning {
     flex: none;
-    max-width: 14em;
+    max-width: min(14em, 35%);
   }
   .text {
     min-width: 0;

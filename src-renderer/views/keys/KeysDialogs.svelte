@@ -140,7 +140,10 @@ if (dialog.kind === 'oneKey') {
     if (skipped === null) {
       onclose();
       void reportOneKey(app, model, ownCluster, dialog.change);
-    } else if (model.dialog !== dialog) app.toasts.failed(oneKeyText(skipped));
+    } else if (model.dialog !== dialog) {
+      const origin = { clusterId: ownCluster.id, key: dialog.change.key };
+      app.toasts.failed(oneKeyText(skipped), undefined, origin);
+    }
   };
 }
 </script>

@@ -207,14 +207,12 @@ export class Model {
     });
   }
 
-  /** Saves, reverts and the other operations are counted separately, each with their undos. One key counts as a save. */
+  /** Saves, reverts and the other operations are counted separately, each with their undos. */
   isBeyondLimit(operation: Operation): boolean {
-    const edits = this.operations.filter(({ isEdit, units }) => isEdit || units.length === 1);
-    if (edits.slice(0, -MAX_EDITS_KEPT).includes(operation)) return true;
-    if (operation.isEdit) return false;
     const groupOf = ({ change }: Operation) => ('rows' in change ? change.kind : 'bulk');
     const group = this.operations.filter((one) => groupOf(one) === groupOf(operation));
-    return group.length - group.indexOf(operation) > MAX_OPERATIONS_KEPT;
+    const limit = operation.isEdit ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT;
+    return group.length - group.indexOf(operation) > limit;
   }
 
   get isCompacted(): boolean {

@@ -68,7 +68,7 @@ export interface KeyOperation {
   placeCount: number;
   /** Set for an edit, and for its undos and redos. If `count` keys were saved together, `key` is the first. */
   edit?: { verb: EditVerb; key: Uint8Array; count?: number };
-  /** Set for another operation on one key, and for its undos and redos. They are kept as long as edits. */
+  /** Set for another operation on one key, and for its undos and redos. MAX_EDITS_KEPT of them are kept, besides the edits. */
   isForOneKey?: true;
   /** The name of an imported file, if it is known. */
   file?: string;

@@ -65,6 +65,8 @@ const en = {
   cancel: 'Cancel remaining',
   show: 'Show',
   forget: 'Discard undo data',
+  keptOneKey:
+    'The values are stored on this machine for undo, for your last {max} operations on one key.',
   keptRevert: 'The values are stored on this machine for undo, for your last {max} reverts.',
   kept: 'The previous values are stored on this machine for undo, until you discard them or {max} newer bulk operations finish.',
 } as const;
@@ -124,6 +126,7 @@ const zh: Translation<typeof en> = {
   cancel: '取消其余部分',
   show: '查看',
   forget: '丢弃撤销数据',
+  keptOneKey: '为便于撤销，最近 {max} 次单键操作的值保存在本机。',
   keptRevert: '为便于撤销，最近 {max} 次还原的值保存在本机。',
   kept: '为便于撤销，键的原有内容保存在本机，直到你将其移除，或有 {max} 个更新的批量操作完成。',
 };

@@ -59,13 +59,24 @@ function expiredAfter(...all: Done[]): string[] {
   return expiredOf(Operation.link(stored.reverse())).map(({ id }) => id);
 }
 
-it.each(Object.entries(ON_ONE_KEY))('counts the %s of one key among the edits', (_, done) => {
+it.each(Object.entries(ON_ONE_KEY))('gives the %s of one key its own count', (_, done) => {
   const older = [folder(40), folder(1), applied(40, 5), save()];
-  expect(expiredAfter(...older, ...times(MAX_EDITS_KEPT - 1, done))).toEqual([]);
-  expect(expiredAfter(...older, ...times(MAX_EDITS_KEPT + 1, done))).toEqual(['b5', 'b4']);
+  expect(expiredAfter(...older, ...times(MAX_EDITS_KEPT, done))).toEqual([]);
+  expect(expiredAfter(...older, ...times(MAX_EDITS_KEPT + 1, done))).toEqual(['b5']);
+  expect(expiredAfter(done, ...times(MAX_EDITS_KEPT + 1, save()))).toEqual(['b2']);
 });
 
-it('counts the undos and redos of a rename among the edits', () => {
+it('keeps the revert of one key after many renames', () => {
+  expect(expiredAfter(applied(1, 5), ...times(MAX_EDITS_KEPT, RENAME))).toEqual([]);
+});
+
+it('does not count the undo of a revert as a revert', () => {
+  const reverts = times(MAX_OPERATIONS_KEPT, applied(2, 5));
+  const undo: Done = [{ kind: 'undo', of: `b${reverts.length}`, writesPerKey: 1 }, 2];
+  expect(expiredAfter(...reverts, undo)).toEqual([]);
+});
+
+it('counts the undos and redos of a rename as operations on one key', () => {
   const chain = Array.from({ length: MAX_EDITS_KEPT }, (_, i) => undoOfRename(`b${i + 2}`));
   expect(expiredAfter(folder(1), RENAME, ...chain)).toEqual(['b2']);
 });

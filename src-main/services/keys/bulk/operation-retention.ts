@@ -62,30 +62,25 @@ export function deletableOf(
   return [...new Set([...all.filter(isEmpty), ...roots.flatMap(below)])];
 }
 
-/** Operations on one key count among the edits. Their size is not recorded, so only the number limits them. */
+/** Each group has its own limit. Only edits record their size, so only they are also limited by it. */
 function beyondLimits(all: readonly Operation[]): Operation[] {
   const counts = new Map<string, number>();
-  let [edits, sized, bytes] = [0, 0, 0];
+  let [edits, bytes] = [0, 0];
   return all.filter((operation) => {
     const edit = editOf(operation.header.work);
     if (edit !== null) {
       bytes += edit.bytes;
-      const isTooLarge = ++sized > 1 && bytes > MAX_EDIT_BYTES_KEPT;
-      return ++edits > MAX_EDITS_KEPT || isTooLarge;
+      return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);
     }
-    if (operation.isForOneKey) return ++edits > MAX_EDITS_KEPT;
-    const group = groupOf(operation);
+    const group = `${extentOf(operation)} ${isRevert(operation.header.work) ? 'revert' : 'bulk'}`;
     const count = (counts.get(group) ?? 0) + 1;
     counts.set(group, count);
-    return count > MAX_OPERATIONS_KEPT;
+    return count > (operation.isForOneKey ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT);
   });
 }
 
-/**
- * Reverts and other bulk operations are counted separately. So are those that have changed at most one key, such as the
- * deletion of a folder with one key, which must neither displace a larger operation nor be displaced by edits.
- */
-function groupOf({ root: { header, progress } }: Operation): string {
-  const isSmall = progress.changed + progress.uncertain <= writesPerKey(header.work);
-  return `${isSmall ? 'small' : 'large'} ${isRevert(header.work) ? 'revert' : 'bulk'}`;
+/** A small operation, such as the deletion of a folder with one key, must not displace a larger one either. */
+function extentOf({ isForOneKey, root: { header, progress } }: Operation): string {
+  if (isForOneKey) return 'one key';
+  return progress.changed + progress.uncertain <= writesPerKey(header.work) ? 'small' : 'large';
 }

@@ -30,7 +30,8 @@ const { looked, total } = $derived(model.progressOf(operation));
 const verb = $derived(outcomeVerb(operation));
 const retention = $derived.by(() => {
   if (state === 'unreadable') return w('unreadableKept');
-  if (operation.edit !== undefined || operation.isForOneKey)
+  if (operation.isForOneKey) return w('keptOneKey', { max: MAX_EDITS_KEPT });
+  if (operation.edit !== undefined)
     return w('keptEdit', { max: MAX_EDITS_KEPT, size: formatBytes(MAX_EDIT_BYTES_KEPT) });
   return w(operation.reverts === undefined ? 'kept' : 'keptRevert', { max: MAX_OPERATIONS_KEPT });
 });

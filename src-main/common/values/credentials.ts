@@ -9,7 +9,7 @@ const CHINESE_WORDS = '密[码碼]|口令|[密秘私金][钥鑰]|令牌|權杖|[
 const IN_NAME = new RegExp(`${WORDS}|${CHINESE_WORDS}|(?:^|[-_./])pass$|[-_.]key$`, 'i');
 const MENTION = new RegExp(`${WORDS}|${CHINESE_WORDS}|pass\\b|\\bauth\\.|[-_.]key\\b`, 'i');
 /** A boolean, or a number that is too short for a credential. */
-const TRIVIAL = '(?:true|false|null|\\d{1,5}[a-z]{0,2})';
+const TRIVIAL = '(?:true|false|on|off|yes|no|null|\\d{1,5}[a-z]{0,2})';
 const TRIVIAL_VALUE = new RegExp(`^(?:${TRIVIAL}|.?)$`, 'i');
 /** Letters and digits, unlike a word, a number or a URL. */
 const RANDOM = '(?=\\S{0,100}\\d)(?=\\S{0,100}[a-z])(?!["\']?https?\\\\?:)\\S{6}';

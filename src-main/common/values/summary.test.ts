@@ -281,6 +281,11 @@ it.each([
     'auth.issuer=https://b/v1\npassword=p',
     'auth.issuer: https://a/v1 → https://b/v1',
   ],
+  [
+    '[{"name":"symantec-secret","value":"off"}]',
+    '[{"name":"symantec-secret","value":"on"}]',
+    'value: "off" → "on"',
+  ],
   ['{key: max_tokens, value: 100}', '{key: max_tokens, value: 200}', 'value: 100 → 200'],
   ['{key: password, value: 1234}', '{key: password, value: 4321}', 'password: masked'],
   ['{id: reset-password, text: Hi}', '{id: reset-password, text: Ho}', 'text: Hi → Ho'],

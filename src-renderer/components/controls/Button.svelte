@@ -47,6 +47,8 @@ let {
   element = $bindable(),
 }: Props = $props();
 
+const isCharacter = $derived(typesCharacter(kbd ?? ''));
+
 function clicked(event: MouseEvent): void {
   if (busy || disabled) {
     // The button stays focusable so that its tooltip can be read.
@@ -71,10 +73,10 @@ function clicked(event: MouseEvent): void {
   data-testid={testid}
   onclick={clicked}
 >
-  <span class="label" class:hidden={busy && busyLabel !== undefined}>
+  <span class="label" class:with-character={isCharacter} class:hidden={busy && busyLabel !== undefined}>
     {#if icon}<Icon name={icon} size={14} />{/if}
     {@render children()}
-    {#if kbd}<kbd class="kbd" class:character={typesCharacter(kbd)}>{kbd}</kbd>{/if}
+    {#if kbd}<kbd class="kbd" class:character={isCharacter}>{kbd}</kbd>{/if}
   </span>
   {#if busy && busyLabel !== undefined}<span class="busy">{busyLabel}</span>{/if}
 </button>

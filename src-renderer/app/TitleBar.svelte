@@ -12,6 +12,7 @@ import type { AppState } from './app-state.svelte.ts';
 import CurrentUser from './CurrentUser.svelte';
 import ClusterBadges from './clusters/ClusterBadges.svelte';
 import ClusterMenu from './clusters/ClusterMenu.svelte';
+import { titleMenu } from './clusters/cluster-menu.ts';
 import FaultsIndicator from './FaultsIndicator.svelte';
 import LeaseExpirySwitch from './LeaseExpirySwitch.svelte';
 
@@ -81,6 +82,7 @@ $effect(() => {
     <ClusterMenu
       {app}
       {cluster}
+      items={titleMenu(app, cluster)}
       open={menuOpen}
       {anchor}
       onclose={() => {

@@ -47,12 +47,19 @@ test.each([
   const labels = await openMenu('a');
   expect(labels).toEqual(expect.arrayContaining(['Duplicate…', 'Export…']));
   await title.click('cluster-menu');
-  expect(labelsIn(title.view)).toEqual(labels);
+  expect(labelsIn(title.view)).toEqual(['Other clusters…', ...labels]);
   const items = paletteItems(app, new KeySearch(fake.client), '');
   expect(items.flatMap(({ id, label }) => (id.startsWith('cluster-') ? label : []))).toEqual(
     labels,
   );
   expect(items.map(({ label }) => label)).toContain('Export connections');
+});
+
+test('the title bar leads to the other clusters', async () => {
+  const { app, title } = openWindow(remote('a'), remote('b'));
+  await title.click('cluster-menu');
+  await title.click('menu-others');
+  expect([app.dialog, app.paletteQuery]).toEqual(['palette', '@']);
 });
 
 test('the sidebar removes another cluster without leaving the open one, and counts its nodes', async () => {
@@ -97,6 +104,17 @@ test('a second connection shows the protection and colour of the first, and lead
   await sidebar.click('menu-allow-writing');
   await dialogs.click('allow-writing-do');
   expect(fake.calls.at(-1)?.input).toEqual({ clusterId: 'prod', readOnly: false });
+});
+
+test.each([
+  ['read-only', 'clusters.setReadOnly'],
+  ['guard', 'clusters.guard'],
+])('a connection that is read-only through another one can get its own %s', async (id, name) => {
+  const second = remote('oncall', { sharesProtectedId: true, protectedBy: ['prod'] });
+  const { fake, sidebar, openMenu } = openWindow(second, remote('prod', { readOnly: true }));
+  await openMenu('oncall');
+  await sidebar.click(`menu-${id}`);
+  expect(fake.calls.at(-1)).toMatchObject({ name, input: { clusterId: 'oncall' } });
 });
 
 test('a protection or colour of another connection is not taken for an own setting', async () => {

@@ -24,6 +24,18 @@ import { setupMessages } from './setup-messages.ts';
 /** `false` stands for an item that does not apply to the cluster. */
 type Group = (MenuItem | false)[];
 
+/** Returns the title bar's menu: the cluster's actions, after an item that lists the other clusters in the palette. */
+export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
+  const actions = clusterMenu(app, cluster);
+  if (app.clusters.list.length < 2) return actions;
+  const run = () => {
+    app.paletteQuery = '@';
+    app.dialog = 'palette';
+  };
+  const label = app.i18n.t('cluster.others');
+  return withSeparators([[{ id: 'others', label, icon: 'search', run }], actions]);
+}
+
 /** Returns the actions for a cluster, which need not be open. The sidebar, the title bar and the palette offer them. */
 export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const { i18n } = app;
@@ -152,20 +164,22 @@ function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
         icon: 'shield',
         run: () => void change(app, 'clusters.guard', { clusterId }, w('made', { name })),
       };
-  // A read-only cluster rejects all changes, including a change of the confirmation setting.
-  if (cluster.readOnly) {
-    const source = protectionSource(cluster);
-    const label =
+  const source = protectionSource(cluster);
+  const allowWriting: MenuItem = {
+    id: 'allow-writing',
+    label:
       source === null
         ? app.i18n.t('cluster.allowWriting')
-        : app.i18n.messages(clusterMenuMessages)('allowWritingTo', { name: source.name });
-    const run = () => app.openDialog('allowWriting', source?.id ?? clusterId);
-    const distinct = source === null ? [] : distinctItems(app, cluster);
-    return [{ id: 'allow-writing', label, icon: 'edit', run }, ...distinct];
-  }
+        : app.i18n.messages(clusterMenuMessages)('allowWritingTo', { name: source.name }),
+    icon: 'edit',
+    run: () => app.openDialog('allowWriting', source?.id ?? clusterId),
+  };
+  // A read-only connection rejects all changes, including a change of the confirmation setting.
+  if (ownSettings(cluster).readOnly) return [allowWriting];
   const input = { clusterId, readOnly: true };
   const done = app.i18n.t('cluster.madeReadOnly', { name });
   return [
+    ...(cluster.readOnly ? [allowWriting] : []),
     {
       id: 'read-only',
       label: app.i18n.t('cluster.makeReadOnly'),

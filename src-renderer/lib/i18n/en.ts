@@ -119,6 +119,7 @@ export const en = {
   'faults.healWhat':
     'Removes the injected faults and resumes paused nodes. Stopped nodes stay stopped.',
   'cluster.menu': 'Cluster {name}',
+  'cluster.others': 'Other clusters…',
   'cluster.otherPorts': 'Use other ports',
   'cluster.unverified': 'TLS not verified',
   'cluster.unverifiedName': '{name} (TLS not verified)',

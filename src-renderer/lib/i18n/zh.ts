@@ -115,6 +115,7 @@ export const zh: Translation<typeof en> = {
   'faults.heal': '解除',
   'faults.healWhat': '清除注入的故障，并让暂停的节点继续运行。已停止的节点保持停止。',
   'cluster.menu': '集群 {name}',
+  'cluster.others': '其他集群…',
   'cluster.otherPorts': '改用其他端口',
   'cluster.unverified': 'TLS 未验证',
   'cluster.unverifiedName': '{name}（TLS 未验证）',

@@ -113,6 +113,7 @@ $effect.pre(() => {
     label={w(isToken ? 'token' : 'password')}
     type={readSecretFile(login.password) === null ? 'password' : 'text'}
     placeholder={login.keepsPassword ? w('unchanged') : undefined}
+    hint={form.hasAskedForPassword && login.lacksPassword ? w('askPassword', { user: login.user.trim() }) : undefined}
     disabled={!login.hasUser && !isToken}
     testid="connect-password"
   />

@@ -34,6 +34,8 @@ export class ConnectForm {
   readonly call = new Call();
   /** Validation errors are shown only after the first attempt to test or save. */
   touched = $state(false);
+  /** True once the form has asked for a password whose absence the test cannot detect. */
+  hasAskedForPassword = $state(false);
 
   /** Null until the user chooses. */
   #changes = $state<WriteAccess | null>(null);
@@ -154,6 +156,12 @@ export class ConnectForm {
     this.touched = true;
     const isInvalid = this.fields.isInvalid || this.nameProblem !== null;
     if (this.isUnchanged || isInvalid) return null;
+    // ZooKeeper accepts any password, and then denies access to the user's nodes. A second attempt saves an empty one.
+    const { product, login } = this.fields;
+    if (product === 'zookeeper' && login.lacksPassword && !this.hasAskedForPassword && !force) {
+      this.hasAskedForPassword = true;
+      return null;
+    }
     this.#isResubmitted = this.call.isRunning;
     const { clusterId } = this;
     const subject = clusterId === null ? this.#input().name : undefined;

@@ -55,3 +55,14 @@ test('a user who needs no password is saved without a further step', async () =>
   const { saved } = openForm(COMMAND, '');
   expect((await saved()).input).toMatchObject({ user: { name: 'oncall', password: '' } });
 });
+
+test('ZooKeeper, which accepts any password, asks once for a missing one', async () => {
+  const { find, type, click, view, saved } = openForm('', '');
+  await type('connect-addresses', 'zookeeper://zk.invalid:2181');
+  await type('connect-user', 'oncall');
+  await click('connect-save');
+  await expect.poll(() => view.textContent).toContain('Enter the password for oncall');
+  expect(document.activeElement).toBe(await find('connect-password'));
+  await click('connect-save');
+  expect((await saved()).input).toMatchObject({ user: { name: 'oncall', password: '' } });
+});

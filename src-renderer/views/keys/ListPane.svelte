@@ -219,9 +219,18 @@ function itemsOf(target: RowTarget | 'selection'): MenuItem[] {
 
 /** Starts a bulk action. A shortcut has no tooltip, so a toast explains why the action is disabled. */
 function change(action: BulkKind, scope: BulkScope): void {
-  if (refusal !== null) app.toasts.failed(refusal);
-  else if (model.offers(action, scope)) model.change(action, scope);
-  else app.toasts.failed(writeText('notAllowed', { user: model.access.user?.name ?? '' }));
+  if (refusal === null && model.offers(action, scope)) {
+    model.change(action, scope);
+    return;
+  }
+  const text = refusal ?? writeText('notAllowed', { user: model.access.user?.name ?? '' });
+  app.toasts.failed(text, undefined, { key: soleName(scope) });
+}
+
+/** Returns the key or the folder that a scope consists of, unless it has several. */
+function soleName(scope: BulkScope): Uint8Array | undefined {
+  if (scope.kind === 'prefix') return scope.prefix.length > 0 ? scope.prefix : undefined;
+  return scope.kind === 'keys' && scope.keys.length === 1 ? scope.keys[0] : undefined;
 }
 
 let wasListClicked = false;

@@ -16,6 +16,9 @@ test.describe('a change to a cluster', () => {
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-new')).toBeDisabled();
     await expect(page.getByTestId('keys-new')).toHaveAttribute('title', /read-only/);
+    await page.getByTestId('key-row').filter({ hasText: 'kept' }).click();
+    await page.keyboard.press('Delete');
+    await expect(page.getByTestId('toast')).toContainText('kept in dev: This cluster is read-only');
     await screenshots(page, 'read-only');
     await goTo(page, 'leases');
     await expect(page.getByTestId('leases-grant')).toBeDisabled();

@@ -214,7 +214,8 @@ $effect(() =>
 export function edit(): void {
   const outcome = refusal === null && isWritable && key !== null ? model.edit() : null;
   if (outcome === 'full') app.toasts.failed(viewMessages('tooManyDrafts', { max: MAX_DRAFTS }));
-  else if (outcome === 'refused') app.toasts.failed(editRefusal ?? '');
+  else if (outcome === 'refused')
+    app.toasts.failed(editRefusal ?? '', undefined, { key: key ?? undefined });
   else if (outcome === 'begun') begun = draft;
   const isLoading = outcome === 'awaited' && !isGone && opened.state.kind !== 'failed';
   const hasEditor = outcome !== null && draft?.merge === null && !model.isDraftMasked;

@@ -34,15 +34,28 @@ const keys = $derived.by(() => {
     (name, i) => `${name} ${names.slice(0, i).filter((one) => one === name).length}`,
   );
 });
+
+let list: HTMLElement | undefined = $state();
+
+function isGrave(step: Step): boolean {
+  return step.interrupts === 'cluster' || step.loses === 'writes';
+}
+
+/** A grave step is safe only with the steps that prepare and end it, so opening it opens them too. */
+function unfoldAround(step: Step, { open }: HTMLDetailsElement): void {
+  if (!open || !isGrave(step)) return;
+  for (const other of list?.querySelectorAll<HTMLDetailsElement>(':scope > li > details') ?? []) {
+    other.open = true;
+  }
+}
 </script>
 
 {#snippet content(step: Step, index: number, text: string)}
   {@const buttons = buttonsOf?.(step) ?? []}
   {@const command = cluster && step.command && stepCommand(step.command, cluster, app.info)}
-  {@const isGrave = step.interrupts === 'cluster' || step.loses === 'writes'}
   <p><StepText {text} /></p>
   {#if step.warning !== null}
-    <p class={['warning med', isGrave ? 't-danger' : 't-warn']} data-testid="step-warning">
+    <p class={['warning med', isGrave(step) ? 't-danger' : 't-warn']} data-testid="step-warning">
       <Icon name="alert" size={14} label={w('warning')} />
       {localize(step.warning.text, step.warning.ref)}
     </p>
@@ -68,13 +81,13 @@ const keys = $derived.by(() => {
   </div>
 {/snippet}
 
-<ol data-testid="plan">
+<ol bind:this={list} data-testid="plan">
   {#each steps as step, index (keys[index])}
     {@const text = localize(step.text.text, step.text.ref)}
     {@const { condition, instruction } = splitCondition(text)}
     <li class:fallback={step.isFallback} data-testid="plan-step" data-id={step.id}>
       {#if step.isFallback && condition !== ''}
-        <details>
+        <details ontoggle={(event) => unfoldAround(step, event.currentTarget)}>
           <summary><Icon name="right" size={14} /><span><StepText text={condition} /></span></summary>
           <div class="content folded">{@render content(step, index, instruction)}</div>
         </details>

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { step } from '#common/diagnosis/step.ts';
+import { planMessage } from '#messages/plan.ts';
+import { renderInApp } from '#testing/app.ts';
+import PlanSteps from './PlanSteps.svelte';
+
+const steps = [
+  step('save-survivors', planMessage('save-survivors'), { isFallback: true }),
+  step('force', planMessage('force-new-cluster'), { isFallback: true, loses: 'writes' }),
+  step('rejoin-others', planMessage('rejoin-others'), { isFallback: true }),
+];
+
+test.each([
+  ['an ordinary step opens only that step', 0, [true, false, false]],
+  ['a step that can lose writes also opens the steps around it', 1, [true, true, true]],
+])('opening %s', (_, index, expected) => {
+  const { view } = renderInApp(PlanSteps, { steps });
+  const folds = [...view.querySelectorAll('details')];
+  folds[index]?.setAttribute('open', '');
+  folds[index]?.dispatchEvent(new Event('toggle'));
+  expect(folds.map(({ open }) => open)).toEqual(expected);
+});

@@ -63,7 +63,7 @@ export function notSent(cause: RemoteError): RemoteError {
   });
 }
 
-/** Replaces the rejection of an empty password, so that a password that nobody has entered is not called wrong. */
+/** Replaces the rejection of an empty password, so that a missing password is not reported as wrong. */
 export function passwordMissing(cause: RemoteError, user: string): RemoteError {
   const hint = remoteMessage('passwordMissingHint');
   return new RemoteError(cause, remoteMessage('passwordMissing', { user }), { cause, hint });

@@ -64,7 +64,7 @@ export class Toasts {
     );
   }
 
-  /** Shows a failure toast. It replaces a toast that says the same. `Call` does this for a failed write. */
+  /** Shows a failure toast. It replaces a toast with the same text and origin. `Call` does this for a failed write. */
   failed(text: string, action?: Toast['action'], { clusterId, key }: FailureOrigin = {}): void {
     const cluster = clusterId === null ? null : this.#clusterOf(clusterId);
     const about = cluster

@@ -3,7 +3,7 @@
  * prints it and scripts read it.
  */
 
-/** The commands that steps name, up to their first flag. Only a list can tell where one ends and the sentence continues. */
+/** The commands that steps name, up to their first flag. Only a list can determine where one ends and the sentence continues. */
 const COMMANDS = [
   /raftdeck (?:backup|doctor|open|(?:clusters|keys) \w+)/,
   /raftdeck members (?:remove [\da-f]{8,}|\w+)/,

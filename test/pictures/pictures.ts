@@ -263,13 +263,13 @@ test('storage and incident-quota', ownApp, async ({ page }) => {
     const note = page.getByTestId('space-note');
     await expect(page.getByTestId('storage-space')).toHaveAttribute('data-state', 'done');
     await expect(note).toHaveText('Scanned just now');
-    await take(page, 'storage', 900);
+    await take(page, 'storage', 954);
     await expect(note).toContainText('Scanned');
 
     await expect(fillTo(2, 0)).rejects.toThrow(/space exceeded/);
     await goTo(page, 'overview');
     await expect(finding(page, 'quota')).toContainText('Database is full');
-    await take(page, 'incident-quota', 640);
+    await take(page, 'incident-quota', 760);
   } finally {
     await company.close();
     await etcd.dispose();

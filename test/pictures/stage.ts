@@ -42,7 +42,7 @@ export async function take(page: Page, name: string, height: number): Promise<vo
 
 /**
  * Removes the paths of this checkout and of the test's data folder, which an installed app does not print. A schedule
- * always has both paths, so it gets those of an installation with npm.
+ * always has both paths and that of Node, so it gets those of an installation with npm.
  */
 function showCommandsAsInstalled(): void {
   for (const word of document.querySelectorAll('code > span')) {
@@ -50,9 +50,18 @@ function showCommandsAsInstalled(): void {
     if (word.textContent?.endsWith('/bin/raftdeck')) {
       word.textContent = isSchedule ? '/usr/lib/node_modules/raftdeck/bin/raftdeck' : 'raftdeck';
     }
+    if (word.textContent?.endsWith('/bin/node')) word.textContent = '/usr/bin/node';
     if (word.textContent !== '--data-dir') continue;
-    if (isSchedule) word.nextElementSibling?.replaceChildren('/home/me/.local/share/raftdeck');
-    else for (const part of [word, word.nextElementSibling]) part?.replaceChildren();
+    const folder = word.nextElementSibling ?? word;
+    if (isSchedule) {
+      folder.replaceChildren('/home/me/.local/share/raftdeck');
+      continue;
+    }
+    // The range includes the spaces, which would otherwise leave a gap.
+    const flag = new Range();
+    flag.setStartAfter(word.previousElementSibling ?? word);
+    flag.setEndAfter(folder);
+    flag.deleteContents();
   }
 }
 

@@ -86,8 +86,7 @@ $effect(() =>
         </span>
         <div class="text" class:cut={!isExpanded} bind:clientHeight={boxHeight}>
           <p bind:clientHeight={textHeight}>
-            {#if toast.about}<b class="med">{nameOrigin(toast.about)}</b>{/if}
-            {toast.text}
+            {#if toast.about}<b class="med">{nameOrigin(toast.about)}</b> {toast.text}{:else}{toast.text}{/if}
           </p>
         </div>
         {#if toast.action?.warning}<p class="warning t-warn med">{toast.action.warning}</p>{/if}

@@ -52,8 +52,14 @@ describe.skipIf(!hasEtcd)('member administration of a remote cluster', inFull, (
     return error;
   }
 
+  /** Waits until both members have applied the last change, because each serves the member list from its own state. */
+  async function appliedEverywhere(): Promise<void> {
+    await Promise.all(members.map(({ clientUrl }) => etcd.memberListAt(clientUrl)));
+  }
+
   it('adds a learner, and refuses to update its peer URLs if etcd would make it a voter', async () => {
     const added = await client.call('members.add', { clusterId, peerUrls: [await nowhere()] });
+    await appliedEverywhere();
     const table = await client.call('members.list', { clusterId });
     const isSpoiled = await etcd.mayBe('learnerUpdateMakesVoter');
     expect(table).toMatchObject({ isLearnerUrlFixed: isSpoiled });
@@ -68,6 +74,7 @@ describe.skipIf(!hasEtcd)('member administration of a remote cluster', inFull, (
       });
     } else {
       await client.call('members.update', update);
+      await appliedEverywhere();
     }
     const { members: found } = await etcd.memberList();
     expect(found.filter(({ isLearner }) => isLearner)).toHaveLength(1);
@@ -100,6 +107,7 @@ describe.skipIf(!hasEtcd)('member administration of a remote cluster', inFull, (
 
   it('explains a rejection because too few voters have started', inFull, async () => {
     await addMember(etcd, await nowhere(), 'voter');
+    await appliedEverywhere();
     const { members: rows } = await client.call('members.list', { clusterId });
     const started = rows.find(({ name }) => name === 'm1');
     const remove = { clusterId, id: started?.id ?? '', insist: true };

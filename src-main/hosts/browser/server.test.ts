@@ -123,9 +123,12 @@ describe('access control', () => {
     'rejects a ticket URL from another user, and keeps it valid for its owner',
     async () => {
       const { search } = new URL(server.addressToOpen());
-      // The process starts as root, because Node may be installed in root's home folder.
-      const code = `process.setuid(65534); fetch('${url.origin}/${search}').then(({ status }) => console.log(status))`;
-      expect((await run(process.execPath, ['-e', code])).stdout).toBe('401\n');
+      // The client is bash, because Node may be in root's private folder, and some builds of Node 20 disable setuid().
+      const script = 'exec 3<>"/dev/tcp/$1/$2" && printf %s "$3" >&3 && head -n 1 <&3';
+      const text = `GET /${search} HTTP/1.1\r\nHost: ${url.host}\r\n\r\n`;
+      const args = ['-c', script, 'bash', url.hostname, url.port, text];
+      const { stdout } = await run('bash', args, { uid: 65_534, cwd: '/' });
+      expect(stdout).toBe('HTTP/1.1 401 Unauthorized\r\n');
       expect((await get(`/${search}`)).headers['set-cookie']).toBeDefined();
     },
   );

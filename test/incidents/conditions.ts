@@ -18,10 +18,11 @@ import { rewriteBucket } from './incidents.ts';
 import type { Incident, StagedIncident } from './name-causes.ts';
 import { ETCD_3_7, type Report, Scene, type SceneOptions } from './scene.ts';
 
-/** etcd then accepts 250 client connections. */
-const DESCRIPTOR_LIMIT = 400;
-/** Descriptors are low from 200, and exhausted from 250. A member needs about 30 to 50 itself, and `doctor` adds up to 10. */
-export const CONNECTIONS_UNTIL_LOW = 175;
+/** etcd then accepts 750 client connections. */
+const DESCRIPTOR_LIMIT = 900;
+/** Descriptors are low from 600. That leaves 150 for a member's files and peers, whose number varies with its election. */
+export const CONNECTIONS_UNTIL_LOW = 600;
+export const CONNECTIONS_UNTIL_EXHAUSTED = 770;
 
 export const titled =
   (...titles: string[]) =>
@@ -112,7 +113,7 @@ export const CONDITIONS = {
     start: () => Scene.start({ command: withDescriptorLimit() }),
     async cause({ followers: [exhausted, low] }) {
       await Promise.all([
-        holdConnections(exhausted, 270),
+        holdConnections(exhausted, CONNECTIONS_UNTIL_EXHAUSTED),
         holdConnections(low, CONNECTIONS_UNTIL_LOW),
       ]);
       return [`descriptors ${exhausted.name}`, `descriptors ${low.name}`];

@@ -6,7 +6,7 @@ import { causesOf } from '#services/diagnosis/testing/recordings.ts';
 import { openApp, TestClient } from '#services/testing/client.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { holdConnections, withDescriptorLimit } from './conditions.ts';
+import { CONNECTIONS_UNTIL_EXHAUSTED, holdConnections, withDescriptorLimit } from './conditions.ts';
 import { damageFollower, folder, hangDisk, repairFollower } from './incidents.ts';
 import { onAll } from './name-causes.ts';
 import { canDelaySyncs, ETCD_3_7, raftdeckJson, Scene } from './scene.ts';
@@ -81,7 +81,7 @@ describe.skipIf(ETCD_3_7 === undefined)('the app', inFull, () => {
     const scene = await Scene.start({ command: withDescriptorLimit() });
     const { client, clusterId } = await connect(scene.endpoints);
     const releases = await Promise.all(
-      scene.cluster.members.map((member) => holdConnections(member, 270)),
+      scene.cluster.members.map((member) => holdConnections(member, CONNECTIONS_UNTIL_EXHAUSTED)),
     );
     const { diagnosis } = await client.call('diagnosis.run', { clusterId, depth: 'full' });
     expect(causesOf(diagnosis.findings)).toEqual(onAll('descriptors', scene));

@@ -14,6 +14,10 @@ export interface NodePaths {
   /** Our node locks this folder while its process exists, and keeps its control channel there. */
   controlDir: string;
   pidFile: string;
+  /** Exists from a launch until the node is seen listening. Only then must the server on its port be identified. */
+  startingFile: string;
+  /** Exists if the node's wrapper is known to start a server that cannot be identified. */
+  outsideServerFile: string;
   stderrFile: string;
   logFile: string;
   clusterDir: string;
@@ -28,6 +32,8 @@ export function nodePaths(clusterDir: string, node: NodeDefinition): NodePaths {
     stateDir: join(clusterDir, node.dataDir, 'member', 'state'),
     controlDir: join(nodeDir, 'control'),
     pidFile: join(nodeDir, 'node.pid'),
+    startingFile: join(nodeDir, 'starting'),
+    outsideServerFile: join(nodeDir, 'outside-server'),
     stderrFile: join(nodeDir, 'stderr.log'),
     logFile: join(clusterDir, 'logs', `${node.name}.log`),
   };

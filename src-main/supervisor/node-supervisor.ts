@@ -17,19 +17,13 @@ import type { LogTail } from './logs/log-tail.ts';
 import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
 import { type NodeProcess, pause, prepareControl, requestStop, resume } from './node-commands.ts';
 import { describeExit, type NodeExit, type NodeSnapshot, type NodeState } from './node-state.ts';
+import { terminateGroup, trustIfReleased } from './outside-server.ts';
 import { checkPorts } from './ports/ports.ts';
 import { AdoptedChild } from './processes/adopted-child.ts';
 import { findOrphan, type Orphan, stateUnknown } from './processes/orphans.ts';
 import { removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
 import type { RestartPolicy } from './processes/restart-policy.ts';
-import {
-  clearReport,
-  isListening,
-  REPORT_DUE_MS,
-  reportFilesOf,
-  type StartingNode,
-  whenListening,
-} from './readiness.ts';
+import { expectReport, isListening, type StartingNode, whenListening } from './readiness.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
@@ -96,7 +90,7 @@ export class NodeSupervisor {
   #startedAtMs: number | null = null;
   /** Monotonic time, or null while the node is not serving. */
   #servingSinceMs: number | null = null;
-  #requestedExit: 'stop' | 'kill' | null = null;
+  #requestedExit: 'stop' | 'kill' | 'relaunch' | null = null;
   #lastExit: NodeExit | null = null;
   #restarts = 0;
   #nextRestartAtMs: number | null = null;
@@ -281,11 +275,10 @@ export class NodeSupervisor {
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
       this.#hasControl = command.includes(CONTROL_FLAG);
-      const reportFiles = reportFilesOf(paths, this.#hasControl);
-      const canReport = clearReport(reportFiles);
+      const canReport = expectReport(paths, this.#hasControl);
       const launched = await launcher.launch(spec);
       this.#command = command;
-      this.#attach(launched, canReport ? reportFiles : null);
+      this.#attach(launched, canReport);
       return launched;
     });
     await this.#tolerate(writePidFile(paths.pidFile, child.pid, command));
@@ -328,41 +321,36 @@ export class NodeSupervisor {
 
   /** Throws NodeStateUnknown, because a process that may not be the node must be neither signalled nor ignored. */
   async #adoptOrphan(): Promise<void> {
-    const { paths, node, clock, cluster, wallClockMs } = this.#options;
+    const { paths, node, clock, wallClockMs } = this.#options;
     const orphan = this.#orphan?.identity ? this.#orphan : await findOrphan(paths);
     if (orphan?.identity === null) throw stateUnknown(node.name, orphan.pid, paths);
     this.#orphan = orphan;
     if (orphan === null) return this.#enter('stopped');
     this.#command = orphan.command;
     this.#hasControl = orphan.hasControl;
-    const reportFiles = reportFilesOf(paths, orphan.hasControl);
-    // Only an etcd that was just launched must still report. Our nodes of earlier releases never do.
     const ageMs = Math.abs(wallClockMs() - (orphan.launchedAtMs ?? 0));
-    const mustReport = ageMs < REPORT_DUE_MS && cluster().engine.kind === 'binary';
     // Checked first, because a starting node is not dialled.
-    const listens = await isListening(
-      this.#startingNode(reportFiles),
-      mustReport ? ageMs : Infinity,
-    );
+    const listens = await isListening(this.#startingNode(orphan.pid, true), ageMs);
     this.#enter(listens ? 'running' : 'starting');
     this.#orphan = null;
     const child = new AdoptedChild(orphan.pid, orphan.identity, clock);
-    this.#attach(child, mustReport ? reportFiles : null);
+    this.#attach(child, true);
     this.#adopted = true;
     this.#paused = orphan.paused;
     this.#startedAtMs = orphan.launchedAtMs;
     this.#options.onChange();
   }
 
-  #startingNode(reportFiles: string[] | null): StartingNode {
+  #startingNode(pid: number, canReport: boolean): StartingNode {
     const { node, paths, cluster } = this.#options;
-    const { name, clientPort: port, peerPort } = node;
+    const { clientPort: port } = node;
     const { token } = cluster();
     const caFile = node.secure === true ? certificateFiles(paths.clusterDir).ca : null;
-    return { name, port, peerPort, token, caFile, stateDir: paths.stateDir, reportFiles };
+    const identity = { pid, port, dataDir: paths.dataDir, peerUrl: peerUrl(node), token, caFile };
+    return { ...identity, paths, hasControl: this.#hasControl, canReport };
   }
 
-  #attach(child: ChildHandle, reportFiles: string[] | null): void {
+  #attach(child: ChildHandle, canReport: boolean): void {
     const { clock, wallClockMs } = this.#options;
     this.#child = child;
     this.#adopted = false;
@@ -382,8 +370,40 @@ export class NodeSupervisor {
       if (this.#state === 'starting') this.#enter('running');
     };
     if (this.#state === 'running') onListening();
-    else this.#cancelReadiness = whenListening(this.#startingNode(reportFiles), clock, onListening);
+    else {
+      this.#cancelReadiness = whenListening(this.#startingNode(child.pid, canReport), clock, {
+        onListening,
+        onOutsideServer: () => void this.#commands.take(() => this.#relaunch(child)),
+      });
+    }
     this.#options.onChange();
+  }
+
+  /**
+   * Restarts a starting node, to find out whether the server on its port is its own. A service that its wrapper has started
+   * stops with it. Another server stays, and the launch then fails because the port is in use.
+   */
+  async #relaunch(child: ChildHandle): Promise<void> {
+    const { node, paths, clock, stopDeadlineMs, withPortLock, logger } = this.#options;
+    const isStarting = () => this.#state === 'starting' && !this.#isShuttingDown();
+    if (this.#isObserver || this.#paused) return;
+    try {
+      // The lock keeps others from finding the port in use while the node's own server stops.
+      const isStopped = await withPortLock(async () => {
+        if (this.#child !== child || !isStarting() || !terminateGroup(child)) return false;
+        logger.warn('restarting the node to identify the server on its port', { node: node.name });
+        this.#requestedExit = 'relaunch';
+        this.#cancelReadiness();
+        const hasExited = await settlesWithin(stopDeadlineMs, this.#ended, clock);
+        if (!hasExited) await this.#forceExit(child);
+        await trustIfReleased(child, node.clientPort, paths, clock);
+        return true;
+      });
+      if (isStopped && isStarting()) await this.#launch();
+    } catch (error) {
+      this.#noteFailedStart(error);
+      this.#enter('crashed');
+    }
   }
 
   async #onExit(exit: ChildExit): Promise<void> {
@@ -402,8 +422,9 @@ export class NodeSupervisor {
       this.#observeLater();
       return;
     }
-    this.#lastExit = { ...exit, cause, atMs: wallClockMs(), reason: '' };
     if (exit.signal !== null) removeSocketOfKilledNode(paths.controlDir);
+    if (cause === 'relaunch') return;
+    this.#lastExit = { ...exit, cause, atMs: wallClockMs(), reason: '' };
     const isDiskFull = cause === 'crash' && (await this.#options.isDiskFull(paths.nodeDir));
     if (cause === 'crash') {
       // On a full disk the node could not write its last output.
@@ -503,7 +524,6 @@ export class NodeSupervisor {
       if (this.#state !== 'stopped') this.#enter('stopped');
       return;
     }
-    const ended = this.#ended;
     this.#requestedExit = how;
     this.#enter('stopping');
     if (how === 'stop') {
@@ -511,11 +531,16 @@ export class NodeSupervisor {
       this.#paused = false;
       // If the request fails, the process is killed after the deadline.
       requestStop(this.#running(), this.#options.clock).catch(() => {});
-      if (await settlesWithin(withinMs, ended, this.#options.clock)) return;
+      if (await settlesWithin(withinMs, this.#ended, this.#options.clock)) return;
       this.#options.logger.warn('node did not stop in time', { pid: child.pid });
     }
+    await this.#forceExit(child);
+  }
+
+  /** Throws StopFailed. */
+  async #forceExit(child: ChildHandle): Promise<void> {
     child.kill();
-    if (await settlesWithin(KILL_DEADLINE_MS, ended, this.#options.clock)) return;
+    if (await settlesWithin(KILL_DEADLINE_MS, this.#ended, this.#options.clock)) return;
     throw new CodedError<SupervisorErrorCode>(
       'StopFailed',
       supervisorMessage('unkillable', { node: this.#options.node.name, pid: child.pid }),

@@ -1,179 +1,165 @@
-import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
-import { setImmediate as nextTick } from 'node:timers/promises';
-import { createServer as createTlsServer } from 'node:tls';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { controlFiles } from '#base/node-control.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
-import { certificateFiles, issueCertificates } from './certificates.ts';
-import type { NodePaths } from './layout.ts';
+import { ChildProcessLauncher } from './launcher.ts';
+import { nodePaths } from './layout.ts';
+import { PORT_RELEASE_MS, terminateGroup, trustIfReleased } from './outside-server.ts';
 import {
-  clearReport,
-  FIRST_PROBE_MS,
+  expectReport,
   isListening,
-  OTHER_SERVER_DELAY_MS,
   REPORT_DUE_MS,
-  reportFilesOf,
+  type StartingNode,
   whenListening,
 } from './readiness.ts';
 import { tempDir } from './testing/fixtures.ts';
+import { idleNode, servePage, TOKEN } from './testing/starting-node.ts';
 
-const TOKEN = 'dev-5f0c';
-const etcdPage = (...flags: string[]) => JSON.stringify({ cmdline: ['etcd', ...flags] });
+const AN_HOUR_MS = 3_600_000;
 
-/** Returns a node that has not reported, and a server on its ports that responds with `debugVars`, or else with 404. */
-async function startingNode(debugVars?: string, memberName = 'default') {
-  const members = JSON.stringify([{ id: 1, name: memberName }]);
-  const server = createServer(({ url }, response) => {
-    response.writeHead(debugVars === undefined ? 404 : 200, { connection: 'close' });
-    response.end(url === '/members' ? members : debugVars);
-  });
-  onTestFinished(() => void server.close());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
-  const dir = await tempDir();
-  const node = {
-    name: 'n1',
-    port,
-    peerPort: port,
-    token: TOKEN,
-    caFile: null,
-    stateDir: dir,
-    reportFiles: [join(dir, 'report')],
+/** Returns an etcd that has been launched and has not reported, and a server on its port that shows `token`. */
+async function launched(token: string) {
+  const { port, close } = await servePage(token);
+  const definition = { name: 'n1', clientPort: port, peerPort: port, dataDir: 'data' };
+  const paths = nodePaths(await tempDir(), definition);
+  mkdirSync(paths.nodeDir, { recursive: true });
+  const canReport = expectReport(paths, false);
+  const node: StartingNode = { ...(await idleNode(port)), paths, hasControl: false, canReport };
+  const report = (name = '0.tmp') => {
+    const file = join(paths.dataDir, 'member', 'wal', name);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, '');
   };
-  return { node, close: () => new Promise((resolve) => server.close(resolve)) };
+  return { node, paths, close, report };
 }
 
-/** Returns a path that even root cannot examine, because its folder is a link to itself. */
-async function unreadableFile(): Promise<string> {
-  const loop = join(await tempDir(), 'loop');
-  symlinkSync(loop, loop, 'junction');
-  return join(loop, 'report');
+function startWaiting(node: StartingNode) {
+  const [clock, onListening, onOutsideServer] = [new FakeClock(), vi.fn(), vi.fn()];
+  onTestFinished(whenListening(node, clock, { onListening, onOutsideServer }));
+  const hasPolled = () => clock.pendingTimers > 0 || onListening.mock.calls.length > 0;
+  /** Lets `ms` pass, and waits for the poll that follows. */
+  const pollAfter = async (ms: number) => {
+    await until('the last poll is complete', hasPolled);
+    clock.advance(ms);
+    await until('the next poll is complete', hasPolled);
+    return { listens: onListening.mock.calls.length, outside: onOutsideServer.mock.calls.length };
+  };
+  return pollAfter;
 }
 
-describe('whenListening', () => {
-  async function startWaiting() {
-    const { node, close } = await startingNode();
-    const [clock, onListening] = [new FakeClock(), vi.fn()];
-    onTestFinished(whenListening(node, clock, onListening));
-    await nextTick();
-    return { node, close, clock, onListening };
+describe('on a system that does not show who runs a server', () => {
+  async function launchedOnWindows() {
+    const made = await launched('shop-77');
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+    onTestFinished(() => platform.mockRestore());
+    return made;
   }
 
-  it('waits for the report of a node without dialling its port', async () => {
-    const { node, close, clock, onListening } = await startWaiting();
-    await close();
-    expect(onListening).not.toHaveBeenCalled();
-    writeFileSync(join(node.stateDir, 'report'), '');
-    await clock.advance(100);
-    await nextTick();
-    expect(onListening).toHaveBeenCalledOnce();
+  it.each(['0.tmp', '1.tmp'])("etcd's %s ends the wait, until the next launch", async (name) => {
+    const { node, paths, report } = await launchedOnWindows();
+    const pollAfter = startWaiting(node);
+    expect(await pollAfter(100)).toEqual({ listens: 0, outside: 0 });
+    report(name);
+    expect(await pollAfter(100)).toEqual({ listens: 1, outside: 0 });
+    expect(expectReport(paths, false)).toBe(true);
+    expect(await startWaiting(node)(100)).toEqual({ listens: 0, outside: 0 });
   });
 
-  it('probes the port of a node whose report is overdue', async () => {
-    const { clock, onListening } = await startWaiting();
-    await until('the node counts as listening', async () => {
-      await clock.advance(5_000);
-      return onListening.mock.calls.length > 0;
+  it('an accepted connection decides once the report is overdue', async () => {
+    const pollAfter = startWaiting((await launchedOnWindows()).node);
+    expect(await pollAfter(REPORT_DUE_MS - 1_000)).toEqual({ listens: 0, outside: 0 });
+    expect(await pollAfter(1_000)).toEqual({ listens: 1, outside: 0 });
+  });
+});
+
+describe('a report', () => {
+  it('of our node ends the wait without a connection', async () => {
+    const { node, paths, close } = await launched(TOKEN);
+    await close();
+    const pollAfter = startWaiting({ ...node, hasControl: true });
+    expect(await pollAfter(100)).toEqual({ listens: 0, outside: 0 });
+    mkdirSync(paths.controlDir);
+    writeFileSync(controlFiles(paths.controlDir).listening, '');
+    expect(await pollAfter(100)).toEqual({ listens: 1, outside: 0 });
+  });
+
+  it('of our node is awaited before its port is probed', async () => {
+    const node = { ...(await launched(TOKEN)).node, hasControl: true };
+    expect(await isListening(node, REPORT_DUE_MS - 1)).toBe(false);
+    expect(await isListening(node, REPORT_DUE_MS)).toBe(true);
+  });
+
+  it('is not expected if the old one cannot be removed', async () => {
+    const { paths, report } = await launched(TOKEN);
+    report('0.tmp/content');
+    expect(expectReport(paths, false)).toBe(false);
+  });
+
+  it('is not needed if the data folder is unreadable', async () => {
+    const { node, paths } = await launched(TOKEN);
+    // Even root cannot read a folder that is a link to itself.
+    symlinkSync(paths.dataDir, paths.dataDir, 'junction');
+    expect(expectReport(paths, false)).toBe(false);
+    expect(await isListening(node, 0)).toBe(true);
+  });
+});
+
+describe.runIf(process.platform === 'linux')('an outside server', () => {
+  it('never counts as the node, and is announced once it is overdue', async () => {
+    const { node } = await launched('shop-77');
+    const pollAfter = startWaiting(node);
+    expect(await pollAfter(REPORT_DUE_MS - 1_000)).toEqual({ listens: 0, outside: 0 });
+    expect(await pollAfter(1_000)).toEqual({ listens: 0, outside: 1 });
+    expect(await pollAfter(AN_HOUR_MS)).toMatchObject({ listens: 0 });
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+  });
+
+  it('is not suspected once the node has been seen listening', async () => {
+    const { node } = await launched('shop-77');
+    expect(await isListening({ ...node, pid: process.pid }, AN_HOUR_MS)).toBe(true);
+    expect(await isListening(node, 0)).toBe(true);
+  });
+
+  /** Stops a wrapper with this trap, and returns whether the next launch trusts any server. */
+  async function isTrustedAfter(trap: string, closeAfterMs: number | null): Promise<boolean> {
+    const { node, paths, close } = await launched('shop-77');
+    const wrapper = await new ChildProcessLauncher().launch({
+      program: { kind: 'binary', path: process.execPath },
+      args: ['-e', `${trap}; console.log('ready'); setInterval(() => {}, 1000)`],
+      env: {},
+      stderrFile: paths.stderrFile,
     });
-    expect(onListening).toHaveBeenCalledOnce();
-  });
-});
-
-it.each(['0.tmp', '1.tmp'])("takes etcd's %s for a report until it is cleared", async (name) => {
-  const { node } = await startingNode();
-  const dataDir = await tempDir();
-  const reportFiles = reportFilesOf({ dataDir } as NodePaths, false);
-  mkdirSync(join(dataDir, 'member', 'wal'), { recursive: true });
-  writeFileSync(join(dataDir, 'member', 'wal', name), '');
-  expect(await isListening({ ...node, reportFiles }, 0)).toBe(true);
-  expect(clearReport(reportFiles)).toBe(true);
-  expect(await isListening({ ...node, reportFiles }, 0)).toBe(false);
-});
-
-describe('a node without a report', () => {
-  it.each([
-    ['has no /debug/vars', undefined, 'n1', REPORT_DUE_MS],
-    ["shows the cluster's token", etcdPage('--initial-cluster-token', TOKEN), 'n1', FIRST_PROBE_MS],
-    ['has its name in a file', etcdPage('--config-file', 'etcd.yaml'), 'n1', FIRST_PROBE_MS],
-    [
-      'has another name in a file',
-      etcdPage('--config-file', 'etcd.yaml'),
-      'n10',
-      OTHER_SERVER_DELAY_MS,
-    ],
-    ['has its name and no token', etcdPage('--listen-client-urls=x'), 'n1', FIRST_PROBE_MS],
-    ['has another name and no token', etcdPage(), 'default', OTHER_SERVER_DELAY_MS],
-    [
-      'shows another token',
-      etcdPage('--initial-cluster-token=shop-77'),
-      'n1',
-      OTHER_SERVER_DELAY_MS,
-    ],
-    ['shows no arguments', '{"memstats":{}}', 'n1', OTHER_SERVER_DELAY_MS],
-  ])(
-    'is delayed, but not rejected, if the server on its port %s',
-    async (_, page, name, delayMs) => {
-      const { node } = await startingNode(page, name);
-      expect(await isListening(node, delayMs - 1)).toBe(false);
-      expect(await isListening(node, delayMs)).toBe(true);
-    },
-  );
-
-  it('is delayed if an etcd without arguments has its client port, but not its peer port', async () => {
-    const [{ node }, peer] = [await startingNode(etcdPage(), 'n1'), await startingNode()];
-    await peer.close();
-    expect(await isListening({ ...node, peerPort: peer.node.port }, REPORT_DUE_MS)).toBe(false);
-  });
-
-  it("is not delayed if the server on its port has a certificate from the cluster's CA", async () => {
-    const [{ node }, own, other] = [await startingNode(), await tempDir(), await tempDir()];
-    for (const dir of [own, other]) await issueCertificates('dev', dir, undefined);
-    const pem = readFileSync(certificateFiles(own).node);
-    const server = createTlsServer({ key: pem, cert: pem }, (socket) => socket.destroy());
-    onTestFinished(() => void server.close());
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const { port } = server.address() as AddressInfo;
-    const listens = (dir: string, waitedMs: number) =>
-      isListening({ ...node, port, caFile: certificateFiles(dir).ca }, waitedMs);
-    expect(await listens(own, FIRST_PROBE_MS)).toBe(true);
-    expect(await listens(other, REPORT_DUE_MS - 1)).toBe(false);
-    expect(await listens(other, REPORT_DUE_MS)).toBe(true);
-  });
-
-  it('does not count as listening while its port is closed', async () => {
-    const { node, close } = await startingNode();
-    await close();
-    for (const waitedMs of [0, REPORT_DUE_MS, OTHER_SERVER_DELAY_MS]) {
-      expect(await isListening(node, waitedMs)).toBe(false);
+    onTestFinished(() => wrapper.kill());
+    await until('the wrapper runs', () => readFileSync(paths.stderrFile, 'utf8') !== '');
+    expect(terminateGroup(wrapper)).toBe(true);
+    const clock = new FakeClock();
+    let isOver = false;
+    const trusted = trustIfReleased(wrapper, node.port, paths, clock).finally(() => {
+      isOver = true;
+    });
+    while (!isOver) {
+      await until('the port has been polled', () => isOver || clock.pendingTimers > 0);
+      if (clock.nowMs() === closeAfterMs) await close();
+      clock.advance(1_000);
     }
+    await trusted;
+    expectReport(paths, false);
+    return isListening({ ...node, port: (await servePage('shop-77')).port }, AN_HOUR_MS);
+  }
+
+  const TRAP = "process.on('SIGTERM', () => process.exit())";
+
+  it('is trusted from then on if it stops soon after the wrapper', async () => {
+    expect(await isTrustedAfter(TRAP, PORT_RELEASE_MS - 1_000)).toBe(true);
   });
 
-  it('is judged by its port immediately if its folder is unreadable', async () => {
-    const { node, close } = await startingNode(etcdPage());
-    const hidden = { ...node, reportFiles: [await unreadableFile()] };
-    expect(await isListening(hidden, 0)).toBe(true);
-    await close();
-    expect(await isListening(hidden, 0)).toBe(false);
-  });
-});
-
-describe('clearReport', () => {
-  it('removes the report of a killed process, and accepts that there is none', async () => {
-    const file = join(await tempDir(), 'report');
-    writeFileSync(file, '');
-    expect(clearReport([file])).toBe(true);
-    expect(existsSync(file)).toBe(false);
-    expect(clearReport([file])).toBe(true);
+  it('is not trusted if it outlives the wrapper', async () => {
+    expect(await isTrustedAfter(TRAP, null)).toBe(false);
   });
 
-  it('returns false if an old report may remain', async () => {
-    const folder = join(await tempDir(), 'report');
-    mkdirSync(join(folder, 'content'), { recursive: true });
-    expect(clearReport([folder])).toBe(false);
-    expect(clearReport([await unreadableFile()])).toBe(false);
+  it('is not trusted if it stops after a wrapper that cannot have stopped it', async () => {
+    expect(await isTrustedAfter('', 1_000)).toBe(false);
   });
 });

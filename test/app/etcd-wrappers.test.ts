@@ -1,10 +1,11 @@
-/** Clusters on an etcd binary that is a wrapper script: one that starts etcd late, and one that hides it. */
-import { existsSync } from 'node:fs';
+/** Clusters on an etcd binary that is a wrapper script: one that starts etcd late, and some that hide it. */
+import { existsSync, readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { FAILURES } from '#contract/raft/failures.ts';
+import { probePort } from '#supervisor/ports/ports.ts';
 import { REPORT_DUE_MS } from '#supervisor/readiness.ts';
 import { etcdVersions } from '#test/support/etcd-versions.mjs';
 import { inFull } from '#test/support/full.ts';
@@ -15,6 +16,7 @@ import { workspace } from './reset/workspace.ts';
 beforeAll(requireBuild);
 
 const ETCD = findProgram('etcd');
+const PORT_IN_USE = { code: 1, stderr: expect.stringContaining('in use') };
 
 /** Returns a workspace whose ./etcd waits before it starts a node, for as long as the file `hold` exists. */
 async function withSlowEtcd(etcd: string | undefined) {
@@ -24,37 +26,42 @@ async function withSlowEtcd(etcd: string | undefined) {
   const script = `#!/bin/sh\ncase "$*" in *--name*) ${wait};; esac\nexec '${etcd}' "$@"\n`;
   await writeFile(join(space.dir, 'etcd'), script, { mode: 0o755 });
 
-  /** Runs a command while another cluster takes the port, and expects it to fail once etcd has continued. */
-  const losePort = async (line: string, meanwhile: () => Promise<unknown>, otherFlags = '') => {
+  /** Starts a command, and waits until its etcd is held. */
+  const runHeld = async (line: string) => {
     await writeFile(hold, '');
     const slow = space.start(line);
     await until('etcd is held', () => existsSync(held));
+    return slow;
+  };
+  /** Starts a command, and lets another cluster take the port while etcd is held. */
+  const takePort = async (line: string, otherEngine = 'bundled') => {
+    const slow = await runHeld(line);
     const other = space.start(
-      `up --json --nodes 1 --data-dir other --port ${space.port}${otherFlags}`,
+      `up --json --nodes 1 --data-dir other --port ${space.port} --engine ${otherEngine}`,
     );
     await other.firstLine();
-    await meanwhile();
-    await rm(hold);
-    const { code, stderr } = await slow.exit;
-    expect({ code, stderr }).toMatchObject({ code: 1, stderr: expect.stringContaining('in use') });
-    other.process.kill('SIGTERM');
-    await other.exit;
+    const stopOther = async () => {
+      other.process.kill('SIGTERM');
+      await other.exit;
+    };
+    return { exit: slow.exit, stopOther };
   };
   const create = `clusters create shop --nodes 1 --port ${space.port} --engine ./etcd`;
-  return { ...space, create, losePort };
+  return { ...space, create, runHeld, takePort, release: () => rm(hold) };
 }
 
 describe.each(etcdVersions())('etcd $version', inFull, ({ path }) => {
   it('is not mistaken for the server that takes its port after a kill', async () => {
-    const { ok, folder, create, losePort } = await withSlowEtcd(path);
+    const { ok, fails, folder, create, takePort, release } = await withSlowEtcd(path);
     await ok(create);
     await ok('nodes kill shop n1');
     // Without this file, every start would be a second late.
     expect(existsSync(join(folder, 'nodes/n1/data/member/wal/0.tmp'))).toBe(true);
-    await losePort('clusters start shop', async () => {
-      const { nodes } = JSON.parse((await ok('clusters status shop --json')).stdout);
-      expect(nodes).toMatchObject([{ state: 'starting', version: null }]);
-    });
+    const { exit, stopOther } = await takePort('clusters start shop');
+    await fails('keys put /mode misdirected --cluster shop', 'connection refused');
+    await release();
+    expect(await exit).toMatchObject(PORT_IN_USE);
+    await stopOther();
   });
 });
 
@@ -79,16 +86,96 @@ etcd.on('exit', (code) => process.exit(code ?? 1));
 process.on('SIGTERM', () => etcd.kill());
 `;
 
+/** Runs etcd silently, with another token and another data folder. With `isService`, etcd is not its descendant. */
+function anonymousWrapper(isService: boolean): string {
+  const run = `'${ETCD}' $(echo "$@" | sed 's/-token [^ ]*/-token own/; s/--data-dir [^ ]*//') --data-dir "$0-$2" >/dev/null 2>&1`;
+  const service = `pid=$(setsid ${run} & echo $!)
+trap 'kill $pid; exit' TERM
+while sleep 0.1; do :; done`;
+  return `#!/bin/sh
+case "$*" in *--name*) echo "$2" >> "$0.launches";; *) exec '${ETCD}' "$@";; esac
+${isService ? service : `exec ${run}`}
+`;
+}
+
+async function withAnonymousEtcd(isService: boolean) {
+  const space = await workspace();
+  await writeFile(join(space.dir, 'etcd'), anonymousWrapper(isService), { mode: 0o755 });
+  const launches = () => readFileSync(join(space.dir, 'etcd.launches'), 'utf8').trim().split('\n');
+  return { ...space, launches };
+}
+
 describe.skipIf(!ETCD)('an etcd binary', inFull, () => {
   it.each(['bundled', ETCD])(
-    'is not mistaken for a cluster of %s on its port once its report is overdue',
+    'is not mistaken for a cluster of %s on its port, however long it takes to launch',
     async (engine) => {
-      const { create, losePort } = await withSlowEtcd(ETCD);
-      const untilOverdue = () => {
-        const overdueAtMs = performance.now() + REPORT_DUE_MS + 3_000;
-        return until('the report is overdue', () => performance.now() > overdueAtMs, 30_000);
-      };
-      await losePort(create, untilOverdue, ` --engine ${engine}`);
+      const { create, takePort } = await withSlowEtcd(ETCD);
+      const { exit, stopOther } = await takePort(create, engine);
+      expect(await exit).toMatchObject(PORT_IN_USE);
+      await stopOther();
+    },
+  );
+
+  it('sends no write to the server that takes its port after nodes start has exited', async () => {
+    const { ok, fails, mode, port, create, takePort, release } = await withSlowEtcd(ETCD);
+    await ok(create);
+    await ok('nodes stop shop n1');
+    const { exit, stopOther } = await takePort('nodes start shop n1', ETCD);
+    await exit;
+    const overdueAtMs = performance.now() + REPORT_DUE_MS;
+    await until('the report is overdue', () => performance.now() > overdueAtMs);
+    await fails('keys put /mode misdirected --cluster shop', 'connection refused');
+    expect(await mode(`--endpoints 127.0.0.1:${port}`)).toBe('');
+    await stopOther();
+    await release();
+    await ok('clusters start shop');
+    await ok('keys put /mode own --cluster shop');
+  });
+
+  it('is not mistaken for a member of the same name that has no quorum yet', async () => {
+    const { ok, start, mode, port, create, runHeld, release } = await withSlowEtcd(ETCD);
+    const inOther = (line: string) => ok(`${line} --data-dir other`);
+    await inOther(`clusters create other --no-start --port ${port} --engine ${ETCD}`);
+    const slow = await runHeld(create);
+    try {
+      await inOther('nodes start other n1');
+      await inOther('clusters start other');
+      await start('keys put /mode misdirected --cluster shop').exit;
+      await release();
+      expect(await slow.exit).toMatchObject(PORT_IN_USE);
+      expect(await mode(`--endpoints 127.0.0.1:${port}`)).toBe('');
+    } finally {
+      await inOther('clusters stop other');
+    }
+  });
+
+  it('starts with one launch if its wrapper replaces the token and the data folder', async () => {
+    const { port, ok, launches } = await withAnonymousEtcd(false);
+    await ok(`clusters create shop --nodes 1 --port ${port} --engine ./etcd`);
+    await ok('clusters stop shop');
+    expect(launches()).toEqual(['n1']);
+  });
+
+  it.runIf(process.platform === 'linux').each([1, 3])(
+    'starts %i such nodes as services, and launches them twice only the first time',
+    async (count) => {
+      const { port, ok, mode, launches } = await withAnonymousEtcd(true);
+      const created = await ok(
+        `clusters create shop --nodes ${count} --port ${port} --engine ./etcd`,
+      );
+      try {
+        expect(created.stdout).toContain(`healthy, ${count} of ${count} nodes up`);
+        expect(launches()).toHaveLength(2 * count);
+        await ok('keys put /mode service --cluster shop');
+        await ok('nodes stop shop n1');
+        await until('the service has stopped', async () => (await probePort(port)) === null);
+        await ok('nodes start shop n1');
+        await until('the key is served', async () => (await mode()) === 'service');
+        await ok('clusters start shop');
+        expect(launches()).toHaveLength(2 * count + 1);
+      } finally {
+        await ok('clusters stop shop');
+      }
     },
   );
 

@@ -76,12 +76,19 @@ export function startedWith(variable: string, group?: number): number[] {
   });
 }
 
-/** Sends SIGKILL to a process and, where /proc lists them, to its descendants. */
-export function killTree(root: number): void {
+/** Returns a process and, where /proc lists them, its descendants. */
+export function processTree(root: number): Set<number> {
   const parents = allPids().map((pid) => ({ pid, parent: processStat(pid)?.parent }));
   const tree = new Set([root]);
   for (const member of tree) {
     for (const { pid, parent } of parents) if (parent === member) tree.add(pid);
+  }
+  return tree;
+}
+
+/** Sends SIGKILL to the processes of `processTree`. */
+export function killTree(root: number): void {
+  for (const member of processTree(root)) {
     try {
       process.kill(member, 'SIGKILL');
     } catch {

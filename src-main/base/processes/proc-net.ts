@@ -1,6 +1,6 @@
 /** Reads Linux's table of TCP sockets and finds the processes that hold them. */
 import { readdirSync, readlinkSync } from 'node:fs';
-import { readFile, readlink } from 'node:fs/promises';
+import { readFile, readlink, stat } from 'node:fs/promises';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 /** The search is bounded, because a socket's owner is only informational. */
@@ -67,6 +67,19 @@ export async function heldSockets(pid: number, inodes: ReadonlySet<string>): Pro
     if (inode !== undefined && inodes.has(inode) && held.add(inode).size === inodes.size) break;
   }
   return [...held];
+}
+
+/** Returns whether a process has this file open, under any path. */
+export async function hasOpen(pid: number, file: string): Promise<boolean> {
+  const identityOf = (path: string) =>
+    stat(path, { bigint: true }).then(
+      ({ dev, ino }) => `${dev}:${ino}`,
+      () => null,
+    );
+  const wanted = await identityOf(file);
+  if (wanted === null) return false;
+  const open = namesIn(`/proc/${pid}/fd`).map((fd) => identityOf(`/proc/${pid}/fd/${fd}`));
+  return (await Promise.all(open)).includes(wanted);
 }
 
 export async function commandOf(pid: number): Promise<string> {

@@ -19,16 +19,19 @@ export interface PortOwner {
  */
 export async function findPortOwner(port: number): Promise<PortOwner | null> {
   if (process.platform !== 'linux') return null;
-  const rows = await socketRows();
-  const isOwner = ([, from, , state]: string[]) =>
-    state === LISTEN_STATE && from?.endsWith(hexPort(port)) === true;
-  const inodes = new Set(rows.filter(isOwner).flatMap((columns) => columns[9] ?? []));
+  const inodes = await listeningSockets(port);
   if (inodes.size === 0) return null;
   for (const pid of processIds()) {
     const held = await heldSockets(pid, inodes);
     if (held.length > 0) return { pid, command: await commandOf(pid) };
   }
   return null;
+}
+
+export async function listeningSockets(port: number): Promise<Set<string>> {
+  const isOnPort = ([, from, , state]: string[]) =>
+    state === LISTEN_STATE && from?.endsWith(hexPort(port)) === true;
+  return new Set((await socketRows()).filter(isOnPort).flatMap((columns) => columns[9] ?? []));
 }
 
 /** Returns the uid at the other end of a loopback connection, or null if it is unknown. */

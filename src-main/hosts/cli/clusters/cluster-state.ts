@@ -208,13 +208,16 @@ type WaitForOverview = (
  */
 export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<ClusterOverview> {
   let ledSinceMs: number | undefined;
-  const overview = await waitFor((now) => {
+  const isOver = (now: ClusterOverview): boolean => {
     const crashed = now.nodes.filter((node) => node.process?.state === 'crashed');
     if (now.nodes.length - crashed.length < now.quorum) return true;
     if (!hasQuorum(now)) return false;
     ledSinceMs ??= performance.now();
     return isUp(now) || performance.now() - ledSinceMs > RESPONSE_TIMEOUT_MS;
-  }, LEADER_WAIT_MS);
+  };
+  let overview = await waitFor(isOver, LEADER_WAIT_MS);
+  const leftMs = lastLaunchMs(overview) + LEADER_WAIT_MS - Date.now();
+  if (!hasQuorum(overview) && leftMs > 0) overview = await waitFor(isOver, leftMs);
   if (hasQuorum(overview)) return overview;
   const ends = overview.nodes.flatMap(({ name, process }) =>
     process?.lastExit ? [`${name} ${process.lastExit.replaceAll('\n', ' ')}`] : [],
@@ -226,6 +229,14 @@ export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<
     : 'has no leader';
   const message = `${name} ${lack}${why}`;
   throw new CodedError<ContractErrorCode>('NoLeader', message, { hint });
+}
+
+/** Returns the Unix time of the last launch that no crash caused. A node may be relaunched to identify its server. */
+function lastLaunchMs({ nodes }: ClusterOverview): number {
+  const launches = nodes.map(
+    ({ process }) => (process?.restarts === 0 && process.startedAtMs) || 0,
+  );
+  return Math.max(0, ...launches);
 }
 
 /** Returns the first overview that satisfies `holds`, or the latest one after the timeout. */

@@ -8,6 +8,8 @@ import { LocalMembers } from '#services/overview/member-list.ts';
 import { localAccess, unlistedTraits } from '#services/shared/local-access.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { clientUrl } from '#supervisor/layout.ts';
+import { holdsPort } from '#supervisor/ports/holds-port.ts';
+import { checkPorts as requireFree } from '#supervisor/ports/ports.ts';
 import { leaderBy } from './cluster-state.ts';
 
 /**
@@ -53,12 +55,25 @@ export async function waitForLeader(
       const overview = await monitor.until(isOver, withinMs);
       await checkPorts();
       portLost.signal.throwIfAborted();
+      if (!signal.aborted) await requireOwnPorts(supervisor);
       return overview;
     }, hint);
   } finally {
     changes.dispose();
     monitor.dispose();
     etcd.dispose();
+  }
+}
+
+/** Throws PortInUse if another process has the client port of a node that is still starting after the wait. */
+async function requireOwnPorts(supervisor: ClusterSupervisor): Promise<void> {
+  const { definition, nodes } = supervisor.snapshot();
+  for (const node of definition.nodes) {
+    const { state, pid, dataDir = '' } = nodes.find(({ name }) => name === node.name) ?? {};
+    if (state !== 'starting' || !pid) continue;
+    if ((await holdsPort({ pid, port: node.clientPort, dataDir })) !== false) continue;
+    // The node may already have bound its peer port.
+    await requireFree(definition, [node], [node.peerPort]);
   }
 }
 

@@ -4,6 +4,8 @@ import type { NodeDefinition } from './definition.ts';
 /** Marks a data folder, see data-dir.ts. */
 export const MARKER_FILE = 'raftdeck.json';
 
+export const PID_FILE = 'node.pid';
+
 /** The files of a node, all inside the cluster's folder. */
 export interface NodePaths {
   nodeDir: string;
@@ -31,7 +33,7 @@ export function nodePaths(clusterDir: string, node: NodeDefinition): NodePaths {
     dataDir: join(clusterDir, node.dataDir),
     stateDir: join(clusterDir, node.dataDir, 'member', 'state'),
     controlDir: join(nodeDir, 'control'),
-    pidFile: join(nodeDir, 'node.pid'),
+    pidFile: join(nodeDir, PID_FILE),
     startingFile: join(nodeDir, 'starting'),
     outsideServerFile: join(nodeDir, 'outside-server'),
     stderrFile: join(nodeDir, 'stderr.log'),

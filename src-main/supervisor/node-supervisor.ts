@@ -343,10 +343,11 @@ export class NodeSupervisor {
 
   #startingNode(pid: number, canReport: boolean): StartingNode {
     const { node, paths, cluster } = this.#options;
-    const { clientPort: port } = node;
-    const { token } = cluster();
+    const { clientPort: port, peerPort } = node;
+    const { token, nodes } = cluster();
+    const peerUrls = nodes.map(peerUrl);
     const caFile = node.secure === true ? certificateFiles(paths.clusterDir).ca : null;
-    const identity = { pid, port, dataDir: paths.dataDir, peerUrl: peerUrl(node), token, caFile };
+    const identity = { pid, port, dataDir: paths.dataDir, peerPort, peerUrls, token, caFile };
     return { ...identity, paths, hasControl: this.#hasControl, canReport };
   }
 

@@ -67,6 +67,19 @@ describe('on a system that does not show who runs a server', () => {
     expect(await startWaiting(node)(100)).toEqual({ listens: 0, outside: 0 });
   });
 
+  it('a report is awaited only from an etcd that has used the data folder', async () => {
+    const { node, paths } = await launched('shop-77');
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+    onTestFinished(() => platform.mockRestore());
+    // Without lsof, macOS shows no owner either.
+    vi.stubEnv('PATH', paths.nodeDir);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await startWaiting(node)(100)).toEqual({ listens: 1, outside: 0 });
+    mkdirSync(join(paths.dataDir, 'member', 'wal'), { recursive: true });
+    expectReport(paths, false);
+    expect(await startWaiting(node)(100)).toEqual({ listens: 0, outside: 0 });
+  });
+
   it('an accepted connection decides once the report is overdue', async () => {
     const pollAfter = startWaiting((await launchedOnWindows()).node);
     expect(await pollAfter(REPORT_DUE_MS - 1_000)).toEqual({ listens: 0, outside: 0 });

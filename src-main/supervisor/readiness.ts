@@ -1,6 +1,6 @@
 /**
  * Decides when a node listens. An accepted connection is not enough, because another server may have taken the port since the
- * launch. Missing evidence delays the start, but never rejects it.
+ * launch. Missing evidence delays the start. Only the check of the ports before a launch rejects it.
  */
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -98,7 +98,12 @@ async function checkServer(node: StartingNode, waitedMs: number): Promise<Server
   if (!existsSync(paths.startingFile)) return reported || (await accepts(port)) ? 'own' : 'none';
   // Our node is probed only if it may be unable to create its report.
   if (hasControl && waitedMs < REPORT_DUE_MS) return 'none';
-  return identifyServer(node, reported);
+  return identifyServer(node, reported || !canReport || !isReportExpected(paths));
+}
+
+/** A wrapper script may keep etcd's data elsewhere. Windows runs no such script, and elsewhere an earlier start shows it. */
+function isReportExpected({ dataDir }: NodePaths): boolean {
+  return process.platform === 'win32' || existsSync(join(dataDir, 'member', 'wal'));
 }
 
 /** Returns null if the folder is unreadable. */

@@ -1,11 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { certificateFiles, issueCertificates } from './certificates.ts';
+import { PID_FILE } from './layout.ts';
 import { identifyServer } from './server-identity.ts';
 import { tempDir } from './testing/fixtures.ts';
 import { idleNode, listen, servePage, TOKEN } from './testing/starting-node.ts';
+
+const isLinux = process.platform === 'linux';
 
 /** Like etcd without a quorum, this server accepts connections and never responds. */
 const serveNothing = () => listen(createServer((socket) => socket.on('error', () => {}).resume()));
@@ -25,51 +29,67 @@ it('finds no server on a closed port, even after the report', async () => {
   expect(await identifyServer(await idleNode(port), true)).toBe('none');
 });
 
-describe.runIf(process.platform === 'linux')(
-  "a server that the node's processes do not run",
-  () => {
-    it.each([
-      ["the cluster's token", `{"cmdline":["etcd","--initial-cluster-token","${TOKEN}"]}`, 'own'],
-      ["the node's member ID", 'etcd_server_id{server_id="8e9e05c52164694d"} 1', 'own'],
-      ['another token', '{"cmdline":["etcd","--initial-cluster-token=shop-77"]}', 'outside'],
-      ['another member ID', 'etcd_server_id{server_id="91bc3c398fb3c146"} 1', 'outside'],
-      ["only the node's name", '{"cmdline":["etcd","--name","n1"]}', 'outside'],
-    ])(
-      'is judged by its page, and not by the report, if that shows %s',
-      async (_, page, server) => {
-        const node = await idleNode((await servePage(page)).port);
-        expect(await identifyServer(node, false)).toBe(server);
-        expect(await identifyServer(node, true)).toBe(server);
-      },
-    );
+describe.runIf(isLinux)('a server of another process', () => {
+  it.each([
+    ["the cluster's token", `{"cmdline":["etcd","--initial-cluster-token","${TOKEN}"]}`, 'own'],
+    ["the node's member ID", 'etcd_server_id{server_id="8e9e05c52164694d"} 1', 'own'],
+    ['another token', '{"cmdline":["etcd","--initial-cluster-token=shop-77"]}', 'outside'],
+    ['another member ID', 'etcd_server_id{server_id="91bc3c398fb3c146"} 1', 'outside'],
+    ["only the node's name", '{"cmdline":["etcd","--name","n1"]}', 'outside'],
+  ])('is judged by its page, and not by the report, if that shows %s', async (_, page, server) => {
+    const node = await idleNode((await servePage(page)).port);
+    expect(await identifyServer(node, false)).toBe(server);
+    expect(await identifyServer(node, true)).toBe(server);
+  });
 
-    it('is outside if it does not speak HTTP', async () => {
-      const { port } = await listen(createServer((socket) => socket.destroy()));
-      expect(await identifyServer(await idleNode(port), false)).toBe('outside');
-    });
+  it.each([
+    ['an initial member', [0x8e9e05c52164694dn, 7n], 'own'],
+    ['only strangers', [5n, 7n], 'outside'],
+    ['an initial member, but not the server', [0x8e9e05c52164694dn, 77n], 'outside'],
+  ])('has joined the cluster or not if the peer port lists %s', async (_, ids, server) => {
+    const node = await idleNode((await servePage('etcd_server_id{server_id="7"} 1')).port);
+    const peer = await servePage(`[${ids.map((id) => `{"id":${id},"name":"n"}`)}]`);
+    expect(await identifyServer({ ...node, peerPort: peer.port }, false)).toBe(server);
+  });
 
-    it("is the node only if its certificate is from the cluster's CA", async () => {
-      const [own, other] = [await serveTls(), await serveTls()];
-      const node = { ...(await idleNode(own.port)), caFile: own.caFile };
-      expect(await identifyServer(node, false)).toBe('own');
-      expect(await identifyServer({ ...node, port: other.port }, false)).toBe('outside');
-    });
+  it('is outside if it is a copy of the node in another data folder', async () => {
+    const [node, copy] = [await idleNode((await servePage(TOKEN)).port), await tempDir()];
+    mkdirSync(join(copy, 'data', 'member'), { recursive: true });
+    const fd = openSync(join(copy, 'data', 'member', 'db'), 'w');
+    onTestFinished(() => closeSync(fd));
+    expect(await identifyServer(node, false)).toBe('own');
+    writeFileSync(join(copy, PID_FILE), '');
+    expect(await identifyServer(node, false)).toBe('outside');
+  });
 
-    it('is judged by the report while it has no quorum, with and without TLS', async () => {
-      const [node, { caFile }] = [await idleNode((await serveNothing()).port), await serveTls()];
-      const servers = [node, { ...node, caFile }].flatMap((one) => [
-        identifyServer(one, true),
-        identifyServer(one, false),
-      ]);
-      expect(await Promise.all(servers)).toEqual(['own', 'none', 'own', 'none']);
-    });
-  },
-);
+  it('is outside if it responds in another protocol', async () => {
+    const respond = (socket: Socket) =>
+      socket
+        .on('error', () => {})
+        .resume()
+        .end('\0\0\0\x04');
+    const { port } = await listen(createServer(respond));
+    expect(await identifyServer(await idleNode(port), false)).toBe('outside');
+  });
 
-it.runIf(process.platform === 'linux')(
-  "needs no sign from a server that the node's process runs",
-  async () => {
-    const node = await idleNode((await servePage('')).port);
-    expect(await identifyServer({ ...node, pid: process.pid }, false)).toBe('own');
-  },
-);
+  it("is the node only if its certificate is from the cluster's CA", async () => {
+    const [own, other] = [await serveTls(), await serveTls()];
+    const node = { ...(await idleNode(own.port)), caFile: own.caFile };
+    expect(await identifyServer(node, false)).toBe('own');
+    expect(await identifyServer({ ...node, port: other.port }, false)).toBe('outside');
+  });
+
+  it.each([
+    ['has no quorum', serveNothing],
+    ['forwards to a closed port', () => listen(createServer((socket) => socket.destroy()))],
+  ])('is awaited while it %s, with and without TLS', async (_, serve) => {
+    const [node, { caFile }] = [await idleNode((await serve()).port), await serveTls()];
+    const servers = [node, { ...node, caFile }].map((one) => identifyServer(one, true));
+    expect(await Promise.all(servers)).toEqual(['none', 'none']);
+  });
+});
+
+it.runIf(isLinux)("needs no sign from a server that the node's process runs", async () => {
+  const node = await idleNode((await servePage('')).port);
+  expect(await identifyServer({ ...node, pid: process.pid }, false)).toBe('own');
+});

@@ -3,14 +3,17 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { systemErrorCode } from '#base/errors.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import { LOOPBACK } from './layout.ts';
-import { holdsPort, type NodeOnPort } from './ports/holds-port.ts';
+import { holdsPort, isHeldByAnyNode, type NodeOnPort } from './ports/holds-port.ts';
 
 const TIMEOUT_MS = 1_000;
 
 export interface NodeIdentity extends NodeOnPort {
-  peerUrl: string;
+  peerPort: number;
+  /** The peer URLs of all nodes of the cluster. */
+  peerUrls: string[];
   /** The cluster's --initial-cluster-token. */
   token: string;
   /** The cluster's own CA, if the node uses TLS. */
@@ -24,47 +27,68 @@ export interface NodeIdentity extends NodeOnPort {
 export type Server = 'own' | 'none' | 'outside' | 'unknown';
 
 /**
- * The node's report decides wherever a check has no result. It is not enough by itself, because a wrapper may have moved etcd
- * to another port, and failed to forward this one.
+ * `isPresumed` decides if the system does not show who holds the port. etcd's report can be no more than that, because a
+ * wrapper may have moved etcd to another port, and failed to forward this one.
  */
-export async function identifyServer(node: NodeIdentity, hasReported: boolean): Promise<Server> {
+export async function identifyServer(node: NodeIdentity, isPresumed: boolean): Promise<Server> {
   if (!(await accepts(node.port))) return 'none';
   const isHeld = await holdsPort(node);
-  if (isHeld ?? hasReported) return 'own';
-  const isShown = await showsNode(node);
-  if (isShown ?? hasReported) return 'own';
+  if (isHeld ?? isPresumed) return 'own';
+  const isShown = await showsCluster(node);
+  // A copy of the data folder shows the same token, member IDs and certificate.
+  if (isShown && (isHeld === null || !(await isHeldByAnyNode(node.port)))) return 'own';
   if (isHeld === null) return 'unknown';
   return isShown === null ? 'none' : 'outside';
 }
 
 /**
- * Returns whether the server shows the cluster's certificate, the token among its arguments, or the node's member ID. Returns
- * null after a timeout, because etcd responds only once it has loaded its data and has a quorum.
+ * Returns whether the server shows the cluster's certificate, its token, or one of its member IDs. Returns null if it does
+ * not respond, like etcd without a quorum, or a port forwarder whose etcd is not running yet.
  */
-async function showsNode({ port, peerUrl, token, caFile }: NodeIdentity): Promise<boolean | null> {
+async function showsCluster(node: NodeIdentity): Promise<boolean | null> {
+  const { port, token, caFile } = node;
   if (caFile !== null) return accepts(port, caFile);
-  const hasToken = await pageIncludes(port, '/debug/vars', token);
-  if (hasToken !== false) return hasToken;
-  // A wrapper may pass the token in a variable or a file. etcd derives the ID of an initial member from it.
-  const id = createHash('sha1').update(peerUrl).update(token).digest().readBigUInt64BE();
-  return pageIncludes(port, '/metrics', `server_id="${id.toString(16)}"`);
+  // This page lists etcd's arguments.
+  const variables = await readPage(port, '/debug/vars');
+  return variables === null ? null : variables.includes(token) || showsMemberId(node);
 }
 
-/** Returns null after a timeout. */
-async function pageIncludes(port: number, path: string, text: string): Promise<boolean | null> {
+/**
+ * A wrapper may pass the token in a variable or a file. etcd derives the IDs of the initial members from it, and a member
+ * that joined later lists those beside its own.
+ */
+async function showsMemberId({ port, peerPort, peerUrls, token }: NodeIdentity): Promise<boolean> {
+  const hex = /server_id="([0-9a-f]+)"/.exec((await readPage(port, '/metrics')) ?? '')?.[1];
+  if (hex === undefined) return false;
+  const id = BigInt(`0x${hex}`);
+  const initialIds = peerUrls.map((url) =>
+    createHash('sha1').update(url).update(token).digest().readBigUInt64BE(),
+  );
+  if (initialIds.includes(id)) return true;
+  const members = (await readPage(peerPort, '/members')) ?? '';
+  const isListed = (member: bigint) => members.includes(`"id":${member},`);
+  return isListed(id) && initialIds.some(isListed);
+}
+
+/** Returns null without a response, and an empty page if the response is not HTTP. */
+async function readPage(port: number, path: string): Promise<string | null> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   try {
     const url = `http://${LOOPBACK}:${port}${path}`;
-    const response = await fetch(url, { redirect: 'manual', signal });
-    return (await response.text()).includes(text);
-  } catch {
-    return signal.aborted ? null : false;
+    return await (await fetch(url, { redirect: 'manual', signal })).text();
+  } catch (error) {
+    const cause = error instanceof Error ? error.cause : undefined;
+    return signal.aborted || isClosed(cause) ? null : '';
   }
+}
+
+function isClosed(error: unknown): boolean {
+  return ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'].includes(systemErrorCode(error) ?? '');
 }
 
 /**
  * Returns whether the loopback port accepts a connection, and with `caFile`, whether it has a certificate from that CA.
- * Returns null after a timeout.
+ * Returns null without a response.
  */
 export function accepts(port: number, caFile?: string): Promise<boolean | null> {
   return new Promise<boolean | null>((resolve) => {
@@ -78,6 +102,6 @@ export function accepts(port: number, caFile?: string): Promise<boolean | null> 
     };
     socket.once(caFile ? 'secureConnect' : 'connect', () => finish(!isSelfConnected(socket)));
     socket.once('timeout', () => finish(null));
-    socket.once('error', () => finish(false));
+    socket.once('error', (error) => finish(isClosed(error) ? null : false));
   }).catch(() => false);
 }

@@ -82,6 +82,11 @@ export async function hasOpen(pid: number, file: string): Promise<boolean> {
   return (await Promise.all(open)).includes(wanted);
 }
 
+/** Returns the paths of a process's open files. */
+export function openFilesOf(pid: number): string[] {
+  return namesIn(`/proc/${pid}/fd`).map((fd) => targetOf(`/proc/${pid}/fd/${fd}`));
+}
+
 export async function commandOf(pid: number): Promise<string> {
   const command = (await argumentsOf(pid)).join(' ').trim();
   if (command === '') return 'unknown command';

@@ -4,9 +4,10 @@ import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
+import { PID_FILE } from '../layout.ts';
 import { tempDir } from '../testing/fixtures.ts';
 import { servePage } from '../testing/starting-node.ts';
-import { holdsPort } from './holds-port.ts';
+import { holdsPort, isHeldByAnyNode } from './holds-port.ts';
 
 // Root may inspect every process, so the denial is injected. The modules are fresh, because other tests share this process.
 vi.resetModules();
@@ -75,6 +76,16 @@ it.each(PLATFORMS)(
     expect(await holdsPort({ ...node, port }, platform)).toBe(true);
   },
 );
+
+it.each(PLATFORMS)("recognizes any node's server by its data, as on %s", async (platform) => {
+  const [nodeDir, { port }] = [await tempDir(), await servePage('')];
+  mkdirSync(join(nodeDir, 'data', 'member'), { recursive: true });
+  writeFileSync(join(nodeDir, PID_FILE), '');
+  expect(await isHeldByAnyNode(port, platform)).toBe(false);
+  const fd = openSync(join(nodeDir, 'data', 'member', 'db'), 'w');
+  onTestFinished(() => closeSync(fd));
+  expect(await isHeldByAnyNode(port, platform)).toBe(true);
+});
 
 it.runIf(canUnshare)('has no result if the node runs in a network namespace', async () => {
   const { pid } = await startScript("unshare -rn sh -c 'echo 1; exec sleep 600'; exit");

@@ -4,13 +4,20 @@
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { readdir, readlink, realpath } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
-import { argumentsOf, hasOpen, heldSockets, processIds } from '#base/processes/proc-net.ts';
-import { LOOPBACK } from '../layout.ts';
+import {
+  argumentsOf,
+  hasOpen,
+  heldSockets,
+  openFilesOf,
+  processIds,
+} from '#base/processes/proc-net.ts';
+import { LOOPBACK, PID_FILE } from '../layout.ts';
 import { findPortOwner, listeningSockets } from './port-owner.ts';
 
 const LSOF_TIMEOUT_MS = 5_000;
@@ -18,6 +25,8 @@ const LSOF_TIMEOUT_MS = 5_000;
 const DATABASE_FILE = 'member/snap/db';
 /** Finds an absolute data folder in arguments that are separated by NUL. */
 const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
+/** Finds a node's folder in the path of one of its data files. */
+const NODE_DIR_OF_FILE = /^(\/.*)\/[^/]+\/member\//;
 
 export interface NodeOnPort {
   pid: number;
@@ -46,6 +55,27 @@ export async function holdsPort(
   // A wrapper may also pass the data folder in a variable or a file, or mount it at another path.
   if (owner !== null) return hasOpen(owner.pid, join(node.dataDir, DATABASE_FILE));
   return isHidden || (inodes.size === 0 && !(await listsSockets())) ? null : false;
+}
+
+/** Returns whether a port's server visibly uses the data of a running node, in whichever data folder of Raftdeck. */
+export async function isHeldByAnyNode(
+  port: number,
+  platform: NodeJS.Platform = process.platform,
+): Promise<boolean> {
+  const nodeDirs = (await filesOfServer(port, platform)).flatMap(
+    (file) => NODE_DIR_OF_FILE.exec(file)?.[1] ?? [],
+  );
+  return nodeDirs.some((dir) => existsSync(join(dir, PID_FILE)));
+}
+
+async function filesOfServer(port: number, platform: NodeJS.Platform): Promise<string[]> {
+  if (platform === 'linux') {
+    const owner = await findPortOwner(port);
+    return owner === null ? [] : openFilesOf(owner.pid);
+  }
+  const [server] = (await lsof('-t', `-iTCP:${port}`, '-sTCP:LISTEN')) ?? [];
+  const fields = server === undefined ? null : await lsof('-Fn', `-p${server}`);
+  return (fields ?? []).map((field) => field.slice(1));
 }
 
 async function isInOtherNetwork(pid: number): Promise<boolean> {
@@ -94,19 +124,19 @@ async function hidesSockets(pid: number): Promise<boolean> {
 
 /** The server is in the process group that the node leads, or has the node's database open. */
 async function holdsPortByLsof({ pid, port, dataDir }: NodeOnPort): Promise<boolean | null> {
-  const listening = [`-iTCP:${port}`, '-sTCP:LISTEN'];
+  const listening = ['-t', `-iTCP:${port}`, '-sTCP:LISTEN'];
   const inGroup = await lsof(`-g${pid}`, ...listening);
   if (inGroup === null) return null;
   if (inGroup.length > 0) return true;
   const servers = (await lsof(...listening)) ?? [];
   if (servers.length === 0) return false;
-  const users = await lsof(`-p${servers.join()}`, '--', join(dataDir, DATABASE_FILE));
+  const users = await lsof('-t', `-p${servers.join()}`, '--', join(dataDir, DATABASE_FILE));
   return users !== null && users.length > 0;
 }
 
-/** Returns the pids that match all filters, or null after an error. lsof exits with 1 and prints nothing if none does. */
+/** Returns the lines about what matches all filters, or null after an error. lsof exits with 1 and prints nothing if nothing does. */
 function lsof(...filters: string[]): Promise<string[] | null> {
-  const args = ['-nPwt', '-a', ...filters];
+  const args = ['-nPw', '-a', ...filters];
   return new Promise((resolve) => {
     execFile('lsof', args, { timeout: LSOF_TIMEOUT_MS }, (error, stdout, stderr) => {
       if (stdout !== '') resolve(stdout.trim().split('\n'));

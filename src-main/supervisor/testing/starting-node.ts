@@ -34,12 +34,6 @@ export async function idleNode(port: number): Promise<NodeIdentity> {
   onTestFinished(() => void child.kill('SIGKILL'));
   await once(child, 'spawn');
   const pid = child.pid ?? Number.NaN;
-  return {
-    pid,
-    port,
-    dataDir: '/data',
-    peerUrl: 'http://localhost:2380',
-    token: TOKEN,
-    caFile: null,
-  };
+  const peerUrls = ['http://localhost:2380', 'http://localhost:2382'];
+  return { pid, port, peerPort: port, peerUrls, dataDir: '/data', token: TOKEN, caFile: null };
 }

@@ -102,6 +102,8 @@ export class NodeSupervisor {
   #logOffset = 0;
   #disposed = false;
   #isObserver = false;
+  /** A relaunch has shown that another server has the port of the current process. */
+  #isPortTaken = false;
   /** Serializes start, stop and restart. */
   readonly #commands = new Sequencer();
   #ended: Promise<void> = Promise.resolve();
@@ -251,7 +253,7 @@ export class NodeSupervisor {
     this.#options.onChange();
   }
 
-  async #launch(): Promise<void> {
+  async #launch(isPortTaken = false): Promise<void> {
     const { cluster, node, paths, launcher, tail, withPortLock, prepare } = this.#options;
     await mkdir(paths.nodeDir, { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.dataDir), { recursive: true, mode: 0o700 });
@@ -267,7 +269,8 @@ export class NodeSupervisor {
     const command = [spec.program.path, ...spec.args];
     const child = await withPortLock(async () => {
       await prepare();
-      await checkPorts(cluster(), [node]);
+      this.#isPortTaken = isPortTaken;
+      if (!isPortTaken) await checkPorts(cluster(), [node]);
       this.#enter('starting');
       await this.#tolerate(writeLaunchMark(paths.pidFile, command));
       if (this.#isShuttingDown()) {
@@ -275,7 +278,7 @@ export class NodeSupervisor {
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
       this.#hasControl = command.includes(CONTROL_FLAG);
-      const canReport = expectReport(paths, this.#hasControl);
+      const canReport = isPortTaken || expectReport(paths, this.#hasControl);
       const launched = await launcher.launch(spec);
       this.#command = command;
       this.#attach(launched, canReport);
@@ -382,25 +385,24 @@ export class NodeSupervisor {
 
   /**
    * Restarts a starting node, to find out whether the server on its port is its own. A service that its wrapper has started
-   * stops with it. Another server stays, and the launch then fails because the port is in use.
+   * stops with it. Another server stays, and the node is launched even so, because that server may leave before etcd binds.
    */
   async #relaunch(child: ChildHandle): Promise<void> {
     const { node, paths, clock, stopDeadlineMs, withPortLock, logger } = this.#options;
     const isStarting = () => this.#state === 'starting' && !this.#isShuttingDown();
-    if (this.#isObserver || this.#paused) return;
+    if (this.#isObserver || this.#paused || this.#isPortTaken) return;
     try {
       // The lock keeps others from finding the port in use while the node's own server stops.
-      const isStopped = await withPortLock(async () => {
-        if (this.#child !== child || !isStarting() || !terminateGroup(child)) return false;
+      const isReleased = await withPortLock(async () => {
+        if (this.#child !== child || !isStarting() || !terminateGroup(child)) return null;
         logger.warn('restarting the node to identify the server on its port', { node: node.name });
         this.#requestedExit = 'relaunch';
         this.#cancelReadiness();
         const hasExited = await settlesWithin(stopDeadlineMs, this.#ended, clock);
         if (!hasExited) await this.#forceExit(child);
-        await trustIfReleased(child, node.clientPort, paths, clock);
-        return true;
+        return trustIfReleased(child, node.clientPort, paths, clock);
       });
-      if (isStopped && isStarting()) await this.#launch();
+      if (isReleased !== null && isStarting()) await this.#launch(!isReleased);
     } catch (error) {
       this.#noteFailedStart(error);
       this.#enter('crashed');

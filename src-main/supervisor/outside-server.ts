@@ -22,21 +22,22 @@ export function terminateGroup({ pid }: ChildHandle): boolean {
   }
 }
 
-/** If the port closes after the exit of its wrapper, records that an accepted connection decides for this node from now on. */
+/** Returns whether the port closes after the exit of its wrapper. If so, an accepted connection decides for this node from now on. */
 export async function trustIfReleased(
   wrapper: ChildHandle,
   port: number,
   paths: NodePaths,
   clock: Clock,
-): Promise<void> {
+): Promise<boolean> {
   const { signal } = await new Promise<ChildExit>((resolve) => wrapper.onExit(resolve));
   await sleep(POLL_MS, clock);
   // Without a handler for the signal, and without a program that is still at work, the wrapper stops nothing later.
   const waitMs = signal === null || isAlive(-wrapper.pid) ? PORT_RELEASE_MS : 0;
   const deadlineMs = clock.nowMs() + waitMs;
   while ((await accepts(port)) !== false) {
-    if (clock.nowMs() >= deadlineMs) return;
+    if (clock.nowMs() >= deadlineMs) return false;
     await sleep(POLL_MS, clock);
   }
   await writeFile(paths.outsideServerFile, '');
+  return true;
 }

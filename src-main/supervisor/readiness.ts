@@ -1,6 +1,6 @@
 /**
  * Decides when a node listens. An accepted connection is not enough, because another server may have taken the port since the
- * launch. Missing evidence delays the start. Only the check of the ports before a launch rejects it.
+ * launch. Missing evidence keeps the node starting. Only its exit, or the check of the ports before a launch, fails the start.
  */
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -22,7 +22,7 @@ const PORT_IN_USE = { code: 1, stderr: expect.stringContaining('in use') };
 async function withSlowEtcd(etcd: string | undefined) {
   const space = await workspace();
   const [hold, held] = [join(space.dir, 'hold'), join(space.dir, 'held')];
-  const wait = `while [ -e '${hold}' ]; do touch '${held}'; sleep 0.05; done`;
+  const wait = `while [ -e '${hold}' ]; do echo $$ > '${held}'; sleep 0.05; done`;
   const script = `#!/bin/sh\ncase "$*" in *--name*) ${wait};; esac\nexec '${etcd}' "$@"\n`;
   await writeFile(join(space.dir, 'etcd'), script, { mode: 0o755 });
 
@@ -46,8 +46,13 @@ async function withSlowEtcd(etcd: string | undefined) {
     };
     return { exit: slow.exit, stopOther };
   };
+  const untilRelaunched = async () => {
+    const heldPid = () => readFileSync(held, 'utf8') || false;
+    const first = await until('the wrapper has written its pid', heldPid);
+    await until('the wrapper runs again', () => (heldPid() || first) !== first);
+  };
   const create = `clusters create shop --nodes 1 --port ${space.port} --engine ./etcd`;
-  return { ...space, create, runHeld, takePort, release: () => rm(hold) };
+  return { ...space, create, runHeld, takePort, untilRelaunched, release: () => rm(hold) };
 }
 
 describe.each(etcdVersions())('etcd $version', inFull, ({ path }) => {
@@ -107,14 +112,26 @@ async function withAnonymousEtcd(isService: boolean) {
 
 describe.skipIf(!ETCD)('an etcd binary', inFull, () => {
   it.each(['bundled', ETCD])(
-    'is not mistaken for a cluster of %s on its port, however long it takes to launch',
+    'is not mistaken for a cluster of %s that keeps its port through the restart',
     async (engine) => {
-      const { create, takePort } = await withSlowEtcd(ETCD);
+      const { create, takePort, untilRelaunched, release } = await withSlowEtcd(ETCD);
       const { exit, stopOther } = await takePort(create, engine);
+      await untilRelaunched();
+      await release();
       expect(await exit).toMatchObject(PORT_IN_USE);
       await stopOther();
     },
   );
+
+  it('starts if the other server leaves its port after the restart', async () => {
+    const { create, takePort, untilRelaunched, release, folder } = await withSlowEtcd(ETCD);
+    const { exit, stopOther } = await takePort(create, ETCD);
+    await untilRelaunched();
+    await stopOther();
+    await release();
+    expect(await exit).toMatchObject({ code: 0, stdout: expect.stringContaining('healthy') });
+    expect(existsSync(join(folder, 'nodes/n1/data/member'))).toBe(true);
+  });
 
   it('sends no write to the server that takes its port after nodes start has exited', async () => {
     const { ok, fails, mode, port, create, takePort, release } = await withSlowEtcd(ETCD);

@@ -46,7 +46,7 @@ describe.runIf(isLinux)('a server of another process', () => {
     ['an initial member', [0x8e9e05c52164694dn, 7n], 'own'],
     ['only strangers', [5n, 7n], 'outside'],
     ['an initial member, but not the server', [0x8e9e05c52164694dn, 77n], 'outside'],
-  ])('has joined the cluster or not if the peer port lists %s', async (_, ids, server) => {
+  ])('is judged by the list of members if its peer port lists %s', async (_, ids, server) => {
     const node = await idleNode((await servePage('etcd_server_id{server_id="7"} 1')).port);
     const peer = await servePage(`[${ids.map((id) => `{"id":${id},"name":"n"}`)}]`);
     expect(await identifyServer({ ...node, peerPort: peer.port }, false)).toBe(server);

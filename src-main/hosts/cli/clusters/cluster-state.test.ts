@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
-import { listTable, waitForStart } from './cluster-state.ts';
+import { leaderBy, listTable, waitForStart } from './cluster-state.ts';
 
 /** Returns a client whose cluster has a quorum, while its third node passes through these states. */
 function clientWith(states: string[]): ContractClient {
@@ -68,5 +68,26 @@ it.each([
       '\n',
     );
     expect(row?.split(/ {2,}/)[1]).toBe(text);
+  },
+);
+
+it.each([
+  ['was relaunched during the wait', 20_000, 0, true],
+  ['was launched before the wait', 61_000, 0, false],
+  ['was restarted after a crash', 20_000, 1, false],
+])(
+  'a start waits longer only for a relaunch, if its node %s',
+  async (_, ageMs, restarts, getsMoreTime) => {
+    const process = { state: 'starting', restarts, startedAtMs: Date.now() - ageMs };
+    const cluster = { name: 'dev', kind: 'local', engine: 'binary', health: 'starting' };
+    const overviews = [null, 'n1'].map((leader) => ({
+      cluster,
+      leader,
+      quorum: 1,
+      nodes: [{ name: 'n1', process }],
+    }));
+    const waitFor = async () => overviews.shift() as unknown as ClusterOverview;
+    const outcome = await leaderBy(waitFor, '').then(({ leader }) => leader, String);
+    expect(outcome).toEqual(getsMoreTime ? 'n1' : expect.stringContaining('dev has no leader'));
   },
 );

@@ -1,5 +1,5 @@
 /**
- * Tells a service that a node's wrapper has started from another server on the node's port. Both can lack every sign of the
+ * Distinguishes a service that a node's wrapper has started from another server on the node's port. Both can lack every sign of the
  * node, but only the service stops with the wrapper.
  */
 import { writeFile } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
  * Inspects processes for evidence that a node listens on its port. The inspection misses a node behind a forwarded port, or
- * after a change of group, so the result false must not keep a node from starting by itself. See server-identity.ts.
+ * after a change of group, so the result false alone must not keep a node from starting. See server-identity.ts.
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';

@@ -299,9 +299,11 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
     await putTwoKeys('r/');
     await client.call('nodes.kill', { clusterId, node: 'n1' });
     await client.call('nodes.kill', { clusterId, node: 'n2' });
+    // Until every member has been polled again, the health is "starting", and the roles are those of the last poll.
     const overview = await client.overviewWhere(
       'dev',
-      (o) => o.noLeaderSinceMs !== null && o.nodes[2]?.role === 'candidate',
+      ({ cluster, noLeaderSinceMs, nodes }) =>
+        cluster.health !== 'starting' && noLeaderSinceMs !== null && nodes[2]?.role === 'candidate',
       'the last one is alone',
     );
     expect(overview.cluster.health).toBe('noQuorum');

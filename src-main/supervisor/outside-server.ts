@@ -22,7 +22,7 @@ export function terminateGroup({ pid }: ChildHandle): boolean {
   }
 }
 
-/** Returns whether the port closes after the exit of its wrapper. If so, an accepted connection decides for this node from now on. */
+/** Returns whether the port closes after the exit of its wrapper. If so, an outside server counts as this node from now on. */
 export async function trustIfReleased(
   wrapper: ChildHandle,
   port: number,

@@ -135,6 +135,14 @@ describe.runIf(process.platform === 'linux')('an outside server', () => {
     expect(await isListening(node, 0)).toBe(true);
   });
 
+  it('is no longer trusted once the node has been identified', async () => {
+    const { node, paths } = await launched('shop-77');
+    writeFileSync(paths.outsideServerFile, '');
+    expect(await isListening({ ...node, pid: process.pid }, AN_HOUR_MS)).toBe(true);
+    expectReport(paths, false);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+  });
+
   /** Stops a wrapper with this trap, and returns whether the next launch trusts any server. */
   async function isTrustedAfter(trap: string, closeAfterMs: number | null): Promise<boolean> {
     const { node, paths, close } = await launched('shop-77');

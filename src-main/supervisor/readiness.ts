@@ -41,14 +41,13 @@ function reportFilesOf(paths: NodePaths, hasControl: boolean): string[] {
 }
 
 /**
- * Marks a node as starting, so that the server on its port is identified, unless its wrapper is known to prevent that. Removes
- * the report of a killed process, and returns false if that fails, as when root runs etcd. Call it only while the node's
- * ports are free, because a running etcd needs its file.
+ * Marks a node as starting, so that the server on its port is identified. Removes the report of a killed process, and returns
+ * false if that fails, as when root runs etcd. Call it only while the node's ports are free, because a running etcd needs its file.
  */
 export function expectReport(paths: NodePaths, hasControl: boolean): boolean {
   const reportFiles = reportFilesOf(paths, hasControl);
   for (const file of reportFiles) setFile(file, false);
-  setFile(paths.startingFile, !existsSync(paths.outsideServerFile));
+  setFile(paths.startingFile, true);
   return hasReported(reportFiles) === false;
 }
 
@@ -98,7 +97,10 @@ async function checkServer(node: StartingNode, waitedMs: number): Promise<Server
   if (!existsSync(paths.startingFile)) return reported || (await accepts(port)) ? 'own' : 'none';
   // Our node is probed only if it may be unable to create its report.
   if (hasControl && waitedMs < REPORT_DUE_MS) return 'none';
-  return identifyServer(node, reported || !canReport || !isReportExpected(paths));
+  const server = await identifyServer(node, reported || !canReport || !isReportExpected(paths));
+  // A node that can be identified needs no trust. It got that because another server left during its restart.
+  if (server === 'own') setFile(paths.outsideServerFile, false);
+  return server === 'outside' && existsSync(paths.outsideServerFile) ? 'own' : server;
 }
 
 /** A wrapper script may keep etcd's data elsewhere. Windows runs no such script, and elsewhere an earlier start shows it. */

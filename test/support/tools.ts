@@ -5,10 +5,11 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ownPorts } from '#base/testing/free-ports.ts';
 import { withTimeToLogIn } from '#remote/testing/etcdctl.ts';
+import { TRIAL_PORT_OFFSET } from '#supervisor/ports/ports.ts';
 import { addProgramsToPath, programPath } from './programs/find.mjs';
 
 /** Outside the ranges of `freeBasePort` and `raftdeck up`, and below the ephemeral ports. */
-const APP_PORTS = [24_100, 32_100] as const;
+const APP_PORTS = [24_100, 28_100] as const;
 /** Raftdeck searches for free ports in steps of this size. */
 const APP_PORTS_STEP = 10;
 /** The most clusters that one app has in a test. */
@@ -116,7 +117,9 @@ const firstStep = Math.random();
  */
 export function appEnv(): NodeJS.ProcessEnv {
   const [from, to] = ownPorts(...APP_PORTS);
-  const steps = Math.floor((to - from) / APP_PORTS_STEP);
+  // Trial nodes take the ports at this distance, so those belong to no worker.
+  const gap = from - APP_PORTS[0] < TRIAL_PORT_OFFSET ? 0 : TRIAL_PORT_OFFSET;
+  const steps = Math.floor((to - from) / APP_PORTS_STEP) - CLUSTERS_PER_APP + 1;
   const step = (Math.floor(firstStep * steps) + CLUSTERS_PER_APP * appsStarted++) % steps;
-  return { ...process.env, RAFTDECK_BASE_PORT: String(from + APP_PORTS_STEP * step) };
+  return { ...process.env, RAFTDECK_BASE_PORT: String(from + gap + APP_PORTS_STEP * step) };
 }

@@ -10,6 +10,8 @@ import { findPortOwner } from './port-owner.ts';
 
 /** The default first port of `raftdeck up`. It differs from that of the app's clusters, so that both can run together. */
 export const UP_BASE_PORT = 23_790;
+/** Trial nodes use ports beyond those that saved clusters get by default, because an application may be waiting for one of those. */
+export const TRIAL_PORT_OFFSET = 2_000;
 /** The distance between candidate base ports. Larger clusters use a multiple of it. */
 const BLOCK_STEP = 10;
 const MAX_BLOCKS_TRIED = 200;

@@ -17,12 +17,10 @@ import {
 } from '#supervisor/definition.ts';
 import type { Launcher } from '#supervisor/launcher.ts';
 import { describeExit } from '#supervisor/node-state.ts';
-import { appBasePort, findFreeBlock } from '#supervisor/ports/ports.ts';
+import { appBasePort, findFreeBlock, TRIAL_PORT_OFFSET } from '#supervisor/ports/ports.ts';
 import { failure } from '../../shared/errors.ts';
 
 const FOLDER_PREFIX = '.trial-node-';
-/** Beyond the ports that saved clusters get by default, because an application may be waiting for one of those. */
-const PORT_OFFSET = 2_000;
 /** The ports of this process's trials, which may not be bound yet. */
 const chosenPorts = new Set<number>();
 const portLock = new Sequencer();
@@ -81,7 +79,7 @@ export function withTrialNode<T>(
 
 function choosePort(): Promise<number> {
   return portLock.take(async () => {
-    const port = await findFreeBlock(1, appBasePort() + PORT_OFFSET, chosenPorts);
+    const port = await findFreeBlock(1, appBasePort() + TRIAL_PORT_OFFSET, chosenPorts);
     chosenPorts.add(port);
     return port;
   });

@@ -18,7 +18,7 @@ export interface NodePaths {
   pidFile: string;
   /** Exists from a launch until the node is seen listening. Only then must the server on its port be identified. */
   startingFile: string;
-  /** Exists if the node's wrapper is known to start a server that cannot be identified. */
+  /** Exists if the node's wrapper is known to start a service. Holds its member ID, or nothing if that is not constant. */
   outsideServerFile: string;
   stderrFile: string;
   logFile: string;

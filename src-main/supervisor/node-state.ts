@@ -36,6 +36,8 @@ export interface NodeSnapshot {
   adopted: boolean;
   /** The process is paused and does not respond. */
   paused: boolean;
+  /** The node is starting, and may be restarted to find out whether the server on its port is its own. */
+  isIdentifying?: true;
   /** The number of automatic restarts since the last requested start. */
   restarts: number;
   nextRestartAtMs: number | null;

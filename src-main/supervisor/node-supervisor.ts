@@ -17,13 +17,20 @@ import type { LogTail } from './logs/log-tail.ts';
 import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
 import { type NodeProcess, pause, prepareControl, requestStop, resume } from './node-commands.ts';
 import { describeExit, type NodeExit, type NodeSnapshot, type NodeState } from './node-state.ts';
-import { terminateGroup, trustIfReleased } from './outside-server.ts';
+import { ServiceCheck } from './outside-server.ts';
 import { checkPorts } from './ports/ports.ts';
 import { AdoptedChild } from './processes/adopted-child.ts';
 import { findOrphan, type Orphan, stateUnknown } from './processes/orphans.ts';
 import { removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
 import type { RestartPolicy } from './processes/restart-policy.ts';
-import { expectReport, isListening, type StartingNode, whenListening } from './readiness.ts';
+import {
+  expectReport,
+  isListening,
+  type StartingNode,
+  type WaitProgress,
+  whenListening,
+} from './readiness.ts';
+import { memberIdAt } from './server-identity.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
@@ -102,8 +109,8 @@ export class NodeSupervisor {
   #logOffset = 0;
   #disposed = false;
   #isObserver = false;
-  /** A relaunch has shown that another server has the port of the current process. */
-  #isPortTaken = false;
+  /** A relaunch keeps this, and every other launch replaces it. */
+  #serviceCheck = new ServiceCheck();
   /** Serializes start, stop and restart. */
   readonly #commands = new Sequencer();
   #ended: Promise<void> = Promise.resolve();
@@ -127,6 +134,7 @@ export class NodeSupervisor {
       startedAtMs: this.#startedAtMs,
       adopted: this.#adopted,
       paused: this.#paused,
+      ...(this.#isIdentifying() && { isIdentifying: true }),
       restarts: this.#restarts,
       nextRestartAtMs: this.#nextRestartAtMs,
       lastExit: this.#lastExit,
@@ -253,8 +261,9 @@ export class NodeSupervisor {
     this.#options.onChange();
   }
 
-  async #launch(isPortTaken = false): Promise<void> {
+  async #launch(serviceCheck = new ServiceCheck()): Promise<void> {
     const { cluster, node, paths, launcher, tail, withPortLock, prepare } = this.#options;
+    this.#serviceCheck = serviceCheck;
     await mkdir(paths.nodeDir, { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.dataDir), { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.logFile), { recursive: true, mode: 0o700 });
@@ -269,8 +278,11 @@ export class NodeSupervisor {
     const command = [spec.program.path, ...spec.args];
     const child = await withPortLock(async () => {
       await prepare();
-      this.#isPortTaken = isPortTaken;
-      if (!isPortTaken) await checkPorts(cluster(), [node]);
+      await checkPorts(cluster(), [node]).catch((error: unknown) => {
+        if (!serviceCheck.hasFailed) throw error;
+        // The other server may still leave before a slow wrapper runs etcd.
+        this.#noteFailedStart(error);
+      });
       this.#enter('starting');
       await this.#tolerate(writeLaunchMark(paths.pidFile, command));
       if (this.#isShuttingDown()) {
@@ -278,7 +290,7 @@ export class NodeSupervisor {
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
       this.#hasControl = command.includes(CONTROL_FLAG);
-      const canReport = isPortTaken || expectReport(paths, this.#hasControl);
+      const canReport = serviceCheck.hasFailed || expectReport(paths, this.#hasControl);
       const launched = await launcher.launch(spec);
       this.#command = command;
       this.#attach(launched, canReport);
@@ -377,32 +389,44 @@ export class NodeSupervisor {
     else {
       this.#cancelReadiness = whenListening(this.#startingNode(child.pid, canReport), clock, {
         onListening,
-        onOutsideServer: () => void this.#commands.take(() => this.#relaunch(child)),
+        onProgress: (progress) => this.#onWaitProgress(child, progress),
       });
     }
     this.#options.onChange();
   }
 
-  /**
-   * Restarts a starting node, to find out whether the server on its port is its own. A service that its wrapper has started
-   * stops with it. Another server stays, and the node is launched even so, because that server may leave before etcd binds.
-   */
+  #onWaitProgress(child: ChildHandle, progress: WaitProgress): void {
+    const wasIdentifying = this.#isIdentifying();
+    const isDue = this.#serviceCheck.isRestartDue(progress);
+    if (isDue) void this.#commands.take(() => this.#relaunch(child));
+    if (this.#isIdentifying() !== wasIdentifying) this.#options.onChange();
+  }
+
+  #isIdentifying(): boolean {
+    if (this.#isObserver || this.#paused || this.#isShuttingDown()) return false;
+    return this.#state === 'starting' && this.#serviceCheck.isPending;
+  }
+
+  /** Restarts a starting node, to find out whether the server on its port stops with it. */
   async #relaunch(child: ChildHandle): Promise<void> {
     const { node, paths, clock, stopDeadlineMs, withPortLock, logger } = this.#options;
-    const isStarting = () => this.#state === 'starting' && !this.#isShuttingDown();
-    if (this.#isObserver || this.#paused || this.#isPortTaken) return;
+    const check = this.#serviceCheck;
     try {
       // The lock keeps others from finding the port in use while the node's own server stops.
-      const isReleased = await withPortLock(async () => {
-        if (this.#child !== child || !isStarting() || !terminateGroup(child)) return null;
+      const isStopped = await withPortLock(async () => {
+        const memberId = await memberIdAt(node.clientPort);
+        const isCurrent = this.#child === child && this.#isIdentifying();
+        if (!isCurrent || !check.stop(child, memberId)) return false;
         logger.warn('restarting the node to identify the server on its port', { node: node.name });
         this.#requestedExit = 'relaunch';
         this.#cancelReadiness();
         const hasExited = await settlesWithin(stopDeadlineMs, this.#ended, clock);
         if (!hasExited) await this.#forceExit(child);
-        return trustIfReleased(child, node.clientPort, paths, clock);
+        await check.judge(child, [node.clientPort, node.peerPort], paths, clock);
+        return true;
       });
-      if (isReleased !== null && isStarting()) await this.#launch(!isReleased);
+      const isWanted = this.#state === 'starting' && !this.#isShuttingDown();
+      if (isStopped && isWanted) await this.#launch(check);
     } catch (error) {
       this.#noteFailedStart(error);
       this.#enter('crashed');

@@ -1,12 +1,10 @@
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { controlFiles } from '#base/node-control.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { until } from '#base/testing/wait.ts';
-import { ChildProcessLauncher } from './launcher.ts';
 import { nodePaths } from './layout.ts';
-import { PORT_RELEASE_MS, terminateGroup, trustIfReleased } from './outside-server.ts';
 import {
   expectReport,
   isListening,
@@ -36,15 +34,16 @@ async function launched(token: string) {
 }
 
 function startWaiting(node: StartingNode) {
-  const [clock, onListening, onOutsideServer] = [new FakeClock(), vi.fn(), vi.fn()];
-  onTestFinished(whenListening(node, clock, { onListening, onOutsideServer }));
+  const [clock, onListening, onProgress] = [new FakeClock(), vi.fn(), vi.fn()];
+  onTestFinished(whenListening(node, clock, { onListening, onProgress }));
   const hasPolled = () => clock.pendingTimers > 0 || onListening.mock.calls.length > 0;
   /** Lets `ms` pass, and waits for the poll that follows. */
   const pollAfter = async (ms: number) => {
     await until('the last poll is complete', hasPolled);
     clock.advance(ms);
     await until('the next poll is complete', hasPolled);
-    return { listens: onListening.mock.calls.length, outside: onOutsideServer.mock.calls.length };
+    const outside = onProgress.mock.lastCall?.[0].outsideMs ?? 0;
+    return { listens: onListening.mock.calls.length, outside };
   };
   return pollAfter;
 }
@@ -120,11 +119,10 @@ describe('a report', () => {
 });
 
 describe.runIf(process.platform === 'linux')('an outside server', () => {
-  it('never counts as the node, and is announced once it is overdue', async () => {
+  it('never counts as the node, and its duration is reported', async () => {
     const { node } = await launched('shop-77');
     const pollAfter = startWaiting(node);
-    expect(await pollAfter(REPORT_DUE_MS - 1_000)).toEqual({ listens: 0, outside: 0 });
-    expect(await pollAfter(1_000)).toEqual({ listens: 0, outside: 1 });
+    expect(await pollAfter(REPORT_DUE_MS)).toEqual({ listens: 0, outside: REPORT_DUE_MS });
     expect(await pollAfter(AN_HOUR_MS)).toMatchObject({ listens: 0 });
     expect(await isListening(node, AN_HOUR_MS)).toBe(false);
   });
@@ -143,44 +141,12 @@ describe.runIf(process.platform === 'linux')('an outside server', () => {
     expect(await isListening(node, AN_HOUR_MS)).toBe(false);
   });
 
-  /** Stops a wrapper with this trap, and returns whether the next launch trusts any server. */
-  async function isTrustedAfter(trap: string, closeAfterMs: number | null): Promise<boolean> {
-    const { node, paths, close } = await launched('shop-77');
-    const wrapper = await new ChildProcessLauncher().launch({
-      program: { kind: 'binary', path: process.execPath },
-      args: ['-e', `${trap}; console.log('ready'); setInterval(() => {}, 1000)`],
-      env: {},
-      stderrFile: paths.stderrFile,
-    });
-    onTestFinished(() => wrapper.kill());
-    await until('the wrapper runs', () => readFileSync(paths.stderrFile, 'utf8') !== '');
-    expect(terminateGroup(wrapper)).toBe(true);
-    const clock = new FakeClock();
-    let isOver = false;
-    const trusted = trustIfReleased(wrapper, node.port, paths, clock).finally(() => {
-      isOver = true;
-    });
-    while (!isOver) {
-      await until('the port has been polled', () => isOver || clock.pendingTimers > 0);
-      if (clock.nowMs() === closeAfterMs) await close();
-      clock.advance(1_000);
-    }
-    await trusted;
+  it("has the cluster's token, while no etcd has opened the node's data", async () => {
+    const { node, paths, report } = await launched(TOKEN);
+    report();
     expectReport(paths, false);
-    return isListening({ ...node, port: (await servePage('shop-77')).port }, AN_HOUR_MS);
-  }
-
-  const TRAP = "process.on('SIGTERM', () => process.exit())";
-
-  it('is trusted from then on if it stops soon after the wrapper', async () => {
-    expect(await isTrustedAfter(TRAP, PORT_RELEASE_MS - 1_000)).toBe(true);
-  });
-
-  it('is not trusted if it outlives the wrapper', async () => {
-    expect(await isTrustedAfter(TRAP, null)).toBe(false);
-  });
-
-  it('is not trusted if it stops after a wrapper that cannot have stopped it', async () => {
-    expect(await isTrustedAfter('', 1_000)).toBe(false);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+    report();
+    expect(await isListening(node, 0)).toBe(true);
   });
 });

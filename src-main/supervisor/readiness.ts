@@ -3,11 +3,18 @@
  * launch. Missing evidence keeps the node starting. Only its exit, or the check of the ports before a launch, fails the start.
  */
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { controlFiles } from '#base/node-control.ts';
 import type { NodePaths } from './layout.ts';
-import { accepts, identifyServer, type NodeIdentity, type Server } from './server-identity.ts';
+import {
+  accepts,
+  identifyServer,
+  memberIdAt,
+  type NodeIdentity,
+  type Server,
+} from './server-identity.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
 const FIRST_INTERVAL_MS = 20;
@@ -24,10 +31,16 @@ export interface StartingNode extends NodeIdentity {
   canReport: boolean;
 }
 
+export interface WaitProgress {
+  waitedMs: number;
+  /** How long the port has had an outside server, which may be a service that the node's wrapper has started. */
+  outsideMs: number | null;
+}
+
 export interface ReadinessListener {
   onListening(): void;
-  /** The port's server is another one, or a service that the node's wrapper has started. The wait continues. */
-  onOutsideServer(): void;
+  /** Called after each poll that does not end the wait. */
+  onProgress(progress: WaitProgress): void;
 }
 
 /**
@@ -66,15 +79,16 @@ export function whenListening(
     const server = await checkServer(node, clock.nowMs() - startMs);
     if (cancelled) return;
     if (server !== last.server) last = { server, sinceMs: clock.nowMs() };
-    const isDue = clock.nowMs() - last.sinceMs >= REPORT_DUE_MS;
-    if (server === 'own' || (server === 'unknown' && isDue)) {
+    const unchangedMs = clock.nowMs() - last.sinceMs;
+    if (server === 'own' || (server === 'unknown' && unchangedMs >= REPORT_DUE_MS)) {
       setFile(node.paths.startingFile, false);
       listener.onListening();
       return;
     }
     cancelTimer = clock.setTimer(intervalMs, () => void attempt());
     intervalMs = Math.min(MAX_INTERVAL_MS, intervalMs * INTERVAL_GROWTH);
-    if (server === 'outside' && isDue) listener.onOutsideServer();
+    const outsideMs = server === 'outside' && !node.hasControl ? unchangedMs : null;
+    listener.onProgress({ waitedMs: clock.nowMs() - startMs, outsideMs });
   };
   void attempt();
   return () => {
@@ -92,15 +106,21 @@ export async function isListening(node: StartingNode, ageMs: number): Promise<bo
 
 async function checkServer(node: StartingNode, waitedMs: number): Promise<Server> {
   const { paths, hasControl, canReport, port } = node;
-  const reported = canReport && hasReported(reportFilesOf(paths, hasControl)) === true;
+  const reported = canReport ? hasReported(reportFilesOf(paths, hasControl)) : null;
   if (reported && hasControl) return 'own';
   if (!existsSync(paths.startingFile)) return reported || (await accepts(port)) ? 'own' : 'none';
   // Our node is probed only if it may be unable to create its report.
   if (hasControl && waitedMs < REPORT_DUE_MS) return 'none';
-  const server = await identifyServer(node, reported || !canReport || !isReportExpected(paths));
-  // A node that can be identified needs no trust. It got that because another server left during its restart.
+  const lacksReport = reported === false && !hasControl && isReportExpected(paths);
+  const server = await identifyServer(node, lacksReport);
+  // The wrapper may have been changed since it started a service.
   if (server === 'own') setFile(paths.outsideServerFile, false);
-  return server === 'outside' && existsSync(paths.outsideServerFile) ? 'own' : server;
+  return server === 'outside' && (await isKnownService(node)) ? 'own' : server;
+}
+
+async function isKnownService({ paths, port }: StartingNode): Promise<boolean> {
+  const id = await readFile(paths.outsideServerFile, 'utf8').catch(() => null);
+  return id !== null && (id === '' || id === (await memberIdAt(port)));
 }
 
 /** A wrapper script may keep etcd's data elsewhere. Windows runs no such script, and elsewhere an earlier start shows it. */

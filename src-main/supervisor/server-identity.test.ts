@@ -1,8 +1,8 @@
-import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { certificateFiles, issueCertificates } from './certificates.ts';
 import { PID_FILE } from './layout.ts';
 import { identifyServer } from './server-identity.ts';
@@ -26,7 +26,7 @@ async function serveTls() {
 it('finds no server on a closed port, even after the report', async () => {
   const { port, close } = await servePage('');
   await close();
-  expect(await identifyServer(await idleNode(port), true)).toBe('none');
+  expect(await identifyServer(await idleNode(port), false)).toBe('none');
 });
 
 describe.runIf(isLinux)('a server of another process', () => {
@@ -36,10 +36,10 @@ describe.runIf(isLinux)('a server of another process', () => {
     ['another token', '{"cmdline":["etcd","--initial-cluster-token=shop-77"]}', 'outside'],
     ['another member ID', 'etcd_server_id{server_id="91bc3c398fb3c146"} 1', 'outside'],
     ["only the node's name", '{"cmdline":["etcd","--name","n1"]}', 'outside'],
-  ])('is judged by its page, and not by the report, if that shows %s', async (_, page, server) => {
+  ])('is judged by a page that shows %s, unless the report is missing', async (_, page, server) => {
     const node = await idleNode((await servePage(page)).port);
     expect(await identifyServer(node, false)).toBe(server);
-    expect(await identifyServer(node, true)).toBe(server);
+    expect(await identifyServer(node, true)).toBe('outside');
   });
 
   it.each([
@@ -53,10 +53,10 @@ describe.runIf(isLinux)('a server of another process', () => {
   });
 
   it('is outside if it is a copy of the node in another data folder', async () => {
-    const [node, copy] = [await idleNode((await servePage(TOKEN)).port), await tempDir()];
-    mkdirSync(join(copy, 'data', 'member'), { recursive: true });
-    const fd = openSync(join(copy, 'data', 'member', 'db'), 'w');
-    onTestFinished(() => closeSync(fd));
+    const copy = join(await tempDir(), 'nodes', 'n1');
+    mkdirSync(copy, { recursive: true });
+    const cmdline = ['etcd', '--data-dir', join(copy, 'data'), '--initial-cluster-token', TOKEN];
+    const node = await idleNode((await servePage(JSON.stringify({ cmdline }))).port);
     expect(await identifyServer(node, false)).toBe('own');
     writeFileSync(join(copy, PID_FILE), '');
     expect(await identifyServer(node, false)).toBe('outside');
@@ -84,7 +84,7 @@ describe.runIf(isLinux)('a server of another process', () => {
     ['forwards to a closed port', () => listen(createServer((socket) => socket.destroy()))],
   ])('is awaited while it %s, with and without TLS', async (_, serve) => {
     const [node, { caFile }] = [await idleNode((await serve()).port), await serveTls()];
-    const servers = [node, { ...node, caFile }].map((one) => identifyServer(one, true));
+    const servers = [node, { ...node, caFile }].map((one) => identifyServer(one, false));
     expect(await Promise.all(servers)).toEqual(['none', 'none']);
   });
 });

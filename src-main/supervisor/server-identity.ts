@@ -6,7 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import { systemErrorCode } from '#base/errors.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import { LOOPBACK } from './layout.ts';
-import { holdsPort, isHeldByAnyNode, type NodeOnPort } from './ports/holds-port.ts';
+import { holdsPort, isHeldByOtherNode, type NodeOnPort } from './ports/holds-port.ts';
 
 const TIMEOUT_MS = 1_000;
 
@@ -21,36 +21,46 @@ export interface NodeIdentity extends NodeOnPort {
 }
 
 /**
- * own: the node. none: nothing serves clients yet. outside: a server without a sign of the node, which the node's
- * processes do not seem to run. unknown: such a server, on a system that does not show who runs it.
+ * own: the node. none: nothing serves clients yet, like etcd without a quorum, or a port forwarder without its etcd.
+ * outside: a server without a sign of the node, which the node's processes do not seem to run.
+ * unknown: such a server, on a system that does not show who runs it.
  */
 export type Server = 'own' | 'none' | 'outside' | 'unknown';
 
 /**
- * `isPresumed` decides if the system does not show who holds the port. etcd's report can be no more than that, because a
- * wrapper may have moved etcd to another port, and failed to forward this one.
+ * `lacksReport` means that the node has data which no etcd has opened yet, so a server with its identity runs on a copy.
+ * A report does not identify the server, because a wrapper may have moved etcd to another port, and failed to forward this one.
  */
-export async function identifyServer(node: NodeIdentity, isPresumed: boolean): Promise<Server> {
+export async function identifyServer(node: NodeIdentity, lacksReport: boolean): Promise<Server> {
   if (!(await accepts(node.port))) return 'none';
   const isHeld = await holdsPort(node);
-  if (isHeld ?? isPresumed) return 'own';
-  const isShown = await showsCluster(node);
+  if (isHeld ?? !lacksReport) return 'own';
+  // This page lists etcd's arguments.
+  const variables = node.caFile === null ? await readPage(node.port, '/debug/vars') : '';
+  const isShown = variables === null ? null : await showsCluster(node, variables);
+  if (isHeld === null) return isShown ? 'own' : 'unknown';
+  if (variables === null || isShown === null) return 'none';
+  if (!isShown || lacksReport) return 'outside';
   // A copy of the data folder shows the same token, member IDs and certificate.
-  if (isShown && (isHeld === null || !(await isHeldByAnyNode(node.port)))) return 'own';
-  if (isHeld === null) return 'unknown';
-  return isShown === null ? 'none' : 'outside';
+  return (await isHeldByOtherNode(node, argumentsIn(variables))) ? 'outside' : 'own';
+}
+
+function argumentsIn(variables: string): string[] {
+  try {
+    return JSON.parse(variables).cmdline.map(String);
+  } catch {
+    return [];
+  }
 }
 
 /**
  * Returns whether the server shows the cluster's certificate, its token, or one of its member IDs. Returns null if it does
- * not respond, like etcd without a quorum, or a port forwarder whose etcd is not running yet.
+ * not respond.
  */
-async function showsCluster(node: NodeIdentity): Promise<boolean | null> {
+async function showsCluster(node: NodeIdentity, variables: string): Promise<boolean | null> {
   const { port, token, caFile } = node;
   if (caFile !== null) return accepts(port, caFile);
-  // This page lists etcd's arguments.
-  const variables = await readPage(port, '/debug/vars');
-  return variables === null ? null : variables.includes(token) || showsMemberId(node);
+  return variables.includes(token) || showsMemberId(node);
 }
 
 /**
@@ -58,8 +68,8 @@ async function showsCluster(node: NodeIdentity): Promise<boolean | null> {
  * that joined later lists those beside its own.
  */
 async function showsMemberId({ port, peerPort, peerUrls, token }: NodeIdentity): Promise<boolean> {
-  const hex = /server_id="([0-9a-f]+)"/.exec((await readPage(port, '/metrics')) ?? '')?.[1];
-  if (hex === undefined) return false;
+  const hex = await memberIdAt(port);
+  if (hex === '') return false;
   const id = BigInt(`0x${hex}`);
   const initialIds = peerUrls.map((url) =>
     createHash('sha1').update(url).update(token).digest().readBigUInt64BE(),
@@ -68,6 +78,11 @@ async function showsMemberId({ port, peerPort, peerUrls, token }: NodeIdentity):
   const members = (await readPage(peerPort, '/members')) ?? '';
   const isListed = (member: bigint) => members.includes(`"id":${member},`);
   return isListed(id) && initialIds.some(isListed);
+}
+
+/** Returns the hexadecimal ID of the etcd member on a port, or an empty string if the server shows none. */
+export async function memberIdAt(port: number): Promise<string> {
+  return /server_id="([0-9a-f]+)"/.exec((await readPage(port, '/metrics')) ?? '')?.[1] ?? '';
 }
 
 /** Returns null without a response, and an empty page if the response is not HTTP. */

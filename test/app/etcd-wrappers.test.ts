@@ -1,8 +1,9 @@
 /** Clusters on an etcd binary that is a wrapper script: one that starts etcd late, and some that hide it. */
+import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
+import { cp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { FAILURES } from '#contract/raft/failures.ts';
 import { probePort } from '#supervisor/ports/ports.ts';
@@ -10,6 +11,7 @@ import { REPORT_DUE_MS } from '#supervisor/readiness.ts';
 import { etcdVersions } from '#test/support/etcd-versions.mjs';
 import { inFull } from '#test/support/full.ts';
 import { findProgram } from '#test/support/programs/find.mjs';
+import { url } from '#test/support/tools.ts';
 import { requireBuild } from './raftdeck.ts';
 import { workspace } from './reset/workspace.ts';
 
@@ -46,13 +48,8 @@ async function withSlowEtcd(etcd: string | undefined) {
     };
     return { exit: slow.exit, stopOther };
   };
-  const untilRelaunched = async () => {
-    const heldPid = () => readFileSync(held, 'utf8') || false;
-    const first = await until('the wrapper has written its pid', heldPid);
-    await until('the wrapper runs again', () => (heldPid() || first) !== first);
-  };
   const create = `clusters create shop --nodes 1 --port ${space.port} --engine ./etcd`;
-  return { ...space, create, runHeld, takePort, untilRelaunched, release: () => rm(hold) };
+  return { ...space, create, runHeld, takePort, release: () => rm(hold) };
 }
 
 describe.each(etcdVersions())('etcd $version', inFull, ({ path }) => {
@@ -111,26 +108,43 @@ async function withAnonymousEtcd(isService: boolean) {
 }
 
 describe.skipIf(!ETCD)('an etcd binary', inFull, () => {
-  it.each(['bundled', ETCD])(
-    'is not mistaken for a cluster of %s that keeps its port through the restart',
-    async (engine) => {
-      const { create, takePort, untilRelaunched, release } = await withSlowEtcd(ETCD);
-      const { exit, stopOther } = await takePort(create, engine);
-      await untilRelaunched();
-      await release();
-      expect(await exit).toMatchObject(PORT_IN_USE);
-      await stopOther();
+  it.each(['bundled', ETCD])('is not mistaken for a cluster of %s', async (engine) => {
+    const { create, takePort, release } = await withSlowEtcd(ETCD);
+    const { exit, stopOther } = await takePort(create, engine);
+    await release();
+    expect(await exit).toMatchObject(PORT_IN_USE);
+    await stopOther();
+  });
+
+  it.runIf(process.platform === 'linux').each(['clusters create shop', 'up'])(
+    'fails %s if another server has its port for the entire wait',
+    async (command) => {
+      const { takePort, release, port, start } = await withSlowEtcd(ETCD);
+      const line = `${command} --nodes 1 --port ${port} --engine ./etcd`;
+      const { exit, stopOther } = await takePort(line, ETCD);
+      const result = await exit;
+      await start('clusters stop shop').exit;
+      await Promise.all([release(), stopOther()]);
+      expect(result).toMatchObject(PORT_IN_USE);
     },
   );
 
-  it('starts if the other server leaves its port after the restart', async () => {
-    const { create, takePort, untilRelaunched, release, folder } = await withSlowEtcd(ETCD);
-    const { exit, stopOther } = await takePort(create, ETCD);
-    await untilRelaunched();
-    await stopOther();
+  it('is not mistaken for a copy of its data that is started by hand', async () => {
+    const { ok, fails, dir, folder, port, create, runHeld, release } = await withSlowEtcd(ETCD);
+    await ok(create);
+    await ok('clusters stop shop');
+    await cp(join(folder, 'nodes/n1/data'), join(dir, 'copy'), { recursive: true });
+    const slow = await runHeld('clusters start shop');
+    const [client, peer] = [url(port), url(port + 1)];
+    const flags = `--listen-client-urls ${client} --advertise-client-urls ${client} --listen-peer-urls ${peer}`;
+    const copy = spawn(ETCD ?? '', ['--data-dir', join(dir, 'copy'), ...flags.split(' ')], {
+      stdio: 'ignore',
+    });
+    onTestFinished(() => void copy.kill('SIGKILL'));
+    await until('the copy serves', () => fetch(`${client}/version`).catch(() => false));
+    await fails('keys put /mode misdirected --cluster shop', 'connection refused');
     await release();
-    expect(await exit).toMatchObject({ code: 0, stdout: expect.stringContaining('healthy') });
-    expect(existsSync(join(folder, 'nodes/n1/data/member'))).toBe(true);
+    expect(await slow.exit).toMatchObject(PORT_IN_USE);
   });
 
   it('sends no write to the server that takes its port after nodes start has exited', async () => {
@@ -173,23 +187,24 @@ describe.skipIf(!ETCD)('an etcd binary', inFull, () => {
     expect(launches()).toEqual(['n1']);
   });
 
-  it.runIf(process.platform === 'linux').each([1, 3])(
-    'starts %i such nodes as services, and launches them twice only the first time',
-    async (count) => {
+  it.runIf(process.platform === 'linux')(
+    'starts such nodes as services, and restarts them only the first time',
+    async () => {
+      const count = 3;
       const { port, ok, mode, launches } = await withAnonymousEtcd(true);
       const created = await ok(
         `clusters create shop --nodes ${count} --port ${port} --engine ./etcd`,
       );
       try {
         expect(created.stdout).toContain(`healthy, ${count} of ${count} nodes up`);
-        expect(launches()).toHaveLength(2 * count);
+        expect(launches()).toHaveLength(3 * count);
         await ok('keys put /mode service --cluster shop');
         await ok('nodes stop shop n1');
         await until('the service has stopped', async () => (await probePort(port)) === null);
         await ok('nodes start shop n1');
         await until('the key is served', async () => (await mode()) === 'service');
         await ok('clusters start shop');
-        expect(launches()).toHaveLength(2 * count + 1);
+        expect(launches()).toHaveLength(3 * count + 1);
       } finally {
         await ok('clusters stop shop');
       }

@@ -7,13 +7,15 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { PID_FILE } from '../layout.ts';
 import { tempDir } from '../testing/fixtures.ts';
 import { servePage } from '../testing/starting-node.ts';
-import { holdsPort, isHeldByAnyNode } from './holds-port.ts';
+import { holdsPort, isHeldByOtherNode } from './holds-port.ts';
 
 // Root may inspect every process, so the denial is injected. The modules are fresh, because other tests share this process.
 vi.resetModules();
+const deny = () => Promise.reject(Object.assign(new Error('denied'), { code: 'EACCES' }));
 vi.doMock('node:fs/promises', async (original) => ({
   ...(await original<typeof import('node:fs/promises')>()),
-  readdir: () => Promise.reject(Object.assign(new Error('denied'), { code: 'EACCES' })),
+  readdir: deny,
+  stat: deny,
 }));
 const denied = await import('./holds-port.ts');
 vi.doUnmock('node:fs/promises');
@@ -77,14 +79,44 @@ it.each(PLATFORMS)(
   },
 );
 
-it.each(PLATFORMS)("recognizes any node's server by its data, as on %s", async (platform) => {
-  const [nodeDir, { port }] = [await tempDir(), await servePage('')];
-  mkdirSync(join(nodeDir, 'data', 'member'), { recursive: true });
-  writeFileSync(join(nodeDir, PID_FILE), '');
-  expect(await isHeldByAnyNode(port, platform)).toBe(false);
-  const fd = openSync(join(nodeDir, 'data', 'member', 'db'), 'w');
+/** Returns a node on the port of a server, and a running node of another data folder. */
+async function withCopy() {
+  const [dir, { port }] = [await tempDir(), await servePage('')];
+  const [dataDir = '', copy = ''] = ['own', 'copy'].map((name) => {
+    mkdirSync(join(dir, name, 'nodes', 'n1', 'data', 'member'), { recursive: true });
+    writeFileSync(join(dir, name, 'nodes', 'n1', PID_FILE), '');
+    return join(dir, name, 'nodes', 'n1', 'data');
+  });
+  return { node: { pid: process.pid, port, dataDir }, copy };
+}
+
+it.each(PLATFORMS)("recognizes another node's server by its data, as on %s", async (platform) => {
+  const { node, copy } = await withCopy();
+  expect(await isHeldByOtherNode(node, [], platform)).toBe(false);
+  const fd = openSync(join(copy, 'member', 'db'), 'w');
   onTestFinished(() => closeSync(fd));
-  expect(await isHeldByAnyNode(port, platform)).toBe(true);
+  expect(await isHeldByOtherNode(node, [], platform)).toBe(true);
+});
+
+it.runIf(isLinux)('recognizes another node by a process that names its port', async () => {
+  const { node, copy } = await withCopy();
+  const startWith = (flag: string, value: string) =>
+    startScript('echo 1; sleep 600; exit', ['etcd', flag, value, '--data-dir', copy]);
+  await startWith('--listen-client-urls', `https://127.0.0.1:${node.port}0`);
+  await startWith('--initial-cluster', `n2=https://127.0.0.1:${node.port}`);
+  expect(await isHeldByOtherNode(node, [])).toBe(false);
+  await startWith('--listen-client-urls', `https://127.0.0.1:${node.port},https://[::1]:1`);
+  expect(await isHeldByOtherNode(node, [])).toBe(true);
+});
+
+it("does not take a wrapper's own data folder for another node's", async () => {
+  const { node } = await withCopy();
+  const isOther = (dir: string, module = { isHeldByOtherNode }) =>
+    module.isHeldByOtherNode(node, ['etcd', '--data-dir', dir]);
+  expect(await isOther(`${node.dataDir}-elsewhere`)).toBe(false);
+  expect(await isOther('/mounted/clusters/dev/nodes/n1/data')).toBe(false);
+  expect(await isOther('/var/lib/etcd/n1', denied)).toBe(false);
+  expect(await isOther('/root/clusters/dev/nodes/n1/data', denied)).toBe(true);
 });
 
 it.runIf(canUnshare)('has no result if the node runs in a network namespace', async () => {

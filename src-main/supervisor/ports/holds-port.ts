@@ -4,10 +4,9 @@
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { readdir, readlink, realpath } from 'node:fs/promises';
+import { readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
 import {
@@ -25,8 +24,8 @@ const LSOF_TIMEOUT_MS = 5_000;
 const DATABASE_FILE = 'member/snap/db';
 /** Finds an absolute data folder in arguments that are separated by NUL. */
 const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
-/** Finds a node's folder in the path of one of its data files. */
-const NODE_DIR_OF_FILE = /^(\/.*)\/[^/]+\/member\//;
+/** Finds a node's folder in the path of its data folder, or of a file in that. */
+const NODE_DIR_OF_DATA = /^(\/.*\/nodes\/[^/]+)\/[^/]+(?:$|\/member\/)/;
 
 export interface NodeOnPort {
   pid: number;
@@ -57,15 +56,43 @@ export async function holdsPort(
   return isHidden || (inodes.size === 0 && !(await listsSockets())) ? null : false;
 }
 
-/** Returns whether a port's server visibly uses the data of a running node, in whichever data folder of Raftdeck. */
-export async function isHeldByAnyNode(
-  port: number,
+/**
+ * Returns whether the server on a node's port uses the data of another running node, in whichever data folder of Raftdeck.
+ * Only the arguments show that for another user's server: those that it shows, or those of a process that names the port.
+ */
+export async function isHeldByOtherNode(
+  { port, dataDir }: NodeOnPort,
+  shownArguments: string[],
   platform: NodeJS.Platform = process.platform,
 ): Promise<boolean> {
-  const nodeDirs = (await filesOfServer(port, platform)).flatMap(
-    (file) => NODE_DIR_OF_FILE.exec(file)?.[1] ?? [],
+  const clientUrl = new RegExp(`(^|,)https?://${LOOPBACK}:${port}(,|$)`);
+  const commands = [shownArguments];
+  for (const pid of processIds()) {
+    const args = await argumentsOf(pid);
+    if (args.some((arg) => clientUrl.test(arg))) commands.push(args);
+  }
+  const paths = [...commands.flatMap(dataDirsIn), ...(await filesOfServer(port, platform))];
+  const own = await resolved(dirname(dataDir));
+  for (const dir of new Set(paths.flatMap((path) => NODE_DIR_OF_DATA.exec(path)?.[1] ?? []))) {
+    if ((await resolved(dir)) !== own && (await mayBeRunning(dir))) return true;
+  }
+  return false;
+}
+
+/** The folder of another user's node is unreadable. */
+function mayBeRunning(nodeDir: string): Promise<boolean> {
+  return stat(join(nodeDir, PID_FILE)).then(
+    () => true,
+    (error: unknown) => systemErrorCode(error) === 'EACCES',
   );
-  return nodeDirs.some((dir) => existsSync(join(dir, PID_FILE)));
+}
+
+function dataDirsIn(args: string[]): string[] {
+  return DATA_DIR_ARGUMENT.exec(args.join('\0'))?.slice(1) ?? [];
+}
+
+function resolved(path: string): Promise<string> {
+  return realpath(path).catch(() => path);
 }
 
 async function filesOfServer(port: number, platform: NodeJS.Platform): Promise<string[]> {
@@ -90,10 +117,9 @@ async function isInOtherNetwork(pid: number): Promise<boolean> {
  */
 async function processesOf({ pid, dataDir }: NodeOnPort): Promise<Set<number>> {
   const found = processTree(pid);
-  const resolved = (path: string) => realpath(path).catch(() => path);
   const own = await resolved(dataDir);
   for (const other of processIds()) {
-    const named = DATA_DIR_ARGUMENT.exec((await argumentsOf(other)).join('\0'))?.[1];
+    const [named] = dataDirsIn(await argumentsOf(other));
     if (named !== undefined && (await resolved(named)) === own) found.add(other);
   }
   return found;

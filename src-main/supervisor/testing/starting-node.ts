@@ -14,18 +14,18 @@ export interface Listening {
   close(): Promise<unknown>;
 }
 
-export async function listen(server: Server): Promise<Listening> {
+export async function listen(server: Server, wanted = 0): Promise<Listening> {
   onTestFinished(() => void server.close());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(wanted, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   return { port, close: () => new Promise((resolve) => server.close(resolve)) };
 }
 
 /** Starts a server that responds to every request with `page`. */
-export function servePage(page: string): Promise<Listening> {
+export function servePage(page: string, port = 0): Promise<Listening> {
   const respond: RequestListener = (_, response) =>
     response.writeHead(200, { connection: 'close' }).end(page);
-  return listen(createServer(respond));
+  return listen(createServer(respond), port);
 }
 
 /** Returns a node whose process has not started a server, like a slow wrapper. */

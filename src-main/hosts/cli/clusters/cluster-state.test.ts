@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { leaderBy, listTable, waitForStart } from './cluster-state.ts';
@@ -72,22 +72,24 @@ it.each([
 );
 
 it.each([
-  ['was relaunched during the wait', 20_000, 0, true],
-  ['was launched before the wait', 61_000, 0, false],
-  ['was restarted after a crash', 20_000, 1, false],
+  ['is being identified', [true, true, 'led'], 'n1'],
+  ['is only slow', [undefined, 'led'], 'dev has no leader'],
+  ['turns out to have lost its port', [true, true, undefined, 'led'], 'dev has no leader'],
 ])(
-  'a start waits longer only for a relaunch, if its node %s',
-  async (_, ageMs, restarts, getsMoreTime) => {
-    const process = { state: 'starting', restarts, startedAtMs: Date.now() - ageMs };
+  'waits beyond the timeout only during an identification, if a node %s',
+  async (_, phases, outcome) => {
     const cluster = { name: 'dev', kind: 'local', engine: 'binary', health: 'starting' };
-    const overviews = [null, 'n1'].map((leader) => ({
-      cluster,
-      leader,
-      quorum: 1,
-      nodes: [{ name: 'n1', process }],
-    }));
-    const waitFor = async () => overviews.shift() as unknown as ClusterOverview;
-    const outcome = await leaderBy(waitFor, '').then(({ leader }) => leader, String);
-    expect(outcome).toEqual(getsMoreTime ? 'n1' : expect.stringContaining('dev has no leader'));
+    const [atTimeout, ...later] = phases.map((phase) => {
+      const process =
+        phase === 'led' ? { state: 'running' } : { state: 'starting', isIdentifying: phase };
+      const leader = phase === 'led' ? 'n1' : null;
+      const nodes = [{ name: 'n1', process }];
+      return { cluster, leader, quorum: 1, nodes } as unknown as ClusterOverview;
+    });
+    const waitFor = vi
+      .fn()
+      .mockResolvedValueOnce(atTimeout)
+      .mockImplementation(async (holds) => later.find(holds));
+    expect(await leaderBy(waitFor, '').then(({ leader }) => leader, String)).toContain(outcome);
   },
 );

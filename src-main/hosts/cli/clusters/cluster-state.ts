@@ -20,6 +20,8 @@ import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts'
 const RESPONSE_TIMEOUT_MS = 3_000;
 /** Three nodes elect a leader within a second or two, but replaying a large log takes longer. */
 const LEADER_WAIT_MS = 60_000;
+/** The restarts that identify the servers of several nodes run one after another. */
+const IDENTIFICATION_WAIT_MS = 120_000;
 
 /** Throws NotFound, InvalidArgument, Unsupported. */
 export async function findLocal(client: ContractClient, wanted: string): Promise<ClusterSummary> {
@@ -134,8 +136,7 @@ export async function waitForLeader(
   clusterId: string,
   name: string,
 ): Promise<ClusterOverview> {
-  const waitFor: WaitForOverview = (holds, withinMs) =>
-    overviewWhere(client, clusterId, withinMs, holds);
+  const waitFor = overviewWaiter(client, clusterId);
   const hint = statusHint(client, name);
   const led = await leaderBy(waitFor, hint);
   const judged = hasVerdict(led) ? led : await waitFor(hasVerdict, RESPONSE_TIMEOUT_MS);
@@ -152,7 +153,7 @@ export async function waitForStart(
   const isSettled = (now: ClusterOverview) => nodesIn(now, 'starting', 'backoff').length === 0;
   let overview = await waitForLeader(client, clusterId, name);
   if (!isSettled(overview)) {
-    await overviewWhere(client, clusterId, LEADER_WAIT_MS, isSettled);
+    await waitForNodes(overviewWaiter(client, clusterId), isSettled);
     overview = await waitForLeader(client, clusterId, name);
   }
   const failures = nodesIn(overview, 'starting', 'backoff', 'crashed').map((node) => {
@@ -197,16 +198,37 @@ function nodesIn(
 }
 
 /** Resolves with the first overview that satisfies `holds`, or with the latest one after the timeout. */
-type WaitForOverview = (
+export type WaitForOverview = (
   holds: (overview: ClusterOverview) => boolean,
   withinMs: number,
 ) => Promise<ClusterOverview>;
 
+function overviewWaiter(client: ContractClient, clusterId: string): WaitForOverview {
+  return (holds, withinMs) => overviewWhere(client, clusterId, withinMs, holds);
+}
+
+/** Waits for `holds` until the timeout, and longer while the nodes that do not run yet are all being identified. */
+async function waitForNodes(
+  waitFor: WaitForOverview,
+  holds: (overview: ClusterOverview) => boolean,
+): Promise<ClusterOverview> {
+  const isStuck = (now: ClusterOverview) =>
+    nodesIn(now, 'starting', 'backoff', 'crashed').some(({ process }) => !process?.isIdentifying);
+  const overview = await waitFor(holds, LEADER_WAIT_MS);
+  if (!overview.nodes.some(({ process }) => process?.isIdentifying)) return overview;
+  return waitFor((now) => holds(now) || isStuck(now), IDENTIFICATION_WAIT_MS);
+}
+
 /**
  * Waits until the cluster serves requests, and a few seconds more for nodes that start late. Throws NoLeader after a
  * timeout (also if the database does not respond), or immediately if too many nodes have crashed for an election.
+ * Only the timeout ends the wait while `isPremature`.
  */
-export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<ClusterOverview> {
+export async function leaderBy(
+  waitFor: WaitForOverview,
+  hint: string,
+  isPremature: (overview: ClusterOverview) => boolean = () => false,
+): Promise<ClusterOverview> {
   let ledSinceMs: number | undefined;
   const isOver = (now: ClusterOverview): boolean => {
     const crashed = now.nodes.filter((node) => node.process?.state === 'crashed');
@@ -215,9 +237,7 @@ export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<
     ledSinceMs ??= performance.now();
     return isUp(now) || performance.now() - ledSinceMs > RESPONSE_TIMEOUT_MS;
   };
-  let overview = await waitFor(isOver, LEADER_WAIT_MS);
-  const leftMs = lastLaunchMs(overview) + LEADER_WAIT_MS - Date.now();
-  if (!hasQuorum(overview) && leftMs > 0) overview = await waitFor(isOver, leftMs);
+  const overview = await waitForNodes(waitFor, (now) => isOver(now) && !isPremature(now));
   if (hasQuorum(overview)) return overview;
   const ends = overview.nodes.flatMap(({ name, process }) =>
     process?.lastExit ? [`${name} ${process.lastExit.replaceAll('\n', ' ')}`] : [],
@@ -229,14 +249,6 @@ export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<
     : 'has no leader';
   const message = `${name} ${lack}${why}`;
   throw new CodedError<ContractErrorCode>('NoLeader', message, { hint });
-}
-
-/** Returns the Unix time of the last launch that no crash caused. A node may be relaunched to identify its server. */
-function lastLaunchMs({ nodes }: ClusterOverview): number {
-  const launches = nodes.map(
-    ({ process }) => (process?.restarts === 0 && process.startedAtMs) || 0,
-  );
-  return Math.max(0, ...launches);
 }
 
 /** Returns the first overview that satisfies `holds`, or the latest one after the timeout. */

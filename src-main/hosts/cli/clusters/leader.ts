@@ -10,7 +10,7 @@ import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { clientUrl } from '#supervisor/layout.ts';
 import { holdsPort } from '#supervisor/ports/holds-port.ts';
 import { checkPorts as requireFree } from '#supervisor/ports/ports.ts';
-import { leaderBy } from './cluster-state.ts';
+import { leaderBy, type WaitForOverview } from './cluster-state.ts';
 
 /**
  * Throws NoLeader, also if `signal` aborts the wait. Throws PortInUse if a node has exited and another process has its
@@ -46,18 +46,20 @@ export async function waitForLeader(
     access.dials.reset();
     monitor.poke();
   });
+  const waitFor: WaitForOverview = async (holds, withinMs) => {
+    const isOver = (now: ClusterOverview) =>
+      signal.aborted || portLost.signal.aborted || holds(now);
+    await checkPorts();
+    const overview = await monitor.until(isOver, withinMs);
+    await checkPorts();
+    portLost.signal.throwIfAborted();
+    return overview;
+  };
   try {
     const hint = `the nodes' logs are in ${supervisor.clusterDir}/logs`;
-    return await leaderBy(async (holds, withinMs) => {
-      const isOver = (now: ClusterOverview) =>
-        signal.aborted || portLost.signal.aborted || (holds(now) && !isAnyStarting(now));
-      await checkPorts();
-      const overview = await monitor.until(isOver, withinMs);
-      await checkPorts();
-      portLost.signal.throwIfAborted();
-      if (!signal.aborted) await requireOwnPorts(supervisor);
-      return overview;
-    }, hint);
+    return await leaderBy(waitFor, hint, isAnyStarting).finally(async () => {
+      if (!signal.aborted && !portLost.signal.aborted) await requireOwnPorts(supervisor);
+    });
   } finally {
     changes.dispose();
     monitor.dispose();

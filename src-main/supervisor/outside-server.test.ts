@@ -34,6 +34,8 @@ async function startWrapper(trap: string) {
   const supervisor = await ClusterSupervisor.open(options);
   onTestFinished(async () => {
     await supervisor.kill();
+    // Unlike a kill, this waits for a relaunch that is still writing its pid file.
+    await supervisor.stop();
     supervisor.dispose();
   });
   const node = () => supervisor.snapshot().nodes[0];

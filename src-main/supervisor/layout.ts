@@ -16,8 +16,8 @@ export interface NodePaths {
   /** Our node locks this folder while its process exists, and keeps its control channel there. */
   controlDir: string;
   pidFile: string;
-  /** Exists from a launch until the node is seen listening. Only then must the server on its port be identified. */
-  startingFile: string;
+  /** Holds the pid of a node that has been seen listening. Its server need not be identified again. */
+  identifiedFile: string;
   /** Exists if the node's wrapper is known to start a service. Holds its member ID, or nothing if that is not constant. */
   outsideServerFile: string;
   stderrFile: string;
@@ -34,7 +34,7 @@ export function nodePaths(clusterDir: string, node: NodeDefinition): NodePaths {
     stateDir: join(clusterDir, node.dataDir, 'member', 'state'),
     controlDir: join(nodeDir, 'control'),
     pidFile: join(nodeDir, PID_FILE),
-    startingFile: join(nodeDir, 'starting'),
+    identifiedFile: join(nodeDir, 'identified'),
     outsideServerFile: join(nodeDir, 'outside-server'),
     stderrFile: join(nodeDir, 'stderr.log'),
     logFile: join(clusterDir, 'logs', `${node.name}.log`),

@@ -129,17 +129,20 @@ describe.runIf(process.platform === 'linux')('a wrapper with an outside server',
     ['has no handler for SIGTERM', '', 0],
     ['handles SIGTERM', HANDLES_SIGTERM, PORT_RELEASE_MS],
   ])('keeps starting if it %s and the server stays', async (_, trap, waitMs) => {
-    const { node, launches, untilLaunch, pollAfter, afterExit } = await startWrapper(trap);
+    const wrapper = await startWrapper(trap);
+    const { supervisor, node, launches, untilLaunch, pollAfter, afterExit } = wrapper;
+    // A command exits as soon as the identification is over.
+    const atExit = supervisor.waitFor(({ nodes }) => !nodes[0]?.isIdentifying).then(node);
     await pollAfter(RESTART_DUE_MS);
     await afterExit();
     if (waitMs > 0) await pollAfter(waitMs);
     await untilLaunch(2);
     for (let i = 0; i < 3; i++) await pollAfter(AN_HOUR_MS);
-    expect(node()).toMatchObject({
-      state: 'starting',
+    expect(await atExit).toMatchObject({
+      pid: expect.any(Number),
       lastExit: { reason: expect.stringContaining('in use') },
     });
-    expect(node()).not.toHaveProperty('isIdentifying');
+    expect(node()?.state).toBe('starting');
     expect(launches()).toHaveLength(2);
   });
 

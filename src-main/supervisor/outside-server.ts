@@ -27,9 +27,11 @@ export class ServiceCheck {
   /** The server's member ID before each restart during which it has stopped. */
   readonly #releases: string[] = [];
   #hasFailed = false;
+  #isRestarting = false;
 
-  /** Whether the server may still turn out to be the node's. */
+  /** Whether the server may still turn out to be the node's, or the node has yet to be launched again. */
   get isPending(): boolean {
+    if (this.#isRestarting) return true;
     return !this.#hasFailed && (this.#hasOutsideServer || this.#releases.length > 0);
   }
 
@@ -39,6 +41,7 @@ export class ServiceCheck {
   }
 
   isRestartDue({ outsideMs, waitedMs }: WaitProgress): boolean {
+    this.#isRestarting = false;
     if (outsideMs !== null) this.#presentUntilMs = waitedMs + REPORT_DUE_MS;
     this.#hasOutsideServer = waitedMs < this.#presentUntilMs;
     if (this.#hasFailed || outsideMs === null || outsideMs < REPORT_DUE_MS) return false;
@@ -49,11 +52,11 @@ export class ServiceCheck {
   stop({ pid }: ChildHandle, memberId: string): boolean {
     this.#memberId = memberId;
     try {
-      return process.kill(-pid, 'SIGTERM');
+      this.#isRestarting = process.kill(-pid, 'SIGTERM');
     } catch {
       this.#hasFailed = true;
-      return false;
     }
+    return this.#isRestarting;
   }
 
   /** Waits for the ports to close after the wrapper's exit. After enough such restarts, the server counts as the node. */

@@ -127,10 +127,14 @@ describe.runIf(process.platform === 'linux')('an outside server', () => {
     expect(await isListening(node, AN_HOUR_MS)).toBe(false);
   });
 
-  it('is not suspected once the node has been seen listening', async () => {
-    const { node } = await launched('shop-77');
-    expect(await isListening({ ...node, pid: process.pid }, AN_HOUR_MS)).toBe(true);
-    expect(await isListening(node, 0)).toBe(true);
+  it('is not suspected once the node has been seen listening, until any release launches it again', async () => {
+    const { node, paths } = await launched(TOKEN);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(true);
+    const hidden = { ...node, token: 'shop-77' };
+    expect(await isListening(hidden, 0)).toBe(true);
+    expect(await isListening({ ...hidden, pid: (await idleNode(node.port)).pid }, 0)).toBe(false);
+    expectReport(paths, false);
+    expect(await isListening(hidden, 0)).toBe(false);
   });
 
   it('is no longer trusted once the node has been identified', async () => {

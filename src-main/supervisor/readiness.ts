@@ -2,8 +2,7 @@
  * Decides when a node listens. An accepted connection is not enough, because another server may have taken the port since the
  * launch. Missing evidence keeps the node starting. Only its exit, or the check of the ports before a launch, fails the start.
  */
-import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { controlFiles } from '#base/node-control.ts';
@@ -54,13 +53,12 @@ function reportFilesOf(paths: NodePaths, hasControl: boolean): string[] {
 }
 
 /**
- * Marks a node as starting, so that the server on its port is identified. Removes the report of a killed process, and returns
- * false if that fails, as when root runs etcd. Call it only while the node's ports are free, because a running etcd needs its file.
+ * Removes the evidence of an earlier process. Returns false if its report remains, as when root runs etcd. Call it only while
+ * the node's ports are free, because a running etcd needs its file.
  */
 export function expectReport(paths: NodePaths, hasControl: boolean): boolean {
   const reportFiles = reportFilesOf(paths, hasControl);
-  for (const file of reportFiles) setFile(file, false);
-  setFile(paths.startingFile, true);
+  for (const file of [...reportFiles, paths.identifiedFile]) setFile(file, null);
   return hasReported(reportFiles) === false;
 }
 
@@ -81,7 +79,7 @@ export function whenListening(
     if (server !== last.server) last = { server, sinceMs: clock.nowMs() };
     const unchangedMs = clock.nowMs() - last.sinceMs;
     if (server === 'own' || (server === 'unknown' && unchangedMs >= REPORT_DUE_MS)) {
-      setFile(node.paths.startingFile, false);
+      markIdentified(node);
       listener.onListening();
       return;
     }
@@ -100,7 +98,7 @@ export function whenListening(
 /** Returns whether a node that an earlier supervisor launched `ageMs` ago listens. */
 export async function isListening(node: StartingNode, ageMs: number): Promise<boolean> {
   const server = await checkServer(node, ageMs);
-  if (server === 'own') setFile(node.paths.startingFile, false);
+  if (server === 'own') markIdentified(node);
   return server === 'own' || server === 'unknown';
 }
 
@@ -108,18 +106,27 @@ async function checkServer(node: StartingNode, waitedMs: number): Promise<Server
   const { paths, hasControl, canReport, port } = node;
   const reported = canReport ? hasReported(reportFilesOf(paths, hasControl)) : null;
   if (reported && hasControl) return 'own';
-  if (!existsSync(paths.startingFile)) return reported || (await accepts(port)) ? 'own' : 'none';
+  if (isIdentified(node)) return reported || (await accepts(port)) ? 'own' : 'none';
   // Our node is probed only if it may be unable to create its report.
   if (hasControl && waitedMs < REPORT_DUE_MS) return 'none';
   const lacksReport = reported === false && !hasControl && isReportExpected(paths);
   const server = await identifyServer(node, lacksReport);
   // The wrapper may have been changed since it started a service.
-  if (server === 'own') setFile(paths.outsideServerFile, false);
+  if (server === 'own') setFile(paths.outsideServerFile, null);
   return server === 'outside' && (await isKnownService(node)) ? 'own' : server;
 }
 
+/** The pid matters, because an earlier release may have launched the node since, and leaves the file as it is. */
+function isIdentified({ paths, pid }: StartingNode): boolean {
+  return contentOf(paths.identifiedFile) === String(pid);
+}
+
+function markIdentified(node: StartingNode): void {
+  if (!node.hasControl && !isIdentified(node)) setFile(node.paths.identifiedFile, String(node.pid));
+}
+
 async function isKnownService({ paths, port }: StartingNode): Promise<boolean> {
-  const id = await readFile(paths.outsideServerFile, 'utf8').catch(() => null);
+  const id = contentOf(paths.outsideServerFile);
   return id !== null && (id === '' || id === (await memberIdAt(port)));
 }
 
@@ -137,10 +144,19 @@ function hasReported(reportFiles: string[]): boolean | null {
   }
 }
 
-function setFile(file: string, exists: boolean): void {
+function contentOf(file: string): string | null {
   try {
-    if (exists) writeFileSync(file, '');
-    else rmSync(file, { force: true });
+    return readFileSync(file, 'utf8');
+  } catch {
+    return null;
+  }
+}
+
+/** Null removes the file. */
+function setFile(file: string, content: string | null): void {
+  try {
+    if (content === null) rmSync(file, { force: true });
+    else writeFileSync(file, content);
   } catch {
     // Neither a full disk nor a folder of another user prevents a start.
   }

@@ -6,7 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import { systemErrorCode } from '#base/errors.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';
 import { LOOPBACK } from './layout.ts';
-import { holdsPort, isHeldByOtherNode, type NodeOnPort } from './ports/holds-port.ts';
+import { holdsPort, type NodeOnPort, servesOtherData } from './ports/holds-port.ts';
 
 const TIMEOUT_MS = 1_000;
 
@@ -42,7 +42,7 @@ export async function identifyServer(node: NodeIdentity, lacksReport: boolean): 
   if (variables === null || isShown === null) return 'none';
   if (!isShown || lacksReport) return 'outside';
   // A copy of the data folder shows the same token, member IDs and certificate.
-  return (await isHeldByOtherNode(node, argumentsIn(variables))) ? 'outside' : 'own';
+  return (await servesOtherData(node, argumentsIn(variables))) ? 'outside' : 'own';
 }
 
 function argumentsIn(variables: string): string[] {

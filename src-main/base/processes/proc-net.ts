@@ -69,16 +69,19 @@ export async function heldSockets(pid: number, inodes: ReadonlySet<string>): Pro
   return [...held];
 }
 
+/** Returns a string that all paths of one file share, or null if the file is missing or hidden. */
+export function fileIdentity(path: string): Promise<string | null> {
+  return stat(path, { bigint: true }).then(
+    ({ dev, ino }) => `${dev}:${ino}`,
+    () => null,
+  );
+}
+
 /** Returns whether a process has this file open, under any path. */
 export async function hasOpen(pid: number, file: string): Promise<boolean> {
-  const identityOf = (path: string) =>
-    stat(path, { bigint: true }).then(
-      ({ dev, ino }) => `${dev}:${ino}`,
-      () => null,
-    );
-  const wanted = await identityOf(file);
+  const wanted = await fileIdentity(file);
   if (wanted === null) return false;
-  const open = namesIn(`/proc/${pid}/fd`).map((fd) => identityOf(`/proc/${pid}/fd/${fd}`));
+  const open = namesIn(`/proc/${pid}/fd`).map((fd) => fileIdentity(`/proc/${pid}/fd/${fd}`));
   return (await Promise.all(open)).includes(wanted);
 }
 

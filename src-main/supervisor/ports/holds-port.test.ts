@@ -7,7 +7,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { PID_FILE } from '../layout.ts';
 import { tempDir } from '../testing/fixtures.ts';
 import { servePage } from '../testing/starting-node.ts';
-import { holdsPort, isHeldByOtherNode } from './holds-port.ts';
+import { holdsPort, servesOtherData } from './holds-port.ts';
 
 // Root may inspect every process, so the denial is injected. The modules are fresh, because other tests share this process.
 vi.resetModules();
@@ -83,7 +83,7 @@ it.each(PLATFORMS)(
 async function withCopy() {
   const [dir, { port }] = [await tempDir(), await servePage('')];
   const [dataDir = '', copy = ''] = ['own', 'copy'].map((name) => {
-    mkdirSync(join(dir, name, 'nodes', 'n1', 'data', 'member'), { recursive: true });
+    mkdirSync(join(dir, name, 'nodes', 'n1', 'data'), { recursive: true });
     writeFileSync(join(dir, name, 'nodes', 'n1', PID_FILE), '');
     return join(dir, name, 'nodes', 'n1', 'data');
   });
@@ -92,10 +92,11 @@ async function withCopy() {
 
 it.each(PLATFORMS)("recognizes another node's server by its data, as on %s", async (platform) => {
   const { node, copy } = await withCopy();
-  expect(await isHeldByOtherNode(node, [], platform)).toBe(false);
+  expect(await servesOtherData(node, [], platform)).toBe(false);
+  mkdirSync(join(copy, 'member'));
   const fd = openSync(join(copy, 'member', 'db'), 'w');
   onTestFinished(() => closeSync(fd));
-  expect(await isHeldByOtherNode(node, [], platform)).toBe(true);
+  expect(await servesOtherData(node, [], platform)).toBe(true);
 });
 
 it.runIf(isLinux)('recognizes another node by a process that names its port', async () => {
@@ -104,15 +105,26 @@ it.runIf(isLinux)('recognizes another node by a process that names its port', as
     startScript('echo 1; sleep 600; exit', ['etcd', flag, value, '--data-dir', copy]);
   await startWith('--listen-client-urls', `https://127.0.0.1:${node.port}0`);
   await startWith('--initial-cluster', `n2=https://127.0.0.1:${node.port}`);
-  expect(await isHeldByOtherNode(node, [])).toBe(false);
+  expect(await servesOtherData(node, [])).toBe(false);
   await startWith('--listen-client-urls', `https://127.0.0.1:${node.port},https://[::1]:1`);
-  expect(await isHeldByOtherNode(node, [])).toBe(true);
+  expect(await servesOtherData(node, [])).toBe(true);
+});
+
+it('recognizes a copy in any folder only if the node has data of its own', async () => {
+  const [{ node }, dir] = [await withCopy(), await tempDir()];
+  const isOther = (named: string) => servesOtherData(node, ['etcd', '--data-dir', named]);
+  mkdirSync(join(dir, 'member'));
+  expect(await isOther(dir)).toBe(false);
+  mkdirSync(join(node.dataDir, 'member'));
+  expect(await isOther(dir)).toBe(true);
+  symlinkSync(node.dataDir, join(dir, 'link'), 'junction');
+  expect(await isOther(join(dir, 'link'))).toBe(false);
 });
 
 it("does not take a wrapper's own data folder for another node's", async () => {
   const { node } = await withCopy();
-  const isOther = (dir: string, module = { isHeldByOtherNode }) =>
-    module.isHeldByOtherNode(node, ['etcd', '--data-dir', dir]);
+  const isOther = (dir: string, module = { servesOtherData }) =>
+    module.servesOtherData(node, ['etcd', '--data-dir', dir]);
   expect(await isOther(`${node.dataDir}-elsewhere`)).toBe(false);
   expect(await isOther('/mounted/clusters/dev/nodes/n1/data')).toBe(false);
   expect(await isOther('/var/lib/etcd/n1', denied)).toBe(false);

@@ -6,11 +6,12 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
 import {
   argumentsOf,
+  fileIdentity,
   hasOpen,
   heldSockets,
   openFilesOf,
@@ -24,8 +25,8 @@ const LSOF_TIMEOUT_MS = 5_000;
 const DATABASE_FILE = 'member/snap/db';
 /** Finds an absolute data folder in arguments that are separated by NUL. */
 const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
-/** Finds a node's folder in the path of its data folder, or of a file in that. */
-const NODE_DIR_OF_DATA = /^(\/.*\/nodes\/[^/]+)\/[^/]+(?:$|\/member\/)/;
+/** Finds the data folder in the path of one of its files. */
+const DATA_DIR_OF_FILE = /^(\/.*)\/member\//;
 
 export interface NodeOnPort {
   pid: number;
@@ -57,10 +58,10 @@ export async function holdsPort(
 }
 
 /**
- * Returns whether the server on a node's port uses the data of another running node, in whichever data folder of Raftdeck.
+ * Returns whether the server on a node's port uses a copy of the node's data, or a running node's of another data folder.
  * Only the arguments show that for another user's server: those that it shows, or those of a process that names the port.
  */
-export async function isHeldByOtherNode(
+export async function servesOtherData(
   { port, dataDir }: NodeOnPort,
   shownArguments: string[],
   platform: NodeJS.Platform = process.platform,
@@ -71,12 +72,22 @@ export async function isHeldByOtherNode(
     const args = await argumentsOf(pid);
     if (args.some((arg) => clientUrl.test(arg))) commands.push(args);
   }
-  const paths = [...commands.flatMap(dataDirsIn), ...(await filesOfServer(port, platform))];
-  const own = await resolved(dirname(dataDir));
-  for (const dir of new Set(paths.flatMap((path) => NODE_DIR_OF_DATA.exec(path)?.[1] ?? []))) {
-    if ((await resolved(dir)) !== own && (await mayBeRunning(dir))) return true;
+  const files = await filesOfServer(port, platform);
+  const opened = files.flatMap((file) => DATA_DIR_OF_FILE.exec(file)?.[1] ?? []);
+  for (const dir of new Set([...commands.flatMap(dataDirsIn), ...opened])) {
+    if (await isOtherData(dir, dataDir)) return true;
   }
   return false;
+}
+
+/** A wrapper may mount the node's folder at another path, or keep all data elsewhere. */
+async function isOtherData(dir: string, ownDir: string): Promise<boolean> {
+  const [data, ownData, parent, nodeDir] = await Promise.all(
+    [join(dir, 'member'), join(ownDir, 'member'), dirname(dir), dirname(ownDir)].map(fileIdentity),
+  );
+  if (data !== null && ownData !== null) return data !== ownData;
+  if (parent !== null && parent === nodeDir) return false;
+  return basename(dirname(dirname(dir))) === 'nodes' && mayBeRunning(dirname(dir));
 }
 
 /** The folder of another user's node is unreadable. */
@@ -89,10 +100,6 @@ function mayBeRunning(nodeDir: string): Promise<boolean> {
 
 function dataDirsIn(args: string[]): string[] {
   return DATA_DIR_ARGUMENT.exec(args.join('\0'))?.slice(1) ?? [];
-}
-
-function resolved(path: string): Promise<string> {
-  return realpath(path).catch(() => path);
 }
 
 async function filesOfServer(port: number, platform: NodeJS.Platform): Promise<string[]> {
@@ -117,6 +124,7 @@ async function isInOtherNetwork(pid: number): Promise<boolean> {
  */
 async function processesOf({ pid, dataDir }: NodeOnPort): Promise<Set<number>> {
   const found = processTree(pid);
+  const resolved = (path: string) => realpath(path).catch(() => path);
   const own = await resolved(dataDir);
   for (const other of processIds()) {
     const [named] = dataDirsIn(await argumentsOf(other));

@@ -20,8 +20,8 @@ import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts'
 const RESPONSE_TIMEOUT_MS = 3_000;
 /** Three nodes elect a leader within a second or two, but replaying a large log takes longer. */
 const LEADER_WAIT_MS = 60_000;
-/** The restarts that identify the servers of several nodes run one after another. */
-const IDENTIFICATION_WAIT_MS = 120_000;
+/** An identification stops and starts each node's service twice, and a start may take as long as the first wait. */
+const IDENTIFICATION_WAIT_MS = 300_000;
 
 /** Throws NotFound, InvalidArgument, Unsupported. */
 export async function findLocal(client: ContractClient, wanted: string): Promise<ClusterSummary> {

@@ -43,6 +43,7 @@ export const PARTS = {
 /** Files that measure latency, disks or load. They run one at a time, after the other files of their part. */
 export const SERIAL = [
   'src-main/services/history/long-history.server.test.ts',
+  'src-main/services/session/request-outcome.server.test.ts',
   'src-main/services/storage/writes/write-sampler.server.test.ts',
   'test/e2e/keys/keys-load.spec.ts',
   'test/e2e/keys/live-load.spec.ts',

@@ -16,8 +16,10 @@ export interface NodePaths {
   /** Our node locks this folder while its process exists, and keeps its control channel there. */
   controlDir: string;
   pidFile: string;
-  /** Holds the pid of a node that has been seen listening. Its server need not be identified again. */
+  /** Holds the pid and the sockets of a node that has been seen listening. That server need not be identified again. */
   identifiedFile: string;
+  /** Holds the modification time that etcd's database had at the last launch. */
+  databaseTimeFile: string;
   /** Exists if the node's wrapper is known to start a service. Holds its member ID, or nothing if that is not constant. */
   outsideServerFile: string;
   stderrFile: string;
@@ -35,6 +37,7 @@ export function nodePaths(clusterDir: string, node: NodeDefinition): NodePaths {
     controlDir: join(nodeDir, 'control'),
     pidFile: join(nodeDir, PID_FILE),
     identifiedFile: join(nodeDir, 'identified'),
+    databaseTimeFile: join(nodeDir, 'database-time'),
     outsideServerFile: join(nodeDir, 'outside-server'),
     stderrFile: join(nodeDir, 'stderr.log'),
     logFile: join(clusterDir, 'logs', `${node.name}.log`),

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { controlFiles } from '#base/node-control.ts';
@@ -135,6 +135,31 @@ describe.runIf(process.platform === 'linux')('an outside server', () => {
     expect(await isListening({ ...hidden, pid: (await idleNode(node.port)).pid }, 0)).toBe(false);
     expectReport(paths, false);
     expect(await isListening(hidden, 0)).toBe(false);
+  });
+
+  it('takes the port after the etcd of a running wrapper was killed', async () => {
+    const { node, close, report } = await launched(TOKEN);
+    report();
+    expect(await isListening(node, AN_HOUR_MS)).toBe(true);
+    await close();
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+    const other = await servePage('shop-77', node.port);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+    await other.close();
+    await servePage(TOKEN, node.port);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(true);
+  });
+
+  it("has the cluster's token, while no etcd has written to a database whose log is elsewhere", async () => {
+    const { node, paths } = await launched(TOKEN);
+    const database = join(paths.dataDir, 'member', 'snap', 'db');
+    mkdirSync(dirname(database), { recursive: true });
+    writeFileSync(database, '');
+    utimesSync(database, 1, 1);
+    expectReport(paths, false);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+    writeFileSync(database, 'opened');
+    expect(await isListening(node, 0)).toBe(true);
   });
 
   it('is no longer trusted once the node has been identified', async () => {

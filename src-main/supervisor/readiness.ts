@@ -7,13 +7,9 @@ import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { controlFiles } from '#base/node-control.ts';
 import type { NodePaths } from './layout.ts';
-import {
-  accepts,
-  identifyServer,
-  memberIdAt,
-  type NodeIdentity,
-  type Server,
-} from './server-identity.ts';
+import { DATABASE_FILE } from './ports/holds-port.ts';
+import { listeningSockets } from './ports/port-owner.ts';
+import { identifyServer, memberIdAt, type NodeIdentity, type Server } from './server-identity.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
 const FIRST_INTERVAL_MS = 20;
@@ -59,6 +55,7 @@ function reportFilesOf(paths: NodePaths, hasControl: boolean): string[] {
 export function expectReport(paths: NodePaths, hasControl: boolean): boolean {
   const reportFiles = reportFilesOf(paths, hasControl);
   for (const file of [...reportFiles, paths.identifiedFile]) setFile(file, null);
+  setFile(paths.databaseTimeFile, databaseTimeOf(paths));
   return hasReported(reportFiles) === false;
 }
 
@@ -79,7 +76,6 @@ export function whenListening(
     if (server !== last.server) last = { server, sinceMs: clock.nowMs() };
     const unchangedMs = clock.nowMs() - last.sinceMs;
     if (server === 'own' || (server === 'unknown' && unchangedMs >= REPORT_DUE_MS)) {
-      markIdentified(node);
       listener.onListening();
       return;
     }
@@ -98,31 +94,37 @@ export function whenListening(
 /** Returns whether a node that an earlier supervisor launched `ageMs` ago listens. */
 export async function isListening(node: StartingNode, ageMs: number): Promise<boolean> {
   const server = await checkServer(node, ageMs);
-  if (server === 'own') markIdentified(node);
   return server === 'own' || server === 'unknown';
 }
 
 async function checkServer(node: StartingNode, waitedMs: number): Promise<Server> {
-  const { paths, hasControl, canReport, port } = node;
+  const { paths, hasControl, canReport } = node;
   const reported = canReport ? hasReported(reportFilesOf(paths, hasControl)) : null;
   if (reported && hasControl) return 'own';
-  if (isIdentified(node)) return reported || (await accepts(port)) ? 'own' : 'none';
+  if (await isIdentified(node)) return 'own';
   // Our node is probed only if it may be unable to create its report.
   if (hasControl && waitedMs < REPORT_DUE_MS) return 'none';
   const lacksReport = reported === false && !hasControl && isReportExpected(paths);
   const server = await identifyServer(node, lacksReport);
   // The wrapper may have been changed since it started a service.
   if (server === 'own') setFile(paths.outsideServerFile, null);
-  return server === 'outside' && (await isKnownService(node)) ? 'own' : server;
+  const isOwn = server === 'own' || (server === 'outside' && (await isKnownService(node)));
+  if (isOwn && !hasControl) setFile(paths.identifiedFile, await listenerOf(node));
+  return isOwn ? 'own' : server;
 }
 
-/** The pid matters, because an earlier release may have launched the node since, and leaves the file as it is. */
-function isIdentified({ paths, pid }: StartingNode): boolean {
-  return contentOf(paths.identifiedFile) === String(pid);
+async function isIdentified(node: StartingNode): Promise<boolean> {
+  const identified = contentOf(node.paths.identifiedFile);
+  return identified !== null && identified === (await listenerOf(node));
 }
 
-function markIdentified(node: StartingNode): void {
-  if (!node.hasControl && !isIdentified(node)) setFile(node.paths.identifiedFile, String(node.pid));
+/**
+ * Returns the node's pid and the sockets that listen on its port, or null if the system lists none. The pid alone is not
+ * enough, because a wrapper may outlive its etcd, and another server may then take the port.
+ */
+async function listenerOf({ pid, port }: StartingNode): Promise<string | null> {
+  const sockets = [...(await listeningSockets(port))].sort();
+  return sockets.length === 0 ? null : [pid, ...sockets].join(' ');
 }
 
 async function isKnownService({ paths, port }: StartingNode): Promise<boolean> {
@@ -130,9 +132,22 @@ async function isKnownService({ paths, port }: StartingNode): Promise<boolean> {
   return id !== null && (id === '' || id === (await memberIdAt(port)));
 }
 
-/** A wrapper script may keep etcd's data elsewhere. Windows runs no such script, and elsewhere an earlier start shows it. */
-function isReportExpected({ dataDir }: NodePaths): boolean {
-  return process.platform === 'win32' || existsSync(join(dataDir, 'member', 'wal'));
+/**
+ * A wrapper script may keep etcd's data elsewhere. Windows runs no such script, and elsewhere an earlier start shows it.
+ * If only the write-ahead log is elsewhere, etcd's first write to its database replaces the report.
+ */
+function isReportExpected(paths: NodePaths): boolean {
+  if (process.platform === 'win32' || existsSync(join(paths.dataDir, 'member', 'wal'))) return true;
+  const atLaunch = contentOf(paths.databaseTimeFile);
+  return atLaunch !== null && atLaunch === databaseTimeOf(paths);
+}
+
+function databaseTimeOf({ dataDir }: NodePaths): string | null {
+  try {
+    return String(statSync(join(dataDir, DATABASE_FILE)).mtimeMs);
+  } catch {
+    return null;
+  }
 }
 
 /** Returns null if the folder is unreadable. */

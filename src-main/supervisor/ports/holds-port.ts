@@ -22,7 +22,7 @@ import { findPortOwner, listeningSockets } from './port-owner.ts';
 
 const LSOF_TIMEOUT_MS = 5_000;
 /** etcd keeps this file of its data folder open. */
-const DATABASE_FILE = 'member/snap/db';
+export const DATABASE_FILE = 'member/snap/db';
 /** Finds an absolute data folder in arguments that are separated by NUL. */
 const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
 /** Finds the data folder in the path of one of its files. */

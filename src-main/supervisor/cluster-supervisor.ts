@@ -376,6 +376,11 @@ export class ClusterSupervisor {
     });
   }
 
+  /** Waits until every node that was stopped to identify its server runs again. No such restart begins after `end`. */
+  finishRelaunches(): Promise<void> {
+    return this.#each((node) => node.relaunched);
+  }
+
   /** Stops supervising. Running nodes keep running, and the next supervisor finds them. */
   dispose(): void {
     this.#cancelRenewal();

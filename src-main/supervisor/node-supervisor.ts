@@ -111,6 +111,7 @@ export class NodeSupervisor {
   #isObserver = false;
   /** A relaunch keeps this, and every other launch replaces it. */
   #serviceCheck = new ServiceCheck();
+  #relaunched: Promise<void> = Promise.resolve();
   /** Serializes start, stop and restart. */
   readonly #commands = new Sequencer();
   #ended: Promise<void> = Promise.resolve();
@@ -122,6 +123,11 @@ export class NodeSupervisor {
 
   get state(): NodeState {
     return this.#state;
+  }
+
+  /** Resolves once no restart for an identification is in progress. */
+  get relaunched(): Promise<void> {
+    return this.#relaunched;
   }
 
   snapshot(): NodeSnapshot {
@@ -285,7 +291,8 @@ export class NodeSupervisor {
       });
       this.#enter('starting');
       await this.#tolerate(writeLaunchMark(paths.pidFile, command));
-      if (this.#isShuttingDown()) {
+      // A shutdown that leaves the nodes running must not lose one that was stopped only for a restart.
+      if (serviceCheck.isRestarting ? this.#disposed : this.#isShuttingDown()) {
         const message = supervisorMessage('startDuringShutdown', { node: node.name });
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
@@ -398,7 +405,7 @@ export class NodeSupervisor {
   #onWaitProgress(child: ChildHandle, progress: WaitProgress): void {
     const wasIdentifying = this.#isIdentifying();
     const isDue = this.#serviceCheck.isRestartDue(progress);
-    if (isDue) void this.#commands.take(() => this.#relaunch(child));
+    if (isDue) this.#relaunched = this.#commands.take(() => this.#relaunch(child));
     if (this.#isIdentifying() !== wasIdentifying) this.#options.onChange();
   }
 
@@ -425,7 +432,7 @@ export class NodeSupervisor {
         await check.judge(child, [node.clientPort, node.peerPort], paths, clock);
         return true;
       });
-      const isWanted = this.#state === 'starting' && !this.#isShuttingDown();
+      const isWanted = this.#state === 'starting' && !this.#disposed;
       if (isStopped && isWanted) await this.#launch(check);
     } catch (error) {
       this.#noteFailedStart(error);

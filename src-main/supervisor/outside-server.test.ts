@@ -30,7 +30,8 @@ async function startWrapper(trap: string) {
     ...composeDefinition({ id: 'x', name: 'x', nodes: 1, basePort: 20_000, engine }),
     nodes: [{ name: 'n1', clientPort, peerPort, dataDir: 'nodes/n1/data' }],
   };
-  const options = { definition, clusterDir: dir, clock, followLogs: false };
+  const end = new AbortController();
+  const options = { definition, clusterDir: dir, clock, followLogs: false, end: end.signal };
   const supervisor = await ClusterSupervisor.open(options);
   onTestFinished(async () => {
     await supervisor.kill();
@@ -80,6 +81,7 @@ async function startWrapper(trap: string) {
   await serve();
   return {
     supervisor,
+    end,
     clock,
     node,
     launches,
@@ -159,6 +161,16 @@ describe.runIf(process.platform === 'linux')('a wrapper with an outside server',
     await untilLaunch(3);
     for (let i = 0; i < 3; i++) await pollAfter(AN_HOUR_MS);
     expect(node()?.state).toBe('starting');
+  });
+
+  it('runs again if a shutdown begins during its restart', async () => {
+    const { supervisor, end, node, pollAfter, afterExit } = await startWrapper(HANDLES_SIGTERM);
+    await pollAfter(RESTART_DUE_MS);
+    await afterExit();
+    end.abort();
+    const atExit = supervisor.finishRelaunches().then(node);
+    await pollAfter(PORT_RELEASE_MS);
+    expect(await atExit).toMatchObject({ state: 'starting', pid: expect.any(Number) });
   });
 
   it('is killed for the restart if it ignores SIGTERM', async () => {

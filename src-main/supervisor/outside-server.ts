@@ -35,6 +35,11 @@ export class ServiceCheck {
     return !this.#hasFailed && (this.#hasOutsideServer || this.#releases.length > 0);
   }
 
+  /** Whether the wrapper has been stopped, and its successor has not been polled yet. */
+  get isRestarting(): boolean {
+    return this.#isRestarting;
+  }
+
   /** Whether the server is not the node's, or that cannot be found out. */
   get hasFailed(): boolean {
     return this.#hasFailed;

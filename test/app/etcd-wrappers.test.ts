@@ -1,6 +1,6 @@
 /** Clusters on an etcd binary that is a wrapper script: one that starts etcd late, and some that hide it. */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { cp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -19,13 +19,14 @@ beforeAll(requireBuild);
 
 const ETCD = findProgram('etcd');
 const PORT_IN_USE = { code: 1, stderr: expect.stringContaining('in use') };
+const SLOW_TO_STOP = `trap 'touch "$0.stopping"; sleep 2; exit' TERM`;
 
 /** Returns a workspace whose ./etcd waits before it starts a node, for as long as the file `hold` exists. */
-async function withSlowEtcd(etcd: string | undefined) {
+async function withSlowEtcd(etcd: string | undefined, trap = '') {
   const space = await workspace();
   const [hold, held] = [join(space.dir, 'hold'), join(space.dir, 'held')];
   const wait = `while [ -e '${hold}' ]; do echo $$ > '${held}'; sleep 0.05; done`;
-  const script = `#!/bin/sh\ncase "$*" in *--name*) ${wait};; esac\nexec '${etcd}' "$@"\n`;
+  const script = `#!/bin/sh\n${trap}\ncase "$*" in *--name*) ${wait};; esac\nexec '${etcd}' "$@"\n`;
   await writeFile(join(space.dir, 'etcd'), script, { mode: 0o755 });
 
   /** Starts a command, and waits until its etcd is held. */
@@ -46,7 +47,7 @@ async function withSlowEtcd(etcd: string | undefined) {
       other.process.kill('SIGTERM');
       await other.exit;
     };
-    return { exit: slow.exit, stopOther };
+    return { exit: slow.exit, interrupt: () => slow.process.kill('SIGINT'), stopOther };
   };
   const create = `clusters create shop --nodes 1 --port ${space.port} --engine ./etcd`;
   return { ...space, create, runHeld, takePort, release: () => rm(hold) };
@@ -64,6 +65,22 @@ describe.each(etcdVersions())('etcd $version', inFull, ({ path }) => {
     await release();
     expect(await exit).toMatchObject(PORT_IN_USE);
     await stopOther();
+  });
+
+  it('writes to its database at a start without a quorum, which shows an etcd whose log is elsewhere', async () => {
+    const { ok, dir, folder, port } = await workspace();
+    const script = `#!/bin/sh\nexec '${path}' "$@" --wal-dir "$0-$2"\n`;
+    await writeFile(join(dir, 'etcd'), script, { mode: 0o755 });
+    await ok(`clusters create shop --nodes 3 --port ${port} --engine ./etcd`);
+    await ok('clusters stop shop');
+    const modifiedMs = () => statSync(join(folder, 'nodes/n1/data/member/snap/db')).mtimeMs;
+    const beforeMs = modifiedMs();
+    await ok('nodes start shop n1');
+    try {
+      await until('the database is modified', () => modifiedMs() !== beforeMs);
+    } finally {
+      await ok('clusters stop shop');
+    }
   });
 });
 
@@ -126,6 +143,25 @@ describe.skipIf(!ETCD)('an etcd binary', inFull, () => {
       await start('clusters stop shop').exit;
       await Promise.all([release(), stopOther()]);
       expect(result).toMatchObject(PORT_IN_USE);
+    },
+  );
+
+  it.runIf(process.platform === 'linux')(
+    'keeps starting after Ctrl-C during the restart that identifies the server on its port',
+    async () => {
+      const { ok, dir, port, create, takePort, release } = await withSlowEtcd(ETCD, SLOW_TO_STOP);
+      const { exit, interrupt, stopOther } = await takePort(create, ETCD);
+      await until('the wrapper is stopping', () => existsSync(join(dir, 'etcd.stopping')), 120_000);
+      interrupt();
+      expect(await exit).toMatchObject({ signal: 'SIGINT' });
+      await stopOther();
+      await release();
+      try {
+        await until('etcd serves', () => fetch(`${url(port)}/version`).catch(() => false));
+        await ok('keys put /mode own --cluster shop');
+      } finally {
+        await ok('clusters stop shop');
+      }
     },
   );
 

@@ -305,6 +305,7 @@ export class LocalClusters {
     const temporary = supervisors.filter(({ definition }) => definition.throwAway === true);
     const stopping = nodes === 'stop' ? supervisors : temporary;
     const results = await Promise.allSettled(stopping.map(async (supervisor) => supervisor.stop()));
+    await Promise.allSettled(supervisors.map((supervisor) => supervisor.finishRelaunches()));
     for (const cluster of clusters) cluster.dispose();
     this.#context.clusters.clear();
     for (const result of results) if (result.status === 'rejected') throw result.reason;

@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -31,6 +32,13 @@ async function launched(token: string) {
     writeFileSync(file, '');
   };
   return { node, paths, close, report };
+}
+
+function createDatabase(dataDir: string) {
+  const file = join(dataDir, 'member', 'snap', 'db');
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, '');
+  return file;
 }
 
 function startWaiting(node: StartingNode) {
@@ -150,11 +158,22 @@ describe.runIf(process.platform === 'linux')('an outside server', () => {
     expect(await isListening(node, AN_HOUR_MS)).toBe(true);
   });
 
+  it("has the cluster's token after the node's etcd was killed, until another etcd locks the database", async () => {
+    const { node, paths, close, report } = await launched(TOKEN);
+    const database = createDatabase(paths.dataDir);
+    report();
+    expect(await isListening(node, AN_HOUR_MS)).toBe(true);
+    await close();
+    await servePage(TOKEN, node.port);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+    const holder = spawn('flock', [database, 'cat']);
+    onTestFinished(() => void holder.stdin.end());
+    await until('the node listens', () => isListening(node, AN_HOUR_MS));
+  });
+
   it("has the cluster's token, while no etcd has written to a database whose log is elsewhere", async () => {
     const { node, paths } = await launched(TOKEN);
-    const database = join(paths.dataDir, 'member', 'snap', 'db');
-    mkdirSync(dirname(database), { recursive: true });
-    writeFileSync(database, '');
+    const database = createDatabase(paths.dataDir);
     utimesSync(database, 1, 1);
     expectReport(paths, false);
     expect(await isListening(node, AN_HOUR_MS)).toBe(false);

@@ -6,6 +6,7 @@ import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { controlFiles } from '#base/node-control.ts';
+import { isLocked } from '#base/processes/proc-net.ts';
 import type { NodePaths } from './layout.ts';
 import { DATABASE_FILE } from './ports/holds-port.ts';
 import { listeningSockets } from './ports/port-owner.ts';
@@ -105,7 +106,7 @@ async function checkServer(node: StartingNode, waitedMs: number): Promise<Server
   // Our node is probed only if it may be unable to create its report.
   if (hasControl && waitedMs < REPORT_DUE_MS) return 'none';
   const lacksReport = reported === false && !hasControl && isReportExpected(paths);
-  const server = await identifyServer(node, lacksReport);
+  const server = await identifyServer(node, lacksReport || (await hasLostEtcd(node)));
   // The wrapper may have been changed since it started a service.
   if (server === 'own') setFile(paths.outsideServerFile, null);
   const isOwn = server === 'own' || (server === 'outside' && (await isKnownService(node)));
@@ -116,6 +117,12 @@ async function checkServer(node: StartingNode, waitedMs: number): Promise<Server
 async function isIdentified(node: StartingNode): Promise<boolean> {
   const identified = contentOf(node.paths.identifiedFile);
   return identified !== null && identified === (await listenerOf(node));
+}
+
+/** Returns whether the etcd that reported has exited, and its wrapper has started no other. Its report then proves nothing. */
+async function hasLostEtcd({ paths, pid }: StartingNode): Promise<boolean> {
+  if (!contentOf(paths.identifiedFile)?.startsWith(`${pid} `)) return false;
+  return (await isLocked(join(paths.dataDir, DATABASE_FILE))) === false;
 }
 
 /**

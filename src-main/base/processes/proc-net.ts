@@ -85,6 +85,13 @@ export async function hasOpen(pid: number, file: string): Promise<boolean> {
   return (await Promise.all(open)).includes(wanted);
 }
 
+/** Returns whether a process has locked this file, or null if it is missing. Unlike open files, every user's locks are listed. */
+export async function isLocked(file: string): Promise<boolean | null> {
+  const found = await stat(file, { bigint: true }).catch(() => null);
+  // The device is ignored, because an overlay or a btrfs subvolume lists another one.
+  return found === null ? null : (await textOf('/proc/locks')).includes(`:${found.ino} `);
+}
+
 /** Returns the paths of a process's open files. */
 export function openFilesOf(pid: number): string[] {
   return namesIn(`/proc/${pid}/fd`).map((fd) => targetOf(`/proc/${pid}/fd/${fd}`));

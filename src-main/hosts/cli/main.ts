@@ -16,7 +16,6 @@ import {
   UsageError,
 } from './output/output.ts';
 import { buildProgram } from './program.ts';
-import { Interrupted, raise } from './shutdown.ts';
 
 /** Runs one command line, given without the program name. Resolves with the exit code and never throws. */
 export async function run(given: string[], plain: Output = processOutput()): Promise<number> {
@@ -48,10 +47,6 @@ async function runCommand(args: string[], check: LostOutputCheck): Promise<numbe
     await program.parseAsync(args, { from: 'user' });
     return marked.exitCode(exitCode);
   } catch (error) {
-    if (error instanceof Interrupted) {
-      raise(error.signal);
-      return EXIT_FAILURE;
-    }
     // Commander has already printed its message. It exits with 0 only for help and the version.
     if (error instanceof CommanderError) {
       if (error.exitCode === 0) return EXIT_OK;

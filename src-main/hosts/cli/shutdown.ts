@@ -58,16 +58,6 @@ export class Shutdown implements Disposable {
   }
 }
 
-/** Ends a command after its cleanup. The process then exits by the signal. */
-export class Interrupted extends Error {
-  readonly signal: NodeJS.Signals;
-
-  constructor(signal: NodeJS.Signals) {
-    super(`interrupted by ${signal}`);
-    this.signal = signal;
-  }
-}
-
 const exitActions = new Set<() => void>();
 
 /** Runs `act` just before the process exits, also if a signal without another handler ends it. */

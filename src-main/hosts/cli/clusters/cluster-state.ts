@@ -13,7 +13,6 @@ import { checksText, diagnosisJson, findingsText } from '../doctor/diagnosis-rep
 import { environmentLines, shellQuote } from '../environment.ts';
 import type { Route } from '../keys/target/route.ts';
 import { table } from '../output/table.ts';
-import { Interrupted, Shutdown } from '../shutdown.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts';
 
@@ -204,25 +203,8 @@ export type WaitForOverview = (
   withinMs: number,
 ) => Promise<ClusterOverview>;
 
-/** During an identification, a signal throws Interrupted, so that the command first finishes a node's restart. */
 function overviewWaiter(client: ContractClient, clusterId: string): WaitForOverview {
-  return async (holds, withinMs) => {
-    let shutdown: Shutdown | undefined;
-    try {
-      const overview = await overviewWhere(client, clusterId, withinMs, (now) => {
-        if (isAnyIdentifying(now)) shutdown ??= new Shutdown();
-        return shutdown?.isRequested === true || holds(now);
-      });
-      if (shutdown?.isRequested) throw new Interrupted(await shutdown.requested);
-      return overview;
-    } finally {
-      shutdown?.dispose();
-    }
-  };
-}
-
-function isAnyIdentifying({ nodes }: ClusterOverview): boolean {
-  return nodes.some(({ process }) => process?.isIdentifying);
+  return (holds, withinMs) => overviewWhere(client, clusterId, withinMs, holds);
 }
 
 /** Waits for `holds` until the timeout, and longer while the nodes that do not run yet are all being identified. */
@@ -233,7 +215,7 @@ async function waitForNodes(
   const isStuck = (now: ClusterOverview) =>
     nodesIn(now, 'starting', 'backoff', 'crashed').some(({ process }) => !process?.isIdentifying);
   const overview = await waitFor(holds, LEADER_WAIT_MS);
-  if (!isAnyIdentifying(overview)) return overview;
+  if (!overview.nodes.some(({ process }) => process?.isIdentifying)) return overview;
   return waitFor((now) => holds(now) || isStuck(now), IDENTIFICATION_WAIT_MS);
 }
 

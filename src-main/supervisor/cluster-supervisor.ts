@@ -41,6 +41,8 @@ export interface ClusterSupervisorOptions {
   /** An absolute path. Unless it only observes, the caller must hold the lock of the enclosing data folder. */
   clusterDir: string;
   launcher?: Launcher;
+  /** Called before a node is restarted to identify its server. See `finishRelaunches`. */
+  onRelaunch?: (() => void) | undefined;
   /** JavaScript entry of the bundled node. */
   nodeEntry?: string;
   env?: NodeJS.ProcessEnv;
@@ -436,6 +438,7 @@ export class ClusterSupervisor {
       logger: options.logger ?? silentLogger,
       onChange: () => this.#changes.emit(this.snapshot()),
       end,
+      onRelaunch: () => options.onRelaunch?.(),
       prepare: async () => {
         await prepareCertificates(this.#definition, this.clusterDir);
         await this.#restore(end);

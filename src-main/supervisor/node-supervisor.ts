@@ -74,6 +74,7 @@ export interface NodeSupervisorOptions {
   tail: LogTail;
   logger: Logger;
   onChange: () => void;
+  onRelaunch: () => void;
   end: AbortSignal;
   /** Prepares the cluster before any of its nodes starts. */
   prepare: () => Promise<void>;
@@ -200,6 +201,7 @@ export class NodeSupervisor {
 
   /** Stops the node gracefully, and kills it after the deadline. Does nothing if it is not running. */
   stop(withinMs = this.#options.stopDeadlineMs): Promise<void> {
+    this.#serviceCheck.cancel();
     return this.#commands.take(() => this.#end('stop', withinMs));
   }
 
@@ -422,8 +424,9 @@ export class NodeSupervisor {
       // The lock keeps others from finding the port in use while the node's own server stops.
       const isStopped = await withPortLock(async () => {
         const memberId = await memberIdAt(node.clientPort);
-        const isCurrent = this.#child === child && this.#isIdentifying();
-        if (!isCurrent || !check.stop(child, memberId)) return false;
+        if (this.#child !== child || !this.#isIdentifying()) return false;
+        this.#options.onRelaunch();
+        if (!check.stop(child, memberId)) return false;
         logger.warn('restarting the node to identify the server on its port', { node: node.name });
         this.#requestedExit = 'relaunch';
         this.#cancelReadiness();
@@ -432,7 +435,7 @@ export class NodeSupervisor {
         await check.judge(child, [node.clientPort, node.peerPort], paths, clock);
         return true;
       });
-      const isWanted = this.#state === 'starting' && !this.#disposed;
+      const isWanted = this.#state === 'starting' && check.isRestarting && !this.#disposed;
       if (isStopped && isWanted) await this.#launch(check);
     } catch (error) {
       this.#noteFailedStart(error);

@@ -173,6 +173,19 @@ describe.runIf(process.platform === 'linux')('a wrapper with an outside server',
     expect(await atExit).toMatchObject({ state: 'starting', pid: expect.any(Number) });
   });
 
+  it('stops during its restart without a wait for the port, and is not launched again', async () => {
+    const { supervisor, clock, node, launches, pollAfter, afterExit } =
+      await startWrapper(HANDLES_SIGTERM);
+    await pollAfter(RESTART_DUE_MS);
+    await afterExit();
+    await until('the port has been polled', () => clock.pendingTimers > 0);
+    const stopped = supervisor.stopNode('n1');
+    await pollAfter(100);
+    await stopped;
+    expect(node()).toMatchObject({ state: 'stopped', lastExit: null });
+    expect(launches()).toHaveLength(1);
+  });
+
   it('is killed for the restart if it ignores SIGTERM', async () => {
     const { node, clock, untilLaunch, pollAfter, afterExit } = await startWrapper(IGNORES_SIGTERM);
     await pollAfter(RESTART_DUE_MS);

@@ -64,6 +64,12 @@ export class ServiceCheck {
     return this.#isRestarting;
   }
 
+  /** Abandons the identification, because the node is to stop. */
+  cancel(): void {
+    this.#hasFailed = true;
+    this.#isRestarting = false;
+  }
+
   /** Waits for the ports to close after the wrapper's exit. After enough such restarts, the server counts as the node. */
   async judge(
     wrapper: ChildHandle,
@@ -71,25 +77,25 @@ export class ServiceCheck {
     paths: NodePaths,
     clock: Clock,
   ): Promise<void> {
-    this.#hasFailed = !(await areReleased(wrapper, ports, clock));
+    this.#hasFailed = !(await this.#areReleased(wrapper, ports, clock));
     if (this.#hasFailed) return;
     if (this.#releases.push(this.#memberId) < REQUIRED_RELEASES) return;
     const isConstant = new Set(this.#releases).size === 1;
     await writeFile(paths.outsideServerFile, isConstant ? this.#memberId : '');
   }
-}
 
-async function areReleased(wrapper: ChildHandle, ports: number[], clock: Clock): Promise<boolean> {
-  const { signal } = await new Promise<ChildExit>((resolve) => wrapper.onExit(resolve));
-  await sleep(POLL_MS, clock);
-  // Without a handler for the signal, and without a program that is still at work, the wrapper stops nothing later.
-  const waitMs = signal === null || isGroupRunning(wrapper.pid) ? PORT_RELEASE_MS : 0;
-  const deadlineMs = clock.nowMs() + waitMs;
-  for (const port of ports) {
-    while ((await accepts(port)) !== false) {
-      if (clock.nowMs() >= deadlineMs) return false;
-      await sleep(POLL_MS, clock);
+  async #areReleased(wrapper: ChildHandle, ports: number[], clock: Clock): Promise<boolean> {
+    const { signal } = await new Promise<ChildExit>((resolve) => wrapper.onExit(resolve));
+    await sleep(POLL_MS, clock);
+    // Without a handler for the signal, and without a program that is still at work, the wrapper stops nothing later.
+    const waitMs = signal === null || isGroupRunning(wrapper.pid) ? PORT_RELEASE_MS : 0;
+    const deadlineMs = clock.nowMs() + waitMs;
+    for (const port of ports) {
+      while ((await accepts(port)) !== false) {
+        if (this.#hasFailed || clock.nowMs() >= deadlineMs) return false;
+        await sleep(POLL_MS, clock);
+      }
     }
+    return true;
   }
-  return true;
 }

@@ -153,7 +153,10 @@ describe.skipIf(!ETCD)('an etcd binary', inFull, () => {
       const { exit, interrupt, stopOther } = await takePort(create, ETCD);
       await until('the wrapper is stopping', () => existsSync(join(dir, 'etcd.stopping')), 120_000);
       interrupt();
-      expect(await exit).toMatchObject({ signal: 'SIGINT' });
+      expect(await exit).toMatchObject({
+        signal: 'SIGINT',
+        stderr: expect.stringContaining('Finishing the restart'),
+      });
       await stopOther();
       await release();
       try {

@@ -426,6 +426,7 @@ export class LocalClusters {
       ...times,
       clusterDir: registry.clusterDir(definition.id),
       end: this.#closing.signal,
+      onRelaunch: this.#context.onRelaunch,
       databasePassword: () => profiles.databasePassword(definition.id),
       ...(launcher === undefined ? {} : { launcher }),
     });

@@ -37,7 +37,7 @@ export function nodePaths(clusterDir: string, node: NodeDefinition): NodePaths {
     controlDir: join(nodeDir, 'control'),
     pidFile: join(nodeDir, PID_FILE),
     identifiedFile: join(nodeDir, 'identified'),
-    databaseTimeFile: join(nodeDir, 'database-time'),
+    databaseTimeFile: join(nodeDir, 'etcd-db-time'),
     outsideServerFile: join(nodeDir, 'outside-server'),
     stderrFile: join(nodeDir, 'stderr.log'),
     logFile: join(clusterDir, 'logs', `${node.name}.log`),

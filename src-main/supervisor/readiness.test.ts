@@ -20,7 +20,7 @@ const AN_HOUR_MS = 3_600_000;
 
 /** Returns an etcd that has been launched and has not reported, and a server on its port that shows `token`. */
 async function launched(token: string) {
-  const { port, close } = await servePage(token);
+  const { port, close } = await servePage(JSON.stringify({ cmdline: ['etcd', token] }));
   const definition = { name: 'n1', clientPort: port, peerPort: port, dataDir: 'data' };
   const paths = nodePaths(await tempDir(), definition);
   mkdirSync(paths.nodeDir, { recursive: true });

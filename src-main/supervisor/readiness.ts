@@ -6,7 +6,7 @@ import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { controlFiles } from '#base/node-control.ts';
-import { isLocked } from '#base/processes/proc-net.ts';
+import { listLocks } from '#base/processes/proc-net.ts';
 import type { NodePaths } from './layout.ts';
 import { DATABASE_FILE } from './ports/holds-port.ts';
 import { listeningSockets } from './ports/port-owner.ts';
@@ -122,7 +122,8 @@ async function isIdentified(node: StartingNode): Promise<boolean> {
 /** Returns whether the etcd that reported has exited, and its wrapper has started no other. Its report then proves nothing. */
 async function hasLostEtcd({ paths, pid }: StartingNode): Promise<boolean> {
   if (!contentOf(paths.identifiedFile)?.startsWith(`${pid} `)) return false;
-  return (await isLocked(join(paths.dataDir, DATABASE_FILE))) === false;
+  const locks = await listLocks(join(paths.dataDir, DATABASE_FILE));
+  return locks?.every(({ isOnFile }) => !isOnFile) ?? false;
 }
 
 /**

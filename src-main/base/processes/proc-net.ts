@@ -15,6 +15,13 @@ const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'] as const;
 /** The states of tcp(7) as /proc/net/tcp prints them. */
 export const ESTABLISHED_STATE = '01';
 export const LISTEN_STATE = '0A';
+/** Finds the pid and the inode in a row of /proc/locks. The row of a waiting process has an arrow before the type. */
+const HELD_LOCK = /^\d+: FLOCK +\w+ +WRITE +(\d+) \w+:\w+:(\d+) /gm;
+
+export interface FileLock {
+  pid: number;
+  isOnFile: boolean;
+}
 
 let sliceEndMs = 0;
 
@@ -85,11 +92,19 @@ export async function hasOpen(pid: number, file: string): Promise<boolean> {
   return (await Promise.all(open)).includes(wanted);
 }
 
-/** Returns whether a process has locked this file, or null if it is missing. Unlike open files, every user's locks are listed. */
-export async function isLocked(file: string): Promise<boolean | null> {
-  const found = await stat(file, { bigint: true }).catch(() => null);
-  // The device is ignored, because an overlay or a btrfs subvolume lists another one.
-  return found === null ? null : (await textOf('/proc/locks')).includes(`:${found.ino} `);
+/**
+ * Returns the exclusive flock(2) locks, and whether each is on `file`. Returns null if that file or the list is missing.
+ * Unlike open files, every user's locks are listed, but not those in a virtual machine or outside this PID namespace.
+ */
+export async function listLocks(file: string): Promise<FileLock[] | null> {
+  try {
+    const { ino } = await stat(file, { bigint: true });
+    const rows = (await readFile('/proc/locks', 'utf8')).matchAll(HELD_LOCK);
+    // The device is ignored, because an overlay or a btrfs subvolume lists another one.
+    return [...rows].map(([, pid, inode]) => ({ pid: Number(pid), isOnFile: inode === `${ino}` }));
+  } catch {
+    return null;
+  }
 }
 
 /** Returns the paths of a process's open files. */

@@ -7,7 +7,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { PID_FILE } from '../layout.ts';
 import { tempDir } from '../testing/fixtures.ts';
 import { servePage } from '../testing/starting-node.ts';
-import { holdsPort, servesOtherData } from './holds-port.ts';
+import { DATABASE_FILE, holdsPort, servesOtherData } from './holds-port.ts';
 
 // Root may inspect every process, so the denial is injected. The modules are fresh, because other tests share this process.
 vi.resetModules();
@@ -119,6 +119,31 @@ it('recognizes a copy in any folder only if the node has data of its own', async
   expect(await isOther(dir)).toBe(true);
   symlinkSync(node.dataDir, join(dir, 'link'), 'junction');
   expect(await isOther(join(dir, 'link'))).toBe(false);
+});
+
+/** Starts a process named etcd that locks a database, as etcd does. Returns its arguments, which name no data folder. */
+async function lockDatabase(dataDir: string) {
+  const args = [join(dataDir, DATABASE_FILE), 'sh', '-c', 'echo 1; exec cat'];
+  const holder = spawn('flock', args, { argv0: 'etcd' });
+  onTestFinished(() => void holder.stdin.end());
+  await once(holder.stdout, 'data');
+  return ['etcd', ...args];
+}
+
+it.runIf(isLinux)('recognizes a copy in an unknown folder by its lock', async () => {
+  const { node, copy } = await withCopy();
+  for (const dir of [node.dataDir, copy]) mkdirSync(join(dir, 'member/snap'), { recursive: true });
+  const shown = await lockDatabase(copy);
+  // The wrapper of a node without a database may keep the data elsewhere.
+  expect(await servesOtherData(node, shown)).toBe(false);
+  writeFileSync(join(node.dataDir, DATABASE_FILE), '');
+  expect(await servesOtherData(node, shown)).toBe(true);
+  expect(await servesOtherData(node, [])).toBe(true);
+  // Neither the process nor the lock of a server in a virtual machine is listed.
+  expect(await servesOtherData(node, ['etcd'])).toBe(false);
+  const own = await lockDatabase(node.dataDir);
+  expect(await servesOtherData(node, own)).toBe(false);
+  expect(await servesOtherData(node, [])).toBe(false);
 });
 
 it("does not take a wrapper's own data folder for another node's", async () => {

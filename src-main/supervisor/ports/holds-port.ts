@@ -14,6 +14,7 @@ import {
   fileIdentity,
   hasOpen,
   heldSockets,
+  listLocks,
   openFilesOf,
   processIds,
 } from '#base/processes/proc-net.ts';
@@ -59,7 +60,8 @@ export async function holdsPort(
 
 /**
  * Returns whether the server on a node's port uses a copy of the node's data, or a running node's of another data folder.
- * Only the arguments show that for another user's server: those that it shows, or those of a process that names the port.
+ * For another user's server, only its lock and its arguments show that: those that it shows, or those of a process that
+ * names the port.
  */
 export async function servesOtherData(
   { port, dataDir }: NodeOnPort,
@@ -77,7 +79,24 @@ export async function servesOtherData(
   for (const dir of new Set([...commands.flatMap(dataDirsIn), ...opened])) {
     if (await isOtherData(dir, dataDir)) return true;
   }
-  return false;
+  return locksOtherDatabase(dataDir, shownArguments);
+}
+
+/**
+ * Returns whether the server has locked another database than the node's. A missing lock alone shows nothing, because the
+ * server may run in a virtual machine. If the server shows no arguments, as with TLS, any etcd may be the server.
+ */
+async function locksOtherDatabase(dataDir: string, shownArguments: string[]): Promise<boolean> {
+  const mayBeServer = ([program = '', ...args]: string[]) =>
+    shownArguments.length === 0
+      ? basename(program).startsWith('etcd')
+      : [program, ...args].join('\0') === `${shownArguments.join('\0')}\0`;
+  let hasOtherLock = false;
+  for (const { pid, isOnFile } of (await listLocks(join(dataDir, DATABASE_FILE))) ?? []) {
+    if (isOnFile) return false;
+    hasOtherLock ||= mayBeServer(await argumentsOf(pid));
+  }
+  return hasOtherLock;
 }
 
 /** A wrapper may mount the node's folder at another path, or keep all data elsewhere. */

@@ -14,6 +14,8 @@ import { finishBeforeSignalExit } from './shutdown.ts';
 /** A starting app or one other command releases the folder or accepts connections within this time. */
 const IN_USE_WAIT_MS = 10_000;
 const RETRY_MS = 100;
+/** If the restart has already finished, the command exits before the notice. */
+const RELAUNCH_NOTICE_MS = 500;
 const RELAUNCH_NOTICE =
   'Finishing the restart of a node. Press Ctrl-C again to exit now, which may leave it stopped.\n';
 
@@ -103,7 +105,7 @@ async function open({
         ...own,
         onRelaunch: () =>
           finishBeforeSignalExit(() => {
-            process.stderr.write(RELAUNCH_NOTICE);
+            setTimeout(() => process.stderr.write(RELAUNCH_NOTICE), RELAUNCH_NOTICE_MS).unref();
             return app.close('leave');
           }),
       });

@@ -30,7 +30,7 @@ import {
   type WaitProgress,
   whenListening,
 } from './readiness.ts';
-import { memberIdAt } from './server-identity.ts';
+import { memberIdOnPort } from './server-identity.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
@@ -370,8 +370,8 @@ export class NodeSupervisor {
     const { clientPort: port, peerPort } = node;
     const { token, nodes } = cluster();
     const peerUrls = nodes.map(peerUrl);
-    const caFile = node.secure === true ? certificateFiles(paths.clusterDir).ca : null;
-    const identity = { pid, port, dataDir: paths.dataDir, peerPort, peerUrls, token, caFile };
+    const tls = node.secure === true ? certificateFiles(paths.clusterDir) : null;
+    const identity = { pid, port, dataDir: paths.dataDir, peerPort, peerUrls, token, tls };
     return { ...identity, paths, hasControl: this.#hasControl, canReport };
   }
 
@@ -423,7 +423,7 @@ export class NodeSupervisor {
     try {
       // The lock keeps others from finding the port in use while the node's own server stops.
       const isStopped = await withPortLock(async () => {
-        const memberId = await memberIdAt(node.clientPort);
+        const memberId = await memberIdOnPort(this.#startingNode(child.pid, true));
         if (this.#child !== child || !this.#isIdentifying()) return false;
         this.#options.onRelaunch();
         if (!check.stop(child, memberId)) return false;

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -39,6 +40,17 @@ function createDatabase(dataDir: string) {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, '');
   return file;
+}
+
+/** Locks a file as etcd locks its database. Returns a function that unlocks it. */
+async function lock(file: string) {
+  const holder = spawn('flock', [file, 'sh', '-c', 'echo 1; exec cat']);
+  onTestFinished(() => void holder.stdin.end());
+  await once(holder.stdout, 'data');
+  return () => {
+    holder.stdin.end();
+    return once(holder, 'exit');
+  };
 }
 
 function startWaiting(node: StartingNode) {
@@ -161,14 +173,24 @@ describe.runIf(process.platform === 'linux')('an outside server', () => {
   it("has the cluster's token after the node's etcd was killed, until another etcd locks the database", async () => {
     const { node, paths, close, report } = await launched(TOKEN);
     const database = createDatabase(paths.dataDir);
+    const unlock = await lock(database);
+    report();
+    expect(await isListening(node, AN_HOUR_MS)).toBe(true);
+    await Promise.all([close(), unlock()]);
+    await servePage(TOKEN, node.port);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
+    await lock(database);
+    expect(await isListening(node, AN_HOUR_MS)).toBe(true);
+  });
+
+  it('is not suspected after a restart of an etcd whose lock has never been listed', async () => {
+    const { node, paths, close, report } = await launched(TOKEN);
+    createDatabase(paths.dataDir);
     report();
     expect(await isListening(node, AN_HOUR_MS)).toBe(true);
     await close();
     await servePage(TOKEN, node.port);
-    expect(await isListening(node, AN_HOUR_MS)).toBe(false);
-    const holder = spawn('flock', [database, 'cat']);
-    onTestFinished(() => void holder.stdin.end());
-    await until('the node listens', () => isListening(node, AN_HOUR_MS));
+    expect(await isListening(node, AN_HOUR_MS)).toBe(true);
   });
 
   it("has the cluster's token, while no etcd has written to a database whose log is elsewhere", async () => {

@@ -10,7 +10,12 @@ import { listLocks } from '#base/processes/proc-net.ts';
 import type { NodePaths } from './layout.ts';
 import { DATABASE_FILE } from './ports/holds-port.ts';
 import { listeningSockets } from './ports/port-owner.ts';
-import { identifyServer, memberIdAt, type NodeIdentity, type Server } from './server-identity.ts';
+import {
+  identifyServer,
+  memberIdOnPort,
+  type NodeIdentity,
+  type Server,
+} from './server-identity.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
 const FIRST_INTERVAL_MS = 20;
@@ -110,19 +115,34 @@ async function checkServer(node: StartingNode, waitedMs: number): Promise<Server
   // The wrapper may have been changed since it started a service.
   if (server === 'own') setFile(paths.outsideServerFile, null);
   const isOwn = server === 'own' || (server === 'outside' && (await isKnownService(node)));
-  if (isOwn && !hasControl) setFile(paths.identifiedFile, await listenerOf(node));
+  if (isOwn && !hasControl) await recordIdentified(node);
   return isOwn ? 'own' : server;
 }
 
+/** The file's first line is the listener. A second line notes that etcd's lock is not listed, as in a virtual machine. */
+async function recordIdentified(node: StartingNode): Promise<void> {
+  const listener = await listenerOf(node);
+  const note = (await isUnlocked(node.paths)) ? '\nunlocked' : '';
+  setFile(node.paths.identifiedFile, listener === null ? null : listener + note);
+}
+
+function identifiedLines({ identifiedFile }: NodePaths): string[] {
+  return contentOf(identifiedFile)?.split('\n') ?? [];
+}
+
 async function isIdentified(node: StartingNode): Promise<boolean> {
-  const identified = contentOf(node.paths.identifiedFile);
-  return identified !== null && identified === (await listenerOf(node));
+  const [listener] = identifiedLines(node.paths);
+  return listener !== undefined && listener === (await listenerOf(node));
 }
 
 /** Returns whether the etcd that reported has exited, and its wrapper has started no other. Its report then proves nothing. */
 async function hasLostEtcd({ paths, pid }: StartingNode): Promise<boolean> {
-  if (!contentOf(paths.identifiedFile)?.startsWith(`${pid} `)) return false;
-  const locks = await listLocks(join(paths.dataDir, DATABASE_FILE));
+  const [listener = '', note] = identifiedLines(paths);
+  return listener.startsWith(`${pid} `) && note === undefined && (await isUnlocked(paths));
+}
+
+async function isUnlocked({ dataDir }: NodePaths): Promise<boolean> {
+  const locks = await listLocks(join(dataDir, DATABASE_FILE));
   return locks?.every(({ isOnFile }) => !isOnFile) ?? false;
 }
 
@@ -135,9 +155,9 @@ async function listenerOf({ pid, port }: StartingNode): Promise<string | null> {
   return sockets.length === 0 ? null : [pid, ...sockets].join(' ');
 }
 
-async function isKnownService({ paths, port }: StartingNode): Promise<boolean> {
-  const id = contentOf(paths.outsideServerFile);
-  return id !== null && (id === '' || id === (await memberIdAt(port)));
+async function isKnownService(node: StartingNode): Promise<boolean> {
+  const id = contentOf(node.paths.outsideServerFile);
+  return id !== null && (id === '' || id === (await memberIdOnPort(node)));
 }
 
 /**

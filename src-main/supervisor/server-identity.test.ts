@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer as createTlsServer } from 'node:https';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { createServer as createTlsServer } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { certificateFiles, issueCertificates } from './certificates.ts';
 import { PID_FILE } from './layout.ts';
-import { identifyServer } from './server-identity.ts';
+import { identifyServer, memberIdOnPort } from './server-identity.ts';
 import { tempDir } from './testing/fixtures.ts';
 import { idleNode, listen, servePage, TOKEN } from './testing/starting-node.ts';
 
@@ -14,14 +14,21 @@ const isLinux = process.platform === 'linux';
 /** Like etcd without a quorum, this server accepts connections and never responds. */
 const serveNothing = () => listen(createServer((socket) => socket.on('error', () => {}).resume()));
 
-async function serveTls() {
+/** Like a secured etcd, this server requires a certificate from its own CA. */
+async function serveTls(page = '') {
   const dir = await tempDir();
   await issueCertificates('dev', dir, undefined);
-  const { node, ca } = certificateFiles(dir);
-  const pem = readFileSync(node);
-  const server = createTlsServer({ key: pem, cert: pem }, (socket) => socket.destroy());
-  return { ...(await listen(server)), caFile: ca };
+  const tls = certificateFiles(dir);
+  const pem = readFileSync(tls.node);
+  const options = { key: pem, cert: pem, ca: readFileSync(tls.ca), requestCert: true };
+  const server = createTlsServer(options, (_, response) => response.end(page));
+  return { ...(await listen(server)), tls };
 }
+
+it('reads the member ID of a secured node', async () => {
+  const { port, tls } = await serveTls('etcd_server_id{server_id="7a"} 1');
+  expect(await memberIdOnPort({ ...(await idleNode(port)), tls })).toBe('7a');
+});
 
 it('finds no server on a closed port, even after the report', async () => {
   const { port, close } = await servePage('');
@@ -52,11 +59,15 @@ describe.runIf(isLinux)('a server of another process', () => {
     expect(await identifyServer({ ...node, peerPort: peer.port }, false)).toBe(server);
   });
 
-  it('is outside if it is a copy of the node in another data folder', async () => {
+  it.each([
+    ['without TLS', servePage],
+    ['with TLS', serveTls],
+  ])('is outside if it is a copy of the node in another data folder, %s', async (_, serve) => {
     const copy = join(await tempDir(), 'nodes', 'n1');
     mkdirSync(copy, { recursive: true });
     const cmdline = ['etcd', '--data-dir', join(copy, 'data'), '--initial-cluster-token', TOKEN];
-    const node = await idleNode((await servePage(JSON.stringify({ cmdline }))).port);
+    const { port, tls } = { tls: null, ...(await serve(JSON.stringify({ cmdline }))) };
+    const node = { ...(await idleNode(port)), tls };
     expect(await identifyServer(node, false)).toBe('own');
     writeFileSync(join(copy, PID_FILE), '');
     expect(await identifyServer(node, false)).toBe('outside');
@@ -74,7 +85,7 @@ describe.runIf(isLinux)('a server of another process', () => {
 
   it("is the node only if its certificate is from the cluster's CA", async () => {
     const [own, other] = [await serveTls(), await serveTls()];
-    const node = { ...(await idleNode(own.port)), caFile: own.caFile };
+    const node = { ...(await idleNode(own.port)), tls: own.tls };
     expect(await identifyServer(node, false)).toBe('own');
     expect(await identifyServer({ ...node, port: other.port }, false)).toBe('outside');
   });
@@ -83,8 +94,8 @@ describe.runIf(isLinux)('a server of another process', () => {
     ['has no quorum', serveNothing],
     ['forwards to a closed port', () => listen(createServer((socket) => socket.destroy()))],
   ])('is awaited while it %s, with and without TLS', async (_, serve) => {
-    const [node, { caFile }] = [await idleNode((await serve()).port), await serveTls()];
-    const servers = [node, { ...node, caFile }].map((one) => identifyServer(one, false));
+    const [node, { tls }] = [await idleNode((await serve()).port), await serveTls()];
+    const servers = [node, { ...node, tls }].map((one) => identifyServer(one, false));
     expect(await Promise.all(servers)).toEqual(['none', 'none']);
   });
 });

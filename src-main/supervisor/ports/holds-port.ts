@@ -4,21 +4,13 @@
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir, readlink, realpath, stat } from 'node:fs/promises';
+import { readdir, readlink, realpath } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
-import {
-  argumentsOf,
-  fileIdentity,
-  hasOpen,
-  heldSockets,
-  listLocks,
-  openFilesOf,
-  processIds,
-} from '#base/processes/proc-net.ts';
-import { LOOPBACK, PID_FILE } from '../layout.ts';
+import { argumentsOf, hasOpen, heldSockets, processIds } from '#base/processes/proc-net.ts';
+import { LOOPBACK } from '../layout.ts';
 import { findPortOwner, listeningSockets } from './port-owner.ts';
 
 const LSOF_TIMEOUT_MS = 5_000;
@@ -26,8 +18,6 @@ const LSOF_TIMEOUT_MS = 5_000;
 export const DATABASE_FILE = 'member/snap/db';
 /** Finds an absolute data folder in arguments that are separated by NUL. */
 const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
-/** Finds the data folder in the path of one of its files. */
-const DATA_DIR_OF_FILE = /^(\/.*)\/member\//;
 
 export interface NodeOnPort {
   pid: number;
@@ -58,77 +48,8 @@ export async function holdsPort(
   return isHidden || (inodes.size === 0 && !(await listsSockets())) ? null : false;
 }
 
-/**
- * Returns whether the server on a node's port uses a copy of the node's data, or a running node's of another data folder.
- * For another user's server, only its lock and its arguments show that: those that it shows, or those of a process that
- * names the port.
- */
-export async function servesOtherData(
-  { port, dataDir }: NodeOnPort,
-  shownArguments: string[],
-  platform: NodeJS.Platform = process.platform,
-): Promise<boolean> {
-  const clientUrl = new RegExp(`(^|,)https?://${LOOPBACK}:${port}(,|$)`);
-  const commands = [shownArguments];
-  for (const pid of processIds()) {
-    const args = await argumentsOf(pid);
-    if (args.some((arg) => clientUrl.test(arg))) commands.push(args);
-  }
-  const files = await filesOfServer(port, platform);
-  const opened = files.flatMap((file) => DATA_DIR_OF_FILE.exec(file)?.[1] ?? []);
-  for (const dir of new Set([...commands.flatMap(dataDirsIn), ...opened])) {
-    if (await isOtherData(dir, dataDir)) return true;
-  }
-  return locksOtherDatabase(dataDir, shownArguments);
-}
-
-/**
- * Returns whether the server has locked another database than the node's. A missing lock alone shows nothing, because the
- * server may run in a virtual machine. If the server shows no arguments, as with TLS, any etcd may be the server.
- */
-async function locksOtherDatabase(dataDir: string, shownArguments: string[]): Promise<boolean> {
-  const mayBeServer = ([program = '', ...args]: string[]) =>
-    shownArguments.length === 0
-      ? basename(program).startsWith('etcd')
-      : [program, ...args].join('\0') === `${shownArguments.join('\0')}\0`;
-  let hasOtherLock = false;
-  for (const { pid, isOnFile } of (await listLocks(join(dataDir, DATABASE_FILE))) ?? []) {
-    if (isOnFile) return false;
-    hasOtherLock ||= mayBeServer(await argumentsOf(pid));
-  }
-  return hasOtherLock;
-}
-
-/** A wrapper may mount the node's folder at another path, or keep all data elsewhere. */
-async function isOtherData(dir: string, ownDir: string): Promise<boolean> {
-  const [data, ownData, parent, nodeDir] = await Promise.all(
-    [join(dir, 'member'), join(ownDir, 'member'), dirname(dir), dirname(ownDir)].map(fileIdentity),
-  );
-  if (data !== null && ownData !== null) return data !== ownData;
-  if (parent !== null && parent === nodeDir) return false;
-  return basename(dirname(dirname(dir))) === 'nodes' && mayBeRunning(dirname(dir));
-}
-
-/** The folder of another user's node is unreadable. */
-function mayBeRunning(nodeDir: string): Promise<boolean> {
-  return stat(join(nodeDir, PID_FILE)).then(
-    () => true,
-    (error: unknown) => systemErrorCode(error) === 'EACCES',
-  );
-}
-
-function dataDirsIn(args: string[]): string[] {
+export function dataDirsIn(args: string[]): string[] {
   return DATA_DIR_ARGUMENT.exec(args.join('\0'))?.slice(1) ?? [];
-}
-
-async function filesOfServer(port: number, platform: NodeJS.Platform): Promise<string[]> {
-  if (platform === 'linux') {
-    const owner = await findPortOwner(port);
-    return owner === null ? [] : openFilesOf(owner.pid);
-  }
-  const [server] = (await lsof('-t', `-iTCP:${port}`, '-sTCP:LISTEN')) ?? [];
-  const fields = server === undefined ? null : await lsof('-Fn', `-p${server}`);
-  return (fields ?? []).map((field) => field.slice(1));
 }
 
 async function isInOtherNetwork(pid: number): Promise<boolean> {
@@ -188,7 +109,7 @@ async function holdsPortByLsof({ pid, port, dataDir }: NodeOnPort): Promise<bool
 }
 
 /** Returns the lines about what matches all filters, or null after an error. lsof exits with 1 and prints nothing if nothing does. */
-function lsof(...filters: string[]): Promise<string[] | null> {
+export function lsof(...filters: string[]): Promise<string[] | null> {
   const args = ['-nPw', '-a', ...filters];
   return new Promise((resolve) => {
     execFile('lsof', args, { timeout: LSOF_TIMEOUT_MS }, (error, stdout, stderr) => {

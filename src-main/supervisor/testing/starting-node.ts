@@ -35,5 +35,5 @@ export async function idleNode(port: number): Promise<NodeIdentity> {
   await once(child, 'spawn');
   const pid = child.pid ?? Number.NaN;
   const peerUrls = ['http://localhost:2380', 'http://localhost:2382'];
-  return { pid, port, peerPort: port, peerUrls, dataDir: '/data', token: TOKEN, caFile: null };
+  return { pid, port, peerPort: port, peerUrls, dataDir: '/data', token: TOKEN, tls: null };
 }

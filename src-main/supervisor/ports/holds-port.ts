@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, readlink, realpath } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import { processTree } from '#base/fs/process-stat.ts';
 import { argumentsOf, hasOpen, heldSockets, processIds } from '#base/processes/proc-net.ts';
@@ -16,8 +16,8 @@ import { findPortOwner, listeningSockets } from './port-owner.ts';
 const LSOF_TIMEOUT_MS = 5_000;
 /** etcd keeps this file of its data folder open. */
 export const DATABASE_FILE = 'member/snap/db';
-/** Finds an absolute data folder in arguments that are separated by NUL. */
-const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0](\/[^\0]*)/;
+/** Finds the data folders in arguments that are separated by NUL. */
+const DATA_DIR_ARGUMENT = /\0--?data-dir[=\0]([^\0]*)/g;
 
 export interface NodeOnPort {
   pid: number;
@@ -49,7 +49,7 @@ export async function holdsPort(
 }
 
 export function dataDirsIn(args: string[]): string[] {
-  return DATA_DIR_ARGUMENT.exec(args.join('\0'))?.slice(1) ?? [];
+  return [...args.join('\0').matchAll(DATA_DIR_ARGUMENT)].map(([, dir = '']) => dir);
 }
 
 async function isInOtherNetwork(pid: number): Promise<boolean> {
@@ -67,8 +67,8 @@ async function processesOf({ pid, dataDir }: NodeOnPort): Promise<Set<number>> {
   const resolved = (path: string) => realpath(path).catch(() => path);
   const own = await resolved(dataDir);
   for (const other of processIds()) {
-    const [named] = dataDirsIn(await argumentsOf(other));
-    if (named !== undefined && (await resolved(named)) === own) found.add(other);
+    const named = dataDirsIn(await argumentsOf(other)).filter((dir) => isAbsolute(dir));
+    if ((await Promise.all(named.map(resolved))).includes(own)) found.add(other);
   }
   return found;
 }

@@ -11,6 +11,8 @@ import { DATABASE_FILE } from './holds-port.ts';
 import { servesOtherData } from './other-data.ts';
 
 const denied = await importDenied(() => import('./other-data.ts'));
+/** etcd makes its member folder private, also in a data folder that everybody can read. */
+const ofRoot = await importDenied(() => import('./other-data.ts'), /member./);
 
 const isLinux = process.platform === 'linux';
 const canMount = spawnSync('unshare', ['-rm', 'mount', '--bind', '/tmp', '/tmp']).status === 0;
@@ -79,6 +81,7 @@ it.runIf(isLinux)('recognizes a copy in an unknown folder by its lock', async ()
   expect(await servesOtherData(node, [])).toBe(false);
   const own = await lockDatabase(node.dataDir);
   expect(await servesOtherData(node, own)).toBe(false);
+  expect(await servesOtherData(node, shown)).toBe(true);
 });
 
 it("does not take a wrapper's own data folder for another node's", async () => {
@@ -91,9 +94,10 @@ it("does not take a wrapper's own data folder for another node's", async () => {
   expect(await isOther('/root/clusters/dev/nodes/n1/data', denied)).toBe(true);
 });
 
-/** Starts a process with this --data-dir, after `prefix`, and returns its arguments. */
+/** Starts a process with this --data-dir, after `prefix`, and returns its arguments. The folder overrides a default. */
 async function startWithFolder(dataDir: string, prefix = 'exec', prefixArguments: string[] = []) {
-  const args = ['sh', '-c', 'echo 1; sleep 600; exit', 'etcd', '--data-dir', dataDir];
+  const flags = ['--data-dir=/default', '--data-dir', dataDir];
+  const args = ['sh', '-c', 'echo 1; sleep 600; exit', 'etcd', ...flags];
   await startScript(`${prefix} "$@"`, ['sh', ...prefixArguments, ...args]);
   return args;
 }
@@ -104,6 +108,7 @@ it.runIf(isLinux)("recognizes a copy by its path if the node's data is unreadabl
     module.servesOtherData(node, await startWithFolder(named));
   symlinkSync(node.dataDir, join(dir, 'link'));
   expect(await isOther(join(dir, 'copy'))).toBe(true);
+  expect(await isOther(join(dir, 'copy'), ofRoot)).toBe(true);
   expect(await isOther(`${node.dataDir}.bak`)).toBe(true);
   expect(await isOther(`${node.dataDir}/`)).toBe(false);
   expect(await isOther(join(dir, 'link'))).toBe(false);
@@ -117,13 +122,15 @@ it.runIf(isLinux)("recognizes a copy by its path if the node's data is unreadabl
 
 it.runIf(canMount)("follows a container's mounts to the node's folder or to a copy", async () => {
   const { node, copy } = await withCopy();
-  const isOther = async (mounted: string) => {
+  const isOther = async (mounted: string, pathIn: (point: string) => string) => {
     const point = join(await tempDir(), 'my volume', 'nodes', 'n1');
     mkdirSync(point, { recursive: true });
     const mount = `exec unshare -rm sh -c 'mount --bind "$0" "$1" && shift && exec "$@"'`;
-    const shown = await startWithFolder(join(point, 'data'), mount, [dirname(mounted), point]);
+    const shown = await startWithFolder(pathIn(point), mount, [mounted, point]);
     return denied.servesOtherData(node, shown);
   };
-  expect(await isOther(node.dataDir)).toBe(false);
-  expect(await isOther(copy)).toBe(true);
+  const dataIn = (point: string) => join(point, 'data');
+  expect(await isOther(dirname(node.dataDir), dataIn)).toBe(false);
+  expect(await isOther(dirname(copy), dataIn)).toBe(true);
+  expect(await isOther(node.dataDir, () => '/link-in-container')).toBe(false);
 });

@@ -1,8 +1,8 @@
 /** Recognizes a copy of a node's data on the node's port. A copy shows the same token, member IDs and certificate as the node. */
 import { realpath, stat } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
-import { isWithin, locationFor } from '#base/processes/mounts.ts';
+import { isWithin, locationIn, mountsOf } from '#base/processes/mounts.ts';
 import {
   argumentsOf,
   fileIdentity,
@@ -37,10 +37,10 @@ export async function servesOtherData(
   const isOwnFolder = await namesOwnFolder(servers, shownArguments, dataDir);
   if (isOwnFolder === true) return false;
   // If root runs etcd, the node's files can be compared neither with the server's nor with a lock.
-  if (isOwnFolder === false && (await isDenied(join(dataDir, 'member')))) return true;
+  if (isOwnFolder === false && (await isDenied(join(dataDir, DATABASE_FILE)))) return true;
   const files = await filesOfServer(port, platform);
   const opened = files.flatMap((file) => DATA_DIR_OF_FILE.exec(file)?.[1] ?? []);
-  for (const dir of new Set([...commands.flatMap(dataDirsIn), ...opened])) {
+  for (const dir of new Set([...commands.flatMap((args) => dataDirIn(args) ?? []), ...opened])) {
     if (await isOtherData(dir, dataDir)) return true;
   }
   return locksOtherDatabase(servers, dataDir);
@@ -53,25 +53,31 @@ async function namesOwnFolder(
   dataDir: string,
 ): Promise<boolean | null> {
   const resolved = (path: string) => realpath(path).catch(() => path);
-  const [named] = dataDirsIn(args);
-  const own = await locationFor(process.pid, await resolved(dataDir));
-  if (named === undefined || own === null) return null;
+  const named = dataDirIn(args);
+  const own = locationIn(await mountsOf(process.pid), await resolved(dataDir));
+  if (named === null || own === null || servers.length === 0) return null;
+  const tables = await Promise.all(servers.map(mountsOf));
   // A symbolic link on this system may not exist in a container.
   const paths = [named, await resolved(named)];
-  const found = await Promise.all(
-    servers.flatMap((pid) => paths.map((path) => locationFor(pid, path))),
-  );
+  const found = tables.flatMap((mounts) => paths.map((path) => locationIn(mounts, path)));
   if (found.includes(own)) return true;
+  // A container may reach the mounted folder by a link of its own.
+  if (tables.flat().some(({ location }) => location === own)) return null;
   // A folder inside the node's may be a wrapper's choice or a copy.
-  return found.length > 0 && found.every((one) => one !== null && !isWithin(one, own))
-    ? false
-    : null;
+  return found.some((location) => location === null || isWithin(location, own)) ? null : false;
+}
+
+/** Returns the folder of the last --data-dir, which is the one that etcd uses, or null if it is missing or relative. */
+function dataDirIn(args: string[]): string | null {
+  const dir = dataDirsIn(args).at(-1) ?? '';
+  return isAbsolute(dir) ? dir : null;
 }
 
 /** A missing lock on the node's database alone shows nothing, because the server may run in a virtual machine. */
 async function locksOtherDatabase(servers: number[], dataDir: string): Promise<boolean> {
   const locks = (await listLocks(join(dataDir, DATABASE_FILE))) ?? [];
-  return !locks.some(({ isOnFile }) => isOnFile) && locks.some(({ pid }) => servers.includes(pid));
+  const held = locks.filter(({ pid }) => servers.includes(pid));
+  return held.length > 0 && !held.some(({ isOnFile }) => isOnFile);
 }
 
 /** A wrapper may mount the node's folder at another path, or keep all data elsewhere. */

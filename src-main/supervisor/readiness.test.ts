@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { controlFiles } from '#base/node-control.ts';
@@ -67,6 +67,22 @@ function startWaiting(node: StartingNode) {
   };
   return pollAfter;
 }
+
+it.runIf(process.platform === 'linux')('writes nothing after its wait is cancelled', async () => {
+  const [cancelled, awaited] = [await launched(TOKEN), await launched(TOKEN)];
+  const listener = { onListening: vi.fn(), onProgress: vi.fn() };
+  // The folder of a stopped node may be deleted immediately, and a new file in it would make that fail.
+  for (const { report } of [cancelled, awaited]) report();
+  whenListening(cancelled.node, new FakeClock(), listener)();
+  // These later checks outlast the poll that was in progress.
+  for (let i = 0; i < 3; i++) {
+    expectReport(awaited.paths, false);
+    awaited.report();
+    expect(await isListening(awaited.node, 0)).toBe(true);
+  }
+  expect(existsSync(awaited.paths.identifiedFile)).toBe(true);
+  expect(existsSync(cancelled.paths.identifiedFile)).toBe(false);
+});
 
 describe('on a system that does not show who runs a server', () => {
   async function launchedOnWindows() {

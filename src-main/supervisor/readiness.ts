@@ -71,14 +71,14 @@ export function whenListening(
   clock: Clock,
   listener: ReadinessListener,
 ): () => void {
-  let cancelled = false;
+  const wait = new AbortController();
   let cancelTimer = () => {};
   let intervalMs = FIRST_INTERVAL_MS;
   const startMs = clock.nowMs();
   let last: { server: Server; sinceMs: number } = { server: 'none', sinceMs: startMs };
   const attempt = async () => {
-    const server = await checkServer(node, clock.nowMs() - startMs);
-    if (cancelled) return;
+    const server = await checkServer(node, clock.nowMs() - startMs, wait.signal);
+    if (wait.signal.aborted) return;
     if (server !== last.server) last = { server, sinceMs: clock.nowMs() };
     const unchangedMs = clock.nowMs() - last.sinceMs;
     if (server === 'own' || (server === 'unknown' && unchangedMs >= REPORT_DUE_MS)) {
@@ -92,7 +92,7 @@ export function whenListening(
   };
   void attempt();
   return () => {
-    cancelled = true;
+    wait.abort();
     cancelTimer();
   };
 }
@@ -103,7 +103,12 @@ export async function isListening(node: StartingNode, ageMs: number): Promise<bo
   return server === 'own' || server === 'unknown';
 }
 
-async function checkServer(node: StartingNode, waitedMs: number): Promise<Server> {
+/** Writes nothing once `signal` is aborted, because the folder of a stopped node may be in the middle of its deletion. */
+async function checkServer(
+  node: StartingNode,
+  waitedMs: number,
+  signal?: AbortSignal,
+): Promise<Server> {
   const { paths, hasControl, canReport } = node;
   const reported = canReport ? hasReported(reportFilesOf(paths, hasControl)) : null;
   if (reported && hasControl) return 'own';
@@ -112,18 +117,21 @@ async function checkServer(node: StartingNode, waitedMs: number): Promise<Server
   if (hasControl && waitedMs < REPORT_DUE_MS) return 'none';
   const lacksReport = reported === false && !hasControl && isReportExpected(paths);
   const server = await identifyServer(node, lacksReport || (await hasLostEtcd(node)));
+  const isOwn = server === 'own' || (server === 'outside' && (await isKnownService(node)));
+  if (!isOwn) return server;
+  const record = hasControl ? null : await identifiedRecord(node);
+  if (signal?.aborted) return 'none';
   // The wrapper may have been changed since it started a service.
   if (server === 'own') setFile(paths.outsideServerFile, null);
-  const isOwn = server === 'own' || (server === 'outside' && (await isKnownService(node)));
-  if (isOwn && !hasControl) await recordIdentified(node);
-  return isOwn ? 'own' : server;
+  setFile(paths.identifiedFile, record);
+  return 'own';
 }
 
-/** The file's first line is the listener. A second line notes that etcd's lock is not listed, as in a virtual machine. */
-async function recordIdentified(node: StartingNode): Promise<void> {
+/** The record's first line is the listener. A second line notes that etcd's lock is not listed, as in a virtual machine. */
+async function identifiedRecord(node: StartingNode): Promise<string | null> {
   const listener = await listenerOf(node);
   const note = (await isUnlocked(node.paths)) ? '\nunlocked' : '';
-  setFile(node.paths.identifiedFile, listener === null ? null : listener + note);
+  return listener === null ? null : listener + note;
 }
 
 function identifiedLines({ identifiedFile }: NodePaths): string[] {

@@ -94,12 +94,12 @@ export function createSecureServer(
   return server;
 }
 
-/** Closes the socket after any error, because Node leaves it open but unusable after a damaged TLS record. */
+/** Closes the socket after any error, because older Node versions leave it open after a damaged TLS record. */
 function closeOnError(socket: TLSSocket, logger: Logger): void {
   socket.on('error', (error: Error & { reason?: string }) => {
     const fields = { remote: socket.remoteAddress, reason: error.reason ?? error.message };
-    // A reset has already closed the socket, and is usual for a client that exits.
-    if (socket.destroyed) logger.debug('connection failed', fields);
+    // A reset has already closed the socket, and is usual for a client that exits. Only OpenSSL's errors have a reason.
+    if (socket.destroyed && error.reason === undefined) logger.debug('connection failed', fields);
     else logger.warn('closed a connection after a TLS error', fields);
     socket.destroy();
   });

@@ -19,15 +19,13 @@ const shared = {
   setupFiles: ['test/support/pending-imports.ts'],
 };
 
-/** From Node 25 on, Node's own web storage would hide happy-dom's. Node 20 lacks the flag. */
-const withoutWebStorage = ['--no-experimental-webstorage'].filter((flag) =>
-  process.allowedNodeEnvironmentFlags.has(flag),
-);
-
-/** The workers keep every core busy, so collecting garbage in parallel only adds work. */
+/**
+ * The workers keep every core busy, so collecting garbage in parallel only adds work. Node's own web storage would hide
+ * happy-dom's.
+ */
 const inProcess = {
   ...shared,
-  execArgv: ['--single-threaded-gc', '--max-semi-space-size=64', ...withoutWebStorage],
+  execArgv: ['--single-threaded-gc', '--max-semi-space-size=64', '--no-experimental-webstorage'],
 };
 
 /** Colocated tests that start etcd or a Raftdeck node. */
@@ -51,7 +49,7 @@ const onServers = {
 /** Excludes modules from the cache that would still name deleted files (`import.meta.glob`) or an outdated worker. */
 const freshModules: Plugin = {
   name: 'fresh-modules',
-  configureVitest: ({ experimental_defineCacheKeyGenerator: define }) => {
+  configureVitest: ({ defineCacheKeyGenerator: define }) => {
     define(({ sourceCode }) =>
       sourceCode.includes('import.meta.glob') || startsWorker(sourceCode) ? false : undefined);
   },
@@ -71,7 +69,7 @@ export default defineConfig({
     maxWorkers: Math.min(3, Math.max(2, availableParallelism())),
     sequence: { sequencer: LongestFirst },
     // The suites run one after another and share most of their sources.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     tags: inFull.tags.map((name) => ({ name, description: 'left to `npm run test:all`' })),
     projects: [
       {

@@ -16,13 +16,14 @@ updates:
           - pg
           - pg-protocol
           - '@grpc/grpc-js'
+          - cross-spawn
           - csv-parse
           - node-zookeeper-client
       # pg depends on pg-protocol, and Raftdeck must use the same copy.
       postgres:
         patterns: [pg, pg-protocol]
     ignore:
-      # The types stay at the oldest Node that `engines` allows, so that the compiler rejects newer APIs.
+      # The types follow the Node version of .nvmrc.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
 

@@ -1,14 +1,14 @@
 // Loaded before anything else, in syntax that every Node version parses, so that an old one gets a clear error.
-const { engines } = require('../package.json');
-
-const wanted = engines.node.replace('>=', '');
 const numbers = (version) => version.split('.').map(Number);
-const [major, minor] = numbers(wanted);
-const [ownMajor, ownMinor] = numbers(process.versions.node);
-if (ownMajor < major || (ownMajor === major && ownMinor < minor)) {
+
+/** Exits unless this Node has at least the version `wanted`, such as "26" or "20.19". */
+module.exports = function needsNode(wanted) {
+  const [major, minor = 0] = numbers(wanted);
+  const [ownMajor, ownMinor] = numbers(process.versions.node);
+  if (ownMajor > major || (ownMajor === major && ownMinor >= minor)) return;
   console.error(
     `raftdeck: this is Node ${process.versions.node}, and Raftdeck needs ${wanted} or later\n` +
       'hint: download it from https://nodejs.org',
   );
   process.exit(1);
-}
+};

@@ -51,7 +51,6 @@ jobs:
           - { part: robustness, minutes: 40 }
           - { part: unit, minutes: 30 }
           - { part: kills, minutes: 30 }
-          - { part: runtimes, minutes: 75 }
     runs-on: ubuntu-24.04
     container:
       image: buildpack-deps:bookworm

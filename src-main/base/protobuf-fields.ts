@@ -63,7 +63,7 @@ export type Span = Pick<WireField, 'bytes' | 'start' | 'end'>;
 /** Fields beyond `maxFields` are left in `rest`. */
 export function readMessage({ bytes, start, end }: Span, maxFields = Infinity): WireMessage {
   const fields: WireField[] = [];
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const field = fields.length < maxFields ? readField(bytes, at, end) : null;
     if (field === null) return { fields, rest: bytes.subarray(at, end) };
     fields.push(field);
@@ -79,7 +79,7 @@ export function isIntact({ fields, rest }: WireMessage): boolean {
 /** Splits a packed list of varints. Returns null if the last one is incomplete. */
 export function unpackVarints(field: WireField): WireField[] | null {
   const items: WireField[] = [];
-  for (let start = field.start; start < field.end; ) {
+  for (let start = field.start; start < field.end;) {
     const end = varintEnd(field.bytes, start, field.end);
     if (end < 0) return null;
     items.push({ ...field, wireType: VARINT, start, end });

@@ -101,7 +101,7 @@ export function unpackRecords(bytes: Uint8Array): PackedRecord[] {
   const part = (start: number, end: number) =>
     new Uint8Array(buffer, byteOffset + start, end - start);
   const records: PackedRecord[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + sizeAt(view, at);
     if (end > bytes.length) throw new RangeError('a request record is incomplete');
     const responseAt = at + HEADER_BYTES + view.getUint16(at + 24, true);

@@ -83,7 +83,7 @@ export class StandardStream {
 
   #writeFile(fd: number, bytes: Uint8Array): void {
     try {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const count = writeSync(fd, bytes, at);
         if (count === 0) throw new Error('the device accepts no more data');
         at += count;

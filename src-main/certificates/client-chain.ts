@@ -49,7 +49,7 @@ function chainOf(
     sent.push(one);
   }
   const chain: X509Certificate[] = [];
-  for (let next: X509Certificate | undefined = leaf; next && chain.length < MAX_CHAIN_LENGTH; ) {
+  for (let next: X509Certificate | undefined = leaf; next && chain.length < MAX_CHAIN_LENGTH;) {
     const one: X509Certificate = next;
     chain.push(one);
     if (trusted.some(({ raw }) => raw.equals(one.raw))) return chain;

@@ -104,7 +104,7 @@ it('a JWT and a v2 key outlast a pause, and then expire', inFull, async () => {
 
   await json('clusters', 'resume-leases', secured.id);
   await json('clusters', 'resume-leases', open.id);
-  await expect.poll(v2).toBeUndefined();
+  await expect.poll(() => v2()).toBeUndefined();
   await expect.poll(tokenError).toBe('etcdserver: invalid auth token');
 });
 

@@ -1,6 +1,6 @@
 /** Installs the output of `npm pack` in an empty folder, as a user without the sources would. */
 import { execFile, spawn } from 'node:child_process';
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -23,10 +23,9 @@ const env = { ...appEnv(), ...FOR_NPM, RAFTDECK_DATA_DIR: join(home, 'data') };
 const tarball = () => join(home, readdirSync(home).find((name) => name.endsWith('.tgz')) ?? '');
 const QUIET = ['--no-audit', '--no-fund'];
 
-/** Returns an environment that has only this major version of Node. */
-function withNode(major: 22 | 24): NodeJS.ProcessEnv {
-  const folder = dirname(programPath(`node-${major}`));
-  return { ...env, PATH: `${folder}:/usr/bin:/bin`, HOME: home };
+/** Returns an environment that has only this Node. */
+function withNode(node: string): NodeJS.ProcessEnv {
+  return { ...env, PATH: `${dirname(node)}:/usr/bin:/bin`, HOME: home };
 }
 
 describe('the npm package', () => {
@@ -51,19 +50,23 @@ describe('the npm package', () => {
     },
   );
 
-  it.runIf(has('node-22'))('runs a cluster on Node 22', () => runCluster(22));
-  it.runIf(has('node-24'))('runs a cluster on Node 24', inFull, () => runCluster(24));
-
-  async function runCluster(major: 22 | 24): Promise<void> {
-    const own = withNode(major);
-    const prefix = join(home, `node-${major}`);
-    mkdirSync(prefix);
-    const { stderr } = await run(
-      'npm',
-      ['install', '--global', '--prefix', prefix, ...QUIET, tarball()],
-      { cwd: home, env: own },
+  it.runIf(has('node-20'))('still runs a cluster on Node 20', () =>
+    runCluster(programPath('node-20')),
+  );
+  for (const name of ['node-22', 'node-24'] as const) {
+    it.runIf(has(name))(`still runs a cluster on ${name}`, inFull, () =>
+      runCluster(programPath(name)),
     );
-    expect(stderr).not.toContain('EBADENGINE');
+  }
+
+  /** npm only warns about the `engines` of the package. */
+  async function runCluster(node: string): Promise<void> {
+    const own = withNode(node);
+    const prefix = mkdtempSync(join(home, 'prefix-'));
+    await run('npm', ['install', '--global', '--prefix', prefix, ...QUIET, tarball()], {
+      cwd: home,
+      env: own,
+    });
     const raftdeck = join(prefix, 'bin', 'raftdeck');
     const help = await run(raftdeck, ['--help'], { env: own });
     expectManual(help.stdout, prefix);

@@ -40,7 +40,7 @@ export interface BenchArguments {
   tls: boolean;
 }
 
-const APP_NODE = 24;
+const APP_NODE = 26;
 
 export const HELP = `npm run bench -- [options]
   --publish         write each completely measured table into docs/reference/benchmarks.md; needs an idle machine,

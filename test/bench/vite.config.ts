@@ -7,7 +7,7 @@ export default defineConfig({
   build: {
     ssr: true,
     outDir: 'dist/bench',
-    target: 'node20',
+    target: 'node26',
     minify: false,
     sourcemap: true,
     rolldownOptions: {

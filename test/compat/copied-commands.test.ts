@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Cluster } from '#hosts/testing/api.d.ts';
 import { startCluster } from '#hosts/testing/index.ts';
@@ -38,11 +37,8 @@ describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () =
     return execFileSync('bash', ['-c', command], { env: { ...process.env, ETCDCTL_API: '3' } });
   };
   const program = (action: KeyAction) => {
-    const file = join(dir, 'program.mjs');
-    const { outputText } = ts.transpileModule(toTypeScript(action, cluster), {
-      compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2022 },
-    });
-    writeFileSync(file, outputText);
+    const file = join(dir, 'program.mts');
+    writeFileSync(file, toTypeScript(action, cluster));
     return execFileSync(process.execPath, [file]).toString();
   };
   /** Reads a value from etcdctl's JSON output, which is base64-encoded. */

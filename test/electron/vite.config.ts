@@ -20,7 +20,7 @@ export default defineConfig({
         ssr: 'test/electron/main.ts',
         outDir: 'dist/electron',
         emptyOutDir: false,
-        target: 'node20',
+        target: 'node26',
         minify: false,
         sourcemap: true,
       },

@@ -50,7 +50,7 @@ export function mutatedMessage(random: Random, message: Buffer, depth = 0): Buff
 /** Returns undefined if the bytes are not a protobuf message. */
 function fieldsOf(message: Buffer): Field[] | undefined {
   const fields: Field[] = [];
-  for (let at = 0; at < message.length; ) {
+  for (let at = 0; at < message.length;) {
     const tag = varintAt(message, at);
     if (tag === undefined || tag.value < 8n || tag.value > 0xffff_ffffn) return undefined;
     const wire = Number(tag.value & 7n);

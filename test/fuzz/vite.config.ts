@@ -7,7 +7,7 @@ export default defineConfig({
   build: {
     ssr: 'test/fuzz/main.ts',
     outDir: 'dist/fuzz',
-    target: 'node20',
+    target: 'node26',
     minify: false,
     sourcemap: true,
   },

@@ -27,7 +27,7 @@ export async function checkBusyCluster(cluster: SimCluster, operations: Operatio
   void holder.node
     ?.propose({ $case: 'leaseCheckpoint', value: { checkpoints: [] } }, undefined, undefined)
     .catch(() => {});
-  for (const untilMs = world.nowMs + MAX_STALL_MS + SETTLE_MS; world.nowMs < untilMs; ) {
+  for (const untilMs = world.nowMs + MAX_STALL_MS + SETTLE_MS; world.nowMs < untilMs;) {
     await world.sleep(RENEW_EVERY_MS);
     const { outcome } = await operations.leaseKeepAlive(holder, LEASE);
     if (!outcome.ok || outcome.output.ttlSeconds > 0) continue;

@@ -9,7 +9,7 @@ export default defineConfig({
   build: {
     ssr: 'test/sim/main.ts',
     outDir: 'dist/sim',
-    target: 'node20',
+    target: 'node26',
     minify: false,
     sourcemap: true,
   },

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import { type ESTree, parseSync, Visitor } from 'vite';
 import { expect, it } from 'vitest';
 
 const MAIN = join(import.meta.dirname, '../../src-main');
@@ -16,34 +16,38 @@ const INTERNAL =
   /^(must be inside the cluster folder|x x is used twice|expectModRevision is|electionMs must|changes must not)/;
 
 function sentencesOf(file: string): string[] {
+  const source = readFileSync(file, 'utf8');
+  const textOf = ({ start, end }: ESTree.Span) => source.slice(start, end);
   const found: string[] = [];
-  const visit = (node: ts.Node): void => {
-    if (
-      (ts.isCallExpression(node) || ts.isNewExpression(node)) &&
-      THROWN.test(node.expression.getText())
-    ) {
-      for (const argument of node.arguments ?? []) found.push(...textsOf(argument));
-    } else if (
-      (ts.isPropertyAssignment(node) || ts.isVariableDeclaration(node)) &&
-      NAMED.test(node.name.getText()) &&
-      node.initializer !== undefined
-    ) {
-      found.push(...textsOf(node.initializer));
-    }
-    ts.forEachChild(node, visit);
+  const visitCall = (call: ESTree.CallExpression | ESTree.NewExpression) => {
+    if (THROWN.test(textOf(call.callee))) found.push(...call.arguments.flatMap(textsOf));
   };
-  visit(ts.createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.Latest, true));
+  const visitNamed = (name: ESTree.Node, value: ESTree.Node | null) => {
+    if (name.type === 'Identifier' && NAMED.test(name.name)) found.push(...textsOf(value));
+  };
+  new Visitor({
+    CallExpression: visitCall,
+    NewExpression: visitCall,
+    Property: ({ key, value }) => visitNamed(key, value),
+    VariableDeclarator: ({ id, init }) => visitNamed(id, init),
+  }).visit(parseSync(file, source).program);
   return found;
 }
 
 /** Returns the literal texts of an expression, with an x for each interpolated part. */
-function textsOf(node: ts.Node): string[] {
-  if (ts.isStringLiteralLike(node)) return [node.text];
-  if (ts.isTemplateExpression(node)) {
-    return [node.head.text + node.templateSpans.map((span) => `x${span.literal.text}`).join('')];
+function textsOf(node: ESTree.Node | null): string[] {
+  switch (node?.type) {
+    case 'Literal':
+      return typeof node.value === 'string' ? [node.value] : [];
+    case 'TemplateLiteral':
+      return [node.quasis.map(({ value }) => value.cooked).join('x')];
+    case 'ConditionalExpression':
+      return [node.consequent, node.alternate].flatMap(textsOf);
+    case 'ArrowFunctionExpression':
+      return textsOf(node.body);
+    default:
+      return [];
   }
-  if (ts.isConditionalExpression(node)) return [node.whenTrue, node.whenFalse].flatMap(textsOf);
-  return ts.isArrowFunction(node) ? textsOf(node.body) : [];
 }
 
 it('takes every error that the UI can show from a message catalogue', () => {

@@ -1,11 +1,7 @@
 export const RECOMMENDED_NODE: number;
-export const OTHER_NODES: number[];
 
 /**
  * Returns an environment whose PATH starts with conda-forge's build of a Node version, which brings its own npm, OpenSSL
  * and nghttp. Throws if that build is missing.
  */
-export function environmentOfNode(
-  major: number,
-  options?: { mayDownload?: boolean },
-): Promise<NodeJS.ProcessEnv>;
+export function environmentOfNode(major: number): Promise<NodeJS.ProcessEnv>;

@@ -7,13 +7,12 @@ import { inCache } from './programs/paths.mjs';
 
 /** The major version that the README recommends. Version managers and the workflows read the same file. */
 export const RECOMMENDED_NODE = Number(readFileSync(join(root, '.nvmrc'), 'utf8'));
-export const OTHER_NODES = [20, 22, 24, 26].filter((major) => major !== RECOMMENDED_NODE);
 
-export async function environmentOfNode(major, { mayDownload = true } = {}) {
+export async function environmentOfNode(major) {
   const folder = `node-${major}`;
   const bin = inCache(folder, 'bin');
   try {
-    if (mayDownload) await installFromConda(folder, `nodejs=${major}`);
+    await installFromConda(folder, `nodejs=${major}`);
   } catch (error) {
     const cause = (error.stderr || error.message).trim();
     throw new Error(`micromamba cannot download Node ${major} from conda-forge: ${cause}`);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { root } from './commands.mjs';
-import { OTHER_NODES, RECOMMENDED_NODE } from './node-versions.mjs';
+import { RECOMMENDED_NODE } from './node-versions.mjs';
 
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
@@ -22,7 +22,7 @@ it.each(['workflows/test.yml', 'workflows/release.yml', 'actions/test-tools/acti
   },
 );
 
-it('tests the oldest Node version that the package allows', () => {
+it('requires the Node version of .nvmrc in package.json', () => {
   const { engines } = JSON.parse(read('package.json'));
-  expect(engines.node).toMatch(new RegExp(`^>=${Math.min(...OTHER_NODES)}\\.`));
+  expect(engines.node).toBe(`>=${RECOMMENDED_NODE}`);
 });

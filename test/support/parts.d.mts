@@ -5,8 +5,6 @@ export interface Part {
   paths?: RegExp;
   /** Files of other parts, all of whose tests run again in the environment `env`. */
   repeats?: string[];
-  /** Major versions of Node, on each of which `npm test` runs. */
-  nodeVersions?: number[];
   env?: Record<string, string>;
 }
 

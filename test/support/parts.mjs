@@ -2,7 +2,6 @@
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { root } from './commands.mjs';
-import { OTHER_NODES } from './node-versions.mjs';
 import { findSecondTierFiles } from './second-tier-files.mjs';
 
 /** parts.d.mts describes the fields. */
@@ -37,7 +36,6 @@ export const PARTS = {
     },
     workers: 4,
   },
-  runtimes: { nodeVersions: OTHER_NODES, workers: 1 },
 };
 
 /** Files that measure latency, disks or load. They run one at a time, after the other files of their part. */

@@ -1,14 +1,13 @@
 // Implements `npm run test:all -- [PART[:FILE]…]`: the tests that the gate leaves out, in the parts of parts.mjs.
 // It also takes prepare.mjs's options --no-download and --require-programs.
-import '../../bin/needs-node.js';
+import '../../resources/build/needs-node.mjs';
 import { parseArgs } from 'node:util';
-import { spawnFile, spawnScript } from './commands.mjs';
+import { spawnFile } from './commands.mjs';
 import { etcdVersions } from './etcd-versions.mjs';
-import { environmentOfNode } from './node-versions.mjs';
 import { summarizeParts } from './part-summary.mjs';
 import { PARTS, SERIAL, selectParts } from './parts.mjs';
 import { ALL_PROGRAMS, PREPARE_OPTIONS } from './prepare.mjs';
-import { combine, failedCheck } from './reports.mjs';
+import { combine } from './reports.mjs';
 import { buildEtcds, buildIfNeeded, check, finish, playwright, provide, vitest } from './steps.mjs';
 import { surroundings } from './surroundings.mjs';
 
@@ -55,19 +54,7 @@ function runFiles(title, files, workers, part, sharedEnv) {
   return runner(title, files, options);
 }
 
-/** Runs `npm test` on conda-forge's build of a Node version. */
-async function testOnNode(major, flags) {
-  const title = `npm test on Node ${major}`;
-  let env;
-  try {
-    env = await environmentOfNode(major, { mayDownload: !flags['no-download'] });
-  } catch (error) {
-    return flags['require-programs'] ? failedCheck(error.message) : { notRun: [title] };
-  }
-  return check(title, (options) => spawnScript('test', { ...options, env }));
-}
-
-async function runPart(part, env, flags) {
+async function runPart(part, env) {
   const startedMs = Date.now();
   const { name, args, files, workers } = part;
   const serial = files.filter((file) => SERIAL.includes(file));
@@ -76,7 +63,6 @@ async function runPart(part, env, flags) {
     await runFiles(name, concurrent, workers, part, env),
     await runFiles(`${name}, one file at a time`, serial, 1, part, env),
   ];
-  for (const major of part.nodeVersions ?? []) results.push(await testOnNode(major, flags));
   return { name, args, result: combine(results), ms: Date.now() - startedMs };
 }
 
@@ -87,7 +73,7 @@ async function runParts({ flags, parts }) {
   if (setUp.failed > 0) return finish(setUp);
   const servers = await buildServers(flags, env);
   const finished = [];
-  for (const part of parts) finished.push(await runPart(part, env, flags));
+  for (const part of parts) finished.push(await runPart(part, env));
   const total = combine([setUp, servers, ...finished.map(({ result }) => result)]);
   finish(total, summarizeParts(finished, Date.now() - startedMs));
 }

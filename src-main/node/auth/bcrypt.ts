@@ -140,7 +140,7 @@ class BcryptThread {
     this.#owner = owner;
     this.#worker = startWorker(WORKER_SCRIPT);
     this.#worker.on('message', (reply: BcryptReply) => this.#onReply(reply));
-    this.#worker.on('error', (error) => this.#take()?.reject(error));
+    this.#worker.on('error', (error: Error) => this.#take()?.reject(error));
     this.#worker.on('exit', () => {
       clearTimeout(this.#idleTimer);
       this.#take()?.reject(nodeError('Stopped'));

@@ -42,7 +42,7 @@ async function branchSizes(path: string): Promise<number[]> {
   const bytes = await readFile(path);
   const sizes: number[] = [];
   const pages = decodeMetaPage(bytes)?.pages ?? 0;
-  for (let id = 2; id < pages; ) {
+  for (let id = 2; id < pages;) {
     const { flags, count, overflow } = readPageHeader(bytes.subarray(id * PAGE_BYTES));
     expect([BRANCH_PAGE, LEAF_PAGE, FREELIST_PAGE]).toContain(flags);
     if (flags === BRANCH_PAGE) sizes.push(count);

@@ -118,7 +118,7 @@ export function arrayOf(type: Element, values: readonly (Buffer | number | bigin
 /** Decodes a bytea array without NULLs. The elements are views of it. */
 export function elementsOf(array: Buffer): Buffer[] {
   const elements: Buffer[] = [];
-  for (let at = ARRAY_HEADER_BYTES; at < array.length; ) {
+  for (let at = ARRAY_HEADER_BYTES; at < array.length;) {
     const start = at + LENGTH_BYTES;
     at = start + array.readInt32BE(at);
     elements.push(array.subarray(start, at));

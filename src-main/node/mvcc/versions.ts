@@ -135,7 +135,7 @@ export function* searchVersions(
   try {
     let signpost = yield* nextOf(signposts);
     for (const { key, value } of store.range('current', userKeyBounds(range))) {
-      for (; signpost !== undefined && compareBytes(signpost.key, key) < 0; ) {
+      for (; signpost !== undefined && compareBytes(signpost.key, key) < 0;) {
         yield walkBack(store, signpost, revision);
         signpost = yield* nextOf(signposts);
       }

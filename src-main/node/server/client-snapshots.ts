@@ -107,10 +107,10 @@ export class ClientSnapshots {
 }
 
 async function* readChunks(file: FileHandle, bytes: number): AsyncGenerator<Buffer, undefined> {
-  for (let position = 0; position < bytes; ) {
+  for (let position = 0; position < bytes;) {
     const length = Math.min(READ_BYTES, bytes - position);
     const block = Buffer.allocUnsafeSlow(length);
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       const { bytesRead } = await file.read(block, at, length - at, position + at);
       if (bytesRead === 0) throw new Error('the snapshot file was truncated');
       at += bytesRead;

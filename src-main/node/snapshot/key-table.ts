@@ -145,7 +145,7 @@ function sortByDigit(digits: Float64Array, ids: Uint32Array, from: number, high:
     const pivot = digits[low + Math.floor(Math.random() * (high - low))] as number;
     let less = low;
     let greater = high;
-    for (let i = low; i < greater; ) {
+    for (let i = low; i < greater;) {
       const digit = digits[i] as number;
       if (digit < pivot) swap(digits, ids, i++, less++);
       else if (digit > pivot) swap(digits, ids, i, --greater);

@@ -255,7 +255,7 @@ class PageCopy {
   }
 
   #write(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at += writeSync(this.#fd, bytes, at, bytes.length - at, this.#written + at);
     }
     this.#written += bytes.length;

@@ -70,7 +70,7 @@ function writePiece(
   const words = new Int32Array(carrier);
   const bytes = Buffer.from(carrier);
   let last = lastKey;
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const keyLength = words[at >> 2] as number;
     const valueLength = words[(at >> 2) + 1] as number;
     const valueAt = at + 9 + keyLength;
@@ -124,7 +124,7 @@ async function handle(request: FlushRequest): Promise<ArrayBuffer[]> {
   }
 }
 
-const send = (reply: FlushReply) => parentPort?.postMessage(reply, reply.carriers);
+const send = (reply: FlushReply) => parentPort?.postMessage(reply, reply.carriers ?? []);
 
 parentPort?.on('message', async (request: FlushRequest & { id: number }) => {
   const { id } = request;

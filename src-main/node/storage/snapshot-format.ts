@@ -78,7 +78,7 @@ export class SnapshotWriter {
       this.#used += bytes.length;
       return;
     }
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const part = bytes.subarray(at, at + SNAPSHOT_CHUNK_BYTES - this.#used);
       this.#chunk.set(part, this.#used);
       this.#used += part.length;
@@ -207,7 +207,7 @@ export class SnapshotReader {
     const pending = this.#pending;
     if ((pending[0] as Buffer).length >= bytes) return pending.shift() as Buffer;
     const joined = Buffer.allocUnsafe(bytes);
-    for (let at = 0; at < bytes; ) {
+    for (let at = 0; at < bytes;) {
       const chunk = pending.shift() as Buffer;
       const copied = chunk.copy(joined, at);
       if (copied < chunk.length) pending.unshift(chunk.subarray(copied));

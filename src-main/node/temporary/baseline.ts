@@ -154,7 +154,7 @@ export class Baseline {
   }
 
   *#allKeys(): Generator<[string, { value: Buffer; lease: bigint }]> {
-    for (let key: Buffer = ALL_KEYS; ; ) {
+    for (let key: Buffer = ALL_KEYS; ;) {
       const request = RangeRequest.create({ key, rangeEnd: ALL_KEYS, limit: PAGE_KEYS });
       const { kvs, more } = this.#node.state.range(request);
       for (const kv of kvs) yield [kv.key.toString('latin1'), { value: kv.value, lease: kv.lease }];

@@ -40,7 +40,7 @@ export function recordRequests(
     append(RequestsResponse.create({ owners })),
   );
   const write = (): void => {
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const response = recorder.read({ reader: 'test cluster', holdMs: FOREVER_MS, from });
       ({ more, next: from } = response);
       if (response.chunks.length === 0) continue;

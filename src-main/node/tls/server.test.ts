@@ -211,8 +211,8 @@ test('closes a connection after a damaged record, and logs the reason', async ()
   const { port, reasons } = await serve(options());
   const accepted = once(servers[0] as Server, 'secureConnection');
   const plain = connectPlain({ port, host: '127.0.0.1', allowHalfOpen: true });
-  // A stream in between keeps the plain socket writable.
-  const socket = Duplex.from({ readable: plain, writable: plain });
+  // A stream in between keeps the plain socket writable. Node's types omit this documented form of the argument.
+  const socket = Duplex.from({ readable: plain, writable: plain } as never);
   connect({ socket, rejectUnauthorized: false }).on('error', () => {});
   const [served] = (await accepted) as [TLSSocket];
   const closed = responseOf(served);

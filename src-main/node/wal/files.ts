@@ -74,7 +74,7 @@ export const systemFiles: WalFiles = {
 
 /** Writes all bytes, continuing after short writes. */
 export async function writeAll(file: WalFile, bytes: Uint8Array, position: number): Promise<void> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const written = await file.write(bytes.subarray(at), position + at);
     if (written <= 0) throw new Error('nothing was written');
     at += written;

@@ -68,7 +68,7 @@ export class Kubelet {
       return;
     }
     const member: Socket = connect(target, '127.0.0.1');
-    member.on('data', (bytes) => send(0, bytes));
+    member.on('data', (bytes: Buffer) => send(0, bytes));
     member.once('error', fail).once('close', () => client.close());
     client.on('message', (message: Buffer) => member.write(message.subarray(1)));
     client.once('close', () => member.destroy());

@@ -81,7 +81,7 @@ describe('Keys', () => {
       const input = { ...top, from: Buffer.from(from), limit: 2 };
       return (await countRoundTrips(etcd, (far) => keyLevel(far, input, {}))).result;
     };
-    for (let from: KeyLevel['next'] = bytes('/'); from !== null; ) {
+    for (let from: KeyLevel['next'] = bytes('/'); from !== null;) {
       const result: KeyLevel = await pageAt(from);
       expect(result.entries.length).toBeLessThanOrEqual(2);
       found.push(...names(result));

@@ -137,7 +137,7 @@ async function readEntries(
   const rules = { omitsSummaries: true, refusesLong: true, limit: MAX_PAGE_ENTRIES };
   const entries: HistoryEntry[] = [];
   const after = Math.max(1, span.after);
-  for (let upTo = span.upTo, compactedAt = 0; upTo > Math.max(after, compactedAt); ) {
+  for (let upTo = span.upTo, compactedAt = 0; upTo > Math.max(after, compactedAt);) {
     const input = { clusterId: '', filter, after, upTo, compactedAt };
     const policy = { refuses: true, stopsIfCut: true };
     const page = await readPage(source, { ...input, ...rules }, signal, policy).catch(

@@ -73,7 +73,7 @@ async function readWindows(
     isConfirmed: true,
   };
   const changeFilter = await source.values.createFilter(search);
-  for (let index = 0; ; ) {
+  for (let index = 0; ;) {
     if (page.entries.length > 0 && clock.nowMs() > endsAtMs) return page;
     const window = await nextWindow(source, query, page, index, signal);
     if (window === null) return page;

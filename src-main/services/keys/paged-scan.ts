@@ -103,7 +103,7 @@ async function* inPages(
 ): AsyncGenerator<ScanPage, undefined> {
   for await (const response of responses) {
     const { rows, remaining, isLast } = response;
-    for (let from = 0, to = pageEnd(rows, 0, mostRows); ; ) {
+    for (let from = 0, to = pageEnd(rows, 0, mostRows); ;) {
       const page = { rows: sliceRows(rows, from, to), remaining: remaining - from };
       yield { ...response, ...page, isLast: isLast && to === rows.length };
       if (to === rows.length) break;

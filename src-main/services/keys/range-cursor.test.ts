@@ -212,7 +212,7 @@ describe.each<[string, (i: number) => string]>([
     keys.visited = 0;
     const ends = new PageEnds();
     const page = { clusterId: 'c', prefix: Buffer.alloc(0), skip: 0, limit: 2_000, revision: 1 };
-    for (let after: Uint8Array | null | undefined; after !== null; ) {
+    for (let after: Uint8Array | null | undefined; after !== null;) {
       after = (await listKeys(keys, { ...page, after }, {}, ends)).next;
     }
     expect(keys.visited).toBeLessThan(9 * keys.all.length);

@@ -61,7 +61,7 @@ export async function findMarked(
  * cannot be decoded, and records that in `reader.unchecked`. Throws Compacted.
  */
 export async function beforeMark(reader: StoreReader, key: Buffer, from: number): Promise<number> {
-  for (let revision = from; ; ) {
+  for (let revision = from; ;) {
     const version = await reader.get(key, revision);
     if (version?.object === null) reader.unchecked.add(key.toString());
     if (!version?.object || !objectAt(version.object, 'metadata').deletionTimestamp)

@@ -65,7 +65,7 @@ export async function findUnmarked(
   selection: Selection,
   marked: RecordVersion,
 ): Promise<{ row: KeyValue; revision: number } | null> {
-  for (let { row } = marked; ; ) {
+  for (let { row } = marked; ;) {
     const revision = row.modRevision - 1;
     const earlier = await reader.get(row.key, revision).catch(nullIfCompacted);
     if (!earlier?.object) return null;

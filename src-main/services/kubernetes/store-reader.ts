@@ -136,7 +136,7 @@ export class StoreReader {
   async resources(store: string, range: KeyRange, revision: number): Promise<Map<string, Buffer>> {
     const { keys, signal } = this.#access;
     const found = new Map<string, Buffer>();
-    for (let { key } = range; compareBytes(key, range.end) < 0; ) {
+    for (let { key } = range; compareBytes(key, range.end) < 0;) {
       const request = { key, rangeEnd: range.end, revision, limit: RESOURCE_ROWS, keysOnly: true };
       const { kvs, more } = await keys.range(request, { signal });
       for (const { key: first } of kvs) {

@@ -54,7 +54,7 @@ export class RecordFile<T> {
     // The remainder of a longer, incomplete record would be read as the next one.
     if (!this.#endsCleanly) await this.#file.truncate(start);
     this.#endsCleanly = false;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at += (await this.#file.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
     }
     this.#endsCleanly = true;
@@ -90,7 +90,7 @@ export class RecordFile<T> {
 async function startsOf(file: FileHandle): Promise<number[]> {
   const { size } = await file.stat();
   const starts = [0];
-  for (let start = 0; start < size; ) {
+  for (let start = 0; start < size;) {
     const bytes = recordSize(await readAt(file, start, HEADER_BYTES));
     // A power failure can leave zeros in place of the last bytes that were written.
     if (bytes === null && !(await isZeroed(file, start + HEADER_BYTES, size))) {

@@ -51,7 +51,7 @@ export class Spool {
 
   /** Reads from the start until the writer ends. Throws the writer's error. */
   async *read(): AsyncGenerator<Buffer> {
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       if (this.#end?.error !== undefined) throw this.#end.error;
       if (at < this.#size) {
         const bytes = await this.readAt(at, Math.min(READ_BYTES, this.#size - at));

@@ -61,7 +61,7 @@ export async function readAt(file: FileHandle, position: number, length: number)
 
 /** Writes all bytes, without moving the file's own position. */
 export async function writeAt(file: FileHandle, bytes: Buffer, position: number): Promise<void> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += (await file.write(bytes, at, bytes.length - at, position + at)).bytesWritten;
   }
 }

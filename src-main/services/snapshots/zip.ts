@@ -30,14 +30,14 @@ export interface ZipEntry {
 export async function* zipEntries(file: FileHandle, size: number): AsyncGenerator<ZipEntry> {
   const directory = await readDirectory(file, size);
   if (directory === null) {
-    for (let at = 0; at + LOCAL_HEADER_BYTES <= size; ) {
+    for (let at = 0; at + LOCAL_HEADER_BYTES <= size;) {
       const { packedBytes, ...local } = await localHeader(file, at);
       at = packedBytes === null ? size : local.start + packedBytes;
       yield { ...local, end: at, crc: null };
     }
     return;
   }
-  for (let at = 0; at < directory.length && directory.readUInt32LE(at) === CENTRAL_HEADER; ) {
+  for (let at = 0; at < directory.length && directory.readUInt32LE(at) === CENTRAL_HEADER;) {
     const extraAt = at + CENTRAL_HEADER_BYTES + directory.readUInt16LE(at + 28);
     const extraEnd = extraAt + directory.readUInt16LE(at + 30);
     const wide = zip64Values(directory.subarray(extraAt, extraEnd));

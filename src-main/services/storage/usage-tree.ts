@@ -97,7 +97,7 @@ export class UsageTree implements VersionCollector {
   #find(prefix: string): Node {
     let node = this.#root;
     if (!prefix.startsWith(node.name)) return node;
-    for (let start = node.name.length; ; ) {
+    for (let start = node.name.length; ;) {
       const end = endOfFolder(prefix, start);
       const child = end === 0 ? undefined : node.children?.get(prefix.slice(start, end));
       if (child?.children == null) return node;

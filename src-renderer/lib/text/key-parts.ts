@@ -324,7 +324,7 @@ function runsOf(words: readonly Word[], lastStart: number, marks: readonly Span[
   const runs: KeyRun[] = [];
   const edges = [lastStart, ...marks.flat()];
   const add = (start: number, end: number, minCells: number): void => {
-    for (let from = start; from < end; ) {
+    for (let from = start; from < end;) {
       const to = edges.reduce((next, edge) => (edge > from && edge < next ? edge : next), end);
       const isMarked = marks.some(([first, last]) => first <= from && from < last);
       const style = isMarked ? 'marked' : from < lastStart ? 'dimmed' : 'plain';

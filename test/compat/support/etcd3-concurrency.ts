@@ -25,7 +25,7 @@ export function defineLocks(connect: Connect): void {
       inside--;
     };
     const work = async (client: Etcd3): Promise<void> => {
-      for (let done = 0; done < 10; ) {
+      for (let done = 0; done < 10;) {
         const lock = client.lock('lo/lock').ttl(30);
         try {
           await lock.acquire();

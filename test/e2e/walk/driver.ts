@@ -139,7 +139,7 @@ export class Driver {
   /** Waits until the page has loaded and passes all checks. */
   async #settle(): Promise<void> {
     const deadlineMs = performance.now() + this.settleTimeoutMs;
-    for (let badFrames = 0; ; ) {
+    for (let badFrames = 0; ;) {
       const isLate = performance.now() > deadlineMs;
       const pending = this.gateway.listPending();
       this.screen = await this.page.evaluate(readScreen);

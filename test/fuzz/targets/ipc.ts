@@ -147,7 +147,7 @@ function packed(values: readonly unknown[]): Buffer {
 
 function unpacked(input: Buffer): unknown[] {
   const values: unknown[] = [];
-  for (let at = 0; at + 4 <= input.length; ) {
+  for (let at = 0; at + 4 <= input.length;) {
     const end = at + 4 + input.readUInt32BE(at);
     try {
       values.push(decodeFrame(input.subarray(at + 4, end)));

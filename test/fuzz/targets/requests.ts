@@ -85,7 +85,7 @@ function callOf(method: number, ...messages: Uint8Array[]): Buffer {
 
 function messagesIn(bytes: Buffer): Buffer[] {
   const messages: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     let [length, factor] = [0, 1];
     for (let more = true; more && at < bytes.length; factor *= 128) {
       const byte = bytes[at++] as number;

@@ -41,7 +41,7 @@ async function seedLog(random: Random): Promise<Buffer> {
 function folderOf(input: Buffer): MemoryFiles {
   const files = new MemoryFiles();
   let sequence = 0;
-  for (let at = 0; at < input.length || sequence === 0; ) {
+  for (let at = 0; at < input.length || sequence === 0;) {
     const found = input.indexOf(SEGMENT_MAGIC, at + 1);
     const end = found < 0 ? input.length : found;
     files.put(DIR, segmentName(++sequence, 0), input.subarray(at, end));
@@ -106,7 +106,7 @@ export async function walTarget(random: Random): Promise<Target> {
 
 /** Recomputes record checksums after a mutation, to simulate data written by a bug or another application. */
 function resealed(segment: Buffer): Buffer {
-  for (let at = SEGMENT_HEADER_BYTES; at < segment.length; ) {
+  for (let at = SEGMENT_HEADER_BYTES; at < segment.length;) {
     const end = recordEnd(segment, at);
     if (end === undefined) break;
     const body = at + RECORD_HEADER_BYTES;

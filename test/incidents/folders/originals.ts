@@ -35,7 +35,7 @@ export async function readKeys(
 /** Returns the length of a WAL file without its preallocated rest. */
 export function measureRecords(bytes: Buffer): number {
   let end = 0;
-  for (let frame = readFrame(bytes, 0); frame && frame.end <= bytes.length; ) {
+  for (let frame = readFrame(bytes, 0); frame && frame.end <= bytes.length;) {
     end = frame.end;
     frame = readFrame(bytes, end);
   }

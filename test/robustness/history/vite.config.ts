@@ -7,7 +7,7 @@ export default defineConfig({
   build: {
     ssr: 'test/robustness/history/main.ts',
     outDir: 'dist/robustness',
-    target: 'node20',
+    target: 'node26',
     minify: false,
     sourcemap: true,
   },

@@ -101,7 +101,7 @@ export class EpisodeRun {
     });
     acting.catch(() => {});
     while (!isOver && this.#begunAtMs === undefined) await sleep(25);
-    for (let faultCount = -1; faultCount !== lane.faults.length; ) {
+    for (let faultCount = -1; faultCount !== lane.faults.length;) {
       await lane.waitForCalm();
       faultCount = lane.faults.length;
       const isWaiting = () => !isOver && faultCount === lane.faults.length;

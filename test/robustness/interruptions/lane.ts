@@ -117,7 +117,7 @@ export class Lane {
 
   /** Waits until the faults are over, and the views have recovered or failed to. */
   async waitForRecovery(): Promise<void> {
-    for (let checks: unknown; checks !== this.#checks; ) {
+    for (let checks: unknown; checks !== this.#checks;) {
       await this.waitForCalm();
       checks = this.#checks;
       await checks;

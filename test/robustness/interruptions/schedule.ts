@@ -143,7 +143,7 @@ class Planner {
   planIndependentRound(): Round {
     return this.#lanes.flatMap((lane) => {
       const episodes: Episode[] = [];
-      for (let leftMs = this.#roundMs; leftMs > 0; ) {
+      for (let leftMs = this.#roundMs; leftMs > 0;) {
         const episode = this.#planEpisode(lane, leftMs);
         episodes.push(episode);
         leftMs -= EPISODE_MS + (actionOf(episode).waitMs ?? 0);

@@ -26,7 +26,7 @@ export async function shrinkSchedule(
   // Removes ever smaller runs of IDs. The failing episode stays, even without its faults.
   const anchor = episode === undefined ? [] : [String(episode.id)];
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = Math.floor(size / 2)) {
-    for (let at = 0; at < kept.length; ) {
+    for (let at = 0; at < kept.length;) {
       const fewer: string[] = kept.toSpliced(at, size);
       if (await repeats([...anchor, ...fewer])) kept = fewer;
       else at += size;

@@ -182,7 +182,7 @@ export class SimFile {
     let written = false;
     const { position, bytes } = change;
     const upTo = chance.happens(0.5) ? chance.integer(0, bytes.length) : bytes.length;
-    for (let at = 0; at < upTo; ) {
+    for (let at = 0; at < upTo;) {
       const sectorEnd = Math.floor((position + at) / SECTOR_BYTES + 1) * SECTOR_BYTES;
       const end = Math.min(upTo, sectorEnd - position);
       if (chance.happens(0.6)) {

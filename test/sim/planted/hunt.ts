@@ -53,7 +53,7 @@ export async function buildPlanted(bug: PlantedBug | undefined): Promise<string>
 /** Runs seeds until one fails with the bug and passes without it. */
 export async function hunt(planted: string, plain: string, range: Range): Promise<Hunt> {
   const total: Hunt = { found: undefined, seeds: 0, cpuMs: 0 };
-  for (let { from } = range; from <= range.to; ) {
+  for (let { from } = range; from <= range.to;) {
     const { found, seeds, cpuMs } = await runSeeds(planted, { ...range, from });
     total.seeds += seeds;
     total.cpuMs += cpuMs;

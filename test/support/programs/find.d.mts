@@ -18,7 +18,7 @@ export type ProgramName =
   | 'kubectl'
   | 'nghttp'
   | 'nginx'
-  | `node-${22 | 24}`
+  | `node-${20 | 22 | 24}`
   | 'node-windows'
   | 'openssl'
   | 'pgbouncer'

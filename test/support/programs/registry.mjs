@@ -134,8 +134,10 @@ export const PROGRAMS = {
   mvn: { isFullOnly: true },
   nghttp: { debian: 'nghttp' },
   nginx: { folders: ['/usr/sbin'], debian: 'nginx', isFullOnly: true },
-  'node-22': node(22, false),
+  'node-20': node(20, false),
+  'node-22': node(22, true),
   'node-24': node(24, true),
+  // Node 26 crashes at its start under Wine 8.
   'node-windows': {
     file: 'node.exe',
     folders: [inCache('node-windows')],

@@ -1,6 +1,6 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { Worker } from 'node:worker_threads';
-import { CodedError } from '#base/errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 import type { CheckedSnapshot, DownloadState } from '#base/snapshot-reports.ts';
 import { untilAborted } from '#base/until-aborted.ts';
 import { startWorker } from '#base/worker.ts';
@@ -29,7 +29,7 @@ export class DownloadCheck {
     this.#worker = worker;
     this.#report = new Promise((resolve) => {
       worker.once('message', resolve);
-      worker.on('error', (error) => resolve(error.message));
+      worker.on('error', (error) => resolve(errorMessage(error)));
       worker.once('exit', (code) => resolve(String(code)));
     });
   }

@@ -195,7 +195,7 @@ function isZero(bytes: Buffer): boolean {
 }
 
 function hasZeroSector(bytes: Buffer, { start, end }: Frame): boolean {
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const next = Math.min(end, at - (at % SECTOR_BYTES) + SECTOR_BYTES);
     if (isZero(bytes.subarray(at, next))) return true;
     at = next;

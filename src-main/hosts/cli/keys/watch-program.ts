@@ -52,7 +52,7 @@ export async function runForChange(
 export function goQuote(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes);
   let text = '';
-  for (let at = 0; at < buffer.length; ) {
+  for (let at = 0; at < buffer.length;) {
     const length = characterBytes(buffer, at);
     text +=
       length === 0

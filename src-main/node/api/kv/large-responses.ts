@@ -100,7 +100,7 @@ function field(tag: number, content: Buffer[]): Buffer[] {
 
 function* pairParts(tag: number, kvs: readonly KeyValue[]): Steps<Buffer[]> {
   const parts: Buffer[] = [];
-  for (let next = 0; next < kvs.length; ) {
+  for (let next = 0; next < kvs.length;) {
     let size = 0;
     let end = next;
     while (end < kvs.length && size < PART_BYTES) size += pairFieldBytes(kvs[end++] as KeyValue);

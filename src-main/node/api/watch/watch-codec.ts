@@ -103,7 +103,7 @@ export class WatchEncoder {
 export function* responseParts(response: SharedWatchResponse): Steps<Buffer[]> {
   const { events } = response;
   const parts = [new WatchEncoder().encode({ ...response, events: [] })];
-  for (let next = 0; next < events.length; ) {
+  for (let next = 0; next < events.length;) {
     let size = 0;
     let end = next;
     while (end < events.length && size < PART_BYTES)

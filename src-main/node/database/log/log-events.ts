@@ -42,7 +42,7 @@ export function encodeEvents(events: readonly LogEvent[]): Buffer {
 
 export function decodeEvents(bytes: Buffer): LogEvent[] {
   const events: LogEvent[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const lengthAt = at + REVISION_KEY_BYTES;
     const rowAt = lengthAt + LENGTH_BYTES;
     const end = rowAt + bytes.readUInt32BE(lengthAt);

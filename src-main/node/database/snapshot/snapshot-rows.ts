@@ -63,7 +63,7 @@ function rowsOf(events: readonly LogEvent[]): Row[] {
 }
 
 async function* pagesFrom(history: History, from: number): AsyncGenerator<LogEvent[], undefined> {
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const page = await history.page(next);
     if (page === undefined) return undefined;
     yield page.events;

@@ -61,7 +61,7 @@ export class DatabaseProxy {
     });
     let pending = Buffer.alloc(0);
     let completion = Buffer.alloc(0);
-    server.on('data', (bytes) => {
+    server.on('data', (bytes: Buffer) => {
       pending = Buffer.concat([pending, bytes]);
       while (pending.length >= HEADER_BYTES && pending.length > pending.readInt32BE(1)) {
         const message = pending.subarray(0, 1 + pending.readInt32BE(1));

@@ -21,7 +21,7 @@ describe('MessageReader', () => {
     for (const most of [1, 3, 50, 2000, 100_000]) {
       const reader = new MessageReader(MAX_BYTES, 'identity');
       const seen: Buffer[] = [];
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const end = at + 1 + random.below(most);
         reader.push(bytes.subarray(at, end), (message) => seen.push(reader.open(message)));
         at = end;

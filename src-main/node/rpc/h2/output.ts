@@ -100,7 +100,7 @@ export class FrameOutput {
     const flags = endHeaders | (endStream ? Flag.END_STREAM : 0);
     this.frameHeader(first, FrameType.HEADERS, flags, streamId);
     this.bytesOf(block, 0, first);
-    for (let at = first; at < block.length; ) {
+    for (let at = first; at < block.length;) {
       const end = Math.min(block.length, at + maxFrameBytes);
       const last = end === block.length ? Flag.END_HEADERS : 0;
       this.frameHeader(end - at, FrameType.CONTINUATION, last, streamId);

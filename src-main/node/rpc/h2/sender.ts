@@ -85,7 +85,7 @@ export class Sender {
 
   /** Sends one frame per stream per round. Returns true if it stopped because the socket's queue is full. */
   #pump(): boolean {
-    for (let progress = true; progress && this.#ready.length > 0; ) {
+    for (let progress = true; progress && this.#ready.length > 0;) {
       progress = false;
       const round = this.#ready;
       this.#ready = [];

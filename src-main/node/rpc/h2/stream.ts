@@ -174,7 +174,7 @@ export class H2Stream {
   take(bytes: number, piece: (chunk: Buffer, start: number, end: number) => void): void {
     this.#queuedBytes -= bytes;
     const chunks = this.#chunks ?? [];
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const chunk = chunks[this.#head];
       if (!chunk) return;
       const start = this.#headOffset;

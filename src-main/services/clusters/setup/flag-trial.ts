@@ -58,7 +58,7 @@ async function tryUntilAccepted(
 ): Promise<{ ignored?: Ignored | undefined; rejection?: Text }> {
   const causes: string[] = [];
   let flags = settings.flags ?? [];
-  for (let hasDropped = true; hasDropped; ) {
+  for (let hasDropped = true; hasDropped;) {
     try {
       const ignored = await startWith(site, { ...settings, flags });
       if (causes.length === 0) return { ignored };

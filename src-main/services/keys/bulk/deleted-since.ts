@@ -130,7 +130,7 @@ async function readDeletions(
 ): Promise<boolean> {
   const request = { ...range, limit: MAX_KEYS_READ + 1 };
   let existing = new Map<string, Buffer>();
-  for (let after = from - 1; ; ) {
+  for (let after = from - 1; ;) {
     try {
       for await (const page of readEachRevision(etcd, request, after, last)) {
         signal.throwIfAborted();

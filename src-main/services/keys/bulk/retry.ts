@@ -19,7 +19,7 @@ export async function withRetries<T>(
 ): Promise<T> {
   const deadline = clock.nowMs() + retryForMs;
   const backoff = new Backoff('stream', clock);
-  for (let isLast = false; ; ) {
+  for (let isLast = false; ;) {
     try {
       return await work();
     } catch (error) {

@@ -57,7 +57,7 @@ function readQuoted(
 ): string | { message: string } {
   const mark = first.charAt(0);
   let value = '';
-  for (let rest: string | undefined = first.slice(1); rest !== undefined; ) {
+  for (let rest: string | undefined = first.slice(1); rest !== undefined;) {
     const closing: number = mark === '"' ? endOfString(`"${rest}`, 0) - 2 : rest.indexOf(mark);
     if (closing < 0) {
       value += `${rest}\n`;

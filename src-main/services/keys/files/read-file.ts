@@ -158,7 +158,7 @@ class Notes {
 }
 
 function* piecesOf(file: number, onRead: (bytes: number) => void): Generator<Uint8Array> {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
     const length = readSync(file, piece, 0, PIECE_BYTES, at);
     if (length === 0) return;

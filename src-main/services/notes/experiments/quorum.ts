@@ -214,7 +214,7 @@ async function countUp(
 ): Promise<void> {
   const etcd = new EtcdConnection([url]);
   try {
-    for (let done = 0; done < rounds; ) {
+    for (let done = 0; done < rounds;) {
       const [kv] = (await etcd.range({ key }, { signal })).kvs;
       const next = Number(kv?.value.toString() ?? 0) + 1;
       const compare = [modRevisionIs(key, kv?.modRevision ?? 0)];

@@ -23,7 +23,7 @@ export function* commandsOf(text: string, dialect: Dialect, lookup: Lookup): Gen
 
   const atWord = [...dialect.word, ...dialect.unquoted];
   const atCommand = [...dialect.command, ...atWord];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const atStart = words.length === 0 ? atCommand : atWord;
     const rules = isQuoted ? dialect.quoted : word === null ? atStart : dialect.unquoted;
     const [match, action] = firstMatch(rules, text, at);

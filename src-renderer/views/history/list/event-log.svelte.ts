@@ -148,7 +148,7 @@ export class EventLog {
       const replay = new AbortController();
       this.replay = replay;
       try {
-        for (let found = 0; found < REPLAY_ENTRIES && this.net !== null && !this.isReplaced; ) {
+        for (let found = 0; found < REPLAY_ENTRIES && this.net !== null && !this.isReplaced;) {
           found += await this.#replayStep(this.net, known, replay.signal);
         }
       } catch (error) {

@@ -15,7 +15,7 @@ export async function* readFolderPages(
   signal: AbortSignal,
 ): AsyncGenerator<HistoryPage> {
   const after = Math.max(1, wanted);
-  for (let end = upTo; end > after; ) {
+  for (let end = upTo; end > after;) {
     const page = await readPage(client, { ...query, after, upTo: end }, signal);
     yield page;
     end = page.after <= page.compactedAt ? after : page.after;

@@ -83,7 +83,7 @@ export class FoldedRows {
 
   /** Extends the list until it has all changes of the run with this revision, or can grow no further. */
   async complete(revision: number, signal: AbortSignal): Promise<void> {
-    for (let run = this.rowWith(revision)?.run; run && !signal.aborted; ) {
+    for (let run = this.rowWith(revision)?.run; run && !signal.aborted;) {
       if (this.#mayContinue(run)) {
         if (!(await this.model.readFurther())) return;
       } else if (this.#needsReread(run)) {

@@ -60,7 +60,7 @@ export class Selection {
     const { model } = folded;
     const seen = new Set<string>();
     this.isReadingAll = true;
-    for (let hasGrown = true; ; ) {
+    for (let hasGrown = true; ;) {
       const added = model.rows.filter(({ id }) => !seen.has(id));
       for (const { id } of added) seen.add(id);
       this.set(folded, added, true);

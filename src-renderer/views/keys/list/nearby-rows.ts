@@ -48,7 +48,7 @@ export function nearbyFlatRows(rows: Rows, block: number, separator: string): Ne
   const end = Math.min(rows.count, (block + 2) * BLOCK_ROWS);
   const groups: FolderGroup[] = [];
   const namesPx = new Map<number, number>();
-  for (let start = Math.max(0, (block - 1) * BLOCK_ROWS); start < end; ) {
+  for (let start = Math.max(0, (block - 1) * BLOCK_ROWS); start < end;) {
     // The keys with the typed prefix and the other matches are sorted separately.
     const [first, last] =
       start < rows.listedCount ? [0, rows.listedCount] : [rows.listedCount, rows.count];

@@ -131,7 +131,7 @@ function orderLike(text: string, items: Item[], print: (items: Item[]) => string
   const ordered: Item[] = [];
   const measure = (item: Item) =>
     [...print([...ordered, item]), ''].findIndex((char, i) => char !== text[i]);
-  for (const rest = [...items]; rest.length > 0; ) {
+  for (const rest = [...items]; rest.length > 0;) {
     const lengths = rest.map(measure);
     ordered.push(...rest.splice(lengths.indexOf(Math.max(...lengths)), 1));
   }

@@ -54,7 +54,7 @@ export class UsageModel {
     const [top, shown] = [this.summary?.prefix, this.report?.prefix];
     if (top === undefined || shown === undefined) return [];
     const trail = [{ prefix: top, label: displayBytes(top) }];
-    for (let start = top.length; start < shown.length; ) {
+    for (let start = top.length; start < shown.length;) {
       const end = shown.indexOf(SLASH, start + 1) + 1 || shown.length;
       trail.push({ prefix: shown.slice(0, end), label: displayBytes(shown.slice(start, end)) });
       start = end;

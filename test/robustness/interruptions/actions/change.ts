@@ -126,7 +126,7 @@ class ChangeCheck {
     undoes: string | null,
   ): Promise<Listed | undefined> {
     const scene = this.#scene;
-    for (let calmFailures = 0; ; ) {
+    for (let calmFailures = 0; ;) {
       const faultCount = scene.faults.length;
       const outcome = await attempt();
       const operation = await this.#judge(outcome, undoes);

@@ -72,7 +72,7 @@ export async function keepAlive(scene: Scene): Promise<void> {
   await sleep(KEEP_ALIVE_MS);
   const wasRestarted = () =>
     scene.faults.some(({ name }) => /^(killed|interrupted)App$/.test(name));
-  for (let count = -1; error === null && count !== scene.faults.length; ) {
+  for (let count = -1; error === null && count !== scene.faults.length;) {
     await scene.settle();
     count = scene.faults.length;
     const startMs = Date.now();

@@ -45,7 +45,7 @@ export async function watchKeys(scene: Scene, quietMs: number): Promise<void> {
 /** Checks that a last event arrives, unless the watch was ended for a reason that it may give. */
 async function checkLive(scene: Scene, watcher: Watcher): Promise<void> {
   const { lane, world, prefix } = scene;
-  for (let count = -1; count !== scene.faults.length && !watcher.hasEnded; ) {
+  for (let count = -1; count !== scene.faults.length && !watcher.hasEnded;) {
     await scene.settle();
     count = scene.faults.length;
     const startMs = Date.now();

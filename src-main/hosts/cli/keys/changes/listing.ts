@@ -123,7 +123,7 @@ export class ChangeListing {
   async *#readGroup(group: RevisionSpan, limit: number): AsyncGenerator<ListedPage> {
     const { after } = group;
     let listedAt: number | undefined;
-    for (let { upTo } = group; upTo > Math.max(after, this.#bounds.compactedAt); ) {
+    for (let { upTo } = group; upTo > Math.max(after, this.#bounds.compactedAt);) {
       const replayed = listedAt === undefined ? await this.#replay({ after, upTo }, limit) : null;
       if (replayed === null) listedAt ??= upTo;
       const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt));

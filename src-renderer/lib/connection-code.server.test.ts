@@ -90,9 +90,19 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a copied connection snippet', () => {
     expect(run('bash', ['-c', `${variables}\netcdctl user list`])).toBe('root\nsomebody\n');
   });
 
-  it('reaches the cluster as TypeScript', () => {
+  const runProgram = (program: string) => run(process.execPath, ['--input-type=module'], program);
+
+  it('reaches a local cluster as TypeScript', () => {
+    const certificates = { ca: etcd.authority.ca, client: '', program: '' };
+    const program = copied('typescript', { ...facts, certificates });
+    expect(program).not.toContain('DNS name');
+    expect(runProgram(program)).toContain('version');
+  });
+
+  it('reaches another cluster as TypeScript, with the DNS name that its comment asks for', () => {
     const program = copied('typescript', facts);
-    expect(run(process.execPath, ['--input-type=module'], program)).toContain('version');
+    expect(program).toContain('replace each IP address with a DNS name');
+    expect(runProgram(program.replace('127.0.0.1', 'localhost'))).toContain('version');
   });
 
   it.skipIf(!has('python3-etcd3'))('reaches the cluster as Python', () => {

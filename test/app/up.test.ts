@@ -173,7 +173,7 @@ describe('raftdeck up', () => {
       [certificates?.ca, certificates?.client].map((file) => readFile(file ?? '')),
     );
     const asked = (creds: ChannelCredentials) => {
-      const client = new MaintenanceClient(new URL(endpoints[0] ?? '').host, creds);
+      const client = new MaintenanceClient(`localhost:${new URL(endpoints[0] ?? '').port}`, creds);
       const status = call<{ version: string }>((done) => client.status({}, done));
       return status.finally(() => client.close());
     };

@@ -32,13 +32,13 @@ describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () =
   // The folder is inside the project, so that the script can resolve its package.
   const dir = mkdtempSync(join(ROOT, 'dist', 'copied-'));
   const shell = (action: KeyAction) => {
-    const command = toEtcdctl(action, cluster)('bash');
+    const command = toEtcdctl(action, { endpoints: cluster.endpoints })('bash');
     if (command === null) throw new Error('etcdctl has no word for it');
     return execFileSync('bash', ['-c', command], { env: { ...process.env, ETCDCTL_API: '3' } });
   };
   const program = (action: KeyAction) => {
     const file = join(dir, 'program.mts');
-    writeFileSync(file, toTypeScript(action, cluster));
+    writeFileSync(file, toTypeScript(action, { endpoints: cluster.endpoints }));
     return execFileSync(process.execPath, [file]).toString();
   };
   /** Reads a value from etcdctl's JSON output, which is base64-encoded. */

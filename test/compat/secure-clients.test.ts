@@ -28,7 +28,7 @@ function pair(name: string, hosts: string[] = []): { path: string; pem: Buffer }
   writeFileSync(path, certPem + keyPem);
   return { path, pem: Buffer.from(certPem + keyPem) };
 }
-const server = pair('server', ['127.0.0.1']);
+const server = pair('server', ['127.0.0.1', 'localhost']);
 const program = pair('program');
 const caFile = join(dir, 'ca.pem');
 writeFileSync(caFile, ca);
@@ -71,7 +71,8 @@ for (const [engine, wanted] of TARGETS) {
 
     it('the npm package etcd3 reads, writes and watches, also after a restart', async () => {
       const client = new Etcd3({
-        hosts: `https://${address}`,
+        // Node rejects an IP address as the TLS server name.
+        hosts: `https://${address.replace('127.0.0.1', 'localhost')}`,
         credentials: { rootCertificate: ca, privateKey: program.pem, certChain: program.pem },
         auth: user,
       });

@@ -28,6 +28,8 @@ export interface ClientSettings {
   endpoints: string[];
   /** Absent if no TLS settings are needed beyond the URL scheme. */
   tls?: TlsFacts | undefined;
+  /** The client certificates, if TLS is enabled; local clusters only. */
+  certificates?: ClientCertificates | undefined;
   /** Absent if there is no login, or the client certificate identifies the user. */
   user?: string | undefined;
   /** The type of tunnel; absent for a direct connection. */
@@ -72,8 +74,6 @@ export interface ClusterTraits extends Omit<ClientSettings, 'endpoints'> {
   group: string | null;
   /** The id under which browsers store the cluster's data, if that is not `id`. A new cluster never reuses it. */
   storageId?: string | undefined;
-  /** The client certificates, if TLS is enabled; local clusters only. */
-  certificates?: ClientCertificates | undefined;
   /** Set if the members advertise another host than that of `endpoints`; local and test clusters only. */
   clientHost?: ClientHost | undefined;
   /** Changes when the data is reset, and is known before any node responds; local clusters only. */

@@ -6,6 +6,8 @@ import { pemFiles } from './pem-files.ts';
 
 const TARGETS = { mod: 'Mod', create: 'Create', version: 'Version', value: 'Value' } as const;
 const OPERATORS = { '=': '==', '!=': '!=', '<': '<', '>': '>' } as const;
+/** grpc-js sends the host of such an endpoint as the TLS server name, which Node 25 and later reject. */
+const TLS_BY_IP_ADDRESS = /^https:\/\/(\[|[\d.]+(:|\/|$))/;
 
 /** Returns a runnable program that performs the action with the npm package etcd3. */
 export function toTypeScript(action: KeyAction, settings: ClientSettings): string {
@@ -27,6 +29,11 @@ export function program(
       : []),
     "import { Etcd3 } from 'etcd3';",
     '',
+    ...(needsDnsName(settings)
+      ? [
+          "// On Node 25 and later, replace each IP address with a DNS name from the server's certificate.",
+        ]
+      : []),
     ...(options.length === 1
       ? [`const client = new Etcd3({ ${options[0]} });`]
       : ['const client = new Etcd3({', ...options.map((line) => `  ${line},`), '});']),
@@ -34,10 +41,25 @@ export function program(
   return [...head, ...lines, ...(closes ? ['client.close();'] : []), ''].join('\n');
 }
 
+/** The generated certificate of a local cluster also has the name localhost. The names of any other are unknown. */
+function hostsOf({ endpoints, certificates }: ClientSettings): string[] {
+  const hosts = endpoints.map((endpoint) => withScheme(endpoint));
+  if (certificates === undefined) return hosts;
+  return hosts.map((host) => host.replace('https://127.0.0.1:', 'https://localhost:'));
+}
+
+/** A server name replaces the address, except in etcd3's login. */
+function needsDnsName(settings: ClientSettings): boolean {
+  if (settings.tls?.serverName && settings.user === undefined) return false;
+  return hostsOf(settings).some((host) => TLS_BY_IP_ADDRESS.test(host));
+}
+
 function optionsOf(settings: ClientSettings): string[] {
   const { ca, cert, key } = pemFiles(settings);
-  const { tls, user, endpoints } = settings;
-  const hosts = endpoints.map((endpoint) => quoted(withScheme(endpoint))).join(', ');
+  const { tls, user } = settings;
+  const hosts = hostsOf(settings)
+    .map((host) => quoted(host))
+    .join(', ');
   const files = { rootCertificate: ca, privateKey: key, certChain: cert };
   const credentials = Object.entries(files).flatMap(([name, path]) =>
     path === undefined ? [] : [`${name}: readFileSync(${quoted(path)})`],

@@ -23,7 +23,7 @@ function file(name: string, content: string): string {
 }
 
 async function outcomes(engine: Engine): Promise<Record<string, string>> {
-  const server = makeCertificate({ hosts: ['127.0.0.1'], days: 2, issuer: authority });
+  const server = makeCertificate({ hosts: ['localhost'], days: 2, issuer: authority });
   const [port] = (await freePorts(1)) as [number];
   const flags = [
     ...['--bcrypt-cost', '4', '--client-cert-auth'],
@@ -42,7 +42,7 @@ async function outcomes(engine: Engine): Promise<Record<string, string>> {
     const { certPem, keyPem } = makeCertificate({ commonName, days: 2, issuer: authority });
     const pem = [authority.certPem, keyPem, certPem].map((text) => Buffer.from(text));
     const caller = new AnyCaller(
-      `127.0.0.1:${port}`,
+      `localhost:${port}`,
       credentials.createSsl(...(pem as [Buffer, Buffer, Buffer])),
     );
     const read = (key: string, token?: string, headers?: Record<string, string>) =>

@@ -63,6 +63,17 @@ describe('the command line', () => {
     expect(rest).toEqual(['']);
   });
 
+  it('does not repeat surplus arguments, which may be a password', async () => {
+    const args = ['keys', 'put', '/a', 'b', '--user', 'root', 'planted\nsecret', '--json'];
+    const { code, stdout, stderr } = await raftdeck(args).exit;
+    expect(code).toBe(2);
+    const message = "too many arguments for 'put'. Expected 2 arguments but got 3.";
+    const [first, , json] = stderr.split('\n');
+    expect(first).toBe(`raftdeck: ${message}`);
+    expect(JSON.parse(json ?? '').error.message).toBe(message);
+    expect(stdout + stderr).not.toMatch(/planted|secret/);
+  });
+
   it('rejects an unknown node flag', async () => {
     const { code, stderr } = await raftdeck(['node', '--nam', 'x']).exit;
     expect(code).toBe(2);

@@ -1,5 +1,5 @@
 /** A command whose options never take another option as their value. Commander's would take any next argument. */
-import { Command, type Option, type ParseOptionsResult } from 'commander';
+import { Command, type ErrorOptions, type Option, type ParseOptionsResult } from 'commander';
 import { UsageError } from './output/output.ts';
 
 const PREFIX = '--prefix';
@@ -17,6 +17,15 @@ export class StrictCommand extends Command {
   override passThroughOptions(passesThrough = true): this {
     this.#passesThrough = passesThrough;
     return super.passThroughOptions(passesThrough);
+  }
+
+  /** Omits Commander's list of surplus arguments, which may contain a password or a value. */
+  override error(message: string, options?: ErrorOptions): never {
+    const listsArguments = options?.code === 'commander.excessArguments';
+    return super.error(
+      listsArguments ? message.replace(/(?<=got \d+): .*/s, '.') : message,
+      options,
+    );
   }
 
   /** Passes the arguments after `--` as the option `program`, if the keys are selected before it. */

@@ -71,7 +71,7 @@ describe('experiments on the bundled node', () => {
 
   for (const experiment of EXPERIMENT_IDS) {
     const isLeft = EXPENSIVE.includes(experiment) && !OFTEN.includes(experiment);
-    it.concurrent(`${experiment} holds`, isLeft ? inFull : {}, async ({ skip }) => {
+    it.concurrent(`${experiment} holds`, isLeft ? { ...inFull } : {}, async ({ skip }) => {
       const needsEtcd = experimentOf(experiment)?.own?.engine === 'etcd';
       skip(needsEtcd && !has('etcd'), 'etcd was not found');
       const items = await run(experiment);

@@ -98,93 +98,87 @@ async function outlivesPause(cluster: TestCluster, id: bigint): Promise<boolean>
   return !hasLapsed;
 }
 
-test.concurrent(
-  'a leader that resumes after a pause does not expire a lease that was renewed meanwhile',
-  inFull,
-  async (context) => {
-    const cluster = await start(context);
-    let outlived = 0;
-    for (let id = 7600n; id < 7606n && outlived < 3; id++) {
-      if (await outlivesPause(cluster, id)) outlived++;
-    }
-    expect(outlived).toBe(3);
-  },
-);
+test.concurrent('a leader that resumes after a pause does not expire a lease that was renewed meanwhile', {
+  ...inFull,
+}, async (context) => {
+  const cluster = await start(context);
+  let outlived = 0;
+  for (let id = 7600n; id < 7606n && outlived < 3; id++) {
+    if (await outlivesPause(cluster, id)) outlived++;
+  }
+  expect(outlived).toBe(3);
+});
 
-test.concurrent(
-  'leases expire under the new leader after a leader is killed, and not before their TTL',
-  inFull,
-  async (context) => {
-    const cluster = await start(context);
-    const old = await cluster.leader();
-    const others = cluster.others(old);
-    const { clients } = others[0] as TestMember;
-    const LEASES = 200;
-    let granted = 0;
-    for (let i = 0; i < LEASES; i++) {
-      granted = await putOnLease(clients, BigInt(7_700 + i), `kl/${i}`);
-    }
-    await clients.put({ key: bytes('kl-kept') });
-    await old.kill();
-    await cluster.leader(others);
-    const range = {
-      key: bytes('kl/'),
-      rangeEnd: bytes('kl0'),
-      serializable: true,
-      countOnly: true,
-    };
-    const left = async () => (await clients.range(range)).count;
-    const last = BigInt(7_700 + LEASES - 1);
-    // A leader change does not shorten leases, so the last lease lives for at least two seconds.
-    await until('the last key expires', async () => {
-      const { count } = await clients.range({ key: bytes(`kl/${LEASES - 1}`), serializable: true });
-      return count === 0 || undefined;
-    });
-    expect(performance.now() - granted).toBeGreaterThan(2_000);
-    await until('all keys expire', async () => (await left()) === 0 || undefined);
-    expect(await renew(clients, last)).toBe(0);
-    expect(await countAt(others[0] as TestMember, 'kl-kept')).toBe(1);
-  },
-);
+test.concurrent('leases expire under the new leader after a leader is killed, and not before their TTL', {
+  ...inFull,
+}, async (context) => {
+  const cluster = await start(context);
+  const old = await cluster.leader();
+  const others = cluster.others(old);
+  const { clients } = others[0] as TestMember;
+  const LEASES = 200;
+  let granted = 0;
+  for (let i = 0; i < LEASES; i++) {
+    granted = await putOnLease(clients, BigInt(7_700 + i), `kl/${i}`);
+  }
+  await clients.put({ key: bytes('kl-kept') });
+  await old.kill();
+  await cluster.leader(others);
+  const range = {
+    key: bytes('kl/'),
+    rangeEnd: bytes('kl0'),
+    serializable: true,
+    countOnly: true,
+  };
+  const left = async () => (await clients.range(range)).count;
+  const last = BigInt(7_700 + LEASES - 1);
+  // A leader change does not shorten leases, so the last lease lives for at least two seconds.
+  await until('the last key expires', async () => {
+    const { count } = await clients.range({ key: bytes(`kl/${LEASES - 1}`), serializable: true });
+    return count === 0 || undefined;
+  });
+  expect(performance.now() - granted).toBeGreaterThan(2_000);
+  await until('all keys expire', async () => (await left()) === 0 || undefined);
+  expect(await renew(clients, last)).toBe(0);
+  expect(await countAt(others[0] as TestMember, 'kl-kept')).toBe(1);
+});
 
 /** Node seconds per real second. Must match support/fast-node.mjs. */
 const SPEED = 60;
 
-test.concurrent(
-  'a checkpoint keeps a leader change from resetting the TTL of a long lease',
-  inFull,
-  async (context) => {
-    const cluster = await start(context, {
-      main: join(ROOT, 'test/robustness/support/fast-node.mjs'),
-      // These are in node time. The election timeout is half a real second.
-      flags: ['--heartbeat-interval', '3000', '--election-timeout', '30000'],
-    });
-    const TTL = 3_600;
-    const CHECKPOINT_SECONDS = 300;
-    const first = await cluster.leader();
-    await first.clients.grant(7800n, TTL);
-    await first.clients.put({ key: bytes('long'), lease: 7800n });
-    // Waits until the first checkpoint has been written and replicated.
-    const used = CHECKPOINT_SECONDS + SPEED;
-    await until('a checkpoint', async () => (await secondsLeft(first, 7800n)) < TTL - used);
-    await first.kill();
-    const second = await cluster.leader(cluster.others(first));
-    const left = await until('the TTL of the lease', () =>
-      secondsLeft(second, 7800n).catch(() => undefined),
-    );
-    expect(left).toBeLessThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
-    expect(left).toBeGreaterThan(TTL - CHECKPOINT_SECONDS - 20 * SPEED);
+test.concurrent('a checkpoint keeps a leader change from resetting the TTL of a long lease', {
+  ...inFull,
+}, async (context) => {
+  const cluster = await start(context, {
+    main: join(ROOT, 'test/robustness/support/fast-node.mjs'),
+    // These are in node time. The election timeout is half a real second.
+    flags: ['--heartbeat-interval', '3000', '--election-timeout', '30000'],
+  });
+  const TTL = 3_600;
+  const CHECKPOINT_SECONDS = 300;
+  const first = await cluster.leader();
+  await first.clients.grant(7800n, TTL);
+  await first.clients.put({ key: bytes('long'), lease: 7800n });
+  // Waits until the first checkpoint has been written and replicated.
+  const used = CHECKPOINT_SECONDS + SPEED;
+  await until('a checkpoint', async () => (await secondsLeft(first, 7800n)) < TTL - used);
+  await first.kill();
+  const second = await cluster.leader(cluster.others(first));
+  const left = await until('the TTL of the lease', () =>
+    secondsLeft(second, 7800n).catch(() => undefined),
+  );
+  expect(left).toBeLessThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
+  expect(left).toBeGreaterThan(TTL - CHECKPOINT_SECONDS - 20 * SPEED);
 
-    // A renewal clears the checkpoint before it responds, so the next leader sees the renewal.
-    await first.start();
-    const renewed = () => renew(second.clients, 7800n);
-    expect(await until('a renewal', renewed)).toBe(TTL);
-    await second.kill();
-    const third = await cluster.leader(cluster.others(second));
-    const after = await until('the TTL of the lease', () =>
-      secondsLeft(third, 7800n).catch(() => undefined),
-    );
-    expect(after).toBeGreaterThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
-    expect(await countAt(third, 'long')).toBe(1);
-  },
-);
+  // A renewal clears the checkpoint before it responds, so the next leader sees the renewal.
+  await first.start();
+  const renewed = () => renew(second.clients, 7800n);
+  expect(await until('a renewal', renewed)).toBe(TTL);
+  await second.kill();
+  const third = await cluster.leader(cluster.others(second));
+  const after = await until('the TTL of the lease', () =>
+    secondsLeft(third, 7800n).catch(() => undefined),
+  );
+  expect(after).toBeGreaterThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
+  expect(await countAt(third, 'long')).toBe(1);
+});

@@ -9,8 +9,10 @@
  *
  * The hooks of a `describe` run only if one of its tests does. `npx vitest run FILE` and `npx playwright test FILE` run
  * both tiers.
+ *
+ * Give `it.concurrent` a copy, `{ ...inFull }`. Vitest writes to its options, which would make later tests concurrent too.
  */
-export const inFull = { tags: ['full'], tag: '@full' };
+export const inFull = Object.freeze({ tags: ['full'], tag: '@full' });
 
 /** The number of test files with servers that run concurrently. `npm run test:all` sets it for each part. */
 export const WORKERS: number = Number(process.env.TEST_WORKERS ?? 3);

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { allowDeletion, blockDeletion, captureWarnings } from '#base/testing/undeletable.ts';
 import { makeUnreadable } from '#base/testing/unreadable.ts';
@@ -26,6 +27,15 @@ describe('cluster registry', () => {
     await registry.delete('dev', { deleteData: true });
     expect(await registry.createDefault()).toBeNull();
     expect(await registry.list()).toEqual({ clusters: [], broken: [] });
+  });
+
+  it('never waits while the folder of the first cluster is half created', async () => {
+    const registry = await openRegistry();
+    const folder = join(registry.dataDir, 'clusters');
+    const created = registry.createDefault();
+    while (!existsSync(folder)) await Promise.race([created, setImmediate()]);
+    expect(readdirSync(folder)).toEqual(['dev']);
+    await created;
   });
 
   it('assigns distinct IDs and ports, even if the clusters are not running', async () => {

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rmdir } from 'node:fs/promises';
+import { existsSync, mkdirSync } from 'node:fs';
+import { readdir, rename, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, sweepDiscarded } from '#base/fs/clean-up.ts';
@@ -143,8 +143,7 @@ export class ClusterRegistry {
     // Saved clusters may take turns on a port, so only a start checks those.
     await checkPorts(definition, definition.nodes, saved);
     await beforeSave?.(id);
-    await mkdir(join(this.dataDir, CLUSTERS_FOLDER), { recursive: true, mode: 0o700 });
-    await this.#makeFolder(id);
+    this.#makeFolder(id);
     await writeDefinition(this.clusterDir(id), definition);
     return definition;
   }
@@ -200,9 +199,11 @@ export class ClusterRegistry {
     }
   }
 
-  async #makeFolder(id: string): Promise<void> {
+  /** Makes both folders without a pause. A kill between them leaves what looks like a user's deletion of every cluster. */
+  #makeFolder(id: string): void {
+    mkdirSync(join(this.dataDir, CLUSTERS_FOLDER), { recursive: true, mode: 0o700 });
     try {
-      await mkdir(this.clusterDir(id), { mode: 0o700 });
+      mkdirSync(this.clusterDir(id), { mode: 0o700 });
     } catch (error) {
       if (systemErrorCode(error) !== 'EEXIST') throw error;
       const message = supervisorMessage('folderExists', { dir: this.clusterDir(id) });

@@ -27,23 +27,39 @@ export async function servesOtherData(
   platform: NodeJS.Platform = process.platform,
 ): Promise<boolean> {
   const clientUrl = new RegExp(`(^|,)https?://${LOOPBACK}:${port}(,|$)`);
-  const commands = [shownArguments];
+  const namingPort = new Map<number, string[]>();
   const servers: number[] = [];
   for (const pid of processIds()) {
     const args = await argumentsOf(pid);
-    if (args.some((arg) => clientUrl.test(arg))) commands.push(args);
+    if (args.some((arg) => clientUrl.test(arg))) namingPort.set(pid, args);
     if (args.join('\0') === `${shownArguments.join('\0')}\0`) servers.push(pid);
   }
   const isOwnFolder = await namesOwnFolder(servers, shownArguments, dataDir);
   if (isOwnFolder === true) return false;
   // If root runs etcd, the node's files can be compared neither with the server's nor with a lock.
   if (isOwnFolder === false && (await isDenied(join(dataDir, DATABASE_FILE)))) return true;
+  const commands = [shownArguments];
+  for (const [pid, args] of namingPort) {
+    if (!(await isInUnrelatedNetwork(pid, servers))) commands.push(args);
+  }
   const files = await filesOfServer(port, platform);
   const opened = files.flatMap((file) => DATA_DIR_OF_FILE.exec(file)?.[1] ?? []);
   for (const dir of new Set([...commands.flatMap((args) => dataDirIn(args) ?? []), ...opened])) {
     if (await isOtherData(dir, dataDir)) return true;
   }
   return locksOtherDatabase(servers, dataDir);
+}
+
+/**
+ * Returns whether a process is known to be in neither this network namespace nor the server's. Its 127.0.0.1 is then another
+ * one, as in a dev container whose nodes have the same default ports.
+ */
+async function isInUnrelatedNetwork(pid: number, servers: number[]): Promise<boolean> {
+  // Each namespace has its own copy of this file. Unlike ns/net, it is visible for the processes of other users.
+  const networkOf = (id: number) => fileIdentity(`/proc/${id}/net/dev`);
+  const [network, ...related] = await Promise.all([pid, process.pid, ...servers].map(networkOf));
+  if (servers.length === 0 || network === null) return false;
+  return related.every((other) => other !== null && other !== network);
 }
 
 /** Returns whether the mounts of a server lead from its --data-dir to the node's folder, or null if that is not shown. */

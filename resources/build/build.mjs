@@ -1,7 +1,7 @@
 // Implements `npm run build`. Main and renderer are built concurrently, because each uses one core. --if-needed skips
 // the build if no source is newer than the last complete one. --if-packing builds only when npm packs the project, from
 // here or from a git URL.
-import './needs-node.mjs';
+import '../../bin/needs-node.js';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';

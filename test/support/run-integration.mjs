@@ -1,7 +1,7 @@
 // Implements `npm run test:integration`: the gate's slow property tests, and its tests that need servers, a browser or
 // other programs, which it downloads. It takes prepare.mjs's options --no-download and --require-programs. Any other
 // arguments go to Vitest, which then runs both tiers of the tests with servers that they select.
-import '../../resources/build/needs-node.mjs';
+import './needs-node.mjs';
 import { once } from 'node:events';
 import { spawnTool } from './commands.mjs';
 import { BUILT_VERSIONS } from './etcd-versions.mjs';

@@ -1,6 +1,6 @@
 // Implements `npm run test:all -- [PART[:FILE]…]`: the tests that the gate leaves out, in the parts of parts.mjs.
 // It also takes prepare.mjs's options --no-download and --require-programs.
-import '../../resources/build/needs-node.mjs';
+import './needs-node.mjs';
 import { parseArgs } from 'node:util';
 import { spawnFile } from './commands.mjs';
 import { etcdVersions } from './etcd-versions.mjs';

@@ -1,6 +1,6 @@
 // Implements `npm test`: lint, types, the build, the unit and component tests, and the smoke tests. It needs only Node.
 // With --require-programs it downloads a browser, unless --no-download is given too, and fails if it has none.
-import '../../resources/build/needs-node.mjs';
+import './needs-node.mjs';
 import { parseArgs } from 'node:util';
 import { spawnScript } from './commands.mjs';
 import { SLOW_PROPERTIES, SMOKE } from './gate-files.mjs';

@@ -1,6 +1,6 @@
 // Implements `npm run test:windows`: installs the packed npm package in an empty folder, and runs the scenario on it.
 // On Linux it uses Windows Node under Wine, unless --native is given. Other arguments go to Playwright.
-import '../../resources/build/needs-node.mjs';
+import '../support/needs-node.mjs';
 import { execSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Imported first by the scripts that build and test, which need the Node version of package.json.
+// Imported first by the scripts that run the tests, which need the Node version of package.json.
 import { createRequire } from 'node:module';
 import needsNode from '../../bin/needs-node.js';
 

@@ -107,20 +107,26 @@ test(
 
 test('5,000 streams of two watchers each over one connection', inFull, async () => {
   const STREAMS = 5_000;
+  // Node's HTTP/2 client closes a connection that has more than 5,000 unsent frames.
+  const STREAMS_PER_BATCH = 1_000;
   // Uses a separate connection, because cancelling this many streams triggers flood protection and closes it.
   const own = new GrpcClients(target, true);
-  const counters = Array.from({ length: STREAMS }, () => new Counter(own));
+  const counters: Counter[] = [];
   const sum = (count: (one: Counter) => number) =>
     counters.reduce((total, one) => total + count(one), 0);
   await timed('5,000 streams of two watchers created', async () => {
-    for (const { call } of counters) {
-      for (let i = 0; i < 2; i++) call.create({ key: bytes('many/key') });
+    while (counters.length < STREAMS) {
+      const batch = Array.from({ length: STREAMS_PER_BATCH }, () => new Counter(own));
+      for (const { call } of batch) {
+        for (let i = 0; i < 2; i++) call.create({ key: bytes('many/key') });
+      }
+      counters.push(...batch);
+      await until(
+        'all watchers are created',
+        () => sum((c) => c.created) === 2 * counters.length,
+        CATCH_UP_TIMEOUT_MS,
+      );
     }
-    await until(
-      'all watchers are created',
-      () => sum((c) => c.created) === 2 * STREAMS,
-      CATCH_UP_TIMEOUT_MS,
-    );
   });
   await timed('one put seen in 5,000 streams', async () => {
     await clients.set('many/key', '1');

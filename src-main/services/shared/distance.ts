@@ -5,6 +5,7 @@ import { crosses } from '#base/threshold.ts';
 const DISTANT_MS = 10;
 /** Small requests overlap enough to reach this rate, and no further. */
 const REQUESTS_PER_MS = 5;
+/** A task may send eight requests at a time. Node 26 closes a connection that has more than 5,000 unsent frames. */
 const MAX_CONCURRENCY = 500;
 
 export interface Distance {

@@ -23,6 +23,7 @@ const SCRAPE_EVERY_MS = 250;
 export const APP_LEASE = 0x694d0000000000a0n;
 
 export interface Spent {
+  /** Includes the parts of a RangeStream. A command streams or pages by its first round trip, which varies on loopback. */
   requests: number;
   receivedBytes: number;
   /** Stands in for etcd's work. It misses work that allocates nothing, such as counting keys. */
@@ -147,14 +148,17 @@ async function fill(
   return { massDeletion, edit, deletion: await remove('/app/gone') };
 }
 
-/** Returns a function that adds up the series whose name starts with a text, and has a label. */
-async function scrape(url: string): Promise<(name: string, label?: string) => number> {
+/** Adds up the series whose name starts with a text, and has a label. Without any, it returns `ifMissing` or throws. */
+type Sum = (name: string, label?: string, ifMissing?: number) => number;
+
+async function scrape(url: string): Promise<Sum> {
   const response = await fetch(`${url}/metrics`, { headers: { 'accept-encoding': 'identity' } });
   const lines = (await response.text()).split('\n');
-  return (name, label = '') => {
+  return (name, label = '', ifMissing = undefined) => {
     const series = lines.filter(
       (line) => line.startsWith(name) && line.includes(label) && !POLLED.test(line),
     );
+    if (series.length === 0 && ifMissing !== undefined) return ifMissing;
     if (series.length === 0) throw new Error(`etcd does not report ${name}`);
     return series.reduce((total, line) => total + Number(line.split(' ').at(-1)), 0);
   };
@@ -162,8 +166,10 @@ async function scrape(url: string): Promise<(name: string, label?: string) => nu
 
 export async function readCounters(url: string): Promise<Spent> {
   const sum = await scrape(url);
+  // etcd before 3.7 has no series for RangeStream.
+  const parts = sum('grpc_server_msg_sent_total', '"RangeStream"', 0);
   return {
-    requests: sum('grpc_server_started_total'),
+    requests: sum('grpc_server_started_total') + parts,
     receivedBytes: sum('etcd_network_client_grpc_sent_bytes_total'),
     allocatedBytes: sum('go_memstats_alloc_bytes_total'),
   };

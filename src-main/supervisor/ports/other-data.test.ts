@@ -53,10 +53,11 @@ it.runIf(canIsolate)('ignores a node with the same port in an unrelated containe
   const { node, copy } = await withCopy();
   const shown = await startWithFolder(`${node.dataDir}-elsewhere`);
   const flags = ['--listen-client-urls', `http://127.0.0.1:${node.port}`];
-  const inContainer = await startWithFolder(copy, 'exec unshare -rn', [], flags);
+  await startWithFolder(copy, 'exec unshare -rn', [], flags);
   expect(await servesOtherData(node, shown)).toBe(false);
-  // A forwarder may lead to that container, unless the server is found elsewhere.
-  expect(await servesOtherData(node, inContainer)).toBe(true);
+  // A server that is forwarded or hidden may be the service of that node.
+  const forwarded = await startWithFolder('relative', 'exec unshare -rn');
+  expect(await servesOtherData(node, forwarded)).toBe(true);
   expect(await servesOtherData(node, [])).toBe(true);
   await startWithFolder(copy, 'exec', [], flags);
   expect(await servesOtherData(node, shown)).toBe(true);

@@ -51,15 +51,15 @@ export async function servesOtherData(
 }
 
 /**
- * Returns whether a process is known to be in neither this network namespace nor the server's. Its 127.0.0.1 is then another
- * one, as in a dev container whose nodes have the same default ports.
+ * Returns whether a process is in another network namespace, while the server is in this one. Its 127.0.0.1 is then unrelated,
+ * as in a dev container whose nodes have the same default ports. A server behind a forwarder may belong to any namespace's node.
  */
 async function isInUnrelatedNetwork(pid: number, servers: number[]): Promise<boolean> {
   // Each namespace has its own copy of this file. Unlike ns/net, it is visible for the processes of other users.
   const networkOf = (id: number) => fileIdentity(`/proc/${id}/net/dev`);
-  const [network, ...related] = await Promise.all([pid, process.pid, ...servers].map(networkOf));
-  if (servers.length === 0 || network === null) return false;
-  return related.every((other) => other !== null && other !== network);
+  const [own, other, ...served] = await Promise.all([process.pid, pid, ...servers].map(networkOf));
+  const isServedHere = served.length > 0 && served.every((network) => network === own);
+  return isServedHere && other !== null && other !== own;
 }
 
 /** Returns whether the mounts of a server lead from its --data-dir to the node's folder, or null if that is not shown. */

@@ -20,7 +20,8 @@ function userEnvironment(home: string, node: string): NodeJS.ProcessEnv {
   return {
     ...Object.fromEntries(inherited),
     ...FOR_NPM,
-    ...(isOtherUser && { HOME: home }),
+    // A copy of conda-forge's Node would read OpenSSL's settings from root's cache.
+    ...(isOtherUser && { HOME: home, OPENSSL_CONF: '/dev/null' }),
     npm_config_registry: output('npm', 'config', 'get', 'registry').trim(),
     npm_config_globalconfig: output('npm', 'config', 'get', 'globalconfig').trim(),
     npm_config_prefix: join(home, 'global'),

@@ -16,7 +16,6 @@ const ofRoot = await importDenied(() => import('./other-data.ts'), /member./);
 
 const isLinux = process.platform === 'linux';
 const canMount = spawnSync('unshare', ['-rm', 'mount', '--bind', '/tmp', '/tmp']).status === 0;
-const canIsolate = spawnSync('unshare', ['-rn', 'true']).status === 0;
 
 /** Returns a node on the port of a server, and a running node of another data folder. */
 async function withCopy() {
@@ -47,20 +46,6 @@ it.runIf(isLinux)('recognizes another node by a process that names its port', as
   expect(await servesOtherData(node, [])).toBe(false);
   await startWith('--listen-client-urls', `https://127.0.0.1:${node.port},https://[::1]:1`);
   expect(await servesOtherData(node, [])).toBe(true);
-});
-
-it.runIf(canIsolate)('ignores a node with the same port in an unrelated container', async () => {
-  const { node, copy } = await withCopy();
-  const shown = await startWithFolder(`${node.dataDir}-elsewhere`);
-  const flags = ['--listen-client-urls', `http://127.0.0.1:${node.port}`];
-  await startWithFolder(copy, 'exec unshare -rn', [], flags);
-  expect(await servesOtherData(node, shown)).toBe(false);
-  // A server that is forwarded or hidden may be the service of that node.
-  const forwarded = await startWithFolder('relative', 'exec unshare -rn');
-  expect(await servesOtherData(node, forwarded)).toBe(true);
-  expect(await servesOtherData(node, [])).toBe(true);
-  await startWithFolder(copy, 'exec', [], flags);
-  expect(await servesOtherData(node, shown)).toBe(true);
 });
 
 it('recognizes a copy in any folder only if the node has data of its own', async () => {
@@ -110,13 +95,8 @@ it("does not take a wrapper's own data folder for another node's", async () => {
 });
 
 /** Starts a process with this --data-dir, after `prefix`, and returns its arguments. The folder overrides a default. */
-async function startWithFolder(
-  dataDir: string,
-  prefix = 'exec',
-  prefixArguments: string[] = [],
-  otherFlags: string[] = [],
-) {
-  const flags = ['--data-dir=/default', '--data-dir', dataDir, ...otherFlags];
+async function startWithFolder(dataDir: string, prefix = 'exec', prefixArguments: string[] = []) {
+  const flags = ['--data-dir=/default', '--data-dir', dataDir];
   const args = ['sh', '-c', 'echo 1; sleep 600; exit', 'etcd', ...flags];
   await startScript(`${prefix} "$@"`, ['sh', ...prefixArguments, ...args]);
   return args;

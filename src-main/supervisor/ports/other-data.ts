@@ -27,39 +27,23 @@ export async function servesOtherData(
   platform: NodeJS.Platform = process.platform,
 ): Promise<boolean> {
   const clientUrl = new RegExp(`(^|,)https?://${LOOPBACK}:${port}(,|$)`);
-  const namingPort = new Map<number, string[]>();
+  const commands = [shownArguments];
   const servers: number[] = [];
   for (const pid of processIds()) {
     const args = await argumentsOf(pid);
-    if (args.some((arg) => clientUrl.test(arg))) namingPort.set(pid, args);
+    if (args.some((arg) => clientUrl.test(arg))) commands.push(args);
     if (args.join('\0') === `${shownArguments.join('\0')}\0`) servers.push(pid);
   }
   const isOwnFolder = await namesOwnFolder(servers, shownArguments, dataDir);
   if (isOwnFolder === true) return false;
   // If root runs etcd, the node's files can be compared neither with the server's nor with a lock.
   if (isOwnFolder === false && (await isDenied(join(dataDir, DATABASE_FILE)))) return true;
-  const commands = [shownArguments];
-  for (const [pid, args] of namingPort) {
-    if (!(await isInUnrelatedNetwork(pid, servers))) commands.push(args);
-  }
   const files = await filesOfServer(port, platform);
   const opened = files.flatMap((file) => DATA_DIR_OF_FILE.exec(file)?.[1] ?? []);
   for (const dir of new Set([...commands.flatMap((args) => dataDirIn(args) ?? []), ...opened])) {
     if (await isOtherData(dir, dataDir)) return true;
   }
   return locksOtherDatabase(servers, dataDir);
-}
-
-/**
- * Returns whether a process is in another network namespace, while the server is in this one. Its 127.0.0.1 is then unrelated,
- * as in a dev container whose nodes have the same default ports. A server behind a forwarder may belong to any namespace's node.
- */
-async function isInUnrelatedNetwork(pid: number, servers: number[]): Promise<boolean> {
-  // Each namespace has its own copy of this file. Unlike ns/net, it is visible for the processes of other users.
-  const networkOf = (id: number) => fileIdentity(`/proc/${id}/net/dev`);
-  const [own, other, ...served] = await Promise.all([process.pid, pid, ...servers].map(networkOf));
-  const isServedHere = served.length > 0 && served.every((network) => network === own);
-  return isServedHere && other !== null && other !== own;
 }
 
 /** Returns whether the mounts of a server lead from its --data-dir to the node's folder, or null if that is not shown. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { MAX_CHANGES_NAMED, type RevertCheck } from '#contract/history/history.ts';
 import { runOperation } from '#hosts/cli/keys/bulk/operation.ts';
-import { withCluster } from '#hosts/cli/keys/target/cluster.ts';
+import { withCluster } from '#hosts/cli/target/cluster.ts';
 import { reach } from './branches.ts';
 import type { Commit, Row } from './cluster.ts';
 import type { Model } from './model.ts';

@@ -8,9 +8,9 @@ import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summar
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { withSharedFolder } from './data-folder.ts';
 import { shellQuote } from './environment.ts';
-import type { ClusterFlags, Target } from './keys/target/cluster.ts';
-import { printIdentity } from './keys/target/identity-notices.ts';
 import type { Output } from './output/output.ts';
+import type { ClusterFlags, Target } from './target/cluster.ts';
+import { printIdentity } from './target/identity-notices.ts';
 
 const UNCHECKED = 'Raftdeck cannot prevent another program from changing it';
 

@@ -6,9 +6,9 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { checkIdentity, requireOwnConfirmation } from './exec-protections.ts';
 import { findMember, surveyMembers } from './find-member.ts';
-import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
 import type { Output } from './output/output.ts';
 import { withChildCommand } from './run/child-command.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 /** The variables that select a server or an identity. Inherited ones could be meant for another cluster. */
 const REPLACED =

@@ -2,7 +2,7 @@
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
-import type { Target } from './keys/target/cluster.ts';
+import type { Target } from './target/cluster.ts';
 
 /** Probes every member, which needs no quorum. Throws the reason if none responds. */
 export async function surveyMembers({ client, clusterId }: Target): Promise<ClusterOverview> {

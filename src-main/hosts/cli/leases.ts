@@ -9,9 +9,9 @@ import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './keys/escaping.ts';
 import { jsonLine } from './keys/read.ts';
-import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 import { table } from './output/table.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 const OVERDUE_NOTE =
   'An overdue lease keeps its keys and locks until the server revokes it. If it stays overdue, check the cluster for alarms.\n';

@@ -11,8 +11,8 @@ import { runningAddress } from '../control/client.ts';
 import { type AppOptions, runApp } from './app.ts';
 import { connectToCurrentApp } from './app-version.ts';
 import { hasDisplay } from './display.ts';
-import { openSnapshotFile, type SnapshotFlags } from './keys/target/snapshot.ts';
 import { EXIT_OK, type Output, printError } from './output/output.ts';
+import { openSnapshotFile, type SnapshotFlags } from './target/snapshot.ts';
 
 const RETRY_MS = 200;
 

@@ -19,9 +19,9 @@ import { HTTP_ROUTES } from '#proto/etcd/http.ts';
 import { requestJsonLine } from '#services/clients/json-lines.ts';
 import { matchesMethod } from '#services/clients/request-log.ts';
 import { type EscapeOptions, parseArgument } from './keys/escaping.ts';
-import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
 import { EXIT_OK, type Output } from './output/output.ts';
 import { Shutdown } from './shutdown.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 /** Waiting does not solve these problems. */
 const PERMANENT = ['Unsupported', 'PermissionDenied', 'Unauthenticated'];

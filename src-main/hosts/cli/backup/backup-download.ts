@@ -3,7 +3,7 @@ import { CodedError } from '#base/errors.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { BackupFolder } from '#services/backups/backup-folder.ts';
-import type { Target } from '../keys/target/cluster.ts';
+import type { Target } from '../target/cluster.ts';
 import { type Download, flawOf, type SavedSnapshot, writeSnapshot } from './write-snapshot.ts';
 
 export interface NewBackup extends SavedSnapshot {

@@ -6,8 +6,8 @@ import { BackupFolder } from '#services/backups/backup-folder.ts';
 import { warningOf } from '#services/backups/series-warning.ts';
 import { checkSnapshotFile } from '#services/snapshots/check.ts';
 import { overviewWhere } from '../clusters/cluster-state.ts';
-import type { Target } from '../keys/target/cluster.ts';
 import { EXIT_OK, EXIT_WARNING, type Output } from '../output/output.ts';
+import type { Target } from '../target/cluster.ts';
 
 const HOUR_MS = 3_600_000;
 /** A running app reports the current revision within this time. */

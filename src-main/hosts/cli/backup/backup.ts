@@ -18,9 +18,9 @@ import { overviewOfMembers, overviewWhere } from '../clusters/cluster-state.ts';
 import { Deadline } from '../deadline.ts';
 import { shellQuote } from '../environment.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
-import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { downloadBackup, type NewBackup } from './backup-download.ts';
 import {
   recentBackup,

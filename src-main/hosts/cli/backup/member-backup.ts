@@ -5,8 +5,8 @@ import { CallError } from '../../control/client.ts';
 import { listedMember, noSuchMember, surveyMembers } from '../find-member.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
 import { jsonLine } from '../keys/read.ts';
-import { type Target, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, EXIT_WARNING, type Output, printError } from '../output/output.ts';
+import { type Target, withCluster } from '../target/cluster.ts';
 import { asFolderError, type BackupFlags, backupDeadline, failureLine } from './backup.ts';
 import { type Download, flawOf, writeSnapshot } from './write-snapshot.ts';
 

@@ -11,9 +11,9 @@ import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { checksText, diagnosisJson, findingsText } from '../doctor/diagnosis-report.ts';
 import { environmentLines, shellQuote } from '../environment.ts';
-import type { Route } from '../keys/target/route.ts';
 import { table } from '../output/table.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
+import type { Route } from '../target/route.ts';
 import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts';
 
 /** A node that has not responded within this time is shown in its last known state. */

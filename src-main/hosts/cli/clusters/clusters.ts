@@ -10,11 +10,11 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { flawOf, writeSnapshot } from '../backup/write-snapshot.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
-import type { CredentialFlags } from '../keys/target/credentials.ts';
-import type { Route } from '../keys/target/route.ts';
 import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
 import { removedData } from '../removed-data.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
+import type { CredentialFlags } from '../target/credentials.ts';
+import type { Route } from '../target/route.ts';
 import { warnIfExposed } from './client-host.ts';
 import {
   type ClusterFlags,
@@ -305,7 +305,7 @@ export async function saveSnapshot(
 ): Promise<number> {
   const path = resolve(expandHome(file));
   const { node } = options;
-  const { withCluster } = await import('../keys/target/cluster.ts');
+  const { withCluster } = await import('../target/cluster.ts');
   const flags = { ...options, cluster: wanted, isLocalOnly: true };
   const download = await withCluster(flags, output, async ({ client, clusterId }) => {
     // A member can only be chosen once the members have responded.

@@ -7,14 +7,14 @@ import {
   NODE_ACTIONS,
   takesPrefix,
 } from '#contract/raft/failures.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { CONTROL_VARIABLE, callControl } from '../run/run-control.ts';
 import {
   type CredentialFlags,
   type Credentials,
   credentialsOf,
   promptedPassword,
-} from '../keys/target/credentials.ts';
-import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
-import { CONTROL_VARIABLE, callControl } from '../run/run-control.ts';
+} from '../target/credentials.ts';
 import type { CommonOptions } from './clusters.ts';
 
 type NodeAction = (typeof NODE_ACTIONS)[number];

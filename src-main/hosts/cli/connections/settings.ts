@@ -2,17 +2,17 @@
 import type { AccessInput, PemInput } from '#contract/clusters/profiles.ts';
 import { readSecretFile } from '#contract/clusters/secret-file.ts';
 import { productOf, withStoreTls } from '#contract/clusters/store-address.ts';
-import { type AddressFlags, addressOf } from '../keys/target/address.ts';
+import { type Output, UsageError } from '../output/output.ts';
+import { canPrompt, prompt } from '../prompt.ts';
+import { type AddressFlags, addressOf } from '../target/address.ts';
 import {
   type CredentialFlags,
   type Credentials,
   credentialsOf,
   requireTls,
-} from '../keys/target/credentials.ts';
-import { applicableEnv } from '../keys/target/inherited.ts';
-import { storeAccess, storeCredentials } from '../keys/target/store.ts';
-import { type Output, UsageError } from '../output/output.ts';
-import { canPrompt, prompt } from '../prompt.ts';
+} from '../target/credentials.ts';
+import { applicableEnv } from '../target/inherited.ts';
+import { storeAccess, storeCredentials } from '../target/store.ts';
 import type { KubernetesFlags } from './kubernetes.ts';
 import { readTextFile } from './text-file.ts';
 

@@ -13,7 +13,7 @@ import {
 } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
-import type { Route } from '../keys/target/route.ts';
+import type { Route } from '../target/route.ts';
 import { examinedText } from './examined.ts';
 import { commandLineFor, connectionNotes } from './plan-commands.ts';
 import { deploymentText, printable, stepsJson, stepsText } from './steps-report.ts';

@@ -7,7 +7,7 @@ import type { StepCommand } from '#contract/diagnosis/steps.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import { ownProgram } from '#services/app/own-program.ts';
 import { userShell } from '../environment.ts';
-import { type Route, selectionWords } from '../keys/target/route.ts';
+import { type Route, selectionWords } from '../target/route.ts';
 import type { CommandLine } from './steps-report.ts';
 
 export function commandLineFor(overview: ClusterOverview, route: Route): CommandLine {

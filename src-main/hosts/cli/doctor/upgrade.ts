@@ -1,8 +1,8 @@
 /** Implements `raftdeck doctor --upgrade`. */
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
 import type { UpgradeReport } from '#contract/diagnosis/upgrade.ts';
-import type { Target } from '../keys/target/cluster.ts';
 import type { Output } from '../output/output.ts';
+import type { Target } from '../target/cluster.ts';
 import { commandLineFor, connectionNotes } from './plan-commands.ts';
 import { deploymentText, printable, stepsJson, stepsText } from './steps-report.ts';
 

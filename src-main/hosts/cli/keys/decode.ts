@@ -7,8 +7,8 @@ import type { KeyRow } from '#contract/keys/rows.ts';
 import { type DecodedValue, MAX_SCHEMA_BYTES, type StoredValue } from '#contract/values/decoded.ts';
 import { messageTypesOf, ValueDecoder } from '#services/values/value-decoder.ts';
 import { UsageError } from '../output/output.ts';
+import type { Target } from '../target/cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
-import type { Target } from './target/cluster.ts';
 
 const MAX_LISTED_TYPES = 10;
 

@@ -9,19 +9,19 @@ import { type Difference, kindOf, locateSides, mergeScans } from '#services/diff
 import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
-import { countKeys } from './bulk/operation.ts';
-import { StatusLine } from './bulk/status-line.ts';
-import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
-import { warnOfJoin } from './join-warning.ts';
-import { jsonLine } from './read.ts';
-import type { Target } from './target/cluster.ts';
-import { noOldValues } from './target/store.ts';
+import type { Target } from '../target/cluster.ts';
+import { noOldValues } from '../target/store.ts';
 import {
   hasSecondCluster,
   readRows,
   type SecondClusterFlags,
   withBothClusters,
-} from './target/two-clusters.ts';
+} from '../target/two-clusters.ts';
+import { countKeys } from './bulk/operation.ts';
+import { StatusLine } from './bulk/status-line.ts';
+import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
+import { warnOfJoin } from './join-warning.ts';
+import { jsonLine } from './read.ts';
 
 /** The exit codes of diff(1). */
 const EXIT_DIFFERENT = 1;

@@ -16,6 +16,7 @@ import { describeFormat, notesOn } from '#services/keys/files/notes-text.ts';
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { cutItems } from '../output/terminal.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from './bulk/operation.ts';
 import { listsAllKeys, moreKeys } from './bulk/plan-report.ts';
@@ -26,7 +27,6 @@ import { warnOfJoin } from './join-warning.ts';
 import { warnOfTerminating } from './kubernetes-warning.ts';
 import { jsonLine } from './read.ts';
 import type { ScopeFlags } from './scope.ts';
-import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 export interface ImportFlags extends ClusterFlags, ScopeFlags {
   json?: true;

@@ -1,9 +1,9 @@
 /** Implements `raftdeck keys get PREFIX --prefix`. */
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
+import { withCluster } from '../target/cluster.ts';
 import { formatBytes, parseArgument, valueLine } from './escaping.ts';
 import { exportKeys } from './export.ts';
 import type { GetFlags } from './read.ts';
-import { withCluster } from './target/cluster.ts';
 
 /** Prints each key and then its value, as etcdctl does. With --json or --decode, the output is that of an export. */
 export function getPrefix(prefix: string, flags: GetFlags, output: Output): Promise<number> {

@@ -16,6 +16,7 @@ import { decodedEntry } from '#services/keys/files/write-decoded.ts';
 import { showValue } from '../output/escaped-output.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { lookUpLeases } from './deleted-leases.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
@@ -23,7 +24,6 @@ import { warnIfExpensive } from './expensive-replay.ts';
 import { warnOfTerminating } from './kubernetes-warning.ts';
 import { OLDER_MISSING } from './list-deleted.ts';
 import { jsonLine, noSuchKey } from './read.ts';
-import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 const DEFAULT_VERSIONS = 20;
 const SHOWN_BYTES = 60;

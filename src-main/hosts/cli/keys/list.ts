@@ -3,11 +3,11 @@
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { KeyScan } from '#services/keys/key-scan.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
+import type { Target } from '../target/cluster.ts';
+import { bufferPages, readCluster } from '../target/read-cluster.ts';
 import { formatLines } from './escaping.ts';
 import { endListing, formatRows, type ListFlags } from './list-lines.ts';
 import { oneRange } from './scope.ts';
-import type { Target } from './target/cluster.ts';
-import { bufferPages, readCluster } from './target/read-cluster.ts';
 
 /** Prints keys page by page, and stops if the reader closes the pipe. */
 export function listKeys(

@@ -5,9 +5,9 @@ import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { CallError } from '../../control/client.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { readAtMost } from '../read-input.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
-import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 export interface PutFlags extends ClusterFlags, EscapeOptions {
   json?: true;

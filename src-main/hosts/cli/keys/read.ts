@@ -4,10 +4,10 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
+import type { ClusterFlags, Target } from '../target/cluster.ts';
+import type { DirectRead } from '../target/direct.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { type EscapeOptions, formatBytes, parseArgument, valueLine } from './escaping.ts';
-import type { ClusterFlags, Target } from './target/cluster.ts';
-import type { DirectRead } from './target/direct.ts';
 
 export interface ReadFlags extends ClusterFlags, EscapeOptions {
   json?: true;
@@ -51,7 +51,7 @@ export async function getKey(word: string, flags: GetFlags, output: Output): Pro
     const keys = await import('#services/keys/keys.ts');
     return print(await keys.getKey(etcd, { clusterId: '', key, revision }, {}));
   };
-  const { readCluster } = await import('./target/read-cluster.ts');
+  const { readCluster } = await import('../target/read-cluster.ts');
   const code = await readCluster(flags, output, {
     direct: flags.decode === undefined ? direct : null,
     async throughApp(target) {

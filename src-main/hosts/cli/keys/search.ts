@@ -4,11 +4,11 @@ import type { SearchHit } from '#contract/keys/search.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import { searchGapOf, type UnsearchedValues } from '#contract/values/decoded.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { type Target, withCluster } from '../target/cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { formatBytes } from './escaping.ts';
 import { jsonLine, type ReadFlags, rowJson } from './read.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
-import { type Target, withCluster } from './target/cluster.ts';
 
 export interface SearchFlags extends ReadFlags, RangeFlags, DecodeFlags {
   regex?: true;

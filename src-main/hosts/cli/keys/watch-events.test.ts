@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { WatchEventView } from '#contract/watch/watch.ts';
 import type { Output } from '../output/output.ts';
-import type { Target } from './target/cluster.ts';
+import type { Target } from '../target/cluster.ts';
 import { eventPrinter } from './watch-events.ts';
 
 it.each([

@@ -12,15 +12,10 @@ import { overviewWhere } from '../clusters/cluster-state.ts';
 import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
-import {
-  type ClusterFlags,
-  clusterName,
-  type Target,
-  withCluster,
-} from '../keys/target/cluster.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { isOnTerminal, requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
+import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 import { settingsText, toFlags } from './settings.ts';
 
 /** The new node of a local cluster responds within this time. */

@@ -5,9 +5,9 @@ import type { ContractClient } from '#hosts/control/client.ts';
 import { examined, findCluster, sharedNameWarning } from '../clusters/cluster-state.ts';
 import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
 import { withSharedFolder } from '../data-folder.ts';
-import type { CredentialFlags } from '../keys/target/credentials.ts';
-import type { Route } from '../keys/target/route.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import type { CredentialFlags } from '../target/credentials.ts';
+import type { Route } from '../target/route.ts';
 
 export interface StatusOptions extends CommonOptions, CredentialFlags {
   endpoints?: string;
@@ -41,7 +41,7 @@ async function withCredentials(
   options: StatusOptions,
   output: Output,
 ): Promise<Examined> {
-  const { withCluster } = await import('../keys/target/cluster.ts');
+  const { withCluster } = await import('../target/cluster.ts');
   const flags = cluster === undefined ? options : { ...options, cluster };
   return withCluster(flags, output, async ({ client, clusterId, route }) => ({
     overview: await examineNamed(client, clusterId, output),

@@ -6,10 +6,10 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
 import { examined, findCluster, isLockedOut, statusJson } from '../clusters/cluster-state.ts';
 import { withSharedFolder } from '../data-folder.ts';
-import { type ClusterFlags, withCluster } from '../keys/target/cluster.ts';
-import { type Route, routeArguments } from '../keys/target/route.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
+import { type ClusterFlags, withCluster } from '../target/cluster.ts';
+import { type Route, routeArguments } from '../target/route.ts';
 import { hasProblem, hasProvenQuorum, healthOf, problemLines } from './health.ts';
 import { isRefusingLearner, lacksLeader, memberJson, memberTable } from './member-rows.ts';
 

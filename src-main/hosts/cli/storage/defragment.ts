@@ -4,14 +4,9 @@ import type { ReclaimPlan, ResizedMember } from '#contract/storage/reclaim.ts';
 import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
-import {
-  type ClusterFlags,
-  clusterName,
-  type Target,
-  withCluster,
-} from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { requireConsent } from '../prompt.ts';
+import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 import { countMembers, defragmentStep, requireEqualData, resizedLine } from './reclaim.ts';
 
 export interface DefragmentFlags extends ClusterFlags {

@@ -2,8 +2,8 @@
 import type { AlarmType } from '#contract/storage/storage.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
-import { type ClusterFlags, withCluster } from '../keys/target/cluster.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
+import { type ClusterFlags, withCluster } from '../target/cluster.ts';
 
 export interface DisarmFlags extends ClusterFlags {
   /** Disarm even if a member cannot be checked. */

@@ -10,15 +10,10 @@ import { storageMessage } from '#messages/storage.ts';
 import { checkEqualData } from '#services/storage/equal-data.ts';
 import { reportDenial } from '../keys/bulk/denied-plan.ts';
 import { jsonLine } from '../keys/read.ts';
-import {
-  type ClusterFlags,
-  clusterName,
-  type Target,
-  withCluster,
-} from '../keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { needsPrompt, requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
+import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 
 const KUBERNETES_FACTS =
   'the Kubernetes API server already compacts this store, and a defragmentation is probably enough';

@@ -4,11 +4,11 @@ import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { isOnTerminal, requireConsent } from '../../prompt.ts';
 import { suggest } from '../../suggested-command.ts';
+import { type ClusterFlags, clusterName, type Target, withCluster } from '../../target/cluster.ts';
+import { hasSecondCluster } from '../../target/two-clusters.ts';
 import { formatBytes, keyArgument, parseArgument } from '../escaping.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { type ScopeFlags, scopeOf } from '../scope.ts';
-import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
-import { hasSecondCluster } from '../target/two-clusters.ts';
 import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
 import { countKeys, runOperation } from './operation.ts';
 import {

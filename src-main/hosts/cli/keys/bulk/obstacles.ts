@@ -4,8 +4,8 @@ import { OBSTACLE_KINDS, type ObstacleKind, type Obstacles } from '#contract/dif
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../../output/output.ts';
+import type { Target } from '../../target/cluster.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
-import type { Target } from '../target/cluster.ts';
 import { StatusLine } from './status-line.ts';
 
 const MAX_SHOWN = 5;

@@ -9,9 +9,9 @@ import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
 import { cutItems } from '../../output/terminal.ts';
 import { suggest } from '../../suggested-command.ts';
+import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
-import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { forbiddenJson, reportDenial } from './denied-plan.ts';
 import {
   countKeys,

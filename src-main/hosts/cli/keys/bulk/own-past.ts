@@ -1,6 +1,6 @@
 import type { BulkScope } from '#contract/keys/bulk.ts';
-import type { Target } from '../target/cluster.ts';
-import { readRows } from '../target/two-clusters.ts';
+import type { Target } from '../../target/cluster.ts';
+import { readRows } from '../../target/two-clusters.ts';
 
 /**
  * Returns whether the source of a copy is a snapshot or an earlier revision of the destination. A snapshot reveals its

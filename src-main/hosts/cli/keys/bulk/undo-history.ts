@@ -2,8 +2,8 @@
 import { formatSize } from '#common/sizes.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
 import type { Output } from '../../output/output.ts';
+import type { Target } from '../../target/cluster.ts';
 import { announceCopy } from '../expensive-replay.ts';
-import type { Target } from '../target/cluster.ts';
 import { StatusLine } from './status-line.ts';
 
 export const UNCHECKED_DELETIONS =

@@ -5,7 +5,7 @@ import {
   MAX_ENTRY_CHANGES,
 } from '#contract/history/history.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
-import type { Target } from '../target/cluster.ts';
+import type { Target } from '../../target/cluster.ts';
 import { countChanges, namesAllKeys } from './lines.ts';
 
 /** An exact entry of an old revision costs a list of keys, so only this many net changes are checked for hidden keys. */

@@ -8,7 +8,7 @@ import {
 } from '#contract/history/history.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { columnsOf } from '../../output/terminal.ts';
-import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
 import { withAllKeys } from './all-keys.ts';
 import {
   countChanges,

@@ -12,9 +12,9 @@ import {
 import type { HistoryBounds } from '#contract/keys/past.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
 import type { Output } from '../../output/output.ts';
+import type { Target } from '../../target/cluster.ts';
 import { ExplainedDenial, explainDenial } from '../denial-hint.ts';
 import { isExpensive } from '../expensive-replay.ts';
-import type { Target } from '../target/cluster.ts';
 import { type ChangeQuery, findPeriodStart, type PeriodStart } from './query.ts';
 
 /** Revision 1 is the empty store, and has no change. */

@@ -1,8 +1,8 @@
 /** Reports the changes that a revert leaves in place, although they may belong to the same accident. */
 import type { Neighbour, OtherKeys } from '#contract/history/history.ts';
+import type { Target } from '../../target/cluster.ts';
 import { countKeys } from '../bulk/operation.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
-import type { Target } from '../target/cluster.ts';
 import type { Selection } from './selection.ts';
 
 export async function describeOtherChanges(

@@ -7,8 +7,8 @@ import {
   type KeyChange,
   MAX_CHANGES_NAMED,
 } from '#contract/history/history.ts';
+import type { Target } from '../../target/cluster.ts';
 import type { EscapeOptions } from '../escaping.ts';
-import type { Target } from '../target/cluster.ts';
 import { withAllKeys } from './all-keys.ts';
 import { chooseKeys, type LineRules } from './line-keys.ts';
 import { countChanges } from './lines.ts';

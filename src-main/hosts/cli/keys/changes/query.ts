@@ -4,8 +4,8 @@ import { typedWords } from '#common/changes/typed-words.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { HistoryFilter, RevisionSpan } from '#contract/history/history.ts';
 import { UsageError } from '../../output/output.ts';
+import type { Target } from '../../target/cluster.ts';
 import { type EscapeOptions, parseArgument } from '../escaping.ts';
-import type { Target } from '../target/cluster.ts';
 import { formatTime } from './lines.ts';
 
 export interface FilterFlags extends EscapeOptions {

@@ -3,8 +3,8 @@ import type { RevertedKey, RevertVerdict } from '#contract/history/history.ts';
 import { type Output, UsageError } from '../../output/output.ts';
 import { columnsOf, countRows, cutItems } from '../../output/terminal.ts';
 import { canPromptAfterInput, isOnTerminal, requireConsent } from '../../prompt.ts';
+import { clusterName, type Target } from '../../target/cluster.ts';
 import { countKeys } from '../bulk/operation.ts';
-import { clusterName, type Target } from '../target/cluster.ts';
 import {
   headingOf,
   keyList,

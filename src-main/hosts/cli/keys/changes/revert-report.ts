@@ -8,11 +8,11 @@ import {
 import { asText } from '#services/keys/files/as-text.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
 import { suggest } from '../../suggested-command.ts';
+import type { Target } from '../../target/cluster.ts';
 import { forbiddenJson } from '../bulk/denied-plan.ts';
 import { countKeys, outcomeText } from '../bulk/operation.ts';
 import { type EscapeOptions, formatBytes, keyArgument } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
-import type { Target } from '../target/cluster.ts';
 import { summaryText } from './lines.ts';
 import { countRevisions, describeOmissions } from './listing.ts';
 import type { Selection } from './selection.ts';

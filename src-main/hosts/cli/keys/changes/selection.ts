@@ -10,8 +10,8 @@ import {
   type SelectedRevision,
 } from '#contract/history/history.ts';
 import type { Output } from '../../output/output.ts';
+import type { Target } from '../../target/cluster.ts';
 import { StatusLine } from '../bulk/status-line.ts';
-import type { Target } from '../target/cluster.ts';
 import { countChanges } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions, type Omissions } from './listing.ts';
 import { choosePiped, type NamedKeys } from './piped-keys.ts';

@@ -5,8 +5,8 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { ELECTION_WAIT_MS } from '#remote/election-wait.ts';
 import { surveyAddresses } from '#remote/survey.ts';
 import type { TlsSettings } from '#remote/tls/tls-material.ts';
-import { EXIT_FAILURE, type Output } from '../../output/output.ts';
-import { Shutdown } from '../../shutdown.ts';
+import { EXIT_FAILURE, type Output } from '../output/output.ts';
+import { Shutdown } from '../shutdown.ts';
 import { type Credentials, tlsOf } from './credentials.ts';
 
 export type DirectRead<T> = (etcd: EtcdConnection, signal: AbortSignal) => Promise<T>;

@@ -4,17 +4,17 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { ContractClient } from '#hosts/control/client.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { Cable } from '#services/testing/cable.ts';
 import { bytes } from '#services/testing/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { withDataFolder } from '../../data-folder.ts';
-import { processOutput } from '../../output/output.ts';
-import { type CommandResult, runInProcess } from '../../testing/in-process.ts';
-import { runningApp } from '../../testing/running-app.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { withDataFolder } from '../data-folder.ts';
+import { processOutput } from '../output/output.ts';
+import { type CommandResult, runInProcess } from '../testing/in-process.ts';
+import { runningApp } from '../testing/running-app.ts';
 import { withBothClusters } from './two-clusters.ts';
 
 describe.runIf(hasEtcd)('a cluster with two addresses', () => {

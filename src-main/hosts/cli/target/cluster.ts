@@ -6,23 +6,23 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { productOf, type StoreProduct } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import { CallError, type ContractClient } from '#hosts/control/client.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
-import { outdatedApp } from '../../app-version.ts';
+import { CallError, type ContractClient } from '../../control/client.ts';
+import { outdatedApp } from '../app-version.ts';
 import {
   currentOverview,
   findCluster,
   requireLocal,
   runningEndpoints,
   sharedNameWarning,
-} from '../../clusters/cluster-state.ts';
-import { withDataFolder } from '../../data-folder.ts';
-import { Deadline } from '../../deadline.ts';
-import type { Output } from '../../output/output.ts';
-import { completeHint, dataDirFlag, suggest } from '../../suggested-command.ts';
-import { explainDenial } from '../denial-hint.ts';
-import { warnBeforeWrites } from '../kubernetes-warning.ts';
-import { prepareStore } from '../store-reads.ts';
+} from '../clusters/cluster-state.ts';
+import { withDataFolder } from '../data-folder.ts';
+import { Deadline } from '../deadline.ts';
+import { explainDenial } from '../keys/denial-hint.ts';
+import { warnBeforeWrites } from '../keys/kubernetes-warning.ts';
+import { prepareStore } from '../keys/store-reads.ts';
+import type { Output } from '../output/output.ts';
+import { completeHint, dataDirFlag, suggest } from '../suggested-command.ts';
 import { type Addresses, type AddressFlags, addressOf } from './address.ts';
 import { credentialRoute, promptedPassword, tlsOf } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';

@@ -18,9 +18,9 @@ import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { httpProxy } from '#remote/testing/proxies.ts';
 import { startMember, TestCluster, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { waitForLeader } from '../../clusters/cluster-state.ts';
-import { type RunningApp, runningApp } from '../../testing/running-app.ts';
-import { raftdeck, type Variables } from '../../testing/shell.ts';
+import { waitForLeader } from '../clusters/cluster-state.ts';
+import { type RunningApp, runningApp } from '../testing/running-app.ts';
+import { raftdeck, type Variables } from '../testing/shell.ts';
 
 describe.runIf(hasEtcd)('cluster selection', () => {
   let near: TestMember;

@@ -3,8 +3,8 @@
 import { resolve } from 'node:path';
 import { hasTlsScheme } from '#contract/clusters/address.ts';
 import type { AccessInput, PemInput } from '#contract/clusters/profiles.ts';
-import { type Output, UsageError } from '../../output/output.ts';
-import { canPrompt, prompt } from '../../prompt.ts';
+import { type Output, UsageError } from '../output/output.ts';
+import { canPrompt, prompt } from '../prompt.ts';
 import type { Route } from './route.ts';
 
 export interface CredentialFlags {

@@ -7,7 +7,7 @@ import {
   withStoreTls,
 } from '#contract/clusters/store-address.ts';
 import { parseStoreAddress } from '#remote/stores/parse-address.ts';
-import { UsageError } from '../../output/output.ts';
+import { UsageError } from '../output/output.ts';
 import { type ConsulTarget, withConsulHost, withConsulVariables } from './consul-variables.ts';
 import { type CredentialFlags, type Credentials, credentialsOf, tlsOf } from './credentials.ts';
 

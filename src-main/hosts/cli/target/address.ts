@@ -2,7 +2,7 @@
 import { readAddress, readSocket, withTls } from '#contract/clusters/address.ts';
 import { discover, type LookUp } from '#remote/discovery.ts';
 import { parseEndpoint } from '#remote/endpoint.ts';
-import { UsageError } from '../../output/output.ts';
+import { UsageError } from '../output/output.ts';
 import { booleanOf, type CredentialFlags } from './credentials.ts';
 
 export interface AddressFlags extends CredentialFlags {

@@ -9,14 +9,14 @@ import { CodedError } from '#base/errors.ts';
 import { isDistinctFrom } from '#common/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
-import type { ContractClient } from '#hosts/control/client.ts';
 import { ScratchFolder } from '#services/shared/scratch-folder.ts';
 import { skipSyncsIn } from '#supervisor/atomic-file.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
-import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../../data-folder.ts';
-import { EXIT_FAILURE } from '../../output/output.ts';
-import { beforeExit, Shutdown } from '../../shutdown.ts';
-import { reasonOf } from '../bulk/reasons.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
+import { reasonOf } from '../keys/bulk/reasons.ts';
+import { EXIT_FAILURE } from '../output/output.ts';
+import { beforeExit, Shutdown } from '../shutdown.ts';
 
 const MAX_NAME_CHARS = 64;
 /** The exit code of a failure would otherwise suggest that nothing was written. */

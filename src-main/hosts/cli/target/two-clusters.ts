@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import type { DiffRows } from '#contract/diff/diff.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
-import { type Output, UsageError } from '../../output/output.ts';
+import { type Output, UsageError } from '../output/output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { consulVariables } from './consul-variables.ts';
 

@@ -2,12 +2,12 @@
 
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractClient } from '#hosts/control/client.ts';
 import { hostAndPort, parseEndpoint } from '#remote/endpoint.ts';
 import { probePort } from '#supervisor/ports/ports.ts';
-import { currentOverview, runningEndpoints, title } from '../../clusters/cluster-state.ts';
-import { UsageError } from '../../output/output.ts';
-import { dataDirFlag, suggest } from '../../suggested-command.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { currentOverview, runningEndpoints, title } from '../clusters/cluster-state.ts';
+import { UsageError } from '../output/output.ts';
+import { dataDirFlag, suggest } from '../suggested-command.ts';
 import type { Addresses } from './address.ts';
 import { isSameSocket } from './saved-addresses.ts';
 

@@ -1,6 +1,6 @@
 /** How a command reached its cluster, so that the commands that it prints can do the same. It has no secrets. */
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { shellQuote } from '../../environment.ts';
+import { shellQuote } from '../environment.ts';
 
 export interface Route {
   /** The name or id of a saved cluster. */

@@ -2,7 +2,7 @@
 import { productOf } from '#contract/clusters/store-address.ts';
 import { mapAhead } from '#services/shared/read-ahead.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
-import type { Output } from '../../output/output.ts';
+import type { Output } from '../output/output.ts';
 import { addressOf } from './address.ts';
 import type { ClusterFlags, Target } from './cluster.ts';
 import { promptedPassword } from './credentials.ts';

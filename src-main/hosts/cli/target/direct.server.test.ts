@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { runInProcess } from '../../testing/in-process.ts';
+import { runInProcess } from '../testing/in-process.ts';
 
 /** Only the app applies this flag. */
 const THROUGH_APP = ['--command-timeout', '60s'];

@@ -11,7 +11,7 @@ import { inFull } from '#test/support/full.ts';
 import { programPath } from '#test/support/programs/find.mjs';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import { hasZooKeeper, TestZooKeeper, type ZooKeeperServer } from '#test/support/zookeeper.ts';
-import { runInProcess } from '../../testing/in-process.ts';
+import { runInProcess } from '../testing/in-process.ts';
 
 function scratch(): string {
   const dir = tempDir();

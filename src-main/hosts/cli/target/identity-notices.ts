@@ -1,7 +1,7 @@
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractClient } from '#hosts/control/client.ts';
-import type { Output } from '../../output/output.ts';
-import { formatBytes } from '../escaping.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { formatBytes } from '../keys/escaping.ts';
+import type { Output } from '../output/output.ts';
 
 /** Reports once that a saved cluster has a new ID. Also reports an address of another cluster, and unreadable keys. */
 export async function reportIdentity(

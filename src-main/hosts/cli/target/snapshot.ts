@@ -7,10 +7,10 @@ import { shownName } from '#common/escapes.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { isUnreliable, type SnapshotInfo } from '#contract/snapshots/info.ts';
-import type { ContractClient } from '#hosts/control/client.ts';
-import { withDataFolder } from '../../data-folder.ts';
-import { shellQuote } from '../../environment.ts';
-import type { Output } from '../../output/output.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { withDataFolder } from '../data-folder.ts';
+import { shellQuote } from '../environment.ts';
+import type { Output } from '../output/output.ts';
 import { inTemporaryFolder } from './own-connection.ts';
 
 type OnIndexed = (target: { client: ContractClient; clusterId: string }) => void;

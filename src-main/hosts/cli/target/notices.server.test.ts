@@ -7,7 +7,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { runInProcess } from '../../testing/in-process.ts';
+import { runInProcess } from '../testing/in-process.ts';
 
 describe.runIf(hasEtcd)('raftdeck keys', () => {
   const dir = tempDir();

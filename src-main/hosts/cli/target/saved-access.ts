@@ -7,10 +7,10 @@ import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
 import { withStoreTls } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { ContractClient } from '#hosts/control/client.ts';
-import { withDataFolder } from '../../data-folder.ts';
-import { Deadline } from '../../deadline.ts';
-import { type Output, UsageError } from '../../output/output.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { withDataFolder } from '../data-folder.ts';
+import { Deadline } from '../deadline.ts';
+import { type Output, UsageError } from '../output/output.ts';
 import { type Credentials, type Login, tlsOf } from './credentials.ts';
 
 const SAVE_TIMEOUT_MS = 5_000;

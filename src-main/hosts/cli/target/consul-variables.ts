@@ -5,7 +5,7 @@ import { errorMessage, systemErrorCode } from '#base/errors.ts';
 import { MAX_PEM_CHARS, type PemInput } from '#contract/clusters/profiles.ts';
 import { readStoreAddress, TOKEN_USER } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { UsageError } from '../../output/output.ts';
+import { UsageError } from '../output/output.ts';
 import { booleanOf, type CredentialFlags, type Credentials } from './credentials.ts';
 
 /** Ignoring one of these would read other keys than `consul kv` does, or read them as another user. */

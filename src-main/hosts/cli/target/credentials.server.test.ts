@@ -11,9 +11,9 @@ import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { waitForLeader } from '../../clusters/cluster-state.ts';
-import { type RunningApp, runningApp } from '../../testing/running-app.ts';
-import { etcdctlSucceeds, raftdeck, type Variables } from '../../testing/shell.ts';
+import { waitForLeader } from '../clusters/cluster-state.ts';
+import { type RunningApp, runningApp } from '../testing/running-app.ts';
+import { etcdctlSucceeds, raftdeck, type Variables } from '../testing/shell.ts';
 import { withCluster } from './cluster.ts';
 
 type Method = (name: string, password: string) => [string[], Variables];

@@ -86,7 +86,7 @@ const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string
 
 /** Shortens the code, but keeps function names and line breaks, so that stack traces are readable without source maps. */
 const READABLE_MINIFY = {
-  compress: { target: 'node20', keepNames: { function: true, class: true } },
+  compress: { target: 'node26', keepNames: { function: true, class: true } },
   mangle: { toplevel: false, keepNames: true },
   codegen: { removeWhitespace: false },
 };
@@ -100,7 +100,7 @@ export default defineConfig(({ mode }): UserConfig => {
     build: {
       ssr: true,
       outDir: `dist/main/${mode}`,
-      target: 'node20',
+      target: 'node26',
       minify: false,
       sourcemap: true,
       rolldownOptions: {

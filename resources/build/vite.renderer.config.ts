@@ -24,7 +24,7 @@ export default defineConfig({
   build: {
     outDir: '../dist/renderer',
     emptyOutDir: true,
-    target: 'es2022',
+    target: 'es2026',
     sourcemap: true,
     license: { fileName: '.vite/licenses.json' },
     // The security policy allows fonts only from files, so small ones must not be inlined as data: URLs.

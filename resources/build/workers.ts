@@ -52,7 +52,7 @@ async function bundleIntoCache(script: string): Promise<URL> {
     build: {
       ssr: script,
       write: false,
-      target: 'node20',
+      target: 'node26',
       rolldownOptions: {
         output: { format: 'cjs', codeSplitting: false, entryFileNames: '[name]-[hash].cjs' },
       },

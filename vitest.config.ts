@@ -90,7 +90,6 @@ export default defineConfig({
             'test/bench/**/*.test.ts',
             'test/fuzz/**/*.test.ts',
             'test/electron/**/*.test.ts',
-            'test/releases/interfaces.test.ts',
             'test/releases/transcripts/coverage.test.ts',
           ],
         },

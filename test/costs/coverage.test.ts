@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { CALLS } from '#contract/calls.ts';
-import { readInterfaces } from '../releases/interfaces.ts';
+import { allCommands } from '../support/command-tree.ts';
 import { OTHER_COMMANDS, READING_COMMANDS } from './commands.ts';
 import { DECLARED_COSTS, READS } from './reads.ts';
 
@@ -8,11 +8,10 @@ it('measures every read of the contract', () => {
   expect(new Set(READS.map(({ name }) => name))).toEqual(new Set(DECLARED_COSTS.keys()));
 });
 
-it('measures every command that reads a cluster', async () => {
-  const missing = Object.entries((await readInterfaces()).commands)
-    .flatMap(([name, flags]) =>
-      '--endpoints?' in Object(flags) ? name.replace('raftdeck ', '') : [],
-    )
+it('measures every command that reads a cluster', () => {
+  const missing = allCommands()
+    .filter(({ command }) => command.options.some(({ long }) => long === '--endpoints'))
+    .map(({ line }) => line)
     .filter((name) => !OTHER_COMMANDS.test(name))
     .filter((name) => !READING_COMMANDS.some(({ line }) => line.startsWith(name)));
   expect(missing).toEqual([]);

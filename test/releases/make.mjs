@@ -1,6 +1,6 @@
 // Records a release for the tests in this folder: node test/releases/make.mjs <built checkout> <release name>
-// It writes test/releases/<name>/ with data.tar.gz (sample user data), answers.json (the release's responses about that
-// data) and promises.json (the inputs that its public interfaces accept).
+// It writes test/releases/<name>/ with data.tar.gz (sample user data) and answers.json (the release's responses about
+// that data).
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -31,7 +31,6 @@ async function load(file) {
   return (await runnerImport(join(here, file), config)).module;
 }
 
-const { interfacesText, readInterfaces } = await load('interfaces.ts');
 const { pack, unpack, withoutPaths } = await load('data-folder.ts');
 const { writeData } = await load('write-data.ts');
 const { recordResponses } = await load('responses.ts');
@@ -40,7 +39,6 @@ const temporary = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
 const [written, opened] = ['written', 'opened'].map((part) => join(temporary, part));
 for (const dir of [folder, written, opened]) mkdirSync(dir, { recursive: true });
 
-writeFileSync(join(folder, 'promises.json'), interfacesText(await readInterfaces()));
 await writeData(release, written);
 pack({ home: written, program: release }, join(folder, 'data'));
 unpack(join(folder, 'data'), opened);

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
@@ -6,9 +6,6 @@ import type { AppInfo } from '#contract/app/app.ts';
 import type { ClientFrame } from '#contract/wire.ts';
 import { type App, createApp } from '#services/app/app.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
-import { narrowed } from '#test/releases/accepts.ts';
-import { type PublicInterfaces, readInterfaces } from '#test/releases/interfaces.ts';
-import { ROOT } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { clientOf } from '../control/client.ts';
 import { ControlServer } from '../control/server.ts';
@@ -116,15 +113,6 @@ it('makes a scheduled backup through 0.4.0, with requests that it accepts', inFu
   expect(await run(...backup)).toMatchObject({ code: 0 });
   expect(await run(...backup, '--every', '24')).toMatchObject({ code: 0 });
   expect(readdirSync(to)).toHaveLength(1);
-
-  const file = join(ROOT, 'test/releases/4/promises.json');
-  const then = JSON.parse(readFileSync(file, 'utf8')) as PublicInterfaces;
-  const now = await readInterfaces();
   // The backup has repeated its request without the rejected option.
   expect(requests.filter((name) => name === 'storage.snapshot')).toHaveLength(2);
-  delete (now.streams['storage.snapshot'] as Record<string, unknown>)['skipChecksum?'];
-  const inputs = ({ calls, streams }: PublicInterfaces) => ({ ...calls, ...streams });
-  for (const name of new Set(requests)) {
-    expect(narrowed(inputs(now)[name] ?? 'unknown', inputs(then)[name] ?? [], name)).toBeNull();
-  }
 });

@@ -7,8 +7,9 @@ import {
   survivors,
 } from '#common/members/survivors.ts';
 import { can } from '#contract/clusters/capabilities.ts';
-import { findLocal, overviewWhere, waitForLeader } from '../clusters/cluster-state.ts';
+import { overviewWhere, waitForLeader } from '../clusters/cluster-state.ts';
 import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
+import { findLocal } from '../clusters/find-cluster.ts';
 import { requireOwner } from '../clusters/security.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';

@@ -1,7 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
-import { leaderBy, listTable, waitForStart } from './cluster-state.ts';
+import { listTable } from './cluster-report.ts';
+import { leaderBy, waitForStart } from './cluster-state.ts';
 
 /** Returns a client whose cluster has a quorum, while its third node passes through these states. */
 function clientWith(states: string[]): ContractClient {

@@ -27,17 +27,9 @@ import {
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
-import {
-  examined,
-  findLocal,
-  listJson,
-  listTable,
-  overviewOf,
-  statusJson,
-  statusTable,
-  waitForSecurity,
-  waitForStart,
-} from './cluster-state.ts';
+import { listJson, listTable, statusJson, statusTable } from './cluster-report.ts';
+import { examined, overviewOf, waitForSecurity, waitForStart } from './cluster-state.ts';
+import { findLocal } from './find-cluster.ts';
 import { isUnused } from './unused-folder.ts';
 import { warnOfUntold } from './up-pause.ts';
 

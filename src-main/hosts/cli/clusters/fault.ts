@@ -126,7 +126,7 @@ async function inSaved(
   user: Credentials['user'],
 ): Promise<Partial<FailureResult>> {
   const { withDataFolder } = await import('../data-folder.ts');
-  const { findLocal } = await import('./cluster-state.ts');
+  const { findLocal } = await import('./find-cluster.ts');
   return withDataFolder(options, async (client) => {
     const { id: clusterId } = await findLocal(client, cluster);
     const input = { clusterId, ...(user && { user }) };

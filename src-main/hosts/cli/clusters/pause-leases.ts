@@ -5,8 +5,8 @@ import { readDefinition } from '#supervisor/definition.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
-import { findCluster } from './cluster-state.ts';
 import type { CommonOptions } from './clusters.ts';
+import { findCluster } from './find-cluster.ts';
 import { callUp, findUp, UP_CLUSTER } from './up-control.ts';
 import { pauseLeaseExpiryIn, pauseNotice, warnOfUntold } from './up-pause.ts';
 

@@ -8,8 +8,9 @@ import { type Credentials, credentialsOf } from '../target/credentials.ts';
 import { applicableEnv, isAnonymous } from '../target/inherited.ts';
 import { mergedAccess, testLogin } from '../target/saved-access.ts';
 import { warnIfExposed } from './client-host.ts';
-import { findLocal, waitForLeader } from './cluster-state.ts';
+import { waitForLeader } from './cluster-state.ts';
 import { type CommonOptions, printStatus } from './clusters.ts';
+import { findLocal } from './find-cluster.ts';
 
 export interface SecureOptions extends CommonOptions {
   yes?: true;

@@ -20,8 +20,9 @@ import {
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
-import { findLocal, overviewOf, runningEndpoints, waitForStart } from './cluster-state.ts';
+import { overviewOf, runningEndpoints, waitForStart } from './cluster-state.ts';
 import { type CommonOptions, printStatus, warnAboutLogin } from './clusters.ts';
+import { findLocal } from './find-cluster.ts';
 
 const RESTART_WATCHERS =
   'Restart the clients that watch keys, because a reset lowers the revision. With --raise-revision they notice it.';

@@ -11,7 +11,7 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import { withoutPassword } from '#services/clusters/connections/profile-access.ts';
 import { passphraseFromFile } from '#services/clusters/secrets/passphrase-file.ts';
 import type { ContractClient } from '../../control/client.ts';
-import { findCluster } from '../clusters/cluster-state.ts';
+import { findCluster } from '../clusters/find-cluster.ts';
 import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';

@@ -4,7 +4,7 @@ import type { AccessInput, EndpointTest, ProfileView, Via } from '#contract/clus
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ContractClient } from '../../control/client.ts';
-import { findCluster } from '../clusters/cluster-state.ts';
+import { findCluster } from '../clusters/find-cluster.ts';
 import { flagHint } from '../keys/bulk/reasons.ts';
 import { jsonLine } from '../keys/read.ts';
 import type { Output } from '../output/output.ts';

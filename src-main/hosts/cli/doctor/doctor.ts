@@ -6,7 +6,7 @@ import { countChecksRun, isProblem } from '#contract/diagnosis/findings.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { LagMeter } from '#services/diagnosis/collect/lag-meter.ts';
-import { listJson } from '../clusters/cluster-state.ts';
+import { listJson } from '../clusters/cluster-report.ts';
 import { EXIT_OK, type Output, printError } from '../output/output.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { diagnosisJson, findingsText, skippedText, verdictText } from './diagnosis-report.ts';

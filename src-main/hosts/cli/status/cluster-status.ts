@@ -2,8 +2,9 @@
 import { errorMessage } from '#base/errors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
-import { examined, findCluster, sharedNameWarning } from '../clusters/cluster-state.ts';
+import { examined } from '../clusters/cluster-state.ts';
 import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
+import { findCluster, sharedNameWarning } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { CredentialFlags } from '../target/credentials.ts';

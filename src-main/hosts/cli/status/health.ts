@@ -5,7 +5,8 @@ import { isServed } from '#common/overview/served.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
-import { isLockedOut, tlsNote } from '../clusters/cluster-state.ts';
+import { tlsNote } from '../clusters/cluster-report.ts';
+import { isLockedOut } from '../clusters/cluster-state.ts';
 import { isRefusingLearner, lacksLeader } from './member-rows.ts';
 
 interface Health {

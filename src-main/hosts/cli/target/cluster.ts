@@ -9,13 +9,8 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import { CallError, type ContractClient } from '../../control/client.ts';
 import { outdatedApp } from '../app-version.ts';
-import {
-  currentOverview,
-  findCluster,
-  requireLocal,
-  runningEndpoints,
-  sharedNameWarning,
-} from '../clusters/cluster-state.ts';
+import { currentOverview, runningEndpoints } from '../clusters/cluster-state.ts';
+import { findCluster, requireLocal, sharedNameWarning } from '../clusters/find-cluster.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { Deadline } from '../deadline.ts';
 import { explainDenial } from '../keys/denial-hint.ts';

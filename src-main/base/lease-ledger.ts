@@ -5,8 +5,9 @@
  *
  *     {"pid":4711,"writtenAtMs":1800000000000,"silentStreamAtMs":0,"holds":[{"id":"7","ttl":10,…}]}
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFileSync } from './fs/atomic-file.ts';
 import { checkPid } from './fs/liveness.ts';
 import { isAlive } from './fs/process-stat.ts';
 
@@ -94,8 +95,7 @@ export class LedgerFolder {
     }
     // Not recursive, so that the folder of a deleted cluster is not created again.
     if (namesIn(this.#folder).length === 0) this.#makeFolder();
-    writeFileSync(`${file}.tmp`, JSON.stringify(ledger), { mode: 0o600 });
-    renameSync(`${file}.tmp`, file);
+    replaceFileSync(file, JSON.stringify(ledger));
   }
 
   #makeFolder(): void {

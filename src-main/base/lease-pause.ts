@@ -3,9 +3,10 @@
  * milliseconds at which expiry was resumed. Unlike replicated state, a file can be changed without a quorum or a login,
  * and is in no snapshot. A second file, with the extension .since, holds the Unix time at which the latest pause began.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from './clock.ts';
+import { replaceFileSync } from './fs/atomic-file.ts';
 
 const PAUSED = 'paused';
 
@@ -52,9 +53,7 @@ export function followLeasePause(file: string | undefined, clock: Clock): LastPa
 
 /** A node must never read a partial file, which it would take for no pause. */
 function write(file: string, content: string | number): void {
-  const temporary = `${file}.${process.pid}.tmp`;
-  writeFileSync(temporary, `${content}\n`, { mode: 0o600 });
-  renameSync(temporary, file);
+  replaceFileSync(file, `${content}\n`);
 }
 
 function read(file: string): string {

@@ -4,10 +4,10 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { discard } from '#base/fs/clean-up.ts';
 import type { CertificateOptions } from '#certificates/certificate.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
-import { writeFileAtomic } from './atomic-file.ts';
 import { serverNames } from './client-host.ts';
 import type { ClusterDefinition } from './definition.ts';
 

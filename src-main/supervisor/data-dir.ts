@@ -7,10 +7,15 @@ import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import {
+  isTemporaryName,
+  temporaryName,
+  writeFileAtomic,
+  writeSynced,
+} from '#base/fs/atomic-file.ts';
 import { SYSTEM_FILES } from '#base/fs/system-files.ts';
 import type { Text } from '#base/message.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
-import { isTemporaryName, temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
 import { defaultDataDir } from './default-data-dir.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { MARKER_FILE } from './layout.ts';

@@ -21,6 +21,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import type { Text } from '#base/message.ts';
 import { ipAddressOf } from '#common/clusters/client-host.ts';
 import {
@@ -33,7 +34,6 @@ import type { TimingPreset } from '#contract/clusters/local.ts';
 import { type SeedFile, seedFile } from '#contract/clusters/setup.ts';
 import { clientHostMessage } from '#messages/client-host.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
-import { writeFileAtomic } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { DEFINITION_FILE } from './file-names.ts';
 import { DEFAULT_QUOTA_BYTES, MAX_NODES } from './limits.ts';

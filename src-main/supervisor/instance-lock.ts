@@ -8,16 +8,16 @@
  * file that may have become another process's lock.
  */
 import { randomBytes } from 'node:crypto';
-import { readdir, rename } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
 import { CodedError, errorMessage, isDiskFull, systemErrorCode } from '#base/errors.ts';
+import { replaceFile } from '#base/fs/atomic-file.ts';
 import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
 import { createLock, LockCandidate, type LockHolder, readLock } from '#base/fs/file-lock.ts';
 import { checkPid, isSameStart } from '#base/fs/liveness.ts';
 import { holdGuard, probeGuard, removeGuard } from '#base/fs/process-guard.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
-import { temporaryName, writeSynced } from './atomic-file.ts';
 import { unwritable } from './data-dir.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { ownerHint } from './owner-hint.ts';
@@ -81,10 +81,8 @@ export class InstanceLock {
 
   /** Marks the lock as released. The file stays, so that generations only increase. */
   async release(): Promise<void> {
-    const temporary = temporaryName(this.#file);
     try {
-      await writeSynced(temporary, JSON.stringify({ ...this.#holder, released: true }));
-      await retryWhileHeld(() => rename(temporary, this.#file));
+      await replaceFile(this.#file, JSON.stringify({ ...this.#holder, released: true }));
     } catch (error) {
       // A deleted folder has no lock. Any other lock becomes stale when this process exits.
       if (systemErrorCode(error) !== 'ENOENT') warnOfLeftover(this.#file, error);

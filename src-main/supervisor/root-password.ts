@@ -1,7 +1,7 @@
 /** The generated root password of a secured cluster, which a reset replaces together with the data. */
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { writeFileAtomic } from './atomic-file.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { certificateFiles, readText } from './certificates.ts';
 import type { ClusterDefinition } from './definition.ts';
 

@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { setupMessage } from '#messages/setup.ts';
-import { writeFileAtomic } from './atomic-file.ts';
 import { readText } from './certificates.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 

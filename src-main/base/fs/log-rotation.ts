@@ -1,8 +1,7 @@
 import { existsSync, renameSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
-import { systemErrorCode } from '../errors.ts';
 import { retryWhileHeld } from '../held-file.ts';
 import { warnOfLeftover } from './clean-up.ts';
+import { sizeOf } from './file-size.ts';
 
 /**
  * Renames `file` to `file.1`, `file.1` to `file.2` and so on, and drops the copy beyond `copies`. The renaming stops at
@@ -25,14 +24,4 @@ export async function rotateIfLarger(
   await retryWhileHeld(async () => rotateLog(file, totalFiles - 1)).catch((error: unknown) =>
     warnOfLeftover(file, error),
   );
-}
-
-/** Returns the size of a file, or 0 if it does not exist. */
-export async function sizeOf(file: string): Promise<number> {
-  try {
-    return (await stat(file)).size;
-  } catch (error) {
-    if (systemErrorCode(error) === 'ENOENT') return 0;
-    throw error;
-  }
 }

@@ -3,7 +3,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 
 const FILE = 'port';
 const MAX_PORT = 65_535;

@@ -9,9 +9,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { systemErrorCode } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { privateSocketPath, removePrivateSocket } from '#base/fs/socket-folder.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 
 const FILE = 'control.json';
 const TOKEN_BYTES = 32;

@@ -1,6 +1,6 @@
 /** Makes a temporary cluster appear in the app. */
-import { renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { replaceFileSync } from '#base/fs/atomic-file.ts';
 import { pidNamespace, processStat } from '#base/fs/process-stat.ts';
 import { RECORD_FILE, type TestClusterRecord } from '#base/test-cluster-record.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
@@ -26,8 +26,7 @@ export function announce(
       clientHost,
       tls: cluster.certificates,
     };
-    writeFileSync(`${file}.tmp`, JSON.stringify(record));
-    renameSync(`${file}.tmp`, file);
+    replaceFileSync(file, JSON.stringify(record));
   } catch {
     // A user without a home folder, as in some containers, has no app either, and the tests must still run.
   }

@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
-import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
-import { sizeOf } from '#base/fs/log-rotation.ts';
-import { syncFolder } from '#base/fs/sync-folder.ts';
-import { retryWhileHeld } from '#base/held-file.ts';
+import { sizeOf } from '#base/fs/file-size.ts';
 import { storageError } from './errors.ts';
 
 /*
@@ -54,15 +53,10 @@ export async function writeGeneration(
   noSync = false,
 ): Promise<void> {
   const temporary = join(dir, `${POINTER}.tmp`);
-  const file = await open(temporary, 'w', 0o600);
-  try {
-    await file.writeFile(`${stateFile('', generation)}\n`);
-    if (!noSync) await file.sync();
-  } finally {
-    await file.close();
-  }
-  await retryWhileHeld(() => rename(temporary, join(dir, POINTER)));
-  if (!noSync) await syncFolder(dir);
+  await writeFileAtomic(join(dir, POINTER), `${stateFile('', generation)}\n`, {
+    temporary,
+    noSync,
+  });
 }
 
 /** Removes a state file and its LMDB lock file. */

@@ -296,7 +296,7 @@ describe('import', () => {
       await store.flush();
     }).rejects.toThrow('cannot be replaced');
     await store.close().catch(() => {});
-    await rm(obstacle, { recursive: true });
+    await rm(obstacle, { recursive: true, force: true });
     expect(contents(await open('a'))).toEqual(before);
   });
 });

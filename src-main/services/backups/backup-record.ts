@@ -2,8 +2,8 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import type { BackupRecord } from '#contract/backups/backups.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 
 const recordSchema = z.object({
   last: z

@@ -6,9 +6,9 @@ import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import type { Lineage } from '#base/snapshot-reports.ts';
 import type { SnapshotOrigin } from '#contract/storage/storage.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 
 const CLOCK_SKEW_S = 60;
 

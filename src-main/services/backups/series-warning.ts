@@ -7,7 +7,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { systemErrorCode } from '#base/errors.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 
 const warningSchema = z.object({ name: z.string(), message: z.string() });
 

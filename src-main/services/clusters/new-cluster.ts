@@ -1,4 +1,4 @@
-import { sizeOf } from '#base/fs/log-rotation.ts';
+import { sizeOf } from '#base/fs/file-size.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { EtcdBinary, LoadedSeed } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';

@@ -1,9 +1,10 @@
 /** Maps revisions to times and back. etcd records no times, so the app samples them and keeps them across restarts. */
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import type { Disposable } from '#base/disposable.ts';
 import { firstIndex } from '#base/first-index.ts';
+import { replaceFileSync } from '#base/fs/atomic-file.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { TimeRange } from '#contract/history/history.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -184,11 +185,9 @@ export class RevisionTimes implements Disposable {
     const timesMs = this.#samples().map(({ atMs }) => atMs);
     const breaksMs = timesMs.filter((atMs, i) => this.#hasBreak(timesMs[i - 1] ?? atMs, atMs));
     const saved = { schemaVersion: 1, last, samples, breaksMs, isCommand: this.#isCommand };
-    const temporary = `${this.#file}.new`;
     try {
       mkdirSync(dirname(this.#file), { recursive: true, mode: 0o700 });
-      writeFileSync(temporary, JSON.stringify(saved), { mode: 0o600 });
-      renameSync(temporary, this.#file);
+      replaceFileSync(this.#file, JSON.stringify(saved));
       this.#hasUnsavedRevisions = false;
     } catch {
       // The times remain in memory, and the next interval tries again.

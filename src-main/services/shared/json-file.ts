@@ -1,12 +1,12 @@
 import { copyFile, readFile, rename } from 'node:fs/promises';
 import type { z } from 'zod';
 import { errorMessage, systemErrorCode } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { rotateLog } from '#base/fs/log-rotation.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { clustersMessage } from '#messages/clusters.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 import { ownerHint } from '#supervisor/owner-hint.ts';
 import { failure } from './errors.ts';
 

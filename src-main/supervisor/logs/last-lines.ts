@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { sizeOf } from '#base/fs/log-rotation.ts';
+import { sizeOf } from '#base/fs/file-size.ts';
 
 /** Returns the last lines after `fromOffset`, reading at most `maxBytes` from the end of the file. */
 export async function lastLines(

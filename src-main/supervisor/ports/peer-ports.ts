@@ -5,9 +5,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { setupMessage } from '#messages/setup.ts';
-import { writeFileAtomic } from '../atomic-file.ts';
 import type { ClusterSupervisor } from '../cluster-supervisor.ts';
 import type { NodeDefinition } from '../definition.ts';
 import { nodePaths } from '../layout.ts';

@@ -8,8 +8,8 @@
 import { readFile, rm } from 'node:fs/promises';
 import { z } from 'zod';
 import { systemErrorCode } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { CONTROL_FLAG } from '#base/node-control.ts';
-import { writeFileAtomic } from '../atomic-file.ts';
 import { processInfo } from './process-info.ts';
 
 const pidFileSchema = z.object({

@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
-import { sizeOf } from '#base/fs/log-rotation.ts';
+import { sizeOf } from '#base/fs/file-size.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from '../definition.ts';
 import { peerUrl } from '../layout.ts';

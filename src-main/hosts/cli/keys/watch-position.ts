@@ -6,6 +6,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import type { HistoryEvidence, WatchEventView, Witness } from '#contract/watch/watch.ts';
@@ -18,7 +19,6 @@ import {
 } from '#remote/watch/watch-history.ts';
 import { refineLineage } from '#services/backups/origins.ts';
 import { afterEvents, type Evidence, parseEvidence } from '#services/watch/witness.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 import { shellQuote } from '../environment.ts';
 import { type Output, UsageError } from '../output/output.ts';
 

@@ -6,11 +6,11 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
+import { skipSyncsIn } from '#base/fs/atomic-file.ts';
 import { isDistinctFrom } from '#common/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
 import { ScratchFolder } from '#services/shared/scratch-folder.ts';
-import { skipSyncsIn } from '#supervisor/atomic-file.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';

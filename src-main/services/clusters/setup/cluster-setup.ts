@@ -1,6 +1,6 @@
 import type { DataJobResult } from '#base/data-jobs.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import { sizeOf } from '#base/fs/log-rotation.ts';
+import { sizeOf } from '#base/fs/file-size.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { ConfiguredCluster } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';

@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { isServed } from '#common/overview/served.ts';
 import type { FullAlarm } from '#contract/clusters/setup.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 import type { ClusterDefinition } from '#supervisor/definition.ts';
 import { quotaOf } from '#supervisor/setup.ts';
 import type { Cluster } from '../cluster.ts';

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { z } from 'zod';
+import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 import { suspectsOf } from '../rules/diverged.ts';
 import type { Comparison, MemberSnapshot } from '../rules/observations.ts';
 

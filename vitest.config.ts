@@ -3,7 +3,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
 import { startsWorker, workers } from './resources/build/workers.ts';
-import { inFull, WORKERS } from './test/support/full.ts';
+import { WORKERS } from './test/support/full.ts';
 import { LongestFirst } from './test/support/longest-first.ts';
 
 // Nodes, clients and the runner share two cores, so there are few workers and long timeouts. Test files share a process to
@@ -70,7 +70,10 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     // The suites run one after another and share most of their sources.
     fsModuleCache: true,
-    tags: inFull.tags.map((name) => ({ name, description: 'left to `npm run test:all`' })),
+    tags: [
+      { name: 'integration', description: 'left to `npm run test:integration`' },
+      { name: 'full', description: 'left to `npm run test:all`' },
+    ],
     projects: [
       {
         plugins: plugins(),

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** How the client connects, gives up and reconnects, with real sockets on a fake clock. */
 import { once } from 'node:events';
 import { constants, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';

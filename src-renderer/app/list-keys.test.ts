@@ -1,3 +1,4 @@
+// @module-tag integration
 // Svelte throws if two items of a keyed list have the same key, and any two texts can be equal in some language or data.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /**
  * Runs random sequences of operations and faults, and compares the keys, counts, exit code and labels with a model after
  * each step. The commands and services are real, and the cluster is a node's state machine in memory. There is one process

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Kills all members at the moment an administrative change is acknowledged, before any of them has flushed its state. */
 import { describe, expect, test } from 'vitest';
 import { MEMBER } from '#node/auth/types.ts';

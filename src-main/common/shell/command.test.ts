@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Pastes the copied commands into real shells, where a program prints the bytes that it received. */
 
 import { spawnSync } from 'node:child_process';

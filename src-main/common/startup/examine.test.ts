@@ -1,3 +1,4 @@
+// @module-tag integration
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { CAUSE_IDS, type Verdict } from '#contract/startup/verdict.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, test } from 'vitest';
 import { inFull } from '#test/support/full.ts';
 import { forecast, nearMs } from './forecast.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Puts a credential into generated values, and looks for it in the row of every kind of change. */
 import { expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Makes the slips of a manual edit, and compares each row with the verdict of a parser that the summary does not use. */
 import { isDeepStrictEqual } from 'node:util';
 import { parse as parseToml } from 'smol-toml';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
 import { decodeFrame } from './frame-codec.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { FLAGS } from '#node/config/flags.ts';

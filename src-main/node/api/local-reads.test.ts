@@ -1,3 +1,4 @@
+// @module-tag integration
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import {

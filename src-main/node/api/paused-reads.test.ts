@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Reads that are somewhat too long for one event-loop tick, on the real store and beside writes. */
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { systemClock } from '#base/clock.ts';

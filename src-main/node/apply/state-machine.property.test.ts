@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, describe, expect, it } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';
 import type { Watcher } from '../mvcc/types.ts';

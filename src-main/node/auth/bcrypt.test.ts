@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Bcrypt } from './bcrypt.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, describe, expect, it } from 'vitest';
 import { crc32c } from '#base/crc32c.ts';
 import { type Random, seededRandom } from '#base/prng.ts';

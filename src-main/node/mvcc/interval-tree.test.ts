@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { compareBytes } from '#base/bytes.ts';
 import { seededRandom } from '#base/prng.ts';

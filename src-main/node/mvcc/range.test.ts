@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   RangeRequest_SortOrder as Order,

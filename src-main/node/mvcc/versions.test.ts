@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { bytes, Machine, text } from '../apply/testing/machine.ts';

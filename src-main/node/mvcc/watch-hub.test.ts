@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { deleteOp, Machine, putOp } from '../apply/testing/machine.ts';
 import { MemoryStore } from '../apply/testing/memory-store.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { MAX_HELD_BYTES } from './held-proposals.ts';

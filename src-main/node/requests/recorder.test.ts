@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
 import { MAX_KEPT_BYTES, unpackRecords } from '#base/request-record.ts';

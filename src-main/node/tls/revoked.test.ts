@@ -1,3 +1,4 @@
+// @module-tag integration
 import { X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { makeCertificate } from '#certificates/certificate.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import type { CodedError } from '#base/errors.ts';
 import { inFull } from '#test/support/full.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Holds the cost of clusters that only the list shows, and what still works for them, on a fake clock. */
 import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** How often an unreachable cluster is dialled, with real sockets on a fake clock. */
 import { setImmediate as afterInput } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';

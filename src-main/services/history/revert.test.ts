@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Compares the revert of random selections with a model that reverts one change after the other. */
 import { describe, expect, it } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';

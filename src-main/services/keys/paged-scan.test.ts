@@ -1,3 +1,4 @@
+// @module-tag integration
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { type Clock, systemClock } from '#base/clock.ts';

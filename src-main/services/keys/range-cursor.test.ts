@@ -1,3 +1,4 @@
+// @module-tag integration
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { encode } from 'cborg';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '#base/clock.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';

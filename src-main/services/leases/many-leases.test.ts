@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { expectToCross } from '#base/testing/thresholds.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, it } from 'vitest';
 import { firstIndex } from '#base/first-index.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';

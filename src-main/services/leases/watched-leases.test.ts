@@ -1,3 +1,4 @@
+// @module-tag integration
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';

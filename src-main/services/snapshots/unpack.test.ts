@@ -1,3 +1,4 @@
+// @module-tag integration
 import { randomBytes } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { deflateSync, gzipSync } from 'node:zlib';

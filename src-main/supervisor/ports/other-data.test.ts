@@ -1,3 +1,4 @@
+// @module-tag integration
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, test } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';
 import { percentDecoded } from '#common/keys/percent-escapes.ts';

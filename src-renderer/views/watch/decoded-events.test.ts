@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test, vi } from 'vitest';
 import type { ContractClient } from '#api/client.ts';
 import { until } from '#base/testing/wait.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /* Compares the protection of each combination of TLS parameters with that of the released versions. */
 import { fileURLToPath } from 'node:url';
 import pg from 'pg';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Covers what the comparison with etcd (test/compat/v2-keys.test.ts) does not: users and removed members. */
 import { once } from 'node:events';
 import { createServer, request, type Server } from 'node:http';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, expect, test } from 'vitest';
 import { unary } from '../service.ts';
 import { Say, serve, stopAll } from '../testing/harness.ts';

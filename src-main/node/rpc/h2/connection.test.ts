@@ -1,3 +1,4 @@
+// @module-tag integration
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';

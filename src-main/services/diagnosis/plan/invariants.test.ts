@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Checks the order of the steps for arbitrary combinations of findings, including ones that rules would not report. */
 import { expect, test } from 'vitest';
 import { deploymentOf } from '#common/diagnosis/deployments.ts';

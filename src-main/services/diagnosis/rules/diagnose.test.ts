@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import type { CheckId } from '#contract/diagnosis/findings.ts';
 import { causesOf, isHarmless, readRecording, recordingNames } from '../testing/recordings.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, test } from 'vitest';
 import type { Message } from '#base/message.ts';
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';

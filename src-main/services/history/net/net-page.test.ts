@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Compares the net changes with the log of random histories, which the node's state machine serves from memory. */
 import { describe, expect, it } from 'vitest';
 

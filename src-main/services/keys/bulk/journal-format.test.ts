@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Holds the journal to the records that released versions wrote. No expectation in this file may change. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';

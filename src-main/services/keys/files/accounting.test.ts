@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Seeded properties of import and export: nothing in a file vanishes unreported, and an export reads back exactly. */
 import { expect, it } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Ordinary files with unusual content: each gives the right keys, a question, or an error. */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';

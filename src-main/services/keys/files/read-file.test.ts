@@ -1,3 +1,4 @@
+// @module-tag integration
 import { spawnSync } from 'node:child_process';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';

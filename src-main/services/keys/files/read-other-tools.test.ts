@@ -1,3 +1,4 @@
+// @module-tag integration
 /** The exports of etcd-workbench and dbx, and the files that resemble them. */
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { findProgram } from '#test/support/programs/find.mjs';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { WriteTally } from './write-tally.ts';

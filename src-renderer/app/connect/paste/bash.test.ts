@@ -1,3 +1,4 @@
+// @module-tag integration
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';

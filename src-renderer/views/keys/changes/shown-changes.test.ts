@@ -1,3 +1,4 @@
+// @module-tag integration
 import { stringify as printToml } from 'smol-toml';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';

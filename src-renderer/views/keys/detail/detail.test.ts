@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import { until } from '#base/testing/wait.ts';

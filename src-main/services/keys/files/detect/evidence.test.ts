@@ -1,3 +1,4 @@
+// @module-tag integration
 /** A format or an encoding is used only on evidence. Otherwise the user is asked, with a preview of each reading. */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';

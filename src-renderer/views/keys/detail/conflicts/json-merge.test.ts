@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';

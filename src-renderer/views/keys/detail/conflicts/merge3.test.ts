@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { edited, numbers } from '#lib/testing/edits.ts';
 import { splitLines } from '#lib/text/line-diff.ts';

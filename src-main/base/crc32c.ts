@@ -20,8 +20,8 @@ function makeTables(): Uint32Array[] {
 }
 
 /**
- * Computes CRC-32C, which etcd uses to hash its state; node:zlib has only CRC-32. `previous` is the checksum of the
- * preceding bytes.
+ * Computes CRC-32C, which etcd uses to hash its state. `previous` is the checksum of the preceding bytes.
+ * `zlib.crc32c` cannot replace this, because the first releases of Node 26 lack it.
  */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
   const [t0, t1, t2, t3, t4, t5, t6, t7] = TABLES as [

@@ -8,8 +8,6 @@ import {
   fromHex,
   isPlainText,
   prefixRangeEnd,
-  toBase64,
-  toHex,
   typedBytes,
   utf8Decode,
   utf8Encode,
@@ -77,15 +75,18 @@ describe('typedBytes', () => {
 describe('hex and base64', () => {
   it('round-trip all byte values', () => {
     const bytes = Uint8Array.from({ length: 20_000 }, (_, i) => i % 256);
-    expect(fromHex(toHex(bytes))).toEqual(bytes);
-    expect(fromBase64(toBase64(bytes))).toEqual(bytes);
+    expect(fromHex(bytes.toHex())).toEqual(bytes);
+    expect(fromBase64(bytes.toBase64())).toEqual(bytes);
   });
 
   it('decode invalid input to null', () => {
     expect(fromHex('abc')).toBeNull();
     expect(fromHex('zz')).toBeNull();
     expect(fromHex('ab cd\n01')).toEqual(Uint8Array.of(0xab, 0xcd, 1));
-    expect(fromBase64('***')).toBeNull();
+    for (const text of ['***', 'Y', 'YQ=', 'YQ===', 'YQ==YQ==', '-_8=']) {
+      expect(fromBase64(text), text).toBeNull();
+    }
+    expect(fromBase64(' YW\nI ')).toEqual(utf8Encode('ab'));
   });
 });
 

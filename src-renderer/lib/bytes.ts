@@ -5,14 +5,8 @@
 import * as escapes from '#common/escapes.ts';
 import { plainTextOf } from '#common/values/encodings.ts';
 
-export {
-  compareBytes,
-  equalBytes,
-  fromBase64,
-  prefixRangeEnd,
-  toBase64,
-  toHex,
-} from '#common/bytes.ts';
+export { compareBytes, equalBytes, prefixRangeEnd } from '#base/byte-order.ts';
+export { fromBase64, fromHex, toBase64 } from '#common/bytes.ts';
 export { utf8Decode, utf8Encode } from '#common/escapes.ts';
 
 const { utf8Decode, utf8Encode } = escapes;
@@ -78,17 +72,6 @@ function joinEnds(bytes: Uint8Array, maxChars: number): Uint8Array {
   joined.set(bytes.subarray(0, 2 * maxChars), 0);
   joined.set(bytes.subarray(bytes.length - 2 * maxChars), 2 * maxChars);
   return joined;
-}
-
-/** Parses hex digits, ignoring whitespace. Returns null for invalid input. */
-export function fromHex(text: string): Uint8Array | null {
-  const digits = text.replace(/\s+/g, '');
-  if (digits.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(digits)) return null;
-  const bytes = new Uint8Array(digits.length / 2);
-  for (let i = 0; i < bytes.length; i++) {
-    bytes[i] = Number.parseInt(digits.slice(2 * i, 2 * i + 2), 16);
-  }
-  return bytes;
 }
 
 /** Returns whether a text editor can show the bytes. */

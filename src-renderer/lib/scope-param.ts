@@ -1,6 +1,6 @@
 /** Passes a selection of keys and ranges to the diff view, as route parameters. */
 import type { BulkRange, BulkScope } from '#contract/keys/bulk.ts';
-import { displayBytes, fromHex, toHex } from './bytes.ts';
+import { displayBytes, fromHex } from './bytes.ts';
 
 const SLASH = 0x2f;
 
@@ -13,11 +13,11 @@ export function scopeParams(scope: BulkScope): { prefix: string; within: string 
   const differsAt = first.findIndex((byte, at) => others.some((other) => other[at] !== byte));
   const shared = differsAt < 0 ? first : first.subarray(0, differsAt);
   const items = ranges.map(
-    ({ prefix, rangeEnd }) => `${toHex(prefix)}-${rangeEnd ? toHex(rangeEnd) : ''}`,
+    ({ prefix, rangeEnd }) => `${prefix.toHex()}-${rangeEnd ? rangeEnd.toHex() : ''}`,
   );
   return {
     prefix: displayBytes(shared.subarray(0, shared.lastIndexOf(SLASH) + 1)),
-    within: [...keys.map((key) => toHex(key)), ...items].join('.'),
+    within: [...keys.map((key) => key.toHex()), ...items].join('.'),
   };
 }
 

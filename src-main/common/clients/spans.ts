@@ -1,7 +1,7 @@
 // Compares the keys and ranges of requests.
 
+import { compareBytes, equalBytes, prefixRangeEnd } from '#base/byte-order.ts';
 import type { Effect, KeySpan } from '#contract/clients/rows.ts';
-import { compareBytes, equalBytes, prefixRangeEnd } from '../bytes.ts';
 
 function isBefore(key: Uint8Array, end: Uint8Array): boolean {
   return (end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0;

@@ -1,4 +1,6 @@
 // Describes recorded requests, for the Clients view and `raftdeck requests` alike.
+
+import { equalBytes, prefixRangeEnd } from '#base/byte-order.ts';
 import type { Message, Text } from '#base/message.ts';
 import type {
   Effect,
@@ -11,7 +13,6 @@ import type {
   RequestResult,
 } from '#contract/clients/rows.ts';
 import { clientsMessage } from '#messages/clients.ts';
-import { equalBytes, prefixRangeEnd } from '../bytes.ts';
 import { displayBytes, displayText } from '../escapes.ts';
 import { isMaskedInLists, PREVIEW_LENGTH } from '../values/preview.ts';
 

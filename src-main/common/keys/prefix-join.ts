@@ -1,4 +1,4 @@
-import { compareBytes } from '../bytes.ts';
+import { compareBytes } from '#base/byte-order.ts';
 
 /** The characters that separate the parts of a key when a prefix ends with them. */
 const SEPARATORS = new Set('/:.-_|');

@@ -1,7 +1,7 @@
 // Decides which keys a set of permissions covers, the way etcd does: adjacent and overlapping ranges add up.
 
+import { compareBytes, equalBytes, prefixRangeEnd } from '#base/byte-order.ts';
 import type { Permission } from '#contract/users/users.ts';
-import { compareBytes, equalBytes, prefixRangeEnd } from '../bytes.ts';
 
 /** A single key, or all keys that start with `key`. */
 export interface KeyOrPrefix {

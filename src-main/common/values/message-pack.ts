@@ -1,5 +1,4 @@
 import { decode } from '@msgpack/msgpack';
-import { toBase64 } from '../bytes.ts';
 
 /** Larger values are not decoded, because that would delay showing them. */
 const MAX_BYTES = 1024 * 1024;
@@ -42,5 +41,5 @@ function jsonOf(_name: string, value: unknown): unknown {
   if (typeof value === 'bigint') {
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   }
-  return value instanceof Uint8Array ? { base64: toBase64(value) } : value;
+  return value instanceof Uint8Array ? { base64: value.toBase64() } : value;
 }

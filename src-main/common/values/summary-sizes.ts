@@ -1,7 +1,8 @@
 /** The part of a summary that needs no parser, so that the window's first script contains none. */
+
+import { equalBytes } from '#base/byte-order.ts';
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
-import { equalBytes } from '../bytes.ts';
 
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;

@@ -12,7 +12,6 @@ import {
   VARINT,
   type WireField,
 } from '#base/protobuf-fields.ts';
-import { toHex } from '../bytes.ts';
 import { plainTextOf } from './encodings.ts';
 
 export type Guess =
@@ -103,12 +102,12 @@ function printScalar(field: WireField): string {
 }
 
 function hexBigEndian(bytes: Uint8Array): string {
-  return toHex(bytes.toReversed());
+  return bytes.toReversed().toHex();
 }
 
 /** Prints up to 64 bytes in hex, followed by the total length. */
 function printBytes(bytes: Uint8Array): string {
-  const shown = toHex(bytes.subarray(0, MAX_SHOWN_BYTES));
+  const shown = bytes.subarray(0, MAX_SHOWN_BYTES).toHex();
   const rest = bytes.length > MAX_SHOWN_BYTES ? '…' : '';
   return `0x${shown}${rest}  # ${bytes.length} B`;
 }

@@ -28,5 +28,7 @@ async function lock(text: string): Promise<string> {
 }
 
 function hasFixedKey(locked: string): boolean {
-  return process.platform === 'linux' && locked.startsWith(btoa(FIXED_KEY_PREFIX));
+  return (
+    process.platform === 'linux' && locked.startsWith(Buffer.from(FIXED_KEY_PREFIX).toBase64())
+  );
 }

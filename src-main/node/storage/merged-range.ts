@@ -1,5 +1,5 @@
 import { assert } from '#base/assert.ts';
-import { compareKeys } from './key-order.ts';
+import { compareBytes } from '#base/bytes.ts';
 import type { OverlayCursor } from './overlay-cursor.ts';
 import { TOMBSTONE } from './row-memory.ts';
 import type { StoredRow, TableCursor } from './table-cursor.ts';
@@ -81,7 +81,7 @@ export class MergedRange implements IterableIterator<StoredRow> {
         best = source;
         continue;
       }
-      const order = compareKeys(source.head.key, best.head.key) * this.#direction;
+      const order = compareBytes(source.head.key, best.head.key) * this.#direction;
       if (order < 0) best = source;
       // Skip the older row with the same key.
       else if (order === 0) source.head = source.next();

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
+import { compareBytes } from '#base/bytes.ts';
 import { storageError } from './errors.ts';
-import { compareKeys } from './key-order.ts';
 import type { StoredRow } from './table-cursor.ts';
 import { TABLES, type TableName } from './types.ts';
 
@@ -236,7 +236,7 @@ export class SnapshotReader {
 }
 
 function isAfter(last: { table: number; key: Buffer }, table: number, key: Buffer): boolean {
-  return table > last.table || (table === last.table && compareKeys(key, last.key) > 0);
+  return table > last.table || (table === last.table && compareBytes(key, last.key) > 0);
 }
 
 function invalid(what: string) {

@@ -14,7 +14,6 @@ import {
   MIN_BATCH_ENTRIES,
   MIN_RUN_ENTRIES,
 } from '#common/changes/run-rules.ts';
-import { groupBy } from '#common/group-by.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { nameOf } from '../keys/key-lookup.ts';
@@ -89,7 +88,7 @@ export function findContinuation(
     const isNextBatch = isBatch && first === nearestInFolder;
     return isSelectionScript && (isNearbyDeletion || count >= MIN_RUN_ENTRIES || isNextBatch);
   };
-  const chains = [...groupBy(outward.filter(mayContinue), groupOf).values()]
+  const chains = [...Map.groupBy(outward.filter(mayContinue), groupOf).values()]
     .flatMap((group) => splitAtGaps(group, reach))
     .sort((a, b) => distanceOf(a[0]) - distanceOf(b[0]));
   return chains.find(continues) ?? [];
@@ -97,7 +96,7 @@ export function findContinuation(
 
 export function withoutHeartbeats(entries: readonly HistoryEntry[]): HistoryEntry[] {
   const idOf = (entry: HistoryEntry) => `${kindOf(entry)} ${firstNameOf(entry)}`;
-  const byKey = groupBy(entries, idOf);
+  const byKey = Map.groupBy(entries, idOf);
   return entries.filter((entry) => !isHeartbeat(entry, byKey.get(idOf(entry))?.length ?? 0));
 }
 

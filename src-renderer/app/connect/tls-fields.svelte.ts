@@ -4,7 +4,6 @@ import {
   type SecretFile,
   writeSecretFile,
 } from '#contract/clusters/secret-file.ts';
-import { toBase64 } from '#lib/bytes.ts';
 
 export const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 /** Matches PEM text and base64-encoded files. Any other value is a path. */
@@ -34,7 +33,7 @@ export class PemField {
   async read(file: Blob): Promise<void> {
     const bytes = new Uint8Array(await file.arrayBuffer());
     const text = new TextDecoder().decode(bytes);
-    this.text = text.includes('-----BEGIN ') ? text : toBase64(bytes);
+    this.text = text.includes('-----BEGIN ') ? text : bytes.toBase64();
   }
 
   input(): PemInput | undefined {

@@ -1,7 +1,6 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
 import type { StoredValue } from '#contract/values/decoded.ts';
-import { toHex } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import DiffBody from './DiffBody.svelte';
 import { decodedDiff } from './decoded-text.ts';
@@ -50,7 +49,7 @@ let revealed = $state.raw<object | null>(null);
 const reveal = $derived(revealed === pair);
 const subject = $derived(
   isLive && !reveal
-    ? pair.map((side) => side && `${side.clusterId} ${toHex(side.key)}`).join()
+    ? pair.map((side) => side && `${side.clusterId} ${side.key.toHex()}`).join()
     : null,
 );
 const diff = new Latest(

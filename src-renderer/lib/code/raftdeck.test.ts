@@ -6,7 +6,7 @@ import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { parseArgument } from '#hosts/cli/keys/escaping.ts';
 import { type ScopeFlags, scopeOf } from '#hosts/cli/keys/scope.ts';
 import { buildProgram } from '#hosts/cli/program.ts';
-import { toHex, utf8Encode } from '../bytes.ts';
+import { utf8Encode } from '../bytes.ts';
 import type { ShellText } from './command.ts';
 import { changeCommand, exportCommand, importCommand, undoCommand } from './raftdeck.ts';
 
@@ -41,11 +41,11 @@ async function read(line: ShellText): Promise<{ operands: string[]; flags: Flags
 /** Normalizes a scope, so that equivalent scopes compare equal. */
 function partsOf(scope: BulkScope | null): { ranges: string[]; keys: string[] } {
   const rangeText = ({ prefix, rangeEnd }: BulkRange) =>
-    `${toHex(prefix)}-${rangeEnd === undefined ? '' : toHex(rangeEnd)}`.replace(/^-00$/, '-');
+    `${prefix.toHex()}-${rangeEnd === undefined ? '' : rangeEnd.toHex()}`.replace(/^-00$/, '-');
   if (scope === null) return { ranges: [], keys: [] };
   const ranges = scope.kind === 'several' ? scope.ranges : scope.kind === 'prefix' ? [scope] : [];
   const keys = scope.kind === 'prefix' ? [] : scope.keys;
-  return { ranges: ranges.map(rangeText).sort(), keys: keys.map(toHex).sort() };
+  return { ranges: ranges.map(rangeText).sort(), keys: keys.map((key) => key.toHex()).sort() };
 }
 
 it('a copied move command preserves random scopes and key names through bash and the CLI parser', async () => {
@@ -71,9 +71,9 @@ it('a copied move command preserves random scopes and key names through bash and
     const action = { kind: 'move', from: some(), to: some(), replace: i % 2 === 0 } as const;
     const { operands, flags } = await read(changeCommand(target, scope, action));
     expect(partsOf(scopeOf(operands, flags))).toEqual(partsOf(scope));
-    expect(toHex(parseArgument(flags.to ?? '', flags))).toBe(toHex(action.to));
+    expect(parseArgument(flags.to ?? '', flags).toHex()).toBe(action.to.toHex());
     if (flags.from !== undefined)
-      expect(toHex(parseArgument(flags.from, flags))).toBe(toHex(action.from));
+      expect(parseArgument(flags.from, flags).toHex()).toBe(action.from.toHex());
     expect(flags.overwrite === true).toBe(action.replace);
   }
 });

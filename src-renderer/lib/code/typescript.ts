@@ -1,6 +1,6 @@
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { hexToLease } from '#contract/leases/lease-id.ts';
-import { toBase64, utf8Decode } from '../bytes.ts';
+import { utf8Decode } from '../bytes.ts';
 import type { Comparison, KeyAction, KeyOperation, Transaction } from './actions.ts';
 import { pemFiles } from './pem-files.ts';
 
@@ -152,7 +152,7 @@ function operation(action: KeyOperation): string {
 /** Returns a literal for exactly these bytes: a string for UTF-8, otherwise a buffer. */
 export function literal(bytes: Uint8Array): string {
   const text = utf8Decode(bytes);
-  return text === null ? `Buffer.from('${toBase64(bytes)}', 'base64')` : quoted(text);
+  return text === null ? `Buffer.from('${bytes.toBase64()}', 'base64')` : quoted(text);
 }
 
 export function quoted(text: string): string {

@@ -1,6 +1,5 @@
 import type { DiffEntry, DiffFilter, DiffSelection } from '#contract/diff/diff.ts';
 import { folderOf, MAX_DIFF_MARKS } from '#contract/diff/kinds.ts';
-import { toHex } from '#lib/bytes.ts';
 
 type Entry = Pick<DiffEntry, 'index' | 'name'>;
 
@@ -31,12 +30,12 @@ export class Marks {
   }
 
   has({ index, name }: Entry): boolean {
-    return this.#isFolderOn(toHex(folderOf(name))) !== this.#keys.has(index);
+    return this.#isFolderOn(folderOf(name).toHex()) !== this.#keys.has(index);
   }
 
   /** `keys` is the number of keys in the folder. */
   folderState(name: Uint8Array, keys: number): 'all' | 'some' | 'none' {
-    const folder = toHex(name);
+    const folder = name.toHex();
     const exceptions = [...this.#keys.values()].filter((other) => other === folder).length;
     if (exceptions > 0 && exceptions !== keys) return 'some';
     return this.#isFolderOn(folder) === (exceptions === 0) ? 'all' : 'none';
@@ -46,7 +45,7 @@ export class Marks {
   withKeys(entries: readonly Entry[], isOn: boolean): Marks | null {
     const keys = new Map(this.#keys);
     for (const { index, name } of entries) {
-      const folder = toHex(folderOf(name));
+      const folder = folderOf(name).toHex();
       if (this.#isFolderOn(folder) === isOn) keys.delete(index);
       else keys.set(index, folder);
     }
@@ -54,7 +53,7 @@ export class Marks {
   }
 
   withFolder(name: Uint8Array, isOn: boolean): Marks | null {
-    const folder = toHex(name);
+    const folder = name.toHex();
     const folders = new Map(this.#folders);
     if (isOn === this.isAll) folders.delete(folder);
     else folders.set(folder, name);

@@ -3,7 +3,6 @@ import type { ContractClient } from '#api/client.ts';
 import { storeIdOf } from '#common/clusters/store-id.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
-import { toHex } from '#lib/bytes.ts';
 import type { AppContext, RetainedState } from '#lib/context.ts';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { StoredDrafts } from './changes/stored-drafts.svelte.ts';
@@ -64,7 +63,7 @@ class LastShown implements RetainedState {
   user: string | undefined;
 
   get unsavedKeys(): string[] {
-    return this.model?.browser.editor.changed.map(({ key }) => toHex(key)) ?? [];
+    return this.model?.browser.editor.changed.map(({ key }) => key.toHex()) ?? [];
   }
 
   dispose(): void {}

@@ -2,7 +2,7 @@ import type { ContractClient } from '#api/client.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder } from '#contract/keys/search.ts';
 import type { UserTable } from '#contract/users/users.ts';
-import { equalBytes, toHex } from '#lib/bytes.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import { Scheduler } from '#lib/scheduler.ts';
 import { Editor } from './detail/drafts/editor.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';
@@ -220,7 +220,7 @@ export class KeyBrowser {
   rowOf(key: Uint8Array): KeyRow | undefined {
     const { detail } = this.opened;
     if (detail !== null && equalBytes(detail.key, key)) return detail;
-    const row = this.results.row(this.#indexOf(key)) ?? this.selection.keys.get(toHex(key));
+    const row = this.results.row(this.#indexOf(key)) ?? this.selection.keys.get(key.toHex());
     return row && this.live.current(row);
   }
 

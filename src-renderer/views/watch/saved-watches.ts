@@ -1,5 +1,5 @@
 import { isRecord, parseEntry } from '#common/workspace/merge.ts';
-import { fromHex, toHex } from '#lib/bytes.ts';
+import { fromHex } from '#lib/bytes.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
 import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 import {
@@ -72,8 +72,8 @@ export function saveWatches(store: TextStorage, clusterId: string, saved: SavedW
 function writeWatches(store: TextStorage, slot: string, saved: SavedWatches): void {
   const targets = saved.targets.map((target) => ({
     ...target,
-    key: toHex(target.key),
-    rangeEnd: toHex(target.rangeEnd),
+    key: target.key.toHex(),
+    rangeEnd: target.rangeEnd.toHex(),
   }));
   write(store, slot, targets.length === 0 ? null : { ...saved, targets });
 }
@@ -97,7 +97,7 @@ export function savedRules(workspace: TextStorage, clusterId: string): SavedRule
   return {
     read: () => entry.items.flatMap(toRule),
     write: (rules) =>
-      entry.setItems(rules.map((rule) => ({ ...rule, prefix: toHex(rule.prefix) }))),
+      entry.setItems(rules.map((rule) => ({ ...rule, prefix: rule.prefix.toHex() }))),
   };
 }
 

@@ -1,12 +1,11 @@
 import { mergeList } from '#common/workspace/merge.ts';
-import { toHex } from '#lib/bytes.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
 import { loadWatchList, saveWatchList } from './saved-watches.ts';
 import type { WatchBoard } from './watch-board.svelte.ts';
 import type { WatchTarget } from './watch-target.ts';
 
 const idOf = ({ scope, only, key, rangeEnd }: WatchTarget): string =>
-  `${scope} ${only} ${toHex(key)} ${toHex(rangeEnd)}`;
+  `${scope} ${only} ${key.toHex()} ${rangeEnd.toHex()}`;
 
 /** Keeps the watches that a window runs equal to the saved list, which all windows share. */
 export class WatchListSync {

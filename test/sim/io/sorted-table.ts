@@ -1,4 +1,4 @@
-import { compareKeys } from '#node/storage/key-order.ts';
+import { compareBytes } from '#base/bytes.ts';
 import type { RangeBounds } from '#node/storage/types.ts';
 
 /** The sorted rows of one table, as two arrays. For small tables this is the simplest and fastest structure. */
@@ -63,11 +63,11 @@ export class SortedTable {
     let high = keys.length;
     // Revisions only append.
     const last = keys[high - 1];
-    if (last !== undefined && compareKeys(last, key) < 0) return high;
+    if (last !== undefined && compareBytes(last, key) < 0) return high;
     let low = 0;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (compareKeys(keys[middle] as Buffer, key) < 0) low = middle + 1;
+      if (compareBytes(keys[middle] as Buffer, key) < 0) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -75,6 +75,6 @@ export class SortedTable {
 
   #isAt(at: number, key: Uint8Array): boolean {
     const found = this.keys[at];
-    return found !== undefined && compareKeys(found, key) === 0;
+    return found !== undefined && compareBytes(found, key) === 0;
   }
 }

@@ -1,7 +1,6 @@
 /** Formats a diagnosis for a terminal and as JSON. */
 
 import { shownName } from '#common/escapes.ts';
-import { groupBy } from '#common/group-by.ts';
 import { areAlarmsHidden } from '#common/overview/alarms.ts';
 import {
   type CheckId,
@@ -108,10 +107,10 @@ export function findingsText(overview: ClusterOverview, route: Route): string {
 }
 
 function groupFindings(findings: readonly Finding[]): [Finding, ...Finding[]][] {
-  const groups = groupBy(findings, ({ severity, title, consequence }) =>
+  const groups = Map.groupBy(findings, ({ severity, title, consequence }) =>
     JSON.stringify([severity, title, consequence]),
   );
-  return [...groups.values()];
+  return [...groups.values()] as [Finding, ...Finding[]][];
 }
 
 function evidenceLine({ member, evidence }: Finding): string {
@@ -125,11 +124,11 @@ export function skippedText({ diagnosis }: ClusterOverview): string {
     const n = new Set(gaps.map(({ id }) => id)).size;
     return `\nWithout a quorum, ${n} of the checks could not examine everything. --json lists them.\n`;
   }
-  const lines = [...groupBy(gaps, ({ reason }) => reason.text).values()].map((group) => {
+  const lines = [...Map.groupBy(gaps, ({ reason }) => reason.text)].map(([reason, group]) => {
     const ids = new Set<CheckId>(group.map(({ id }) => id));
     const members = new Set(group.flatMap(({ member }) => member ?? []));
     const where = members.size === 0 ? '' : ` on ${[...members].join(', ')}`;
-    return `  ${[...ids].join(', ')}${where}: ${group[0].reason.text}`;
+    return `  ${[...ids].join(', ')}${where}: ${reason}`;
   });
   if (gaps.some(({ needs }) => needs === 'metrics')) {
     lines.push('  If the metrics have their own port, such as 2381, add --metrics-endpoints.');

@@ -1,6 +1,5 @@
 /** Describes a cluster's health in one sentence, and decides whether it serves writes. */
 import { shownName } from '#common/escapes.ts';
-import { groupBy } from '#common/group-by.ts';
 import { isServed } from '#common/overview/served.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { isProblem } from '#contract/diagnosis/findings.ts';
@@ -34,8 +33,8 @@ export function problemLines(overview: ClusterOverview): string[] {
     const members = nodes.filter(({ warnings }) => warnings.includes(alarm));
     return members.length === 0 ? alarm : `${alarm} on ${namesOf(members)}`;
   });
-  const findings = groupBy(diagnosis.findings.filter(isProblem), ({ title }) => title.text);
-  const errors = groupBy(
+  const findings = Map.groupBy(diagnosis.findings.filter(isProblem), ({ title }) => title.text);
+  const errors = Map.groupBy(
     nodes.filter(({ error }) => error !== null),
     ({ error }) => error,
   );

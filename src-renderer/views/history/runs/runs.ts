@@ -9,7 +9,6 @@ import {
   MIN_RUN_ENTRIES,
   PACE_FACTOR,
 } from '#common/changes/run-rules.ts';
-import { groupBy } from '#common/group-by.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
 import { type FolderScope, foldersOfEntry, nameOf } from '../folders.ts';
 import { kindOf } from '../list/rows.ts';
@@ -39,7 +38,7 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
   if (entries.length < MIN_RUN_ENTRIES) return [];
   const folders = new Map(entries.map((entry) => [entry, foldersOfEntry(entry, scope)]));
   const findBelow = (kind: ChangeKind, some: readonly HistoryEntry[], depth: number): Run[] =>
-    [...groupBy(some, (entry) => folders.get(entry)?.[depth])].flatMap(([folder, inside]) => {
+    [...Map.groupBy(some, (entry) => folders.get(entry)?.[depth])].flatMap(([folder, inside]) => {
       if (folder === undefined || inside.length < MIN_RUN_ENTRIES) return [];
       const childOf = (entry: HistoryEntry) => folders.get(entry)?.[depth + 1] ?? entry;
       const chains = splitAtChangeOfPace(inside, firstKeyOf)
@@ -55,7 +54,7 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
     });
   return (['deleted', 'changed', 'created'] as const).flatMap((kind) => {
     const similar = entries.filter((entry) => kindOf({ entry }) === kind);
-    const byKey = groupBy(similar, firstKeyOf);
+    const byKey = Map.groupBy(similar, firstKeyOf);
     const timesListed = (entry: HistoryEntry) => byKey.get(firstKeyOf(entry))?.length ?? 0;
     const isBeat = (entry: HistoryEntry) => isHeartbeat(entry, timesListed(entry));
     const candidates = similar.filter((entry) => timesListed(entry) < BUSY_KEY_ENTRIES);
@@ -114,7 +113,7 @@ function isSpread(
   chain: readonly HistoryEntry[],
   children: readonly unknown[],
 ): boolean {
-  const sizes = [...groupBy(children, (child) => child).values()].map(({ length }) => length);
+  const sizes = [...Map.groupBy(children, (child) => child).values()].map(({ length }) => length);
   const outside = chain.length - largestOf(sizes);
   if (sizes.length >= MANY_SUBFOLDERS[kind] && outside > chain.length / 2) return true;
   if (outside < Math.min(MIN_RUN_ENTRIES, chain.length / 3)) return false;

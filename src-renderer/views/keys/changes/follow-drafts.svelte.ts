@@ -2,7 +2,6 @@ import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { FollowedKeys } from '#contract/keys/live.ts';
-import { toHex } from '#lib/bytes.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { Editor } from '../detail/drafts/editor.svelte.ts';
 import { keyAfter } from '../list/listed.ts';
@@ -22,7 +21,7 @@ export function followDrafts(
   const followed = $derived(editor.changed.filter(({ key }) => canFollow(key)));
   /** Typing must not reopen the stream, but a draft that expects another revision must be compared again. */
   const expectations = $derived(
-    followed.map((draft) => [toHex(draft.key), draft.baseModRevision, draft.deleteAt]).join(' '),
+    followed.map((draft) => [draft.key.toHex(), draft.baseModRevision, draft.deleteAt]).join(' '),
   );
 
   /** Reads the keys whose revisions differ from those that their drafts know. */

@@ -1,4 +1,3 @@
-import { toHex } from '#lib/bytes.ts';
 import { BrowserDraftClaims } from '../detail/drafts/draft-claims.ts';
 import { DraftJournal, type TextStore } from '../detail/drafts/draft-journal.ts';
 import {
@@ -45,7 +44,7 @@ export class StoredDrafts {
   persist(): void {
     const changed = this.#editor?.changed.filter((draft) => !draft.hasSecrets) ?? [];
     const tooLarge = this.#persister.sync(changed.map((draft) => draft.record()));
-    for (const draft of changed) draft.isTooLargeToStore = tooLarge.has(toHex(draft.key));
+    for (const draft of changed) draft.isTooLargeToStore = tooLarge.has(draft.key.toHex());
   }
 
   /** Stores the drafts immediately, and lets other windows restore them. */

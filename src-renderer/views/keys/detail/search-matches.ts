@@ -1,5 +1,5 @@
 import type { TextMatch } from '#contract/keys/search.ts';
-import { equalBytes, toHex } from '#lib/bytes.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import type { KeyResults } from '../search/key-results.svelte.ts';
 import type { Query } from '../search/query.ts';
 
@@ -11,13 +11,13 @@ export function searchMatchOf({ query, scan }: KeyResults, key: Uint8Array): Tex
   if (scan.plan?.inValues !== true) return null;
   const matches = opened.get(query) ?? new Map<string, TextMatch>();
   opened.set(query, matches);
-  const known = matches.get(toHex(key));
+  const known = matches.get(key.toHex());
   if (known !== undefined) return known;
   const hit = scan.hits.find(({ row }) => equalBytes(row.key, key));
   if (hit === undefined || (hit.inValue === null && hit.inKey !== null)) return null;
   // The excerpt of a likely credential is withheld, but a plain term can be found without it.
   const term = scan.plan.isRegex ? '' : (scan.plan.terms[0] ?? '');
   const match = hit.inValue?.match ? hit.inValue : { before: '', match: term, after: '' };
-  matches.set(toHex(key), match);
+  matches.set(key.toHex(), match);
   return match;
 }

@@ -52,7 +52,8 @@ test.each<[ViewKind, Uint8Array]>([
   const fail = () => {
     throw new RangeError('Invalid string length');
   };
-  vi.stubGlobal(kind === 'base64' ? 'btoa' : 'Blob', new Proxy(fail, { construct: fail }));
+  if (kind === 'base64') Object.assign(value, { toBase64: fail });
+  else vi.stubGlobal('Blob', new Proxy(fail, { construct: fail }));
   onTestFinished(() => void vi.unstubAllGlobals());
   const current = new SvelteMap([['value', value]]);
   const { find, view } = renderInApp(ValuePane, {

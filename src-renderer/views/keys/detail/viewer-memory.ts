@@ -1,4 +1,3 @@
-import { toHex } from '#lib/bytes.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
 import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
 import type { ViewKind } from './content.ts';
@@ -29,7 +28,7 @@ export class ViewerMemory {
 
   /** Sets the viewer for the key's folder. Null selects automatic detection. */
   choose(key: Uint8Array, kind: ViewKind | null): void {
-    const folder = toHex(folderOf(key));
+    const folder = folderOf(key).toHex();
     const choices = this.#read();
     choices.delete(folder);
     const isChosenAbove = findChoice(choices, key) !== null;
@@ -50,7 +49,7 @@ function findChoice(choices: Choices, key: Uint8Array): ViewKind | null {
   if (choices.size === 0) return null;
   for (let end = key.length; end >= 0; end--) {
     if (end > 0 && key[end - 1] !== SLASH) continue;
-    const kind = choices.get(toHex(key.subarray(0, end)));
+    const kind = choices.get(key.subarray(0, end).toHex());
     if (kind !== undefined) return kind === 'auto' ? null : kind;
   }
   return null;

@@ -3,7 +3,6 @@ import { SvelteMap } from 'svelte/reactivity';
 import type { ContractClient } from '#api/client.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
-import { toHex } from '#lib/bytes.ts';
 import { Scheduler } from '#lib/scheduler.ts';
 
 /** Rows that replace others within this time wait for a pause, so that scrolling or typing past them reads none. */
@@ -55,17 +54,17 @@ export class KeyPreviews {
 
   /** Returns the preview that was read last, so that a cell does not flicker when its key changes. */
   of(row: KeyRow): KeyPreview | null {
-    return this.#cache.get(toHex(row.key))?.value ?? null;
+    return this.#cache.get(row.key.toHex())?.value ?? null;
   }
 
   /** Returns whether the preview belongs to this version of the key. */
   isCurrent(row: KeyRow): boolean {
-    return this.#cache.get(toHex(row.key))?.modRevision === row.modRevision;
+    return this.#cache.get(row.key.toHex())?.modRevision === row.modRevision;
   }
 
   /** Returns whether the value was not read because the values before it were large. */
   isSkipped(row: KeyRow): boolean {
-    return this.#cache.get(toHex(row.key))?.isSkipped === true;
+    return this.#cache.get(row.key.toHex())?.isSkipped === true;
   }
 
   /** Has the skipped values read, and skips no more until `clear`. */
@@ -102,7 +101,7 @@ export class KeyPreviews {
   #isSupersededBy(rows: readonly KeyRow[]): boolean {
     const read = this.#inProgress;
     if (read === undefined || read.search === this.#search || !this.#mayStop) return false;
-    return rows.length > 0 && !rows.some(({ key }) => read.names.has(toHex(key)));
+    return rows.length > 0 && !rows.some(({ key }) => read.names.has(key.toHex()));
   }
 
   /** Resolves when the values of the rows that are being rendered have arrived, but waits for at most `DELAY_MS`. */
@@ -156,7 +155,7 @@ export class KeyPreviews {
     const areAdjacent = this.#areAdjacent && missing.every((row, i) => row === rows[first + i]);
     const abort = new AbortController();
     const { signal } = abort;
-    const names = new Set(missing.map(({ key }) => toHex(key)));
+    const names = new Set(missing.map(({ key }) => key.toHex()));
     this.#inProgress = { abort, names, search: this.#search };
     while (missing.length > 0) {
       const unread = await this.#readBatch(missing.splice(0, BATCH_KEYS), areAdjacent, signal);
@@ -172,7 +171,7 @@ export class KeyPreviews {
 
   #skip(rows: readonly KeyRow[]): void {
     for (const { key, modRevision } of rows) {
-      this.#cache.set(toHex(key), { modRevision, value: null, isSkipped: true });
+      this.#cache.set(key.toHex(), { modRevision, value: null, isSkipped: true });
     }
   }
 
@@ -195,13 +194,13 @@ export class KeyPreviews {
       const { previews } = await this.#client.call('keys.previews', input, { signal });
       for (const [i, { key, modRevision }] of rows.slice(0, previews.length).entries()) {
         const value = previews[i] ?? null;
-        this.#cache.set(toHex(key), { modRevision, value });
+        this.#cache.set(key.toHex(), { modRevision, value });
         this.#nextAtMs += (value?.valueBytes ?? 0) / BYTES_PER_MS;
       }
       return rows.slice(previews.length);
     } catch {
       // The cells are left empty. Scrolling or refreshing retries, and opening a key shows the error.
-      for (const key of keys) this.#cache.delete(toHex(key));
+      for (const key of keys) this.#cache.delete(key.toHex());
       return [];
     }
   }

@@ -1,7 +1,6 @@
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { MAX_BULK_KEYS } from '#contract/keys/bulk-limits.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
-import { toHex } from '#lib/bytes.ts';
 import type { KeyResults } from '../search/key-results.svelte.ts';
 import { type SelectedMatches, selectedMatches } from '../search/selected-matches.ts';
 import { isWithin, MarkedFolders } from './marked-folders.svelte.ts';
@@ -69,7 +68,7 @@ export class KeySelection {
 
   has(row: KeyRow): boolean {
     if (this.folders.hasKey(row.key)) return true;
-    return this.keys.size > 0 && this.keys.has(toHex(row.key));
+    return this.keys.size > 0 && this.keys.has(row.key.toHex());
   }
 
   /** Returns how much of a folder is selected. */
@@ -95,7 +94,7 @@ export class KeySelection {
   /** Toggles the selection of a key. Returns false at the selection limit. */
   toggleRow(row: KeyRow): boolean {
     const keys = new Map(this.keys);
-    const name = toHex(row.key);
+    const name = row.key.toHex();
     if (!keys.delete(name)) {
       if (this.folders.hasKey(row.key)) return this.folders.takeOut(row.key);
       if (this.folders.putBack(row.key)) return true;
@@ -121,7 +120,7 @@ export class KeySelection {
       }
       all = row !== undefined && keys.size < MAX_BULK_KEYS;
       if (row === undefined || !all) break;
-      keys.set(toHex(row.key), row);
+      keys.set(row.key.toHex(), row);
     }
     this.keys = keys;
     return all;

@@ -1,7 +1,7 @@
 import type { ContractClient } from '#api/client.ts';
 import type { KeyLevelEntry } from '#contract/keys/level.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
-import { equalBytes, prefixRangeEnd, toHex } from '#lib/bytes.ts';
+import { equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
 
 /** The number of entries per request. More are loaded when the last one scrolls into view. */
 export const LEVEL_ENTRIES = 200;
@@ -320,7 +320,7 @@ export class KeyTree {
     let left = MAX_REOPENED;
     const walk = async (at: Folder): Promise<void> => {
       for (const entry of at.entries) {
-        const had = entry.kind === 'folder' ? open.get(toHex(entry.folder.prefix)) : undefined;
+        const had = entry.kind === 'folder' ? open.get(entry.folder.prefix.toHex()) : undefined;
         if (entry.kind !== 'folder' || had === undefined) continue;
         if (left-- <= 0 || signal.aborted) return;
         entry.folder.isOpen = true;
@@ -395,9 +395,9 @@ function toEntry(entry: KeyLevelEntry, depth: number): Entry {
 /** Returns an identifier for a row that is stable across refreshes. */
 function nameOf(row: TreeRow | undefined): string {
   if (row === undefined) return '';
-  if (row.kind === 'key') return `key ${toHex(row.row.key)}`;
-  if (row.kind === 'folder') return `folder ${toHex(row.folder.prefix)}`;
-  return `more ${toHex(row.parent.prefix)}`;
+  if (row.kind === 'key') return `key ${row.row.key.toHex()}`;
+  if (row.kind === 'folder') return `folder ${row.folder.prefix.toHex()}`;
+  return `more ${row.parent.prefix.toHex()}`;
 }
 
 /** Returns the number of loaded entries for each expanded folder. */
@@ -406,7 +406,7 @@ function openFolders(root: Folder): Map<string, number> {
   const walk = (folder: Folder): void => {
     for (const entry of folder.entries) {
       if (entry.kind !== 'folder' || !entry.folder.isOpen) continue;
-      open.set(toHex(entry.folder.prefix), entry.folder.entries.length);
+      open.set(entry.folder.prefix.toHex(), entry.folder.entries.length);
       walk(entry.folder);
     }
   };

@@ -2,7 +2,7 @@ import { asCallError, type ContractClient } from '#api/client.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder, SearchHit } from '#contract/keys/search.ts';
-import { prefixRangeEnd, toHex, typedBytes } from '#lib/bytes.ts';
+import { prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
 import { KeyPages } from '../key-pages.svelte.ts';
 import { EVERY_KEY, isEveryKey, type Listed, oneKey } from '../list/listed.ts';
 import { KeyScan, type ScanPlan } from './key-scan.svelte.ts';
@@ -291,7 +291,7 @@ export class KeyResults {
   }
 
   #count({ prefix, rangeEnd = prefixRangeEnd(prefix) }: Listed): Promise<number> {
-    const name = `${toHex(prefix)} ${toHex(rangeEnd)}`;
+    const name = `${prefix.toHex()} ${rangeEnd.toHex()}`;
     let count = this.#counts.get(name);
     if (count === undefined) {
       if (this.#counts.size >= MAX_COUNTS) this.#counts.clear();

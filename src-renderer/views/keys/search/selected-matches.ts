@@ -1,7 +1,6 @@
 /** Relates the keys of a bulk action to the search that found them. */
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
-import { toHex } from '#lib/bytes.ts';
 import type { KeyScan } from './key-scan.svelte.ts';
 
 export interface SelectedMatches {
@@ -19,8 +18,8 @@ export function selectedMatches(
 ): SelectedMatches {
   // A single key is the one that the user is looking at, in its current state.
   if (scope.kind === 'prefix' || (scope.kind === 'keys' && scope.keys.length < 2)) return {};
-  const shown = new Map(scan.hits.map(({ row }) => [toHex(row.key), row]));
-  const names = scope.keys.map((key) => toHex(key));
+  const shown = new Map(scan.hits.map(({ row }) => [row.key.toHex(), row]));
+  const names = scope.keys.map((key) => key.toHex());
   const revisions = names.flatMap((name) => {
     const row = shown.get(name) ?? marked.get(name);
     return (row && scan.foundAt(row)) ?? [];

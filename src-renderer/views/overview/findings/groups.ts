@@ -1,7 +1,6 @@
 /** Groups findings and gaps that differ only in their member, so that each text is shown once. */
 
 import { localize } from '#api/client.ts';
-import { groupBy } from '#common/group-by.ts';
 import type { Check, Finding, Gap, Phrase } from '#contract/diagnosis/findings.ts';
 
 export interface FindingGroup extends Pick<Finding, 'id' | 'severity' | 'title'> {
@@ -25,17 +24,21 @@ export function phraseText({ text, ref }: Phrase): string {
 
 /** Keeps the order of the findings. A different title, as for a full and a nearly full database, starts a new group. */
 export function groupFindings(all: readonly Finding[]): FindingGroup[] {
-  const groups = groupBy(all, ({ id, severity, title }) => `${id} ${severity} ${title.text}`);
-  return [...groups].map(([key, findings]) => ({
-    key,
-    id: findings[0].id,
-    severity: findings[0].severity,
-    title: findings[0].title,
-    findings,
-    members: membersOf(findings),
-    consequences: distinct(findings.map(({ consequence }) => consequence)),
-    symptoms: groupFindings(findings.flatMap(({ symptoms }) => symptoms)),
-  }));
+  const groups = Map.groupBy(all, ({ id, severity, title }) => `${id} ${severity} ${title.text}`);
+  return [...groups].map(([key, group]) => {
+    const findings = group as [Finding, ...Finding[]];
+    const [{ id, severity, title }] = findings;
+    return {
+      key,
+      id,
+      severity,
+      title,
+      findings,
+      members: membersOf(findings),
+      consequences: distinct(findings.map(({ consequence }) => consequence)),
+      symptoms: groupFindings(findings.flatMap(({ symptoms }) => symptoms)),
+    };
+  });
 }
 
 export function evidenceOf({ findings }: FindingGroup): MembersPhrase[] {
@@ -55,10 +58,10 @@ export function byPhrase<T extends { member: string | null }>(
   items: readonly T[],
   phraseOf: (item: T) => Phrase,
 ): MembersPhrase[] {
-  const groups = groupBy(items, (item) => phraseOf(item).text);
+  const groups = Map.groupBy(items, (item) => phraseOf(item).text);
   return [...groups.values()].map((same) => ({
     members: membersOf(same),
-    phrase: phraseOf(same[0]),
+    phrase: phraseOf(same[0] as T),
   }));
 }
 

@@ -8,7 +8,7 @@ import type { DecoderClient } from '#components/values/decoder-client.svelte.ts'
 import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import type { DecodedValue } from '#contract/values/decoded.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
-import { toBase64, utf8Decode } from '#lib/bytes.ts';
+import { utf8Decode } from '#lib/bytes.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
 import { gapOf } from './gap.ts';
 
@@ -25,7 +25,7 @@ type Decoder = Pick<DecoderClient, 'decodeAll'>;
 function bytesField(name: string, bytes: Uint8Array | null): Bytes {
   if (bytes === null) return {};
   const text = utf8Decode(bytes);
-  return text === null ? { [`${name}Base64`]: toBase64(bytes) } : { [name]: text };
+  return text === null ? { [`${name}Base64`]: bytes.toBase64() } : { [name]: text };
 }
 
 /** Returns the fields of a value: its bytes unless they expose secret data, and its decoded, masked text. */

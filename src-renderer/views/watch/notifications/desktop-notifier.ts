@@ -1,5 +1,4 @@
 import type { ContractClient } from '#api/client.ts';
-import { toHex } from '#lib/bytes.ts';
 import {
   type NotificationText,
   notificationPermission,
@@ -18,7 +17,7 @@ export interface NoticePresenter {
 export class DesktopNotifier implements Notifier {
   readonly #client: ContractClient;
   readonly #storageId: string;
-  readonly #windowId = toHex(crypto.getRandomValues(new Uint8Array(8)));
+  readonly #windowId = crypto.getRandomValues(new Uint8Array(8)).toHex();
   readonly #presenter: NoticePresenter;
   readonly #onclick: (notice: Notice) => void;
 

@@ -1,5 +1,5 @@
 import type { Deletion } from '#contract/leases/ended.ts';
-import { displayBytes, toHex } from '#lib/bytes.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import { startsWith } from '../watch-target.ts';
 
 export const MAX_RULES = 20;
@@ -29,7 +29,7 @@ export interface SavedRules {
 
 /** Identifies a rule in every window, whether it is enabled or not. */
 function idOf({ prefix, type, threshold, seconds }: NoticeRule): string {
-  return `${type} ${threshold} ${seconds} ${toHex(prefix)}`;
+  return `${type} ${threshold} ${seconds} ${prefix.toHex()}`;
 }
 
 export type Permission = 'default' | 'granted' | 'denied' | 'unsupported';

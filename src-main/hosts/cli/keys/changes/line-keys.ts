@@ -2,7 +2,6 @@
 import { startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { displayText } from '#common/escapes.ts';
-import { groupBy } from '#common/group-by.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type HistoryEntry,
@@ -54,8 +53,8 @@ export function chooseKeys(
     filteredLines += 1;
   }
   // Keys that print alike are chosen together if each of them has a line.
-  for (const alike of groupBy(ambiguous, ([first]) => first).values()) {
-    const open = alike[0].filter((change) => !chosen.has(change));
+  for (const alike of Map.groupBy(ambiguous, ([first]) => first).values()) {
+    const open = (alike[0] ?? []).filter((change) => !chosen.has(change));
     if (alike.length < open.length) throw printedAlike(entry, open);
     for (const change of open) chosen.add(change);
   }
@@ -67,7 +66,7 @@ function finderIn(changes: readonly KeyChange[], { escapes }: EscapeOptions) {
   const forms = changes.flatMap((change) =>
     printedForms(change.key).map((name) => ({ name, change })),
   );
-  const byName = groupBy(forms, ({ name, change }) => `${change.kind} ${name}`);
+  const byName = Map.groupBy(forms, ({ name, change }) => `${change.kind} ${name}`);
   const find = (event: string, text: string): KeyChange[] => {
     for (let end = text.lastIndexOf('  '); end > 0; end = text.lastIndexOf('  ', end - 1)) {
       const name = text.slice(0, end);

@@ -9,7 +9,6 @@
  * The user saw `load` change and confirmed the merge, so a client that keeps writing it does not prevent the save.
  * The user has not seen `host` change, and must check again.
  */
-import { groupBy } from '#common/group-by.ts';
 import { type Difference, listDifferences } from '#common/values/tree/differences.ts';
 import { readTrees, type ValueTree } from '#common/values/tree/read.ts';
 import {
@@ -141,8 +140,8 @@ function listIds(change: Difference, { format }: ValueTree): string[] {
  */
 function reordersItems(changes: readonly Difference[], { root }: ValueTree): boolean {
   const columnOf = (field?: Field) => field?.node.name.replace(/\d+/g, '');
-  const columns = groupBy(leavesOf(rootField(root)), columnOf);
-  return [...groupBy(changes.filter(isInPlace), ({ to }) => columnOf(to))].some(
+  const columns = Map.groupBy(leavesOf(rootField(root)), columnOf);
+  return [...Map.groupBy(changes.filter(isInPlace), ({ to }) => columnOf(to))].some(
     ([column, changed]) => {
       const former = new Set(changed.map(({ from }) => from?.node.value));
       const holders = (columns.get(column) ?? []).filter(({ node }) => former.has(node.value));

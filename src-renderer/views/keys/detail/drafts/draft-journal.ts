@@ -2,7 +2,7 @@
  * Saves the last draft changes before a tab unloads. IndexedDB writes are asynchronous and are lost if they have not
  * committed by then, whereas Web Storage writes are synchronous.
  */
-import { fromBase64, toBase64 } from '#lib/bytes.ts';
+import { fromBase64 } from '#lib/bytes.ts';
 import type { DraftMode, DraftRecord } from './draft.svelte.ts';
 
 /** Browsers limit Web Storage to 5 MiB per origin. */
@@ -57,8 +57,8 @@ export class DraftJournal {
 }
 
 function jsonOf(record: DraftRecord): Record<string, unknown> {
-  const message = record.message && { ...record.message, stored: toBase64(record.message.stored) };
-  return { ...record, key: toBase64(record.key), baseValue: toBase64(record.baseValue), message };
+  const message = record.message && { ...record.message, stored: record.message.stored.toBase64() };
+  return { ...record, key: record.key.toBase64(), baseValue: record.baseValue.toBase64(), message };
 }
 
 function recordOf(value: unknown): DraftRecord | undefined {

@@ -1,5 +1,4 @@
 /** Persists drafts across reloads. It uses IndexedDB because values can be large and binary. */
-import { toHex } from '#lib/bytes.ts';
 import type { DraftRecord } from './draft.svelte.ts';
 import type { DraftClaims } from './draft-claims.ts';
 import { type DraftChanges, DraftJournal } from './draft-journal.ts';
@@ -63,7 +62,7 @@ export class DraftPersister {
     const isTheirs = (name: string) => !own.has(name) && elsewhere?.has(name) === true;
     const records = await this.#store.load(this.#clusterId);
     for (const record of records) {
-      const name = toHex(record.key);
+      const name = record.key.toHex();
       if (!isTheirs(name)) this.#kept.set(name, record);
     }
     const all = new Map(this.#kept);
@@ -80,13 +79,13 @@ export class DraftPersister {
   sync(records: readonly DraftRecord[]): Set<string> {
     const tooLarge = new Set<string>();
     let freeBytes = MAX_STORED_BYTES;
-    this.#claims?.hold(new Set(records.map((record) => toHex(record.key))));
+    this.#claims?.hold(new Set(records.map((record) => record.key.toHex())));
     this.#wanted = records.filter((record) => {
       // A character takes about one byte on disk.
       const size = record.text.length + record.baseValue.length;
-      if (size > freeBytes) tooLarge.add(toHex(record.key));
+      if (size > freeBytes) tooLarge.add(record.key.toHex());
       else freeBytes -= size;
-      return !tooLarge.has(toHex(record.key));
+      return !tooLarge.has(record.key.toHex());
     });
     if (this.#isLoaded) {
       clearTimeout(this.#timer);
@@ -112,7 +111,7 @@ export class DraftPersister {
   /** Handles unloading: journals the pending changes synchronously, then starts a write that may not finish. */
   saveOnUnload(): void {
     if (!this.#isLoaded) return;
-    this.#own.write(new Map(this.#wanted.map((record) => [toHex(record.key), record])));
+    this.#own.write(new Map(this.#wanted.map((record) => [record.key.toHex(), record])));
     const changes = this.#changes();
     if (changes.size > 0) this.#journal.write(new Map([...this.#journal.read(), ...changes]));
     void this.flush();
@@ -121,7 +120,7 @@ export class DraftPersister {
 
   #changes(): DraftChanges {
     const changes: DraftChanges = new Map();
-    const wanted = new Map(this.#wanted.map((record) => [toHex(record.key), record]));
+    const wanted = new Map(this.#wanted.map((record) => [record.key.toHex(), record]));
     for (const [name, record] of wanted) {
       if (!sameRecord(record, this.#kept.get(name))) changes.set(name, record);
     }

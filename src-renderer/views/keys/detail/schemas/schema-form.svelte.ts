@@ -2,7 +2,7 @@ import { Call } from '#api/call.svelte.ts';
 import { mergeList } from '#common/workspace/merge.ts';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { type Assignment, assignmentOf, type SchemaFile } from '#contract/values/decoded.ts';
-import { displayBytes, toBase64, typedBytes } from '#lib/bytes.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { folderOf } from '../viewer-memory.ts';
 
 export interface AssignmentRow {
@@ -90,7 +90,7 @@ export class SchemaForm {
     const rows = this.rows.map(({ prefix, type }) => ({ prefix: typedBytes(prefix), type }));
     const files = mergeList(
       { base: base.files, changed: this.files, saved: saved.files },
-      ({ name, content }) => `${name} ${toBase64(content)}`,
+      ({ name, content }) => `${name} ${content.toBase64()}`,
     );
     const assignments = mergeList({
       base: base.assignments,
@@ -99,7 +99,7 @@ export class SchemaForm {
     });
     await this.#decoder.setSchemas(
       preferOwn(files, this.files, ({ name }) => name),
-      preferOwn(assignments, rows, ({ prefix }) => toBase64(prefix)),
+      preferOwn(assignments, rows, ({ prefix }) => prefix.toBase64()),
     );
   }
 

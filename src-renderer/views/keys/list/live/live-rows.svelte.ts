@@ -3,7 +3,7 @@ import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { FollowedKeys, SpanContent } from '#contract/keys/live.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
-import { compareBytes, toHex } from '#lib/bytes.ts';
+import { compareBytes } from '#lib/bytes.ts';
 import type { ShownSpan } from './shown-spans.ts';
 
 /** The pause after scrolling, so that rows that only pass by are not watched. */
@@ -57,12 +57,12 @@ export class LiveRows {
   }
 
   isHighlighted(keyOrFolder: Uint8Array): boolean {
-    return this.#highlights.size > 0 && this.#highlights.has(toHex(keyOrFolder));
+    return this.#highlights.size > 0 && this.#highlights.has(keyOrFolder.toHex());
   }
 
   /** Returns the number of keys in a folder, unless it was counted before the listing's revision. */
   countOf(prefix: Uint8Array, listedRevision: number): number | undefined {
-    const counted = this.#folders.get(toHex(prefix));
+    const counted = this.#folders.get(prefix.toHex());
     return counted !== undefined && counted.revision >= listedRevision ? counted.count : undefined;
   }
 
@@ -98,7 +98,7 @@ export class LiveRows {
   }
 
   #changeOf(row: KeyRow): Change | undefined {
-    const change = this.#changes.size === 0 ? undefined : this.#changes.get(toHex(row.key));
+    const change = this.#changes.size === 0 ? undefined : this.#changes.get(row.key.toHex());
     if (change === undefined) return undefined;
     const isNewer = change.listedAt === row.modRevision || change.revision >= row.modRevision;
     return isNewer ? change : undefined;
@@ -113,7 +113,7 @@ export class LiveRows {
     for (const [i, span] of shown.entries()) {
       const content = contents[i];
       if (content === undefined) continue;
-      if (span.limit === 0) this.#takeCount(toHex(span.from), content);
+      if (span.limit === 0) this.#takeCount(span.from.toHex(), content);
       else this.#takeRows(span.rows, content);
     }
   }
@@ -126,7 +126,7 @@ export class LiveRows {
   }
 
   #takeRows(listed: readonly KeyRow[], { rows, count, revision }: SpanContent): void {
-    const unlisted = new Map(rows.map((row) => [toHex(row.key), row]));
+    const unlisted = new Map(rows.map((row) => [row.key.toHex(), row]));
     const cutAfter = count > rows.length ? rows.at(-1)?.key : undefined;
     let deleted = 0;
     for (const old of listed) {
@@ -135,7 +135,7 @@ export class LiveRows {
         this.state = 'behind';
         break;
       }
-      const name = toHex(old.key);
+      const name = old.key.toHex();
       const row = unlisted.get(name) ?? null;
       unlisted.delete(name);
       if (row === null) deleted++;

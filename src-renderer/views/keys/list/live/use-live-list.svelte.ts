@@ -1,6 +1,5 @@
 import { untrack } from 'svelte';
 import { asCallError } from '#api/client.ts';
-import { toHex } from '#lib/bytes.ts';
 import type { KeysModel } from '../../keys-model.svelte.ts';
 import { Settler, type ShownList } from './settle.ts';
 import { flatSpans, type ShownSpan, treeSpans } from './shown-spans.ts';
@@ -65,5 +64,5 @@ export function useLiveList(model: KeysModel, list: List): void {
 }
 
 function identify({ from, until, rows }: ShownSpan): string {
-  return `${toHex(from)} ${toHex(until)} ${rows.map((row) => row.modRevision).join(' ')}`;
+  return `${from.toHex()} ${until.toHex()} ${rows.map((row) => row.modRevision).join(' ')}`;
 }
